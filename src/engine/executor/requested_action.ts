@@ -1,18 +1,25 @@
-/** An action that the executor has been asked for, and what it does to the running one. */
+/**
+ * An action that the executor must run, and the rules for cancelling the running operation in its
+ * favour.
+ */
 import type { AgentAction, Migration, NodeName, OrderAction } from "../../model/mod.ts";
 
 export interface RequestedAction {
   readonly action: OrderAction;
-  /** Further variables for the agent. */
+  /** Additional `CRM_meta` variables for the agent. */
   readonly meta: Readonly<Record<string, string>>;
-  /** The node stops its resources without a DC, so another node may not wait for this action. */
+  /**
+   * True if the node is stopping its resources without a DC. Another node might then take over
+   * without waiting for this action.
+   */
   readonly isLocal?: true;
 }
 
 /**
- * Whether the running operation is cancelled for the wanted one. A stop cancels all but another
- * stop or a demotion. A promotion, notification or migration waits for a monitor, as with
- * Pacemaker: some agents repair things in their monitor, and a half repair is worse than none.
+ * Whether the running operation is cancelled in favour of the requested one. A stop cancels every
+ * operation except another stop or a demotion. A promotion, notification or migration waits for a
+ * monitor, as in Pacemaker, because some agents make repairs in their monitor, and an interrupted
+ * repair is worse than none.
  */
 export function givesWayTo(running: AgentAction, wanted: OrderAction): boolean {
   const urgent = wanted === "stop" || wanted === "demote";
@@ -35,19 +42,28 @@ export function givesWayTo(running: AgentAction, wanted: OrderAction): boolean {
   }
 }
 
-/** After these actions the resource may run with its present definition. */
+/** Whether the action applies the currently configured definition to the resource. */
 export const takesDefinition = (action: AgentAction): boolean =>
   action === "start" || action === "migrate_from" || action === "reload";
 
-/** A reload gets the same variables about the clone as the start. */
+/**
+ * Whether the action's variables are stored for later operations, so that a reload gets the same
+ * clone variables as the start.
+ */
 export const takesMeta = (action: AgentAction): boolean =>
   action === "start" || action === "migrate_from";
 
-/** The variables that stay true after the start, without those about other instances. */
+/**
+ * Returns the variables that remain valid after the start: all except those of notifications and
+ * migrations.
+ */
 export const lastingMeta = (meta: RequestedAction["meta"]): RequestedAction["meta"] =>
   Object.fromEntries(Object.entries(meta).filter(([name]) => !/^(notify|migrate)_/.test(name)));
 
-/** The other node of a live migration, under Pacemaker's names for it. */
+/**
+ * Returns the direction and the peer of a live migration, from Pacemaker's `migrate_source` and
+ * `migrate_target` variables.
+ */
 export function migrationOf({ action, meta }: RequestedAction): Migration | null {
   const { migrate_target: target, migrate_source: source } = meta;
   if (action === "migrate_to" && target !== undefined) {

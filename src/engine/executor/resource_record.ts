@@ -1,4 +1,6 @@
-/** One resource on this node: its state, and its running and waiting operation. */
+/**
+ * The executor's record of one local resource: its state, and its running and queued operations.
+ */
 import { assert } from "../../base/mod.ts";
 import {
   type AgentAction,
@@ -21,35 +23,41 @@ import type { CloneTraits } from "./clone_traits.ts";
 import { type RequestedAction, takesDefinition } from "./requested_action.ts";
 import type { Operation } from "./operation.ts";
 
-/** Only the `Executor` changes it. */
+/** The mutable state of one local resource. Only the `Executor` changes it. */
 export interface ResourceRecord {
   readonly id: ResourceId;
-  /** The configured definition; null: removed from the configuration, and to be stopped. */
+  /**
+   * The configured definition. Null if the resource was removed from the configuration and must be
+   * stopped.
+   */
   config: ResourceConfig | null;
-  /** The clone that it is an instance of; null: none. */
+  /** The traits of the resource's clone. Null if it is not cloned. */
   clone: CloneTraits | null;
-  /** The definition that it was started with; null: it does not run. */
+  /** The definition with which the resource was started. Null if it is not running. */
   runningAs: ResourceConfig | null;
   state: ResourceState;
-  /** It is promoted, or may be. */
+  /** True if the resource is promoted, or might be. */
   promoted: boolean;
   migration: Migration | null;
   startedAt: Instant | null;
-  /** Further variables that its agent got at the start, e.g. the number of the instance. */
+  /** The additional variables that the agent received at the start, such as the instance number. */
   meta: Readonly<Record<string, string>>;
-  /** One operation at a time. */
+  /** The operation in progress. A resource has at most one, and `next` waits for it. */
   running: RunningOperation | null;
   next: RequestedAction | null;
   instruction: (InstructionId & { readonly finished: boolean }) | null;
   failures: readonly OperationFailures[];
   failedAt: Instant | null;
   lastFailure: HistoryEntry | null;
-  /** The digest of the definition that had the last failure. */
+  /** The digest of the resource's definition at the time of its last failure. */
   failedAs: string | null;
   backoff: Backoff | null;
   /** The health check has failed, and has not passed on this node since. */
   hasFailedCheck: boolean;
-  /** A peer has recovered from the same check failure, so this node's failure ends with its back-off. */
+  /**
+   * True if a peer has recovered from the same check failure. This node's failure is then cleared
+   * when its back-off ends.
+   */
   isCauseGone: boolean;
   /** The duration of the last start that led to a passing check, on any node; null if unknown. */
   usualStartTime: Millis | null;
@@ -57,34 +65,45 @@ export interface ResourceRecord {
   retry: RetryStatus | null;
   /** Set while an administrator may start the resource manually. */
   manualControl: string | undefined;
-  /** The state "started" dates from before its monitors were paused. */
+  /**
+   * True if the state "started" is unverified, because the resource's monitors have been paused
+   * since.
+   */
   isUnmonitored: boolean;
   history: readonly HistoryEntry[];
-  /** MACs of other hosts that answer for addresses of this resource, by address. */
+  /**
+   * Address conflicts: maps each affected virtual IP to the MAC address of the other host that
+   * replies for it.
+   */
   readonly rivals: Map<string, string>;
-  /** Why the last probe or monitor has no result; null: it has one. */
+  /** The reason why the last probe or monitor produced no result. Null if it produced one. */
   monitorProblem: string | null;
   check: CheckStatus | null;
   /** The health check is failing, so a successful monitor does not end the failure. */
   failedByCheck: boolean;
-  /** When each monitor runs next. The key is `keyOf` the monitor. */
+  /** The time of each monitor's next run, keyed by `monitorKeyOf`. */
   readonly monitorDueAt: Map<string, Instant>;
-  /** The last result of each monitor, under the same key. */
+  /** The last result of each monitor, keyed by `monitorKeyOf`. */
   readonly monitorSaid: Map<string, string>;
-  /** The executor's version at its last change. */
+  /** The executor's version when this record last changed. */
   changedIn: number;
 }
 
 interface RunningOperation {
   readonly operation: Operation;
   cancelled: boolean;
-  /** The result may predate a failure on the host. */
+  /**
+   * True if a process exited during the operation. Its result may be outdated, so a monitor must
+   * follow.
+   */
   needsRecheck: boolean;
-  /** A repetition of a failed probe. The peers learn of it only if it succeeds. */
+  /** True for the retry of a failed probe. It is reported to the peers only if it succeeds. */
   readonly isRetry: boolean;
 }
 
-/** The history keeps the last operation of each action and interval, and so many of them. */
+/**
+ * The maximum length of the history, which keeps the last operation of each action and interval.
+ */
 const HISTORY_LIMIT = 8;
 
 export function newRecord(config: ResourceConfig, clone: CloneTraits | null): ResourceRecord {
@@ -123,7 +142,10 @@ export function newRecord(config: ResourceConfig, clone: CloneTraits | null): Re
   };
 }
 
-/** The definition for the agent: while the resource runs, the one that it was started with. */
+/**
+ * Returns the definition to pass to the agent. A running resource keeps the definition of its
+ * start, unless the action applies a new one.
+ */
 export function definitionOf(record: ResourceRecord, action: AgentAction): ResourceConfig {
   const definition = takesDefinition(action)
     ? record.config ?? record.runningAs
@@ -132,7 +154,7 @@ export function definitionOf(record: ResourceRecord, action: AgentAction): Resou
   return definition;
 }
 
-/** A resource that was removed needs its last definition until it is stopped. */
+/** Keeps the last definition of a removed resource, which is needed to stop it. */
 export function keepDefinition(record: ResourceRecord, last: ResourceConfig | null): void {
   if (record.config === null && record.state !== "stopped") record.runningAs ??= last;
 }
@@ -148,18 +170,18 @@ const sortedEntries = (params: ResourceConfig["params"]): string =>
 export const isPromotable = (record: ResourceRecord): boolean =>
   (record.clone?.promoted ?? null) !== null;
 
-/** The action that is under way or waits, without monitors. */
+/** Returns the queued or running action, or null. Monitors and probe retries do not count. */
 export function busyWith(record: ResourceRecord): AgentAction | null {
   if (record.next !== null) return record.next.action;
   const action = record.running?.operation.action ?? null;
   return action === "monitor" || record.running?.isRetry ? null : action;
 }
 
-/** It does not run, or cannot be stopped, and no operation would change that. */
+/** Whether the resource is stopped or has failed to stop, and has no pending action. */
 export const isIdle = (record: ResourceRecord): boolean =>
   (record.state === "stopped" || record.state === "stopFailed") && busyWith(record) === null;
 
-/** It runs, may run, or is being started or stopped. */
+/** Whether the resource is running, may be running, or is being started or stopped. */
 export function isActive(record: ResourceRecord): boolean {
   const busy = busyWith(record);
   // After a daemon restart, the saved definition shows that the resource was running.
@@ -168,17 +190,17 @@ export function isActive(record: ResourceRecord): boolean {
     record.state === "stopFailed" || (busy !== null && busy !== "probe");
 }
 
-/** It runs well, and is neither promoted nor being promoted. */
+/** Whether the resource is running and healthy, and is neither promoted nor being promoted. */
 export function isUnpromoted(record: ResourceRecord): boolean {
   const busy = busyWith(record);
   return record.state === "started" && !record.promoted && (busy === null || busy === "notify");
 }
 
-/** It could not be stopped, and no operation is under way. */
+/** Whether the resource's stop has failed and no action is pending. */
 export const isStuck = (record: ResourceRecord): boolean =>
   record.state === "stopFailed" && busyWith(record) === null;
 
-/** Whether this order, or a later one, was taken already. */
+/** Whether this order or a later one has already been accepted. */
 export function isStale(record: ResourceRecord, order: InstructionId): boolean {
   if (record.instruction === null) return false;
   const epochs = compareEpochs(order.epoch, record.instruction.epoch);
@@ -192,7 +214,7 @@ export function remember(record: ResourceRecord, entry: HistoryEntry): void {
   record.history = [...others, entry].slice(-HISTORY_LIMIT);
 }
 
-/** It is stopped: nothing of its last run counts any more. */
+/** Marks the resource as stopped, and resets the state of its last run. */
 export function noteStopped(record: ResourceRecord): void {
   record.state = "stopped";
   record.promoted = false;
@@ -202,7 +224,10 @@ export function noteStopped(record: ResourceRecord): void {
   record.startedAt = null;
 }
 
-/** It has migrated to another node. The rest here is stopped with the definition of its start. */
+/**
+ * Marks the resource as migrated to another node. It keeps `runningAs`, because the cleanup stop on
+ * this node needs that definition.
+ */
 export function noteMigratedAway(record: ResourceRecord): void {
   record.state = "stopped";
   record.promoted = false;

@@ -1,6 +1,6 @@
 /**
- * What leaves the executor about a resource: the report to the other nodes, and what is saved for
- * the next life of the daemon.
+ * Converts a resource's record to its report for the other nodes, and to the state that is saved
+ * across daemon restarts.
  */
 import * as v from "valibot";
 import {
@@ -64,7 +64,7 @@ export function reportOf(
 
 const moment = typed<Instant>(SAVED.number);
 
-/** What outlives the daemon of one resource. */
+/** The state of one resource that survives a daemon restart. */
 const RESOURCE_SAVED = v.object({
   failures: v.optional(v.array(operationFailures(SAVED)), []),
   failedAt: v.nullable(moment),
@@ -79,12 +79,15 @@ const RESOURCE_SAVED = v.object({
     }),
   ),
   hasFailedCheck: v.optional(v.boolean()),
-  /** The definition it runs with, so that it is stopped as it was started. */
+  /**
+   * The definition with which the resource was started, so that it is stopped with the same
+   * parameters.
+   */
   running: v.nullable(RESOURCE_CONFIG),
   startedAt: v.nullable(moment),
   promoted: v.optional(v.boolean(), false),
   migration: SAVED.addedLater(migration(SAVED)),
-  /** What its agent was told besides when it was started. */
+  /** The additional variables that the agent received at the start. */
   meta: v.optional(byName(v.string()), {}),
 });
 export interface ResourceSaved extends Read<typeof RESOURCE_SAVED> {}
@@ -92,7 +95,7 @@ export interface ResourceSaved extends Read<typeof RESOURCE_SAVED> {}
 export const SAVED_RESOURCES = byName(RESOURCE_SAVED, named<ResourceId>());
 export type SavedResources = Read<typeof SAVED_RESOURCES>;
 
-/** The resources that run here or have failures. */
+/** Returns the state to save for the resources that run on this node or have failures. */
 export const savedOf = (records: readonly ResourceRecord[]): SavedResources =>
   Object.fromEntries(
     records.filter(({ failures, hasFailedCheck, runningAs }) =>

@@ -25,15 +25,17 @@ export function checkStopEvidence(
 }
 
 /**
- * The resource was running, has a failure that no operator has cleaned up, or was left by the
- * previous daemon, possibly during its start.
+ * Whether the resource may still run on this node: it was running, has a failure that no
+ * administrator has cleaned up, or was left by the previous daemon, possibly in the middle of its
+ * start.
  */
 const mayStillRun = ({ runningAs, startedAt, lastFailure, history }: ResourceRecord): boolean =>
   runningAs !== null && (startedAt !== null || lastFailure !== null || history.length === 0);
 
 /**
- * Whether a cleanup is the operator's confirmation that the resource was stopped manually. This is so
- * after a failed stop that no agent can verify: the agent is gone, or the resource was removed.
+ * Whether a cleanup counts as the administrator's confirmation that the resource was stopped
+ * manually. It does after a failed stop that no agent can verify, because the agent is missing or
+ * the resource was removed.
  */
 export const cleanupConfirmsStop = ({ state, config, lastFailure }: ResourceRecord): boolean =>
   state === "stopFailed" && (config === null || lastFailure?.notExecuted === true);

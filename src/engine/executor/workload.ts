@@ -1,12 +1,12 @@
 /**
- * How many agents run at a time (Pacemaker: node-action-limit), for they share the processors with
- * all else.
+ * Limits the number of concurrent agents (Pacemaker: node-action-limit), because they share the
+ * processors with the engine and the services.
  *
  *     submit ─► orders             ┐
- *               probes, monitors   ┴─► begin, while fewer than the limit are at work ─► end
+ *               probes, monitors   ┴─► begin, while fewer than the limit are busy ─► end
  *
- * Orders go first. Built-in agents run no process and never wait. An agent that has run for a while
- * waits for something itself, so it does not count any more.
+ * Orders go first. Built-in agents run no process and are never queued. An agent that has run for a
+ * while is probably blocked and uses no CPU, so it no longer counts toward the limit.
  */
 import {
   earliest,
@@ -19,14 +19,17 @@ import {
 } from "../../model/mod.ts";
 import type { Operation } from "./operation.ts";
 
-/** An agent that has run for longer is taken to be waiting. */
+/**
+ * An agent that has run for this long is assumed to be blocked, and no longer counts toward the
+ * limit.
+ */
 const AT_WORK: Millis = 2000;
 
 export class Workload {
   readonly #builtIn = new Map<number, Operation>();
   readonly #orders = new Map<number, Operation>();
   readonly #monitors = new Map<number, Operation>();
-  /** When each running operation has begun. */
+  /** The start time of each running operation. */
   readonly #begun = new Map<number, Instant>();
   #roomAt: Instant = NEVER;
 
@@ -35,7 +38,7 @@ export class Workload {
     (isBuiltIn(operation) ? this.#builtIn : limited).set(operation.id, operation);
   }
 
-  /** @returns false: it has begun already. */
+  /** Removes a queued operation. @returns false if it has already begun. */
   withdraw(id: number): boolean {
     return [this.#builtIn, this.#orders, this.#monitors].some((queue) => queue.delete(id));
   }
@@ -44,7 +47,10 @@ export class Workload {
     this.#begun.delete(id);
   }
 
-  /** The operations that may begin now. @param limit how many may be at work. */
+  /**
+   * Dequeues the operations that may begin now. @param limit the maximum number of concurrent
+   * agents.
+   */
   begin(limit: number, now: Instant): readonly Operation[] {
     const free = take(this.#builtIn, Infinity).sort((one, other) =>
       Number(isMonitor(one)) - Number(isMonitor(other))
@@ -63,7 +69,7 @@ export class Workload {
     return [...free, ...begun];
   }
 
-  /** When a waiting operation may begin though no other has ended. */
+  /** The time at which a queued operation may begin even if no running operation has finished. */
   get deadline(): Instant {
     return this.#roomAt;
   }

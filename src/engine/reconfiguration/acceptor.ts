@@ -1,4 +1,7 @@
-/** This node's votes (Paxos: acceptor). It votes only on the highest ballot that it has received. */
+/**
+ * Casts this node's votes in configuration transactions (Paxos: acceptor). It votes only on the
+ * highest ballot that it has received.
+ */
 import { clip, type Instant, MAX_REASON, type Settings } from "../../model/mod.ts";
 import { judgeTrials, planTrials, trialProblem, type TrialReport } from "./check_trials.ts";
 import type { FileTasks } from "./file_tasks.ts";
@@ -26,7 +29,7 @@ const OTHER_FILE = "it has loaded a different cluster.toml. Make the files ident
   "reload, or overwrite them with: hb apply FILE --force";
 
 interface Checked {
-  /** The entry's id. */
+  /** The id of the entry that was checked. */
   readonly id: string;
   readonly problem: string | null;
   readonly trials?: TrialReport;

@@ -1,4 +1,4 @@
-/** The configuration and keys in force, and all that is derived from them alone. */
+/** The active configuration and keys, and the values that are derived only from them. */
 import { digestOfTerms, type Digests } from "../../config/mod.ts";
 import type { Membership } from "../membership/mod.ts";
 import {
@@ -15,7 +15,9 @@ import {
 } from "../../model/mod.ts";
 
 export interface ActiveConfig {
-  /** While the nodes change to the next one, this has the links of both and the shorter keepalive. */
+  /**
+   * During a change, this has the links of both configurations and the shorter keepalive interval.
+   */
   readonly config: ClusterConfig;
   readonly units: readonly Unit[];
   readonly digests: Digests;
@@ -28,25 +30,28 @@ export interface ActiveConfig {
   readonly added: readonly NodeName[];
   /** True while this node needs a majority under both configurations. */
   readonly isJoint: boolean;
-  /** The nodes whose messages are read, those of the next configuration included. */
+  /** The nodes whose messages are accepted, including those that the next configuration adds. */
   readonly peers: ReadonlySet<NodeName>;
   readonly members: Parameters<Membership["configure"]>[0];
 }
 
-/** The configuration in force, with the settings and this node's own connection. */
+/** The active configuration, together with the runtime settings and this node's connectivity. */
 export interface ClusterView extends ActiveConfig {
   readonly settings: Settings;
-  /** How long ago this node was cut off from the others; null: never. */
+  /** The time since this node was last partitioned from the others. Null if it never was. */
   readonly cutOffFor: Millis | null;
 }
 
 interface ActiveConfigInit {
   readonly config: ClusterConfig;
-  /** The configuration that the nodes change to; null: there is none. */
+  /** The configuration that the cluster is changing to. Null if no change is pending. */
   readonly next: ClusterConfig | null;
-  /** A majority is needed by each of both. */
+  /** True if quorum requires a majority under both configurations (joint consensus). */
   readonly joint: boolean;
-  /** Other nodes have gone on to later terms, so by these no node has a majority any more. */
+  /**
+   * True if other nodes have activated a later quorum configuration, so that this one no longer
+   * grants a majority.
+   */
   readonly outdated: boolean;
   readonly self: NodeName;
   readonly digests: Digests;
@@ -74,7 +79,7 @@ export function inForce(init: ActiveConfigInit): ActiveConfig {
     members: {
       ...working,
       nodes,
-      // Some nodes may still send keepalives as seldom as before.
+      // Some nodes may still send heartbeats at the longer interval.
       keepalive: Math.max(config.keepalive, next?.keepalive ?? 0),
       terms: [
         ...[config, ...joint && next !== null ? [next] : []].map(termsOf),
@@ -85,8 +90,9 @@ export function inForce(init: ActiveConfigInit): ActiveConfig {
 }
 
 /**
- * The configuration that suits both. A node that has read the next one sends keepalives as often as that
- * needs. While both count, silence is judged by the longer times, and leases are of the shorter ones.
+ * Returns a configuration that is compatible with both the active and the next one. A node that has
+ * loaded the next one sends heartbeats at the shorter interval. In the joint state, failure
+ * detection uses the longer timeouts, and leases use the shorter ones.
  */
 function joined(config: ClusterConfig, next: ClusterConfig, joint: boolean): ClusterConfig {
   const spoken = {

@@ -9,7 +9,7 @@ import { COMMITTED, type Entry, publicDigest, undecidedEntry } from "./records.t
 import type { Replica } from "./replica.ts";
 
 export interface ChangeRequest {
-  /** Chosen by the client, which finds the outcome under it. */
+  /** The request id. The client chooses it, and uses it to look up the outcome. */
   readonly id: string;
   readonly text: string;
   /** The hash of the text that the client edited. */
@@ -21,20 +21,20 @@ export interface ChangeRequest {
   readonly withoutQuorum: boolean;
   /** Accepts health checks that fail their trial. `force` implies it. */
   readonly forceChecks?: boolean;
-  /** The nodes only validate the text and try its health checks. */
+  /** If true, the nodes only validate the text and try its health checks. */
   readonly dryRun?: boolean;
 }
 
 export interface Outcome extends Omit<RoundResult, "state"> {
   readonly state: RoundResult["state"] | "pending";
-  /** Null if no round began. */
+  /** The proposed entry. Null if no round began. */
   readonly entry: Omit<Entry, "sealed"> | null;
 }
 
 const OUTCOMES_KEPT = 32;
 
 export class ChangeRequests {
-  /** By request id, oldest first. */
+  /** The outcomes by request id, oldest first. */
   readonly outcomes = new Map<string, Outcome>();
 
   constructor(
@@ -44,7 +44,9 @@ export class ChangeRequests {
     private readonly proposer: Proposer,
   ) {}
 
-  /** Returns the reason for an immediate refusal, or null if the request has an outcome. */
+  /**
+   * Returns the reason for an immediate refusal, or null if the request is recorded in `outcomes`.
+   */
   submit(
     request: ChangeRequest,
     by: string | null,
@@ -70,7 +72,7 @@ export class ChangeRequests {
     return null;
   }
 
-  /** Resolves unknown outcomes that another node's round has committed. */
+  /** Marks an "unknown" outcome as committed once a later round has committed its entry. */
   settle(): void {
     for (const [id, outcome] of this.outcomes) {
       if (outcome.state !== "unknown") continue;

@@ -2,8 +2,8 @@
  * Tries new and changed health checks before a node votes for a configuration.
  *
  * A check with a typo fails a healthy service as soon as it takes effect. So each node runs the
- * check against the instances that it has now, and rejects the configuration unless it passes. The
- * result is only a warning if it says nothing about the new check. Otherwise a rollback would be
+ * check against its running instances, and rejects the configuration unless the check passes. A
+ * failure is only a warning if it proves nothing about the new check. Otherwise a rollback would be
  * refused during the very outage that it is meant to end.
  */
 import * as v from "valibot";
@@ -35,7 +35,10 @@ const TRIAL_RESULT = v.object({
 });
 export interface TrialResult extends Read<typeof TRIAL_RESULT> {}
 
-/** One node's results, the worst first. A template can change thousands of checks. */
+/**
+ * One node's trial results, the worst first. The list is truncated, because a template can change
+ * thousands of checks.
+ */
 export const TRIAL_REPORT = v.object({ results: v.array(TRIAL_RESULT), omitted: WHOLE });
 export interface TrialReport extends Read<typeof TRIAL_REPORT> {}
 
@@ -52,12 +55,14 @@ export interface TrialParts {
 }
 
 interface PlannedTrial extends CheckTrial, ChangedCheck {
-  /** The state of the active check; null: there is none. */
+  /** The state of the resource's current check. Null if it has none. */
   readonly current: NonNullable<ResourceReport["check"]>["state"] | null;
   readonly isUnmanaged: boolean;
 }
 
-/** The changed checks of the resources that run on this node in the check's role. */
+/**
+ * Returns the changed checks to try: those whose resource runs on this node in the check's role.
+ */
 export function planTrials(
   text: string,
   { change, executor, wishes }: TrialParts,
@@ -85,12 +90,15 @@ function stateOfActiveCheck({ check, busy, retry }: ResourceReport): PlannedTria
   return isOverdue ? "failing" : check?.state ?? null;
 }
 
-/** A failing or pending check keeps running, whatever state it has given the resource. */
+/**
+ * Whether a check can be tried. A resource whose current check is failing or pending qualifies in
+ * any state, because that check keeps running.
+ */
 const isTestable = ({ state, busy, check }: ResourceReport): boolean =>
   check?.state === "failing" || check?.state === "pending" ||
   (state === "started" && (busy === null || busy === "notify"));
 
-/** @param results in the order of `trials`. */
+/** Builds this node's trial report. @param results in the order of `trials`. */
 export function judgeTrials(
   trials: readonly PlannedTrial[],
   results: readonly CheckResult[],

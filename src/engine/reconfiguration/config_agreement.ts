@@ -1,4 +1,7 @@
-/** Whether the nodes agree on a configuration: what a new one waits for, and whose file is another. */
+/**
+ * Determines what blocks the activation of a new configuration, and which nodes have a different
+ * configuration.
+ */
 import type { Leadership } from "../coordinator/mod.ts";
 import {
   aliveIn,
@@ -21,9 +24,9 @@ import {
 } from "../../model/mod.ts";
 import type { SaidKeys } from "./key_rotation.ts";
 
-/** An obstacle to the next configuration. */
+/** A condition that blocks the activation of the next configuration. */
 export interface Awaited {
-  /** Null: it is not about a single node. */
+  /** The node that blocks the change. Null if the obstacle does not concern a single node. */
   readonly node: NodeName | null;
   readonly why: string;
 }
@@ -37,11 +40,17 @@ interface Agreement extends ChangeView {
   readonly self: NodeName;
   readonly inForce: ClusterConfig;
   readonly next: ClusterConfig;
-  /** Whether a node that says this has come as far as this stage needs. */
+  /**
+   * Whether a node that advertises this quorum configuration has reached the stage that the change
+   * requires.
+   */
   readonly agrees: (said: AdvertisedQuorumConfig) => boolean;
 }
 
-/** All obstacles, by the coordinator's knowledge. Other nodes know only whether there is a coordinator. */
+/**
+ * Returns the obstacles to the next configuration. Only the DC knows them all; other nodes report
+ * only a missing DC.
+ */
 export function awaitedBy(agreement: Agreement, now: Instant): readonly Awaited[] {
   const { membership, leadership } = agreement;
   if (leadership.coordinating === null) {
@@ -68,8 +77,9 @@ export function awaitedBy(agreement: Agreement, now: Instant): readonly Awaited[
 }
 
 /**
- * Why a node holds up the change; null: it does not. A node that is gone is not waited for, for it has no
- * majority without the others. A node that is taken out must run nothing, for nobody watches it afterwards.
+ * Returns the reason why a node blocks the change, or null. A node that is confirmed offline does
+ * not block it, because it has no majority without the others. A node that is being removed must
+ * run no resources, because nothing monitors it afterwards.
  */
 function obstacleOf(
   name: NodeName,
@@ -95,8 +105,9 @@ function obstacleOf(
 }
 
 /**
- * Why a node cannot become a witness yet; null: it can, or is not to. Nobody looks for resources on a
- * witness, so a resource that still runs there would be started on another node too.
+ * Returns the reason why a node cannot become a witness yet. Null if it can, or is not becoming
+ * one. A witness is never probed, so a resource that still ran there would be started on a second
+ * node.
  */
 function obstacleToWitness(
   name: NodeName,
@@ -112,13 +123,13 @@ function obstacleToWitness(
 }
 
 /**
- * How long to wait after all nodes have read the next configuration. With shorter times each node must
- * first have sent keepalives as often as the new ones need.
+ * Returns how long to wait after all nodes have loaded the next configuration. Before shorter
+ * timeouts apply, every node must already have sent heartbeats at the new rate.
  */
 export const timeToQuicken = (inForce: ClusterConfig, next: ClusterConfig): Millis =>
   next.deadtime < inForce.deadtime || next.keepalive < inForce.keepalive ? next.deadtime : 0;
 
-/** The nodes that are heard have a majority by the next configuration. */
+/** Whether the reachable nodes form a majority under the next configuration. */
 function hasMajority({ self, inForce, next, membership }: Agreement, now: Instant): boolean {
   const there = next.nodes.filter(({ name }) =>
     name === self ||
@@ -146,8 +157,9 @@ function grantsLeases(added: NodeName, membership: Membership): boolean {
 }
 
 /**
- * Whether two majorities are possible: the silent nodes with the arbiter by the configuration in force, and
- * the others without it by the next one.
+ * Whether a split brain is possible: the unreachable nodes and the arbiter could form a majority
+ * under the active configuration, while the other nodes form one without that arbiter under the
+ * next.
  */
 function mayDivide({ self, inForce, next, membership }: Agreement): boolean {
   const isGone = ({ name }: NodeConfig) => name !== self && membership.peer(name).kind !== "alive";
@@ -161,21 +173,26 @@ function mayDivide({ self, inForce, next, membership }: Agreement): boolean {
   return hasQuorum({ here: others, of: votesOf(next), survivor: isPair(next) });
 }
 
-/** The terms of all nodes that are heard. */
+/** Returns the quorum configurations that the reachable peers advertise. */
 export const saidBy = (membership: Membership): readonly AdvertisedQuorumConfig[] =>
   membership.names.flatMap((name) => lastHeartbeat(membership.peer(name))?.terms ?? []);
 
-/** The keys of all nodes that are heard. */
+/** Returns the key fingerprints that the reachable peers advertise. */
 export const keysSaidBy = (membership: Membership): SaidKeys =>
   membership.names.flatMap((name) => {
     const said = lastHeartbeat(membership.peer(name));
     return said === null ? [] : [[name, said.keys] as const];
   });
 
-/** same: no difference. other: keys differ that each node may set for itself. terms: votes count otherwise. */
+/**
+ * How a peer's configuration compares with this node's:
+ * - same: there is no difference.
+ * - other: only keys that do not affect quorum differ.
+ * - terms: the quorum configurations differ, so the nodes count votes differently.
+ */
 export type Likeness = "same" | "other" | "terms";
 
-/** Tells which nodes have another configuration than this node, whenever that changes. */
+/** Emits an event whenever a peer's configuration begins or ceases to differ from this node's. */
 export class ConfigMismatches {
   readonly #nodes = new Map<NodeName, Likeness>();
 

@@ -1,20 +1,26 @@
 /**
- * The change to a new configuration. Terms (`model/config/quorum_config.ts`) decide whose votes count, so all nodes
- * change them together. All other keys each node takes from its own file at once.
+ * Activates a new configuration. The quorum configuration (`model/config/quorum_config.ts`)
+ * determines whose votes count. If nodes switched it independently, the old and the new one could
+ * each have a majority, so all nodes change it together by joint consensus. A change to any other
+ * key takes effect as soon as a node loads it.
  *
- *     in force ──reload──► next: said to all ──all have read it──► joint ──all are joint──► in force
- *                            │  (the coordinator notices that)       │
- *                            └──◄── the file is as before            └─ a majority of both is needed
+ *     active ──reload──► proposed ──all have loaded it──► joint ──all are joint──► active
+ *                           │       (the DC decides)        │
+ *                           └─► withdrawn if reverted       └─ quorum needs both majorities
  *
  * Invariants (Raft: joint consensus):
- * - A vote counts by the terms that its node has in force or has read, and by no others.
- * - A node says `joint` only once that is on its disk. So no later life counts by the old terms alone.
- * - The new terms count alone only once each node of the old ones is joint, or is gone and has no majority
- *   with others that are gone. So there are never two majorities by different terms.
- * - A node without a quorum that hears of later terms gets no quorum by its own, even if the others fall
- *   silent. So a new node's file counts for nothing against a running cluster.
- * - The change waits while the silent nodes may have a majority by the old terms with the arbiter.
- * - Meanwhile leases are of the shorter deadtime, and silence is judged by the longer one.
+ * - A node's vote counts only under a quorum configuration that it has activated or loaded.
+ * - A node advertises `joint` only after saving that state to disk, so it cannot fall back to the
+ *   old configuration alone after a restart.
+ * - The new configuration counts alone only once every old node is joint, or is offline and cannot
+ *   form a majority with other offline nodes. So the two configurations never have separate
+ *   majorities.
+ * - A node without quorum that learns of a later quorum configuration cannot gain quorum under its
+ *   own, even if the others become unreachable. So a new node's file cannot override a running
+ *   cluster.
+ * - The change waits while the unreachable nodes and the arbiter could form a majority under the
+ *   old configuration.
+ * - In the joint state, leases use the shorter deadtime and failure detection uses the longer one.
  */
 import type { Agents } from "../executor/mod.ts";
 import { changesOf, digestOfTerms, Digests, problemOf } from "../../config/mod.ts";
@@ -48,18 +54,24 @@ import type { ConfigEffect, ConfigInput } from "./config_io.ts";
 import { KeyRotation } from "./key_rotation.ts";
 import type { ResumedConfig } from "./resume.ts";
 
-/** This node's configuration, compared with the others'. */
+/** The status of this node's configuration relative to the other nodes. */
 export interface ConfigView {
-  /** Other nodes have later terms, so this node has no majority. */
+  /** True if other nodes have a later quorum configuration, which denies this node a majority. */
   readonly outdated: boolean;
-  /** A configuration that was read, and is in force once all nodes have read it; null: there is none. */
+  /**
+   * The pending configuration, which becomes active once all nodes have loaded it. Null if there is
+   * none.
+   */
   readonly next: {
-    /** Keys of cluster.toml. */
+    /** The keys of cluster.toml that differ from the active configuration. */
     readonly changes: readonly string[];
-    /** The obstacles, by the coordinator's knowledge. Other nodes know only whether there is one. */
+    /**
+     * The obstacles to the change. Only the DC knows them all; other nodes report only a missing
+     * DC.
+     */
     readonly awaited: readonly Awaited[];
   } | null;
-  /** Nodes that do not accept the new first key yet, so that the old one signs. */
+  /** The nodes that do not accept the new signing key yet. The old key signs until they do. */
   readonly keyless: readonly NodeName[];
 }
 
@@ -69,39 +81,51 @@ interface ChangeInit extends ResumedConfig {
   readonly agents: Agents | null;
 }
 
-/** A configuration that was read, with the agents' meta-data. */
+/** A loaded configuration and the meta-data of its agents. */
 interface Loaded {
   readonly config: ClusterConfig;
-  /** Null: the agents have not been asked yet. */
+  /** Null if the agents' meta-data has not been read yet. */
   readonly agents: Agents | null;
 }
 
 type Stage = "settled" | "proposed" | "keeping" | "joint";
 
-/** A write that the disk has refused is tried again after this time. */
+/** The delay before a failed disk write is retried. */
 const RETRY: Millis = 5000;
 
 export class ConfigChange {
   readonly #self: NodeName;
   #loaded: Loaded;
   #next: Loaded | null;
-  /** The configuration that was next before: others may have agreed on it a moment ago. */
+  /**
+   * The previously proposed configuration. It is kept because the other nodes may have just agreed
+   * on it.
+   */
   #former: Loaded | null = null;
-  /** A configuration that was read while another one was being changed to. It comes after `#next`. */
+  /**
+   * A configuration that was loaded during another change. It is proposed after `#next` becomes
+   * active.
+   */
   #after: Loaded | null;
   #stage: Stage;
   #number: number;
   #isOutdated = false;
-  /** Other nodes were heard that have gone on to later terms without this one. */
+  /** True if this node has seen peers that activated a later quorum configuration without it. */
   #isBehind = false;
-  /** When an unproven life of a cluster with other terms was last heard; null: never. */
+  /**
+   * The time of the last unverified heartbeat from a running cluster that this node is not part of.
+   * Null if there was none.
+   */
   #metLaterAt: Instant | null = null;
   readonly #keys: KeyRotation;
-  /** Replaced only with the keys, because digesting 1,000 resources delays a heartbeat. */
+  /** Rebuilt only when the keys change, because digesting 1,000 resources delays a heartbeat. */
   #digests: Digests;
   #inForce: ActiveConfig;
   #retryAt: Instant | null = null;
-  /** Since when all nodes that count have read the next configuration; null: they have not. */
+  /**
+   * The time since which all required nodes have had the next configuration loaded. Null until they
+   * have.
+   */
   #agreedAt: Instant | null = null;
   #awaited: readonly Awaited[] = [];
   /** The serial of the last `config` effect. */
@@ -134,12 +158,15 @@ export class ConfigChange {
     return this.#keys.keys;
   }
 
-  /** This node needs a majority by each of both, though it says so only once that is on the disk. */
+  /**
+   * Whether this node needs a majority under both configurations. This begins before the joint
+   * state is saved and advertised.
+   */
   get #isJoint(): boolean {
     return this.#stage === "keeping" || this.#stage === "joint";
   }
 
-  /** The part of this node's keepalives that is about configuration and keys. */
+  /** The heartbeat fields that advertise this node's quorum configuration and keys. */
   get toTell(): Pick<Heartbeat, "terms" | "keys"> {
     return { terms: this.#terms, keys: this.#keys.said };
   }
@@ -161,7 +188,7 @@ export class ConfigChange {
     return { outdated: this.#isOutdated, next, keyless: this.#keys.keyless };
   }
 
-  /** When time alone may change the result of `settle`. */
+  /** The next time at which `settle` may make progress without new input. */
   get deadline(): Instant {
     if (this.#stage !== "proposed" || this.#next === null || this.#agreedAt === null) {
       return this.#retryAt ?? NEVER;
@@ -170,7 +197,10 @@ export class ConfigChange {
     return this.#retryAt ?? later(this.#agreedAt, patience);
   }
 
-  /** How the sender's configuration compares with this node's. Both may be on the way to the same one. */
+  /**
+   * Compares the sender's configuration with this node's. They count as the same if one node has
+   * activated the configuration that the other is changing to.
+   */
   likenessOf({ terms, configDigest }: Pick<Heartbeat, "terms" | "configDigest">): Likeness {
     if (terms !== null && (this.#isNext(terms.inForce) || this.#isInForceSoon(terms))) {
       return "same";
@@ -183,14 +213,14 @@ export class ConfigChange {
     return this.#out.splice(0);
   }
 
-  /** Whether the configuration or keys in force have changed since the last call. */
+  /** Whether the active configuration or keys have changed since the last call. */
   hasChanged(): boolean {
     const has = this.#hasChanged;
     this.#hasChanged = false;
     return has;
   }
 
-  /** Takes the meta-data of the agents. */
+  /** Stores the agents' meta-data in the active and the pending configurations. */
   takeAgents(agents: Agents): void {
     this.#loaded = { ...this.#loaded, agents };
     if (this.#next !== null) this.#next = { ...this.#next, agents };
@@ -198,7 +228,7 @@ export class ConfigChange {
     this.#hasChanged = true;
   }
 
-  /** Takes a file that was read and found good. */
+  /** Handles a valid configuration from a reload. */
   load(
     { config, keys, agents }: ConfigInput & { kind: "reconfigure" },
     view: ChangeView,
@@ -219,7 +249,8 @@ export class ConfigChange {
       this.#after = loaded;
       return [];
     }
-    // Number 0: no node has had a quorum by these terms yet, so there is nothing to agree on.
+    // The number is 0 if no node has had quorum under this configuration yet. A change then needs
+    // no agreement.
     if (this.#number === 0 || this.#isInForce(digestOf(loaded))) {
       const isWithdrawn = this.#stage === "proposed";
       this.#former = this.#next;
@@ -231,9 +262,9 @@ export class ConfigChange {
     return [{ kind: "configProposed", changes: changesOf(this.#loaded.config, config) }];
   }
 
-  /** Takes the disk's answer to a `config` effect. */
+  /** Handles the result of the disk write that a `config` effect requested. */
   kept({ serial, problem }: ConfigInput & { kind: "configKept" }, now: Instant): readonly Event[] {
-    // The answer to an earlier effect says nothing of this one.
+    // The result of an earlier write does not prove that the joint state is saved.
     if (this.#stage !== "keeping" || serial !== this.#serial) return [];
     if (problem !== null) {
       this.#enter("proposed");
@@ -244,7 +275,7 @@ export class ConfigChange {
     return [{ kind: "configJoint" }];
   }
 
-  /** Goes a step further where that is safe. */
+  /** Advances the key rotation and the configuration change, if that is safe. */
   settle(view: ChangeView, now: Instant): readonly Event[] {
     return [...this.#settleKeys(view, now), ...this.#settleTerms(view, now)];
   }
@@ -299,7 +330,10 @@ export class ConfigChange {
       );
   }
 
-  /** The others have taken a configuration that this node has read too, so it takes it as well. */
+  /**
+   * Activates a configuration that this node has loaded and that other nodes have already
+   * activated.
+   */
   #catchUp({ inForce }: AdvertisedQuorumConfig): readonly Event[] {
     if (this.#isNext(inForce)) return this.#commit();
     const isAfter = this.#after !== null && inForce === digestOf(this.#after);
@@ -321,7 +355,7 @@ export class ConfigChange {
     const isLate = said.some((one) =>
       one.number > number && !this.#isInForce(one.inForce) && !this.#isRead(one.inForce)
     );
-    // This stays true when the others fall silent. But a node with a quorum is not stopped by it.
+    // The flag stays set if the peers become unreachable. It is not set on a node that has quorum.
     this.#isBehind ||= isLate && (number === 0 || !leadership.quorum.held);
     const isOutdated = this.#isBehind || this.#hasMetLater(this.#loaded.config.deadtime, now);
     if (number === this.#number && isOutdated === this.#isOutdated) return;
@@ -331,9 +365,10 @@ export class ConfigChange {
   }
 
   /**
-   * Takes the keepalive of an unproven life, which may be a recording. It matters only to a new node that no
-   * cluster knows yet: such a node must not begin a cluster of its own beside a running one. A keepalive that
-   * refers to an earlier one is from a cluster in which all hear each other, so this node is not in it.
+   * Handles a heartbeat from an unverified generation, which may be a replay. It matters only to a
+   * new node that no cluster knows yet: such a node must not form its own cluster beside a running
+   * one. A short heartbeat that refers to an earlier one comes from a fully connected cluster, so
+   * this node is not a member of it.
    */
   noteUnproven({ message, lacks }: Received, now: Instant): void {
     if (this.#number > 0) return;
@@ -347,7 +382,10 @@ export class ConfigChange {
       since(this.#metLaterAt, now) < patience;
   }
 
-  /** The others have agreed on this node's former next configuration. So that is next, then the file's. */
+  /**
+   * Resumes the previously proposed configuration, because other nodes have agreed on it. The
+   * current file is applied after it.
+   */
   #returnToFormer(): void {
     if (this.#former === null) return;
     this.#after = this.#next ?? this.#loaded;
@@ -413,7 +451,8 @@ export class ConfigChange {
 
   #agrees({ inForce, number, next, joint }: AdvertisedQuorumConfig): boolean {
     if (this.#isNext(inForce)) return true;
-    // The node was away, and no majority counts by its old terms any more. So it need not be joint.
+    // The peer missed a change, and its old quorum configuration can no longer form a majority. So
+    // it does not need to be joint.
     if (number < this.#number && !this.#isInForce(inForce)) return this.#isNext(next);
     return this.#isNext(next) && (joint || this.#stage === "proposed");
   }
@@ -430,7 +469,10 @@ export class ConfigChange {
     return this.#next !== null && digest === digestOf(this.#next);
   }
 
-  /** This node has read that configuration, now or lately. */
+  /**
+   * Whether this digest belongs to the pending, the previously proposed or the queued
+   * configuration.
+   */
   #isRead(digest: string): boolean {
     const read = [this.#next, this.#former, this.#after];
     return read.some((one) => one !== null && digestOf(one) === digest);

@@ -14,9 +14,12 @@ export interface CheckTrial extends CheckAttempt {
 }
 
 export type FileTask =
-  /** Validates the text for this host, and writes it durably beside cluster.toml. Then runs the trials. */
+  /**
+   * Validates the text for this host, writes it durably beside cluster.toml, and runs the health
+   * check trials.
+   */
   | { readonly action: "stage"; readonly trials?: readonly CheckTrial[] } & FileChange
-  /** Also saves cluster.toml under the suffix `backup`, replaces it and reloads. */
+  /** Stages the text, backs up cluster.toml with the suffix `backup`, replaces it and reloads. */
   | { readonly action: "install"; readonly backup: string } & FileChange
   /** Removes the staged file. */
   | { readonly action: "discard" };
@@ -57,7 +60,7 @@ export type ConfigEffect =
     readonly number: number;
     readonly next: ClusterConfig | null;
   }
-  /** The engine waits for `fileAnswered` before it starts another task. */
+  /** Runs a file task. The engine waits for `fileAnswered` before it starts another. */
   | { readonly kind: "file" } & FileTask
   /** Reports the loaded revision at the start and after each change. */
   | { readonly kind: "revision"; readonly revision: Revision; readonly text: string };

@@ -1,4 +1,4 @@
-/** Runs one operation on cluster.toml at a time, so that two writers never share a file. */
+/** Runs one task on cluster.toml at a time, so that two writes never overlap. */
 import type { Instant } from "../../model/mod.ts";
 import type { FileResult, FileTask } from "./config_io.ts";
 import type { Replica } from "./replica.ts";

@@ -1,4 +1,7 @@
-/** Installs the committed revision on this node, but only over a file that it is known to follow. */
+/**
+ * Installs the committed revision on this node. It overwrites only a file that is a known
+ * predecessor of that revision.
+ */
 import { hashOfText } from "../../config/mod.ts";
 import { clip, type Instant, later, MAX_REASON, type Millis } from "../../model/mod.ts";
 import type { FileTasks } from "./file_tasks.ts";
@@ -60,7 +63,10 @@ export class Installer {
     else this.#fail(entry, content.problem, now);
   }
 
-  /** A node that has loaded the committed file from disk needs no write, and keeps any later edit. */
+  /**
+   * Skips the installation if this node has already loaded the committed text from disk, which
+   * preserves any later edit.
+   */
   #passReloaded(): void {
     const { missing, text, saved: { staged } } = this.loaded;
     if (missing === null || !this.replica.contentOf(missing)?.fromDisk) return;

@@ -1,13 +1,13 @@
 /**
- * The change to new keys, without a moment in which a node refuses another one's messages. Old keys are kept
- * beside the new ones until no node needs them.
+ * Rotates the cluster's keys so that no node ever rejects another node's messages. The old keys
+ * remain valid until no node needs them.
  *
- *     file read ──► the old first key signs, keys of both files are accepted
- *               ──► every node that is heard accepts the new first key: it signs
- *               ──► every node signs with a key of the new file: the old ones are dropped
+ *     file loaded ──► the old key signs; the keys of both files are accepted
+ *                 ──► all reachable nodes accept the new first key: it signs
+ *                 ──► all of them sign with a key of the new file: the old keys are dropped
  *
- * Silent nodes are not waited for. A node that comes back with old keys only is refused, and both logs say
- * so.
+ * The rotation does not wait for unreachable nodes. A node that returns with only old keys is
+ * rejected, and both sides log that.
  */
 import { fingerprintOf } from "../../config/mod.ts";
 import {
@@ -21,19 +21,19 @@ import {
 } from "../../model/mod.ts";
 
 /**
- * For each node that is heard the fingerprints of the keys that it accepts, the signing one first; null: it
- * does not tell them.
+ * The fingerprints of the keys that each reachable node accepts, its signing key first. Null if the
+ * node does not advertise them.
  */
 export type SaidKeys = readonly (readonly [NodeName, readonly string[] | null])[];
 
 export class KeyRotation {
-  /** The keys of the file. */
+  /** The keys in the current keys file. */
   #keys: Keys;
-  /** The keys of the former file that are still accepted. */
+  /** The keys of the previous file that are still accepted. */
   #old: readonly Key[] = [];
   #signing: Key;
   #keyless: readonly NodeName[] = [];
-  /** Since when no node signs with an old key; null: a node does. */
+  /** The time since which no node has signed with an old key. Null while a node still does. */
   #turnedAt: Instant | null = null;
   readonly #known = new WeakMap<Key, string>();
 
@@ -42,13 +42,13 @@ export class KeyRotation {
     this.#signing = keys[0];
   }
 
-  /** All keys that are accepted; the first one signs. */
+  /** All accepted keys. The first one signs. */
   get keys(): Keys {
     const others = [...this.#keys, ...this.#old].filter((key) => key !== this.#signing);
     return [this.#signing, ...others];
   }
 
-  /** An old key is still accepted, or signs. */
+  /** Whether a rotation is in progress: an old key still signs or is still accepted. */
   get isChanging(): boolean {
     return this.#signing !== this.#keys[0] || this.#old.length > 0;
   }
@@ -57,7 +57,7 @@ export class KeyRotation {
     return this.keys.map((key) => this.#print(key));
   }
 
-  /** Nodes that do not accept the new first key yet, so that the old one signs. */
+  /** The nodes that do not accept the new signing key yet. The old key signs until they do. */
   get keyless(): readonly NodeName[] {
     return this.#keyless;
   }
@@ -72,7 +72,7 @@ export class KeyRotation {
     this.#signing = same ?? before[0];
   }
 
-  /** Goes a step further where that is safe. @returns the events; null: nothing has changed. */
+  /** Advances the rotation if that is safe. @returns the events, or null if nothing has changed. */
   settle(said: SaidKeys, deadtime: Millis, now: Instant): readonly Event[] | null {
     const first = this.#keys[0];
     if (this.#signing !== first) {
@@ -86,7 +86,7 @@ export class KeyRotation {
     const prints = this.#keys.map((key) => this.#print(key));
     const areTurned = said.every(([, keys]) => keys !== null && prints.includes(keys[0] ?? ""));
     this.#turnedAt = areTurned ? this.#turnedAt ?? now : null;
-    // Messages that were signed with an old key may still be on their way.
+    // Messages that were signed with an old key may still be in flight.
     if (this.#turnedAt === null || since(this.#turnedAt, now) < deadtime) return null;
     this.#turnedAt = null;
     this.#old = [];

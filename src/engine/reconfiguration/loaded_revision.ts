@@ -1,4 +1,7 @@
-/** The revision that this node has loaded. A file from a reload or a restart becomes one too. */
+/**
+ * Tracks the revision that this node has loaded. A file that is loaded by a reload or a restart
+ * also becomes a revision.
+ */
 import * as v from "valibot";
 import { hashOfText } from "../../config/mod.ts";
 import { type Instant, NAME, type Read, REVISION, type Revision, WHOLE } from "../../model/mod.ts";
@@ -8,7 +11,7 @@ import type { Replica } from "./replica.ts";
 export const SAVED_REVISION = v.object({
   revision: REVISION,
   hash: NAME,
-  /** While the revision is uncommitted: the hashes of the files before it, oldest first. */
+  /** The hashes of the files that preceded an uncommitted revision, oldest first. */
   earlier: v.array(NAME),
   /** The last committed entry that this node has loaded. */
   passed: v.nullable(ANCESTOR),
@@ -19,12 +22,15 @@ export const SAVED_REVISION = v.object({
 });
 export interface SavedRevision extends Read<typeof SAVED_REVISION> {}
 
-/** The number of ancestors of each kind that a returning node's file is compared with. */
+/**
+ * The number of committed revisions, and of reloaded files, that are remembered to recognize the
+ * file of a returning node.
+ */
 export const ANCESTORS_KEPT = 32;
 
 export class LoadedRevision {
   saved: SavedRevision;
-  /** Whether this daemon found the file at its start, and has loaded no other file from disk since. */
+  /** Whether the loaded file is still the one that this daemon found at its start. */
   isFromStart = true;
 
   constructor(
@@ -67,7 +73,9 @@ export class LoadedRevision {
     this.#activate({ revision, hash, earlier: [], passed, discarded });
   }
 
-  /** Records that this node had the entry's text, and has loaded another file since. */
+  /**
+   * Records that this node once loaded the entry's text, although it has loaded another file since.
+   */
   pass(entry: Entry): void {
     this.saved = { ...this.saved, passed: this.ancestorOf(entry) };
   }
@@ -78,7 +86,10 @@ export class LoadedRevision {
     this.#load(text, "reload", now);
   }
 
-  /** Nodes that load the same file share one revision. */
+  /**
+   * Creates a revision for a file from disk. If another node has already loaded the same file, its
+   * revision is reused.
+   */
   #load(text: string, what: string, now: Instant): void {
     const before = this.saved;
     const hash = hashOfText(text);
@@ -98,7 +109,10 @@ export class LoadedRevision {
     return { id: entry.id, number: entry.revision.number, hash };
   }
 
-  /** An older hb drops the saved revision but keeps the settings, which show what was installed. */
+  /**
+   * Builds the initial state. An older hb drops the saved revision but keeps the settings, so the
+   * installed revision is recovered from them.
+   */
   #initial(now: Instant): SavedRevision {
     const { settings, parts: { self } } = this.replica;
     const [head, own] = [COMMITTED.read(settings), installOf(self).read(settings)];

@@ -21,7 +21,10 @@ import type { Replica } from "./replica.ts";
 type Ancestry = Pick<Content, "ancestors" | "completeFrom" | "reloaded">;
 export type NewContent = Omit<Content, keyof Ancestry>;
 
-/** Returns null if the settings have no room for the entry. */
+/**
+ * Builds an entry and its ballot. Returns null if the entry would exceed the size limit of the
+ * settings.
+ */
 export function draftEntry(
   replica: Replica,
   loaded: LoadedRevision,
@@ -31,7 +34,7 @@ export function draftEntry(
 ): { readonly ballot: Stamp; readonly entry: Entry } | null {
   const { settings, parts: { change } } = replica;
   const sealed = sealContent({ ...content, ...ancestryOf(replica, loaded) }, change.keys);
-  // The proposal and the accepted entry each have a copy.
+  // The settings store the entry twice: in the proposal and in the accepted register.
   if (jsonBytes(settings) + 2.2 * sealed.length > SETTINGS_BYTES) return null;
   const ballot = replica.nextStamp(PROPOSAL, now);
   return {
@@ -40,7 +43,7 @@ export function draftEntry(
   };
 }
 
-/** The files that the successor of this node's loaded revision may replace. */
+/** Lists the earlier files that the new entry may overwrite on other nodes. */
 function ancestryOf(replica: Replica, loaded: LoadedRevision): Ancestry {
   const { earlier, hash, passed } = loaded.saved;
   const head = COMMITTED.read(replica.settings);

@@ -32,7 +32,10 @@ export const CONCURRENT = "another configuration change was made at the same tim
 export type NodeVote = Vote & { readonly node: NodeName };
 
 export interface RoundResult {
-  /** unknown: the entry was accepted, and a later round decides. validated: see `checkOnly`. */
+  /**
+   * "unknown" means that the entry was accepted and a later round decides. "validated" ends a
+   * `checkOnly` round.
+   */
   readonly state: "committed" | "validated" | "refused" | "conflict" | "unknown";
   readonly why: string;
   readonly votes: readonly NodeVote[];
@@ -40,7 +43,9 @@ export interface RoundResult {
 
 export interface Round {
   readonly ballot: Stamp;
-  /** Null: the round completes the entry that an earlier round left undecided. */
+  /**
+   * The proposed entry. Null if the round completes an entry that an earlier round left undecided.
+   */
   readonly entry: Entry | null;
   /** Ends the round as soon as all nodes have validated the entry. */
   readonly checkOnly?: boolean;

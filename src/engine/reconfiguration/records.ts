@@ -30,7 +30,10 @@ export interface Entry extends Read<typeof ENTRY> {}
 
 export const ANCESTOR = v.object({ id: NAME, number: WHOLE, hash: NAME });
 
-/** Hashes are encrypted with the text, because they would allow guessing its passwords. */
+/**
+ * The encrypted part of an entry. It includes the file hashes, because plain hashes would allow
+ * guessing the files' passwords.
+ */
 const CONTENT = v.object({
   text: v.string(),
   /** Hashes of the files that an online node may have. Null allows any file (`--force`). */
@@ -49,14 +52,19 @@ const CONTENT = v.object({
 });
 export interface Content extends Read<typeof CONTENT> {}
 
-/** Stamped with the ballot. `entry` is null if the round only completes the accepted entry. */
+/**
+ * The current proposal, stamped with its ballot. `entry` is null if the round only completes the
+ * accepted entry.
+ */
 export const PROPOSAL = new Register(
   "proposal",
   v.object({ node: named<NodeName>(), entry: v.nullable(ENTRY) }),
 );
-/** Stamped with the ballot. */
+/** The accepted entry, stamped with its ballot. */
 export const ACCEPTED = new Register<Entry>("accepted", ENTRY);
-/** Stamped with the revision number and the id, which also decides between forks. */
+/**
+ * The committed entry, stamped with its revision number and id. The id breaks ties between forks.
+ */
 export const COMMITTED = new Register<Entry>("committed", ENTRY);
 
 const VOTE = v.object({
@@ -71,7 +79,7 @@ export interface Vote extends Read<typeof VOTE> {}
 const INSTALL = v.object({
   id: NAME,
   number: WHOLE,
-  /** replaced: the node has loaded another file since. */
+  /** "replaced" means that the node has since loaded another file. */
   state: v.picklist(["installed", "replaced", "failed"]),
   why: v.string(),
 });
@@ -81,7 +89,7 @@ const LOADED = v.object({
   revision: REVISION,
   /** The digest of the text under the current key. The revision's own digest may use a retired key. */
   digest: NAME,
-  /** The revision is uncommitted, and the node may propose it. */
+  /** True if the revision is uncommitted and the node may propose it. */
   mayPropose: v.boolean(),
 });
 export interface Loaded extends Read<typeof LOADED> {}
@@ -98,7 +106,7 @@ function perNode<Value>(
   };
 }
 
-/** Only the node itself writes these three. */
+/** The per-node registers. Each node writes only its own. */
 export const voteOf = perNode<Vote>("vote", VOTE);
 export const installOf = perNode<Install>("install", INSTALL);
 export const loadedOf = perNode<Loaded>("loaded", LOADED);
@@ -113,7 +121,10 @@ export const ballotName = ({ counter, by }: Stamp): string => `${counter} ${by}`
 export const committedId = (settings: Settings): string | null =>
   COMMITTED.read(settings)?.id ?? null;
 
-/** An accepted entry that a quorum may have chosen. No other entry may take its place. */
+/**
+ * Returns the accepted entry that a quorum may have chosen, or null. No other entry may take its
+ * place.
+ */
 export function undecidedEntry(settings: Settings): Entry | null {
   const entry = ACCEPTED.read(settings);
   return entry !== null && entry.after === committedId(settings) ? entry : null;

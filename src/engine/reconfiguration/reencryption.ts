@@ -6,7 +6,10 @@ import { COMMITTED, type Content, type Entry, sealContent, stampOf } from "./rec
 import type { Replica } from "./replica.ts";
 
 export class Reencryption {
-  /** The entry and keys of the last check. One check each keeps nodes from overwriting in turns. */
+  /**
+   * The entry and keys that were last checked. Each combination is checked only once, so that nodes
+   * do not keep overwriting each other.
+   */
   #checked = "";
 
   constructor(private readonly replica: Replica, private readonly loaded: LoadedRevision) {}
@@ -25,7 +28,10 @@ export class Reencryption {
     this.replica.update(COMMITTED.write(settings, renewed, stampOf(stamp.counter, `${stamp.by}!`)));
   }
 
-  /** After a restart with new keys, this node's file provides the text but not the ancestors. */
+  /**
+   * Rebuilds the content from this node's file after a restart with new keys. The list of ancestors
+   * is lost.
+   */
   #rebuild({ id, revision: { number: completeFrom } }: Entry): Content | null {
     const { text, saved: { hash, passed } } = this.loaded;
     return passed?.id === id && passed.hash === hash

@@ -6,7 +6,7 @@ import * as v from "valibot";
 import { MAX_TEXT, mergeSettings, type Settings, type Stamp } from "../../model/mod.ts";
 
 export class Register<Value> {
-  /** Parsed values by their first setting, which changes with every write. */
+  /** A cache of parsed values, keyed by their first setting, which changes with every write. */
   readonly #parsed = new WeakMap<object, Value | null>();
 
   constructor(

@@ -12,7 +12,10 @@ import type { Proposer, RoundResult } from "./proposer.ts";
 import { COMMITTED, type Loaded, loadedOf, publicDigest, undecidedEntry } from "./records.ts";
 import type { Replica } from "./replica.ts";
 
-/** Each round sends the whole text, and a full disk can refuse it for days. */
+/**
+ * Retries are slow, because each round sends the whole text and a full disk can cause refusals for
+ * days.
+ */
 const RETRY_AFTER_REFUSAL: Millis = 30_000;
 const RETRY_AFTER_CONFLICT: Millis = 1000;
 
@@ -20,7 +23,10 @@ const TOO_LARGE = "the file is too large to distribute (the limit is about 64 Ki
 
 export class ReloadCommit {
   #digest = { of: "", value: "" };
-  /** The last round. Another file or another set of online nodes is tried without delay. */
+  /**
+   * The last round. The back-off applies only while the file and the set of online nodes are
+   * unchanged.
+   */
   #attempt: { readonly of: string; readonly at: Instant; readonly result: RoundResult } | null =
     null;
 
@@ -66,7 +72,10 @@ export class ReloadCommit {
     return `${why}. To keep the file, run: hb apply FILE --force`;
   }
 
-  /** An offline node may have the only copy of the file that a restored backup has replaced. */
+  /**
+   * Whether the file may be a restored backup. It must not be committed then, because an offline
+   * node may have the only copy of the newer file.
+   */
   #mayBeRestored(): boolean {
     const { replica, loaded: { isFromStart, saved: { hash, earlier } } } = this;
     const { settings, onlinePeers, parts: { membership } } = replica;
@@ -83,7 +92,7 @@ export class ReloadCommit {
 
   #propose(now: Instant): void {
     const { replica, loaded, loaded: { text, saved } } = this;
-    // No node's revision number may go back.
+    // The highest number is used, so that no node's revision number decreases.
     const latest = this.#online.flatMap((node) => this.#recordOf(node)?.revision ?? [])
       .reduce((one, other) => other.number > one.number ? other : one, saved.revision);
     const number = Math.max(latest.number, (saved.passed?.number ?? 0) + 1);
@@ -95,7 +104,7 @@ export class ReloadCommit {
     else this.proposer.begin({ ...draft, onEnd }, now);
   }
 
-  /** Sorted, so that all nodes choose the same proposer. */
+  /** The online nodes, sorted so that all nodes choose the same proposer. */
   get #online(): readonly NodeName[] {
     return [this.replica.parts.self, ...this.replica.onlinePeers].toSorted();
   }
@@ -112,7 +121,10 @@ export class ReloadCommit {
     return loadedOf(node).read(this.replica.settings);
   }
 
-  /** Cached, because it compresses and encrypts the text. */
+  /**
+   * Returns the digest of the loaded text. It is cached, because computing it compresses and
+   * encrypts the text.
+   */
   #currentDigest(): string {
     const { change } = this.replica.parts;
     const of = `${this.loaded.saved.hash} ${change.toTell.keys}`;

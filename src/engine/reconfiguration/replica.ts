@@ -1,4 +1,7 @@
-/** This node's copy of the transaction records, and the cluster state that all roles read. */
+/**
+ * This node's copy of the transaction records, and the cluster state that the proposer, acceptor
+ * and installer read.
+ */
 import type { Leadership } from "../coordinator/mod.ts";
 import { lastHeartbeat, type Membership } from "../membership/mod.ts";
 import {
@@ -75,7 +78,10 @@ export class Replica {
     return content?.ok ? content.value : null;
   }
 
-  /** A stamp above the register's. The generation keeps it unique if a crash loses a write. */
+  /**
+   * Returns a stamp higher than the register's. The generation keeps it unique if a crash loses a
+   * write.
+   */
   nextStamp(register: Register<unknown>, now: Instant): Stamp {
     const { self, generation, wall } = this.parts;
     const above = (register.stamp(this.settings)?.counter ?? 0) + 1;

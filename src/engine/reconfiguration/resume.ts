@@ -3,33 +3,37 @@ import { digestOfTerms, problemOf } from "../../config/mod.ts";
 import type { ClusterConfig } from "../../model/mod.ts";
 
 export interface ResumedConfig {
-  /** The configuration in force in the last life; without a last life, the file's. */
+  /** The configuration that was active before the restart, or the file's if none was saved. */
   readonly config: ClusterConfig;
-  /** The number of its terms; see `AdvertisedQuorumConfig`. */
+  /** The sequence number of the quorum configuration; see `AdvertisedQuorumConfig`. */
   readonly number: number;
-  /** The next configuration, as `resumeConfig` finds it; null: there is none. */
+  /** The pending configuration. Null if there is none. */
   readonly next: {
     readonly config: ClusterConfig;
-    /** A majority is needed by each of both. */
+    /** True if quorum requires a majority under both configurations (joint consensus). */
     readonly joint: boolean;
-    /** The file's configuration, where that is a third one; null: it is not. */
+    /**
+     * The file's configuration if its quorum configuration differs from the pending one; otherwise
+     * null.
+     */
     readonly after: ClusterConfig | null;
   } | null;
 }
 
-/** The configuration as the last `config` effect had it written. */
+/** The configuration state that the last `config` effect saved. */
 export interface KeptConfig {
   readonly inForce: ClusterConfig;
-  /** The number of its terms; see `AdvertisedQuorumConfig`. */
+  /** The sequence number of the quorum configuration; see `AdvertisedQuorumConfig`. */
   readonly number: number;
-  /** A majority is needed by each of both; null: there is no next one. */
+  /** The pending configuration if the node was in the joint state; otherwise null. */
   readonly next: ClusterConfig | null;
 }
 
 /**
- * The configuration with which a new life begins. Where the file has other terms than the last life, the last
- * life's stays in force and the file's is next, as after a reload. A change that a running cluster cannot
- * make is taken at once, for then all hosts had to be stopped.
+ * Returns the configuration with which a daemon starts. If the file's quorum configuration differs
+ * from the saved one, the saved one stays active and the file's becomes pending, as after a reload.
+ * A change that a running cluster cannot make applies immediately, because it requires stopping all
+ * hosts first.
  */
 export function resumeConfig(
   file: ClusterConfig,

@@ -33,7 +33,7 @@ import { type DistributedFileView, TwoStepRequests } from "./two_step_requests.t
 
 export type FileRequest =
   | { readonly kind: "changeConfig" } & ChangeRequest
-  /** See `two_step_requests.ts`. */
+  /** The two-step form, which validates first and applies later; see `two_step_requests.ts`. */
   | { readonly kind: "giveFile"; readonly text: string }
   | { readonly kind: "applyFile"; readonly text: string };
 
@@ -95,13 +95,19 @@ export class Transactions {
     return this.#loaded.saved;
   }
 
-  /** True if this node knows of a later revision, without which it must not plan. */
+  /**
+   * True if this node knows of a later revision. It must not plan until it has installed that
+   * revision.
+   */
   get isBehind(): boolean {
     const { due, problem } = this.#installer;
     return due !== null && (problem === null || !this.#equalsActive(due));
   }
 
-  /** An ordinary transaction leaves a node behind for a moment, which must not cause an election. */
+  /**
+   * Whether this node has been behind for `deadtime`, or cannot install the revision. An ordinary
+   * transaction leaves it behind only briefly, which must not cause an election.
+   */
   staysBehind(now: Instant): boolean {
     this.#behindSince = this.isBehind ? this.#behindSince ?? now : null;
     if (this.#behindSince === null) return false;
@@ -119,7 +125,10 @@ export class Transactions {
     return config !== null && sameDigest(digests.ofConfig(config), configDigest);
   }
 
-  /** Whether the loaded revision removes a lost majority, whose agreement cannot be awaited. */
+  /**
+   * Whether the loaded revision was applied with `--without-quorum` to remove permanently lost
+   * nodes. Its activation cannot wait for their agreement.
+   */
   get overridesQuorum(): boolean {
     const head = COMMITTED.read(this.#replica.settings);
     const { passed, revision } = this.saved;
@@ -163,7 +172,10 @@ export class Transactions {
     this.#tasks.finish(result, now);
   }
 
-  /** Repeats until nothing changes, because each role reads the records that the others write. */
+  /**
+   * Runs all roles until nothing changes, because each role reads the records that the others
+   * write.
+   */
   settle(written: Written | null, now: Instant): readonly TransactionEffect[] {
     for (let before = null; before !== this.#replica.settings;) {
       before = this.#replica.settings;

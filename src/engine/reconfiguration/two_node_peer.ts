@@ -17,7 +17,7 @@ export const describeTwoNodePeer = (peer: NodeName): string =>
   `alone if it boots in a network partition. Start hb on ${peer} while it can reach the cluster`;
 
 export class TwoNodePeer {
-  /** The other node, while the active configuration has two votes. */
+  /** The other node if the active configuration has two votes; otherwise null. */
   #peer: NodeName | null;
 
   constructor(private readonly replica: Replica) {

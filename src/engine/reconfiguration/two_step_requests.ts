@@ -1,6 +1,7 @@
 /**
- * The routes give-file and apply-file, on top of transactions. The first step only validates, so a
- * client that never sends the second one blocks nothing. The second uses the first one's base.
+ * Implements the routes give-file and apply-file on top of transactions. The first step only
+ * validates, so a client that never sends the second step blocks nothing. The second step uses the
+ * base revision of the first.
  */
 import type { Instant, NodeName } from "../../model/mod.ts";
 import type { ChangeRequest, ChangeRequests } from "./change_requests.ts";
@@ -11,7 +12,10 @@ import type { Replica } from "./replica.ts";
 
 export interface DistributedFileView {
   readonly digest: string;
-  /** can: the node has validated the file. has: it has installed it. */
+  /**
+   * Each node's result: "can" if it has validated the file, "cannot" if that failed, and "has" if
+   * it has installed the file.
+   */
   readonly verdicts: readonly {
     readonly node: NodeName;
     readonly word: "can" | "cannot" | "has";
@@ -22,7 +26,10 @@ export interface DistributedFileView {
 
 const REQUEST = { id: "give-file", what: "apply", login: null, force: false, withoutQuorum: false };
 
-/** A client polls for its verdicts, so other changes do not replace them for this long. */
+/**
+ * A request's verdicts stay visible for this long despite other changes, because the client polls
+ * for them.
+ */
 const SHOWN_FOR = 60_000;
 
 export class TwoStepRequests {

@@ -1,4 +1,4 @@
-/** Resources and a host for the tests of agents. */
+/** Test fixtures for agents: a host, resources and operations. */
 import {
   type AgentAction,
   nodeName,
@@ -19,7 +19,7 @@ export const HOST: AgentHost = {
   socket: "/run/hb/hb.sock",
 };
 
-/** A resource with the agent written as in cluster.toml. */
+/** Builds a resource. `agent` uses the syntax of cluster.toml. */
 export function resource(
   agent: string,
   params: Readonly<Record<string, string>> = {},

@@ -1,4 +1,4 @@
-/** What changes while it runs: definitions that can be reloaded, and the place, by live migration. */
+/** Changes to a running resource: reloads and live migration. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import {
@@ -15,7 +15,7 @@ import { dummy, ERROR, ExecutorRig, NOT_RUNNING, OK } from "./executor_rig.ts";
 const VM = dummy("vm");
 const changed = (params: Record<string, string>) => dummy("vm", { params });
 
-Deno.test("a change of what can be reloaded says where a reload leads; any other does not", () => {
+Deno.test("the report has `reloadsTo` only if every changed parameter is reloadable", () => {
   const rig = ExecutorRig.busy(VM).configure(changed({ reloadable: "1" }));
   assertEquals(rig.of("vm").definition, '["vm",{}]');
   assertEquals(rig.of("vm").reloadsTo, '["vm",{"reloadable":"1"}]');
@@ -23,7 +23,7 @@ Deno.test("a change of what can be reloaded says where a reload leads; any other
   assertEquals(rig.of("vm").reloadsTo, null);
 });
 
-Deno.test("a reload makes it what is configured, without a restart", () => {
+Deno.test("a reload applies the new parameters without a restart, and a failed reload is not counted", () => {
   const rig = ExecutorRig.busy(VM).configure(changed({ reloadable: "1" }));
   rig.order("vm", "reload");
   const [operation] = rig.running.values();
@@ -37,7 +37,7 @@ Deno.test("a reload makes it what is configured, without a restart", () => {
   assertEquals([rig.state("vm"), rig.of("vm").failcount], ["failed", 0]);
 });
 
-Deno.test("agents say what they can reload: by OCF 1.1, or by the custom before that", () => {
+Deno.test("reloadable parameters come from `reloadable` for reload-agent, and from `unique` for reload", () => {
   const agent = (action: string) => {
     const parsed = parseMetadata(`<resource-agent name="x"><parameters>
       <parameter name="a" unique="1" reloadable="1"/><parameter name="b" unique="0"/>
@@ -52,7 +52,7 @@ Deno.test("agents say what they can reload: by OCF 1.1, or by the custom before 
   assertEquals(agent("start"), null);
 });
 
-Deno.test("another agent is never a reload away", () => {
+Deno.test("a change of agent is never reloadable", () => {
   const agents = new Map([
     ["lsb:x", {
       timeouts: {},
@@ -63,7 +63,7 @@ Deno.test("another agent is never a reload away", () => {
   assertEquals(isReloadable(resource("lsb:y"), resource("lsb:x"), agents), false);
 });
 
-Deno.test("a live migration is told at both ends until it is over", () => {
+Deno.test("the source and the target both report a live migration until it completes", () => {
   const source = ExecutorRig.busy(VM);
   const meta = { migrate_source: "n1", migrate_target: "n2" };
   source.order("vm", "migrate_to", undefined, 1, meta).end(OK).tick(99_999);
@@ -79,7 +79,7 @@ Deno.test("a live migration is told at both ends until it is over", () => {
   assertEquals(target.begun, ["migrate_from vm", "monitor vm"]);
 });
 
-Deno.test("a migration that fails has failed at its end, and counts nothing", () => {
+Deno.test("a failed migrate_from fails the resource on the target without increasing the fail count", () => {
   const meta = { migrate_source: "n1", migrate_target: "n2" };
   const rig = ExecutorRig.idle(VM).order("vm", "migrate_from", undefined, 1, meta).end(NOT_RUNNING);
   assertEquals([rig.state("vm"), rig.of("vm").failcount], ["failed", 0]);
@@ -87,7 +87,7 @@ Deno.test("a migration that fails has failed at its end, and counts nothing", ()
   assertEquals(rig.order("vm", "stop").end(OK).of("vm").migration, null);
 });
 
-Deno.test("a monitor that is switched off never runs, one with a delay starts late", () => {
+Deno.test("a disabled monitor never runs, and a start delay postpones the first monitor", () => {
   const monitors = [
     { interval: 1000, depth: 0, role: null, enabled: false },
     { interval: 2000, depth: 10, role: null, startDelay: 5000 },
@@ -97,7 +97,7 @@ Deno.test("a monitor that is switched off never runs, one with a delay starts la
   assertEquals(rig.tick(7000).begun, ["monitor10 vm"]);
 });
 
-Deno.test("each instance of a unique clone is one of its own, others share a name", () => {
+Deno.test("instances of a unique clone get numbered ids, and those of an anonymous clone share one id", () => {
   const config = clusterConfig({ nodes: 3, groups: ["g: a b"], alone: ["c"] });
   const clone = (of: string, globallyUnique: boolean) => ({
     name: unitName(`${of}-clone`),

@@ -1,4 +1,4 @@
-/** What the end of each operation makes of a resource: states, failures, expiry, clean-up. */
+/** The effect of operation results on a resource: states, fail counts, expiry and cleanup. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { INFINITY, instant } from "../../../../src/model/mod.ts";
@@ -7,19 +7,19 @@ import { dummy, ERROR, ExecutorRig, NOT_INSTALLED, NOT_RUNNING, OK } from "./exe
 const A = dummy("a");
 const judged = (rig: ExecutorRig) => [rig.state("a"), rig.of("a").failcount];
 
-Deno.test("a probe that finds it running adopts it, one that finds it stopped is no failure", () => {
+Deno.test("a probe adopts a running resource, and does not count a stopped one as a failure", () => {
   assertEquals(judged(new ExecutorRig([A]).tick().end(NOT_RUNNING)), ["stopped", 0]);
   const rig = new ExecutorRig([A]).tick().end(OK);
   assertEquals([...judged(rig), ...rig.kinds()], ["started", 0, "adopted"]);
 });
 
-Deno.test("a probe that finds it broken is a failure to be mended by a restart", () => {
+Deno.test("a probe error fails the resource and counts one failure", () => {
   assertEquals(judged(new ExecutorRig([A]).tick().end(ERROR)), ["failed", 1]);
 });
 
 const LACKING = { kind: "notSpawned", why: "Too many open files", transient: true } as const;
 
-Deno.test("what the host could not look at is as it was; that is told once, and looked at again", () => {
+Deno.test("a monitor that cannot be spawned keeps the state, emits one event and runs again", () => {
   const rig = ExecutorRig.busy(A);
   for (const now of [10_000, 20_000, 30_000]) rig.tick(now).end(LACKING);
   assertEquals([...judged(rig), ...rig.kinds()], ["started", 0, "notLooked"]);
@@ -29,51 +29,51 @@ Deno.test("what the host could not look at is as it was; that is told once, and 
   assertEquals(judged(rig.tick(60_000).end(NOT_RUNNING)), ["failed", 1]);
 });
 
-Deno.test("a failure that was counted is not counted again because nobody could look in between", () => {
+Deno.test("a repeated monitor failure emits no new event if a monitor in between could not be spawned", () => {
   const rig = ExecutorRig.busy(dummy("a", { onFail: { monitor: "ignore" } }));
   rig.tick(10_000).end(ERROR).tick(20_000).end(LACKING).clear().tick(30_000).end(ERROR);
   assertEquals([rig.begun, rig.kinds()], [["monitor a"], []]);
 });
 
-Deno.test("a probe that could not be made leaves it unknown, and is made again", () => {
+Deno.test("a probe that cannot be spawned leaves the state unknown and is retried", () => {
   const rig = new ExecutorRig([A]).tick().end(LACKING);
   assertEquals(judged(rig), ["unknown", 0]);
   assertEquals(rig.tick().begun, ["probe a", "probe a"]);
   assertEquals(judged(rig.end(OK)), ["started", 0]);
 });
 
-Deno.test("a start that the host could not begin in all its time leaves it stopped, and counts one", () => {
+Deno.test("a start that cannot be spawned leaves the resource stopped and counts one failure", () => {
   const rig = ExecutorRig.idle(A).order("a", "start").end(LACKING);
   assertEquals([...judged(rig), ...rig.kinds()], ["stopped", 1, "operation", "failures"]);
   assertEquals(judged(rig.order("a", "start").end(OK)), ["started", 1]);
 });
 
-Deno.test("a stop that could not be begun in all its time has not stopped it", () => {
+Deno.test("a stop that cannot be spawned is a failed stop", () => {
   assertEquals(judged(ExecutorRig.busy(A).order("a", "stop").end(LACKING)), [
     "stopFailed",
     INFINITY,
   ]);
 });
 
-Deno.test("where the software is missing it is stopped, and forbidden before anyone needs it", () => {
+Deno.test("a probe that returns 'not installed' marks the resource stopped and bans the node", () => {
   assertEquals(judged(new ExecutorRig([A]).tick().end(NOT_INSTALLED)), ["stopped", INFINITY]);
 });
 
 const BROKEN = { kind: "notSpawned", why: "/a is not executable", forbidden: true } as const;
 
-Deno.test("an agent that cannot be executed forbids its node, and has nothing to stop there", () => {
+Deno.test("an agent that is not executable bans the node, and its stop succeeds if nothing was started", () => {
   const rig = new ExecutorRig([A]).tick().end(BROKEN);
   assertEquals(judged(rig), ["stopped", INFINITY]);
   assertEquals(judged(rig.order("a", "stop").end(BROKEN)), ["stopped", INFINITY]);
   assertEquals(judged(ExecutorRig.idle(A).order("a", "start").end(BROKEN)), ["stopped", INFINITY]);
 });
 
-Deno.test("what runs goes on when its agent cannot be executed any more, and that is shown", () => {
+Deno.test("a running resource stays started, with a remark, if its agent is no longer executable", () => {
   const rig = ExecutorRig.busy(A).tick(10_000).end(BROKEN).tick(20_000).end(BROKEN);
   assertEquals([...judged(rig), ...rig.kinds()], ["started", 0, "notLooked"]);
   assertEquals(rig.of("a").remark, "cannot be monitored: /a is not executable");
   const next = new ExecutorRig([A], rig.executor.saved()).tick().end(BROKEN);
-  assertEquals(judged(next), ["started", 0], "a next life takes it for what it was");
+  assertEquals(judged(next), ["started", 0], "a restarted daemon keeps the state");
   assertEquals([judged(next.tick(10_000).end(OK)), next.of("a").remark], [["started", 0], null]);
   assertEquals(judged(rig.order("a", "stop").end(BROKEN)), ["stopFailed", INFINITY]);
   rig.executor.cleanUp(A.id);
@@ -84,7 +84,7 @@ Deno.test("what runs goes on when its agent cannot be executed any more, and tha
   );
 });
 
-Deno.test("a systemd that does not answer says nothing of its units", () => {
+Deno.test("a probe or monitor keeps the unit's state if systemd does not respond", () => {
   const unit = dummy("a", { agent: { class: "systemd", type: "a" } });
   const output = "Responding=no\nsystemd is not responding: Failed to connect to bus\n";
   const silent = { kind: "timedOut", after: 20_000, output } as const;
@@ -94,25 +94,25 @@ Deno.test("a systemd that does not answer says nothing of its units", () => {
   assertEquals(judged(ExecutorRig.busy(unit).tick(10_000).end(coming)), ["failed", 1]);
 });
 
-Deno.test("each failed monitor counts one", () => {
+Deno.test("each failed monitor increases the fail count by one", () => {
   const rig = ExecutorRig.busy(A).tick(10_000).end(NOT_RUNNING);
   assertEquals([...judged(rig), ...rig.kinds()], ["failed", 1, "operation", "failures"]);
   rig.order("a", "stop").end(OK).order("a", "start").end(OK).tick(20_000).end(ERROR);
   assertEquals(judged(rig), ["failed", 2]);
 });
 
-Deno.test("what has failed is monitored no more", () => {
+Deno.test("a failed resource is no longer monitored", () => {
   const rig = ExecutorRig.busy(A).tick(10_000).end(NOT_RUNNING).clear().tick(90_000);
   assertEquals(rig.begun, []);
 });
 
-Deno.test("a start that fails, or does not end, forbids the node", () => {
+Deno.test("a start that fails or times out bans the node", () => {
   assertEquals(judged(ExecutorRig.idle(A).order("a", "start").end(ERROR)), ["failed", INFINITY]);
   const slow = { kind: "timedOut", after: 20_000, output: "" } as const;
   assertEquals(judged(ExecutorRig.idle(A).order("a", "start").end(slow)), ["failed", INFINITY]);
 });
 
-Deno.test("a stop that fails leaves it stuck until somebody has looked", () => {
+Deno.test("a failed stop blocks the resource until a cleanup", () => {
   const rig = ExecutorRig.busy(A).order("a", "stop").end(ERROR).clear();
   assertEquals(judged(rig), ["stopFailed", INFINITY]);
   rig.tick(999_999);
@@ -123,11 +123,11 @@ Deno.test("a stop that fails leaves it stuck until somebody has looked", () => {
   assertEquals(judged(rig.end(NOT_RUNNING)), ["stopped", 0]);
 });
 
-Deno.test("a stop of what has stopped already is a good stop", () => {
+Deno.test("a stop that returns 'not running' succeeds", () => {
   assertEquals(judged(ExecutorRig.busy(A).order("a", "stop").end(NOT_RUNNING)), ["stopped", 0]);
 });
 
-Deno.test("failures are forgotten failure_timeout after the last of them", () => {
+Deno.test("failures expire failure_timeout after the last failure", () => {
   const timed = dummy("a", { failureTimeout: 60_000 });
   const rig = ExecutorRig.busy(timed).tick(10_000).end(NOT_RUNNING);
   rig.order("a", "stop").end(OK).order("a", "start").end(OK).tick(20_000).end(ERROR);
@@ -137,7 +137,7 @@ Deno.test("failures are forgotten failure_timeout after the last of them", () =>
   assertEquals(rig.events.at(-1), { kind: "failuresForgotten", resource: A.id, why: "expired" });
 });
 
-Deno.test("a clean-up forgets failures and looks again; what runs well it leaves alone", () => {
+Deno.test("a cleanup clears failures and probes again, but does nothing to a healthy resource", () => {
   const rig = ExecutorRig.idle(A).order("a", "start").end(ERROR).clear();
   rig.executor.cleanUp(A.id);
   assertEquals(judged(rig.tick()), ["unknown", 0]);
@@ -147,7 +147,7 @@ Deno.test("a clean-up forgets failures and looks again; what runs well it leaves
   assertEquals([...well.tick().begun, well.state("a"), ...well.kinds()], ["started"]);
 });
 
-Deno.test("a daemon that comes back adopts what it left, with its failures and its start", () => {
+Deno.test("a restarted daemon adopts a running resource with its failures, definition and start time", () => {
   const changed = dummy("a", { params: { x: "1" } });
   const first = ExecutorRig.busy(dummy("a", { migrationThreshold: 3 }));
   first.tick(10_000).end(ERROR).order("a", "stop").end(OK).order("a", "start").end(OK);
@@ -159,13 +159,13 @@ Deno.test("a daemon that comes back adopts what it left, with its failures and i
   assertEquals(second.of("a").lastFailure?.meaning, "error");
 });
 
-Deno.test("a daemon that comes back finds what died while it was away", () => {
+Deno.test("a restarted daemon reports a resource that died in the meantime as stopped", () => {
   const second = new ExecutorRig([A], ExecutorRig.busy(A).executor.saved()).tick().end(NOT_RUNNING);
   assertEquals([...judged(second), second.of("a").definition], ["stopped", 0, null]);
   assertEquals(second.executor.saved(), {});
 });
 
-Deno.test("a daemon whose configuration has lost a resource still stops it as it was started", () => {
+Deno.test("a restarted daemon adopts and stops a resource that was removed from the configuration", () => {
   const first = ExecutorRig.busy(A);
   const second = new ExecutorRig([], first.executor.saved()).tick().end(OK);
   assertEquals(judged(second), ["started", 0]);
@@ -173,7 +173,7 @@ Deno.test("a daemon whose configuration has lost a resource still stops it as it
   assertEquals(second.executor.changesSince(0, instant(0)), { resources: {}, gone: [A.id] });
 });
 
-Deno.test("a start in progress is saved before its agent runs, so that a killed daemon knows of it", () => {
+Deno.test("a start is saved before its agent runs, so that it is known after a daemon crash", () => {
   const rig = ExecutorRig.idle(A);
   const before = rig.executor.savedVersion;
   rig.order("a", "start");
@@ -181,7 +181,7 @@ Deno.test("a start in progress is saved before its agent runs, so that a killed 
   assertEquals(rig.executor.saved()[A.id]?.running, A);
 });
 
-Deno.test("an address that another host answers for is remarked until it does so no more", () => {
+Deno.test("the report shows a duplicate IP address until the conflict ends or the resource stops", () => {
   const answered = { kind: "addressAnswered", address: "10.0.0.1", mac: "aa:bb" } as const;
   const taken = { kind: "exited", status: 0, output: "", notes: [answered] } as const;
   const rig = ExecutorRig.idle(A).order("a", "start").end(taken);

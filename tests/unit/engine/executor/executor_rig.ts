@@ -1,4 +1,7 @@
-/** An executor with somebody who runs its agents: operations begun, ended by the test. */
+/**
+ * A test harness for the executor. It records the operations that begin, and the test supplies
+ * their results.
+ */
 import {
   type AgentAction,
   type Epoch,
@@ -32,7 +35,7 @@ export const ERROR = exited(1);
 export const NOT_RUNNING = exited(7);
 export const NOT_INSTALLED = exited(5);
 
-/** A Dummy, with a monitor every 10 s unless told otherwise. */
+/** Builds an ocf:heartbeat:Dummy resource, by default with a monitor every 10 s. */
 export const dummy = (name: string, changes: Partial<ResourceConfig> = {}): ResourceConfig => ({
   ...resource("ocf:heartbeat:Dummy"),
   id: resourceId(name),
@@ -42,7 +45,7 @@ export const dummy = (name: string, changes: Partial<ResourceConfig> = {}): Reso
 
 export const epoch = (counter: number): Epoch => ({ counter, node: nodeName("n1"), generation: 1 });
 
-/** Dummy can take a new `reloadable` without a restart. */
+/** The Dummy agent can reload its parameter `reloadable`. */
 const AGENTS: ExecutorRules["agents"] = new Map([
   ["ocf:heartbeat:Dummy", {
     timeouts: {},
@@ -74,7 +77,7 @@ export class ExecutorRig {
     );
   }
 
-  /** All probed and found stopped. */
+  /** Returns a rig in which all resources were probed and found stopped. */
   static idle(...resources: readonly ResourceConfig[]): ExecutorRig {
     const rig = new ExecutorRig(resources);
     rig.tick();
@@ -85,7 +88,7 @@ export class ExecutorRig {
     return rig.clear();
   }
 
-  /** All started. */
+  /** Returns a rig in which all resources are started. */
   static busy(...resources: readonly ResourceConfig[]): ExecutorRig {
     const rig = ExecutorRig.idle(...resources);
     for (const { id } of resources) {
@@ -112,7 +115,7 @@ export class ExecutorRig {
     return this;
   }
 
-  /** How many agents may be at work. */
+  /** Sets the maximum number of concurrent agents. */
   atOnce(limit: number): this {
     this.executor.agentsAtOnce = limit;
     return this;
@@ -147,7 +150,7 @@ export class ExecutorRig {
     return done;
   }
 
-  /** Ends the operation begun last, or the one with this id. */
+  /** Finishes the operation with this id, by default the most recent one. */
   end(outcome: Outcome, id = [...this.running.keys()].at(-1)): this {
     if (id === undefined) throw new Error("nothing runs");
     this.running.delete(id);

@@ -1,4 +1,4 @@
-/** Orders, monitors and their meetings. */
+/** The executor's orders and monitors, and how they interact. */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -9,7 +9,7 @@ const A = dummy("a");
 const B = dummy("b");
 const C = dummy("c");
 
-Deno.test("before anything else it looks what runs, a few at a time", () => {
+Deno.test("the executor first probes every resource, within the concurrency limit", () => {
   const many = Array.from({ length: 11 }, (_, index) => dummy(`r${index}`));
   const rig = new ExecutorRig(many).atOnce(4).tick();
   assertEquals(rig.running.size, 4);
@@ -19,7 +19,7 @@ Deno.test("before anything else it looks what runs, a few at a time", () => {
   assertEquals(rig.begun.toSorted(), many.map(({ id }) => `probe ${id}`).toSorted());
 });
 
-Deno.test("a start, its monitors at their interval, a stop", () => {
+Deno.test("a started resource is monitored at its interval until it is stopped", () => {
   const rig = ExecutorRig.idle(A);
   rig.order("a", "start");
   assertEquals([rig.state("a"), rig.of("a").busy], ["stopped", "start"]);
@@ -56,7 +56,7 @@ Deno.test("a process exit during a stop or a start causes no monitor", () => {
   assertEquals(rig.begun, ["stop a", "start a"]);
 });
 
-Deno.test("an order that comes again, or late, is not carried out again", () => {
+Deno.test("a duplicate or outdated order is ignored", () => {
   const rig = ExecutorRig.idle(A);
   rig.order("a", "start", 5).order("a", "start", 5).end(OK).order("a", "start", 5);
   rig.order("a", "stop", 4).order("a", "stop", 9, 0);
@@ -65,7 +65,7 @@ Deno.test("an order that comes again, or late, is not carried out again", () => 
   assertEquals(rig.begun, ["start a", "stop a"], "a later epoch begins its own serials");
 });
 
-Deno.test("an order is finished when its operation has ended, and not before", () => {
+Deno.test("an order is reported as finished only after its own operation ends", () => {
   const rig = ExecutorRig.idle(A).order("a", "start", 5);
   assertEquals(rig.of("a").instruction?.finished, false);
   rig.end(OK);
@@ -78,7 +78,7 @@ Deno.test("an order is finished when its operation has ended, and not before", (
   assertEquals(rig.of("a").instruction?.finished, true);
 });
 
-Deno.test("an order while a monitor runs cancels it, and of the monitor nothing is believed", () => {
+Deno.test("a stop cancels a running monitor and discards its result", () => {
   const rig = ExecutorRig.busy(A).tick(10_000).order("a", "stop");
   assertEquals(rig.cancelled.length, 1);
   assertEquals(rig.begun, ["monitor a"]);
@@ -86,7 +86,7 @@ Deno.test("an order while a monitor runs cancels it, and of the monitor nothing 
   assertEquals([rig.of("a").failcount, ...rig.begun], [0, "monitor a", "stop a"]);
 });
 
-Deno.test("a stop does not wait for a start; half a start may have started it", () => {
+Deno.test("a stop cancels a running start, and the resource counts as failed until it has stopped", () => {
   const rig = ExecutorRig.idle(A).order("a", "start").order("a", "stop");
   assertEquals(rig.cancelled.length, 1);
   rig.end(OK);
@@ -99,20 +99,20 @@ Deno.test("a stop does not wait for a start; half a start may have started it", 
   assertEquals([rig.state("a"), rig.of("a").failcount], ["stopped", 0]);
 });
 
-Deno.test("a stop is never cut short", () => {
+Deno.test("a start waits for a running stop instead of cancelling it", () => {
   const rig = ExecutorRig.busy(A).order("a", "stop").order("a", "start");
   assertEquals(rig.cancelled, []);
   rig.end(OK).end(OK);
   assertEquals([...rig.begun, rig.state("a")], ["stop a", "start a", "started"]);
 });
 
-Deno.test("releasing stops each sequence from its end, and side by side", () => {
+Deno.test("a local stop handles each sequence in reverse order, and separate sequences concurrently", () => {
   const rig = ExecutorRig.busy(A, B, C);
   const sequences = [[A.id, B.id], [C.id]] as const;
   assertEquals(rig.release(...sequences), false);
   assertEquals(rig.begun, ["stop b", "stop c"]);
   assertEquals(rig.release(...sequences), false);
-  assertEquals(rig.begun, ["stop b", "stop c"], "asked again it changes nothing");
+  assertEquals(rig.begun, ["stop b", "stop c"], "a repeated call changes nothing");
   rig.end(OK).end(OK);
   assertEquals(rig.release(...sequences), false);
   rig.end(OK);
@@ -120,7 +120,7 @@ Deno.test("releasing stops each sequence from its end, and side by side", () => 
   assertEquals(rig.begun, ["stop b", "stop c", "stop a"]);
 });
 
-Deno.test("releasing gives an address up at once, whatever is slow to stop above it", () => {
+Deno.test("a local stop removes a virtual IP immediately, without waiting for its dependents", () => {
   const vip = dummy("vip", { agent: { class: "hb", type: "vip" } });
   const rig = ExecutorRig.busy(vip, A, B);
   const sequence = [vip.id, A.id, B.id] as const;
@@ -134,7 +134,7 @@ Deno.test("releasing gives an address up at once, whatever is slow to stop above
   assertEquals([rig.release(sequence), rig.begun], [true, ["stop vip", "stop b", "stop a"]]);
 });
 
-Deno.test("releasing goes on past what cannot be stopped, and does not try it twice", () => {
+Deno.test("a local stop continues after a failed stop and does not retry it", () => {
   const rig = ExecutorRig.busy(A, B);
   rig.release([A.id, B.id]);
   rig.end(ERROR);
@@ -145,7 +145,7 @@ Deno.test("releasing goes on past what cannot be stopped, and does not try it tw
   assertEquals([rig.executor.stuck(), rig.executor.active()], [[B.id], [B.id]]);
 });
 
-Deno.test("releasing cuts starts and monitors short, and stops what is no longer configured", () => {
+Deno.test("a local stop cancels monitors and also stops resources that are no longer configured", () => {
   const rig = ExecutorRig.busy(A, B);
   rig.configure(A);
   rig.tick(10_000);
@@ -155,7 +155,7 @@ Deno.test("releasing cuts starts and monitors short, and stops what is no longer
   assertEquals(rig.release([A.id]), true);
 });
 
-Deno.test("what the configuration no longer has is stopped as it was started, then forgotten", () => {
+Deno.test("a removed resource is reported as gone once it has stopped", () => {
   const rig = ExecutorRig.busy(A, B);
   rig.configure(B);
   const version = rig.executor.version;
@@ -165,7 +165,7 @@ Deno.test("what the configuration no longer has is stopped as it was started, th
   assertEquals([Object.keys(resources), gone], [["b"], [resourceId("a")]]);
 });
 
-Deno.test("what is removed before it was looked at is still looked at, and stopped if it runs", () => {
+Deno.test("a resource that is removed before its probe ends is still probed and can be stopped", () => {
   const many = Array.from({ length: 9 }, (_, index) => dummy(`r${index}`));
   const rig = new ExecutorRig(many).tick();
   rig.configure();
@@ -178,7 +178,7 @@ Deno.test("what is removed before it was looked at is still looked at, and stopp
   assertEquals(rig.begun.filter((each) => each.startsWith("stop")).length, 9);
 });
 
-Deno.test("a new resource is probed; a changed one runs on as it was started", () => {
+Deno.test("a new resource is probed, and a changed one keeps its old definition until it restarts", () => {
   const rig = ExecutorRig.busy(A);
   const changed = dummy("a", { params: { x: "1" } });
   rig.configure(changed, B);
@@ -191,7 +191,7 @@ Deno.test("a new resource is probed; a changed one runs on as it was started", (
   assertEquals(rig.of("a").definition, '["a",{"x":"1"}]');
 });
 
-Deno.test("a monitor that a new configuration has no more is not due for ever", () => {
+Deno.test("a monitor that is removed while it runs is not rescheduled", () => {
   const deep = dummy("a", { monitors: [{ interval: 1000, depth: 10, role: null }] });
   const rig = ExecutorRig.busy(deep).tick(1000);
   assertEquals(rig.begun, ["monitor10 a"]);
@@ -200,12 +200,12 @@ Deno.test("a monitor that a new configuration has no more is not due for ever", 
   assertEquals(rig.executor.deadline(), 11_000);
 });
 
-Deno.test("a resource that is removed while it is promoted can be stopped", () => {
+Deno.test("a local stop demotes a resource that was removed during its promotion", () => {
   const rig = ExecutorRig.idle(A).order("a", "promote").configure().end(OK).clear();
   assertEquals([rig.release(), rig.begun], [false, ["demote a"]]);
 });
 
-Deno.test("history is bounded, and a monitor that finds the same again adds nothing", () => {
+Deno.test("a repeated monitor result changes neither the history nor the report version", () => {
   const monitors = [1, 2, 3, 4].map((depth) => ({ interval: depth * 1000, depth, role: null }));
   const rig = ExecutorRig.busy(dummy("a", { monitors }));
   const { version, savedVersion } = rig.executor;
@@ -213,7 +213,7 @@ Deno.test("history is bounded, and a monitor that finds the same again adds noth
     for (rig.tick(now); rig.running.size > 0; rig.tick()) rig.end(OK);
   }
   assertEquals(rig.of("a").history.length, 6, "a probe, a start, and each monitor");
-  assert(rig.executor.version - version === 4, "each monitor was news once");
+  assert(rig.executor.version - version === 4, "each monitor changed the report once");
   assertEquals(rig.executor.savedVersion - savedVersion, rig.executor.version - version);
 });
 
@@ -229,7 +229,7 @@ const ORDERS = [
   "migrate_from",
 ] as const;
 
-Deno.test("one operation a resource at a time, none twice, and no moment due for ever", () => {
+Deno.test("for any input, a resource runs one operation at a time, ids are unique and no deadline stays overdue", () => {
   const command = fc.oneof(
     fc.record({ kind: fc.constant("order"), id: fc.constantFrom("a", "b"), serial: fc.nat(30) }),
     fc.record({ kind: fc.constant("end"), which: fc.nat(), outcome: fc.nat(3) }),
@@ -273,7 +273,7 @@ Deno.test("one operation a resource at a time, none twice, and no moment due for
   );
 });
 
-Deno.test("an operation knows which parameters its agent calls private", () => {
+Deno.test("an operation lists the parameters that its agent declares private", () => {
   const rig = new ExecutorRig([A]).tick();
   assertEquals([...rig.running.values()].map(({ secrets }) => secrets), [["pin"]]);
 });

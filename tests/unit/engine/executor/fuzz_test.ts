@@ -1,4 +1,4 @@
-/** Whatever an agent prints as its meta-data: it is understood, or refused with a sentence. */
+/** Fuzz tests: any output of `meta-data` is either parsed or rejected with an error message. */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -17,7 +17,7 @@ const XML = `<?xml version="1.0"?>
 <action name="reload-agent" timeout="20"/></actions>
 </resource-agent>`;
 
-Deno.test("any meta-data is understood, or refused with a sentence", () => {
+Deno.test("parseMetadata parses arbitrary input or returns an error message", () => {
   let good = 0;
   const texts = fc.oneof(
     { weight: 9, arbitrary: mutated(XML) },
@@ -43,12 +43,12 @@ Deno.test("any meta-data is understood, or refused with a sentence", () => {
   assert(good > 0);
 });
 
-Deno.test("elements within elements without end are no agent's", () => {
+Deno.test("parseMetadata rejects deeply nested elements", () => {
   const deep = `<resource-agent>${"<a>".repeat(20_000)}${"</a>".repeat(20_000)}</resource-agent>`;
   assertEquals(parseMetadata(deep).ok, false);
 });
 
-Deno.test("a timeout that no timer has is a day", () => {
+Deno.test("parseMetadata caps a huge timeout at one day", () => {
   const metadata = parseMetadata(XML.replace('"40s"', `"${"9".repeat(400)}h"`));
   assert(metadata.ok);
   assertEquals(traitsOf(metadata.value).timeouts.start, 24 * 3_600_000);

@@ -26,7 +26,7 @@ const check: HealthCheck = {
 };
 const A = dummy("a", { check, timeouts: { start: 5000 } });
 
-/** Answers the next attempts, each when it is due. */
+/** Supplies the results of the next check attempts, advancing the clock until each is due. */
 function answer(rig: ExecutorRig, ...outcomes: readonly Outcome[]): ExecutorRig {
   for (const outcome of outcomes) {
     if (rig.tick().running.size === 0) rig.tick(rig.executor.deadline());
@@ -100,7 +100,7 @@ Deno.test("`fall` failures count once, and a concurrent monitor does not hide th
   assertEquals([...rig.order("a", "stop").running.values()][0]?.resumesService, true);
 });
 
-Deno.test("a stop resumes a service that has never passed its check, but not a healthy one", () => {
+Deno.test("a stop sends SIGCONT to a service that has never passed its check, but not to a healthy one", () => {
   const resumes = (rig: ExecutorRig) =>
     rig.order("a", "stop").running.values().find(({ action }) => action === "stop")?.resumesService;
   const [waiting, failing] = [answer(starting(), FAIL), answer(starting().tick(5000), FAIL)];
@@ -127,7 +127,7 @@ Deno.test("a restarted daemon adopts a frozen service and then fails it", () => 
   assertEquals(summary(answer(rig, FAIL, FAIL)), ["failed", 1, "failing"]);
 });
 
-Deno.test("an interrupted start keeps its start timeout", () => {
+Deno.test("a start that a daemon restart interrupted still gets its start timeout to pass the check", () => {
   const rig = new ExecutorRig([A], starting().executor.saved()).tick().end(OK);
   assertEquals(summary(answer(rig, FAIL, FAIL, FAIL)), ["started", 0, "pending"]);
   assertEquals(summary(answer(rig.tick(5000), FAIL)), ["started", 1, "failing"]);

@@ -7,7 +7,7 @@ const run = (...args: Parameters<typeof operation>) => {
   return [programs.join(" or "), ...words].join(" ");
 };
 
-Deno.test("an OCF agent is called by its action alone, a probe as a monitor", () => {
+Deno.test("an OCF agent gets the action as its only argument, and `monitor` for a probe", () => {
   const script = "/usr/lib/ocf/resource.d/heartbeat/Dummy";
   assertEquals(run("ocf:heartbeat:Dummy", "start"), `${script} start`);
   assertEquals(run("ocf:heartbeat:Dummy", "stop"), `${script} stop`);
@@ -15,7 +15,7 @@ Deno.test("an OCF agent is called by its action alone, a probe as a monitor", ()
   assertEquals(run("ocf:heartbeat:Dummy", "probe"), `${script} monitor`);
 });
 
-Deno.test("an OCF agent finds the API's whole environment and nothing of the daemon's", () => {
+Deno.test("an OCF agent gets the full OCF environment and none of the daemon's variables", () => {
   const dummy = resource("ocf:heartbeat:Dummy", { state: "/tmp/x y", fake: "a=b" });
   const monitor = operation(dummy, "monitor", { interval: 10_000, timeout: 20_000, depth: 10 });
   assertEquals(invocationOf(monitor, HOST)!.env, {
@@ -48,7 +48,7 @@ Deno.test("an OCF agent finds the API's whole environment and nothing of the dae
   });
 });
 
-Deno.test("a level that nobody set is not set; a monitor's own goes before that of all", () => {
+Deno.test("OCF_CHECK_LEVEL is unset by default, and a monitor's depth overrides the resource parameter", () => {
   const level = (depth: number, params = {}) =>
     invocationOf(operation(resource("ocf:heartbeat:Dummy", params), "monitor", { depth }), HOST)!
       .env["OCF_CHECK_LEVEL"];
@@ -57,14 +57,14 @@ Deno.test("a level that nobody set is not set; a monitor's own goes before that 
   assertEquals([level(0, all), level(10, all)], ["20", "10"]);
 });
 
-Deno.test("ocf_is_probe is true of a probe: a monitor whose interval is 0", () => {
+Deno.test("a probe runs as a monitor with interval 0, as ocf_is_probe expects", () => {
   const probe = operation("ocf:heartbeat:Dummy", "probe", { interval: 10_000 });
   const { env } = invocationOf(probe, HOST)!;
   assertEquals(env["OCF_RESKEY_CRM_meta_interval"], "0");
   assertEquals(env["OCF_RESKEY_CRM_meta_name"], "monitor");
 });
 
-Deno.test("what an order says of other instances, and the role looked for, are handed on", () => {
+Deno.test("notification variables and the expected role are passed to the agent", () => {
   const meta = { clone: "1", notify_type: "pre", notify_master_uname: "n1 n2" };
   const notify = invocationOf(operation("ocf:x:y", "notify", { meta }), HOST)!;
   assertEquals(notify.args, ["notify"]);
@@ -76,13 +76,13 @@ Deno.test("what an order says of other instances, and the role looked for, are h
   assertEquals(env["OCF_RESKEY_CRM_meta_op_target_rc"], "8");
 });
 
-Deno.test("an agent is reloaded by the name that it has for it", () => {
+Deno.test("a reload uses the action name that the agent declares", () => {
   const reload = (reloadAs: "reload" | "reload-agent") =>
     invocationOf(operation("ocf:x:y", "reload", { reloadAs }), HOST)!.args;
   assertEquals([...reload("reload"), ...reload("reload-agent")], ["reload", "reload-agent"]);
 });
 
-Deno.test("without a daemon there are no tools to call", () => {
+Deno.test("the environment has no tool variables if no daemon runs", () => {
   const alone = { ...HOST, tools: null, socket: null };
   const { env } = invocationOf(operation("ocf:heartbeat:Dummy", "start"), alone)!;
   assertEquals(env["PATH"], "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin");
@@ -90,7 +90,7 @@ Deno.test("without a daemon there are no tools to call", () => {
   assertEquals(named.filter((name) => name in env), []);
 });
 
-Deno.test("an init script is asked for its status", () => {
+Deno.test("an init script gets the action `status` for a probe", () => {
   assertEquals(run("lsb:nginx", "start"), "/etc/init.d/nginx start");
   assertEquals(run("lsb:nginx", "probe"), "/etc/init.d/nginx status");
 });
@@ -104,7 +104,7 @@ Deno.test("a Heartbeat script takes its arguments before the action", () => {
   assertEquals(run("heartbeat:Filesystem", "monitor"), `${either} status`);
 });
 
-Deno.test("systemd is told to wait for the job, and asked for a settled state", () => {
+Deno.test("systemd operations run systemctl with the unit's full name", () => {
   const start = invocationOf(operation("systemd:nginx", "start"), HOST)!;
   assertStringIncludes(start.args[1]!, "job=start\n");
   assertStringIncludes(start.args[1]!, 'systemctl --no-ask-password $job -- "$0"');
@@ -116,13 +116,13 @@ Deno.test("systemd is told to wait for the job, and asked for a settled state", 
   assertEquals(dotted.args[2], "vpn@example.com.service");
 });
 
-Deno.test("no program is run for built-in agents, nor to announce any other", () => {
+Deno.test("invocationOf returns null for a built-in agent, and for announce or notify on an init script", () => {
   assertEquals(invocationOf(operation("hb:vip", "start"), HOST), null);
   assertEquals(invocationOf(operation("lsb:nginx", "announce"), HOST), null);
   assertEquals(invocationOf(operation("lsb:nginx", "notify"), HOST), null);
 });
 
-Deno.test("only OCF agents can be asked about themselves", () => {
+Deno.test("meta-data is queried from an OCF agent but not from an init script", () => {
   const { programs, args } = inquiryOf(resource("ocf:heartbeat:Dummy"), "meta-data", HOST)!;
   assertEquals([...programs, ...args], ["/usr/lib/ocf/resource.d/heartbeat/Dummy", "meta-data"]);
   assertEquals(inquiryOf(resource("lsb:nginx"), "meta-data", HOST), null);

@@ -4,7 +4,7 @@ import type { AgentAction } from "../../../../src/model/mod.ts";
 import { meaningOf } from "../../../../src/engine/executor/mod.ts";
 import { resource } from "./agents.ts";
 
-/** `verdict severity text: reason` of an agent that exited. */
+/** Formats the interpreted result of an exited agent as `verdict severity text: reason`. */
 function says(agent: string, action: AgentAction, status: number, output = ""): string {
   const outcome = { kind: "exited", status, output, notes: [] } as const;
   const meaning = meaningOf(resource(agent).agent, action, outcome);
@@ -63,7 +63,7 @@ for (
     [99, ...Array(4).fill("failed soft error: exit status 99")],
   ] as [number, string, string, string, string][]
 ) {
-  Deno.test(`OCF exit status ${status}`, () => {
+  Deno.test(`OCF exit status ${status} is interpreted correctly for probe, monitor, start and stop`, () => {
     assertEquals(says(OCF, "probe", status), probe);
     assertEquals(says(OCF, "monitor", status), monitor);
     assertEquals(says(OCF, "start", status), start);
@@ -72,7 +72,7 @@ for (
   });
 }
 
-Deno.test("LSB status: dead is stopped, whatever file is left", () => {
+Deno.test("LSB status reports a dead program as stopped, even if its pid or lock file remains", () => {
   assertEquals(says("lsb:nginx", "probe", 0), "running none ok");
   assertEquals(
     says("lsb:nginx", "probe", 1),
@@ -88,13 +88,13 @@ Deno.test("LSB status: dead is stopped, whatever file is left", () => {
   assertEquals(says("lsb:nginx", "probe", 127), "failed soft error: exit status 127");
 });
 
-Deno.test("an init script that is told to stop what is stopped has done it", () => {
+Deno.test("an init script's stop succeeds with status 0 or 7, and its start fails with status 1", () => {
   assertEquals(says("lsb:nginx", "stop", 0), "done none ok");
   assertEquals(says("lsb:nginx", "stop", 7), "done none not running");
   assertEquals(says("lsb:nginx", "start", 1, "bind: in use\n"), "failed soft error: bind: in use");
 });
 
-Deno.test("a Heartbeat script's status is its text, whatever it exits with", () => {
+Deno.test("a Heartbeat script's status is read from its output, not from its exit status", () => {
   const status = (text: string, code: number) => says("heartbeat:Xinetd", "probe", code, text);
   assertEquals(status("Xinetd is running", 3), "running none ok");
   assertEquals(status("OK", 1), "running none ok");
@@ -104,7 +104,7 @@ Deno.test("a Heartbeat script's status is its text, whatever it exits with", () 
   assertEquals(status("sh: not found", 127), "failed soft error: sh: not found");
 });
 
-Deno.test("systemd's state is what it shows", () => {
+Deno.test("a systemd unit's state is derived from its ActiveState and LoadState", () => {
   const state = (active: string, sub: string, load = "loaded", result = "success") =>
     says(
       "systemd:nginx",
@@ -139,7 +139,7 @@ Deno.test("systemd's state is what it shows", () => {
   );
 });
 
-Deno.test("what an agent gives as its exit reason is shown, else its last line", () => {
+Deno.test("the failure reason is the agent's exit reason, or else its last line of output", () => {
   const output = "INFO: trying\nocf-exit-reason:port 80 is taken\nERROR: port 80 is taken\n";
   assertEquals(says(OCF, "start", 1, output), "failed soft error: port 80 is taken");
   assertEquals(says(OCF, "start", 1, "one\n\x1b[31mtwo\x1b[0m\n\n"), "failed soft error: two");
@@ -147,7 +147,7 @@ Deno.test("what an agent gives as its exit reason is shown, else its last line",
   assertEquals(says(OCF, "monitor", 190, "slow"), "running none degraded: slow");
 });
 
-Deno.test("a timeout is a failure that may pass", () => {
+Deno.test("a timeout is a soft failure", () => {
   const outcome = { kind: "timedOut", after: 20_000, output: "" } as const;
   const { status, ...meaning } = meaningOf(resource(OCF).agent, "stop", outcome);
   assertEquals(status, null);
@@ -160,7 +160,7 @@ Deno.test("a timeout is a failure that may pass", () => {
   });
 });
 
-Deno.test("without its agent a resource is stopped when probed, and nothing can be done with it", () => {
+Deno.test("a missing agent makes a probe report stopped, and every other action fail", () => {
   const missing = (action: AgentAction) => {
     const outcome = { kind: "notSpawned", why: "no such file" } as const;
     const { verdict, severity, text } = meaningOf(resource(OCF).agent, action, outcome);
@@ -175,13 +175,13 @@ Deno.test("without its agent a resource is stopped when probed, and nothing can 
   assertEquals([status, verdict, text], [4, "stopped", "insufficient privileges"]);
 });
 
-Deno.test("a host that cannot start a process just now does not make a resource stopped", () => {
+Deno.test("a probe that temporarily cannot be spawned is a soft failure, not a stopped resource", () => {
   const outcome = { kind: "notSpawned", why: "out of memory", transient: true } as const;
   const { verdict, severity } = meaningOf(resource(OCF).agent, "probe", outcome);
   assertEquals([verdict, severity], ["failed", "soft"]);
 });
 
-Deno.test("whatever an agent prints and returns has a meaning of one bounded line", () => {
+Deno.test("any exit status and output yield a valid verdict and a one-line reason of limited length", () => {
   const agents = ["hb:vip", OCF, "lsb:a", "systemd:a", "heartbeat:a"].map((a) => resource(a).agent);
   const actions: AgentAction[] = ["probe", "start", "stop", "monitor", "announce"];
   fc.assert(fc.property(
@@ -194,8 +194,8 @@ Deno.test("whatever an agent prints and returns has a meaning of one bounded lin
       assertLess(meaning.reason.length, 201);
       // deno-lint-ignore no-control-regex
       assert(!/[\x00-\x1f]/.test(meaning.reason));
-      const question = action === "probe" || action === "monitor";
-      const verdicts = question ? ["running", "stopped", "failed"] : ["done", "failed"];
+      const isQuery = action === "probe" || action === "monitor";
+      const verdicts = isQuery ? ["running", "stopped", "failed"] : ["done", "failed"];
       assert(verdicts.includes(meaning.verdict));
       assertEquals(meaning.verdict === "failed" && meaning.severity === "none", false);
     },

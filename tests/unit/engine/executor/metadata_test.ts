@@ -8,7 +8,7 @@ import {
 } from "../../../../src/engine/executor/mod.ts";
 import { resource } from "./agents.ts";
 
-/** As resource-agents 4.12 prints them, shortened. */
+/** The nginx agent's meta-data from resource-agents 4.12, shortened. */
 const NGINX = `<?xml version="1.0"?>
 <!DOCTYPE resource-agent SYSTEM "ra-api-1.dtd">
 <resource-agent name="nginx" version="1.0">
@@ -46,7 +46,7 @@ function metadata(xml: string) {
   return parsed.value;
 }
 
-Deno.test("an agent's names, texts and parameters are read", () => {
+Deno.test("parseMetadata reads an agent's name, descriptions and parameters", () => {
   const { longdesc, actions: _, ...agent } = metadata(NGINX);
   assertEquals(agent, {
     name: "nginx",
@@ -85,7 +85,7 @@ Deno.test("an agent's names, texts and parameters are read", () => {
   assertMatch(longdesc, /clone-node-max >= 2 && more\.$/);
 });
 
-Deno.test("advised timeouts are read in every unit; of the monitors the least deep counts", () => {
+Deno.test("recommended timeouts are parsed in any time unit, and the lowest-depth monitor's is used", () => {
   assertEquals(traitsOf(metadata(NGINX)).timeouts, {
     start: 40_000,
     stop: 60_000,
@@ -93,7 +93,7 @@ Deno.test("advised timeouts are read in every unit; of the monitors the least de
   });
 });
 
-Deno.test("cluster.toml's timeout goes before the agent's, that before 20 seconds", () => {
+Deno.test("a timeout comes from cluster.toml, else from the agent, else defaults to 20 seconds", () => {
   const nginx = { ...resource("ocf:heartbeat:nginx"), timeouts: { start: 5_000 } };
   const agents = new Map([
     ["ocf:heartbeat:nginx", { timeouts: { start: 40_000, monitor: 30_000 }, reload: null }],
@@ -104,7 +104,7 @@ Deno.test("cluster.toml's timeout goes before the agent's, that before 20 second
   assertEquals(timeoutOf(nginx, "stop", agents), 20_000);
 });
 
-Deno.test("a service's pid file is as a parameter says, else as its agent does, else as is usual", () => {
+Deno.test("PID files come from a parameter or the agent's default, followed by the usual paths in /run", () => {
   const parameter = (name: string, usual: string) =>
     `<parameter name="${name}"><content type="string" default="${usual}"/></parameter>`;
   const traits = traitsOf(metadata(
@@ -122,14 +122,14 @@ Deno.test("a service's pid file is as a parameter says, else as its agent does, 
   assertEquals(files("systemd:mariadb"), []);
 });
 
-Deno.test("a poor agent is read as far as it goes", () => {
+Deno.test("parseMetadata tolerates missing elements and invalid timeouts", () => {
   const bare = metadata(`<resource-agent name="x"><parameters/><actions>
     <action name="start" timeout="soon"/></actions></resource-agent>`);
   assertEquals([bare.version, bare.parameters], ["", []]);
   assertEquals(traitsOf(bare).timeouts, {});
 });
 
-Deno.test("what is not meta-data is refused with a sentence", () => {
+Deno.test("parseMetadata returns an error message for input that is not meta-data", () => {
   for (const junk of ["", "usage: x {start|stop}", "<a><b></a>", "<other/>"]) {
     const parsed = parseMetadata(junk);
     assert(!parsed.ok);
@@ -145,7 +145,7 @@ Deno.test("an agent's XML cannot make the daemon read files or expand entities",
   }
 });
 
-Deno.test("what agents print by echo is read for what it means", () => {
+Deno.test("parseMetadata tolerates the malformed XML that shell agents print", () => {
   const { name, longdesc, parameters } = metadata(`/usr/sbin/x: line 3: warning
 <?xml version="1.0"?>
 <resource-agent name="x"><longdesc>a & b &nbsp;&#60; <![CDATA[<c>]]></longdesc>
@@ -155,7 +155,7 @@ Deno.test("what agents print by echo is read for what it means", () => {
   assertEquals(parameters.map((each) => [each.name, each.default]), [["port", "a&b<c>"]]);
 });
 
-Deno.test("what an agent calls private is secret in what it says", () => {
+Deno.test("parameters that an agent declares private are listed as secrets", () => {
   const metadata = parseMetadata(`<resource-agent name="x"><parameters>
 <parameter name="pin" private="1"><content type="string"/></parameter>
 <parameter name="ip"><content type="string"/></parameter></parameters></resource-agent>`);
@@ -163,7 +163,7 @@ Deno.test("what an agent calls private is secret in what it says", () => {
   assertEquals(traitsOf(metadata.value).secrets, ["pin"]);
 });
 
-Deno.test("an init script says where its service notes its process", () => {
+Deno.test("traitsOfScript finds the PID file in an init script's comments and variables", () => {
   const said = (...lines: readonly string[]) =>
     traitsOfScript(["#!/bin/sh", ...lines, "case $1 in", ""].join("\n")).pidFiles;
   assertEquals(said("# processname: nginx", "# pidfile:     /var/run/nginx.pid"), [

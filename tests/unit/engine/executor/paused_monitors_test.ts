@@ -1,4 +1,4 @@
-/** Resources that are not watched for a while. */
+/** Paused monitors, as in maintenance mode. */
 import "../../../support/pure.ts";
 import { stopSequence } from "../../../../src/engine/executor/stop_order.ts";
 import { assertEquals } from "@std/assert";
@@ -12,7 +12,7 @@ const all = () => true;
 const none = () => false;
 const only = (id: ResourceId) => (one: ResourceId) => one === id;
 
-Deno.test("what rests has no monitors, and nothing is due for it", () => {
+Deno.test("a paused resource runs no monitors and sets no deadline", () => {
   const rig = ExecutorRig.busy(A, B);
   rig.executor.pauseMonitors(only(A.id));
   rig.tick(10_000);
@@ -24,7 +24,7 @@ Deno.test("what rests has no monitors, and nothing is due for it", () => {
   assertEquals(rig.executor.deadline() > 60_000, true);
 });
 
-Deno.test("what is watched again is looked at first; what has ended meanwhile is no failure", () => {
+Deno.test("a resource is probed when its pause ends, and a stop in the meantime is not a failure", () => {
   const rig = ExecutorRig.busy(A);
   rig.executor.pauseMonitors(all);
   rig.tick(20_000);
@@ -36,7 +36,7 @@ Deno.test("what is watched again is looked at first; what has ended meanwhile is
   assertEquals(rig.begun, ["probe a"]);
 });
 
-Deno.test("what runs still is monitored at its interval from then on", () => {
+Deno.test("monitors resume at their interval if the probe after a pause finds the resource running", () => {
   const rig = ExecutorRig.busy(A);
   rig.executor.pauseMonitors(all);
   rig.executor.pauseMonitors(none);
@@ -46,7 +46,7 @@ Deno.test("what runs still is monitored at its interval from then on", () => {
   assertEquals(rig.begun, ["probe a", "monitor a"]);
 });
 
-Deno.test("what was stopped may run by now: nothing is known of it until it has been looked at", () => {
+Deno.test("a stopped resource is unknown after a pause until it has been probed", () => {
   const rig = ExecutorRig.idle(A);
   rig.executor.pauseMonitors(all);
   rig.executor.pauseMonitors(none);
@@ -55,7 +55,7 @@ Deno.test("what was stopped may run by now: nothing is known of it until it has 
   assertEquals(rig.state("a"), "started");
 });
 
-Deno.test("what is just being started when it is watched again is not looked at once more", () => {
+Deno.test("a resource that is starting when its pause ends is not probed", () => {
   const rig = ExecutorRig.idle(A);
   rig.executor.pauseMonitors(all);
   rig.order("a", "start");
@@ -64,7 +64,7 @@ Deno.test("what is just being started when it is watched again is not looked at 
   assertEquals([rig.begun, rig.state("a")], [["start a"], "started"]);
 });
 
-Deno.test("what could not be stopped waits for its administrator as before", () => {
+Deno.test("a resource whose stop failed stays blocked after a pause", () => {
   const rig = ExecutorRig.busy(A);
   rig.order("a", "stop").end(ERROR);
   rig.executor.pauseMonitors(all);
@@ -74,7 +74,7 @@ Deno.test("what could not be stopped waits for its administrator as before", () 
   assertEquals(rig.state("a"), "stopFailed");
 });
 
-Deno.test("releasing spares what it is told to", () => {
+Deno.test("a local stop skips the spared resources", () => {
   const rig = ExecutorRig.busy(A, B);
   assertEquals(rig.executor.release(stopSequence([A.id, B.id]), only(B.id)), false);
   rig.tick(1).end(OK);

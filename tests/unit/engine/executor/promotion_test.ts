@@ -1,4 +1,4 @@
-/** Promotable clones on one node: roles, monitors by role, failures by operation. */
+/** Promotable clones on one node: roles, monitors per role and fail counts per operation. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import type { CloneTraits } from "../../../../src/engine/executor/mod.ts";
@@ -19,7 +19,7 @@ const MONITORS: readonly MonitorConfig[] = [
 ];
 const DB = dummy("db", { monitors: MONITORS });
 
-/** Started, its first monitor done; promoted if that is asked for. */
+/** Returns a rig with the instance started and monitored once, and optionally promoted. */
 function started(config: ResourceConfig = DB, promoted = false): ExecutorRig {
   const rig = new ExecutorRig([config], {}, CLONE).tick().end(NOT_RUNNING);
   rig.order("db", "start").end(OK).tick().end(OK);
@@ -32,7 +32,7 @@ const is = (rig: ExecutorRig) => {
   return [state, promoted, failcount];
 };
 
-Deno.test("a promotable clone is asked at once how it is, then at the interval of its role", () => {
+Deno.test("a promotable instance is monitored immediately, then at the interval of its role", () => {
   const rig = new ExecutorRig([DB], {}, CLONE).tick().end(NOT_RUNNING).clear();
   rig.order("db", "start").end(OK).tick();
   assertEquals(rig.begun, ["start db", "monitor db"]);
@@ -45,7 +45,7 @@ Deno.test("a promotable clone is asked at once how it is, then at the interval o
   assertEquals([...rig.running.values()].map(({ role }) => role), ["unpromoted"]);
 });
 
-Deno.test("a promotion and a demotion are told, and outlive the daemon", () => {
+Deno.test("promotion and demotion are reported, and the promoted role survives a daemon restart", () => {
   const rig = started(DB, true);
   assertEquals(is(rig), ["started", true, 0]);
   const second = new ExecutorRig([DB], rig.executor.saved(), CLONE).tick();
@@ -54,7 +54,7 @@ Deno.test("a promotion and a demotion are told, and outlive the daemon", () => {
   assertEquals(is(rig.order("db", "demote").end(OK)), ["started", false, 0]);
 });
 
-Deno.test("a probe finds it promoted, well or not", () => {
+Deno.test("a probe detects the promoted role of a healthy, degraded or failed instance", () => {
   const probed = (status: number) =>
     is(new ExecutorRig([DB], {}, CLONE).tick().end(exited(status)));
   assertEquals(probed(8), ["started", true, 0]);
@@ -63,7 +63,7 @@ Deno.test("a probe finds it promoted, well or not", () => {
   assertEquals(probed(190), ["started", false, 0]);
 });
 
-Deno.test("found in the other role than it should be in, it has failed", () => {
+Deno.test("a monitor fails an instance that it finds in the wrong role", () => {
   const slipped = started(DB, true).tick(5000).end(OK);
   assertEquals(is(slipped), ["failed", true, 1]);
   assertEquals(slipped.of("db").lastFailure?.reason, "it is not promoted");
@@ -72,12 +72,12 @@ Deno.test("found in the other role than it should be in, it has failed", () => {
   assertEquals(rose.of("db").failures[0]?.role, "unpromoted");
 });
 
-Deno.test("what is no promotable clone may answer as if it were promoted", () => {
+Deno.test("a resource that is not promotable counts as started if its monitor returns 'promoted'", () => {
   const rig = ExecutorRig.busy(DB).tick(10_000).end(PROMOTED);
   assertEquals(is(rig), ["started", false, 0]);
 });
 
-Deno.test("a failed promotion may have promoted it; a failed demotion is followed by a stop", () => {
+Deno.test("a failed promotion counts as promoted, and a failed demotion as demoted unless on_fail blocks", () => {
   assertEquals(is(started().order("db", "promote").end(ERROR)), ["failed", true, 1]);
   assertEquals(is(started(DB, true).order("db", "demote").end(ERROR)), ["failed", false, 1]);
   const blocked = dummy("db", { monitors: MONITORS, onFail: { demote: "block" } });
@@ -86,7 +86,7 @@ Deno.test("a failed promotion may have promoted it; a failed demotion is followe
   assertEquals(is(dead), ["failed", false, 1]);
 });
 
-Deno.test("being demoted mends only what asked for no more", () => {
+Deno.test("a demotion recovers a failed instance only if on_fail is demote", () => {
   const failed = (onFail: "restart" | "demote") => {
     const monitors: MonitorConfig[] = [MONITORS[0]!, { ...MONITORS[1]!, onFail }];
     const rig = started(dummy("db", { monitors }), true).tick(5000).end(exited(9));
@@ -96,7 +96,7 @@ Deno.test("being demoted mends only what asked for no more", () => {
   assertEquals(failed("demote"), ["started", false, 1]);
 });
 
-Deno.test("failures are counted by operation, and one that is to be ignored is not", () => {
+Deno.test("failures are counted per operation, and ignored failures are not counted", () => {
   const rig = started().tick(10_000).end(ERROR);
   rig.order("db", "stop").end(OK).order("db", "start").end(OK).tick().end(OK);
   rig.order("db", "promote").end(ERROR);
@@ -110,7 +110,7 @@ Deno.test("failures are counted by operation, and one that is to be ignored is n
   assertEquals([...is(deaf), deaf.of("db").lastFailure?.status], ["failed", false, 0, 1]);
 });
 
-Deno.test("what nobody restarts is watched on; the same failure again counts once", () => {
+Deno.test("a blocked resource is still monitored, and a repeated failure counts once", () => {
   const monitors: MonitorConfig[] = [{ interval: 1000, depth: 0, role: null, onFail: "block" }];
   const rig = started(dummy("db", { monitors, failureTimeout: 60_000 })).tick(1000).end(ERROR);
   rig.tick(2000).end(ERROR).tick(3000).end(ERROR);
@@ -119,13 +119,13 @@ Deno.test("what nobody restarts is watched on; the same failure again counts onc
   assertEquals(is(rig.tick(100_000)), ["started", false, 1], "a failure that blocks stays");
 });
 
-Deno.test("a start that fails counts one where start failures are not fatal", () => {
+Deno.test("a failed start counts as one failure if start failures are not fatal", () => {
   const rig = new ExecutorRig([DB], {}, CLONE, false).tick().end(NOT_RUNNING);
   assertEquals(is(rig.order("db", "start").end(ERROR)), ["failed", false, 1]);
   assertEquals(is(rig.order("db", "stop").end(ERROR)), ["stopFailed", false, INFINITY]);
 });
 
-Deno.test("a notification changes nothing, even where it fails", () => {
+Deno.test("a failed notification changes neither the state nor the fail count", () => {
   const rig = started();
   const meta = { notify_type: "pre", notify_operation: "promote" };
   rig.order("db", "notify", 90, 1, meta);
@@ -134,7 +134,7 @@ Deno.test("a notification changes nothing, even where it fails", () => {
   assertEquals([...is(rig), rig.of("db").instruction?.finished], ["started", false, 0, true]);
 });
 
-Deno.test("its agent is told of its clone, and goes on being told what the start was told", () => {
+Deno.test("monitors receive the clone variables of the start, but not its notification variables", () => {
   const rig = new ExecutorRig([DB], {}, CLONE).tick().end(NOT_RUNNING);
   const meta = { clone: "1", notify_start_uname: "n1" };
   rig.order("db", "start", 1, 1, meta);
@@ -155,7 +155,7 @@ Deno.test("its agent is told of its clone, and goes on being told what the start
   });
 });
 
-Deno.test("releasing demotes first; what cannot be demoted is stopped all the same", () => {
+Deno.test("a local stop demotes first, and stops the instance even if the demotion fails", () => {
   const rig = started(DB, true);
   rig.release([DB.id]);
   rig.end(OK);
@@ -168,7 +168,7 @@ Deno.test("releasing demotes first; what cannot be demoted is stopped all the sa
   assertEquals(stubborn.begun, ["demote db", "stop db"]);
 });
 
-Deno.test("a stop does not wait for a promotion; of half a promotion the worst is believed", () => {
+Deno.test("a stop cancels a promotion, and the instance counts as failed and promoted until it stops", () => {
   const rig = started().order("db", "promote").order("db", "stop");
   assertEquals(rig.cancelled.length, 1);
   rig.end(OK);
@@ -176,7 +176,7 @@ Deno.test("a stop does not wait for a promotion; of half a promotion the worst i
   assertEquals(is(rig.end(OK)), ["stopped", false, 0]);
 });
 
-Deno.test("a notification and a promotion wait for a monitor, which may be putting things right", () => {
+Deno.test("a promotion waits for a running monitor, but a demotion cancels it", () => {
   const rig = started().tick(10_000).order("db", "promote");
   assertEquals([rig.cancelled, rig.begun, rig.of("db").busy], [[], ["monitor db"], "promote"]);
   rig.end(OK);

@@ -9,11 +9,11 @@ import { ExecutorRig, exited, OK } from "./executor_rig.ts";
 interface Case extends Partial<Shape> {
   /** The exit status of each probe; 0 by default. */
   readonly probes?: Readonly<Record<string, number>>;
-  /** The resource whose probe still runs when the release begins. */
+  /** The resource whose probe is still running when the local stop begins. */
   readonly probing?: string;
 }
 
-/** The operations of a release. Each entry lists operations that run concurrently. */
+/** Returns the operations of a local stop. Each entry lists operations that run concurrently. */
 function rounds({ probes = {}, probing, ...shape }: Case): readonly string[] {
   const config = clusterConfig({ nodes: 2, defaults: ['monitor = "off"'], ...shape });
   const rig = new ExecutorRig([]);
@@ -29,7 +29,10 @@ function rounds({ probes = {}, probing, ...shape }: Case): readonly string[] {
   const found: string[] = [];
   while (!rig.executor.release(stopOrder(config), () => false)) {
     const running = [...rig.tick().running.values()];
-    assert(running.length > 0 && found.length < 20, `the release hangs after ${found.join("; ")}`);
+    assert(
+      running.length > 0 && found.length < 20,
+      `the local stop hangs after ${found.join("; ")}`,
+    );
     found.push(running.map(({ action, resource }) => `${action} ${resource.id}`).sort().join(", "));
     finish();
   }
@@ -41,13 +44,13 @@ const order = (first: string, then: string, more = ""): string =>
 const DISK = '[[clone]]\nname = "disk"\nof = "drbd"\npromotable = true';
 const VIP = ['agent = "hb:vip"', 'params = { address = "10.0.0.9/24", interface = "eth0" }'];
 
-Deno.test("a release follows orders transitively, also across a stopped resource", () => {
+Deno.test("a local stop follows order constraints transitively, even across a stopped resource", () => {
   const chain = { alone: ["a", "b", "c", "x"], more: [order("a", "b"), order("b", "c")] };
   assertEquals(rounds(chain), ["stop c, stop x", "stop b", "stop a"]);
   assertEquals(rounds({ ...chain, probes: { b: 7 } }), ["stop c, stop x", "stop a"]);
 });
 
-Deno.test("a release stops the virtual IP first and demotes storage after its users stop", () => {
+Deno.test("a local stop removes the virtual IP first, and demotes storage after its users stop", () => {
   assertEquals(
     rounds({
       alone: ["drbd"],
@@ -60,19 +63,19 @@ Deno.test("a release stops the virtual IP first and demotes storage after its us
   );
 });
 
-Deno.test("a release follows ordered sets", () => {
+Deno.test("a local stop follows ordered resource sets", () => {
   const any = '{ resources = ["a", "b"], sequential = false, require_all = false }';
   const more = [`[[order]]\nsets = [${any}, ["c", "d"]]`];
   assertEquals(rounds({ alone: [..."abcd"], more }), ["stop d", "stop c", "stop a, stop b"]);
 });
 
-Deno.test("a release waits for every local instance of a clone", () => {
+Deno.test("a local stop waits for every local instance of a clone", () => {
   const clone = '[[clone]]\nname = "bs"\nof = "b"\nunique = true\nnode_max = 2';
   const more = [clone, order("a", "bs")];
   assertEquals(rounds({ alone: ["a", "b"], more }), ["stop b:0, stop b:1", "stop a"]);
 });
 
-Deno.test("an asymmetrical order affects a release only if it orders stops", () => {
+Deno.test("an asymmetrical order constraint affects a local stop only if it orders stops", () => {
   const by = (first: string, then: string): readonly string[] =>
     rounds({ alone: ["a", "b"], more: [order(first, then, "symmetrical = false")] });
   assertEquals(by("a", "b"), ["stop a, stop b"]);
@@ -85,12 +88,12 @@ Deno.test("an optional order applies unless it contradicts a mandatory one", () 
   assertEquals(rounds({ alone, more: [optional, order("a", "b")] }), ["stop b", "stop a"]);
 });
 
-Deno.test("a release waits for a dependent whose probe is pending", () => {
+Deno.test("a local stop waits for a dependent resource whose probe is pending", () => {
   const found = rounds({ alone: ["a", "b"], more: [order("a", "b")], probing: "b" });
   assertEquals(found, ["probe b", "stop b", "stop a"]);
 });
 
-Deno.test("a release demotes an instance that a pending probe finds promoted", () => {
+Deno.test("a local stop demotes an instance that a pending probe finds promoted", () => {
   const found = rounds({ alone: ["drbd"], more: [DISK], probing: "drbd", probes: { drbd: 8 } });
   assertEquals(found, ["probe drbd", "demote drbd", "stop drbd"]);
 });

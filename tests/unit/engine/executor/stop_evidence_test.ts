@@ -28,11 +28,11 @@ for (const status of [2, 5]) {
     assertEquals(cleanedUp(rig).end(NOT_RUNNING).state("a"), "stopped");
   });
 
-  Deno.test(`a cleanup releases a removed resource whose stop exits ${status}`, () => {
+  Deno.test(`a cleanup unblocks a removed resource whose stop exits ${status}`, () => {
     assertEquals(cleanedUp(failedStop().configure()).end(unavailable).executor.active(), []);
   });
 
-  Deno.test(`a cleanup releases a resource whose start and stop exit ${status}`, () => {
+  Deno.test(`a cleanup unblocks a resource whose start and stop exit ${status}`, () => {
     const rig = ExecutorRig.idle(A).order("a", "start").end(unavailable);
     assertEquals(rig.order("a", "stop").end(unavailable).state("a"), "stopFailed");
     assertEquals(cleanedUp(rig).end(unavailable).state("a"), "stopped");

@@ -3,7 +3,7 @@ import { assert, assertEquals } from "@std/assert";
 import { metadataFrom, traitsOf } from "../../../../src/engine/executor/mod.ts";
 import { exited } from "./executor_rig.ts";
 
-Deno.test("hb waits longer than systemd does", () => {
+Deno.test("a unit's default start and stop timeouts exceed systemd's own", () => {
   for (
     const [output, start, stop] of [
       ["TimeoutStartUSec=1min 30s\nTimeoutStopUSec=2.500000s", 110_000, 25_000],

@@ -1,4 +1,4 @@
-/** How many agents run at a time, and which go first. */
+/** The limit on concurrent agents, and the priority of queued operations. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { type Operation, trial } from "../../../../src/engine/executor/mod.ts";
@@ -22,7 +22,7 @@ function submitted(...operations: readonly Operation[]): Workload {
   return workload;
 }
 
-Deno.test("orders go before probes and monitors, each in the order in which they came", () => {
+Deno.test("orders run before probes and monitors, and each queue is first in, first out", () => {
   const workload = submitted(
     work(1, "probe"),
     work(2, "monitor"),
@@ -35,13 +35,13 @@ Deno.test("orders go before probes and monitors, each in the order in which they
   assertEquals(begin(workload, 3), [2]);
 });
 
-Deno.test("what hb does itself waits for nothing", () => {
+Deno.test("operations of a built-in agent bypass the concurrency limit", () => {
   const vip = resource("hb:vip");
   const workload = submitted(work(1, "start"), work(2, "start"), work(3, "start", vip));
   assertEquals(begin(workload, 1), [3, 1]);
 });
 
-Deno.test("an agent that has run for two seconds keeps nothing waiting", () => {
+Deno.test("an agent that has run for two seconds no longer counts toward the limit", () => {
   const workload = submitted(work(1, "start"), work(2, "monitor"));
   assertEquals(begin(workload, 1), [1]);
   assertEquals(workload.deadline, 2000);
@@ -50,7 +50,7 @@ Deno.test("an agent that has run for two seconds keeps nothing waiting", () => {
   assertEquals(workload.deadline, NEVER);
 });
 
-Deno.test("what is withdrawn before it has begun never does", () => {
+Deno.test("a queued operation can be withdrawn, but a running one cannot", () => {
   const workload = submitted(work(1, "start"), work(2, "start"));
   assertEquals(begin(workload, 1), [1]);
   assertEquals([workload.withdraw(1), workload.withdraw(2)], [false, true]);
@@ -58,7 +58,7 @@ Deno.test("what is withdrawn before it has begun never does", () => {
   assertEquals(begin(workload, 1), []);
 });
 
-Deno.test("without room nothing begins, and with room for all everything does", () => {
+Deno.test("a limit of 0 begins no operation, and an infinite limit begins all", () => {
   const workload = submitted(work(1, "start"), work(2, "probe"), work(3, "monitor"));
   assertEquals(begin(workload, 0), []);
   assertEquals(begin(workload, Infinity), [1, 2, 3]);
