@@ -41,7 +41,7 @@ Deno.test("one full disk of three does not fail a command, even on that node", (
   assertEquals([problem, warning], [null, undefined]);
 });
 
-Deno.test("an acknowledged ban survives the loss of all power and of the node that took it", () => {
+Deno.test("an acknowledged ban survives a total power loss and the loss of the node that accepted it", () => {
   const rig = RecordRig.of({ ...WITNESS, more: FENCING });
   rig.shutDown(n2);
   assertEquals(rig.command(n1, BAN).problem, null);
@@ -74,7 +74,7 @@ Deno.test("a standby of the local node warns if no quorum has saved it", () => {
   assertEquals([problem, warning?.includes(`n1: ${FULL}`), rig.active], [null, true, [n2]]);
 });
 
-Deno.test("maintenance protects no resource without a lease until a peer has saved that", () => {
+Deno.test("an isolated node stops its resources despite maintenance mode if no peer has saved that setting", () => {
   const rig = RecordRig.of({ nodes: 3 });
   for (const name of [n2, n3]) rig.host(name).disk.refuses = FULL;
   rig.command(n1, MAINTENANCE);
@@ -85,7 +85,7 @@ Deno.test("maintenance protects no resource without a lease until a peer has sav
   assertEquals([doubles, rig.active], [[], [n2]]);
 });
 
-Deno.test("a command waits for a slow disk of the quorum", () => {
+Deno.test("a command waits for a slow disk on a node that the quorum needs", () => {
   const rig = RecordRig.of({ nodes: 2 });
   const until = rig.host(n2).disk.busyUntil = later(rig.now, 3000);
   assertEquals([rig.command(n1, MAINTENANCE).problem, rig.now >= until], [null, true]);

@@ -1,4 +1,7 @@
-/** Two nodes without fencing: a virtual IP that answers pings holds back a takeover at start-up. */
+/**
+ * Two nodes without fencing: a node that boots alone delays its takeover (the "hold") while a
+ * virtual IP answers pings.
+ */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { type NodeName, resourceId } from "../../../../src/model/mod.ts";
@@ -69,14 +72,14 @@ Deno.test("a node that missed maintenance mode starts nothing, and joins when it
   assertEquals([holds(rig), warnings(rig)], [[true, false], ""]);
 });
 
-Deno.test("the hold ends within seconds after the last reply", () => {
+Deno.test("the takeover begins within seconds after the virtual IP's last ping reply", () => {
   const rig = held();
   rig.crash(N1);
   takesOver(rig, 4300);
   assertEquals([holds(rig), warnings(rig)], [[true, false], ""]);
 });
 
-Deno.test("a confirmation ends the hold and the pings, although the address answers", () => {
+Deno.test("a fence confirmation allows the takeover and ends the pings, although the virtual IP still answers", () => {
   const rig = held();
   assertEquals(rig.ask(N2, { kind: "fenceConfirm", node: N1 }), null);
   takesOver(rig, 500);
@@ -85,7 +88,7 @@ Deno.test("a confirmation ends the hold and the pings, although the address answ
   assertEquals([rig.effects(N2, "pingVirtualIps"), warnings(rig)], [[], ""]);
 });
 
-Deno.test("the hold survives two lost replies, a stall and a restart of the daemon", () => {
+Deno.test("a takeover stays on hold despite two lost ping replies, a stall and a daemon restart", () => {
   const rig = held();
   rig.afterStep = () => assertEquals(rig.runsOn(N2), []);
   rig.outside.virtualIpsAnswer = false;
@@ -109,7 +112,7 @@ Deno.test("a lone node takes over at initdead if nothing answers", () => {
   assertEquals(holds(rig), []);
 });
 
-Deno.test("an ordinary boot reports no hold, and a later failover does not wait for pings", () => {
+Deno.test("an ordinary boot reports no takeover hold, and a later failover does not wait for pings", () => {
   const rig = pair();
   rig.crash(N2);
   blockHeartbeats(rig);
@@ -122,7 +125,7 @@ Deno.test("an ordinary boot reports no hold, and a later failover does not wait 
   assertEquals(holds(rig), []);
 });
 
-Deno.test("a hold stops nothing on a restarted survivor, which still recovers its resources", () => {
+Deno.test("a restarted survivor keeps and can restart its resources while its takeover is on hold", () => {
   const rig = pair();
   rig.crash(N1);
   takesOver(rig, LONG);
@@ -144,7 +147,7 @@ Deno.test("a hold stops nothing on a restarted survivor, which still recovers it
   assertEquals(running(rig, N2), ALL);
 });
 
-Deno.test("a hold adds no stop: only a group member that runs without its virtual IP stops", () => {
+Deno.test("a takeover hold stops only a group member that runs without its virtual IP", () => {
   for (const answers of [false, true]) {
     const rig = pair();
     rig.outside.virtualIpsAnswer = answers;
@@ -166,7 +169,7 @@ Deno.test("a hold adds no stop: only a group member that runs without its virtua
   }
 });
 
-Deno.test("of two nodes that boot with blocked heartbeats, the first one serves", () => {
+Deno.test("if two nodes boot with blocked heartbeats, only the first one starts the resources", () => {
   const rig = new Rig(clusterConfig(SHAPE));
   rig.outside.virtualIpsAnswer = true;
   blockHeartbeats(rig);

@@ -1,4 +1,4 @@
-/** When the arbiter's vote is asked for, by whom, and when it is given back. */
+/** Which node requests the arbiter's vote, when it does so, and when it releases the vote. */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import type { NodeName } from "../../../../src/model/mod.ts";
@@ -12,7 +12,10 @@ const ARBITER = [
   `[arbiter]\nkind = "etcd"\nendpoints = ["http://192.0.2.1:2379"]\nttl = "${TTL}ms"`,
 ];
 
-/** n1 runs everything, and both have looked for long enough to know that the vote is nobody's. */
+/**
+ * n1 runs all resources, and both nodes have polled the arbiter long enough to know that its vote
+ * is free.
+ */
 function settled(): Rig {
   const rig = Rig.settled({ nodes: 2, ...WEB, more: ARBITER });
   rig.run(2 * TTL);
@@ -28,7 +31,7 @@ const asked = (
 const voters = (rig: Rig) =>
   rig.names.filter((name) => rig.daemons.get(name)?.node.snapshot(rig.now).arbiter?.held);
 
-/** Whether everything runs on `name` for `length` without a break. */
+/** Whether `name` runs resources without interruption for `length` milliseconds. */
 const goesOn = (rig: Rig, name: NodeName, length: number) =>
   rig.until(() => rig.runsOn(name).length === 0, length) === null;
 
@@ -37,28 +40,28 @@ function cutBetween(rig: Rig): () => void {
   return () => mends.forEach((mend) => mend());
 }
 
-Deno.test("in peace both only look, and not often", () => {
+Deno.test("nodes of a healthy cluster only poll the arbiter, at a low rate", () => {
   const rig = settled();
   rig.run(10 * TTL);
   assertEquals([asked(rig, N1), asked(rig, N2), voters(rig)], [["look"], ["look"], []]);
   assert(rig.effects(N1, "askArbiter").length <= 21);
 });
 
-Deno.test("who runs something has the vote before it needs it, when the other one crashes", () => {
+Deno.test("the active node gets the arbiter's vote without downtime if the standby crashes", () => {
   const rig = settled();
   rig.crash(N2);
   assert(goesOn(rig, N1, 5 * TTL));
   assertEquals(voters(rig), [N1]);
 });
 
-Deno.test("a planned stop of the other one disturbs nothing either", () => {
+Deno.test("the active node gets the arbiter's vote without downtime if the standby shuts down", () => {
   const rig = settled();
   rig.tell(N2, { kind: "leave" });
   assert(goesOn(rig, N1, 5 * TTL));
   assertEquals(voters(rig), [N1]);
 });
 
-Deno.test("who runs nothing asks when the other one is silent for deadtime, and takes over then", () => {
+Deno.test("the standby gets the arbiter's vote and takes over after deadtime if the active node crashes", () => {
   const rig = settled();
   rig.crash(N1);
   const after = rig.until(() => rig.runsOn(N2).length > 0, 2 * DEADTIME);
@@ -66,17 +69,17 @@ Deno.test("who runs nothing asks when the other one is silent for deadtime, and 
   assertEquals(voters(rig), [N2]);
 });
 
-Deno.test("of two that do not hear each other the one that runs something goes on", () => {
+Deno.test("the active node keeps its resources in a network partition, and releases the arbiter's vote afterwards", () => {
   const rig = settled();
   const mend = cutBetween(rig);
   assert(goesOn(rig, N1, 5 * TTL));
   assertEquals([rig.runsOn(N2), voters(rig)], [[], [N1]]);
   mend();
   assert(goesOn(rig, N1, 5 * TTL));
-  assertEquals(voters(rig), [], "it is given back");
+  assertEquals(voters(rig), [], "the vote is released");
 });
 
-Deno.test("one that reaches neither the arbiter nor the other one releases all before that one takes over", () => {
+Deno.test("a node that reaches neither its peer nor the arbiter stops its resources before the peer takes over", () => {
   const rig = settled();
   rig.outside.arbiter.unreachedBy.add(N1);
   cutBetween(rig);
@@ -85,7 +88,7 @@ Deno.test("one that reaches neither the arbiter nor the other one releases all b
   assert(released !== null && taken !== null && taken > 0, `${released} ${taken}`);
 });
 
-Deno.test("without the arbiter both go on while they hear each other, and neither does alone", () => {
+Deno.test("while the arbiter is down, two connected nodes keep quorum but a single node does not", () => {
   const rig = settled();
   rig.outside.arbiter.isUp = false;
   assert(goesOn(rig, N1, 5 * TTL));
@@ -95,7 +98,7 @@ Deno.test("without the arbiter both go on while they hear each other, and neithe
   assert(rig.until(() => rig.runsOn(N1).length > 0, 2 * TTL) !== null);
 });
 
-Deno.test("one that hears the other, is not heard by it, and runs nothing takes over once that has stopped", () => {
+Deno.test("a standby whose heartbeats are lost takes over after the active node stops for lack of the arbiter", () => {
   const rig = settled();
   rig.outside.arbiter.unreachedBy.add(N1);
   rig.network.cut(N2, N1);
@@ -103,7 +106,7 @@ Deno.test("one that hears the other, is not heard by it, and runs nothing takes 
   assertEquals([rig.runsOn(N1), voters(rig)], [[], [N2]]);
 });
 
-Deno.test("of two that are left of four, the one that reaches the arbiter coordinates", () => {
+Deno.test("if two of four nodes survive, the one that reaches the arbiter becomes the DC", () => {
   const rig = Rig.settled({ nodes: 4, ...WEB, more: ARBITER });
   rig.run(2 * TTL);
   const [, , N3, N4] = rig.names as [NodeName, NodeName, NodeName, NodeName];
@@ -116,7 +119,7 @@ Deno.test("of two that are left of four, the one that reaches the arbiter coordi
 });
 
 for (const policy of ["freeze", "ignore"]) {
-  Deno.test(`with no_quorum = ${policy} an arbiter that comes back late is asked for its vote, too`, () => {
+  Deno.test(`with no_quorum = ${policy}, a node still acquires the vote of an arbiter that returns late`, () => {
     const cluster = [`no_quorum = "${policy}"`];
     const rig = Rig.settled({ nodes: 2, ...WEB, more: ARBITER, cluster });
     rig.outside.arbiter.isUp = false;

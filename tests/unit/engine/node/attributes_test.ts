@@ -1,4 +1,4 @@
-/** What agents say of nodes: told at once, known everywhere, gone with the node. */
+/** Node attributes: replication, lifetime and size limits. */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { nodes } from "../../../support/cluster_config.ts";
@@ -12,7 +12,7 @@ const [N1, N2, N3] = nodes(3) as [
 
 const settled = () => Rig.settled({ nodes: 3, alone: ["db"] });
 
-/** The attributes of `node` as `asked` knows them. */
+/** Returns the attributes of `node` in the snapshot of `observer`. */
 const known = (rig: Rig, asked: typeof N1, node: typeof N1) =>
   rig.daemons.get(asked)!.node.snapshot(rig.now).nodes.find(({ name }) => name === node)!
     .attributes;
@@ -27,7 +27,7 @@ function set(
   return rig.ask(asked, { kind: "attribute", node, name: "master-db", value, scope });
 }
 
-Deno.test("what a node's own agent says of it is known there at once, elsewhere soon", () => {
+Deno.test("a node's own attribute is visible locally at once, and soon on the other nodes", () => {
   const rig = settled();
   assertEquals(set(rig, N1, N1, "100"), null);
   assertEquals(known(rig, N1, N1).transient, { "master-db": "100" });
@@ -38,7 +38,7 @@ Deno.test("what a node's own agent says of it is known there at once, elsewhere 
   assertEquals(known(rig, N3, N1).transient, {});
 });
 
-Deno.test("what is said of another node is known here at once, and told until it has it", () => {
+Deno.test("an attribute for another node is visible locally at once, and is resent until that node has it", () => {
   const rig = settled();
   rig.network.cut(N1, N2);
   assertEquals(set(rig, N1, N2, "5"), null);
@@ -54,7 +54,7 @@ Deno.test("what is said of another node is known here at once, and told until it
   assertEquals(rig.said(N1).filter(({ kind }) => kind === "write"), []);
 });
 
-Deno.test("writes of two nodes to a third are taken in the order in which each made them", () => {
+Deno.test("attribute writes to another node are applied in the order in which they were made", () => {
   const rig = settled();
   for (const value of ["1", "2", "3"]) set(rig, N1, N3, value);
   rig.run(10);
@@ -64,13 +64,13 @@ Deno.test("writes of two nodes to a third are taken in the order in which each m
   assertEquals(known(rig, N1, N3).transient, { "master-db": "4" });
 });
 
-Deno.test("a value can count", () => {
+Deno.test("an attribute value can be incremented with ++ and +=", () => {
   const rig = settled();
   for (const value of ["x++", "x++", "x+=5"]) set(rig, N1, N1, value);
   assertEquals(known(rig, N1, N1).transient, { "master-db": "7" });
 });
 
-Deno.test("a daemon that comes back in the same boot still has them, a host that was off has not", () => {
+Deno.test("transient attributes survive a daemon restart but not a reboot", () => {
   const rig = settled();
   set(rig, N1, N1, "100");
   set(rig, N1, N1, "on", "forever");
@@ -83,7 +83,7 @@ Deno.test("a daemon that comes back in the same boot still has them, a host that
   assertEquals([transient, permanent], [{}, { "master-db": "on" }]);
 });
 
-Deno.test("a node that has left takes them along", () => {
+Deno.test("a clean shutdown clears the node's transient attributes", () => {
   const rig = settled();
   set(rig, N1, N1, "100");
   rig.tell(N1, { kind: "leave" });
@@ -94,7 +94,7 @@ Deno.test("a node that has left takes them along", () => {
   assertEquals(known(rig, N2, N1).transient, {});
 });
 
-Deno.test("what is said of a node that is not there is forgotten, of one that does not exist refused", () => {
+Deno.test("a transient attribute is dropped for an offline node, and refused for an unknown node", () => {
   const rig = settled();
   rig.crash(N2);
   rig.run(5000);
@@ -106,7 +106,7 @@ Deno.test("what is said of a node that is not there is forgotten, of one that do
   );
 });
 
-Deno.test("permanent ones, room and properties are every node's to know", () => {
+Deno.test("permanent attributes, utilization and cluster properties reach every node", () => {
   const rig = settled();
   set(rig, N1, N2, "sync", "forever");
   set(rig, N1, N2, "8", "utilization");
@@ -119,7 +119,7 @@ Deno.test("permanent ones, room and properties are every node's to know", () => 
   assertEquals(properties["no-quorum-policy"], "stop");
 });
 
-Deno.test("names and values that could not be told are refused", () => {
+Deno.test("invalid or oversized attribute names and values are refused", () => {
   const rig = settled();
   const ask = (name: string, value: string, scope: "reboot" | "forever") =>
     rig.ask(N1, { kind: "attribute", node: N1, name, value, scope }) === null;
@@ -138,7 +138,7 @@ Deno.test("names and values that could not be told are refused", () => {
     for (const value of ["\x00", "\x1b[2J", "\x08", "\udfff"]) {
       assertEquals(ask("x", value, scope), false, JSON.stringify(value));
     }
-    // Pacemaker keeps these, and what they do to a terminal is seen to on their way out.
+    // Pacemaker accepts these values. Control characters are escaped on output.
     for (const value of ["", "a\n\tb", "\x9b2J", "\u202e"]) {
       assertEquals(ask("x", value, scope), true, JSON.stringify(value));
     }
@@ -146,14 +146,13 @@ Deno.test("names and values that could not be told are refused", () => {
   assertEquals(rig.ask(N1, { kind: "property", name: "a\nb", value: "1" }) === null, false);
 });
 
-/** What JSON makes six bytes of each of. */
-/** Three bytes each: five of them are what a node may have. */
+/** Each character takes three bytes in UTF-8, so five such values fit within a node's limit. */
 const DENSE = "€".repeat(4096);
 
 const setNamed = (rig: Rig, node: typeof N1, name: string, value: string | null) =>
   rig.ask(N1, { kind: "attribute", node, name, value, scope: "reboot" });
 
-Deno.test("all attributes of a node together are bounded as they go on the wire", () => {
+Deno.test("the total encoded size of a node's attributes is limited", () => {
   const rig = settled();
   for (const node of [N1, N2]) {
     for (const name of ["a", "b", "c", "d", "e"]) {
@@ -163,14 +162,14 @@ Deno.test("all attributes of a node together are bounded as they go on the wire"
       setNamed(rig, node, "f", DENSE) ?? "",
       /^Cannot store attribute f of n[12]: the attributes of a node are limited to 65536 bytes/,
     );
-    assertEquals(setNamed(rig, node, "a", "1"), null, "less is always taken");
+    assertEquals(setNamed(rig, node, "a", "1"), null, "a smaller value is always accepted");
     assertEquals(setNamed(rig, node, "f", DENSE), null);
   }
   rig.run(500);
   assertEquals(Object.keys(known(rig, N3, N2).transient).sort(), ["a", "b", "c", "d", "e", "f"]);
 });
 
-Deno.test("a node that is not heard is not told without end what to keep", () => {
+Deno.test("the number of pending attribute updates for an unreachable node is limited", () => {
   const rig = settled();
   rig.network.cut(N1, N2);
   const answers = Array.from({ length: 3000 }, (_, at) => [
@@ -184,7 +183,7 @@ Deno.test("a node that is not heard is not told without end what to keep", () =>
   );
 });
 
-Deno.test("of what was saved, or comes from another node, what is too much is left out and told", () => {
+Deno.test("saved or received attributes that exceed the size limit are dropped and logged", () => {
   const rig = settled();
   rig.kill(N1);
   const { disk, runtime } = rig.host(N1);
@@ -200,7 +199,7 @@ Deno.test("of what was saved, or comes from another node, what is too much is le
     excess.join(),
     /a5, and 204 more: the attributes of a node are limited to 65536 bytes/,
   );
-  // Both ask within the bound, and together they are above it.
+  // Each node's writes stay within the limit, but together they exceed it.
   assertEquals(setNamed(rig, N3, "mine", "1".repeat(4000)), null);
   for (const from of [N1, N2]) {
     for (let at = 0; at < 9; at++) {
@@ -220,7 +219,7 @@ Deno.test("of what was saved, or comes from another node, what is too much is le
   assertEquals(rig.reports(N3).filter(({ kind }) => kind === "excess").length, 1);
 });
 
-Deno.test("a change of one attribute is told without the others", () => {
+Deno.test("a report contains only the attribute that has changed", () => {
   const rig = settled();
   for (let at = 0; at < 10; at++) setNamed(rig, N1, `x${at}`, "y".repeat(100));
   rig.run(1000);
@@ -235,7 +234,7 @@ Deno.test("a change of one attribute is told without the others", () => {
   assertEquals(Object.keys(known(rig, N2, N1).transient).length, 9);
 });
 
-Deno.test("names that cannot be told are left out wherever they come from", () => {
+Deno.test("invalid attributes in the saved state are dropped at startup", () => {
   const rig = settled();
   rig.kill(N1);
   const { disk, runtime } = rig.host(N1);

@@ -23,7 +23,7 @@ function shutDown(rig: Rig, name: NodeName, timeout = 20_000): number {
 const logOf = (rig: Rig, name: NodeName): string =>
   rig.reports(name).map((event) => describe(event).text).join("\n");
 
-Deno.test("a shutdown leaves a failed stop and the group members before it", () => {
+Deno.test("a shutdown leaves a resource whose stop fails running, along with the group members before it", () => {
   for (const nodes of [2, 3]) {
     const rig = Rig.settled({ nodes, groups: ["web: vip app proxy prefer n1"] });
     rig.host(n1).mishaps.set("stop app", "fails");
@@ -40,7 +40,7 @@ Deno.test("a shutdown leaves a failed stop and the group members before it", () 
   }
 });
 
-Deno.test("a shutdown leaves a resource that an order constraint ties to a failed stop", () => {
+Deno.test("a shutdown leaves a resource running if the stop of its dependent resource fails", () => {
   const rig = Rig.settled({
     nodes: 2,
     alone: ["disk", "app", "cron"],

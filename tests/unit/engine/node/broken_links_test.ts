@@ -1,6 +1,6 @@
 /**
- * Links that fail for good: where a majority hears each other, be it through one another, it
- * coordinates, everything runs, and one broken link changes nothing at all.
+ * Permanent link failures. If a majority is connected, even only through relays, it elects a DC and
+ * runs all resources. A single failed link changes nothing.
  */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
@@ -18,8 +18,8 @@ const LINKS = [["n1", "n2"], ["n1", "n3"], ["n2", "n3"]] as const;
 
 for (const [one, other] of LINKS) {
   for (const witness of [false, true]) {
-    const what = witness ? "two and a witness n3" : "three";
-    Deno.test(`cold start of ${what}, no link between ${one} and ${other}`, () => {
+    const what = witness ? "two nodes and a witness n3" : "three nodes";
+    Deno.test(`a cold start of ${what} runs the resource once without a link between ${one} and ${other}`, () => {
       const shape = { nodes: 3, groups: ["web: vip"] };
       const node = { n3: ["witness = true"] };
       const rig = new Lossy(clusterConfig(witness ? { ...shape, node } : shape), 1);
@@ -30,7 +30,7 @@ for (const [one, other] of LINKS) {
     });
   }
 
-  Deno.test(`no link between ${one} and ${other}: nothing is done, and what dies is started again`, () => {
+  Deno.test(`a link failure between ${one} and ${other} moves nothing, and a failed resource is still restarted`, () => {
     const rig = started(3);
     rig.steps.length = 0;
     rig.cutBoth(one, other);
@@ -46,7 +46,7 @@ for (const [one, other] of LINKS) {
 }
 
 for (const [nodes, ways] of [[4, "both"], [4, "one"], [5, "both"]] as const) {
-  Deno.test(`of ${nodes} nodes the coordinator, which has the resource, is heard by one only (${ways})`, () => {
+  Deno.test(`${nodes} nodes avoid a split brain if only one peer receives the active DC (${ways}-way failure)`, () => {
     const rig = started(nodes);
     const coordinator = rig.leader;
     rig.place("web", coordinator);
@@ -60,7 +60,7 @@ for (const [nodes, ways] of [[4, "both"], [4, "one"], [5, "both"]] as const) {
   });
 }
 
-Deno.test("an operator's standby reaches one whom the coordinator does not hear", () => {
+Deno.test("a standby command takes effect on a node that has no direct link to the DC", () => {
   const rig = started(3);
   const coordinator = rig.leader;
   const holder = rig.names.find((name) => name !== coordinator)!;
@@ -73,7 +73,7 @@ Deno.test("an operator's standby reaches one whom the coordinator does not hear"
   assertEquals([on.length, on.includes(holder)], [1, false]);
 });
 
-Deno.test("an order that a deaf node cannot take is given up, and carried out elsewhere", () => {
+Deno.test("a resource moves off a node that receives no messages, without a split brain", () => {
   const rig = started(3);
   const coordinator = rig.leader;
   const holder = rig.names.find((name) => name !== coordinator)!;
@@ -84,7 +84,7 @@ Deno.test("an order that a deaf node cannot take is given up, and carried out el
   assertEquals([on.length, on.includes(holder)], [1, false]);
 });
 
-Deno.test("however the links of one of four fail: what it had runs on, and is started again when it dies", () => {
+Deno.test("a failed resource is restarted for any combination of link failures on one of four nodes", () => {
   const ways = ["n1", "n3", "n4"].flatMap((other) => [["n2", other], [other, "n2"]] as const);
   for (let broken = 1; broken < 2 ** ways.length; broken += 1) {
     const cut = ways.filter((_, index) => (broken >> index) % 2 === 1);

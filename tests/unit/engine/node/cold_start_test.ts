@@ -1,10 +1,10 @@
-/** Many nodes that start at once: each misses the reports of all others at the same moment. */
+/** A cold start of many nodes, in which every node lacks all other reports at the same time. */
 import "../../../support/pure.ts";
 import { assertEquals, assertLess } from "@std/assert";
 import { clusterConfig } from "../../../support/cluster_config.ts";
 import { Rig } from "./rig.ts";
 
-Deno.test("each asks all others at once, and is answered once for all", () => {
+Deno.test("a cold start of 16 nodes needs only a few report requests and reports per node", () => {
   const nodes = 16;
   const rig = new Rig(clusterConfig({ nodes, groups: ["web: vip nginx"] }));
   for (const name of rig.names) rig.start(name);

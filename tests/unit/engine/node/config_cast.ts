@@ -1,19 +1,19 @@
-/** A cluster whose configuration is changed, and what becomes of its service meanwhile. */
+/** Test helpers that change a cluster's configuration and record downtime and split brains. */
 import type { ClusterConfig, NodeName } from "../../../../src/model/mod.ts";
 import { clusterConfig, type Shape } from "../../../support/cluster_config.ts";
 import { Rig } from "./rig.ts";
 
 export type Change = (config: ClusterConfig) => ClusterConfig;
 
-/** What of a cluster the stories are about. */
+/** A simulated cluster whose resources are watched during configuration changes. */
 export class Cast {
   readonly rig: Rig;
-  /** Has the resource. */
+  /** The node that initially runs the resource. */
   readonly holder: NodeName;
   readonly others: readonly NodeName[];
-  /** Moments at which two had it. */
+  /** The times at which the resource ran on more than one node. */
   readonly doubles: string[] = [];
-  /** Since `watch`. */
+  /** The number of steps after the initial start in which no node ran the resource. */
   #nobody = 0;
 
   constructor(shape: Shape, up: number = shape.nodes, file?: Change) {
@@ -43,7 +43,7 @@ export class Cast {
     return this.rig.config;
   }
 
-  /** In turn, 1.5 s apart. */
+  /** Reloads the file on each node in turn, 1.5 s apart. */
   reload(file: ClusterConfig, ...names: readonly NodeName[]): void {
     for (const name of names) {
       this.rig.reload(name, file);

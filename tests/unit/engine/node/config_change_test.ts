@@ -1,4 +1,7 @@
-/** Changes of what all nodes must change together, on one host after the other, while links fail. */
+/**
+ * Changes of the quorum configuration that are reloaded node by node, with and without link
+ * failures.
+ */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import type { ClusterConfig, NodeName } from "../../../../src/model/mod.ts";
@@ -15,13 +18,13 @@ const without = (config: ClusterConfig, gone: NodeName): ClusterConfig => ({
 const SLOW = { deadtime: 10_000, warntime: 5000, initdead: 20_000 };
 const QUICK = { deadtime: 1000, warntime: 500 };
 
-/** What is changed, in a cluster of which shape. */
+/** The test cases: a description, the cluster and the change. */
 const CHANGES: readonly (readonly [string, Shape, Change])[] = [
   ["a longer deadtime", { nodes: 3, ...WEB }, (config) => ({ ...config, ...SLOW })],
   ["a shorter deadtime", { nodes: 3, ...WEB }, (config) => ({ ...config, ...QUICK })],
-  ["a longer deadtime of two", { nodes: 2, ...WEB }, (config) => ({ ...config, ...SLOW })],
+  ["a longer deadtime on two nodes", { nodes: 2, ...WEB }, (config) => ({ ...config, ...SLOW })],
   [
-    "other votes",
+    "a change of votes",
     { nodes: 3, ...WEB },
     (config) => ({
       ...config,
@@ -31,42 +34,42 @@ const CHANGES: readonly (readonly [string, Shape, Change])[] = [
 ];
 
 for (const [what, shape, change] of CHANGES) {
-  Deno.test(`${what}: in force once all have it, and nothing stops meanwhile`, () => {
+  Deno.test(`${what} becomes active once all nodes have loaded it, without downtime`, () => {
     const cast = new Cast(shape);
     const file = change(cast.config);
     const [last, ...first] = cast.rig.names.toReversed();
     cast.reload(file, ...first);
-    assert(cast.isInForce(cast.config, ...cast.rig.names), "one has not read it");
+    assert(cast.isInForce(cast.config, ...cast.rig.names), "one node has not loaded it");
     cast.reload(file, last!);
     assert(cast.isInForce(file, ...cast.rig.names));
     cast.rig.run(20_000);
     assertEquals([cast.wasStopped, cast.doubles], [false, []]);
   });
 
-  for (const turn of ["the holder alone", "the others alone", "all"] as const) {
+  for (const turn of ["only the active node", "only the other nodes", "all"] as const) {
     for (const wait of [0, 300, 3000]) {
-      Deno.test(`${what}, read by ${turn}; ${wait} ms later the holder is cut off`, () => {
+      Deno.test(`${what} is safe if loaded by ${turn} ${wait} ms before the active node is isolated`, () => {
         const cast = new Cast(shape);
         const names = {
-          "the holder alone": [cast.holder],
-          "the others alone": cast.others,
+          "only the active node": [cast.holder],
+          "only the other nodes": cast.others,
           all: cast.rig.names,
         };
         for (const name of names[turn]) cast.rig.reload(name, change(cast.config));
         cast.rig.run(wait);
         cast.cutOffHolder();
-        // Two nodes without more cannot tell a cut from a crash.
+        // Two nodes without fencing or an arbiter cannot distinguish a partition from a crash.
         if (shape.nodes === 2) cast.doubles.length = 0;
         cast.rig.run(40_000);
         if (shape.nodes > 2) assertEquals(cast.doubles, []);
-        // In the very moment of the change the old majority and the new one may be apart.
+        // A partition at the moment of the change may separate the old majority from the new one.
         if (wait > 0) assert(cast.rig.names.some((name) => cast.rig.runsOn(name).length > 0));
       });
     }
   }
 }
 
-Deno.test("a quicker keepalive and a shorter deadtime are in force without a moment of doubt, whenever they are read", () => {
+Deno.test("a shorter keepalive and deadtime cause no false alarm, whenever they are loaded", () => {
   const slow = { keepalive: 1000, ...SLOW };
   const quick = { keepalive: 200, ...QUICK, initdead: 12_000 };
   for (let phase = 0; phase < 1000; phase += 90) {
@@ -84,7 +87,7 @@ Deno.test("a quicker keepalive and a shorter deadtime are in force without a mom
   }
 });
 
-Deno.test("the holder is taken out on the two others: nothing is done before hb there has stopped", () => {
+Deno.test("removing the active node from the configuration waits until hb has stopped on it", () => {
   const cast = new Cast({ nodes: 3, ...WEB });
   const { rig, holder, others } = cast;
   const file = without(cast.config, holder);
@@ -97,7 +100,7 @@ Deno.test("the holder is taken out on the two others: nothing is done before hb 
   assert(others.some((name) => rig.runsOn(name).length > 0));
 });
 
-Deno.test("the holder is taken out on the two others, which it cannot hear", () => {
+Deno.test("removing an active node that receives no heartbeats causes no split brain", () => {
   const cast = new Cast({ nodes: 3, ...WEB });
   for (const other of cast.others) cast.rig.network.break(other, cast.holder);
   cast.reload(without(cast.config, cast.holder), ...cast.others);
@@ -106,7 +109,7 @@ Deno.test("the holder is taken out on the two others, which it cannot hear", () 
   assert(cast.others.some((name) => cast.rig.runsOn(name).length > 0));
 });
 
-Deno.test("a third node is added, on the two others first; the holder is cut off", () => {
+Deno.test("after a third node is added one reload at a time, isolating the active node causes a safe failover", () => {
   const cast = new Cast({ nodes: 3, ...WEB }, 2, (three) => without(three, three.nodes[2]!.name));
   const { config: three, others: [other] } = cast;
   const n3 = three.nodes[2]!.name;
@@ -122,7 +125,7 @@ Deno.test("a third node is added, on the two others first; the holder is cut off
   assert([other!, n3].some((name) => cast.rig.runsOn(name).length > 0));
 });
 
-Deno.test("new nodes that are more than those that run do nothing before those have agreed", () => {
+Deno.test("added nodes that outnumber the running ones start nothing until those have loaded the change", () => {
   const cast = new Cast({ nodes: 5, ...WEB }, 2, (five) => ({
     ...five,
     nodes: five.nodes.slice(0, 2),
@@ -140,7 +143,7 @@ Deno.test("new nodes that are more than those that run do nothing before those h
   assert([...cast.others, ...added].some((name) => cast.rig.runsOn(name).length > 0));
 });
 
-Deno.test("a node that has not come yet is added: nobody waits for it, and it is not missed", () => {
+Deno.test("adding a node that has not started yet neither waits for it nor causes downtime", () => {
   const shape = { nodes: 3, ...WEB, alone: ["db"] };
   const cast = new Cast(shape, 2, (three) => without(three, three.nodes[2]!.name));
   const three = cast.config;
@@ -150,7 +153,7 @@ Deno.test("a node that has not come yet is added: nobody waits for it, and it is
   assertEquals(cast.wasStopped, false);
 });
 
-Deno.test("a new life goes on by what was in force, though its file has been changed meanwhile", () => {
+Deno.test("a restarted daemon keeps the saved quorum configuration until all nodes have loaded the new file", () => {
   const cast = new Cast({ nodes: 3, ...WEB });
   const { rig, others: [first, second], holder } = cast;
   const file = { ...cast.config, ...SLOW };
@@ -167,7 +170,7 @@ Deno.test("a new life goes on by what was in force, though its file has been cha
   assertEquals([cast.wasStopped, cast.doubles], [false, []]);
 });
 
-Deno.test("a change is taken back before all have read it", () => {
+Deno.test("a proposed change is withdrawn if the file is reverted before all nodes have loaded it", () => {
   const cast = new Cast({ nodes: 3, ...WEB });
   const [one] = cast.others;
   cast.reload({ ...cast.config, ...SLOW }, one!);
@@ -181,7 +184,7 @@ Deno.test("a change is taken back before all have read it", () => {
   );
 });
 
-Deno.test("the holder becomes a witness: not before it has released all", () => {
+Deno.test("the active node becomes a witness only after it has stopped its resources", () => {
   const cast = new Cast({ nodes: 3, ...WEB });
   const { rig, holder, config } = cast;
   const nodes = config.nodes.map((node) =>
@@ -197,7 +200,7 @@ Deno.test("the holder becomes a witness: not before it has released all", () => 
   assert(cast.others.some((name) => rig.runsOn(name).length > 0));
 });
 
-Deno.test("one that was away while the others changed takes part in the next change", () => {
+Deno.test("a node that missed one change takes part in the next", () => {
   const cast = new Cast({ nodes: 3, ...WEB });
   const { rig, others: [away, there], holder, config } = cast;
   rig.tell(away!, { kind: "leave" });
@@ -222,7 +225,7 @@ const ARBITER = {
 };
 
 for (const other of [{ ...ARBITER, key: "/hb/two" }, null]) {
-  Deno.test(`the arbiter becomes ${other?.key ?? "none"} while one is off, which boots where nobody hears it`, () => {
+  Deno.test(`changing the arbiter to ${other?.key ?? "none"} causes no split brain if an offline node boots isolated`, () => {
     const cast = new Cast({ nodes: 2, ...WEB }, 2, (config) => ({ ...config, arbiter: ARBITER }));
     const { rig, holder, others: [off] } = cast;
     rig.crash(off!);
@@ -237,7 +240,7 @@ for (const other of [{ ...ARBITER, key: "/hb/two" }, null]) {
   });
 }
 
-Deno.test("one that is behind does not go on once it does not hear the others any more", () => {
+Deno.test("a node with an outdated quorum configuration starts nothing even after its peer crashes", () => {
   const cast = new Cast({ nodes: 2, ...WEB }, 2, (config) => ({ ...config, arbiter: ARBITER }));
   const { rig, holder, others: [off] } = cast;
   const [first, second] = [QUICK, SLOW].map((times) => ({
@@ -259,10 +262,10 @@ Deno.test("one that is behind does not go on once it does not hear the others an
   assertEquals(rig.runsOn(off!), []);
 });
 
-Deno.test("what one takes back is agreed on by the others, who have not heard of that", () => {
+Deno.test("a change that one node reverts is still activated by peers that missed the withdrawal", () => {
   const cast = new Cast({ nodes: 3, ...WEB });
   const { rig, config, holder, others } = cast;
-  // The DC finds the agreement, so it must not be the node that is cut off.
+  // The DC detects the agreement, so it must not be the node that is isolated.
   const { coordinator } = rig.daemons.get(holder)!.node.snapshot(rig.now);
   const [one, other] = others[0] === coordinator ? others.toReversed() : others;
   const file = { ...config, ...SLOW };
@@ -280,7 +283,7 @@ Deno.test("what one takes back is agreed on by the others, who have not heard of
   assert(cast.isInForce(config, ...rig.names));
 });
 
-Deno.test("two of a pair are given an arbiter, and other keys of it: all are asked at once", () => {
+Deno.test("two nodes can add an arbiter and change its key, and then survive a partition safely", () => {
   const cast = new Cast({ nodes: 2, ...WEB });
   for (const key of ["/hb/one", "/hb/two"]) {
     const file = { ...cast.config, arbiter: { ...ARBITER, key } };
@@ -293,7 +296,7 @@ Deno.test("two of a pair are given an arbiter, and other keys of it: all are ask
   assert(cast.rig.names.some((name) => cast.rig.runsOn(name).length > 0));
 });
 
-Deno.test("two that begin with other times each count on nobody, and say so", () => {
+Deno.test("two nodes that start with different deadtimes run no resources and log the mismatch", () => {
   const rig = new Rig(clusterConfig({ nodes: 2, ...WEB }));
   const [n1, n2] = rig.names as [NodeName, NodeName];
   rig.host(n2).file = { ...rig.config, ...SLOW };
@@ -308,7 +311,7 @@ Deno.test("two that begin with other times each count on nobody, and say so", ()
   assertEquals([n1, n2].flatMap((name) => rig.runsOn(name)), ["vip"]);
 });
 
-Deno.test("the status says whom a change waits for; nobody is told that files differ meanwhile", () => {
+Deno.test("the status names the node that a change waits for, and no mismatch is logged meanwhile", () => {
   const cast = new Cast({ nodes: 3, ...WEB });
   const { rig } = cast;
   const file = { ...cast.config, ...SLOW, initdead: 30_000 };

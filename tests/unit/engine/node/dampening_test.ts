@@ -25,7 +25,7 @@ function connected(): Rig {
   return rig;
 }
 
-Deno.test("the scheduler misses a change or deletion that is undone within the delay", () => {
+Deno.test("the scheduler never sees a change or deletion that is undone within the delay", () => {
   const rig = connected();
   set(rig, N1, null);
   set(rig, N2, "0");
@@ -57,7 +57,7 @@ Deno.test("a flapping node postpones another node's change by at most one more d
   assertEquals(scheduled(rig), "0 11 1");
 });
 
-Deno.test("a delay of 0 releases a dampened value, also from another node", () => {
+Deno.test("a delay of 0 applies a dampened value immediately, even if another node sets it", () => {
   const rig = connected();
   set(rig, N2, "0", DELAY, N3);
   assertEquals(scheduled(rig), "1 1 1");

@@ -46,7 +46,7 @@ function keepsServing(rig: Rig, name: NodeName): void {
   assertEquals(rig.until(() => rig.runsOn(name).length < 2, LONG), null, "service interrupted");
 }
 
-/** Returns how long it took. */
+/** Runs until `name` has taken over, and returns how long that took. */
 function takesOver(rig: Rig, name: NodeName, within: number = LONG): number {
   const took = rig.until(() => rig.runsOn(name).length === 2, within);
   assert(took !== null, `${name} did not take over`);
@@ -95,7 +95,7 @@ Deno.test("a disconnected active node stops before the standby takes over", () =
   takesOver(rig, N2, DEADTIME + 200);
 });
 
-Deno.test("a standby that lost its ping node long before its peer is isolated", () => {
+Deno.test("the active node keeps serving if the standby loses its ping node first and its peer much later", () => {
   const rig = pair(PING);
   losePing(rig, N2);
   rig.run(LONG);
@@ -176,7 +176,7 @@ Deno.test("if peer and ping node fail together, an operator's confirmation ends 
   keepsServing(rig, N2);
 });
 
-Deno.test("a rebooted node holds back its takeover until the deaf active node stops sending", () => {
+Deno.test("a rebooted node delays its takeover while the active node sends heartbeats but receives none", () => {
   const rig = pair();
   dropInput(rig, N1);
   keepsServing(rig, N1);
@@ -188,7 +188,7 @@ Deno.test("a rebooted node holds back its takeover until the deaf active node st
   assertEquals(warnings(rig, N2), "");
 });
 
-Deno.test("a daemon restart does not extend the lease from a deaf standby", () => {
+Deno.test("a daemon restart does not extend the lease from a standby that receives no heartbeats", () => {
   const rig = pair();
   dropInput(rig, N2);
   rig.run(DEADTIME * 0.4);
@@ -197,7 +197,10 @@ Deno.test("a daemon restart does not extend the lease from a deaf standby", () =
   takesOver(rig, N2);
 });
 
-/** Records n1 while it is deaf. The result replays the recording to n2 in a loop for some time. */
+/**
+ * Records n1's heartbeats while it receives nothing. The returned function replays them to n2 in a
+ * loop.
+ */
 function record(rig: Rig): (duration: number) => void {
   dropInput(rig, N1);
   rig.run(LONG);
@@ -229,7 +232,7 @@ Deno.test("a replay of an earlier generation does not delay a failover", () => {
 
 for (const isConfirmed of [false, true]) {
   const end = isConfirmed ? "an operator confirms" : "the recording repeats";
-  Deno.test(`a replay holds back a rebooted node only until ${end}`, () => {
+  Deno.test(`a replay delays a rebooted node's takeover only until ${end}`, () => {
     const rig = pair();
     const replay = record(rig);
     rig.crash(N1);

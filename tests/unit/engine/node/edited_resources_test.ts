@@ -9,7 +9,10 @@ const [N1, N2] = nodes(2) as [NodeName, NodeName];
 const EMPTY: Shape = { nodes: 2 };
 const DB: Shape = { nodes: 2, alone: ["db"] };
 
-/** @returns the starts and stops that follow, and their completions, in order. */
+/**
+ * Reloads the configuration. @returns the starts and stops that follow, and their completions, in
+ * order.
+ */
 function load(rig: Rig, shape: Shape, names: readonly NodeName[] = rig.names): readonly string[] {
   rig.steps.length = 0;
   const config = clusterConfig(shape);

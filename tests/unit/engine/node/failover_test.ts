@@ -74,7 +74,7 @@ interface Case {
   readonly name: string;
   readonly make: () => Rig;
   readonly fault?: (rig: Rig) => void;
-  /** Absent: the failover is expected to succeed. */
+  /** The expected warning. Absent if the failover is expected to succeed. */
   readonly warning?: RegExp;
 }
 

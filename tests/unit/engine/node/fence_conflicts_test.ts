@@ -1,4 +1,4 @@
-/** A running cluster whose fence devices would switch the wrong node. */
+/** A running cluster whose fence devices would power off the wrong node. */
 import "../../../support/pure.ts";
 import { assertEquals, assertMatch } from "@std/assert";
 import { nagios } from "../../../../src/views/status/mod.ts";
@@ -21,12 +21,12 @@ const plugsSwitched = (rig: Rig): readonly (string | undefined)[] =>
   rig.effects(n1, "runFence").filter(({ operation }) => operation.action === "off")
     .map(({ operation }) => operation.device.targets[n2]);
 
-Deno.test("the DC skips a device that would switch another node, and uses the next level", () => {
+Deno.test("the DC skips a device that would fence the wrong node, and uses the next level", () => {
   const rig = afterCrashOfN2(device("a", "n1"), device("b", "n2", "level = 2"));
   assertEquals([plugsSwitched(rig), rig.runsOn(n1)], [["n2"], ["vip", "nginx"]]);
 });
 
-Deno.test("without another level, fencing fails with the remedy and nothing starts", () => {
+Deno.test("fencing fails and nothing starts if the only device would fence the wrong node", () => {
   const rig = afterCrashOfN2(device("a", "7"));
   assertEquals([plugsSwitched(rig), rig.runsOn(n1)], [[], []]);
   const failures = rig.reports(n1).flatMap((one) => one.kind === "fencingFailed" ? one.why : []);
@@ -35,7 +35,7 @@ Deno.test("without another level, fencing fails with the remedy and nothing star
   assertMatch(line, /^CLUSTER CRIT: .*; Wrong fence target: hb refuses to fence n1 with a/);
 });
 
-Deno.test("allow_shared_plug lets the DC call the device", () => {
+Deno.test("allow_shared_plug lets the DC use a device whose plug is shared by two nodes", () => {
   const rig = afterCrashOfN2(device("a", "7", "allow_shared_plug = true"));
   assertEquals([plugsSwitched(rig), rig.runsOn(n1)], [["7"], ["vip", "nginx"]]);
 });

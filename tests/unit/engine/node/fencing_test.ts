@@ -1,4 +1,6 @@
-/** What a node does with fencing: nothing that may run elsewhere starts before that is over. */
+/**
+ * Fencing: a resource that may still run on another node does not start until that node is fenced.
+ */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import { type Event, fenceDeviceName, type NodeName, nodeName } from "../../../../src/model/mod.ts";
@@ -12,7 +14,7 @@ const N3 = nodeName("n3");
 const POWER = fenceDeviceName("power");
 const SEEN = ["vip", "nginx"];
 
-/** `off`: a node that was fenced does not come back before somebody switches it on. */
+/** A cluster with the fencing action `off`, so a fenced node stays off until it is powered on. */
 const fenced = (nodes: number, prefer = "n1", cluster: readonly string[] = []): Rig =>
   Rig.settled({
     nodes,
@@ -40,7 +42,7 @@ const calls = (rig: Rig, target: NodeName): number =>
 const told = <Kind extends Event["kind"]>(rig: Rig, name: NodeName, kind: Kind) =>
   rig.reports(name).filter((event): event is Event & { kind: Kind } => event.kind === kind);
 
-/** The stop of anything on this host fails until it boots again. */
+/** Makes every stop on this host fail until it reboots. */
 function stopsFail(rig: Rig, name: NodeName): void {
   const host = rig.host(name);
   const { boots } = host;
@@ -51,7 +53,7 @@ function stopsFail(rig: Rig, name: NodeName): void {
       : perform(operation, now);
 }
 
-Deno.test("a node that falls silent is fenced, and only then is what it had taken over", () => {
+Deno.test("an unreachable node is fenced before its resources are taken over", () => {
   const rig = fenced(2);
   rig.crash(N1);
   assert(rig.until(() => calls(rig, N1) > 0, 5000) !== null);
@@ -60,7 +62,7 @@ Deno.test("a node that falls silent is fenced, and only then is what it had take
   assertEquals(rig.runsOn(N2), SEEN);
 });
 
-Deno.test("a node that is back, and heard by others first, is not fenced once more", () => {
+Deno.test("a rebooted node is not fenced again if other nodes see it before the DC does", () => {
   const rig = Rig.settled({
     nodes: 3,
     ...WEB,
@@ -79,14 +81,14 @@ Deno.test("a node that is back, and heard by others first, is not fenced once mo
   assertEquals(calls(rig, lost), 1);
 });
 
-Deno.test("of two nodes that are cut off from each other one is switched off, and the other has all", () => {
+Deno.test("in a two-node partition, one node is fenced and the other runs all resources", () => {
   const rig = fenced(2);
   cut(rig, N1, N2);
   rig.run(10_000);
   assertEquals(rig.names.map((name) => rig.runsOn(name)).filter((ids) => ids.length > 0), [SEEN]);
 });
 
-Deno.test("what fails is tried again for as long as it takes, and nothing starts meanwhile", () => {
+Deno.test("failed fencing is retried until it succeeds, and nothing starts meanwhile", () => {
   const rig = fenced(2);
   behaviour(rig, "fails");
   rig.crash(N1);
@@ -100,7 +102,7 @@ Deno.test("what fails is tried again for as long as it takes, and nothing starts
   assertEquals(rig.runsOn(N2), SEEN);
 });
 
-Deno.test("every node tells who is unclean, and nobody is who need not be fenced", () => {
+Deno.test("every node reports an unreachable node as unclean until it is confirmed off", () => {
   const rig = fenced(3);
   const told = (name: NodeName) =>
     rig.daemons.get(name)!.node.snapshot(rig.now).nodes
@@ -115,7 +117,7 @@ Deno.test("every node tells who is unclean, and nobody is who need not be fenced
   assertEquals([told(N2), told(N3)], [[], []]);
 });
 
-Deno.test("an operator's word that it is off is as good; of a node that is heard it is refused", () => {
+Deno.test("a manual confirmation replaces fencing, but is refused for a node that sends heartbeats", () => {
   const rig = fenced(2);
   behaviour(rig, "fails");
   assert(
@@ -129,13 +131,14 @@ Deno.test("an operator's word that it is off is as good; of a node that is heard
   assertEquals(rig.runsOn(N2), SEEN);
 });
 
-Deno.test("that word is for the life that was meant, and holds no longer than its hearer's own", () => {
+Deno.test("a confirmation that no quorum acted on is lost when the daemon that received it restarts", () => {
   const rig = fenced(3);
   behaviour(rig, "fails");
   rig.crash(N1);
   rig.kill(N3);
   rig.run(3000);
-  // Without quorum nobody acts by it, and then who has heard it is gone.
+  // Without quorum no node acts on the confirmation, and then the only daemon that knows it is
+  // killed.
   rig.ask(N2, { kind: "fenceConfirm", node: N1 });
   rig.kill(N2);
   rig.start(N2);
@@ -144,7 +147,7 @@ Deno.test("that word is for the life that was meant, and holds no longer than it
   assertEquals(rig.names.flatMap((name) => rig.runsOn(name)), []);
 });
 
-Deno.test("a failed stop is answered by fencing", () => {
+Deno.test("a node is fenced if a stop fails on it", () => {
   const rig = fenced(3);
   stopsFail(rig, N1);
   rig.ask(N1, { kind: "standby", node: N1, on: true });
@@ -153,7 +156,7 @@ Deno.test("a failed stop is answered by fencing", () => {
   assertEquals(rig.runsOn(N2), SEEN);
 });
 
-Deno.test("who fences its coordinator for it need not do it again when it coordinates itself", () => {
+Deno.test("a node that fences the DC for a failed stop does not fence it again as the new DC", () => {
   const rig = fenced(2, "n2");
   const [coordinator] = rig.names.filter((name) => rig.daemons.get(name)?.node.lastPlan);
   assertEquals(coordinator, N2);
@@ -164,7 +167,7 @@ Deno.test("who fences its coordinator for it need not do it again when it coordi
   assertEquals(rig.runsOn(N1), SEEN);
 });
 
-Deno.test("a device that only says so is found out", () => {
+Deno.test("a fence device that reports success without effect is detected, and nothing is taken over", () => {
   const rig = fenced(2);
   rig.outside.devices.course = () => ({ actsAfter: null, endsAfter: 1, answer: { kind: "done" } });
   rig.ask(N2, { kind: "fence", node: N1, action: "off" });
@@ -174,7 +177,7 @@ Deno.test("a device that only says so is found out", () => {
   assertEquals(rig.runsOn(N2), []);
 });
 
-Deno.test("by hand: off, which hands over at once, and on again", () => {
+Deno.test("a manual fence off causes an immediate failover, and fence on brings the node back", () => {
   const rig = fenced(2);
   assertEquals(rig.ask(N2, { kind: "fence", node: N1, action: "off" }), null);
   rig.run(1500);
@@ -187,13 +190,13 @@ Deno.test("by hand: off, which hands over at once, and on again", () => {
   ]);
 });
 
-Deno.test("what an operator had switched off is not switched on again for a late answer", () => {
+Deno.test("a manual fence off that times out is not followed by a reboot", () => {
   const more = [
     '[[fence]]\nname = "power"\nagent = "command"\ncommand = ["/usr/local/bin/power"]',
     "retries = 0\nverify = true",
   ];
   const rig = Rig.settled({ nodes: 2, ...WEB, groups: ["web: vip nginx prefer n1"], more });
-  // Then n2 coordinates.
+  // Restarting n1 makes n2 the DC.
   rig.tell(N1, { kind: "leave" });
   rig.run(3000);
   rig.start(N1);
@@ -213,7 +216,7 @@ Deno.test("what an operator had switched off is not switched on again for a late
   assertEquals([rig.host(N1).powered, rig.runsOn(N2)], [false, SEEN]);
 });
 
-Deno.test("where quorum does not matter one that is left alone fences each of the others once", () => {
+Deno.test("with no_quorum = ignore, the last node fences each of the others once", () => {
   const rig = fenced(3, "n2", ['no_quorum = "ignore"']);
   rig.crash(N2);
   rig.crash(N3);
@@ -221,7 +224,7 @@ Deno.test("where quorum does not matter one that is left alone fences each of th
   assertEquals([calls(rig, N2), calls(rig, N3), rig.runsOn(N1)], [1, 1, SEEN]);
 });
 
-Deno.test("a node that leaves is not fenced", () => {
+Deno.test("a node that shuts down cleanly is not fenced", () => {
   const rig = fenced(2);
   rig.tell(N1, { kind: "leave" });
   rig.run(10_000);
@@ -229,7 +232,7 @@ Deno.test("a node that leaves is not fenced", () => {
   assertEquals(rig.runsOn(N2), SEEN);
 });
 
-Deno.test("alone after a power cut a node waits for the other one, or for an operator's word", () => {
+Deno.test("a node that boots alone waits for its peer or for a manual confirmation", () => {
   const rig = new Rig(fenced(2).config);
   rig.start(N1);
   rig.run(20_000);
@@ -242,7 +245,7 @@ Deno.test("alone after a power cut a node waits for the other one, or for an ope
   assertEquals(rig.runsOn(N1), SEEN);
 });
 
-Deno.test("without wait_for_all it fences what it has never seen, and then starts", () => {
+Deno.test("without wait_for_all, a node that boots alone fences its unseen peer and then starts resources", () => {
   const rig = new Rig(fenced(2, "n1", ["wait_for_all = false"]).config);
   rig.start(N1);
   rig.run(4000);
@@ -252,7 +255,7 @@ Deno.test("without wait_for_all it fences what it has never seen, and then start
   assertEquals(rig.runsOn(N1), SEEN);
 });
 
-Deno.test("a device that hangs in its monitor holds no fencing up", () => {
+Deno.test("a hanging device monitor does not delay fencing", () => {
   const rig = Rig.settled({
     nodes: 2,
     ...WEB,
@@ -272,7 +275,7 @@ Deno.test("a device that hangs in its monitor holds no fencing up", () => {
   assertEquals(rig.runsOn(N2), SEEN);
 });
 
-Deno.test("every node tells which one is to be fenced, and what went wrong", () => {
+Deno.test("every node reports the pending fencing target and the device's error", () => {
   const rig = fenced(3);
   behaviour(rig, "fails");
   stopsFail(rig, N1);
@@ -285,7 +288,7 @@ Deno.test("every node tells which one is to be fenced, and what went wrong", () 
   }
 });
 
-Deno.test("the status, which is for all to read, shows no parameters, nor a command's arguments", () => {
+Deno.test("the status and messages expose no agent parameters or fence command arguments", () => {
   const more = [
     '[[fence]]\nname = "pdu"\nagent = "command"\ncommand = ["pdu", "--password", "hush"]',
     '[[fence]]\nname = "ipmi"\nagent = "fence_ipmilan"\nparams = { password = "hush" }',

@@ -1,4 +1,7 @@
-/** A coordinator that does not hear a node itself takes no word for its end while members hear it. */
+/**
+ * A DC that cannot reach a node accepts no evidence that it is down while other members still
+ * receive its heartbeats.
+ */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import { type NodeName, nodeName } from "../../../../src/model/mod.ts";
@@ -12,7 +15,10 @@ const [N1, N2, N3, N4, N5] = ["n1", "n2", "n3", "n4", "n5"].map(nodeName) as [
   NodeName,
 ];
 
-/** n2 has the group; n1 and n4 (one of which coordinates after that) neither hear it nor are heard. */
+/**
+ * n2 runs the group, and is partitioned in both directions from n1 and n4, one of which becomes the
+ * DC.
+ */
 function partlyUnheard(requireQuorum: boolean): Rig {
   const rig = Rig.settled({
     nodes: 5,
@@ -35,7 +41,9 @@ function cutFromN2(rig: Rig, names: readonly NodeName[]): void {
   }
 }
 
-/** What has run on two hosts at once in the next `length` ms. */
+/**
+ * Returns the resources that run on n2 and another host simultaneously during the next `length` ms.
+ */
 function doubledIn(rig: Rig, length: number): readonly string[] {
   const found = new Set<string>();
   rig.afterStep = () => {
@@ -51,19 +59,19 @@ const coordinatorOf = (rig: Rig): NodeName =>
   rig.names.find((name) => rig.daemons.get(name)?.node.lastPlan)!;
 
 for (const requireQuorum of [true, false]) {
-  Deno.test(`its watchdog is no proof as long as anybody hears it (require_quorum = ${requireQuorum})`, () => {
+  Deno.test(`watchdog fencing waits while any member receives the target's heartbeats (require_quorum = ${requireQuorum})`, () => {
     const rig = partlyUnheard(requireQuorum);
     rig.ask(N1, { kind: "fence", node: N2, action: "off" });
     assertEquals(doubledIn(rig, 10_000), []);
     cutFromN2(rig, [N3, N5]);
     assertEquals(doubledIn(rig, 15_000), []);
-    // Then it has released all, or been reset, and the others have it.
+    // By now n2 has stopped its resources or was reset, and another node has taken over.
     assertEquals(rig.runsOn(N2), []);
     assertEquals(rig.names.filter((name) => rig.runsOn(name).length > 0).length, 1);
   });
 }
 
-Deno.test("an operator's word is refused while anybody is known to hear the node", () => {
+Deno.test("a manual confirmation is refused while any member is known to receive the node's heartbeats", () => {
   const rig = partlyUnheard(false);
   for (const name of [N1, N4]) {
     const problem = rig.ask(name, { kind: "fenceConfirm", node: N2 });
@@ -72,9 +80,9 @@ Deno.test("an operator's word is refused while anybody is known to hear the node
   assertEquals(doubledIn(rig, 10_000), []);
 });
 
-Deno.test("and waits where it came before that was known", () => {
+Deno.test("a manual confirmation causes no split brain if the DC learns only later that the node is alive", () => {
   const rig = partlyUnheard(false);
-  // To one that hears nobody who hears n2.
+  // The DC receives the confirmation while it has no messages from the nodes that reach n2.
   const coordinator = coordinatorOf(rig);
   for (const name of [N3, N5]) rig.network.cut(name, coordinator);
   rig.run(3000);
@@ -84,7 +92,7 @@ Deno.test("and waits where it came before that was known", () => {
   assertEquals(doubledIn(rig, 10_000), []);
 });
 
-Deno.test("watchdog fencing allows for the kernel's last feeding when a hung daemon is killed", () => {
+Deno.test("watchdog fencing allows for the kernel's last watchdog reset when a hung daemon is killed", () => {
   const rig = Rig.settled({
     nodes: 3,
     ...WEB,

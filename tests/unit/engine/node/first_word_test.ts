@@ -1,4 +1,7 @@
-/** A life that has said its first word before there was an engine goes on as that life. */
+/**
+ * The engine continues the generation of an early heartbeat that the daemon sent before the engine
+ * started.
+ */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import { instant, later, type NodeName } from "../../../../src/model/mod.ts";
@@ -14,7 +17,10 @@ const SPOKEN_AT = instant(1000);
 const NOW = later(SPOKEN_AT, 120);
 const GENERATION = 8;
 
-/** n1 as its next life, and what it says when it hears n2 answer datagram `seq` of it. */
+/**
+ * Starts n1 after an early heartbeat, and delivers a heartbeat in which n2 echoes n1's datagram
+ * `seq`.
+ */
 function answered(seq: number) {
   const node = new Node({
     text: "",
@@ -79,19 +85,19 @@ function answered(seq: number) {
   };
 }
 
-Deno.test("its next datagram is the second of the same life", () => {
+Deno.test("the engine continues the early heartbeat's generation with sequence number 2", () => {
   const { said } = answered(1);
   assertEquals(said.map(({ seq }) => seq), said.map((_, index) => index + 2));
   assertEquals(new Set(said.map(({ generation }) => generation)), new Set([GENERATION]));
 });
 
-Deno.test("an answer to the first word is one to this life, and proves who gives it", () => {
+Deno.test("a peer that echoes the early heartbeat is verified as alive", () => {
   const { node, events } = answered(1);
   assert(events.includes("peerAlive"), events.join());
   assert(!events.includes("putBack"));
   assertEquals(node.snapshot(later(NOW, 5)).generation, GENERATION);
 });
 
-Deno.test("an answer to what it has not said yet is not: this host was put back, or proves nothing", () => {
+Deno.test("a peer that echoes a datagram that was never sent is not accepted as alive", () => {
   assert(!answered(100).events.includes("peerAlive"));
 });

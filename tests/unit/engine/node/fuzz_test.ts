@@ -1,6 +1,7 @@
 /**
- * Nonsense from one who has the key, and from this node's own disk: counted, refused or told, and never
- * fatal. Whatever a node has heard, it goes on, its status can be shown, and the others can read it.
+ * Fuzz tests with malformed but correctly signed messages, and with corrupt saved state. Such input
+ * is counted, rejected or logged, and is never fatal: the node keeps running, its status renders,
+ * and its peers can parse its messages.
  */
 import "../../../support/pure.ts";
 import { assert } from "@std/assert";
@@ -28,7 +29,7 @@ const FENCED = [
 const settled = () =>
   Rig.settled({ nodes: 3, groups: ["web: vip nginx prefer n1"], alone: ["db"], more: FENCED });
 
-/** Messages that the nodes of a small cluster have said, as JSON. */
+/** Returns sample messages that the nodes of a small cluster have sent. */
 function saidOnce(): readonly Message[] {
   const rig = new Rig(settled().config);
   for (const name of rig.names) rig.start(name);
@@ -44,10 +45,10 @@ function saidOnce(): readonly Message[] {
   return [...kinds.values()];
 }
 
-/** What stands before each message. */
+/** The header fields of every message. */
 const HEADER = { level: 1, to: null, at: 1000 };
 
-/** As `from` would say it of itself. */
+/** Serializes a message, and makes `from` the author of any report in it. */
 const saidBy = (from: NodeName, message: unknown): string =>
   (typeof message === "string" ? message : JSON.stringify(withHeader(message))).replace(
     /"report":\{"node":"n\d"/,
@@ -60,20 +61,23 @@ const withHeader = (message: unknown): unknown =>
 const key = KEYS[0];
 const utf8 = new TextEncoder();
 
-/** A datagram as `from` would send it some time. */
+/** Builds a signed datagram from the current generation of `from`. */
 function forged(rig: Rig, from: NodeName, seq: number, text: string): Uint8Array {
   const { generation } = rig.host(from).disk;
   const body = utf8.encode(text);
   return sealEnvelope({ cluster: "test", from, generation, seq, part: 0, parts: 1, body }, key);
 }
 
-/** It goes on, says what the others can read, and can be shown. */
+/**
+ * Asserts that the node is running, that its messages can be parsed, and that its status pages
+ * render.
+ */
 async function assertWell(rig: Rig, name: NodeName): Promise<void> {
   const daemon = rig.daemons.get(name);
-  assert(daemon !== undefined, "it has ended");
+  assert(daemon !== undefined, "the daemon has exited");
   const stranger = new Stranger();
   for (const { datagram } of rig.effects(name, "send")) {
-    assert(stranger.read(datagram) !== null, "nobody can read what it says");
+    assert(stranger.read(datagram) !== null, "a sent datagram cannot be parsed");
   }
   const events = rig.reports(name).map((event) => ({ wall: WALL, event }));
   const document = { ...documentOf(), snapshot: daemon.node.snapshot(rig.now), events };
@@ -85,11 +89,11 @@ async function assertWell(rig: Rig, name: NodeName): Promise<void> {
 }
 
 const messages = saidOnce();
-/** Of each kind as often, however many were said. */
+/** Picks each message kind with equal probability, regardless of how often it was sent. */
 const anySaid = fc.oneof(
   ...Map.groupBy(messages, ({ kind }) => kind).values().map((some) => fc.constantFrom(...some)),
 );
-/** Names that are known in the cluster, and one that is not. */
+/** Names that exist in the cluster, and one that does not. */
 const WORDS = [
   "n1",
   "n2",
@@ -104,7 +108,7 @@ const WORDS = [
   "cleanup/vip/n1",
 ];
 
-Deno.test("any message of a key holder leaves a node well", async () => {
+Deno.test("a node stays healthy after any correctly signed message", async () => {
   let [said, read] = [0, 0];
   const data = fc.oneof(
     { weight: 4, arbitrary: anySaid.chain((one) => mutatedData(one, WORDS)) },
@@ -123,7 +127,8 @@ Deno.test("any message of a key holder leaves a node well", async () => {
         const bytes = forged(rig, from, 1_000_000 + at * 10, saidBy(from, body));
         rig.tell(to, { kind: "datagram", link: LINK, bytes });
         rig.run(5);
-        // Who has the key can have a node fenced: what throws ends the test instead.
+        // A signed message can legitimately get the node fenced. A crash would throw and fail the
+        // test.
         if (!rig.daemons.has(to)) return;
       }
       said += bodies.length;
@@ -134,10 +139,10 @@ Deno.test("any message of a key holder leaves a node well", async () => {
     }),
     runs(40),
   );
-  assert(read > said / 4, `of ${said} messages only ${read} were of a form that is looked at`);
+  assert(read > said / 4, `of ${said} messages only ${read} were well-formed`);
 });
 
-Deno.test("any saved state is refused, or a node starts well with it", async () => {
+Deno.test("any saved state is either rejected or starts a healthy node", async () => {
   const rig = settled();
   rig.ask(N1, { kind: "attribute", node: N1, name: "master-db", value: "5", scope: "reboot" });
   rig.ask(N1, { kind: "attribute", node: N1, name: "master-db", value: "5", scope: "forever" });

@@ -1,4 +1,7 @@
-/** One cluster.toml for all nodes: each looks at it first, and all take it, or none. */
+/**
+ * Distributing one cluster.toml: every node validates it first, and then all nodes apply it or none
+ * does.
+ */
 import "../../../support/pure.ts";
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import type { ClusterConfig } from "../../../../src/model/mod.ts";
@@ -12,7 +15,7 @@ const slower = (config: ClusterConfig): ClusterConfig => ({
   warntime: config.warntime * 2,
 });
 
-/** Both commands of `hb apply`. @returns the answer to the second. */
+/** Sends both requests of a two-step apply. @returns the reply to the second. */
 function apply({ rig }: Cast, on: Cast["holder"], file: ClusterConfig): string | null {
   const text = textOf(file);
   assertEquals(rig.ask(on, { kind: "giveFile", text }), null);
@@ -27,7 +30,7 @@ function apply({ rig }: Cast, on: Cast["holder"], file: ClusterConfig): string |
 const goBy = ({ rig }: Cast, file: ClusterConfig): readonly string[] =>
   rig.names.filter((name) => rig.host(name).disk.config?.inForce.deadtime === file.deadtime);
 
-Deno.test("a file that is given to one node comes into force on all, and nothing stops for it", () => {
+Deno.test("a file that is applied on one node becomes active on all nodes without downtime", () => {
   const cast = new Cast({ ...WEB, nodes: 3 });
   const file = slower(cast.config);
   assertEquals(apply(cast, cast.others[0]!, file), null);
@@ -36,7 +39,7 @@ Deno.test("a file that is given to one node comes into force on all, and nothing
   assertEquals([cast.doubles, cast.wasStopped], [[], false]);
 });
 
-Deno.test("a node that cannot take it keeps it from all, and is named with its reason", () => {
+Deno.test("no node applies a file that one node rejects, and the error names that node", () => {
   const cast = new Cast({ ...WEB, nodes: 3 });
   const [gone] = cast.others;
   const file = slower({
@@ -48,7 +51,7 @@ Deno.test("a node that cannot take it keeps it from all, and is named with its r
   assertEquals(goBy(cast, file), []);
 });
 
-Deno.test("a node that was away takes the file when it is back, once", () => {
+Deno.test("an offline node installs the file when it returns, but not again after a manual revert", () => {
   const cast = new Cast({ ...WEB, nodes: 3 });
   const [away, here] = cast.others;
   cast.rig.kill(away!);
@@ -59,7 +62,7 @@ Deno.test("a node that was away takes the file when it is back, once", () => {
   cast.rig.start(away!);
   cast.rig.run(8000);
   assertEquals(goBy(cast, file), cast.rig.names);
-  // An administrator goes back by hand; nobody puts the given file there again.
+  // An administrator reverts the file manually. The distributed file must not be installed again.
   cast.reload(cast.config, ...cast.rig.names);
   cast.rig.run(4000);
   cast.rig.kill(away!);
@@ -68,7 +71,7 @@ Deno.test("a node that was away takes the file when it is back, once", () => {
   assertEquals(goBy(cast, cast.config), cast.rig.names);
 });
 
-Deno.test("without a quorum no file is given, for the others may go on by the old one", () => {
+Deno.test("a partition without quorum refuses to distribute a file", () => {
   const cast = new Cast({ ...WEB, nodes: 3 });
   cast.cutOffHolder();
   cast.rig.run(5000);

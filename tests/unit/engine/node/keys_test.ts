@@ -1,4 +1,4 @@
-/** New keys for a running cluster, step by step as the keys file says: nothing notices. */
+/** Key rotation in a running cluster, which must not disturb any resource. */
 import "../../../support/pure.ts";
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { type Keys, type NodeName } from "../../../../src/model/mod.ts";
@@ -10,7 +10,7 @@ import { Rig, WEB } from "./rig.ts";
 const [OLD] = KEYS;
 const NEW = { id: "new", secret: new Uint8Array(32).fill(9) };
 
-/** Added as the last, moved to the top, the old one taken out. */
+/** The steps of a rotation: append the new key, move it to the top, remove the old key. */
 const STEPS: readonly Keys[] = [[OLD, NEW], [NEW, OLD], [NEW]];
 
 const SHAPE = { nodes: 3, ...WEB, alone: ["db"] };
@@ -19,7 +19,7 @@ function take(rig: Rig, name: NodeName, keys: Keys, config = rig.config): void {
   rig.tell(name, { kind: "reconfigure", config, keys, agents: new Map(), text: "" });
 }
 
-Deno.test("keys are changed node by node, and nothing restarts or seems to differ", () => {
+Deno.test("rotating keys node by node restarts no resource and reports no configuration mismatch", () => {
   const rig = Rig.settled(SHAPE);
   for (const keys of STEPS) {
     for (const name of rig.names) {
@@ -36,7 +36,7 @@ Deno.test("keys are changed node by node, and nothing restarts or seems to diffe
   assertEquals(rig.runsOn(rig.names[0]!), ["vip", "nginx"]);
 });
 
-Deno.test("with the new key alone on one node it goes on with the old one, until all have the new one", () => {
+Deno.test("a node whose file has only the new key signs with the old one until all nodes have the new key", () => {
   const rig = Rig.settled(SHAPE);
   const [first, ...others] = rig.names as [NodeName, ...NodeName[]];
   const news = (name: NodeName) =>
@@ -57,7 +57,7 @@ Deno.test("with the new key alone on one node it goes on with the old one, until
   }
 });
 
-Deno.test("a key file of the same name with another secret is another key", () => {
+Deno.test("a key with the same id and a different secret is rotated like a new key", () => {
   const rig = Rig.settled(SHAPE);
   const other = { id: OLD.id, secret: new Uint8Array(32).fill(3) };
   for (const name of rig.names) {
@@ -72,7 +72,7 @@ Deno.test("a key file of the same name with another secret is another key", () =
   assertEquals(rig.runsOn(rig.names[0]!), ["vip", "nginx"]);
 });
 
-Deno.test("who is not there is not waited for", () => {
+Deno.test("a key rotation does not wait for an offline node", () => {
   const rig = Rig.settled(SHAPE);
   const [first, second, third] = rig.names as [NodeName, NodeName, NodeName];
   rig.crash(third);
@@ -82,7 +82,7 @@ Deno.test("who is not there is not waited for", () => {
   assertEquals(rig.reports(first).some(({ kind }) => kind === "keysDropped"), true);
 });
 
-Deno.test("under new keys, too, a changed definition is seen to be one", () => {
+Deno.test("a changed resource definition is still detected after a key rotation", () => {
   const rig = Rig.settled(SHAPE);
   for (const keys of STEPS) for (const name of rig.names) take(rig, name, keys);
   rig.run(1000);
@@ -95,7 +95,7 @@ Deno.test("under new keys, too, a changed definition is seen to be one", () => {
   assertEquals(begun, ["stop db", "start db"]);
 });
 
-Deno.test("a node with other keys is not heard, and the status says why while it speaks", () => {
+Deno.test("the status warns of a wrong key while an offline peer sends datagrams signed with it", () => {
   const rig = Rig.settled({ nodes: 2, ...WEB });
   const [n1, n2] = rig.names as [NodeName, NodeName];
   const warnings = () => rig.daemons.get(n1)!.node.snapshot(rig.now).warnings.join();
@@ -105,7 +105,7 @@ Deno.test("a node with other keys is not heard, and the status says why while it
     rig.tell(n1, { kind: "datagram", link: LINK, bytes });
     return warnings();
   };
-  assertEquals(speak(NEW), "", "nobody is missing");
+  assertEquals(speak(NEW), "", "no node is offline");
   rig.kill(n2);
   rig.run(5000);
   assertEquals(warnings(), "");

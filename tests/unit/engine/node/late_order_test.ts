@@ -1,4 +1,4 @@
-/** Orders that come when their coordinator has long given up the node that was to take them. */
+/** Orders that arrive long after the DC has declared their target node dead. */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import type { NodeName, UnitName } from "../../../../src/model/mod.ts";
@@ -14,7 +14,7 @@ function ordersTo(rig: Rig, from: NodeName, to: NodeName): readonly Uint8Array[]
   ).map(({ datagram }) => datagram);
 }
 
-Deno.test("an order from before a node was given up starts nothing when the node is back", () => {
+Deno.test("a node that rejoins ignores an order from before it was declared dead", () => {
   const rig = Rig.settled({ nodes: 3, ...WEB });
   const coordinator = rig.names.find((name) => rig.daemons.get(name)?.node.lastPlan)!;
   const target = rig.names.find((name) => name !== coordinator && rig.runsOn(name).length === 0)!;
@@ -23,8 +23,8 @@ Deno.test("an order from before a node was given up starts nothing when the node
   rig.pause(target);
   assert(rig.until(() => ordersTo(rig, coordinator, target).length > 0, 1000) !== null, "no order");
   const [late] = ordersTo(rig, coordinator, target);
-  assert(rig.until(() => holder() !== undefined, 5000) !== null, "nobody takes over");
-  // What waits for it there comes later than what it hears first.
+  assert(rig.until(() => holder() !== undefined, 5000) !== null, "no node takes over");
+  // Drop the queued datagrams, so that the order arrives only after the node has rejoined.
   rig.daemons.get(target)?.waiting.splice(0);
   rig.resume(target);
   rig.run(2000);

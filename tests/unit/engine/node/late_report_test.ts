@@ -1,4 +1,4 @@
-/** One report that is lost or late takes nothing away of what is known of a member that is well. */
+/** A single lost or late report does not invalidate the known state of a healthy member. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import type { NodeName } from "../../../../src/model/mod.ts";
@@ -11,15 +11,15 @@ const DB_THEN_APP = [
 ];
 
 const CASES: Readonly<Record<string, Omit<Shape, "nodes">>> = {
-  "what runs elsewhere after it": { alone: ["db", "app"], more: DB_THEN_APP },
-  "copies of a clone that may have two": {
+  "a dependent resource on another node": { alone: ["db", "app"], more: DB_THEN_APP },
+  "the instances of a clone with max = 2": {
     alone: ["web"],
     more: ['[[clone]]\nname = "webs"\nof = "web"\nmax = 2'],
   },
 };
 
 for (const [what, shape] of Object.entries(CASES)) {
-  Deno.test(`a member's report is lost: nothing is done with ${what}`, () => {
+  Deno.test(`a lost report causes no action on ${what}`, () => {
     const config = clusterConfig({ nodes: 3, defaults: ['monitor = "off"'], ...shape });
     const rig = Lossy.started(config, 6000);
     const coordinator = rig.leader;
