@@ -1,4 +1,7 @@
-/** Standby and maintenance for a while: who ends them, and when, whatever becomes of nodes and clocks. */
+/**
+ * Standby and maintenance with a time limit: which node expires them, and when, despite node
+ * failures and clock skew.
+ */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import { instant, type NodeName, nodeName, type Settings } from "../../../../src/model/mod.ts";
@@ -27,13 +30,13 @@ const settled = () => Rig.settled({ nodes: 3, ...WEB });
 
 const view = (rig: Rig, name: NodeName) => rig.daemons.get(name)?.node.snapshot(rig.now);
 
-/** Whether the node is in standby by the word of each that is there. */
+/** Whether `node` is in standby according to each running daemon. */
 const standbyOf = (rig: Rig, node: NodeName) =>
   [...rig.daemons.keys()].map((asked) =>
     view(rig, asked)?.nodes.find(({ name }) => name === node)?.standby
   );
 
-Deno.test("a standby ends by itself, on all nodes, and all say how long it lasts still", () => {
+Deno.test("a timed standby expires on all nodes, and each reports the remaining time", () => {
   const rig = settled();
   assertEquals(rig.ask(N2, standby(N1, MINUTE / 2)), null);
   rig.run(10_000);
@@ -54,7 +57,7 @@ Deno.test("a standby ends by itself, on all nodes, and all say how long it lasts
   ]);
 });
 
-Deno.test("it ends when the node that took the command is gone", () => {
+Deno.test("a timed standby expires even if the node that accepted the command has crashed", () => {
   const rig = settled();
   rig.ask(N2, standby(N1, MINUTE / 2));
   rig.run(10_000);
@@ -65,7 +68,7 @@ Deno.test("it ends when the node that took the command is gone", () => {
   assertEquals(standbyOf(rig, N1), [false, false]);
 });
 
-Deno.test("it ends in time when all daemons have been started anew", () => {
+Deno.test("a timed standby expires on time after all daemons restart", () => {
   const rig = settled();
   rig.ask(N2, standby(N1, MINUTE / 2));
   rig.run(10_000);
@@ -77,7 +80,7 @@ Deno.test("it ends in time when all daemons have been started anew", () => {
   assertEquals(standbyOf(rig, N1), [false, false, false]);
 });
 
-Deno.test("what was said last counts: with an end, or with none", () => {
+Deno.test("a later command replaces the time limit of an earlier one", () => {
   const rig = settled();
   const maintenance = (lasts?: number): Request => ({
     kind: "maintenance",
@@ -98,14 +101,17 @@ Deno.test("what was said last counts: with an end, or with none", () => {
   assertEquals(view(rig, N1)?.maintenance, false);
 });
 
-/** A node whose wall clock is `ahead` of that of n1, which has taken a command for a minute. */
+/**
+ * Returns the expiry logic of a DC whose wall clock is `ahead` of n1's. n1 has accepted the
+ * command.
+ */
 function follower(settings: Settings, ahead: number, members: readonly NodeName[]) {
   const leadership = { coordinating: {} as never, members };
   const wall = { at: () => 1_000_000 + ahead };
   return new SettingExpiry(N2, { settings }, leadership, wall);
 }
 
-Deno.test("clocks that differ matter only where the node that took the command is gone", () => {
+Deno.test("clock skew affects an expiry only if the node that accepted the command is offline", () => {
   const key = standbyKey(N3);
   const settings = setTimeLimit(setStandby({}, N3, true, N1, 1000), key, MINUTE, N1, 1000);
   const endOf = (ahead: number, members: readonly NodeName[]) => {
@@ -116,14 +122,14 @@ Deno.test("clocks that differ matter only where the node that took the command i
     }
     return null;
   };
-  assertEquals(endOf(0, [N1, N2]), MINUTE, "n1 has not ended it, as an older hb would not");
+  assertEquals(endOf(0, [N1, N2]), MINUTE, "the DC expires it if n1 runs an older hb");
   assertEquals(endOf(10 * MINUTE, [N1, N2]), MINUTE);
   assertEquals(endOf(0, [N2]), MINUTE);
   assertEquals(endOf(MINUTE / 2, [N2]), MINUTE / 2);
-  assertEquals(endOf(-10 * MINUTE, [N2]), MINUTE, "never longer than it was asked for");
+  assertEquals(endOf(-10 * MINUTE, [N2]), MINUTE, "never longer than requested");
 });
 
-Deno.test("an end belongs to one wish: an older hb that writes a new one leaves no end", () => {
+Deno.test("a time limit does not apply to a setting that an older hb has since rewritten", () => {
   const timed = setTimeLimit(setStandby({}, N3, true, N1, 1000), standbyKey(N3), MINUTE, N1, 1000);
   const anew = setStandby(setStandby(timed, N3, false, N2, 1010), N3, true, N2, 1020);
   assertEquals(follower(anew, 0, [N2]).view(instant(0)), []);

@@ -8,7 +8,7 @@ import { Lossy } from "./lossy.ts";
 const CASES = [{ resources: 100, loss: 0.05 }, { resources: 100, loss: 0.2 }] as const;
 
 for (const { resources, loss } of CASES) {
-  Deno.test(`hb starts anew on one of three nodes: ${resources} resources, ${100 * loss} % lost`, () => {
+  Deno.test(`a restarted node rejoins with ${resources} resources and ${100 * loss} % packet loss`, () => {
     const alone = Array.from({ length: resources }, (_, index) => `r${index}`);
     const rig = Lossy.started(
       clusterConfig({ nodes: 3, alone, defaults: ['monitor = "off"'] }),

@@ -1,4 +1,4 @@
-/** A rig that loses chosen messages, and a watch for two holders. */
+/** A simulated cluster that drops selected messages and detects split brains. */
 import type { ClusterConfig, NodeName } from "../../../../src/model/mod.ts";
 import type { Input } from "../../../../src/engine/node/mod.ts";
 import type { Message } from "../../../../src/engine/wire/mod.ts";
@@ -6,7 +6,7 @@ import type { Daemon } from "../../../sim/daemon.ts";
 import { Stranger } from "../../../sim/stranger.ts";
 import { Rig } from "./rig.ts";
 
-/** Says whether this message is to be lost on its way. */
+/** Returns true if the message must be dropped. */
 export type Loses = (from: NodeName, to: NodeName, message: Message | null) => boolean;
 
 export class Lossy extends Rig {
@@ -37,7 +37,7 @@ export class Lossy extends Rig {
     return this.names.find((name) => this.daemons.get(name)?.node.lastPlan) as NodeName;
   }
 
-  /** Moves the unit, and lets it come to rest. */
+  /** Moves the unit to the node `at`, and waits for the cluster to settle. */
   place(unit: string, at: NodeName): void {
     this.ask(this.leader, { kind: "move", unit: unit as never, to: at });
     this.run(2000);
@@ -49,7 +49,10 @@ export class Lossy extends Rig {
     );
   }
 
-  /** Every stretch of time in which a resource runs on two hosts: `vip on n1 and n3 for 1500 ms`. */
+  /**
+   * Runs `play` and returns every period in which a resource ran on several hosts, such as `vip on
+   * n1 and n3 for 1500 ms`.
+   */
   doubles(play: () => void): readonly string[] {
     const since = new Map<string, number>();
     const found: string[] = [];

@@ -49,7 +49,7 @@ const STOPS: Readonly<Record<string, (rig: Rig) => void>> = {
 
 for (const [dependency, shape, expected] of DEPENDENCIES) {
   for (const [stop, begin] of Object.entries(STOPS)) {
-    Deno.test(`${stop} leaves ${expected.join(" and ")} if db is unmanaged in ${dependency}`, () => {
+    Deno.test(`${stop} leaves ${expected.join(" and ")} running if db is unmanaged in ${dependency}`, () => {
       const rig = Rig.settled({ nodes: 3, ...shape });
       command(rig, { kind: "manage", name: "db", on: false });
       rig.afterStep = () => assert(nodesRunning(rig, "fs").length < 2);
@@ -62,7 +62,7 @@ for (const [dependency, shape, expected] of DEPENDENCIES) {
   }
 }
 
-Deno.test("a loss of quorum leaves the group members before an earlier failed stop", () => {
+Deno.test("a loss of quorum does not stop the group members that precede a failed stop", () => {
   const rig = Rig.settled({ nodes: 3, groups: ["store: fs db web prefer n1"] });
   rig.host(n1).mishaps.set("stop db", "fails");
   command(rig, { kind: "standby", node: n1, on: true }, 1000);
@@ -71,7 +71,7 @@ Deno.test("a loss of quorum leaves the group members before an earlier failed st
   assertEquals(rig.names.map((name) => rig.runsOn(name)), [["fs", "db"], [], []]);
 });
 
-Deno.test("the stop after a daemon's death leaves the resources that an unmanaged one needs", () => {
+Deno.test("the local stop after a daemon crash leaves an unmanaged resource and its dependencies running", () => {
   const rig = Rig.settled({ nodes: 3, groups: ["store: fs db web prefer n1"] });
   command(rig, { kind: "manage", name: "db", on: false });
   rig.kill(n1);
@@ -142,7 +142,7 @@ Deno.test("a node that loses quorum stops a resource that was moved to it manual
   assertEquals(nodesRunning(rig, "db"), [n1]);
 });
 
-Deno.test("a standby in maintenance does not block a failover", () => {
+Deno.test("a passive node in maintenance does not block a failover to another node", () => {
   const rig = Rig.settled({ nodes: 3, groups: ["data: db prefer n1"] });
   command(rig, maintenance(n3, true));
   rig.crash(n1);

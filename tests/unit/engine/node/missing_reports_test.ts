@@ -1,4 +1,4 @@
-/** A network that passes keepalives but drops large packets. */
+/** A network that passes heartbeats but drops large packets. */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import { type NodeName, nodeName } from "../../../../src/model/mod.ts";

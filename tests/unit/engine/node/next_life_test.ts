@@ -1,4 +1,4 @@
-/** What one life of a daemon leaves to the next, and what it does not. */
+/** The leases and votes that a daemon inherits from its previous generation. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import type { NodeName } from "../../../../src/model/mod.ts";
@@ -8,7 +8,7 @@ import { Lossy } from "./lossy.ts";
 const ARBITER = '[arbiter]\nkind = "etcd"\nendpoints = ["http://10.0.0.9:2379"]\nttl = "3s"';
 
 for (const away of [50, 300]) {
-  Deno.test(`the arbiter's vote is kept by a life that is back after ${away} ms`, () => {
+  Deno.test(`a daemon that restarts within ${away} ms keeps the arbiter's vote`, () => {
     const config = clusterConfig({ nodes: 2, groups: ["web: vip"], more: [ARBITER] });
     const rig = Lossy.started(config, 5000);
     rig.cutBoth("n1", "n2");
@@ -24,7 +24,7 @@ for (const away of [50, 300]) {
   });
 }
 
-Deno.test("a clean stop leaves no lease, so the next life waits for all, where that is asked", () => {
+Deno.test("a clean shutdown leaves no lease, so wait_for_all applies at the next start", () => {
   const config = clusterConfig({
     nodes: 2,
     groups: ["web: vip"],
@@ -49,7 +49,7 @@ Deno.test("a clean stop leaves no lease, so the next life waits for all, where t
   assertEquals([found, rig.holders("vip")], [[], [n2]]);
 });
 
-Deno.test("with /run lost a life knows of no lease, and releases all at once", () => {
+Deno.test("an isolated daemon that restarts without its lease in /run stops its resources before a takeover", () => {
   const rig = Lossy.started(clusterConfig({ nodes: 3, groups: ["web: vip"] }), 4000);
   const [holder] = rig.holders("vip") as [NodeName];
   for (const name of rig.names) if (name !== holder) rig.cutBoth(holder, name);

@@ -1,4 +1,7 @@
-/** The cluster remembers how an absent node ended, and never trusts that after the node's return. */
+/**
+ * The cluster record remembers how an offline node went down, and never trusts that entry after the
+ * node has returned.
+ */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { hashOfText } from "../../../../src/config/mod.ts";
@@ -55,7 +58,7 @@ for (const nodes of [2, 3]) {
   }
 }
 
-Deno.test("a node that is on record as shut down is not declared dead after initdead", () => {
+Deno.test("a node that is recorded as shut down is not declared dead after initdead", () => {
   for (const [end, expected] of [["shutDown", "peerLeft"], ["lose", "peerDead"]] as const) {
     const rig = RecordRig.of({ nodes: 3, more: FENCING });
     rig[end](n1);
@@ -77,14 +80,16 @@ Deno.test("a node that was left running in maintenance is neither fenced nor tak
   assertEquals([rig.fenced, rig.active], [[], [n1]]);
 });
 
-/** n1 returns and gets the resource. */
+/** Restarts n1 and moves the resource to it. */
 function rejoin(rig: RecordRig): void {
   rig.startAll(n1);
   rig.place("db", n1);
   assertEquals(rig.active, [n1]);
 }
 
-/** n1 hangs with the resource, and the other hosts restart. */
+/**
+ * Hangs n1 while it runs the resource, power-cycles the other hosts, and asserts that n1 is fenced.
+ */
 function assertFencedAfterHang(rig: RecordRig, others: readonly NodeName[]): void {
   const doubles = rig.doubles(() => {
     rig.pause(n1);
@@ -93,7 +98,7 @@ function assertFencedAfterHang(rig: RecordRig, others: readonly NodeName[]): voi
   assertEquals([doubles, rig.fenced.includes(n1), rig.active.length], [[], true, 1]);
 }
 
-Deno.test("one node's testimony does not count if it missed the return", () => {
+Deno.test("a shutdown entry is not trusted if its only source missed the node's return", () => {
   const rig = RecordRig.of({ nodes: 3, more: FENCING });
   rig.shutDown(n1, n2);
   rejoin(rig);
@@ -109,7 +114,7 @@ Deno.test("full disks neither delay a returning node nor keep its outdated entry
   assertFencedAfterHang(rig, [n2, n3]);
 });
 
-Deno.test("a returning node gets no resources until one peer has corrected its disk", () => {
+Deno.test("a returning node gets no resources until a peer has saved its return", () => {
   const rig = RecordRig.of({ nodes: 3, more: FENCING });
   rig.shutDown(n1);
   rig.host(n2).disk.busyUntil = later(rig.now, 60_000);
@@ -122,7 +127,7 @@ Deno.test("a returning node gets no resources until one peer has corrected its d
   assertEquals(rig.active, [n1]);
 });
 
-Deno.test("a fencing that costs the quorum is not mistaken for a failed one", () => {
+Deno.test("fencing that causes a loss of quorum is not reported as ineffective", () => {
   const rig = RecordRig.of({ nodes: 3, more: FENCING });
   rig.shutDown(n3);
   rig.ask(n1, { kind: "fence", node: n2, action: "off" });
@@ -131,7 +136,7 @@ Deno.test("a fencing that costs the quorum is not mistaken for a failed one", ()
   assertEquals([rig.fenced, alarms], [[n2], []]);
 });
 
-Deno.test("one of two nodes does not trust its entry after a reboot", () => {
+Deno.test("a node of a two-node cluster does not trust its saved entry for the peer after a reboot", () => {
   const rig = RecordRig.of({ nodes: 2, cluster: ["wait_for_all = false"], more: FENCING });
   rig.shutDown(n1, n2);
   rig.startAll(n1);

@@ -1,4 +1,4 @@
-/** One node among others: what it does, and what it leaves alone. */
+/** The basic behaviour of a node in a simulated cluster. */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import {
@@ -26,7 +26,7 @@ const reconfigure = (shape: Parameters<typeof clusterConfig>[0]) => ({
   text: "",
 });
 
-/** At no time may a resource run on two hosts. */
+/** Asserts after every step that no resource runs on two hosts. */
 function watch(rig: Rig): void {
   rig.afterStep = () => {
     for (const { id } of rig.config.resources) {
@@ -36,7 +36,7 @@ function watch(rig: Rig): void {
   };
 }
 
-Deno.test("the same inputs give the same effects, byte by byte", () => {
+Deno.test("a node is deterministic: the same inputs produce the same effects", () => {
   const rig = new Rig(clusterConfig({ nodes: 3, ...WEB }));
   for (const name of rig.names) rig.start(name);
   rig.run(3000);
@@ -69,7 +69,7 @@ Deno.test("the same inputs give the same effects, byte by byte", () => {
   }
 });
 
-Deno.test("a planned stop hands over without waiting for deadtime, and one at a time", () => {
+Deno.test("a clean shutdown hands resources over without waiting for deadtime and without overlap", () => {
   const rig = Rig.settled({ nodes: 2, ...WEB });
   assertEquals(rig.runsOn(N1), ["vip", "nginx"]);
   watch(rig);
@@ -80,7 +80,7 @@ Deno.test("a planned stop hands over without waiting for deadtime, and one at a 
   assertEquals(rig.effects(N1, "exit"), [{ kind: "exit", code: 0 }]);
 });
 
-Deno.test("who leaves says it three times, and then nothing more", () => {
+Deno.test("a node that shuts down sends exactly three final heartbeats", () => {
   const rig = Rig.settled({ nodes: 2, ...WEB });
   rig.tell(N1, { kind: "leave" });
   rig.run(1000);
@@ -91,14 +91,14 @@ Deno.test("who leaves says it three times, and then nothing more", () => {
   assertEquals(phases.slice(-3), ["left", "left", "left"]);
 });
 
-Deno.test("of a group without anyone to go to a leaving node stops all it runs", () => {
+Deno.test("the only node of a cluster stops all its resources when it shuts down", () => {
   const rig = Rig.settled({ nodes: 1, ...WEB });
   rig.tell(N1, { kind: "leave" });
   rig.run(500);
   assertEquals([rig.runsOn(N1), rig.daemons.size], [[], 0]);
 });
 
-Deno.test("a node that the others do not hear releases all before they take over", () => {
+Deno.test("a node whose heartbeats are lost stops its resources before the others take over", () => {
   const rig = Rig.settled({ nodes: 3, ...WEB });
   watch(rig);
   for (const other of [N2, N3]) rig.network.cut(N1, other);
@@ -107,7 +107,7 @@ Deno.test("a node that the others do not hear releases all before they take over
   assertEquals(rig.runsOn(N1), []);
 });
 
-Deno.test("a node that was paused releases all before it says anything", () => {
+Deno.test("a node that resumes after a long pause stops its resources before it sends anything", () => {
   const rig = Rig.settled({ nodes: 2, ...WEB });
   rig.pause(N1);
   rig.run(3 * DEADTIME);
@@ -124,7 +124,7 @@ Deno.test("a node that was paused releases all before it says anything", () => {
   assertEquals([rig.runsOn(N1), rig.runsOn(N2)], [[], ["vip", "nginx"]]);
 });
 
-Deno.test("a pause shorter than its lease costs nothing", () => {
+Deno.test("a pause shorter than the lease stops no resource", () => {
   const rig = Rig.settled({ nodes: 2, ...WEB });
   rig.pause(N1);
   rig.run(1000);
@@ -134,7 +134,7 @@ Deno.test("a pause shorter than its lease costs nothing", () => {
   assertEquals(rig.reports(N1).filter(({ kind }) => kind === "paused"), []);
 });
 
-Deno.test("what cannot be is refused with a sentence that says why and what can", () => {
+Deno.test("an impossible request is refused with the reason and the alternatives", () => {
   const rig = Rig.settled({ nodes: 2, ...WEB, alone: ["db"] });
   const move = (unit: string, to: string | null) =>
     rig.ask(N1, { kind: "move", unit: unitName(unit), to: to === null ? null : nodeName(to) });
@@ -161,7 +161,7 @@ Deno.test("what cannot be is refused with a sentence that says why and what can"
   assertEquals(move("web", "n2"), "Cannot move web: n2 is offline");
 });
 
-Deno.test("with auto_failback a move that would come straight back is refused", () => {
+Deno.test("with auto_failback, a move away from the preferred node is refused", () => {
   const rig = Rig.settled({ nodes: 2, ...WEB, cluster: ["auto_failback = true"] });
   assertEquals(
     rig.ask(N1, { kind: "move", unit: unitName("web"), to: N2 }),
@@ -170,7 +170,7 @@ Deno.test("with auto_failback a move that would come straight back is refused", 
   );
 });
 
-Deno.test("with auto_failback a move overrides infinite stickiness, which then keeps it", () => {
+Deno.test("with auto_failback, a move overrides infinite stickiness and the resource stays on its new node", () => {
   for (const [preference, to] of [["", N2], ["", null], [" prefer n1", N2]] as const) {
     const rig = Rig.settled({
       nodes: 2,
@@ -186,7 +186,7 @@ Deno.test("with auto_failback a move overrides infinite stickiness, which then k
   }
 });
 
-Deno.test("a move to where it has failed too often is refused, and says what helps", () => {
+Deno.test("a move to a node on which the resource has failed is refused with a cleanup hint", () => {
   const rig = Rig.settled({ nodes: 2, ...WEB });
   const move = (to: typeof N1 | null) => rig.ask(N2, { kind: "move", unit: unitName("web"), to });
   rig.host(N1).running.delete(resourceId("nginx"));
@@ -199,7 +199,7 @@ Deno.test("a move to where it has failed too often is refused, and says what hel
   assertEquals(move(N1), null);
 });
 
-Deno.test("a changed definition restarts the resource, once every node knows it", () => {
+Deno.test("a changed definition restarts the resource after every node has loaded it", () => {
   const rig = Rig.settled({ nodes: 2, ...WEB });
   const changed = {
     ...WEB,
@@ -214,7 +214,7 @@ Deno.test("a changed definition restarts the resource, once every node knows it"
   assertEquals(begun, ["stop nginx", "start nginx 1"]);
 });
 
-Deno.test("a resource taken out is stopped, one put in is started, and the rest is left alone", () => {
+Deno.test("a reload stops removed resources, starts added ones and leaves the others running", () => {
   const rig = Rig.settled({ nodes: 2, ...WEB, alone: ["db"] });
   assertEquals(rig.runsOn(N2), ["db"]);
   for (const name of rig.names) {
@@ -224,7 +224,7 @@ Deno.test("a resource taken out is stopped, one put in is started, and the rest 
   assertEquals([rig.runsOn(N1), rig.runsOn(N2)], [["vip", "nginx"], ["mail"]]);
 });
 
-Deno.test("of one node that has another configuration than the others it is told, on both sides", () => {
+Deno.test("a peer's different configuration is logged, and the cluster converges once the files match", () => {
   const rig = Rig.settled({ nodes: 2, ...WEB });
   rig.tell(N2, reconfigure({ nodes: 2, ...WEB, alone: ["mail"] }));
   rig.run(1000);
@@ -237,7 +237,7 @@ Deno.test("of one node that has another configuration than the others it is told
   assertEquals([...rig.runsOn(N1), ...rig.runsOn(N2)].toSorted(), ["mail", "nginx", "vip"]);
 });
 
-Deno.test("while nothing changes nothing is saved, and only keepalives are said", () => {
+Deno.test("an idle cluster saves nothing and sends only heartbeats", () => {
   const rig = Rig.settled({ nodes: 2, ...WEB });
   rig.run(60_000);
   for (const name of rig.names) {
@@ -249,7 +249,7 @@ Deno.test("while nothing changes nothing is saved, and only keepalives are said"
   }
 });
 
-Deno.test("a daemon that was killed adopts what runs, whichever probe ends first", () => {
+Deno.test("a restarted daemon adopts its running resources, whichever probe finishes first", () => {
   for (let seed = 1; seed <= 12; seed += 1) {
     const rig = Rig.settled({ nodes: 2 + seed % 2, ...WEB }, seed);
     rig.kill(N1);
@@ -264,7 +264,7 @@ Deno.test("a daemon that was killed adopts what runs, whichever probe ends first
   }
 });
 
-Deno.test("all daemons killed and started again adopt all that runs", () => {
+Deno.test("running resources are adopted without a restart after all daemons are killed and started", () => {
   for (let seed = 1; seed <= 12; seed += 1) {
     const rig = Rig.settled({ nodes: 2 + seed % 2, ...WEB }, seed);
     for (const name of rig.names) rig.kill(name);
@@ -279,7 +279,7 @@ Deno.test("all daemons killed and started again adopt all that runs", () => {
   }
 });
 
-Deno.test("of three, the end of the coordinator does not interrupt what runs elsewhere", () => {
+Deno.test("a crash of the DC in a three-node cluster does not stop resources on other nodes", () => {
   for (let seed = 1; seed <= 12; seed += 1) {
     const rig = Rig.settled({ nodes: 3, ...WEB }, seed);
     const coordinator = rig.names.find((name) => rig.daemons.get(name)?.node.lastPlan)!;
@@ -290,7 +290,7 @@ Deno.test("of three, the end of the coordinator does not interrupt what runs els
   }
 });
 
-Deno.test("where nothing changes nothing is reported; alone, all of it now and then", () => {
+Deno.test("an idle cluster sends no reports, but a node without peers repeats its report periodically", () => {
   const rig = Rig.settled({ nodes: 3, alone: ["vip"], defaults: ['monitor = "1s"'] });
   const reportsIn = (length: number) => {
     rig.steps.length = 0;

@@ -1,4 +1,4 @@
-/** Of three and more nodes none ever runs what another runs, however links come and go. */
+/** With three or more nodes, no sequence of link failures causes a split brain. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { Random } from "../../../../src/base/mod.ts";
@@ -6,7 +6,7 @@ import type { NodeName } from "../../../../src/model/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
 import { Rig, WEB } from "./rig.ts";
 
-/** What has run on two hosts at once while `play` ran; empty: nothing. */
+/** Returns the resources that ran on two hosts simultaneously while `play` ran. */
 function doubledIn(rig: Rig, play: () => void): readonly string[] {
   const found = new Set<string>();
   rig.afterStep = () => {
@@ -20,8 +20,8 @@ function doubledIn(rig: Rig, play: () => void): readonly string[] {
 }
 
 /**
- * The coordinator and the holder do not hear each other; the third hears the coordinator again
- * after `silence`, and then the holder no more.
+ * The DC is partitioned from the active node. After `silence` ms the third node receives the DC's
+ * heartbeats again, and loses the active node instead.
  */
 function coordinatorComesBack(silence: number): readonly string[] {
   const rig = Rig.settled({ nodes: 3, ...WEB });
@@ -43,8 +43,9 @@ function coordinatorComesBack(silence: number): readonly string[] {
 }
 
 /**
- * The third hears the holder no more, then the coordinator does not either; `silence` later the third
- * hears the holder again, and the coordinator the third no more: it knows of the third what is past.
+ * The third node and then the DC stop receiving the active node's heartbeats. After `silence` ms
+ * the third node receives them again, but the DC now receives nothing from the third node, so its
+ * view of that node is stale.
  */
 function memberHearsHolderAgain(silence: number): readonly string[] {
   const rig = Rig.settled({ nodes: 3, ...WEB });
@@ -63,7 +64,7 @@ function memberHearsHolderAgain(silence: number): readonly string[] {
   });
 }
 
-/** Single directions of links, cut and mended at random, many within one deadtime. */
+/** Breaks and restores single link directions at random, many times within one deadtime. */
 function flicker(seed: number): readonly string[] {
   const random = new Random(seed);
   const rig = new Rig(clusterConfig({ nodes: random.pick([3, 3, 4, 5]), ...WEB }), seed);
@@ -80,19 +81,19 @@ function flicker(seed: number): readonly string[] {
   });
 }
 
-Deno.test("a silent coordinator that comes back to one member takes nothing over too soon", () => {
+Deno.test("a DC that regains contact with only one member does not take over too early", () => {
   for (let silence = 100; silence <= 2000; silence += 100) {
     assertEquals(coordinatorComesBack(silence), [], `after ${silence} ms`);
   }
 });
 
-Deno.test("what a member said before it heard the holder again gives the coordinator no leave to take over", () => {
+Deno.test("a member's stale report that the active node is dead does not allow a takeover", () => {
   for (let silence = 100; silence <= 2000; silence += 100) {
     assertEquals(memberHearsHolderAgain(silence), [], `after ${silence} ms`);
   }
 });
 
-Deno.test("links that flicker in single directions never make two holders", () => {
+Deno.test("links that flap in one direction never cause a split brain", () => {
   const found = [77, 616, 1024, 1187];
   for (const seed of [...Array.from({ length: 30 }, (_, index) => index + 1), ...found]) {
     assertEquals(flicker(seed), [], `seed ${seed}`);
@@ -100,8 +101,9 @@ Deno.test("links that flicker in single directions never make two holders", () =
 });
 
 /**
- * Of three the holder stops, comes back out of the third's hearing and gets the service again; then the
- * coordinator's daemon starts anew, remembers nothing of that, and makes a majority with the third.
+ * The active node of three shuts down, returns while the third node is partitioned, and gets the
+ * service back. The DC's daemon then restarts, forgets that return, and forms a majority with the
+ * third node.
  */
 function cameBackUnheard(deafness: number): readonly string[] {
   const rig = Rig.settled({ nodes: 3, ...WEB });
@@ -127,13 +129,13 @@ function cameBackUnheard(deafness: number): readonly string[] {
   });
 }
 
-Deno.test("a node that has left and come back unheard is not taken for gone", () => {
+Deno.test("a node that shut down and returned during a partition is not assumed to be offline", () => {
   for (const deafness of [100, 200, 300, 400, 500, 600]) {
-    assertEquals(cameBackUnheard(deafness), [], `deaf for ${deafness} ms`);
+    assertEquals(cameBackUnheard(deafness), [], `unreachable for ${deafness} ms`);
   }
 });
 
-Deno.test("where quorum does not matter the last of three has all", () => {
+Deno.test("with no_quorum = ignore, the last of three nodes runs all resources", () => {
   const cluster = ['no_quorum = "ignore"'];
   const rig = Rig.settled({ nodes: 3, ...WEB, groups: ["web: vip nginx prefer n2"], cluster });
   const [last, ...others] = rig.names;

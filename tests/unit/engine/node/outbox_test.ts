@@ -1,4 +1,4 @@
-/** What is too long for one message. */
+/** The outbox: oversized messages, report requests and the number of messages sent. */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import type { Executor } from "../../../../src/engine/executor/mod.ts";
@@ -37,7 +37,10 @@ const LONG = {
   took: 0,
 } as const;
 
-/** Where a message has at most `longest` characters. */
+/**
+ * Returns an outbox whose messages are limited to `maxLength` characters, and the messages that it
+ * sends.
+ */
 function speaker(longest: number, delay = 0) {
   const said: Message[] = [];
   const write = ({ message }: AddressedMessage) => {
@@ -83,7 +86,7 @@ const SPEECH = {
 const ordersOf = (message: Message): readonly number[] =>
   message.kind === "instruct" ? message.orders.map(({ serial }) => serial) : [];
 
-Deno.test("orders that are too many for one message go in several, in their order", () => {
+Deno.test("orders that exceed one message are split across several, in order", () => {
   const { said, made } = speaker(500);
   const order = (serial: number): Order => ({
     serial,
@@ -98,7 +101,7 @@ Deno.test("orders that are too many for one message go in several, in their orde
   assertEquals(said.length > 1, true);
 });
 
-Deno.test("a report that is too long goes without the past; one that still is is told of", () => {
+Deno.test("an oversized report is sent without its history, and is logged if it still does not fit", () => {
   const enough = speaker(5000);
   enough.made.reportAll(SPEECH, null, NOW);
   assertEquals(enough.said.length, 1);
@@ -118,14 +121,14 @@ Deno.test("a report that is too long goes without the past; one that still is is
   }]);
 });
 
-Deno.test("twenty nodes that start in one moment do not answer each other one by one", () => {
+Deno.test("twenty nodes that start simultaneously do not reply to each other individually", () => {
   const rig = new Rig(clusterConfig({ nodes: 20 }));
   for (const name of rig.names) rig.start(name);
   rig.run(300);
   assert(rig.said(N1).length < 80, `${rig.said(N1).length} messages`);
 });
 
-Deno.test("a report that its sender has told of is asked for once it cannot be under way any more", () => {
+Deno.test("a missing report is requested only once it can no longer be in transit", () => {
   const { said, made } = speaker(500, 600);
   const asked = (at: number): number => {
     made.missReport(N2, 200, instant(at));
@@ -137,7 +140,7 @@ Deno.test("a report that its sender has told of is asked for once it cannot be u
   assertEquals([asked(1900), asked(2400), asked(2500)], [2, 2, 3], "another one");
 });
 
-Deno.test("an operation that ends at once is told with its result alone, another one as it begins, too", () => {
+Deno.test("a fast operation is reported only when it ends, and a slow one also when it begins", () => {
   const stopsToldOf = (slowest: number): number => {
     const temper = { slowestStart: slowest, slowestStop: slowest, startFails: 0 };
     const rig = new Rig(clusterConfig({ nodes: 2, ...WEB }), 1, temper);

@@ -60,7 +60,7 @@ Deno.test("a survivor takes over if the revision that it cannot install changes 
   assertEquals(rig.active, [n1]);
 });
 
-Deno.test("an outdated survivor starts nothing, says why, and recovers with its disk", () => {
+Deno.test("a survivor that cannot install the revision starts nothing and reports why until its file is writable", () => {
   const rig = withOutdatedN1(2);
   rig.startAll(n1);
   rig.crash(n2);

@@ -84,7 +84,7 @@ Deno.test("a ban follows its DRBD resource into a renamed clone", async () => {
   assertEquals([promotesSecondary(rig), banCounts(rig)], [true, [0, 0, 0]]);
 });
 
-Deno.test("a lift that races with a network partition does not end the next ban", async () => {
+Deno.test("lifting a ban during a network partition does not remove the next ban", async () => {
   // The partition begins before the secondary's first or second change of the ban is sent.
   for (const lost of [1, 2]) {
     const rig = Rig.settled(shapeOf("disk"));
@@ -99,7 +99,7 @@ Deno.test("a lift that races with a network partition does not end the next ban"
       if (!versions.has(version) && versions.size === lost) isolate(rig, SECONDARY);
       return effects;
     };
-    // The lift must not win because of its clock.
+    // The request that lifts the ban must not win because of its later clock.
     const tell = rig.tell.bind(rig);
     rig.tell = (node, input) =>
       tell(node, node === SECONDARY && input.kind === "request" ? { ...input, wall: 2e12 } : input);

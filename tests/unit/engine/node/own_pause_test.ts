@@ -1,4 +1,7 @@
-/** A node that did not run for a while: it releases all, then listens, and only then may start anything. */
+/**
+ * A node that resumes after a stall stops its resources, and then waits for heartbeats before it
+ * starts any.
+ */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import { Random } from "../../../../src/base/mod.ts";
@@ -17,7 +20,10 @@ function settled(nodes: number, seed: number, temper?: typeof SLOW): Rig {
 
 const holderOf = (rig: Rig): NodeName => rig.names.find((name) => rig.runsOn(name).length > 0)!;
 
-/** What a node has started while `play` ran that another one, awake and not releasing, ran too. */
+/**
+ * Returns the starts during `play` of resources that were also active on another node, unless that
+ * node was paused or stopping them.
+ */
 function startedBeside(rig: Rig, play: () => void): readonly string[] {
   const found: string[] = [];
   const keeps = (name: NodeName) => {
@@ -35,7 +41,7 @@ function startedBeside(rig: Rig, play: () => void): readonly string[] {
   return found;
 }
 
-Deno.test("of two, one that slept and took long to release all starts nothing before it has listened", () => {
+Deno.test("after a long pause and slow stops, one of two nodes starts nothing that its peer runs", () => {
   for (let seed = 1; seed <= 10; seed += 1) {
     const rig = settled(2, seed, SLOW);
     const sleeper = holderOf(rig);
@@ -43,14 +49,17 @@ Deno.test("of two, one that slept and took long to release all starts nothing be
     rig.run(10_000);
     const found = startedBeside(rig, () => {
       rig.resume(sleeper);
-      assert(rig.until(() => rig.runsOn(sleeper).length === 0, 20_000) !== null, "it holds on");
+      assert(
+        rig.until(() => rig.runsOn(sleeper).length === 0, 20_000) !== null,
+        "it has not stopped its resources",
+      );
       rig.run(10_000);
     });
     assertEquals(found, [], `seed ${seed}`);
   }
 });
 
-Deno.test("of two, one that slept for almost initdead while it was alone releases all before it hears a word", () => {
+Deno.test("a lone node of two that was paused for almost initdead stops its resources immediately", () => {
   const rig = settled(2, 1);
   const sleeper = holderOf(rig);
   const other = rig.names.find((name) => name !== sleeper)!;
@@ -59,14 +68,15 @@ Deno.test("of two, one that slept for almost initdead while it was alone release
   rig.pause(sleeper);
   rig.run(50);
   rig.start(other);
-  // The other one waits for initdead, 5 s, and takes over then; this one spoke last before.
+  // The peer takes over after initdead (5 s), and the paused node sent its last heartbeat before
+  // the peer started.
   rig.run(4500);
   rig.steps.length = 0;
   rig.resume(sleeper);
-  assert(rig.reports(sleeper).some(({ kind }) => kind === "releasing"), "it goes on");
+  assert(rig.reports(sleeper).some(({ kind }) => kind === "releasing"), "it keeps its resources");
 });
 
-Deno.test("of two, one that slept a little while it was alone goes on", () => {
+Deno.test("a lone node of two keeps its resources after a short pause", () => {
   const rig = settled(2, 1);
   const sleeper = holderOf(rig);
   rig.crash(rig.names.find((name) => name !== sleeper)!);
@@ -79,7 +89,7 @@ Deno.test("of two, one that slept a little while it was alone goes on", () => {
   assertEquals(rig.reports(sleeper).filter(({ kind }) => kind === "releasing"), []);
 });
 
-/** Pauses, cuts and mends at random, several within one deadtime. */
+/** Pauses nodes and breaks and restores links at random, several times within one deadtime. */
 function sleepsAndCuts(seed: number): readonly string[] {
   const random = new Random(seed);
   const rig = settled(random.pick([3, 3, 4, 5]), seed);
@@ -98,7 +108,7 @@ function sleepsAndCuts(seed: number): readonly string[] {
   });
 }
 
-Deno.test("of three and more, whatever sleeps and whatever is cut, nothing starts beside one that is awake and keeps it", () => {
+Deno.test("with three or more nodes, random pauses and link failures never start a resource that an unpaused node keeps", () => {
   for (let seed = 1; seed <= 60; seed += 1) {
     assertEquals(sleepsAndCuts(seed), [], `seed ${seed}`);
   }

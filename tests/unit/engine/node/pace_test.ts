@@ -1,4 +1,4 @@
-/** How late a node is, and what it makes of it. */
+/** The load throttle, which limits concurrent agents according to the engine's delays. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { DEFAULT_OPTIONS, instant } from "../../../../src/model/mod.ts";
@@ -11,30 +11,30 @@ const note = (pace: LoadThrottle, late: number, now: number) =>
 const atOnce = (pace: LoadThrottle, now: number) =>
   pace.agentsAtOnce("ready", CONFIG, instant(now));
 
-Deno.test("agents at once are twice the processors, or as configured", () => {
+Deno.test("the concurrency limit is twice the number of processors, unless node_action_limit is set", () => {
   const pace = new LoadThrottle(4);
   assertEquals(atOnce(pace, 0), 8);
   const options = { ...DEFAULT_OPTIONS, nodeActionLimit: 3 };
   assertEquals(pace.agentsAtOnce("ready", { ...CONFIG, options }, instant(0)), 3);
 });
 
-Deno.test("what must be released waits for nothing", () => {
+Deno.test("a local stop has no concurrency limit", () => {
   assertEquals(new LoadThrottle(1).agentsAtOnce("releasing", CONFIG, instant(0)), Infinity);
 });
 
-Deno.test("a node that is late takes on half as much each time, and more again in calm", () => {
+Deno.test("each delay halves the concurrency limit, which recovers when the delays end", () => {
   const pace = new LoadThrottle(2);
   note(pace, 60, 1000);
   assertEquals(atOnce(pace, 1000), 2);
   note(pace, 60, 1100);
-  assertEquals(atOnce(pace, 1100), 2, "once a keepalive");
+  assertEquals(atOnce(pace, 1100), 2, "at most once per keepalive interval");
   note(pace, 60, 1200);
   note(pace, 60, 1400);
-  assertEquals(atOnce(pace, 1400), 1, "never none");
+  assertEquals(atOnce(pace, 1400), 1, "never below one");
   assertEquals([atOnce(pace, 2399), atOnce(pace, 2400), atOnce(pace, 3400)], [1, 2, 4]);
 });
 
-Deno.test("lateness that others may notice is told, the worst once a minute", () => {
+Deno.test("delays that peers may notice are logged at most once a minute, with the worst value", () => {
   const pace = new LoadThrottle(2);
   assertEquals(note(pace, 100, 1000), []);
   assertEquals(note(pace, 101, 2000), [101]);
@@ -43,7 +43,7 @@ Deno.test("lateness that others may notice is told, the worst once a minute", ()
   assertEquals(note(pace, 120, 62_000), [400]);
 });
 
-Deno.test("the worst lateness is remembered for a day or two", () => {
+Deno.test("the worst delay is remembered for one to two days", () => {
   const pace = new LoadThrottle(2);
   note(pace, 300, 0);
   note(pace, 40, 1000);

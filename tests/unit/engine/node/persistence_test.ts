@@ -39,7 +39,7 @@ Deno.test("a disk that stays full gets one write every five seconds, and one log
   assertEquals(saveEvents(rig), ["stateNotSaved"]);
 });
 
-Deno.test("the other nodes warn of a full disk until it has room again", () => {
+Deno.test("the other nodes warn of a full disk until it has free space again", () => {
   const rig = Rig.settled({ ...WEB, nodes: 2 });
   const n1 = nodeName("n1");
   const warnings = () => rig.daemons.get(n1)!.node.snapshot(rig.now).warnings;
