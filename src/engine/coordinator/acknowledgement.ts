@@ -1,5 +1,5 @@
 /**
- * Decides whether a set of nodes speaks for the cluster. Commands, configuration transactions and
+ * Decides whether a set of nodes can acknowledge a change. Commands, configuration transactions and
  * lease exemptions all use these rules; see docs/internals/safety.md, "Acknowledgement".
  */
 import { hasQuorum, type Membership } from "../membership/mod.ts";

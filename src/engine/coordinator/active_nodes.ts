@@ -31,7 +31,7 @@ import { type Holder, keepOne, type Kept } from "./split_brain.ts";
 
 /**
  * Tracks the node on which each single-instance resource was last seen active or ordered to start.
- * A node in an unknown state cannot have acquired the resource since (docs/safety.md, "Stop
+ * A node in an unknown state cannot have acquired the resource since (docs/internals/safety.md, "Stop
  * evidence").
  */
 export class LastActiveNodes {

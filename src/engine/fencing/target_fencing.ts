@@ -1,4 +1,4 @@
-/** The fencing of one node: its rounds, and the rests between them. */
+/** Fences one target node in rounds, with exponential back-off between them. */
 import { assert, type Random } from "../../base/mod.ts";
 import {
   clip,
@@ -28,13 +28,16 @@ import {
 } from "./fence_round.ts";
 import type { FenceResult, FencerNeed, FencerView } from "./fencer_view.ts";
 
-/** The rest after a failed round. It doubles with each further one. */
+/** The back-off after the first failed round. It doubles with each further failure. */
 const FIRST_REST: Millis = 2000;
 const MAX_REST: Millis = 60_000;
-/** The rest after a success, until all nodes know of it. A need that remains then is a new one. */
+/**
+ * The pause after a success, so that all nodes learn of it. A need that outlasts the pause is a new
+ * one.
+ */
 const REST_AFTER_SUCCESS: Millis = 10_000;
 
-/** What a step goes by. */
+/** The inputs of one fencing step. */
 interface Scene {
   readonly view: FencerView;
   readonly calls: FenceCalls;
@@ -48,7 +51,7 @@ export class TargetFencing {
   #restsUntil: Instant;
   #rest: Millis = FIRST_REST;
   #problem: string | null = null;
-  /** When the target's watchdog has reset it. */
+  /** The time by which the target's watchdog must have reset it. */
   #resetAt: Instant = NEVER;
   readonly #results: FenceResult[] = [];
   readonly #events: Event[] = [];
@@ -67,7 +70,10 @@ export class TargetFencing {
     this.#events.push({ kind: "fencing", node: target, action, because, delay });
   }
 
-  /** Different delays, so that one of two nodes that would fence each other is the first. */
+  /**
+   * The delay before a round. Different delays decide the race between two nodes that fence each
+   * other.
+   */
   #delay(fencing: FencingConfig): Millis {
     const { action, delay, byOperator } = this.#need;
     if (byOperator || action === "on") return 0;
@@ -79,8 +85,9 @@ export class TargetFencing {
   }
 
   /**
-   * @param need null: the target need not be fenced any more, and calls under way are awaited. An
-   * operator's need ends the delay, and its problems are told anew.
+   * Updates the need for fencing. Null means that the target no longer needs it, but running calls
+   * still finish. An administrator's request skips the delay, and causes failures to be logged
+   * again.
    */
   want(need: FencerNeed | null, now: Instant): void {
     this.#isWanted = need !== null;
@@ -92,7 +99,7 @@ export class TargetFencing {
     this.#need = need;
   }
 
-  /** Nothing of this fencing is left to do. */
+  /** Whether fencing is no longer needed and no call is running or still required. */
   isOver(calls: FenceCalls): boolean {
     return !this.#isWanted && calls.of(this.target) === null && !this.#goesOn;
   }
@@ -106,7 +113,7 @@ export class TargetFencing {
     return this.#isWanted;
   }
 
-  /** Whether the target is off and is still to be switched on again. */
+  /** Whether the target is off and must still be powered on to complete a reboot. */
   get #goesOn(): boolean {
     return this.#round?.passed === true && stepOf(this.#round) !== null;
   }
@@ -121,7 +128,7 @@ export class TargetFencing {
     return { results: this.#results.splice(0), events: this.#events.splice(0) };
   }
 
-  /** Takes the result of a call for this target. */
+  /** Handles the result of a call for this target. */
   take({ call, problem }: CallResult): void {
     if (this.#round === null) return;
     this.#move(
@@ -148,7 +155,7 @@ export class TargetFencing {
     this.#events.push({ kind: "fenced", node: target, action, devices, by });
   }
 
-  /** Goes on until a call is under way, or there is something to wait for. */
+  /** Runs steps until one has to wait for a call, a timer or a busy device. */
   advance(scene: Scene): void {
     const { view, calls, now } = scene;
     while (calls.of(this.target) === null && this.#mayGoOn()) {
@@ -166,7 +173,7 @@ export class TargetFencing {
     }
   }
 
-  /** A round without a need stops, unless the target is to be switched on again. */
+  /** A round stops once fencing is no longer needed, unless it must still power the target on. */
   #mayGoOn(): boolean {
     if (this.#goesOn) return true;
     const round = this.#round;
@@ -191,7 +198,7 @@ export class TargetFencing {
     this.#events.push({ kind: "fencingFailed", node: this.target, why, again });
   }
 
-  /** Begins a step. @returns false: something must happen before. */
+  /** Begins a step. Returns false if the step has to wait. */
   #take(round: FenceRound, step: FenceStep, scene: Scene): boolean {
     const refusal = fenceRefusal(scene.view.fencing, step.device.name, this.target);
     if (refusal !== null) {
@@ -260,7 +267,10 @@ export class TargetFencing {
     return true;
   }
 
-  /** The nodes that may call the device, in turn: last those on which it has failed. */
+  /**
+   * The nodes that may call the device, in order of preference. Nodes whose monitor of it failed
+   * come last.
+   */
   #executors(device: FenceStep["device"], { view: { usable }, calls }: Scene): readonly NodeName[] {
     const may = usable.filter((node) => device.from.includes(node));
     const others = may.filter((node) => node !== this.target);
@@ -275,13 +285,14 @@ type SelfReset =
   | { readonly kind: "waits"; readonly rest: Millis }
   | { readonly kind: "never"; readonly why: string };
 
-/** For clocks that differ, and for devices that count whole seconds. */
+/** A safety factor for clock drift, and for watchdog devices that count whole seconds. */
 const MARGIN = 1.25;
 
 /**
- * Whether the target's own watchdog has reset it.
- * @param silent for how long the target should have released its resources; null: it need not.
- * @param after how long after that its watchdog resets it; null: it does not.
+ * Decides whether the target's own watchdog must have reset it by now.
+ * @param unreachableFor how long the target has been absent, or null if it is not.
+ * @param after the time from the start of the absence to the reset, or null if no watchdog resets
+ * it.
  */
 function selfReset(silent: Millis | null, after: Millis | null): SelfReset {
   if (after === null) {

@@ -34,7 +34,7 @@ const RETRY_AFTER: Millis = 5000;
 /** A reason why the node must not unfence itself now. */
 export interface UnfencingObstacle {
   readonly why: string;
-  /** It ends soon without an administrator. */
+  /** Whether the obstacle will clear soon without an administrator. */
   readonly passing: boolean;
 }
 
@@ -89,7 +89,9 @@ export class Unfencer {
     return this.#all.every(({ access }) => access === "granted");
   }
 
-  /** The node must stop its resources, and then unfence itself. */
+  /**
+   * Whether access is missing, so that the node must stop its resources and then unfence itself.
+   */
   get isMissing(): boolean {
     return this.#all.some(({ access }) => access === "missing");
   }
@@ -126,7 +128,7 @@ export class Unfencer {
     return { device, state: own.access === "granted" ? "works" : "unknown", why: "" };
   }
 
-  /** Another node reports that it has fenced this generation. */
+  /** Marks access as lost, because another node reports that it has fenced this generation. */
   revoke(now: Instant): void {
     for (const one of this.#all) this.#lose(one, now);
   }
@@ -243,7 +245,10 @@ const UNCHECKED = {
 } as const;
 const IN_PROGRESS: UnfencingObstacle = { why: "unfencing is in progress", passing: true };
 
-/** Changes if the definition may name other disks or another key. */
+/**
+ * A digest of the device definition. It changes if the definition may refer to other disks or
+ * another key.
+ */
 function digestOf({ agent, params, targets }: FenceDeviceConfig, self: NodeName): string {
   const definition = [agent, Object.entries(params).toSorted(), targets[self]];
   return createHash("sha256").update(JSON.stringify(definition)).digest("hex").slice(0, 16);

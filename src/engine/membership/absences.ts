@@ -1,37 +1,38 @@
 /**
- * When the coordinator may believe that a silent node runs nothing any more.
+ * Decides when the DC may assume that an unreachable node has stopped its resources. See "Absence"
+ * and "Lease arithmetic" in docs/internals/safety.md.
  *
- * A node runs resources while it has leases of a majority (`majority.ts`). So a silent node C has
- * none once the members that do not hear C have so many votes that all the others together are no
- * majority.
+ * A node runs resources only while it has leases from a majority (`majority.ts`). An unreachable
+ * node C therefore has no majority once voters with half of all votes receive nothing from it.
  *
- * A member's report on its hearing is old when it arrives: the member may hear C again since. So
- * each of these members must confirm its silence in a message that it sent late enough:
+ * A member's statement is already old when it arrives, and members could lose and regain contact
+ * with C in turns. The DC therefore needs a common interval, which each member confirms in a recent
+ * heartbeat. With D = deadtime:
  *
- *                    T−deadtime               T−¼   T−⅛          T: none of them is known to hear C
- *     coordinator    ├── hears nothing of C ─────────────────────┤
- *     each of them   ├── hears nothing of C ─────────┼─► and says so in a later message
+ *              T−D                          T−¼D  T−⅛D        T: all are known to have lost C
+ *     DC       ├── receives nothing from C ───────────────────┤
+ *     member   ├── receives nothing from C ────────┼─► confirms this in a later heartbeat
  *
- * Leases for what C sent before T−deadtime end at T−¼ deadtime. Of what C sent after that, nothing
- * was heard in time to renew a lease. One eighth of deadtime is for clocks that differ, one for C
- * to release its resources. What the members hear later gives C nothing back.
+ * Leases for messages that C sent before T−D expire by T−¼D, and no later message arrived in time
+ * to renew one. So C loses its majority and begins to stop. The margin of ⅛ D covers clock error,
+ * and a later echo does not cancel the stop.
  *
- * A member that has listened for less than deadtime may have forgotten what it heard. Its report
- * counts later.
+ * A restarted member has forgotten the leases that it granted, so its statement counts only after
+ * it has listened for D.
  *
- * A node that has left runs nothing, but its next life may run something. Two facts show that it
- * does not: this node has had a majority without a break since then; or members with enough votes
- * know of no later life.
+ * A node that shut down cleanly runs nothing, but it may have restarted behind a partition. That is
+ * ruled out if the DC has had a majority ever since, or if members with half of all votes know of
+ * no later generation.
  */
 import { type Instant, later, type Millis, type NodeName, since } from "../../model/mod.ts";
 import type { Membership } from "./membership.ts";
 import { aliveIn, lastHeartbeat } from "./peer.ts";
 
-/** What is known of a node that this one does not hear. */
+/** The DC's evidence that an unreachable node runs no resources. */
 export interface Absence {
-  /** The node has lost every lease that could make a majority for it. */
+  /** The node's leases have expired, so that it cannot have a majority. */
   readonly isSure: boolean;
-  /** The node has left, and no next life of it can have started anything. */
+  /** The node shut down cleanly, and no later generation of it can have started a resource. */
   readonly hasLeftForGood: boolean;
 }
 
@@ -39,21 +40,24 @@ export class Absences {
   #members: readonly NodeName[] = [];
   #hadArbiter = false;
   #settledAt: Instant | null = null;
-  /** Since when this node has had a majority without a break; null: it has none. */
+  /** The start of this node's unbroken majority. Null if it has no majority. */
   #majoritySince: Instant | null = null;
-  /** Since when this node has not heard each silent node. */
+  /** When this node first counted each peer as offline. */
   readonly #offSince = new Map<NodeName, Instant>();
-  /** For each silent node: since when each member is known not to hear it. */
+  /**
+   * For each unreachable node, the time since which each member is known to have received nothing
+   * from it.
+   */
   readonly #deafSince = new Map<NodeName, Map<NodeName, Instant>>();
-  /** For each silent node: its latest life that any member knows. */
+  /** For each unreachable node, its latest generation that any member knows of. */
   readonly #lives = new Map<NodeName, number>();
-  /** When a member was first found to hear a later life of the node. */
+  /** When a member first reported a later generation of the node. */
   readonly #returnedAt = new Map<NodeName, Instant>();
 
-  /** One object for each epoch of the coordinator. */
+  /** The DC creates one instance for each epoch. */
   constructor(private readonly membership: Membership) {}
 
-  /** Forgets all: the members' reports do not add up to a majority now. */
+  /** Discards the evidence, because the majority that it rested on has changed. */
   clear(): void {
     this.#members = [];
     this.#majoritySince = null;
@@ -63,7 +67,8 @@ export class Absences {
   }
 
   /**
-   * @param members the other members that count for this node's majority.
+   * Updates the evidence from the members' latest heartbeats.
+   * @param members the other members that count towards this node's majority.
    * @param isMajority whether this node has a majority.
    */
   settle(members: readonly NodeName[], isMajority: boolean, now: Instant): void {
@@ -112,20 +117,26 @@ export class Absences {
     this.#lives.set(name, latest);
   }
 
-  /** Whether the member does not hear the node, by its last keepalive. */
+  /**
+   * Whether the member's last heartbeat states that it has received nothing from the node for
+   * deadtime.
+   */
   #isDeafTo(member: NodeName, name: NodeName): boolean {
     const said = lastHeartbeat(this.membership.peer(member));
     return said !== null && said.listening >= this.membership.deadtime &&
       aliveIn(said, name) === undefined;
   }
 
-  /** For how long the node has surely run nothing; null: it may run something. */
+  /** How long the node has been known to be absent. Null if it may still run resources. */
   sureFor(name: NodeName, now: Instant): Millis | null {
     const start = this.#sureSince(name);
     return start === null ? null : since(start, now);
   }
 
-  /** Whether the node has surely released its resources, if it does that in time. */
+  /**
+   * Whether the node's lease has certainly expired, so that it has stopped its resources unless a
+   * stop overran.
+   */
   isSure(name: NodeName): boolean {
     return this.#sureSince(name) !== null;
   }
@@ -144,13 +155,13 @@ export class Absences {
         (aliveIn(said, name)?.generation ?? 0) <= left.generation;
     });
     const { here, of } = this.membership.votes(saying, now);
-    // A next life can have the arbiter's vote, but not before it has listened for deadtime.
+    // A later generation could have had the arbiter's vote, but only after listening for deadtime.
     const isOld = since(left.heardAt, now) >= this.membership.deadtime;
     const foreign = isOld && this.membership.hasArbiter(now) ? 1 : 0;
     return (here - foreign) * 2 >= of;
   }
 
-  /** T of the header; null: too few members do not hear the node, or have confirmed it. */
+  /** The time T in this file's header. Null if too few members have confirmed the absence. */
   #sureSince(name: NodeName): Instant | null {
     const off = this.#offSince.get(name);
     const deaf = this.#deafSince.get(name);
@@ -169,10 +180,14 @@ export class Absences {
     ) ?? null;
   }
 
-  /** Whether the members that have confirmed their silence leave no majority to all others. */
+  /**
+   * Whether this node and the members that confirmed the absence recently enough have half of all
+   * votes.
+   */
   #areEnough(deaf: readonly NodeName[], start: Instant): boolean {
     const { deadtime, lease } = this.membership;
-    // The arbiter's vote may change hands in between, so all must confirm it after T itself.
+    // The arbiter's vote may have changed hands, so with it the members must confirm after T
+    // itself.
     const from = later(start, this.#hadArbiter ? 0 : (lease - deadtime) / 2);
     const saying = deaf.filter((member) => {
       const peer = this.membership.peer(member);

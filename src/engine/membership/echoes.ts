@@ -1,4 +1,6 @@
-/** What a node tells the others about the nodes that it hears. */
+/**
+ * Builds and checks the echoes in heartbeats. An echo names the last message received from a peer.
+ */
 import {
   type ClusterConfig,
   type Instant,
@@ -13,20 +15,22 @@ import { aliveIn, type Peer } from "./peer.ts";
 type Config = Pick<ClusterConfig, "keepalive" | "deadtime">;
 type Peers = ReadonlyMap<NodeName, Peer>;
 
-/** A peer that was not heard itself for this many keepalives is heard through others at most. */
+/**
+ * A peer counts as relayed once no direct datagram has arrived for this many keepalive intervals.
+ */
 const DIRECT_BEATS = 2;
-/** The same limit as a part of deadtime; the shorter one counts. */
+/** The same timeout as a fraction of deadtime. The shorter of the two applies. */
 const DIRECT_PART = 0.5;
 
-/** Whether the peer's own datagrams arrive, and not only copies that another node has passed on. */
+/** Whether the peer's datagrams arrive directly, and not only through a relay. */
 export function isDirect(peer: Peer, { keepalive, deadtime }: Config, now: Instant): boolean {
   const patience = Math.min(keepalive * DIRECT_BEATS, deadtime * DIRECT_PART);
   return peer.kind === "alive" && since(peer.directAt, now) <= patience;
 }
 
 /**
- * The last message heard of each peer. Silent peers are included: a host that was rolled back to a
- * snapshot learns of that so.
+ * The echo of each peer's last message. Unreachable peers are included, because a host that was
+ * rolled back to a snapshot detects the rollback from its echo.
  */
 export const heardOf = (peers: Peers, config: Config, now: Instant): readonly PeerEcho[] =>
   [...peers].flatMap(([node, peer]) => {
@@ -43,13 +47,13 @@ export const heardOf = (peers: Peers, config: Config, now: Instant): readonly Pe
     }];
   });
 
-/** The part of `heardOf` whose change is sent at once. */
+/** The fields of the echoes whose change triggers an immediate heartbeat. */
 export const summaryOf = (peers: Peers, config: Config, now: Instant): unknown =>
   [...peers.values()].map((peer) =>
     peer.kind === "alive" ? [peer.generation, isDirect(peer, config, now), peer.twins] : null
   );
 
-/** The last message of each peer that is alive. */
+/** The generation and highest sequence number received from each live peer. */
 export const lastHeardOf = (
   peers: ReadonlyMap<NodeName, Peer>,
 ): Readonly<Record<NodeName, LastHeard>> =>
@@ -60,8 +64,8 @@ export const lastHeardOf = (
   );
 
 /**
- * Whether a peer that hears this node counts the sender's life as alive, and has heard nothing later
- * of it than this message. So the message was written while that life was there.
+ * Whether a verified peer vouches for the message: it considers the sender's generation alive, and
+ * has received no later message from it. The message is then not an old replay.
  */
 export const isVouchedFor = (
   { from, generation, seq }: Received,

@@ -1,20 +1,16 @@
 /**
- * Which life of a node is believed.
+ * Verifies that a peer's generation is running now ("Verified sender" in docs/internals/safety.md).
  *
- * A recorded message has a good signature, too. So a life must prove that it is current: it echoes
- * a message that this node has sent a moment ago. No recording can do that.
+ * A replayed message also has a valid signature. A new generation must therefore prove that it is
+ * current, in one of three ways:
+ * - It echoes a message that this node sent recently, which no replay can do.
+ * - A verified peer vouches for it. This covers a node that receives nothing and so cannot echo.
+ * - It names the verified generation as its predecessor in the same boot.
  *
- * A node that hears nobody can echo nothing. It is believed if a peer that hears this node vouches
- * for it: that peer counts the life as alive, and the message is not older than the peer's echo.
- *
- * A life that succeeds the believed one in the same boot needs no echo: it names that one, and so
- * is later.
- *
- *     message of another life ─► does it echo this life, succeed the believed one, or is it
- *                                vouched for?
- *         no ──► it is answered, and not believed
- *         yes ─► is the believed life of that name alive?   no ──► accepted
- *                                                           yes ─► two hosts have one name: sameName
+ *     heartbeat of an unverified generation ─► is it proved current?
+ *         no ──► echo it, but do not trust it
+ *         yes ─► is another generation of that node alive?   no ──► verified
+ *                                                            yes ─► duplicate name (`sameName`)
  */
 import { assert } from "../../base/mod.ts";
 import { type Event, type Instant, type Millis, type NodeName, since } from "../../model/mod.ts";
@@ -24,9 +20,9 @@ import type { Peer } from "./peer.ts";
 import { SentLog } from "./sent_log.ts";
 import { UnverifiedGenerations } from "./unverified_generations.ts";
 
-/** The result for a message of a life that is not believed yet. */
+/** The result of checking a message from an unverified generation. */
 export interface IdentityResult {
-  /** The life is believed from now on. */
+  /** Whether the generation is now verified. */
   readonly accepted: boolean;
   readonly events: readonly Event[];
 }
@@ -36,17 +32,20 @@ const NOT_YET: IdentityResult = { accepted: false, events: [] };
 export class IdentityCheck {
   readonly #sent = new SentLog();
   readonly #unverified = new UnverifiedGenerations();
-  /** When the life of each node was accepted. Its successor must have been answered after that. */
+  /**
+   * When each node's generation was verified. The next generation must echo a message sent after
+   * that.
+   */
   readonly #acceptedAt = new Map<NodeName, Instant>();
   #isRolledBack = false;
-  /** When another host with this node's name was last heard; null: never. */
+  /** When another host with this node's name last sent a current heartbeat. Null if none has. */
   #duplicateAt: Instant | null = null;
 
   constructor(private readonly self: NodeName, private generation: number) {}
 
-  /** This node begins a new life. */
+  /** Resets the check when this node begins a new generation. */
   begin(generation: number): void {
-    assert(generation > this.generation, "a new life has a greater number");
+    assert(generation > this.generation, "a new generation has a greater number");
     this.generation = generation;
     this.#isRolledBack = false;
     this.#unverified.clear();
@@ -58,9 +57,9 @@ export class IdentityCheck {
   }
 
   /**
-   * @param peers what is known of each name. Where another life of the sender's name is alive, that
-   * one counts.
-   * @param longest how old a message may be that an echo refers to.
+   * Tries to verify the sender's generation. A live generation of the same node takes precedence,
+   * unless the sender is its successor.
+   * @param maxAge the maximum age of the echoed message.
    */
   check(
     received: Received,
@@ -97,13 +96,16 @@ export class IdentityCheck {
     return answered !== null && answered >= earliest && this.isFresh(message, longest, now);
   }
 
-  /** True if the keepalive echoes a message that this node has sent within `longest`. */
+  /** Whether the heartbeat echoes a message that this node sent within `maxAge`. */
   isFresh(message: Heartbeat, longest: Millis, now: Instant): boolean {
     const answered = this.answeredBy(message);
     return answered !== null && since(answered, now) <= longest;
   }
 
-  /** When this node sent the message that the keepalive echoes; null: none of this life. */
+  /**
+   * When this node sent the message that the heartbeat echoes. Null if it echoes none of this
+   * generation.
+   */
   answeredBy({ hears }: Heartbeat): Instant | null {
     const echo = hears.find((each) => this.#isOwn(each));
     return echo === undefined ? null : this.#sent.sentAt(echo.seq);
@@ -113,20 +115,25 @@ export class IdentityCheck {
     return node === this.self && generation === this.generation;
   }
 
-  /** @param answered when this node sent the message that the believed life has echoed now. */
+  /**
+   * Returns a `sameName` event if a second generation of the node is alive beside the verified one.
+   * @param echoedSentAt when this node sent the message that the verified generation has just
+   * echoed.
+   */
   reportDuplicate(node: NodeName, answered: Instant): readonly Event[] {
     const generation = this.#unverified.duplicateOf(node, answered);
     return generation === null ? [] : [{ kind: "sameName", node, generation }];
   }
 
-  /** Whether another host uses this node's name, or did a moment ago. */
+  /** Whether another host has used this node's name within `timeout`. */
   hasDuplicate(patience: Millis, now: Instant): boolean {
     return this.#duplicateAt !== null && since(this.#duplicateAt, now) < patience;
   }
 
   /**
-   * An echo of a message not sent yet comes from a later state of this host, or from a copy. A recording of
-   * any life shows that, too: while this life goes on it cannot have heard what is still to be said.
+   * Detects a snapshot rollback or a clone of this host: a peer echoes a message that this
+   * generation has not sent yet, or flags it as cloned. The heartbeat need not be verified, because
+   * even a replay cannot echo a future message.
    */
   noticeRollback({ hears }: Heartbeat): void {
     this.#isRolledBack ||= hears.some((each) =>
@@ -134,7 +141,7 @@ export class IdentityCheck {
     );
   }
 
-  /** This host was rolled back to a snapshot, or copied together with its memory. */
+  /** Whether this host was rolled back to a snapshot, or cloned together with its memory. */
   get isRolledBack(): boolean {
     return this.#isRolledBack;
   }
@@ -143,12 +150,12 @@ export class IdentityCheck {
     this.#unverified.tick(patience, now);
   }
 
-  /** The echoes for lives that are not believed yet. */
+  /** The echoes for unverified generations. */
   answers(): readonly PeerEcho[] {
     return this.#unverified.answers();
   }
 
-  /** The lives whose first message is answered at once. */
+  /** The latest unverified generation of each node. A change triggers an immediate heartbeat. */
   latest(): ReturnType<UnverifiedGenerations["latest"]> {
     return this.#unverified.latest();
   }

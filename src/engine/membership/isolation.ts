@@ -1,20 +1,23 @@
 /**
- * Isolation in a two-node cluster: a node that reaches neither its peer nor a ping node has no quorum.
+ * Isolation in a two-node cluster: a node that reaches neither its peer nor a ping node has no
+ * quorum.
  *
- * To a node that receives nothing, its peer appears to have crashed. It would take over at deadtime, so
- * the healthy peer would have to stop its resources at ¾ deadtime. Ping nodes distinguish the two cases,
- * but `deadping` expires too late. So the node sends extra pings once a keepalive is overdue:
+ * To a node that receives nothing, its peer appears to have crashed. It would take over at
+ * deadtime, so the healthy peer would have to stop its resources at ¾ deadtime. Ping nodes
+ * distinguish the two cases, but `deadping` expires too late. The node therefore sends extra pings
+ * once a heartbeat is overdue:
  *
  *     last contact    ¼ to 0.4        0.6                     ¾                 1 deadtime
  *          ├─────────────┼─ extra pings ─┼───────────────────────┼─────────────────┤
  *                                   no reply: isolated      leases expire     a reply: takeover
  *
- * A keepalive with `isolated` guarantees that its sender claims no quorum alone for one deadtime. An echo
- * guarantees the same, so the peer treats that keepalive as a lease (`lease.ts`) and keeps its resources.
- * The peer never infers isolation: without the flag, as from an older version, it stops them.
+ * A heartbeat with `isolated` guarantees that its sender claims no quorum alone for one deadtime.
+ * An echo guarantees the same, so the peer treats that heartbeat as a lease (`lease.ts`) and keeps
+ * its resources. The peer never infers isolation: without the flag, as from an older version, it
+ * stops them.
  *
- * The check ends when this node has become the survivor. To stop the last node because a ping node fails
- * later would only cause an outage.
+ * The check ends when this node has become the survivor. Stopping the last node because a ping node
+ * fails later would only cause an outage.
  */
 import {
   type ClusterConfig,
@@ -35,19 +38,28 @@ import {
 } from "../../model/mod.ts";
 import { isOff, type Peer } from "./peer.ts";
 
-/** Extra pings begin after this many keepalive intervals, or this part of deadtime if that is later. */
+/**
+ * Extra pings begin after this many keepalive intervals, or after `OVERDUE_FRACTION` of deadtime if
+ * that is later.
+ */
 const OVERDUE_KEEPALIVES = 1.2;
 const OVERDUE_PART = 0.25;
-/** The interval of extra pings, as a part of deadtime. */
+/** The interval between extra pings, as a fraction of deadtime. */
 const PING_PART = 0.05;
-/** The part of deadtime without contact that means isolation. The flag must arrive before ¾. */
+/**
+ * A node is isolated after this fraction of deadtime without contact. Its flag must reach the peer
+ * before ¾.
+ */
 const ISOLATED_PART = 0.6;
-/** A stalled daemon must not conclude anything from pings that it has not sent. */
+/**
+ * The minimum number of unanswered pings, so that a stalled daemon that sent none does not consider
+ * itself isolated.
+ */
 const MIN_PINGS = 3;
 
 const LONG_AGO = -Infinity as Instant;
 
-/** The unanswered extra pings since one contact. */
+/** The unanswered extra pings since the last contact. */
 interface Attempts {
   readonly contactAt: Instant;
   readonly count: number;
@@ -69,11 +81,11 @@ export class Isolation {
   #isSurvivor: boolean;
   #isIsolated = false;
   #isPingDue = false;
-  /** The time after an isolation in which the peer may still rely on it. */
+  /** The period after an isolation during which the peer may still rely on the flag. */
   #wait: { readonly from: Instant; readonly until: Instant } | null = null;
 
   constructor(
-    /** The live map of the `Membership`. */
+    /** The peer map that `Membership` owns and updates. */
     private readonly peers: ReadonlyMap<NodeName, Peer>,
     left: LeaseLeft | null,
     private startedAt: Instant,
@@ -81,7 +93,7 @@ export class Isolation {
     this.#isSurvivor = isSurvivorLease(left);
   }
 
-  /** The flag in this node's keepalives. */
+  /** The `isolated` flag in this node's heartbeats. */
   get isIsolated(): boolean {
     return this.#isIsolated;
   }
@@ -115,7 +127,10 @@ export class Isolation {
     return isDue;
   }
 
-  /** @param pingsOf the state of the ping nodes in a node's last report. */
+  /**
+   * Schedules extra pings and updates the isolation state.
+   * @param pingsOf returns the ping results in a node's last report.
+   */
   tick(
     config: ClusterConfig,
     pingsOf: (node: NodeName) => NodeReport["pings"],
@@ -183,7 +198,10 @@ export class Isolation {
     return { contactAt, count: 0, nextAt: later(contactAt, overdueAfter(pair.config)) };
   }
 
-  /** A reply may predate the fault unless it came after the first extra ping, which collects old ones. */
+  /**
+   * The time of the last heartbeat or ping reply. A reply counts only if it came after the first
+   * extra ping, because that ping also collects old replies from before the fault.
+   */
   #lastContact({ config, peer }: Pair): Instant {
     const heardAt = peer.kind === "unseen" ? this.startedAt : peer.heardAt;
     const repliedAt = Math.max(...this.#repliedAt.values()) as Instant;
@@ -192,8 +210,9 @@ export class Isolation {
   }
 
   /**
-   * False for a ping node that had already failed: its silence proves nothing about this node. It counts
-   * if it replied until the peer was lost, or if the peer still reached it long after this node last did.
+   * Whether the ping node was working, so that a missing reply indicates this node's isolation.
+   * That is so if it replied until the peer was lost, or if the peer still reached it long after
+   * this node last did.
    */
   #shouldReply(ping: PingConfig, peer: Peer, ofPeer: NodeReport["pings"]): boolean {
     if (peer.kind === "unseen") return true;

@@ -1,10 +1,12 @@
 /**
- * Whose votes count for this node, and until when.
+ * Counts the votes for this node, and decides until when it has leases from a majority.
  *
- *     peer's lease (`lease.ts`) ──┐
- *     arbiter's vote, own or lent ┼─► more than half of all votes? ─► mayHold: resources may run here
- *     `quorum_override.ts` ───────┤        by each of the terms in force
- *     own votes ──────────────────┘
+ *     peers' leases (`lease.ts`) ──┐
+ *     arbiter's vote, own or lent ─┼─► more than half of all votes? ─► hasQuorumLease
+ *     `quorum_override.ts` ────────┤
+ *     own votes ───────────────────┘
+ *
+ * During a configuration change, the node needs a majority under both quorum configurations.
  */
 import {
   type AdvertisedQuorumConfig,
@@ -41,15 +43,15 @@ export type MajorityConfig =
   & Pick<ClusterConfig, "nodes" | "arbiter" | "waitForAll" | "deadtime">
   & {
     /**
-     * A majority is needed by each of these terms (Raft: joint consensus). The first ones are in
-     * force. Absent: the terms of the configuration.
+     * The quorum configurations that each require a majority (Raft: joint consensus). The first is
+     * the active one. If absent, the other fields of this object define the only one.
      */
     readonly terms?: readonly QuorumConfig[];
   };
 
 interface Count extends QuorumConfig {
   readonly votesOf: ReadonlyMap<string, number>;
-  /** Whether the arbiter that this node asks has a vote by these terms. */
+  /** Whether the arbiter that this node uses has a vote in this quorum configuration. */
   readonly lends: boolean;
 }
 type Counts = readonly [Count, ...Count[]];
@@ -59,11 +61,13 @@ type Granted = Pick<LeaseLeft, "peers" | "arbiter" | "lent" | "proxyFor" | "isPe
 export interface MajorityInit {
   readonly config: MajorityConfig;
   readonly self: NodeName;
-  /** The live map of the `Membership`. */
+  /** The peer map that `Membership` owns and updates. */
   readonly peers: ReadonlyMap<NodeName, Peer>;
   readonly isolation: Isolation;
   readonly override: QuorumOverride;
-  /** What this node's last life had; null: unknown, or nothing. */
+  /**
+   * The leases inherited from the previous generation. Null if there are none or they are unknown.
+   */
   readonly left: LeaseLeft | null;
   readonly leasePart: number;
   readonly now: Instant;
@@ -83,7 +87,7 @@ export class Majority {
   #config: MajorityConfig;
   #terms: Counts;
   #startedAt: Instant;
-  /** Until when this life has the arbiter's vote; null: it does not have it. */
+  /** The time until which this generation has the arbiter's vote. Null if it does not have it. */
   #arbiterUntil: Instant | null = null;
 
   constructor({ config, self, peers, isolation, override, left, leasePart, now }: MajorityInit) {
@@ -98,7 +102,7 @@ export class Majority {
     this.#terms = countsBy(config);
     this.#startedAt = now;
     override.begin(left?.proxyFor ?? []);
-    // A last life that still had a majority had waited for all, where that was configured.
+    // A predecessor that still had quorum had already satisfied `wait_for_all`.
     this.#waiting = new WaitForAll(
       left !== null && (now <= this.#majorityOf(left) || override.nodes.length > 0 ||
         Object.keys(left.peers).some((name) => this.#inheritsFailure(name as NodeName))),
@@ -128,7 +132,10 @@ export class Majority {
     this.settle();
   }
 
-  /** Updates the wait for all nodes and the proxy votes. To be called when a peer has changed. */
+  /**
+   * Updates `wait_for_all`, the arbiter loans and the proxy votes. Call it whenever a peer has
+   * changed.
+   */
   settle(): void {
     this.#waiting.settle(this.#config.waitForAll, this.#peers);
     this.#noteLoans();
@@ -182,7 +189,10 @@ export class Majority {
     return now <= this.#arbiterEnd;
   }
 
-  /** The last life's lease of the arbiter still counts: nobody gives it back before its end. */
+  /**
+   * The end of the arbiter's vote. An inherited vote counts, because no node releases it before it
+   * expires.
+   */
   get #arbiterEnd(): Instant {
     const left = this.#config.arbiter === null ? null : this.#left?.arbiter ?? null;
     return latest(this.#arbiterUntil, left);
@@ -195,8 +205,9 @@ export class Majority {
   }
 
   /**
-   * A loan outlasts a restart of the lender's daemon, whose successor does not release the vote
-   * early. It ends if the lender withdraws it or has given this node up.
+   * Updates the loans of the arbiter's vote. A loan outlasts a restart of the lender's daemon,
+   * whose successor does not release the vote early. It ends if the lender withdraws it or declares
+   * this node dead.
    */
   #noteLoans(): void {
     for (const [name, peer] of this.#peers) {
@@ -209,13 +220,15 @@ export class Majority {
     }
   }
 
-  /** Whether the peer has the vote of the same arbiter: that of the terms in force. */
+  /**
+   * Whether the peer has the same active quorum configuration, and therefore uses the same arbiter.
+   */
   #asksTheSame(said: AdvertisedQuorumConfig | null): boolean {
     const [{ digest }] = this.#terms;
     return said === null || digest === null || said.inForce === digest;
   }
 
-  /** By the shortest deadtime of all terms. */
+  /** The lease duration. During a configuration change it is based on the shorter deadtime. */
   get lease(): Millis {
     return Math.min(...this.#terms.map(({ deadtime }) => deadtime)) * this.#leasePart;
   }
@@ -224,7 +237,10 @@ export class Majority {
     return leaseOf(peer, this.#termsOf(name));
   }
 
-  /** When the grace of a newly heard peer begins. A restart of this daemon does not renew it. */
+  /**
+   * The start of the grace period for a peer whose heartbeats have just begun. A restart of this
+   * daemon does not renew it.
+   */
   graceStart(name: NodeName, generation: number, now: Instant): Instant {
     const isInherited = this.#peers.get(name)?.kind === "unseen" &&
       this.#lastHeard[name]?.generation === generation && !this.#isStillOff(name);
@@ -240,8 +256,9 @@ export class Majority {
   }
 
   /**
-   * True if the previous daemon of one of two nodes would have become the survivor, had the peer sent
-   * nothing more. It was already missing the peer's heartbeats, or it had an echo within `deadtime`.
+   * In a two-node cluster, whether the previous daemon would have become the survivor if the peer
+   * had sent nothing more. That is so if it was already missing the peer's heartbeats, or had an
+   * echo within `deadtime`.
    */
   #inheritsFailure(name: NodeName): boolean {
     const granted = this.#left?.peers[name];
@@ -252,14 +269,17 @@ export class Majority {
   }
 
   /**
-   * True if the peer has sent nothing since such a restart. This daemon accepts the same generation
-   * of the peer without an echo, so the first heartbeat over a one-way link ends this state.
+   * Whether `#inheritsFailure` holds and the peer has sent nothing since the restart. This daemon
+   * accepts the peer's last generation without an echo, so the first heartbeat over a one-way link
+   * ends this state.
    */
   #hasJustFailed(name: NodeName): boolean {
     return this.#peers.get(name)?.kind === "unseen" && this.#inheritsFailure(name);
   }
 
-  /** The last messages that the next daemon may continue from. */
+  /**
+   * Each peer's generation and last sequence number, which the next daemon accepts without an echo.
+   */
   get lastHeard(): LeaseLeft["heard"] {
     const inherited = Object.entries(this.#lastHeard)
       .filter(([name]) => this.#hasJustFailed(name as NodeName) && !this.isAlone);
@@ -278,7 +298,10 @@ export class Majority {
     return { lease: this.lease, first: this.#firstOf(name), none: this.#startedAt };
   }
 
-  /** The last life had no more than one lease, whatever its file says. */
+  /**
+   * The end of the lease inherited for this peer. It is capped at one lease duration, whatever the
+   * lease file contains.
+   */
   #firstOf(name: NodeName): Instant {
     const left = this.#left?.peers[name] ?? this.#startedAt;
     return earliest(left, later(this.#startedAt, this.lease));
@@ -294,8 +317,8 @@ export class Majority {
   }
 
   /**
-   * The votes by the terms that are hardest to satisfy: all of them must be.
-   *
+   * Counts the votes under each quorum configuration, and returns the count that is furthest from a
+   * majority.
    * @param hasArbiter whether the arbiter's vote counts.
    */
   votes(members: readonly NodeName[], hasArbiter: boolean, now: Instant): Votes {
@@ -326,7 +349,10 @@ export class Majority {
     );
   }
 
-  /** During a configuration change, the smaller of the two fractions. */
+  /**
+   * The fraction of all votes that these nodes have. During a configuration change, it is the
+   * smaller of the two fractions.
+   */
   shareOf(nodes: readonly NodeName[]): number {
     if (this.waitsFor.length > 0) return 0;
     return Math.min(...this.#terms.map((terms) => {
@@ -356,8 +382,8 @@ export class Majority {
   }
 
   /**
-   * What the next life may count on. Of two nodes the one that is left has no end; a node that
-   * waits for all has nothing.
+   * The leases that the next generation may inherit. They are unlimited for the survivor of two
+   * nodes, and empty during `wait_for_all`.
    */
   leaseLeft(): Granted {
     if (this.waitsFor.length > 0) return NOTHING;
@@ -385,7 +411,10 @@ export class Majority {
     };
   }
 
-  /** Of two nodes the one that is left needs no other vote, unless it waits for all or is isolated. */
+  /**
+   * Whether the two-node rule applies, so that the survivor has quorum alone. It does not during
+   * `wait_for_all` or an isolation.
+   */
   #isPair(terms: QuorumConfig): boolean {
     return isPair(terms) && this.waitsFor.length === 0 && !this.#isolation.needsPeer;
   }
@@ -394,7 +423,7 @@ export class Majority {
     return nodes.flatMap(({ name }) => this.#peers.get(name) ?? []);
   }
 
-  /** Until when more than half of all votes are surely for this node. */
+  /** The time until which this node has leases for more than half of all votes. */
   #majorityLease(terms: Count, endOf: (name: NodeName, peer: Peer) => Instant): Instant {
     const peers = [...this.#peers].filter(([, peer]) => votesFor(peer, terms))
       .map(([name, peer]): Grant => ({
@@ -411,7 +440,7 @@ export class Majority {
     return majorityUntil([own, ...peers, third], votesOf(terms));
   }
 
-  /** The times at which the answer of `hasQuorumLease` may change. */
+  /** The times at which the result of `hasQuorumLease` may change. */
   ends(): readonly Instant[] {
     const ofPeers = [...this.#peers].flatMap(([name, peer]) => [
       this.leaseEnd(name, peer),
@@ -428,15 +457,15 @@ export class Majority {
 
 const NOTHING: Granted = { peers: {}, arbiter: null, lent: null };
 
-/** Before every time of any clock. */
+/** A time that is earlier than any clock reading. */
 const GONE_BY = -Infinity as Instant;
 
 const latest = (one: Instant | null, other: Instant | null): Instant =>
   Math.max(one ?? GONE_BY, other ?? GONE_BY) as Instant;
 
-function countsBy({ terms, nodes, arbiter, deadtime }: MajorityConfig): Counts {
+function countsBy({ terms: joint, nodes, arbiter, deadtime }: MajorityConfig): Counts {
   const asConfigured = { digest: null, nodes, arbiter, deadtime };
-  const [first = asConfigured, ...others] = terms ?? [];
+  const [first = asConfigured, ...others] = joint ?? [];
   const countOf = (terms: QuorumConfig): Count => ({
     ...terms,
     votesOf: new Map(terms.nodes.map(({ name, votes }) => [name, votes])),
@@ -447,11 +476,14 @@ function countsBy({ terms, nodes, arbiter, deadtime }: MajorityConfig): Counts {
 
 const votesIn = ({ votesOf }: Count, node: string): number => votesOf.get(node) ?? 0;
 
-/** A peer that has sent nothing yet counts by what its last life has granted. */
+/**
+ * Whether the peer's vote counts under this quorum configuration. A peer without a heartbeat
+ * counts, so that an inherited lease applies.
+ */
 const votesFor = (peer: Peer | undefined, terms: QuorumConfig): boolean =>
   votesBy(peer === undefined ? null : lastHeartbeat(peer)?.terms ?? null, terms);
 
-/** Whether the first votes are further from a majority than the others. */
+/** Whether the first vote count is further from a majority than the second. */
 const isLess = (one: Votes, other: Votes): boolean =>
   hasQuorum(one) === hasQuorum(other)
     ? 2 * one.here - one.of < 2 * other.here - other.of

@@ -1,4 +1,7 @@
-/** Which peers are alive, late or dead, on which links, and which of them hear this node. */
+/**
+ * The failure detector. It tracks which peers are alive, late or dead, on which links, and which of
+ * them grant this node a lease.
+ */
 import {
   type ClusterConfig,
   earliest,
@@ -44,10 +47,10 @@ type Config =
 
 export class Membership {
   readonly #peers = new Map<NodeName, Peer>();
-  /** On which links each peer is heard. */
+  /** The state of each link to each peer. */
   readonly links = new PeerLinks();
   #silences = new LongestSilences();
-  /** Which lives of the peers are believed. */
+  /** Verifies the peers' generations. */
   readonly identity: IdentityCheck;
   readonly isolation: Isolation;
   readonly takeoverHold: TakeoverHold = new TakeoverHold(this.#peers);
@@ -62,7 +65,7 @@ export class Membership {
     private readonly self: NodeName,
     private generation: number,
     now: Instant,
-    /** What this node's last life had; null: unknown. */
+    /** The leases inherited from the previous generation. Null if they are unknown. */
     left: LeaseLeft | null,
     leasePart: number = LEASE_PART,
   ) {
@@ -86,9 +89,9 @@ export class Membership {
     this.configure(config);
   }
 
-  /** Takes a new configuration. Peers that stay in it keep their state. */
+  /** Applies a new configuration. Peers that remain in it keep their state. */
   configure(config: Config): void {
-    // The old record says nothing about another deadtime.
+    // Gaps that were measured under another deadtime are not comparable.
     if (config.deadtime !== this.#config.deadtime) this.#silences = new LongestSilences();
     this.#config = config;
     const names = config.nodes.map((node) => node.name).filter((name) => name !== this.self);
@@ -101,7 +104,9 @@ export class Membership {
     this.#majority.configure(config);
   }
 
-  /** @param nodes are being added, and may not have started yet. */
+  /**
+   * Marks the nodes that are being added. They may not have started yet, so no node waits for them.
+   */
   expectNoHeartbeats(nodes: readonly NodeName[]): void {
     for (const [name, peer] of this.#peers) {
       const isUnexpected = nodes.includes(name);
@@ -111,7 +116,7 @@ export class Membership {
     }
   }
 
-  /** @param until when this node has the arbiter's vote; null: it does not have it. */
+  /** @param until the end of this node's lease on the arbiter's vote, or null if it has none. */
   setArbiter(until: Instant | null): void {
     this.#majority.setArbiter(until);
   }
@@ -137,7 +142,7 @@ export class Membership {
     this.identity.noteSent(seq, now);
   }
 
-  /** Checks a message of a life that is not believed yet. */
+  /** Checks a message from an unverified generation. */
   identify(received: Received, now: Instant): IdentityResult {
     const { message } = received;
     const isEcho = message?.kind === "keepalive" && this.identity.isFresh(message, this.lease, now);
@@ -145,7 +150,10 @@ export class Membership {
     return this.identity.check(received, this.#peers, this.lease, now);
   }
 
-  /** Two hosts send as one life. Both are told so, and begin new lives. */
+  /**
+   * Records that two hosts send as the same generation. The echo notifies both, and each begins a
+   * new generation.
+   */
   noteTwins(name: NodeName): readonly Event[] {
     const peer = this.peer(name);
     if (peer.kind !== "alive" || peer.twins) return [];
@@ -153,7 +161,10 @@ export class Membership {
     return [{ kind: "sameName", node: name, generation: peer.generation }];
   }
 
-  /** Takes a message of a believed life. Null: it is so old that it must be ignored. */
+  /**
+   * Handles a message from a verified generation. Returns null if it is older than deadtime and
+   * must be ignored.
+   */
   hear(received: Received, link: LinkName, now: Instant): readonly Event[] | null {
     const { from, generation, seq, hops, message } = received;
     const before = this.peer(from);
@@ -167,7 +178,8 @@ export class Membership {
     }
     if (hasLeft(before, generation)) return [];
     const onLink = () => hops === 0 ? this.links.hear(from, link, now) : [];
-    // A copy may have been under way for long. The first copy has told everything already.
+    // A duplicate may have been delayed, and a fragment has no timestamp, so these only show that
+    // the link works.
     if (!isSign) return onLink();
     const events = [
       ...onLink(),
@@ -175,13 +187,14 @@ export class Membership {
         { kind: "peerAlive", node: from, generation, after: silenceOf(before, now) } as const,
       ]),
     ];
-    // It was taken for dead, and was not.
+    // The peer was declared dead although it kept running.
     if (before.kind === "silent" && before.generation === generation) {
       this.#silences.noteReturn(from, before, seq, this.#config.keepalive, now);
     }
     const grace = this.#majority.graceStart(from, generation, now);
     const base = sameLife ? before : newlyHeard(before, generation, later(now, -age), now, grace);
-    // After so long a pause the peer may have slept, and have forgotten what it had heard.
+    // After a gap longer than a lease, the peer may have been suspended and forgotten the messages
+    // that it received.
     const slept = since(base.heardAt, now) > this.lease;
     const heard: Alive = {
       ...base,
@@ -201,7 +214,7 @@ export class Membership {
     return [...events, ...this.#hearKeepalive(received, dated, message, answered, now)];
   }
 
-  /** A message of an unknown version has no readable time. */
+  /** Estimates the message's age. A message without a readable timestamp counts as new. */
   #ageOf({ from, at, generation }: Received, answered: Instant | null, now: Instant): MessageAge {
     const before = this.peer(from);
     const isKnown = before.kind !== "unseen" && before.generation === generation;
@@ -219,15 +232,15 @@ export class Membership {
     if (keepalive.phase === "left") {
       const { generation, echoedSentAt, offset } = heard;
       const { report } = keepalive;
-      const gone = { kind: "silent", cause: "left", generation, seq, heardAt: now } as const;
-      this.#peers.set(from, { ...gone, echoedSentAt, offset, report });
+      const gone = { kind: "silent", cause: "left", generation, seq } as const;
+      this.#peers.set(from, { ...gone, heardAt: now, echoedSentAt, offset, report });
       this.links.leave(from);
       return [{ kind: "peerLeft", node: from }];
     }
     const echo = aliveIn(keepalive, this.self);
     const dated = echo?.generation === this.generation ? answered : null;
-    // The peer has listened for a lease and gives no echo: it has given this node up. By this
-    // node's clock that cannot be, so its virtual machine was paused together with its clock.
+    // The peer has listened for a whole lease and sends no echo, so it has declared this node dead.
+    // If the lease still looks valid here, this virtual machine was paused together with its clock.
     const isGivenUp = echo === undefined && keepalive.listening >= this.lease;
     const echoedSentAt = isGivenUp ? null : dated ?? heard.echoedSentAt;
     const hearsUs = dated !== null && since(dated, now) <= this.lease;
@@ -241,7 +254,7 @@ export class Membership {
     ];
   }
 
-  /** This node begins a new life. */
+  /** Switches to a new generation of this node. */
   begin(generation: number): void {
     this.generation = generation;
     this.identity.begin(generation);
@@ -253,7 +266,7 @@ export class Membership {
     return before.late ? [{ kind: "peerRecovered", node, silent }] : [];
   }
 
-  /** Applies what the time alone has changed. */
+  /** Applies the timeouts of peers and links. */
   tick(now: Instant): readonly Event[] {
     this.#tickedAt = now;
     const events: Event[] = [];
@@ -278,7 +291,7 @@ export class Membership {
     return [event];
   }
 
-  /** When `tick` is due. */
+  /** The time at which `tick` must be called next. */
   deadline(): Instant {
     const { warntime, deadtime, initdead } = this.#config;
     const moments = [...this.#peers].map(([node, peer]) => {
@@ -292,12 +305,15 @@ export class Membership {
     return earliest(...moments, ...this.#majority.ends().map((end) => this.#afterTick(end)));
   }
 
-  /** Just after `end`, unless a tick has seen it already. */
+  /** The moment just after `end`, or `NEVER` if a tick has already passed it. */
   #afterTick(end: Instant): Instant {
     return later(end, 1) > this.#tickedAt ? later(end, 1) : NEVER;
   }
 
-  /** This node was stopped for `length`. That silence does not count against its peers. */
+  /**
+   * Excludes a pause of this process from the timeouts, so that it does not count against the
+   * peers.
+   */
   discountPause(length: Millis, now: Instant): void {
     for (const [node, peer] of this.#peers) {
       if (peer.kind !== "alive") continue;
@@ -307,7 +323,7 @@ export class Membership {
     this.links.discountPause(length, now);
   }
 
-  /** After a long pause: all peers are unknown until they are heard again. */
+  /** Forgets all peers and leases after a long pause, as if the daemon had just started. */
   startOver(now: Instant): void {
     this.#startedAt = now;
     for (const node of this.names) this.#peers.set(node, { kind: "unseen", dead: false });
@@ -315,7 +331,7 @@ export class Membership {
     this.#majority.startOver(now);
   }
 
-  /** Whether initdead is over, the time to wait for peers that were not heard yet. */
+  /** Whether `initdead`, the wait for peers that have not been seen yet, has passed. */
   waitedLongEnough(now: Instant): boolean {
     return now >= later(this.#startedAt, this.#config.initdead);
   }
@@ -324,12 +340,14 @@ export class Membership {
     return this.#config.deadtime;
   }
 
-  /** How long a node may go on after its peers have last heard it. */
+  /**
+   * The lease duration: how long this node may run resources after it sent the last echoed message.
+   */
   get lease(): Millis {
     return this.#majority.lease;
   }
 
-  /** Both nodes hear each other. */
+  /** Whether this node and the peer receive each other's heartbeats. */
   mutual(name: NodeName): boolean {
     const peer = this.peer(name);
     return peer.kind === "alive" && peer.hearsUs;
@@ -339,7 +357,10 @@ export class Membership {
     return this.names.every((name) => this.mutual(name));
   }
 
-  /** Whether the peer surely still counts this node as alive. */
+  /**
+   * Whether the lease from this peer is valid, so that the peer cannot have declared this node
+   * dead.
+   */
   holdsLease(name: NodeName, now: Instant): boolean {
     return now <= this.#majority.leaseEnd(name, this.peer(name));
   }
@@ -352,12 +373,12 @@ export class Membership {
     return this.#majority.isAlone;
   }
 
-  /** @param nodes are off, as an operator has confirmed: this node does not wait for them. */
+  /** Stops waiting for the nodes that an administrator has confirmed as off. */
   assumeOff(nodes: readonly NodeName[]): void {
     for (const part of [this.#majority, this.isolation, this.takeoverHold]) part.assumeOff(nodes);
   }
 
-  /** This node waits for no unreachable peer any more, and casts the votes of `nodes`. */
+  /** Makes this node cast the votes of `nodes`, and ends its wait for unreachable peers. */
   overrideQuorum(nodes: readonly NodeName[]): void {
     this.#majority.beginOverride(nodes);
     this.#skipInitdead();
@@ -386,12 +407,15 @@ export class Membership {
     return this.#majority.waitsFor;
   }
 
-  /** The votes of this partition. `members`: without this node; `arbiter`: whether its vote counts. */
+  /**
+   * Counts the votes of this node and `members`. `arbiter` decides whether the arbiter's vote
+   * counts.
+   */
   votes(members: readonly NodeName[], now: Instant, arbiter = this.hasArbiter(now)): Votes {
     return this.#majority.votes(members, arbiter, now);
   }
 
-  /** The votes for the status: without proxy votes, and also during `wait_for_all`. */
+  /** The vote count for the status. It excludes proxy votes and ignores `wait_for_all`. */
   presentVotes(members: readonly NodeName[], now: Instant): number {
     return this.#majority.presentVotes(members, this.hasArbiter(now));
   }
@@ -402,54 +426,58 @@ export class Membership {
   }
 
   /**
-   * Whether resources may run here: this node has leases of a majority, so no other majority can
-   * take it for dead. Of two nodes: the other one hears it, is silent, or is isolated.
+   * Whether this node may run resources: it has leases from a majority, so no other majority can
+   * declare it dead. In a two-node cluster it is enough that the peer echoes this node, sends
+   * nothing, or is isolated.
    */
   hasQuorumLease(now: Instant): boolean {
     return this.#majority.hasQuorumLease(now);
   }
 
   /**
-   * Until when `hasQuorumLease` stays true if nothing more is heard, and by whose leases. The daemon saves
-   * it for this node's next life.
+   * The end of each lease if no further heartbeat arrives. The daemon saves this for the next
+   * generation to inherit.
    */
   get leaseLeft(): LeaseLeft {
     const heard = this.#majority.lastHeard;
     return { generation: this.generation, ...this.#majority.leaseLeft(), heard };
   }
 
-  /** The echoes in this node's keepalives. */
+  /** The echoes for this node's heartbeats. */
   hears(now: Instant): readonly PeerEcho[] {
     return [...heardOf(this.#peers, this.#config, now), ...this.identity.answers()];
   }
 
-  /** The part of `hears` whose change is sent at once. */
+  /** The fields of the echoes whose change triggers an immediate heartbeat. */
   hearsSummary(now: Instant): unknown {
     return [this.identity.latest(), summaryOf(this.#peers, this.#config, now)];
   }
 
-  /** Whether the peer's own datagrams arrive here, and not only copies by others. */
+  /** Whether the peer's datagrams arrive directly, and not only through a relay. */
   hearsDirectly(name: NodeName, now: Instant): boolean {
     return isDirect(this.peer(name), this.#config, now);
   }
 
-  /** Whether the peer has just come: nodes may not have told yet that it hears them, and they it. */
+  /**
+   * Whether the peer appeared within the last keepalive interval, so that the echoes may not show
+   * its paths yet.
+   */
   isFresh(name: NodeName, now: Instant): boolean {
     const peer = this.peer(name);
     return peer.kind === "alive" && since(peer.aliveSince, now) < this.#config.keepalive;
   }
 
-  /** Whether the peer reports that it hears this node directly. */
+  /** Whether the peer reports that it receives this node's datagrams directly. */
   isHeardDirectlyBy(name: NodeName): boolean {
     return hearsItself(lastHeartbeat(this.peer(name)), this.self);
   }
 
-  /** For how long this node has listened without a break. */
+  /** How long this node has been listening since its start or its last long pause. */
   listening(now: Instant): Millis {
     return since(this.#startedAt, now);
   }
 
-  /** The longest silence of the peer in the last day or two. */
+  /** The longest gap between the peer's heartbeats in the last one to two days. */
   worstSilence(name: NodeName, now: Instant): Millis {
     return this.#silences.worst(name, now);
   }

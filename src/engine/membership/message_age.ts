@@ -1,12 +1,13 @@
 /**
- * How old a message is when it arrives. Messages may be delayed on their way, or kept back by an
- * attacker. An old one is no sign of life.
+ * Estimates how old a message is on arrival, without synchronized clocks. The network or an
+ * attacker can delay a message, and an old one does not show that its sender is alive.
  *
- *     offset = this clock − the sender's clock in the message = clock difference + time on the way
- *     age    = offset − the least offset of late
+ *     offset = local clock − sender's timestamp = clock difference + transit time
+ *     age    = offset − smallest recent offset
  *
- * The least offset may rise slowly, because clocks differ in pace. It rises at once where an echo
- * shows that the message is younger, as after a pause in which the sender's clock stood still.
+ * The smallest offset may rise slowly, to allow for clock drift. It rises immediately if an echo
+ * proves that the message is newer, for example after a pause in which the sender's clock stood
+ * still.
  */
 import { type Instant, type Millis, since } from "../../model/mod.ts";
 import type { Received } from "../wire/mod.ts";
@@ -16,7 +17,7 @@ export interface ClockOffset {
   readonly notedAt: Instant;
 }
 
-/** How fast two clocks may drift apart: each is wrong by a twentieth at most. */
+/** The maximum relative drift of two clocks that each run within 5% of real time. */
 const DRIFT = 0.12;
 
 export interface MessageAge {
@@ -25,9 +26,11 @@ export interface MessageAge {
 }
 
 /**
- * @param before null: this is the first message of that life.
- * @param at the sender's clock in the message.
- * @param youngerThan when this node sent the message that this one echoes; null: it echoes none.
+ * Returns the message's age and the updated clock offset.
+ * @param before the previous offset, or null for the generation's first message.
+ * @param at the sender's timestamp in the message.
+ * @param echoedSentAt when this node sent the message that this one echoes, or null without an
+ * echo.
  */
 export function ageOf(
   before: ClockOffset | null,
@@ -42,6 +45,9 @@ export function ageOf(
   return { age, offset: { least: offset - age, notedAt: now } };
 }
 
-/** Copies, and parts of a long message that is not complete, are no sign of life. */
+/**
+ * Whether the datagram shows that its sender is alive. Duplicates and fragments of an incomplete
+ * message do not.
+ */
 export const isSignOfLife = ({ first, refused, at }: Received): boolean =>
   first && (at !== null || refused !== null);

@@ -6,7 +6,7 @@
  *
  * Each heartbeat echoes the last message that its sender received from each peer. The echo grants
  * that peer a lease, which starts when the peer sent the message (`echoedSentAt`). A node without
- * leases from a majority stops its resources (`mayHold`) before other nodes can declare it dead.
+ * leases from a majority stops its resources (`hasQuorumLease`) before other nodes can declare it dead.
  * `Absences` is the DC's side of the same rule. See `docs/internals/safety.md`.
  *
  * In a two-node cluster no majority survives the loss of a node. `Isolation` and `TakeoverHold`

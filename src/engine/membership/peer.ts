@@ -1,4 +1,4 @@
-/** What this node knows of a peer by hearing it. */
+/** A peer's state in this node's failure detector. */
 import {
   type ClusterConfig,
   type Event,
@@ -15,7 +15,10 @@ import type { ClockOffset } from "./message_age.ts";
 
 export type Peer = Unseen | Alive | Silent;
 
-/** Not heard since this node started. `dead`: nor within initdead. */
+/**
+ * A peer that has sent no heartbeat since this node started. `dead` is set once `initdead` has
+ * passed.
+ */
 export interface Unseen {
   readonly kind: "unseen";
   readonly dead: boolean;
@@ -23,49 +26,64 @@ export interface Unseen {
   readonly isUnexpected?: boolean;
 }
 
-/** Heard within deadtime. */
+/** A peer whose last heartbeat is more recent than deadtime. */
 export interface Alive {
   readonly kind: "alive";
   readonly generation: number;
-  /** When its latest message was sent, as far as known; never later than it arrived. */
+  /**
+   * The estimated send time of the peer's latest message, on this node's clock. It is never later
+   * than the arrival.
+   */
   readonly heardAt: Instant;
-  /** When one of its own datagrams last arrived, and not a copy by another node. */
+  /** When a datagram last arrived from the peer directly, without a relay. */
   readonly directAt: Instant;
-  /** Two hosts send as this life. */
+  /** Whether two hosts send as this generation, as after the cloning of a virtual machine. */
   readonly twins: boolean;
-  /** The difference between its clock and this one. */
+  /** The estimated offset between the peer's clock and this node's. */
   readonly offset: ClockOffset | null;
-  /** When it was first heard in this life, or after its last silence. */
+  /** When this generation's heartbeats began, or resumed after a gap longer than a lease. */
   readonly aliveSince: Instant;
-  /** Of two nodes: the peer takes nothing over within deadtime from here, even without an echo. */
+  /**
+   * In a two-node cluster, the peer cannot take over within deadtime of this time, even without an
+   * echo.
+   */
   readonly graceSince: Instant;
   readonly late: boolean;
-  /** The latest keepalive of this life; null: none yet. */
+  /** This generation's latest heartbeat. Null if none has arrived yet. */
   readonly keepalive: Heartbeat | null;
-  /** The sequence number of that keepalive. An older one that arrives later is ignored. */
+  /**
+   * The sequence number of the latest heartbeat. An older heartbeat that arrives later is ignored.
+   */
   readonly keepaliveSeq: number;
-  /** The highest sequence number heard. This node echoes it. */
+  /** The highest sequence number received from the peer, which this node echoes. */
   readonly seq: number;
-  /** When this node sent the message that the peer has last echoed; null: none. */
+  /**
+   * When this node sent the latest message that the peer has echoed, or null. The lease starts at
+   * this time, not when the echo arrives, so network delay can only shorten it.
+   */
   readonly echoedSentAt: Instant | null;
-  /** Whether the echo in its latest keepalive was recent. */
+  /**
+   * Whether the peer receives this node's heartbeats: its latest echo was at most one lease old.
+   */
   readonly hearsUs: boolean;
-  /** When it sent its last keepalive with `isolated`; null: it has sent none. */
+  /** When the peer sent its last heartbeat with `isolated`. Null if it has sent none. */
   readonly isolatedAt: Instant | null;
 }
 
-/** Dead after a silence, or stopped as planned. Nothing more of that life is believed. */
+/** A peer that was declared dead after deadtime (`silence`) or that shut down cleanly (`left`). */
 export interface Silent {
   readonly kind: "silent";
   readonly cause: "silence" | "left";
   readonly generation: number;
-  /** The highest sequence number heard. */
+  /** The highest sequence number received from the peer. */
   readonly seq: number;
   readonly heardAt: Instant;
   readonly offset: ClockOffset | null;
-  /** The last version of its report, from its good-bye. */
+  /** The report version in the peer's final heartbeat. Null unless it shut down cleanly. */
   readonly report: number | null;
-  /** When the peer last heard this node before it left: that lease still counts. Null: none. */
+  /**
+   * After a clean shutdown, the start of the peer's last lease, which still counts. Otherwise null.
+   */
   readonly echoedSentAt: Instant | null;
 }
 
@@ -73,7 +91,7 @@ export interface Silent {
 export const isOff = (peer: Peer): boolean =>
   peer.kind === "silent" || (peer.kind === "unseen" && (peer.dead || peer.isUnexpected === true));
 
-/** The peer's next state if it has become late or dead by now; null: it has not changed. */
+/** Returns the peer's new state and an event if it has become late or dead, otherwise null. */
 export function timeOut(
   node: NodeName,
   peer: Peer,
@@ -88,8 +106,8 @@ export function timeOut(
   const { heardAt, late, generation, seq, offset } = peer;
   const silent = since(heardAt, now);
   if (now >= later(heardAt, deadtime)) {
-    const gone = { kind: "silent", cause: "silence", generation, seq, heardAt } as const;
-    return [{ ...gone, offset, echoedSentAt: null, report: null }, {
+    const gone = { kind: "silent", cause: "silence", generation, seq } as const;
+    return [{ ...gone, heardAt, offset, echoedSentAt: null, report: null }, {
       kind: "peerDead",
       node,
       silent,
@@ -99,15 +117,15 @@ export function timeOut(
   return [{ ...peer, late: true }, { kind: "peerLate", node, silent }];
 }
 
-/** When the peer turns late or dead, if it stays silent. */
+/** The time at which the peer becomes late or dead if no heartbeat arrives. */
 export function peerDeadline(peer: Peer, warntime: Millis, deadtime: Millis): Instant {
   if (peer.kind !== "alive") return NEVER;
   return later(peer.heardAt, peer.late ? deadtime : Math.min(warntime, deadtime));
 }
 
 /**
- * The state of a new life at its first message. A lease of the life before still counts: the new
- * one takes nothing over before it has listened for deadtime.
+ * The state of a peer at the first message of a generation. A lease from its previous generation
+ * still counts, because the new one listens for deadtime before it takes over.
  */
 export const newlyHeard = (
   before: Peer,
@@ -136,23 +154,23 @@ export const newlyHeard = (
 export const silenceOf = (peer: Peer, now: Instant): Millis | null =>
   peer.kind === "unseen" ? null : since(peer.heardAt, now);
 
-/** The last keepalive of a peer that is alive; null: there is none. */
+/** The peer's last heartbeat. Null if it is not alive or has sent none. */
 export const lastHeartbeat = (peer: Peer): Heartbeat | null =>
   peer.kind === "alive" ? peer.keepalive : null;
 
-/** The life of `name` that the sender counts as alive; undefined: none. */
+/** The heartbeat's echo for `name`, if its sender considers that node alive. */
 export const aliveIn = ({ hears }: Heartbeat, name: NodeName): PeerEcho | undefined =>
   hears.find(({ node, alive }) => alive && node === name);
 
-/** Whether the sender hears `name` directly, and not only through another node. */
+/** Whether the heartbeat's sender receives datagrams from `name` directly, without a relay. */
 export const hearsItself = (keepalive: Heartbeat | null, name: NodeName): boolean =>
   keepalive !== null && aliveIn(keepalive, name)?.direct === true;
 
-/** Whether this life has said good-bye. */
+/** Whether this generation of the peer has sent its final heartbeat. */
 export const hasLeft = (peer: Peer, generation: number): boolean =>
   peer.kind === "silent" && peer.cause === "left" && peer.generation === generation;
 
-/** The longest silence of each peer within the last day or two. */
+/** Tracks the longest gap between each peer's heartbeats in the last one to two days. */
 export class LongestSilences {
   readonly #worst = new Map<NodeName, RecentWorst>();
 
@@ -163,8 +181,8 @@ export class LongestSilences {
   }
 
   /**
-   * A peer is heard again that was taken for dead. If it has spoken all the time, the network was cut, and
-   * no deadtime would have been long enough.
+   * Records the gap of a peer that was wrongly declared dead. The gap is ignored if the peer kept
+   * sending throughout, because that was a network partition, which no deadtime would have covered.
    */
   noteReturn(node: NodeName, before: Silent, seq: number, keepalive: Millis, now: Instant): void {
     const silent = since(before.heardAt, now);

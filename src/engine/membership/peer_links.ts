@@ -1,4 +1,4 @@
-/** On which links each peer is heard. */
+/** Tracks which links deliver each peer's heartbeats. */
 import {
   earliest,
   type Event,
@@ -17,7 +17,7 @@ import { RecentGaps } from "./recent_gaps.ts";
 interface LinkRecord {
   heardAt: Instant | null;
   up: boolean;
-  /** The peer has left: its silence says nothing of the link. */
+  /** The peer shut down cleanly, so missing heartbeats do not indicate a link problem. */
   isLeft: boolean;
   readonly gaps: RecentGaps;
 }
@@ -27,22 +27,22 @@ export interface PeerLink {
   readonly link: LinkName;
   readonly up: boolean;
   readonly heardAt: Instant | null;
-  /** As `RecentGaps` lists them. */
+  /** The longest heartbeat gap in each of the last 60 minutes, oldest first. */
   readonly gaps: readonly Millis[];
 }
 
 /**
- * So many bytes of reports may wait before a serial line when a keepalive overtakes them: what a line takes
- * at a time, and one datagram more.
+ * The bytes of reports that a heartbeat can overtake on a serial link: one write to the line, plus
+ * one datagram.
  */
 const OVERTAKEN = 2000;
 
 export class PeerLinks {
   readonly #links = new Map<NodeName, Map<LinkName, LinkRecord>>();
-  /** How long a report may be under way after a keepalive that tells of it. */
+  /** For each link, how long a report may lag behind the heartbeat that announces its version. */
   #delays: ReadonlyMap<LinkName, Millis> = new Map();
 
-  /** Peers and links that stay in the configuration keep their state. */
+  /** Applies a new configuration. Peers and links that remain in it keep their state. */
   configure(self: NodeName, names: readonly NodeName[], links: readonly LinkConfig[]): void {
     this.#delays = new Map(links.map((link) => [
       link.name,
@@ -69,13 +69,16 @@ export class PeerLinks {
     return wasUp ? [] : [{ kind: "link", link, node, up: true, why: "heard" }];
   }
 
-  /** After this time without a report that the peer has told of, it is lost; 0 but over serial lines. */
+  /**
+   * How long to wait for an announced report before it counts as lost. It is 0 unless only serial
+   * links are up.
+   */
   delay(node: NodeName): Millis {
     const up = [...this.#links.get(node) ?? []].filter(([, record]) => record.up);
     return up.length === 0 ? 0 : Math.min(...up.map(([link]) => this.#delays.get(link) ?? 0));
   }
 
-  /** A peer that has left is not expected on any link. */
+  /** Marks the links to a peer as down without an event, because it shut down cleanly. */
   leave(node: NodeName): void {
     for (const record of this.#links.get(node)?.values() ?? []) {
       record.up = false;
@@ -101,7 +104,7 @@ export class PeerLinks {
     return earliest(...moments);
   }
 
-  /** This node was stopped for `length` and heard nothing. */
+  /** Excludes a pause of this process from the link timeouts. */
   discountPause(length: Millis, now: Instant): void {
     for (const links of this.#links.values()) {
       for (const record of links.values()) {
@@ -120,7 +123,7 @@ export class PeerLinks {
   }
 }
 
-/** Of the silence that lasts still, too. */
+/** Records the gap from the last datagram until now, even if the gap has not ended. */
 function noteSilence({ heardAt, isLeft, gaps }: LinkRecord, now: Instant): void {
   if (heardAt !== null && !isLeft) gaps.note(heardAt, now);
 }

@@ -1,4 +1,4 @@
-/** Which ping nodes answer this node. */
+/** Tracks which ping nodes reply to this node. */
 import {
   earliest,
   type Event,
@@ -12,18 +12,20 @@ import {
 } from "../../model/mod.ts";
 
 interface PingState {
-  /** Null: not known yet. */
+  /** Null until the first reply or timeout. */
   readonly reached: boolean | null;
-  /** The last answer, or the first question: silence counts from here. */
+  /** The time of the last reply, or of the first request. `deadping` counts from here. */
   readonly heardAt: Instant;
-  /** Since when it has answered without a long gap; null: it does not answer. */
+  /**
+   * The start of the current series of replies without a long gap. Null if there has been no reply.
+   */
   readonly answersSince: Instant | null;
 }
 
 /**
- * The part of deadping for which a lost ping node must answer before it counts as reached again,
- * without a gap of that length. So a ping node that flickers changes seldom, and one lost answer
- * changes nothing.
+ * A lost ping node counts as reachable again after it has replied for this fraction of deadping,
+ * without a gap of that length. This hysteresis dampens a flapping ping node and tolerates a single
+ * lost reply.
  */
 const PROOF_PART = 0.5;
 
@@ -36,7 +38,7 @@ export class PingNodes {
     this.configure(config, now);
   }
 
-  /** Ping nodes that stay in the configuration keep their state. */
+  /** Applies a new configuration. Ping nodes that remain in it keep their state. */
   configure(config: readonly PingConfig[], now: Instant): void {
     this.#config = config;
     this.#known = null;
@@ -47,7 +49,7 @@ export class PingNodes {
     }
   }
 
-  /** An address of `ping` has answered. `tick` tells what that changes. */
+  /** Records a reply from an address of `ping`. The next `tick` reports any change of state. */
   answered(ping: PingName, now: Instant): void {
     const state = this.#states.get(ping);
     const config = this.#config.find(({ name }) => name === ping);
@@ -57,7 +59,7 @@ export class PingNodes {
     this.#states.set(ping, { ...state, heardAt: now, answersSince });
   }
 
-  /** Applies the answers, and the time without any. */
+  /** Updates each ping node's state from its replies and timeouts. */
   tick(now: Instant): readonly Event[] {
     return this.#config.flatMap((config): readonly Event[] => {
       const { name: ping } = config;
@@ -66,13 +68,13 @@ export class PingNodes {
       if (reached === null || reached === state.reached) return [];
       this.#states.set(ping, { ...state, reached });
       this.#known = null;
-      // A ping node that answers from the start is no news.
+      // A ping node that replies from the start causes no event.
       if (state.reached === null && reached) return [];
       return [{ kind: "ping", ping, reached, silent: since(state.heardAt, now) }];
     });
   }
 
-  /** When `tick` is due, if no answer comes until then. */
+  /** The time at which `tick` must be called if no reply arrives. */
   deadline(): Instant {
     const moments = this.#config.map(({ name, deadping }) => {
       const state = this.#states.get(name);
@@ -83,7 +85,7 @@ export class PingNodes {
     return earliest(...moments);
   }
 
-  /** This node was stopped for `length` and heard no answers. */
+  /** Excludes a pause of this process from the ping timeouts. */
   discountPause(length: Millis, now: Instant): void {
     for (const [ping, state] of this.#states) {
       const heardAt = Math.min(now, state.heardAt + length) as Instant;
@@ -91,7 +93,9 @@ export class PingNodes {
     }
   }
 
-  /** For this node's report, without those not known yet. The same object until it changes. */
+  /**
+   * The known ping results, for this node's report. It is the same object until a result changes.
+   */
   get states(): Readonly<Record<PingName, boolean>> {
     return this.#known ??= Object.fromEntries(
       [...this.#states].flatMap(([ping, { reached }]) => reached === null ? [] : [[ping, reached]]),

@@ -1,18 +1,21 @@
-/** Votes, and when they are a quorum. */
+/** Vote counts and the quorum rule. */
 import type { QuorumConfig } from "../../model/mod.ts";
 
 export interface Votes {
-  /** The votes of this node, of its members, and of the arbiter while this node has it. */
+  /** The votes of this node and its members, plus the arbiter's if this node has it. */
   readonly here: number;
-  /** All configured votes, with the arbiter's. */
+  /** The total of the configured votes, including the arbiter's. */
   readonly of: number;
-  /** Of two nodes (`isPair`) this one is left: the other is silent for deadtime, has left, or is isolated. */
+  /**
+   * Whether this node is the survivor of a two-node cluster: its peer is dead, shut down or
+   * isolated.
+   */
   readonly survivor: boolean;
 }
 
 /**
- * More than half of all votes, or the one that is left of two nodes (corosync: two_node). Two
- * partitions can never both have more than half.
+ * Quorum requires more than half of all votes, which two partitions can never both have. The
+ * survivor of two nodes also has quorum (corosync: two_node).
  */
 export function hasQuorum({ here, of, survivor }: Votes): boolean {
   return here * 2 > of || survivor;
@@ -20,6 +23,6 @@ export function hasQuorum({ here, of, survivor }: Votes): boolean {
 
 type Voters = Pick<QuorumConfig, "nodes" | "arbiter">;
 
-/** All votes: those of the nodes, and one of the arbiter. */
+/** The total of the nodes' votes, plus one for an arbiter. */
 export const votesOf = ({ nodes, arbiter }: Voters): number =>
   nodes.reduce((sum, { votes }) => sum + votes, arbiter === null ? 0 : 1);

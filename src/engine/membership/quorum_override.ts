@@ -18,7 +18,7 @@ import type { Peer } from "./peer.ts";
 
 interface ProxyVote {
   readonly proxy: NodeName;
-  /** `NEVER` on the proxy, until the node returns. */
+  /** When the vote expires. On the proxy it is `NEVER` until the node returns. */
   readonly until: Instant;
 }
 
@@ -26,7 +26,7 @@ export class QuorumOverride {
   readonly #votes = new Map<NodeName, ProxyVote>();
   #logged: readonly NodeName[] = [];
 
-  /** @param peers the live map of the `Membership`. */
+  /** @param peers the peer map that `Membership` owns and updates. */
   constructor(
     private readonly self: NodeName,
     private readonly peers: ReadonlyMap<NodeName, Peer>,

@@ -1,21 +1,24 @@
-/** How long it took from one word to the next, minute by minute. */
+/** Per-minute statistics of the gaps between heartbeats. */
 import type { Instant, Millis } from "../../model/mod.ts";
 
 const MINUTE: Millis = 60_000;
 
-/** So many minutes are kept. */
 const KEPT = 60;
 
 /**
- * The longest silence in each of the last 60 minutes. A silence counts in each minute that it lasts, as
- * long as it was by then. Noting one allocates nothing, since each keepalive does it.
+ * The longest heartbeat gap in each of the last 60 minutes. A gap counts in every minute that it
+ * spans, with the length that it had reached by then. Recording allocates nothing, because every
+ * heartbeat does it.
  */
 export class RecentGaps {
-  /** By minute of the boot clock, modulo 60. 0: nothing was noted. */
+  /**
+   * A ring buffer, indexed by the minute of the boot clock modulo 60. 0 means that nothing was
+   * recorded.
+   */
   readonly #worst = new Float64Array(KEPT);
   #latest = -Infinity;
 
-  /** Nothing was heard from `start` to `end`. */
+  /** Records that no heartbeat arrived from `start` to `end`. */
   note(start: Instant, end: Instant): void {
     const last = Math.floor(end / MINUTE);
     this.#turnTo(last);
@@ -26,7 +29,10 @@ export class RecentGaps {
     }
   }
 
-  /** The oldest minute first, rounded up to milliseconds; 0: nothing was noted in that minute. */
+  /**
+   * The gaps in whole milliseconds, oldest minute first. 0 means that nothing was recorded in that
+   * minute.
+   */
   list(now: Instant): readonly Millis[] {
     const last = Math.floor(now / MINUTE);
     this.#turnTo(last);
@@ -36,7 +42,10 @@ export class RecentGaps {
     );
   }
 
-  /** Empties the minutes that have begun since. */
+  /**
+   * Advances the ring buffer, and clears the slots of the minutes that have begun since the last
+   * call.
+   */
   #turnTo(last: number): void {
     for (let at = Math.max(this.#latest + 1, last - KEPT + 1); at <= last; at++) {
       this.#worst[slotOf(at)] = 0;

@@ -20,7 +20,7 @@ export class SentLog {
     return this.#entries === 0 ? 0 : this.#last[(this.#entries - 1) % SIZE] ?? 0;
   }
 
-  /** @param seq is greater than all earlier ones. */
+  /** Records a sent datagram. `seq` must be greater than all earlier ones. */
   note(seq: number, at: Instant): void {
     const extendsLast = this.#entries > 0 && seq === this.last + 1 &&
       at === this.#at[(this.#entries - 1) % SIZE];

@@ -1,12 +1,12 @@
 /**
- * Holds back a takeover in a two-node cluster while the peer sends keepalives that cannot be verified.
+ * Delays a takeover in a two-node cluster while the peer sends heartbeats that cannot be verified.
  *
- * A peer that receives nothing cannot echo a message, so `IdentityCheck` never accepts it after either
- * node has rebooted. That peer considers itself the survivor and runs the resources.
+ * A peer that receives nothing cannot echo a message, so `IdentityCheck` never accepts it after
+ * either node has rebooted. That peer considers itself the survivor and runs the resources.
  *
- * Its keepalives could also be a replay. So they only keep the peer from counting as absent; they never
- * stop a resource or grant a lease. They must come from a later generation than the last verified one,
- * and each sequence number counts once, so a recording cannot be played in a loop.
+ * Its heartbeats could also be a replay. They therefore only keep the peer from counting as absent,
+ * and never stop a resource or grant a lease. They must come from a later generation than the last
+ * verified one, and each sequence number counts once, so they cannot be replayed in a loop.
  */
 import {
   type ClusterConfig,
@@ -22,19 +22,22 @@ import {
 import type { Heartbeat, Received } from "../wire/mod.ts";
 import type { Peer } from "./peer.ts";
 
-/** The keepalives of one unverified generation. */
+/** The heartbeats of one unverified generation. */
 interface Stream {
   readonly node: NodeName;
   readonly generation: number;
   readonly seq: number;
   readonly firstAt: Instant;
-  /** Null: the stream holds nothing back. */
+  /** The time until which this stream delays a takeover. Null if it does not. */
   readonly until: Instant | null;
 }
 
-/** Only a holder of the cluster key can add a generation. The least recently active one is dropped. */
+/**
+ * The limit on tracked generations. Adding one requires the cluster key, and the least recently
+ * active one is dropped.
+ */
 const MAX_STREAMS = 256;
-/** The part of deadtime in which a healthy peer echoes this node. */
+/** A healthy peer echoes this node within this fraction of deadtime. */
 const HANDSHAKE_PART = 0.25;
 
 export class TakeoverHold {
@@ -42,7 +45,7 @@ export class TakeoverHold {
   #config: ClusterConfig | null = null;
   #nodes: readonly NodeName[] = [];
 
-  /** @param peers the live map of the `Membership`. */
+  /** @param peers the peer map that `Membership` owns and updates. */
   constructor(private readonly peers: ReadonlyMap<NodeName, Peer>) {}
 
   /** The nodes whose resources must not be taken over. */
@@ -50,7 +53,10 @@ export class TakeoverHold {
     return this.#nodes;
   }
 
-  /** @param isEcho the keepalive echoes this node, so its sender is about to be verified. */
+  /**
+   * Records an unverified heartbeat. `isEcho` is true if it echoes this node, so that its sender is
+   * about to be verified.
+   */
   note({ from: node, generation, seq, message }: Received, isEcho: boolean, now: Instant): void {
     const config = this.#config;
     if (config === null || message?.kind !== "keepalive") return;

@@ -1,7 +1,7 @@
 /**
- * Lives that have not proved yet that they are current. Their messages may be recordings, so
- * nothing in them counts. But they are answered: without an echo of that answer a life cannot prove
- * itself.
+ * Tracks the generations that have not proved yet that they are current. Their messages may be
+ * replays, so their content is ignored. This node still echoes them, because a generation needs a
+ * reply before it can prove itself.
  */
 import { type Instant, type Millis, type NodeName, since } from "../../model/mod.ts";
 import type { PeerEcho } from "../wire/mod.ts";
@@ -11,13 +11,19 @@ interface UnverifiedGeneration {
   readonly seq: number;
   readonly direct: boolean;
   readonly heardAt: Instant;
-  /** Since when it is known to be current while another life has its name; null: it is not. */
+  /**
+   * When this generation proved current while another one of the same name was alive. Null if it
+   * has not.
+   */
   readonly duplicateSince: Instant | null;
-  /** The event `sameName` was told. */
+  /** Whether the `sameName` event has been emitted. */
   readonly told: boolean;
 }
 
-/** Lives kept for each name, always with the latest, so that recordings do not replace that. */
+/**
+ * The number of generations kept for each node. The latest is always kept, so that replays cannot
+ * evict it.
+ */
 const MOST = 3;
 
 export class UnverifiedGenerations {
@@ -39,7 +45,9 @@ export class UnverifiedGenerations {
     this.#known.set(node, latest === undefined ? rest : [latest, ...rest]);
   }
 
-  /** The life has proved that it is current, while another life has its name. */
+  /**
+   * Records that the generation proved current while another generation of the same name is alive.
+   */
   noteDuplicate(node: NodeName, generation: number, now: Instant): void {
     this.#change(
       node,
@@ -49,9 +57,9 @@ export class UnverifiedGenerations {
   }
 
   /**
-   * Another life of the node that is alive at the same time. The believed one has echoed a message
-   * of the time `answered`: if that is after the proof of the other, both are alive. Null: there is
-   * none, or it was told already.
+   * Returns a second generation that is alive beside the verified one, once. Both are alive if the
+   * verified one has echoed a message that was sent (at `echoedSentAt`) after the second proved
+   * current. Null if there is none to report.
    */
   duplicateOf(node: NodeName, answered: Instant): number | null {
     const duplicate = this.#known.get(node)?.find(({ duplicateSince, told }) =>
@@ -71,7 +79,7 @@ export class UnverifiedGenerations {
     this.#known.set(node, known.map((one) => one.generation === generation ? change(one) : one));
   }
 
-  /** The life is believed now, or gone. */
+  /** Removes a generation that has been verified. */
   forget(node: NodeName, generation: number): void {
     this.#keep(node, (one) => one.generation !== generation);
   }
@@ -92,7 +100,7 @@ export class UnverifiedGenerations {
     else this.#known.delete(node);
   }
 
-  /** The echoes for these lives; for each name the latest life first. */
+  /** The echoes for these generations, with each node's latest generation first. */
   answers(): readonly PeerEcho[] {
     return [...this.#known].flatMap(([node, known]) =>
       known.map(({ generation, seq, direct }) => ({
@@ -106,7 +114,7 @@ export class UnverifiedGenerations {
     );
   }
 
-  /** The latest life of each name. A new one is answered at once. */
+  /** The latest generation of each node. A change triggers an immediate heartbeat. */
   latest(): readonly (readonly [NodeName, number])[] {
     return [...this.#known].flatMap(([node, [one]]) =>
       one === undefined ? [] : [[node, one.generation] as const]

@@ -1,7 +1,6 @@
 /**
- * After a cold start: whether all configured nodes have been there at once (votequorum:
- * wait_for_all). Until then a node has no quorum, for it cannot know what the absent nodes have
- * done.
+ * Implements `wait_for_all`, as in votequorum. After a cold start, a node has no quorum until all
+ * nodes have been online together, because it cannot know what the absent nodes have done.
  */
 import type { NodeName } from "../../model/mod.ts";
 import { type Alive, type Peer } from "./peer.ts";
@@ -11,14 +10,14 @@ export class WaitForAll {
   #absent: readonly NodeName[] = [];
   #assumedOff: readonly NodeName[] = [];
 
-  /** @param goesOn the last life had waited already, and this one goes on from there. */
+  /** @param isSatisfied whether the previous generation had already completed the wait. */
   constructor(goesOn: boolean) {
     this.#isOver = goesOn;
   }
 
   /**
-   * The wait is over once all nodes hear each other. It is over, too, once a coordinator with
-   * quorum is heard: its members had waited.
+   * Ends the wait once this node exchanges heartbeats with all peers, or with a DC that has quorum,
+   * whose members have already waited.
    */
   settle(isAsked: boolean, peers: ReadonlyMap<NodeName, Peer>): void {
     if (this.#isOver) return;
@@ -31,7 +30,7 @@ export class WaitForAll {
       [...peers.values()].some((peer) => isMutual(peer) && peer.keepalive?.leads?.quorum === true);
   }
 
-  /** @param nodes are off, as an operator has confirmed. */
+  /** Stops waiting for the nodes that an administrator has confirmed as off. */
   assumeOff(nodes: readonly NodeName[]): void {
     this.#assumedOff = nodes;
   }
@@ -40,17 +39,17 @@ export class WaitForAll {
     return kind !== "alive" && this.#assumedOff.includes(name);
   }
 
-  /** An administrator has overridden quorum. */
+  /** Ends the wait, because an administrator has overridden quorum. */
   cancel(): void {
     this.#isOver = true;
   }
 
-  /** After a long pause this node cannot know what has happened meanwhile. */
+  /** Waits again after a long pause, because this node cannot know what happened meanwhile. */
   startOver(): void {
     this.#isOver = false;
   }
 
-  /** The nodes that are still missing; none: the wait is over. */
+  /** The nodes that are still missing. Empty if the wait is over. */
   get waitsFor(): readonly NodeName[] {
     return this.#isOver ? [] : this.#absent;
   }
