@@ -1,4 +1,7 @@
-/** What agents and operators say of nodes and of the cluster for good, in the settings of all nodes. */
+/**
+ * Reads and writes permanent node attributes, utilization and cluster properties in the runtime
+ * settings.
+ */
 import { isPrototypeKey, ok, refuse, type Result } from "../../base/mod.ts";
 import {
   FACT_BYTES,
@@ -11,12 +14,15 @@ import {
 import type { SettingKind } from "./setting_kind.ts";
 import { KINDS } from "./setting_kinds.ts";
 
-/** attribute: for rules. utilization: what the node has of each kind that resources use. */
+/** An `attribute` is read by rules. A `utilization` value is a capacity that resources consume. */
 export type FactKind = "attribute" | "utilization";
 
 type Now = [by: NodeName, wallSeconds: number];
 
-/** Overrides what the configuration says of the node; null takes that back. */
+/**
+ * Sets a permanent node attribute or utilization value, which overrides the configuration. Null
+ * removes the override.
+ */
 export const setNodeFact = (
   settings: Settings,
   { kind, node, name, value }: {
@@ -28,7 +34,9 @@ export const setNodeFact = (
   ...now: Now
 ): Result<Settings, string> => setFact(settings, KINDS[kind], [node, name], value, now);
 
-/** What was said of the node, over what the configuration says. */
+/**
+ * The node's attributes or utilization: the configured values, overridden by the runtime settings.
+ */
 export const nodeFacts = (
   settings: Settings,
   kind: FactKind,
@@ -46,11 +54,14 @@ export const setProperty = (
   ...now: Now
 ): Result<Settings, string> => setFact(settings, KINDS.property, [name], value, now);
 
-/** What agents keep in the configuration of the whole cluster. */
+/** The cluster properties that agents have set. */
 export const properties = (settings: Settings): Readonly<Record<string, string>> =>
   KINDS.property.valuesIn(settings);
 
-/** What agents and operators give names to as they like. */
+/**
+ * The kinds of settings whose names agents and administrators choose freely. They share one size
+ * limit.
+ */
 const FACTS = [KINDS.attribute, KINDS.utilization, KINDS.property];
 
 function setFact<Names extends readonly [...string[], string]>(
@@ -75,14 +86,20 @@ function setFact<Names extends readonly [...string[], string]>(
   );
 }
 
-/** Words: they stand in lists, in rules and in `name=value` of agents. */
+/**
+ * Names contain no whitespace or control characters, because they appear in lists, rules and
+ * `name=value` pairs.
+ */
 const NAME = /^[^\s\p{Cc}\p{Cf}\p{Cs}\p{Z}]+$/u;
 
-/** What XML cannot carry (XML 1.0, "Char"), no agent can have meant: Pacemaker keeps them in XML. */
-// deno-lint-ignore no-control-regex -- these are what it is there for
+/** Characters that XML 1.0 forbids. No agent needs them, because Pacemaker stores values in XML. */
+// deno-lint-ignore no-control-regex -- the pattern must match control characters
 const UNKEPT = /[\0-\x08\v\f\x0e-\x1f\ufffe\uffff\p{Cs}]/u;
 
-/** Null: both can be kept and told. Other text in a value is kept as it is, and shown printable. */
+/**
+ * Returns why an attribute's name or value is invalid, or null. Other unprintable characters in a
+ * value are stored unchanged and escaped on output.
+ */
 export function problemOfAttribute(name: string, value: string | null): string | null {
   if (!NAME.test(name) || name.length > MAX_NAME || isPrototypeKey(name)) {
     return `An attribute name must have 1 to ${MAX_NAME} characters, without spaces or ` +

@@ -47,7 +47,7 @@ function currentName(stored: BanName, config: ClusterConfig): BanName {
     : { id: `${HANDLER_PREFIX}${volume}-${resource}`, resource, storedAs: stored };
 }
 
-/** A null scope lifts the ban. */
+/** Writes a ban, or lifts it if `scope` is null. */
 export const setBan: Writer<[name: BanName, scope: BanScope | null]> = (
   settings,
   name,

@@ -22,7 +22,7 @@ export function exemptionOf(settings: Settings, node: NodeName): Exemption {
   return names.includes(ANY) ? "all" : names as ResourceId[];
 }
 
-/** Identifies one write of the node's exemption; null: the node has no exemption. */
+/** A string that identifies one write of the node's exemption. Null if it has no exemption. */
 export function exemptionRevision(settings: Settings, node: NodeName): string | null {
   const parts = KINDS.exemption.entriesIn(settings, node)
     .map(({ stamp, value }) => `${stamp.counter} ${value}`);
@@ -44,7 +44,7 @@ export function writeExemption(
   );
 }
 
-/** Writes the exemption of the node itself. */
+/** Writes a node's own exemption, and records the generation that published it. */
 export const publishExemption = (
   settings: Settings,
   { node, generation }: NodeGeneration,
@@ -58,7 +58,10 @@ export const publishExemption = (
     0,
   );
 
-/** Ignores an earlier generation's exemption, which a downgraded daemon would never withdraw. */
+/**
+ * The exemption that this generation published. An earlier generation's is ignored, because a
+ * downgraded daemon would never withdraw it.
+ */
 export const currentExemptionOf = (
   settings: Settings,
   { node, generation }: NodeGeneration,

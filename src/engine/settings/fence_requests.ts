@@ -1,12 +1,13 @@
 /**
- * What operators ask of fencing, in the settings that all nodes share. Each entry names the life of the
- * node that took it: once that has ended nobody carries it out, for much may have happened since.
+ * Administrators' fence requests and confirmations in the runtime settings. Each names the
+ * generation that accepted the command, and expires with it, because the cluster may have changed
+ * since.
  */
 import type { FenceAction, NodeName, Settings } from "../../model/mod.ts";
 import type { NodeGeneration } from "../wire/mod.ts";
 import { KINDS } from "./setting_kinds.ts";
 
-/** Whether the life of the node that took a request goes on. */
+/** Whether the generation that accepted a request is still running. */
 export type LivesOn = (asker: NodeGeneration) => boolean;
 
 export interface FenceRequest {
@@ -15,7 +16,10 @@ export interface FenceRequest {
 }
 
 export interface AskedFence extends FenceRequest {
-  /** When it was asked, in seconds since 1970; a little more where other wishes came before it. */
+  /**
+   * The time of the request, in seconds since 1970. It is the stamp's counter, so earlier writes
+   * can make it slightly later.
+   */
   readonly askedAt: number;
 }
 
@@ -26,7 +30,7 @@ export const askFence = (
   wallSeconds: number,
 ): Settings => KINDS.fence.write(settings, [node], [action, by.generation], by.node, wallSeconds);
 
-/** An operator's word that a life of a node is over. */
+/** Records an administrator's confirmation that a generation of a node is off. */
 export const confirmOff = (
   settings: Settings,
   { node, generation }: NodeGeneration,
@@ -45,7 +49,7 @@ export const confirmations = (settings: Settings, livesOn: LivesOn): readonly No
     .filter(({ value: [, generation], stamp }) => livesOn({ node: stamp.by, generation }))
     .map(({ names: [node], value: [generation] }) => ({ node, generation }));
 
-/** Leaves nothing of what was asked of this node behind. */
+/** Removes the fence request for the node. */
 export const endFence = (settings: Settings, node: NodeName, by: NodeName): Settings =>
   KINDS.fence.change(settings, [node], null, by, 0);
 

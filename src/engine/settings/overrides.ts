@@ -1,4 +1,7 @@
-/** What operators want, read from and written to the settings that all nodes share. */
+/**
+ * Reads and writes administrators' overrides in the runtime settings: standby, moves, cleanups,
+ * target roles and maintenance.
+ */
 import {
   mergeSettings,
   type NodeName,
@@ -17,10 +20,10 @@ export const isStandby = (settings: Settings, node: NodeName): boolean =>
 export const setStandby: Writer<[node: NodeName, on: boolean]> = (settings, node, on, ...now) =>
   KINDS.standby.write(settings, [node], on || null, ...now);
 
-/** A move that has been asked for and is not over. */
+/** A requested move that has not finished. */
 export interface PendingMove {
   readonly unit: UnitName;
-  /** Null: to wherever is best but where it is. */
+  /** The target node. Null means the best node other than the current one. */
   readonly to: NodeName | null;
 }
 
@@ -37,11 +40,11 @@ export const askMove: Writer<[unit: UnitName, to: NodeName | null]> = (
   ...now
 ) => KINDS.move.write(settings, [unit], to ?? ANY, ...now);
 
-/** Leaves nothing of a move behind. */
+/** Removes a pending move. */
 export const endMove: Writer<[unit: UnitName]> = (settings, unit, ...now) =>
   KINDS.move.write(settings, [unit], null, ...now);
 
-/** `null`: all resources, or all nodes. */
+/** Requests a cleanup. Null stands for all resources or all nodes. */
 export const askCleanup: Writer<[resources: readonly ResourceId[] | null, node: NodeName | null]> =
   (settings, resources, node, ...now) =>
     (resources ?? [ANY]).reduce(
@@ -50,14 +53,14 @@ export const askCleanup: Writer<[resources: readonly ResourceId[] | null, node: 
       settings,
     );
 
-/** A clean-up that a node has not carried out. */
+/** A cleanup that a node has yet to perform. */
 export interface DueCleanup {
   readonly key: string;
   readonly resource: ResourceId | null;
   readonly counter: Stamp["counter"];
 }
 
-/** Clean-ups for `node` that are not in `done`, or were asked for again since. */
+/** The cleanups for `node` that are not in `done`, or that were requested again since. */
 export const dueCleanups = (
   settings: Settings,
   node: NodeName,
@@ -73,7 +76,10 @@ export const dueCleanups = (
       counter: stamp.counter,
     }));
 
-/** One wish that lasts, of a resource, group or clone, of a node or of the cluster; null takes it back. */
+/**
+ * A runtime override for a resource, group, clone, node or the whole cluster. A null value removes
+ * it.
+ */
 export type Override =
   | { readonly kind: "target"; readonly name: string; readonly value: "started" | "stopped" | null }
   | { readonly kind: "managed"; readonly name: string; readonly value: boolean | null }
@@ -89,7 +95,7 @@ export const setOverride: Writer<[wish: Override]> = (settings, wish, ...now) =>
     case "managed":
       return KINDS.managed.write(settings, [wish.name], wish.value, ...now);
     case "restart":
-      // A restart ends by itself, so it leaves nothing to override.
+      // A restart ends by itself, so an unchanged value needs no new stamp.
       return KINDS.restart.change(settings, [wish.name], wish.value, ...now);
     case "maintenance":
       return KINDS.maintenance.write(settings, [], wish.value, ...now);
@@ -108,6 +114,6 @@ export const overridesIn = (settings: Settings): Overrides => ({
   maintenance: KINDS.maintenance.valueIn(settings),
 });
 
-/** Where what restarts was, and is to be again; null: wherever it is best. */
+/** The node to which a restarting resource returns. Null if any node will do. */
 export const restartsAt = (settings: Settings, name: string): NodeName | null =>
   nodeIn(KINDS.restart.valueIn(settings, name));

@@ -1,4 +1,7 @@
-/** One kind of setting: its key, the type of its value, and how both are written, read and told. */
+/**
+ * Defines a kind of runtime setting: its key pattern, its value's encoding and its description in
+ * the log.
+ */
 import { assert } from "../../base/mod.ts";
 import {
   type NodeName,
@@ -8,7 +11,7 @@ import {
   writeSetting,
 } from "../../model/mod.ts";
 
-/** Writes one setting now: `by` is the node that took the command. */
+/** A function that writes a setting. `by` is the node that accepted the command. */
 export type Writer<Of extends readonly unknown[]> = (
   settings: Settings,
   ...given: [...Of, by: NodeName, wallSeconds: number]
@@ -16,7 +19,7 @@ export type Writer<Of extends readonly unknown[]> = (
 
 export interface ValueForm<Value> {
   readonly write: (value: Value) => string;
-  /** Null: a later hb has written it. */
+  /** Returns null for a value that this version cannot parse, such as one from a newer hb. */
   readonly read: (text: string) => Value | null;
 }
 
@@ -27,7 +30,7 @@ interface Entry<Names, Value> {
   readonly stamp: Stamp;
 }
 
-/** By the first words of their keys. A map of settings never changes, so each is looked through once. */
+/** Caches the entries by key prefix. A settings map is immutable, so each is grouped only once. */
 const known = new WeakMap<Settings, ReadonlyMap<string, readonly [string, Setting][]>>();
 
 function entriesWith(word: string, settings: Settings): readonly [string, Setting][] {
@@ -42,8 +45,9 @@ export class SettingKind<Names extends readonly string[], Value> {
   readonly #pattern: RegExp;
 
   /**
-   * @param form of its key, `word/NAME/NAME`; only the last name may hold slashes.
-   * @param tell a change in words, by the value's text; null: it is only bookkeeping.
+   * @param form the key pattern, `prefix/NAME/NAME`. Only the last name may contain slashes.
+   * @param describeChange describes a new value for the log, or returns null for an internal
+   * setting.
    */
   constructor(
     form: string,
@@ -60,19 +64,19 @@ export class SettingKind<Names extends readonly string[], Value> {
     return [this.#word, ...names].join("/");
   }
 
-  /** Null: the key is of another kind. */
+  /** Parses the names in a key. Null if the key belongs to another kind. */
   namesIn(key: string): Names | null {
     const found: readonly string[] | undefined = this.#pattern.exec(key)?.slice(1);
     return found === undefined ? null : found as Names;
   }
 
-  /** Null: it is not set, or not understood. */
+  /** The setting's value. Null if it is unset or cannot be parsed. */
   valueIn(settings: Settings, ...names: Names): Value | null {
     const text = settings[this.keyOf(names)]?.value ?? null;
     return text === null ? null : this.value.read(text);
   }
 
-  /** All that are set, and understood. @param first of their names. */
+  /** All valid entries of this kind whose names begin with `first`. */
   entriesIn(settings: Settings, ...first: readonly string[]): readonly Entry<Names, Value>[] {
     const start = [this.#word, ...first, ""].join("/");
     return entriesWith(this.#word, settings).flatMap(([key, { value: text, stamp }]) => {
@@ -82,14 +86,14 @@ export class SettingKind<Names extends readonly string[], Value> {
     });
   }
 
-  /** The values of those, by the last of their names. */
+  /** The values from `entriesIn`, keyed by the last name in each key. */
   valuesIn(settings: Settings, ...first: readonly string[]): Readonly<Record<string, Value>> {
     return Object.fromEntries(
       this.entriesIn(settings, ...first).map(({ names, value }) => [names.at(-1), value]),
     );
   }
 
-  /** Null takes it back. */
+  /** Writes the setting. A null value removes it. */
   readonly write: Writer<[names: Names, value: Value | null]> = (
     settings,
     names,
@@ -102,14 +106,14 @@ export class SettingKind<Names extends readonly string[], Value> {
     return writeSetting(settings, this.keyOf(names), text, ...now);
   };
 
-  /** As `write`; but what is so already is not written again. */
+  /** Like `write`, but keeps the old stamp if the value is unchanged. */
   readonly change: Writer<[names: Names, value: Value | null]> = (settings, names, ...given) => {
     const written = this.write(settings, names, ...given);
     const key = this.keyOf(names);
     return (settings[key]?.value ?? null) === written[key]?.value ? settings : written;
   };
 
-  /** A change in words. Undefined: the key is of another kind. */
+  /** Describes a change for the log. Undefined if the key belongs to another kind. */
   describe(key: string, text: string | null): string | null | undefined {
     const names = this.namesIn(key);
     return names === null ? undefined : this.tell(text, ...names);

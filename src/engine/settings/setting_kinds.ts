@@ -1,10 +1,10 @@
 /**
- * The kinds of settings: what operators and agents have asked for, as all nodes share it.
+ * The keys and value formats of all runtime settings.
  *
- *     cleanup/db/n1 = asked         form cleanup/RESOURCE/NODE, names db and n1
+ *     cleanup/db/n1 = asked         pattern cleanup/RESOURCE/NODE, with the names db and n1
  *
- * Keys and values are texts that every version of hb reads. A kind, or a value, of a later hb is kept and
- * passed on, and nothing is done about it here.
+ * Keys and values are strings, so that every version of hb can store them. A node keeps and
+ * forwards the kinds and values of a newer version, but does not act on them.
  */
 import * as v from "valibot";
 import {
@@ -23,7 +23,10 @@ import {
 } from "../../model/mod.ts";
 import { SettingKind, type ValueForm } from "./setting_kind.ts";
 
-/** In a key: every resource, or every node. In a value: whichever node is best. */
+/**
+ * The wildcard. In a key it means all resources or nodes, and in a value it lets the planner choose
+ * the node.
+ */
 export const ANY = "*" as const;
 type Any = typeof ANY;
 
@@ -40,13 +43,13 @@ const oneOf = <Word extends string>(words: readonly Word[]): ValueForm<Word> => 
   write: (word) => word,
   read: (text) => words.find((word) => word === text) ?? null,
 });
-/** A number that no life has was written by nobody. */
+/** A generation number. Values outside the valid range are ignored. */
 const LIFE: ValueForm<number> = {
   write: String,
   read: (text) => v.is(GENERATION, Number(text)) ? Number(text) : null,
 };
 
-/** With the life of the node that took the request: see `fence_requests.ts`. */
+/** A value followed by the generation that accepted the request; see `fence_requests.ts`. */
 const askedIn = <Value>(first: ValueForm<Value>): ValueForm<readonly [Value, number]> => ({
   write: ([value, life]) => `${first.write(value)} ${LIFE.write(life)}`,
   read: (text) => {
@@ -56,12 +59,12 @@ const askedIn = <Value>(first: ValueForm<Value>): ValueForm<readonly [Value, num
   },
 });
 
-/** When a wish ends by itself; over: it has. */
+/** The expiry of a time-limited override, or "over" once it has expired. */
 export type Lifetime = "over" | {
-  /** By the wall clock of the node that took the command. */
+  /** The expiry time, on the wall clock of the node that accepted the command. */
   readonly until: WallTime;
   readonly length: Millis;
-  /** The counter of the wish's stamp. */
+  /** The stamp counter of the override that this expiry belongs to. */
   readonly of: number;
 };
 
@@ -76,7 +79,7 @@ const LIFETIME: ValueForm<Lifetime> = {
   },
 };
 
-/** `any on n1`, `promoted except n1 n2` */
+/** A ban's scope, such as `any on n1` or `promoted except n1 n2`. */
 /** "ending" replaces "except" during a lift. It has the same length, so the value still fits. */
 const BAN: ValueForm<BanScope> = {
   write: ({ promoted, legacyRole, except, nodes, lifting }) =>
@@ -120,7 +123,7 @@ const SPLIT_BRAIN: ValueForm<SplitBrainRecord> = {
   },
 };
 
-/** `standby/n2`: `standby of n2` */
+/** Formats the key `standby/n2` as `standby of n2`. */
 const wishInWords = (key: string): string => {
   const [wish, node = "the cluster"] = key.split("/");
   return `${wish} of ${node}`;
@@ -167,7 +170,7 @@ export const KINDS = {
     FLAG,
     (text, name) => `${name} is ${text === "off" ? "unmanaged" : "managed"}`,
   ),
-  /** The value: where it was, and is to be again. */
+  /** The value is the node that the resource ran on and returns to. */
   restart: new SettingKind<[string], NodeName | Any>(
     "restart/NAME",
     PLACE,
@@ -186,7 +189,7 @@ export const KINDS = {
     FLAG,
     (text, node) => `${node} is ${text === "on" ? "" : "no longer "}in maintenance`,
   ),
-  /** Of one of the wishes above, by its key. See `time_limits.ts`. */
+  /** The expiry of the override with the given key; see `time_limits.ts`. */
   lifetime: new SettingKind<[string], Lifetime>(
     "lifetime/WISH",
     LIFETIME,
@@ -203,7 +206,10 @@ export const KINDS = {
     askedIn(oneOf(FENCE_ACTION.options)),
     (text, node) => text === null ? null : `fence ${node} (${text.split(" ")[0]})`,
   ),
-  /** The value: the life of the node that is over, by an operator's word. */
+  /**
+   * An `hb fence confirm`. The value is the confirmed generation and the generation that accepted
+   * the command.
+   */
   confirmed: new SettingKind<[NodeName], readonly [number, number]>(
     "confirmed/NODE",
     askedIn(LIFE),
@@ -222,13 +228,13 @@ export const KINDS = {
   exemption: new SettingKind<[NodeName, string], string>("exemption/NODE/PART", TEXT, () => null),
   /** The generation that published the node's exemption. */
   exemptionAuthor: new SettingKind<[NodeName], number>("exemptionAuthor/NODE", LIFE, () => null),
-  /** For rules. */
+  /** A permanent node attribute, which rules can read. */
   attribute: new SettingKind<[NodeName, string], string>(
     "attribute/NODE/NAME",
     TEXT,
     (text, node, name) => `attribute ${name} of ${node} ${isNow(text)}`,
   ),
-  /** What the node has of each kind that resources use. */
+  /** A node's capacity for one kind of utilization. */
   utilization: new SettingKind<[NodeName, string], string>(
     "utilization/NODE/NAME",
     TEXT,
@@ -236,7 +242,7 @@ export const KINDS = {
   ),
   /** See `reconfiguration/records.ts`. */
   revision: new SettingKind<[string], string>("revision/RECORD", TEXT, () => null),
-  /** What agents keep in the configuration of the whole cluster. */
+  /** A cluster property that an agent has set. */
   property: new SettingKind<[string], string>(
     "property/NAME",
     TEXT,
@@ -244,7 +250,7 @@ export const KINDS = {
   ),
 };
 
-/** A change of the settings in words; null for what is only bookkeeping. */
+/** Describes a changed setting for the log. Null for internal settings. */
 export function describeSetting(key: string, text: string | null): string | null {
   for (const kind of Object.values(KINDS)) {
     const said = kind.describe(key, text);

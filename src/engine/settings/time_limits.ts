@@ -1,6 +1,6 @@
 /**
- * Standby, maintenance and bans that end by themselves. Their end is a setting of its own beside the wish, so
- * that an older hb, which passes it on unread, still knows the wish.
+ * Time limits for standby, maintenance and bans. The expiry is a separate setting, so that an older
+ * hb, which only forwards it, can still read the override.
  */
 import {
   type Millis,
@@ -12,19 +12,19 @@ import {
 import type { Writer } from "./setting_kind.ts";
 import { KINDS } from "./setting_kinds.ts";
 
-/** A wish that is set and has an end. */
+/** An active override that has a time limit. */
 export interface TimedOverride {
   readonly wish: "standby" | "maintenance" | "ban";
-  /** Null for the whole cluster, and for a ban. */
+  /** The affected node. Null for cluster maintenance and for a ban. */
   readonly node: NodeName | null;
-  /** Its key in the settings. */
+  /** The override's key in the runtime settings. */
   readonly key: string;
-  /** By the wall clock of `by`. */
+  /** The expiry time, on the wall clock of `by`. */
   readonly until: WallTime;
   readonly length: Millis;
-  /** The node that took the command. */
+  /** The node that accepted the command. */
   readonly by: NodeName;
-  /** Of the wish. One that is written anew has another. */
+  /** The override's stamp counter, which changes if it is written again. */
   readonly counter: number;
 }
 
@@ -32,7 +32,7 @@ export const standbyKey = (node: NodeName): string => KINDS.standby.keyOf([node]
 export const maintenanceKey = (node: NodeName | null): string =>
   node === null ? KINDS.maintenance.keyOf([]) : KINDS.nodeMaintenance.keyOf([node]);
 
-/** Gives a wish that is set an end after `length`; null: it has none any more. */
+/** Makes an active override expire after `length`. Null removes its time limit. */
 export const setTimeLimit: Writer<[key: string, length: Millis | null]> = (
   settings,
   key,
@@ -44,14 +44,17 @@ export const setTimeLimit: Writer<[key: string, length: Millis | null]> = (
     return KINDS.lifetime.change(settings, [key], null, ...now);
   }
   const [by, seconds] = now;
-  // Written anew, the wish bears the name of the node that ends it.
+  // Rewriting the override stamps it with the node that is responsible for its expiry.
   const anew = writeSetting(settings, key, value, by, seconds);
   const of = anew[key]?.stamp.counter ?? 0;
   const until = Math.round(seconds * 1000) + length;
   return KINDS.lifetime.write(anew, [key], { until, length, of }, ...now);
 };
 
-/** An end that belongs to an earlier wish of that key counts for nothing. */
+/**
+ * The overrides that have a time limit. An expiry that belongs to an earlier write of the key is
+ * ignored.
+ */
 export const timedOverrides = (settings: Settings): readonly TimedOverride[] =>
   KINDS.lifetime.entriesIn(settings).flatMap(({ names: [key], value, stamp: { by } }) => {
     const wish = settings[key];
@@ -71,6 +74,6 @@ export const timedOverrides = (settings: Settings): readonly TimedOverride[] =>
     }];
   });
 
-/** Its time is over. */
+/** Removes an override whose time limit has passed, and marks it as expired. */
 export const expireOverride: Writer<[key: string]> = (settings, key, ...now) =>
   KINDS.lifetime.write(writeSetting(settings, key, null, ...now), [key], "over", ...now);

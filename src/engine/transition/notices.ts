@@ -1,18 +1,18 @@
 /**
- * Notifications of clones (notify = true). Each plan is made anew and has all of them; here is kept
- * which ones before an operation were given, and which ones after it are still due.
+ * Tracks clone notifications (`notify = true`) across plans. Each new plan contains all of them, so
+ * the DC remembers which pre-notifications it has sent and which post-notifications are still due.
  */
 import type { NodeName, NodeReport, ResourceId } from "../../model/mod.ts";
 import { type Action, type ActionId, allBefore, type Transition } from "../scheduler/mod.ts";
 
-/** The reported resources of a node; null: the node has no valid report now. */
+/** Returns a node's reported resources, or null if it has no current report. */
 export type ReportOf = (node: NodeName) => NodeReport["resources"] | null;
-/** Whether an order for the resource is under way on the node. */
+/** Whether the node has an outstanding order for the resource. */
 export type IsUnderWay = (resource: ResourceId, node: NodeName) => boolean;
 
 interface Owed {
   readonly notice: Action;
-  /** The operations that it is about. */
+  /** The operations that the notification reports on. */
   readonly told: Action[];
   given: boolean;
 }
@@ -24,13 +24,13 @@ interface SentPreNotification {
 }
 
 export class Notices {
-  /** The notifications before an operation that were given, with their content. */
+  /** The pre-notifications that were sent, with their content. */
   readonly #given = new Map<ActionId, SentPreNotification>();
   readonly #owed = new Map<ActionId, Owed>();
 
   /**
-   * The plan without the notifications that were given, and with those that are due. Actions that
-   * follow a due one wait for it.
+   * Removes the notifications that were already sent from the plan, and adds the post-notifications
+   * that are due. A resource's other actions wait for its pending post-notifications.
    */
   prepare(transition: Transition, reportOf: ReportOf, isUnderWay: IsUnderWay): Transition {
     this.#forget(transition, reportOf, isUnderWay);
@@ -40,7 +40,7 @@ export class Notices {
         this.#isGiven(action) && !isUnderWay(action.resource, action.node)
       ).map(({ id }) => id),
     );
-    // A node without a valid report does not hold up the others.
+    // A node without a current report does not delay the others.
     const owing = new Set(
       [...this.#owed.values()].filter(({ notice, told }) =>
         [notice, ...told].every(({ node }) => reportOf(node) !== null)
@@ -59,7 +59,9 @@ export class Notices {
     return { ...transition, actions: [...due.map(({ notice }) => notice), ...rest] };
   }
 
-  /** Notes the actions that have begun. The plan is that from before `prepare`. */
+  /**
+   * Records the dispatched actions. The plan must be the original one, not the result of `prepare`.
+   */
   begin(begun: readonly Action[], { actions }: Transition): void {
     const byId = new Map(actions.map((action) => [action.id, action]));
     const notices = actions.filter(isAfter);
@@ -148,7 +150,7 @@ function isOpen(
     (report.state === "unknown" || (report.busy !== null && report.busy !== "notify"));
 }
 
-/** Whether an operation has had its effect. */
+/** Whether the report shows that the operation has taken effect. */
 function hasCome(
   kind: Action["kind"],
   { state, promoted }: NodeReport["resources"][ResourceId],

@@ -1,4 +1,7 @@
-/** The orders of one epoch, each until its node acknowledges it and then reports it done. */
+/**
+ * Tracks the outstanding orders of one epoch, each until its node acknowledges it and reports the
+ * result.
+ */
 import {
   compareEpochs,
   type Epoch,
@@ -14,13 +17,13 @@ import type { Order } from "../wire/mod.ts";
 interface InFlightAction {
   readonly node: NodeName;
   readonly order: Order;
-  /** The node has taken the order. It is not repeated any more. */
+  /** Whether the node has received the order, so that it need not be resent. */
   acknowledged: boolean;
-  /** When it was last sent; null: not yet. */
+  /** When the order was last sent. Null if it has not been sent yet. */
   saidAt: Instant | null;
 }
 
-/** How many orders may be under way at a time, in the cluster and on one node. */
+/** The maximum number of outstanding orders, in the cluster and on each node. */
 export interface Limits {
   readonly cluster: number;
   readonly node: number;
@@ -43,9 +46,8 @@ export class InFlightActions {
   }
 
   /**
-   * Begins all actions that wait for no other one. With limits, the resource whose last order is
-   * the oldest comes first, so that none of them waits for ever.
-   * @returns the actions that have begun.
+   * Dispatches and returns the actions that have no pending prerequisites. Under a limit, the
+   * resource with the oldest last order goes first, so that none starves.
    */
   release(transition: Transition, limits: Limits = NO_LIMITS): readonly Action[] {
     const ready = transition.actions.filter(({ after, waits }) => after.length === 0 && !waits);
@@ -76,7 +78,7 @@ export class InFlightActions {
     return [...this.#given.values()].filter((given) => given.node === node).length;
   }
 
-  /** Takes a node's report: ends the orders that are done, or were replaced by later ones. */
+  /** Reads a node's report, and ends the orders that are complete or superseded. */
   confirm(node: NodeName, resources: NodeReport["resources"]): void {
     for (const [key, given] of this.#given) {
       if (given.node !== node) continue;
@@ -96,12 +98,12 @@ export class InFlightActions {
     }
   }
 
-  /** The node is gone, and carries out nothing any more. */
+  /** Ends all orders of a node that is gone and will execute none of them. */
   drop(node: NodeName): void {
     for (const [key, given] of this.#given) if (given.node === node) this.#end(key);
   }
 
-  /** All orders that the node has not acknowledged were sent to it now. */
+  /** Records that the node's unacknowledged orders were just sent. */
   noteSaid(node: NodeName, now: Instant): void {
     for (const given of this.#given.values()) {
       if (given.node === node && !given.acknowledged) given.saidAt = now;
@@ -109,8 +111,8 @@ export class InFlightActions {
   }
 
   /**
-   * The node reports that it does not follow this coordinator any more. An unacknowledged order
-   * that was last sent before `before` ends: the node refuses one that is so old.
+   * Ends the orders of a node that no longer follows this DC, if they were last sent by `before`.
+   * The node would reject an order of that age.
    */
   giveUp(node: NodeName, before: Instant): void {
     for (const [key, given] of this.#given) {
@@ -122,13 +124,13 @@ export class InFlightActions {
     if (this.#given.delete(key)) this.#finished += 1;
   }
 
-  /** The orders for this node that are under way, by resource. */
+  /** The node's outstanding orders, by resource. */
   underWay(node: NodeName): ReadonlyMap<ResourceId, OrderAction> {
     const given = [...this.#given.values()].filter((each) => each.node === node);
     return new Map(given.map(({ order }) => [order.resource, order.action]));
   }
 
-  /** The orders that are to be sent to this node, again if need be. */
+  /** The orders that the node has not acknowledged, which must be sent or resent. */
   unacknowledged(node: NodeName): readonly Order[] {
     return [...this.#given.values()]
       .filter((each) => each.node === node && !each.acknowledged)
@@ -136,7 +138,10 @@ export class InFlightActions {
   }
 }
 
-/** The planner offers such a stop or demotion only while the operation waits for a health check. */
+/**
+ * Whether a stop or demotion may replace a running order. The planner offers one only while that
+ * operation waits for a health check.
+ */
 const interrupts = (
   wanted: OrderAction,
   { acknowledged, order: { action } }: InFlightAction,

@@ -1,4 +1,4 @@
-/** A message and its header, as bytes and back; and why a message is not understood. */
+/** Encodes a message and its header as JSON, and decodes and validates it. */
 import * as v from "valibot";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { LEVEL, type Levels, type Millis, type Release, WHOLE } from "../../model/mod.ts";
@@ -16,26 +16,35 @@ import {
 
 /** A message and its header. */
 export interface AddressedMessage<Kind extends SentMessage = Message> {
-  /** The life that it is for, which alone acts on it; null: every node. */
+  /** The recipient's generation, which alone acts on the message. Null for a broadcast. */
   readonly to: NodeGeneration | null;
-  /** The sender's boot clock, in whole milliseconds: words grow old by it. */
+  /**
+   * The sender's boot clock in whole milliseconds, from which the receiver estimates the message's
+   * age.
+   */
   readonly at: Millis;
   readonly message: Kind;
 }
 
-/** `unknown…`: a newer hb has written it. `malformed`: no hb should have. */
+/**
+ * Why a message cannot be decoded. The `unknown…` values indicate a newer hb, and `malformed` an
+ * invalid message.
+ */
 export type Refusal = "malformed" | "unknownKind" | "unknownLevel";
 
-/** A message that is not understood. */
+/** A message that this version cannot decode. */
 export interface Refused {
   readonly why: Refusal;
-  /** From its header; null: not even that is understood. */
+  /** The timestamp in the header. Null if the header is unreadable too. */
   readonly at: Millis | null;
-  /** From a keepalive of a level that is not known; null: it is no such keepalive. */
+  /**
+   * The sender's version, if the message is a heartbeat of an unknown protocol level. Otherwise
+   * null.
+   */
   readonly release: Release | null;
 }
 
-/** Beside the message's own fields; of the same form in every level, as `release` is. */
+/** The header fields. Like `release`, they have the same format in every protocol level. */
 const HEADER = v.object({
   level: LEVEL,
   kind: v.string(),
@@ -50,7 +59,7 @@ const RELEASE_IN = v.object({ kind: v.literal("keepalive"), release: RELEASE_SAI
 
 const utf8 = { encode: new TextEncoder(), decode: new TextDecoder("utf-8", { fatal: true }) };
 
-/** @param level one that all its readers know. */
+/** Encodes a message. `level` must be a protocol level that all recipients can read. */
 export function encodeMessage(
   { to, at, message }: AddressedMessage<SentMessage>,
   level: number,
@@ -64,7 +73,10 @@ const keepaliveOnWire = ({ phase, hears }: Heartbeat, level: number) => ({
   ...level < 2 ? {} : { hears: hears.map(shortHeard) },
 });
 
-/** Checks every field that it knows. A message that lacks one is refused as a whole. */
+/**
+ * Decodes a message and validates every known field. One missing or invalid field rejects the whole
+ * message.
+ */
 export function decodeMessage(
   bytes: Uint8Array,
   known: Levels,

@@ -1,36 +1,38 @@
-/** Puts the parts of long messages together again. */
+/** Reassembles fragmented messages. */
 import type { Envelope } from "./envelope.ts";
 import { MAX_ASKED } from "./message.ts";
 
-/** Messages half received at a time from one sender; the oldest is given up for a new one. */
+/** The maximum number of incomplete messages from one sender. A new one evicts the oldest. */
 const PENDING_LIMIT = 8;
 
-/** A message is given up after so many requests for its parts. */
+/** An incomplete message is dropped after this many retransmission requests. */
 const REQUESTS = 20;
 
 type Parts = Map<number, Uint8Array>;
 
 interface Pending {
-  /** By their places. */
+  /** The received fragments, by index. */
   readonly have: Parts;
-  /** The sequence number of the first. */
+  /** The sequence number of the first fragment. */
   readonly from: number;
   readonly parts: number;
   requests: number;
 }
 
-/** The parts of one sender's messages. Parts of one message have consecutive sequence numbers. */
+/**
+ * Reassembles one sender's messages. The fragments of a message have consecutive sequence numbers.
+ */
 export class Assembler {
   readonly #pending = new Map<string, Pending>();
-  /** The sequence number of the first part of the latest message that was whole. */
+  /** The first sequence number of the latest complete message. */
   #whole = -1;
-  /** Parts kept at a time, of all messages. */
+  /** The number of buffered fragments, over all messages. */
   #kept = 0;
 
-  /** @param mostParts that are kept: those of the longest message. */
+  /** @param maxParts the limit on buffered fragments, which is the size of the longest message. */
   constructor(private readonly mostParts: number) {}
 
-  /** The whole body, once its last missing part has come; null until then. */
+  /** Adds a fragment. Returns the message's body if it is now complete, otherwise null. */
   add({ generation, seq, part, parts, body }: Envelope): Uint8Array | null {
     if (parts === 1) return body;
     const id = idOf({ generation, seq, part, parts });
@@ -43,20 +45,20 @@ export class Assembler {
       this.#whole = Math.max(this.#whole, seq - part);
       return join(have, parts);
     }
-    // What is being received now goes last.
+    // The oldest messages are evicted first, so the newest can complete.
     while (this.#kept > this.mostParts) this.#dropOldest();
     return null;
   }
 
-  /** Whether this is missing in a message that is half there. */
+  /** Whether this fragment is missing from an incomplete message. */
   lacks(envelope: Envelope): boolean {
     return this.#pending.get(idOf(envelope))?.have.has(envelope.part) === false;
   }
 
   /**
-   * The sequence numbers of lost parts of the latest message, to be asked for. None: it is whole; null: the
-   * parts are still on their way.
-   * @param highest the last sequence number that has come.
+   * The sequence numbers to request again for the latest incomplete message. Empty if there is no
+   * such message, and null if its remaining fragments may still be in transit.
+   * @param highest the highest sequence number received.
    */
   lost(highest: number): readonly number[] | null {
     const [id, latest] = [...this.#pending].at(-1) ?? [];
@@ -72,7 +74,7 @@ export class Assembler {
     return lost.length === 0 ? null : lost;
   }
 
-  /** The sequence numbers of what has not come of the message that begins with `from`. */
+  /** The missing sequence numbers of the message that begins at `from`. */
   missing(from: number): readonly number[] {
     const begun = [...this.#pending.values()].find((pending) => pending.from === from);
     return begun === undefined ? [from] : missingOf(begun, begun.parts);
@@ -96,7 +98,7 @@ export class Assembler {
   }
 }
 
-/** Of the first `sent` parts. */
+/** The sequence numbers that are missing among the first `sent` fragments. */
 const missingOf = ({ have, from }: Pending, sent: number): readonly number[] =>
   Array.from({ length: sent }, (_, part) => part).filter((part) => !have.has(part))
     .slice(0, MAX_ASKED).map((part) => from + part);

@@ -1,23 +1,29 @@
-/** Keepalives that refer to an earlier one, and whether two say the same. */
+/**
+ * Short heartbeats. An unchanged heartbeat is sent as a reference to the last full one, plus its
+ * counters.
+ */
 import type { Millis } from "../../model/mod.ts";
 import type { Heartbeat, Message, ShortHeartbeat } from "./message.ts";
 
-/** A keepalive that was sent with all that it says. */
+/** A heartbeat that was sent in full, to which short heartbeats can refer. */
 export interface Whole {
   /** The sequence number of its first datagram. */
   readonly seq: number;
-  /** The sender's clock. */
+  /** The sender's timestamp. */
   readonly at: Millis;
   readonly keepalive: Heartbeat;
 }
 
 /**
- * After this time all is said anew, for nodes that have missed it and cannot ask. Until then the datagrams
- * of the whole one are kept (`long_messages.ts`).
+ * A full heartbeat is sent at least this often, for nodes that missed it and cannot request it. Its
+ * datagrams stay available for retransmission that long.
  */
 const REFERRED_FOR: Millis = 5000;
 
-/** What `message` says by referring to `whole`. Null: it says something else, or must be said with all. */
+/**
+ * Shortens `message` to a reference to `full`. Null if it is not an unchanged heartbeat, or a full
+ * one is due.
+ */
 export function beatOf(message: Message, at: Millis, whole: Whole | null): ShortHeartbeat | null {
   const isRest = message.kind === "keepalive" && whole !== null &&
     at < whole.at + REFERRED_FOR && saysTheSame(message, whole.keepalive);
@@ -32,7 +38,10 @@ export function beatOf(message: Message, at: Millis, whole: Whole | null): Short
   };
 }
 
-/** The inverse. Null: no hb says that. */
+/**
+ * Restores a heartbeat from its short form. Null if the number of echoes does not match the full
+ * one.
+ */
 export function keepaliveOf(
   { hears, listening, lent }: ShortHeartbeat,
   whole: Whole,
@@ -43,10 +52,10 @@ export function keepaliveOf(
   return { ...keepalive, listening, lent, hears: heard };
 }
 
-/** Numbers that differ in every keepalive. */
+/** The counters that change in every heartbeat. */
 const COUNTING = new Set(["seq", "listening", "lent"]);
 
-/** Whether two messages differ in such numbers only. */
+/** Whether two messages are equal except for their counters. */
 export function saysTheSame(one: unknown, other: unknown): boolean {
   if (one === other) return true;
   if (!isObject(one) || !isObject(other)) return false;

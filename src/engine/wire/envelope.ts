@@ -1,12 +1,14 @@
 /**
- * One datagram: who says it to which cluster, in which life and order, signed.
+ * The signed datagram format.
  *
  *     "HB" form | key id | HMAC-SHA256 (32) | cluster | sender | generation u64 | seq u64 | part u16 | parts u16 | body
  *
- * Texts have a length byte in front. The signature covers all but itself. The signature is checked
- * before anything but the two names is looked at; those are read first only to tell a neighbour's
- * cluster from a forgery. HMAC: RFC 2104 with SHA-256. The form is 1, or 2 where the body is encrypted
- * (`secret_body.ts`); each node reads both, so that nodes may be set to it one after the other.
+ * Strings are prefixed with a length byte. The HMAC (RFC 2104) covers everything but itself. It is
+ * verified before any field is trusted; the names are read first only to tell another cluster's
+ * traffic from a forgery.
+ *
+ * `form` is 1, or 2 if the body is encrypted (`secret_body.ts`). Every node reads both, so
+ * encryption can be enabled one node at a time.
  */
 import { createHmac, timingSafeEqual } from "node:crypto";
 import { hmac } from "@noble/hashes/hmac.js";
@@ -18,7 +20,10 @@ import { decryptBody, encryptBody, SECRET_OVERHEAD } from "./secret_body.ts";
 import { RELAY_LENGTH } from "./relayed.ts";
 
 export interface Opened extends Envelope {
-  /** A part of the signature: another datagram has another one. */
+  /**
+   * The first 32 bits of the signature, which distinguish two datagrams with the same sequence
+   * number.
+   */
   readonly mark: number;
 }
 
@@ -27,13 +32,13 @@ export interface Envelope {
   readonly from: NodeName;
   readonly generation: number;
   readonly seq: number;
-  /** This datagram's place among the `parts` that make one message; from 0. */
+  /** The zero-based index of this fragment among the message's `parts`. */
   readonly part: number;
   readonly parts: number;
   readonly body: Uint8Array;
 }
 
-/** Why a datagram was thrown away; each kind is counted. */
+/** Why a datagram was discarded. Each reason has its own counter. */
 export type RejectReason =
   | "foreignProtocol"
   | "truncated"
@@ -53,7 +58,7 @@ const IPV6_AND_UDP_HEADERS = 40 + 8;
 /** The largest body that hb accepts. Earlier versions send bodies of this size. */
 const BODY_LIMIT = 1200;
 
-/** Nothing longer can be one of hb's datagrams: names and key id at their longest, and a body. */
+/** The largest valid datagram: a full body with the longest names and key ID. */
 export const DATAGRAM_LIMIT = RELAY_LENGTH + 3 + 1 + 255 + 32 + 1 + 255 + 1 + 255 + 20 +
   SECRET_OVERHEAD +
   BODY_LIMIT;
@@ -73,7 +78,7 @@ export function bodyCapacity(cluster: string, from: NodeName, key: Key): number 
   return PACKET_LIMIT - IPV6_AND_UDP_HEADERS - RELAY_LENGTH - header - SECRET_OVERHEAD;
 }
 
-/** The signed bytes of `envelope`. @param isSecret whether its body is encrypted. */
+/** Serializes and signs an envelope, and encrypts its body if `isSecret` is set. */
 export function sealEnvelope(envelope: Envelope, key: Key, isSecret = false): Uint8Array {
   const keyId = text.encode.encode(key.id);
   const cluster = text.encode.encode(envelope.cluster);
@@ -100,7 +105,10 @@ export function sealEnvelope(envelope: Envelope, key: Key, isSecret = false): Ui
   return bytes;
 }
 
-/** The inverse of `sealEnvelope`, for `cluster` and with any of `keys`; else why it is junk. */
+/**
+ * Verifies and parses a datagram for `cluster` that is signed with one of `keys`, or returns why it
+ * is rejected.
+ */
 export function openEnvelope(
   bytes: Uint8Array,
   cluster: string,
@@ -121,7 +129,7 @@ export function openEnvelope(
     return refuse("truncated");
   }
   if (sentTo !== cluster) return refuse("foreignCluster");
-  // While keys are changed, two may go by one id.
+  // During a key rotation, two keys may have the same ID.
   const named = keys.filter((known) => known.id === keyId);
   if (named.length === 0) return refuse("unknownKey");
   const key = named.find((each) => timingSafeEqual(signature, macOf(bytes, signedAt, each)));
@@ -129,7 +137,7 @@ export function openEnvelope(
   const view = new DataView(fixed.buffer, fixed.byteOffset);
   const [generation, seq] = [Number(view.getBigUint64(0)), Number(view.getBigUint64(8))];
   const body = bytes.subarray(reader.at);
-  // Nobody could repeat such a number to others.
+  // Numbers beyond these limits could not be echoed in a valid heartbeat.
   const isGood = generation <= MAX_GENERATION && Number.isSafeInteger(seq) &&
     (form === PLAIN || body.length >= SECRET_OVERHEAD);
   if (!isGood) return refuse("malformed");
@@ -145,13 +153,16 @@ export function openEnvelope(
   });
 }
 
-/** Signatures that have taken in their key, which is half the work for a short datagram. */
+/** Caches each key's initialized HMAC state, which is half the work for a short datagram. */
 const BEGUN = new WeakMap<Key, ReturnType<typeof hmac.create>>();
 
-/** In bytes. The native HMAC takes longer to set up, but signs a full datagram three times as fast. */
+/**
+ * Datagrams of at least this many bytes use the native HMAC. It is slower to set up, but signs a
+ * full datagram three times as fast.
+ */
 const NATIVE_FROM = 1000;
 
-/** Over the magic, the key id and all that follows the signature. */
+/** The HMAC of the whole datagram except the signature field. */
 function macOf(bytes: Uint8Array, signedAt: number, key: Key): Uint8Array {
   let begun = BEGUN.get(key);
   if (begun === undefined) BEGUN.set(key, begun = hmac.create(sha256, key.secret));

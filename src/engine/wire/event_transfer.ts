@@ -6,9 +6,12 @@
 import * as v from "valibot";
 import { type Read, upTo, WALL_TIME, WHOLE } from "../../model/mod.ts";
 
-/** Characters. A chunk fits into one datagram unless the cluster and node names are very long. */
+/**
+ * The length of a chunk in characters. It fits into one datagram unless the cluster and node names
+ * are very long.
+ */
 export const EVENT_CHUNK_LENGTH = 880;
-/** Characters of a whole transfer. */
+/** The maximum length of a whole transfer, in characters. */
 const MAX_EVENT_TRANSFER = 512 * 1024;
 
 export const GET_EVENTS = v.object({

@@ -1,6 +1,6 @@
 /**
- * How two versions of hb understand each other: each says in its keepalives which levels of the
- * language it speaks, and each writes in the highest level that all nodes are known to read.
+ * Protocol version negotiation. Each node advertises in its heartbeats the protocol levels that
+ * it reads, and writes the highest level that all nodes are known to read.
  *
  * docs/internals/protocol-versions.md lists the changes that need a new level.
  */
@@ -8,17 +8,18 @@ import * as v from "valibot";
 import { FEATURE_SET, type Levels, type NodeName, RELEASE, type Release } from "../../model/mod.ts";
 
 /**
- * What this hb reads. It writes none that another node does not read.
+ * The protocol levels that this version reads. It never writes a level that another node cannot
+ * read.
  *
- * 2: `hears` of a keepalive in short form. It has all nodes, so with many its length is most of the traffic.
- * 3: a keepalive that says nothing new is a `beat`, which is a fifth as long.
+ * - Level 2 shortens the echoes, which are most of the traffic in a large cluster.
+ * - Level 3 sends an unchanged heartbeat as a `beat`, which is a fifth as long.
  */
 export const LEVELS: Levels = { lowest: 1, highest: 3, featureSet: FEATURE_SET };
 
-/** The release of an hb that does not say it. */
+/** The release assumed for a version that does not advertise one. */
 const UNTOLD: Release = { version: null, lowest: 1, highest: 1 };
 
-/** In a keepalive; of the same form in every level. */
+/** The `release` field of a heartbeat. It has the same format in every protocol level. */
 export const RELEASE_SAID = v.optional(
   v.pipe(RELEASE, v.check(({ lowest, highest }) => lowest <= highest)),
   UNTOLD,
@@ -27,11 +28,14 @@ export const RELEASE_SAID = v.optional(
 export const reads = ({ lowest, highest }: Levels, written: number): boolean =>
   lowest <= written && written <= highest;
 
-/** There is a level that both speak. */
+/** Whether two versions share a protocol level. */
 export const haveCommon = (one: Levels, other: Levels): boolean =>
   one.lowest <= other.highest && other.lowest <= one.highest;
 
-/** The level that this node writes in: the highest that all nodes are known to read. */
+/**
+ * Negotiates the protocol level that this node writes: the highest that all peers are known to
+ * read.
+ */
 export class CommonLevel {
   readonly #highest = new Map<NodeName, number>();
 
@@ -43,15 +47,17 @@ export class CommonLevel {
   }
 
   /**
-   * A node's keepalive has come. A life that is not believed yet may be a recording. It can lower the
-   * level, for it might not understand an answer otherwise, and that harms nobody; it cannot raise it.
+   * Records the levels in a peer's heartbeat. An unverified heartbeat may be a replay, so it cannot
+   * raise the level. It can lower it, which is harmless and lets its sender read the reply.
    */
   note(from: NodeName, { highest }: Levels, isBelieved: boolean): void {
     const known = this.#highest.get(from);
     if (isBelieved || (known !== undefined && highest < known)) this.#highest.set(from, highest);
   }
 
-  /** A node that this life has not heard yet counts as reading the lowest only. */
+  /**
+   * The level to write. A peer that has sent no heartbeat yet is assumed to read only the lowest.
+   */
   get level(): number {
     const { lowest, highest } = this.own;
     const known = [...this.peers].map((name) => this.#highest.get(name) ?? lowest);

@@ -1,12 +1,12 @@
-/** The datagrams of long messages, kept for a while: whoever lost some of them asks for those alone. */
+/** Keeps recently sent datagrams, so that a peer can request only the fragments that it lost. */
 
-/** Milliseconds. */
+/** The retention time in milliseconds. */
 const KEPT_FOR = 10_000;
-/** Datagrams, of all messages together; about 5 MB. */
+/** The limit on buffered datagrams over all messages, about 5 MB. */
 const MAX_KEPT = 4096;
 
 interface Long {
-  /** The sequence number of the first. */
+  /** The sequence number of the first datagram. */
   readonly from: number;
   readonly datagrams: readonly Uint8Array[];
   readonly at: number;
@@ -15,7 +15,7 @@ interface Long {
 export class LongMessages {
   #kept: readonly Long[] = [];
 
-  /** @param at in milliseconds, of a clock that only goes forward. */
+  /** Stores a message's datagrams. `at` is a monotonic time in milliseconds. */
   keep(from: number, datagrams: readonly Uint8Array[], at: number): void {
     let room = MAX_KEPT - datagrams.length;
     const others = this.#kept.filter((long) => {
@@ -25,7 +25,10 @@ export class LongMessages {
     this.#kept = [{ from, datagrams, at }, ...others];
   }
 
-  /** Null: not all are kept, or none is asked for. */
+  /**
+   * The datagrams with these sequence numbers. Null if any is no longer buffered, or if `seqs` is
+   * empty.
+   */
   find(seqs: readonly number[]): readonly Uint8Array[] | null {
     const found = seqs.flatMap((seq) =>
       this.#kept.flatMap(({ from, datagrams }) => datagrams[seq - from] ?? [])

@@ -1,4 +1,7 @@
-/** One node's way of speaking and hearing: messages to signed datagrams and back. */
+/**
+ * Converts one node's messages to signed datagrams and back. It handles fragmentation, replay
+ * protection and short heartbeats.
+ */
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import type { Keys, LastHeard, LinkName, NodeName, Release } from "../../model/mod.ts";
 import { Assembler } from "./assembler.ts";
@@ -23,70 +26,86 @@ import { readRelayed } from "./relayed.ts";
 import { LongMessages } from "./long_messages.ts";
 import { ReplayWindow } from "./replay_window.ts";
 
-/** A datagram of another node, with a good signature. */
+/** A datagram from another node that has a valid signature. */
 export interface Received {
   readonly from: NodeName;
   readonly generation: number;
   readonly seq: number;
   /**
-   * Whether the sender's life is believed (`MessageCodec.admit`). If not, this may be a recording: it is
-   * no sign of life, and shows only whom that life had heard.
+   * Whether the sender's generation is verified (`MessageCodec.admit`). If not, the datagram may be
+   * a replay. It then does not show that the sender is alive, and only its echoes are used.
    */
   readonly proven: boolean;
-  /** How often it has been handed on; 0: it comes from its sender itself. */
+  /** The number of relays that forwarded the datagram. 0 if it came directly. */
   readonly hops: number;
-  /** The sender's clock when it was written; null: only the whole message says so. */
+  /** The sender's timestamp. Null for a duplicate or a fragment of an incomplete message. */
   readonly at: number | null;
   /**
-   * Null: only a sign of life. It is a copy that came another way, a part of a message that is not whole
-   * yet, or for another life than this one.
+   * The decoded message. Null for a duplicate from another link, a fragment of an incomplete
+   * message, or a message to another generation.
    */
   readonly message: Message | null;
-  /** False for a copy of what has come another way already. */
+  /** False for a duplicate of a datagram that already arrived over another path. */
   readonly first: boolean;
   /**
-   * Why the message is not understood; a sign of life all the same. Null: it is understood, or there is
-   * none.
+   * Why the message could not be decoded, or null. Such a message still shows that its sender is
+   * alive.
    */
   readonly refused: Refused | null;
-  /** Something else has come under the same number: two hosts speak as this life. */
+  /**
+   * Whether a different datagram had the same sequence number, which means that two hosts send as
+   * this generation.
+   */
   readonly isTwin: boolean;
-  /** Sequence numbers of datagrams that have not come, and that this one refers to. */
+  /** The sequence numbers of the missing full heartbeat to which this short one refers. */
   readonly lacks: readonly number[];
 }
 
-/** The life of another node that is believed. */
+/** The receive state for a peer's verified generation. */
 interface Sender {
   readonly generation: number;
-  /** The lowest sequence number that is taken from it. */
+  /**
+   * The sequence number at which the generation was verified. Only later datagrams are accepted.
+   */
   readonly from: number;
   readonly window: ReplayWindow;
-  /** By link; datagrams that were handed on are apart (""), for they say nothing of a link. */
+  /**
+   * A replay window for each link. Relayed datagrams use the key "", because they do not show that
+   * a link to the sender works.
+   */
   readonly perWay: Map<LinkName | "", ReplayWindow>;
   readonly assembler: Assembler;
-  /** Datagrams that were asked for once more. */
+  /** The datagrams whose retransmission this node has requested. */
   readonly asked: ReplayWindow;
-  /** The latest keepalive that had all; null: none has come yet. */
+  /** The latest full heartbeat. Null if none has arrived yet. */
   whole: Whole | null;
 }
 
-/** A report in the largest cluster takes half of them. */
+/**
+ * The maximum number of fragments in a message. A report in the largest cluster needs half as many.
+ */
 const PARTS_LIMIT = 16_384;
-/** A keepalive in the largest cluster takes half of them. No longer message proves a life. */
+/**
+ * The maximum number of fragments in a message from an unverified generation. A heartbeat in the
+ * largest cluster needs half as many.
+ */
 const PROOF_PARTS_LIMIT = 48;
 
 export class MessageCodec {
   #seq = 0;
   readonly #senders = new Map<NodeName, Sender>();
-  /** By name, for messages of lives that are not believed yet. */
+  /** The assemblers for messages from unverified generations, by node. */
   readonly #strangers = new Map<NodeName, Assembler>();
-  /** The last keepalive of an unverified generation. If it verifies the sender, beats refer to it. */
+  /**
+   * The last full heartbeat of an unverified generation. If it verifies the sender, short
+   * heartbeats can refer to it.
+   */
   #candidate:
     | { readonly from: NodeName; readonly generation: number; readonly whole: Whole }
     | null = null;
   readonly #common: CommonLevel;
   #long = new LongMessages();
-  /** The last keepalive that was sent with all that it says; null: none yet in this life. */
+  /** The last full heartbeat that this generation sent, or null. */
   #whole: Whole | null = null;
   #isBeat = false;
 
@@ -96,9 +115,9 @@ export class MessageCodec {
     private generation: number,
     private keys: Keys,
     private peers: ReadonlySet<NodeName>,
-    /** This node's own hb. */
+    /** This node's hb version and protocol levels. */
     readonly release: Release,
-    /** Whether what it writes is encrypted. It reads both. */
+    /** Whether outgoing messages are encrypted. Incoming messages may have either form. */
     private isSecret = false,
   ) {
     this.#common = new CommonLevel(release, peers);
@@ -111,12 +130,15 @@ export class MessageCodec {
     this.#common.configure(peers);
   }
 
-  /** The level that is written in now: one that all nodes read. */
+  /** The protocol level of outgoing messages, which all peers can read. */
   get level(): number {
     return this.#common.level;
   }
 
-  /** This node begins a new life. Messages to the last one are not for it. */
+  /**
+   * Switches to a new generation of this node. Peers must be verified again, and messages to the
+   * old generation are ignored.
+   */
   begin(generation: number): void {
     this.#senders.clear();
     this.#strangers.clear();
@@ -130,26 +152,30 @@ export class MessageCodec {
     this.#whole = null;
   }
 
-  /** Whether the message written last was a keepalive that refers to an earlier one. */
+  /** Whether the last message written was a short heartbeat. */
   get isBeat(): boolean {
     return this.#isBeat;
   }
 
-  /** The sequence number of the last datagram written; 0 before the first. */
+  /** The sequence number of the last datagram written, or 0 before the first. */
   get lastSeq(): number {
     return this.#seq;
   }
 
-  /** Another codec has written a datagram for this life: its first word. @returns its number. */
+  /**
+   * Accounts for the early heartbeat that another codec sent for this generation, and returns its
+   * sequence number.
+   */
   noteSpoken(): number {
     return this.#seq += 1;
   }
 
   /**
-   * The message's datagrams in order, each with a sequence number of its own. Null: it is longer than any
-   * message can be.
+   * Encodes a message into signed datagrams with consecutive sequence numbers. Null if it exceeds
+   * the size limit.
    *
-   * @param mayRefer whether a keepalive may refer to an earlier one. All who need it must have heard that.
+   * @param mayRefer whether a heartbeat may be sent in short form. All recipients must have the
+   * last full one.
    */
   write(addressed: AddressedMessage, mayRefer = false): readonly Uint8Array[] | null {
     const { level } = this;
@@ -177,12 +203,15 @@ export class MessageCodec {
     return written;
   }
 
-  /** The same datagrams once more, by their sequence numbers. Null: not all of them are kept. */
+  /** Returns sent datagrams for retransmission. Null if any of them is no longer buffered. */
   again(seqs: readonly number[]): readonly Uint8Array[] | null {
     return this.#long.find(seqs);
   }
 
-  /** What to ask a node for, whose report has not come or in part only; see `Assembler.lost`. */
+  /**
+   * The sequence numbers to request from a node whose report is missing or incomplete; see
+   * `Assembler.lost`.
+   */
   lostFrom(node: NodeName): readonly number[] | null {
     const sender = this.#senders.get(node);
     if (sender === undefined) return [];
@@ -199,14 +228,14 @@ export class MessageCodec {
     }));
   }
 
-  /** Believes the lives that this node's last life, in the same boot, has believed. */
+  /** Trusts the generations that this node's previous generation had verified in the same boot. */
   recall(heard: Readonly<Record<NodeName, LastHeard>>): void {
     for (const [name, { generation, seq }] of Object.entries(heard)) {
       this.admit(name as NodeName, generation, seq);
     }
   }
 
-  /** From datagram `seq` on this life of the sender is believed, and no other one. */
+  /** Marks this generation of the sender as the verified one, for datagrams after `seq`. */
   admit(from: NodeName, generation: number, seq: number): void {
     const window = new ReplayWindow(seq);
     const candidate = this.#candidate;
@@ -222,7 +251,9 @@ export class MessageCodec {
     });
   }
 
-  /** Reads a datagram that came over `link`. A node's own words, come back, are null. */
+  /**
+   * Decodes a datagram that arrived on `link`. The result is null for this node's own datagrams.
+   */
   read(bytes: Uint8Array, link: LinkName): Result<Received | null, RejectReason> {
     const { hops, datagram } = readRelayed(bytes);
     const opened = openEnvelope(datagram, this.cluster, this.keys);
@@ -236,16 +267,19 @@ export class MessageCodec {
     }
     const sender = this.#senders.get(from);
     if (sender?.generation !== generation) return this.#readStranger(envelope, hops);
-    // Written before its life was believed: late, or a recording.
+    // The datagram predates the verification of its generation, so it is delayed or replayed.
     if (seq <= sender.from) return refuse("unproven");
     if (sender.window.isTwin(seq, envelope.mark)) {
       return ok({ ...NOTHING, from, generation, seq, hops, proven: true, isTwin: true });
     }
     const way = wayOf(sender, hops === 0 ? link : "");
-    const sign = { from, generation, seq, proven: true, hops, at: null } as const;
+    const sign = { from, generation, seq, proven: true, hops, at: null } satisfies Partial<
+      Received
+    >;
     const nothing = { ...NOTHING, ...sign };
     const isNew = way.accept(seq);
-    // What was only late when it was asked for comes twice.
+    // A datagram that was only delayed arrives twice after a retransmission request, and is not a
+    // replay.
     const isAsked = sender.asked.has(seq);
     if (!isNew && !isAsked) return refuse("replayed");
     const isRead = !sender.window.accept(seq, envelope.mark);
@@ -274,7 +308,10 @@ export class MessageCodec {
     return ok({ ...nothing, at, message, first: true });
   }
 
-  /** Of a life that is not believed yet only short messages are read: one may be the proof. */
+  /**
+   * Reads a datagram from an unverified generation. Only small messages are assembled, because one
+   * may be the heartbeat that verifies it.
+   */
   #readStranger(envelope: Envelope, hops: number): Result<Received, RejectReason> {
     const { from, generation, seq, parts } = envelope;
     if (parts > PROOF_PARTS_LIMIT) return refuse("unproven");
@@ -283,7 +320,15 @@ export class MessageCodec {
     const body = assembler.add(envelope);
     if (body === null) return refuse("unproven");
     const addressed = decodeMessage(body, this.release);
-    const said = { ...NOTHING, from, generation, seq, hops, proven: false, first: true } as const;
+    const said = {
+      ...NOTHING,
+      from,
+      generation,
+      seq,
+      hops,
+      proven: false,
+      first: true,
+    } satisfies Partial<Received>;
     if (!addressed.ok) return ok({ ...said, at: addressed.problem.at, refused: addressed.problem });
     const { at, message } = addressed.value;
     if (message.kind === "beat") return ok({ ...said, at, lacks: [message.as] });

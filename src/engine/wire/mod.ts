@@ -2,12 +2,12 @@
  * The wire protocol: messages, signed datagrams, fragmentation and replay protection.
  *
  *     out:  Message ─► short form ─► JSON at the common level ─► fragments (MTU 1280) ─► signature
- *           message    beat          addressed_message, levels   message_codec           envelope
+ *           message  short_heartbeat addressed_message, levels   message_codec           envelope
  *
  *     in:   datagram ─► signature ─► generation ───► replay check ─► reassembly ─► Received
  *           relayed     envelope     message_codec   replay_window   assembler     addressed_message
  *
- * A rejected datagram is `RejectReason` and is counted by its cause. Any other message from a verified
+ * A rejected datagram is counted under its `RejectReason`. Any other message from a verified
  * generation shows that the sender is alive, even if this version cannot decode it.
  *
  * Invariants

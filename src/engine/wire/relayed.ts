@@ -1,22 +1,22 @@
 /**
- * A datagram that its sender's neighbour hands on, where the two do not hear each other:
+ * The format of a datagram that a relay forwards between two nodes without a direct path:
  *
- *     "HB" "R" | how often it has been handed on | the datagram as it was
+ *     "HB" "R" | hop count | the original datagram
  *
- * Its sender alone signs it, so a node that hands it on can lose it, and nothing else.
+ * Only the original sender signs it, so a relay can drop it but cannot alter it.
  */
 const MARK = [0x48, 0x42, 0x52] as const;
 
-/** Bytes before the datagram. */
+/** The length of the relay header in bytes. */
 export const RELAY_LENGTH = MARK.length + 1;
 
 export interface Relayed {
-  /** 0: it comes from its sender itself. */
+  /** The number of relays that forwarded the datagram. 0 if it came directly. */
   readonly hops: number;
   readonly datagram: Uint8Array;
 }
 
-/** @param bytes as they came: from the sender, or from a node that has handed them on. */
+/** Wraps a direct or already relayed datagram for forwarding, and increments its hop count. */
 export function handOn(bytes: Uint8Array): Uint8Array {
   const { hops, datagram } = readRelayed(bytes);
   return Uint8Array.of(...MARK, hops + 1, ...datagram);
