@@ -1,4 +1,4 @@
-/** This node's roles in configuration transactions. See docs/internals/configuration-protocol.md. */
+/** Runs this node's proposer, acceptor and installer. See docs/internals/configuration-protocol.md. */
 import { parseConfig } from "../../config/mod.ts";
 import { getOrInsertComputed } from "../../base/mod.ts";
 import {

@@ -27,7 +27,7 @@ function set(
   return rig.ask(asked, { kind: "attribute", node, name: "master-db", value, scope });
 }
 
-Deno.test("a node's own attribute is visible locally at once, and soon on the other nodes", () => {
+Deno.test("a node's own attribute is immediately visible locally, and soon on the other nodes", () => {
   const rig = settled();
   assertEquals(set(rig, N1, N1, "100"), null);
   assertEquals(known(rig, N1, N1).transient, { "master-db": "100" });
@@ -38,7 +38,7 @@ Deno.test("a node's own attribute is visible locally at once, and soon on the ot
   assertEquals(known(rig, N3, N1).transient, {});
 });
 
-Deno.test("an attribute for another node is visible locally at once, and is resent until that node has it", () => {
+Deno.test("an attribute for another node is immediately visible locally, and is resent until that node has it", () => {
   const rig = settled();
   rig.network.cut(N1, N2);
   assertEquals(set(rig, N1, N2, "5"), null);

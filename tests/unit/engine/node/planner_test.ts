@@ -1,4 +1,4 @@
-/** When plans are made: one for each result, and large ones between keepalives. */
+/** When the planner runs: once per result, and in stages between heartbeats for large clusters. */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertStrictEquals } from "@std/assert";
 import { Planner } from "../../../../src/engine/coordinator/planner.ts";
@@ -30,7 +30,7 @@ function finish(planner: Planner, basis: readonly unknown[]): { plan: Transition
   throw new Error("the plan is never finished");
 }
 
-Deno.test("a plan for little is there at once, and stays while nothing changes", () => {
+Deno.test("a small plan is computed immediately, and is reused while its input is unchanged", () => {
   const planner = new Planner();
   const plan = planner.plan([1], () => LITTLE, NOW);
   assertEquals(plan, schedule(LITTLE));
@@ -38,7 +38,7 @@ Deno.test("a plan for little is there at once, and stays while nothing changes",
   assert(planner.plan([2], () => LITTLE, LONG_AFTER) !== plan);
 });
 
-Deno.test("a plan for much is made over several steps, and is the same", () => {
+Deno.test("a large plan is computed over several steps, with the same result", () => {
   const planner = new Planner();
   const { plan, steps } = finish(planner, [1]);
   assert(steps > 5, `${steps} steps`);
@@ -46,7 +46,7 @@ Deno.test("a plan for much is made over several steps, and is the same", () => {
   assertEquals(plan, schedule(MUCH));
 });
 
-Deno.test("what is carried out on the way leaves it good, and is for the next one", () => {
+Deno.test("progress during a staged plan does not discard it, but schedules another plan", () => {
   const planner = new Planner();
   assertEquals(planner.plan([1], () => MUCH, NOW), null);
   assertEquals(planner.deadline(NOW), later(NOW, 1));
@@ -57,7 +57,7 @@ Deno.test("what is carried out on the way leaves it good, and is for the next on
   assert(planner.goOn(NOW));
 });
 
-Deno.test("what changes from outside begins it anew, and at last it is made at once", () => {
+Deno.test("an external change restarts a staged plan, but only a limited number of times", () => {
   const planner = new Planner();
   const gone = (round: number) => ({ ...MUCH, quorum: round % 2 === 0 });
   assertEquals(planner.plan([0], () => gone(0), NOW), null);
@@ -69,7 +69,7 @@ Deno.test("what changes from outside begins it anew, and at last it is made at o
   assert(planner.plan([5], () => gone(5), NOW) !== null);
 });
 
-Deno.test("a change that is taken back leaves the last plan", () => {
+Deno.test("the previous plan is reused if a change is reverted", () => {
   const planner = new Planner();
   const { plan } = finish(planner, [1]);
   assertEquals(planner.plan([2], () => MUCH, later(LONG_AFTER, 1000)), null);
@@ -78,7 +78,7 @@ Deno.test("a change that is taken back leaves the last plan", () => {
   assertEquals(planner.deadline(LONG_AFTER), NEVER);
 });
 
-Deno.test("changes that follow a plan within some milliseconds are planned for together", () => {
+Deno.test("changes within a few milliseconds of a plan are batched into one new plan", () => {
   const planner = new Planner();
   const plan = planner.plan([1], () => SOME, NOW);
   assertEquals(planner.plan([2], () => SOME, later(NOW, 1)), null);
@@ -89,19 +89,19 @@ Deno.test("changes that follow a plan within some milliseconds are planned for t
   assertEquals(planner.deadline(due), NEVER);
 });
 
-Deno.test("a change that comes alone is planned for at once", () => {
+Deno.test("an isolated change is planned immediately", () => {
   const planner = new Planner();
   planner.plan([1], () => SOME, NOW);
   assert(planner.plan([2], () => SOME, later(NOW, 5)) !== null);
 });
 
-Deno.test("little is planned for at each change", () => {
+Deno.test("a small cluster is planned immediately after every change", () => {
   const planner = new Planner();
   planner.plan([1], () => LITTLE, NOW);
   assert(planner.plan([2], () => LITTLE, NOW) !== null);
 });
 
-Deno.test("changes that go on and on are planned for ever more seldom, down to a part of the time", () => {
+Deno.test("continuous changes are planned at a limited rate", () => {
   const planner = new Planner();
   let plans = 0;
   let last: Transition | null = null;
@@ -110,11 +110,11 @@ Deno.test("changes that go on and on are planned for ever more seldom, down to a
     if (plan !== null && plan !== last) plans += 1;
     last = plan ?? last;
   }
-  // Some at once, then one for each 25 ms.
+  // An initial burst, then one plan every 25 ms.
   assert(plans > 80 && plans < 110, `${plans} plans`);
 });
 
-Deno.test("a plan is made for each result, and none because an order has begun", () => {
+Deno.test("the DC plans after each result, but not when an order begins", () => {
   const rig = Rig.settled({ nodes: 2, ...WEB });
   const [coordinator] = [...rig.daemons.values()].filter(({ node }) => node.lastPlan !== null);
   const made = new Set<Node["lastPlan"]>();
@@ -124,6 +124,6 @@ Deno.test("a plan is made for each result, and none because an order has begun",
     return false;
   }, 1000);
   assertEquals(rig.runsOn(nodeName("n2")), ["vip", "nginx"]);
-  // The wish, two stops, two starts, and the wish again, which has come true.
+  // One plan each for the move request, two stops, two starts and the completed move.
   assertEquals(made.size, 6);
 });

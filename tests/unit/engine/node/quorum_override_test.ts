@@ -138,7 +138,7 @@ Deno.test("an override ends when the arbiter returns", () => {
   assertUndisturbed(rig);
 });
 
-Deno.test("a peer of the proxy keeps its resources if it reaches the returning nodes late", () => {
+Deno.test("a peer of the overriding node keeps its resources if it reaches the returning nodes late", () => {
   const rig = overridden({ nodes: 5, groups: ["web: vip nginx prefer n2"] }, [N1, N2]);
   rig.loses = (from, to) => from !== N1 && to === N2;
   for (const name of absent(rig)) rig.start(name);
@@ -162,7 +162,7 @@ Deno.test("an override does not resume if quorum returns and is lost again", () 
   assertEquals([doubles, rig.runsOn(N1), rig.holders("nginx").length], [[], [], 1]);
 });
 
-Deno.test("a node that returns without restoring quorum takes back only its own vote", () => {
+Deno.test("a returning node that does not restore quorum removes only its own vote from the override", () => {
   const rig = overridden({ nodes: 5 });
   rig.start(N2);
   rig.run(3000);
@@ -190,7 +190,7 @@ Deno.test("a reboot, a clean shutdown and a long stall end an override", () => {
   }
 });
 
-Deno.test("a peer of the proxy runs resources only while it has the proxy's lease", () => {
+Deno.test("a peer of the overriding node runs resources only while it has that node's lease", () => {
   for (const isConcurrent of [false, true]) {
     const rig = afterPowerLoss({ nodes: 5, groups: ["web: vip nginx prefer n2"] }, [N1, N2]);
     assertEquals(override(rig), null);
@@ -211,7 +211,7 @@ Deno.test("a peer of the proxy runs resources only while it has the proxy's leas
   }
 });
 
-Deno.test("a DC cannot use the proxy's votes to declare a peer of the proxy absent", () => {
+Deno.test("a DC cannot use overridden votes to declare a peer of the overriding node absent", () => {
   const rig = afterPowerLoss({ nodes: 7, groups: ["web: vip prefer n2"] }, [N1, N2, N3], 6000);
   assertEquals(override(rig, absent(rig), N3), null);
   rig.run(3000);
@@ -223,7 +223,7 @@ Deno.test("a DC cannot use the proxy's votes to declare a peer of the proxy abse
   assertEquals([doubles, rig.holders("vip")], [[], [N2]]);
 });
 
-Deno.test("nodes that formed their own majority end the override and the split brain on contact", () => {
+Deno.test("contact with a separate majority ends the override and the split brain", () => {
   const rig = overridden(THREE);
   const mends = [N2, N3].map((peer) => rig.cutBoth(N1, peer));
   for (const name of [N2, N3]) rig.start(name);
@@ -235,7 +235,7 @@ Deno.test("nodes that formed their own majority end the override and the split b
   assert(rig.reports(N1).some((event) => event.kind === "quorumOverride" && !event.nodes.length));
 });
 
-Deno.test("one of two nodes stops waiting for its peer and needs no proxy vote", () => {
+Deno.test("an override on one of two nodes ends wait_for_all without casting the peer's vote", () => {
   const rig = overridden({ nodes: 2, cluster: ["wait_for_all = true"], more: [FENCE] });
   assertEquals(quorumOf(rig), { held: true, votes: 1, of: 2, waitsFor: [] });
 });

@@ -40,7 +40,7 @@ export class RecordRig extends Lossy {
     }
   }
 
-  /** Cuts the power of all these hosts at once, and starts them again. */
+  /** Powers off all these hosts simultaneously, and starts them again. */
   powerCycle(...names: readonly NodeName[]): void {
     for (const name of names) this.crash(name);
     this.startAll(...names);

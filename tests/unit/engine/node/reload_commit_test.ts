@@ -1,4 +1,6 @@
-/** Files that are copied and reloaded, between real engines with simulated disks and network. */
+/**
+ * Rollouts by copying and reloading cluster.toml, on real engines with simulated disks and network.
+ */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { type NodeName, nodeName, REQUEST_BYTES } from "../../../../src/model/mod.ts";
@@ -13,7 +15,7 @@ import { Story } from "./transaction_story.ts";
 const [n1, n2, n3] = [nodeName("n1"), nodeName("n2"), nodeName("n3")];
 
 class Rollout extends Story {
-  /** A file that each node applies immediately. */
+  /** Returns a file that needs no joint consensus, so each node activates it immediately. */
   override file(version: number) {
     const { config } = this.rig;
     const attributes: Record<string, string> = version === 0 ? {} : { version: `${version}` };
@@ -182,7 +184,7 @@ Deno.test("a transaction logs no mismatch, but a reload on one node does", () =>
   assertEquals(mismatches().length, 4);
 });
 
-Deno.test("a third vote that is added without the peer is a warning until the peer has it", () => {
+Deno.test("adding a third vote while the peer is offline causes a warning until the peer has the change", () => {
   const cast = new Cast(
     { ...WEB, nodes: 3 },
     2,

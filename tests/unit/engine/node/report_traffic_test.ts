@@ -1,4 +1,4 @@
-/** A whole report of many resources takes hundreds of datagrams, and heartbeats queue behind them. */
+/** A full report of many resources takes hundreds of datagrams, which delay heartbeats. */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import { nodeName } from "../../../../src/model/mod.ts";
@@ -40,13 +40,13 @@ function missOneReport(delay: number, isAnswerLost = false): Lossy {
 const attributeOnN2 = (rig: Rig) =>
   rig.daemons.get(N2)!.node.picture(rig.now).nodes.find(({ name }) => name === N1)?.attributes.a;
 
-Deno.test("requests that cross a whole report are not answered again", () => {
+Deno.test("report requests that were sent while a full report was in transit are not answered again", () => {
   const rig = missOneReport(250);
   assert(rig.said(N2).filter(({ kind }) => kind === "want").length > 2);
   assertEquals([wholeReports(rig), attributeOnN2(rig)], [1, "30"]);
 });
 
-Deno.test("a whole report that is lost is sent again", () => {
+Deno.test("a lost full report is sent again", () => {
   const rig = missOneReport(250, true);
   assertEquals([wholeReports(rig), attributeOnN2(rig)], [2, "30"]);
 });

@@ -1,4 +1,7 @@
-/** Failures do not outlive their cause: retries with back-off, new definitions and verifications. */
+/**
+ * Failures are cleared once their cause is gone: by retries with back-off, new definitions and
+ * readiness verifications.
+ */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import type { Outcome } from "../../../../src/engine/executor/mod.ts";

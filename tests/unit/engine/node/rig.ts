@@ -1,4 +1,4 @@
-/** The simulator's cluster in calm weather, with every step of its nodes written down. */
+/** A simulated cluster with a reliable network, which records every step of its nodes. */
 import { Random } from "../../../../src/base/mod.ts";
 import type { ClusterConfig, Event, Instant, NodeName } from "../../../../src/model/mod.ts";
 import type { Effect, Input, Request } from "../../../../src/engine/node/mod.ts";
@@ -18,7 +18,7 @@ export interface Step {
 const TEMPER = { slowestStart: 50, slowestStop: 50, startFails: 0 };
 const WEATHER = { loss: 0, doubling: 0, slowest: 1 };
 
-/** A group of two on the first of `count` nodes. */
+/** A group of two resources that prefers n1. */
 export const WEB: Omit<Shape, "nodes"> = {
   groups: ["web: vip nginx prefer n1"],
   defaults: ['monitor = "1s"', "migration_threshold = 1"],
@@ -32,7 +32,7 @@ export class Rig extends Cluster {
     super(config, new Random(seed), WEATHER, temper);
   }
 
-  /** All started, and settled for three seconds. */
+  /** Starts all nodes, and runs the cluster for three seconds. */
   static settled(shape: Shape, seed = 1): Rig {
     const rig = new Rig(clusterConfig(shape), seed);
     for (const name of rig.names) rig.start(name);
@@ -54,14 +54,14 @@ export class Rig extends Cluster {
     super.give(name, daemon, input);
   }
 
-  /** Brings an input to the daemon of `name`. */
+  /** Delivers an input to the daemon on the node `name`. */
   tell(name: NodeName, input: Input): void {
     const daemon = this.daemons.get(name);
     if (daemon === undefined) throw new Error(`no daemon on ${name}`);
     this.give(name, daemon, input);
   }
 
-  /** The answer to a request: null, or why it cannot be. */
+  /** Submits a request. Returns null if it is accepted, or else the reason for the refusal. */
   ask(name: NodeName, request: Request, by?: string): string | null {
     const who = by === undefined ? {} : { by };
     this.tell(name, { kind: "request", id: 1, request, ...who, wall: this.now });
@@ -87,7 +87,7 @@ export class Rig extends Cluster {
     return this.effects(name, "report").map(({ event }) => event);
   }
 
-  /** What a node has said, read by a stranger's ear. */
+  /** Returns the messages that a node has sent, decoded from its datagrams. */
   said(name: NodeName, keys = KEYS): readonly Message[] {
     const stranger = new Stranger(keys);
     return this.effects(name, "send").flatMap(({ datagram }) =>
@@ -95,7 +95,10 @@ export class Rig extends Cluster {
     );
   }
 
-  /** The time until `holds`, looked at each millisecond; null: not within `longest`. */
+  /**
+   * Runs the cluster in 1 ms steps until `condition` is true. Returns the elapsed time, or null
+   * after `timeout`.
+   */
   until(holds: () => boolean, longest: number): number | null {
     for (let waited = 0; waited <= longest; waited += 1) {
       if (holds()) return waited;

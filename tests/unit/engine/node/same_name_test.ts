@@ -1,4 +1,7 @@
-/** Two hosts that are the same node: a clone that was not renamed, a machine put back or copied with its memory. */
+/**
+ * Two hosts with the same node name: a cloned host, a snapshot rollback, or a virtual machine that
+ * was copied with its memory.
+ */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import { Random } from "../../../../src/base/mod.ts";
@@ -43,7 +46,10 @@ const daemonOf = (node: Node) => ({
   wakeAt: -1 as never,
 });
 
-/** A second host hears all that the first one hears, and is heard like it. */
+/**
+ * Adds a second host that receives the same datagrams as the node `name`, and sends under that
+ * name.
+ */
 function join(rig: Lossy, name: NodeName, node: Node, running: Iterable<never>): NodeName {
   const clone = `${name}-clone` as NodeName;
   const host = new Host(new Random(9), TEMPER, new HostClock());
@@ -60,7 +66,7 @@ function join(rig: Lossy, name: NodeName, node: Node, running: Iterable<never>):
   return clone;
 }
 
-Deno.test("a clone of the holder is not let in, runs nothing, and is told of on both sides", () => {
+Deno.test("a clone of the active node is not admitted, runs nothing, and causes warnings", () => {
   const rig = started();
   const coordinator = rig.leader;
   const holder = rig.names.find((name) => name !== coordinator)!;
@@ -73,10 +79,10 @@ Deno.test("a clone of the holder is not let in, runs nothing, and is told of on 
   const tellers = rig.log.filter(({ what }) =>
     typeof what !== "string" && what.kind === "sameName"
   );
-  assert(tellers.length >= 2, `${tellers.length} have said so`);
+  assert(tellers.length >= 2, `${tellers.length} warnings`);
 });
 
-Deno.test("a host that boots anew before it is missed is let in once its last life is", () => {
+Deno.test("a host that reboots within deadtime rejoins without a split brain", () => {
   const rig = started();
   const [holder] = rig.holders("vip") as [NodeName];
   const found = rig.doubles(() => {
@@ -92,7 +98,7 @@ Deno.test("a host that boots anew before it is missed is let in once its last li
   assertEquals(seen?.standing, "online");
 });
 
-Deno.test("a machine that is put back to a snapshot finds that out, releases all, and joins again", () => {
+Deno.test("a virtual machine detects a snapshot rollback, stops its resources and rejoins", () => {
   const rig = started();
   const [holder] = rig.holders("vip") as [NodeName];
   const twin = life(rig, holder, 1, rig.host(holder).boot);
@@ -114,14 +120,15 @@ Deno.test("a machine that is put back to a snapshot finds that out, releases all
   assertEquals([phase, coordinator !== null, rig.holders("vip").length], ["joined", true, 1]);
 });
 
-Deno.test("of a running machine that is copied with its memory one goes on", () => {
+Deno.test("if a running virtual machine is copied with its memory, only one copy keeps the resource", () => {
   const rig = started();
   const [holder] = rig.holders("vip") as [NodeName];
   const twin = life(rig, holder, 1, rig.host(holder).boot);
   for (const { name, input, now } of rig.steps) if (name === holder) twin.step(input, now);
   join(rig, holder, twin, [...rig.host(holder).running] as never[]);
   const alone = rig.until(() => rig.holders("vip").length < 2, 20_000);
-  // Here both say the same at the same moments for a while, which no two real hosts do.
+  // The limit is generous, because the simulated copies send identical messages for a while, unlike
+  // real hosts.
   assert(alone !== null && alone < 10_000, `two hold it for ${alone} ms`);
   assertEquals(rig.doubles(() => rig.run(20_000)), []);
   assertEquals(rig.holders("vip").length, 1);

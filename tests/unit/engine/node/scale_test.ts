@@ -100,7 +100,7 @@ Deno.test("a discarded datagram does not make the engine visit its resources", (
   assertEquals(visits, 0);
 });
 
-Deno.test("a report before the first probe repeats no resource", () => {
+Deno.test("an incremental report before the first probe contains no resources", () => {
   const { executor } = new ExecutorRig([dummy("a")]);
   assertEquals(Object.keys(executor.changesSince(0, instant(0)).resources), ["a"]);
   assertEquals(executor.changesSince(executor.version, instant(0)).resources, {});
@@ -130,7 +130,7 @@ Deno.test("relaying a fragment does not make the engine visit its resources", ()
   assertEquals(visits, 0);
 });
 
-Deno.test("the first quorum does not compute the configuration's digests again", () => {
+Deno.test("gaining quorum does not recompute the configuration's digests", () => {
   const rig = new Rig(clusterConfig({ nodes: 2, ...WEB }));
   const { ofResource } = Digests.prototype;
   const used = new Set<Digests>();

@@ -12,11 +12,11 @@ export const [n1, n2, n3] = ["n1", "n2", "n3"].map(nodeName) as [NodeName, NodeN
 export const MINUTE = 60_000;
 
 export class ServiceRig extends Rig {
-  /** Replaces a passing result. */
+  /** Overrides a passing check result. Null keeps the result. */
   check: (node: NodeName) => CheckResult | null = () => null;
-  /** Replaces the agent's work. */
+  /** Overrides the outcome of an operation. Null runs the simulated agent. */
   agent: (node: NodeName, operation: Operation) => Outcome | null = () => null;
-  /** Starts, stops, promotions and demotions, such as `start nginx n1`. */
+  /** The recorded starts, stops, promotions and demotions, such as `start nginx n1`. */
   readonly actions: string[] = [];
 
   constructor(shape: Shape) {

@@ -32,7 +32,10 @@ const recordsOn = (rig: Rig, node: NodeName) => snapshotOn(rig, node).splitBrain
 const warningOn = (rig: Rig, node: NodeName): string | undefined =>
   /Split brain occurred[^;|]*/.exec(nagios(documentOf(snapshotOn(rig, node))).line)?.[0].trim();
 
-/** Both nodes are active for about 13 s, because `deadtime` is 2 s. */
+/**
+ * Partitions the cluster for 15 s. Two nodes are then both active for about 13 s, because
+ * `deadtime` is 2 s.
+ */
 function partition(rig: Rig): Rig {
   isolate(rig, n1);
   rig.run(15_000);
@@ -121,7 +124,7 @@ Deno.test("a split brain of many resources needs a bounded number of records", a
   assertEquals(recordsOn(rig, n2), []);
 });
 
-Deno.test("a move, a failover, a partition with quorum and a lower promoted_max record nothing", () => {
+Deno.test("no split brain is recorded for a move, a failover, a partition with quorum or a lower promoted_max", () => {
   const three = partition(settled({ nodes: 3, ...WEB }));
   const two = settled({ nodes: 2, ...WEB });
   two.ask(n1, { kind: "move", unit: web, to: n2 });

@@ -1,4 +1,4 @@
-/** A healthy group runs completely again after a short network partition and after a cleanup. */
+/** All members of a healthy group run again after a short network partition and after a cleanup. */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import { type NodeName, nodeName } from "../../../../src/model/mod.ts";
@@ -77,7 +77,7 @@ Deno.test("a node that never receives a cleanup does not block the group", () =>
   assert(rig.holders("server")[0] !== active);
 });
 
-Deno.test("a stop that was ordered before a cleanup is not part of a cycle", () => {
+Deno.test("a stop that was ordered before a cleanup is not mistaken for an action cycle", () => {
   const rig = failedEverywhere(nodeName("n1"));
   rig.ask(rig.leader, { ...CLEANUP, node: nodeName("n1") });
   assert(rig.until(() => orderedStops(rig).length > 0, 1000) !== null);

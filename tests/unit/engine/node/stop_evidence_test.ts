@@ -1,4 +1,7 @@
-/** A resource counts as stopped on a node only on evidence. Every test judges by the hosts. */
+/**
+ * A resource counts as stopped on a node only if there is evidence. The tests check the hosts'
+ * actual state.
+ */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { type NodeName, resourceId } from "../../../../src/model/mod.ts";
@@ -74,7 +77,7 @@ const MODES = [["maintenance", maintenance(true), maintenance(false)], [
 
 for (const [mode, begin, end] of MODES) {
   for (const [safeguard, more] of [["no fencing", []], ["watchdog fencing", WATCHDOG]] as const) {
-    Deno.test(`${mode} ends while the active node is unreachable, ${safeguard}`, () => {
+    Deno.test(`no failover happens if ${mode} ends while the active node is unreachable, with ${safeguard}`, () => {
       const rig = cluster({ more });
       command(rig, N2, begin);
       isolate(rig, N1);
@@ -93,7 +96,7 @@ for (const [mode, begin, end] of MODES) {
   }
 
   for (const then of ["nothing", "a kill", "a shutdown"]) {
-    Deno.test(`${mode} on the minority side, then ${then}: the majority takes over`, () => {
+    Deno.test(`the majority takes over if ${mode} is set in a minority partition, followed by ${then}`, () => {
       const rig = cluster();
       isolate(rig, N1);
       command(rig, N1, begin);
@@ -121,7 +124,7 @@ for (const [mode, begin, end] of MODES) {
 }
 
 for (const issuer of [N1, N2]) {
-  Deno.test(`timed maintenance from ${issuer} expires in a partition: the service continues`, () => {
+  Deno.test(`the service keeps running if timed maintenance from ${issuer} expires in a partition`, () => {
     const rig = cluster();
     command(rig, issuer, { ...maintenance(true), lasts: 8000 });
     isolate(rig, N1);
@@ -155,7 +158,7 @@ for (const count of [2, 3]) {
 }
 
 for (const deafFor of [10, 6000]) {
-  Deno.test(`a probe from before maintenance is no evidence, ${deafFor} ms into a one-way partition`, () => {
+  Deno.test(`a probe from before maintenance does not prove a stop, ${deafFor} ms into a one-way partition`, () => {
     const rig = cluster({ more: POWER });
     const dc = snapshot(rig, N1).coordinator;
     const host = dc === N2 ? N3 : N2;
@@ -169,7 +172,7 @@ for (const deafFor of [10, 6000]) {
   });
 }
 
-Deno.test("an isolated standby must acknowledge maintenance, because it may take over later", () => {
+Deno.test("maintenance protects no resource unless an isolated standby has acknowledged it", () => {
   const rig = cluster({ nodes: 2, more: ['[[ping]]\naddress = "10.0.0.1"'] });
   rig.network.cut(N1, N2);
   rig.outside.silentPings.add("10.0.0.1<n2");
@@ -205,7 +208,7 @@ Deno.test("the node that kept a resource after a split brain is probed before an
   rig.run(5000);
 });
 
-Deno.test("fencing ends the block after maintenance", () => {
+Deno.test("fencing an unreachable node allows a failover after maintenance ends", () => {
   const rig = cluster({ more: POWER });
   command(rig, N2, maintenance(true));
   isolate(rig, N1);
@@ -286,7 +289,7 @@ for (const first of ["the DC", "its host"]) {
   });
 }
 
-Deno.test("a failed probe of a new resource does not excuse the other nodes from theirs", () => {
+Deno.test("a new resource does not start before all nodes have probed it, even if one probe fails", () => {
   const rig = cluster({ groups: ["web: vip"] });
   const dc = snapshot(rig, N1).coordinator!;
   const host = rig.names.find((name) => name !== dc)!;

@@ -1,4 +1,7 @@
-/** Strays on real engines, with scripted scans of the host. */
+/**
+ * Detection of stray copies (services that run outside hb's control), on real engines with scripted
+ * host scans.
+ */
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { type NodeName, resourceId, type Stray } from "../../../../src/model/mod.ts";
 import { alertOf } from "../../../../src/views/status/events/alert.ts";
@@ -60,7 +63,7 @@ Deno.test("a stray on the standby warns on every node until it is gone, and stop
   }
 });
 
-Deno.test("the active node reports only its enabled units", () => {
+Deno.test("the active node reports only units that are enabled at boot as strays", () => {
   const rig = pair();
   scan(rig, n1, [ADDRESS, UNIT, ENABLED, SOCKET]);
   assertEquals(statusOn(rig, n2).snapshot.nodes[0]?.strays, [ENABLED]);
@@ -99,7 +102,7 @@ Deno.test("a move to the node ends the warning without another scan", () => {
   assertEquals(logged(rig, n1), ["strayFound", "strayCleared"]);
 });
 
-Deno.test("maintenance and unmanaged resources have no strays", () => {
+Deno.test("no stray is reported in maintenance mode or for an unmanaged resource", () => {
   const requests = [
     { kind: "maintenance", node: null, on: true },
     { kind: "maintenance", node: n2, on: true },

@@ -1,4 +1,4 @@
-/** Changes the configuration of a simulated cluster by command and by reload. */
+/** A test helper that changes a simulated cluster's configuration by command and by reload. */
 import { hashOfText } from "../../../../src/config/mod.ts";
 import type { ClusterConfig, NodeName } from "../../../../src/model/mod.ts";
 import type { ChangeRequest, Snapshot } from "../../../../src/engine/node/mod.ts";
@@ -13,7 +13,7 @@ export class Story {
     this.rig = Rig.settled({ ...WEB, nodes });
   }
 
-  /** A file that differs from the first one in its quorum configuration. */
+  /** Returns a numbered version of the file. Versions differ in their quorum configuration. */
   file(version: number): ClusterConfig {
     return { ...this.rig.config, initdead: this.rig.config.initdead + version * 1000 };
   }

@@ -26,7 +26,7 @@ Deno.test("one of two concurrent changes commits, and a stale base conflicts", (
   assertEquals(story.versions, [2, 2, 2]);
 });
 
-Deno.test("a refused change leaves no text, and an offline node gets the committed one", () => {
+Deno.test("a refused change is discarded, and an offline node later gets the committed revision", () => {
   const story = new Story();
   story.stop(n3);
   assertEquals([story.change(n1, 1), story.change(n1, 2)], ["committed", "committed"]);
@@ -97,7 +97,7 @@ Deno.test("a proposal of an isolated node is refused and never takes effect", ()
   assertEquals([story.versions, story.change(n2, 2)], [[0, 0, 0], "committed"]);
 });
 
-Deno.test("a client that validates a file and never applies it blocks nothing", () => {
+Deno.test("a client that validates a file and never applies it does not block other changes", () => {
   const story = new Story();
   const text = textOf(story.file(1));
   story.rig.ask(n1, { kind: "giveFile", text });
@@ -106,7 +106,7 @@ Deno.test("a client that validates a file and never applies it blocks nothing", 
   assertStringIncludes(story.rig.ask(n1, { kind: "applyFile", text }) ?? "", "at the same time");
 });
 
-Deno.test("two nodes resolve a fork, and the loser keeps its file", () => {
+Deno.test("two nodes resolve conflicting revisions, and the loser keeps a backup of its file", () => {
   const story = new Story(2);
   story.isolate(n1);
   story.rig.run(6000);

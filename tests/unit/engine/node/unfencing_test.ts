@@ -147,7 +147,7 @@ Deno.test("a restarted daemon keeps its access and its resources", () => {
   assertEquals([writers(rig), stops(rig, N1), warnings(rig, N1)], [[N1], 0, "[]"]);
 });
 
-Deno.test("a missing key is no confirmation if the disk has lost all reservations", () => {
+Deno.test("a missing reservation key does not confirm fencing if the disk has lost all reservations", () => {
   const rig = settled(2);
   rig.outside.disk.keys.clear();
   rig.pause(N1);
@@ -166,7 +166,7 @@ Deno.test("a failed stop blocks the resource unless a level has a power device",
   }
 });
 
-Deno.test("a reboot through a mixed level does not restore the victim's key", () => {
+Deno.test("a level with both storage and power devices does not restore the victim's key when it reboots", () => {
   const rig = settled(2, [DISK, POWER]);
   isolate(rig, N2);
   rig.pause(N2);

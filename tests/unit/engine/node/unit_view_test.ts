@@ -1,4 +1,4 @@
-/** The holders of a unit, as the snapshot says them. */
+/** The active nodes of a unit, as the snapshot reports them. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import {
@@ -14,7 +14,7 @@ import { STOPPED } from "../scheduler/story.ts";
 
 const STARTED: ResourceReport = { ...STOPPED, state: "started" };
 
-/** @param here by node its resources, which are started but for the changes. */
+/** @param here each node's resources. They are started, unless the given fields override that. */
 function holdersBy(
   clone: readonly string[],
   here: Readonly<Record<string, Readonly<Record<string, Partial<ResourceReport>>>>>,
@@ -43,19 +43,19 @@ function holdersBy(
 
 const cloned = (...lines: readonly string[]) => ['[[clone]]\nname = "webs"\nof = "web"', ...lines];
 
-Deno.test("a node holds a group that is started there whole, and is not being stopped", () => {
+Deno.test("a node is active for a group if all members are started there and none is stopping", () => {
   assertEquals(holdersBy([], { n1: { vip: {} }, n2: { vip: {}, nginx: {} } }), "n2");
   assertEquals(holdersBy([], { n2: { vip: {}, nginx: { busy: "stop" } } }), "");
 });
 
-Deno.test("every node with a whole instance holds a clone, of a unique one by its numbers", () => {
+Deno.test("a node is active for a clone if it runs a complete instance, matched by number in a unique clone", () => {
   const both = { vip: {}, nginx: {} };
   assertEquals(holdersBy(cloned(), { n1: both, n3: both }), "n1 n3");
   const numbered = { n1: { "vip:0": {}, "nginx:1": {} }, n2: { "vip:2": {}, "nginx:2": {} } };
   assertEquals(holdersBy(cloned("unique = true"), numbered), "n2");
 });
 
-Deno.test("a node holds a promotable clone where it is promoted and stays so", () => {
+Deno.test("a node is active for a promotable clone if it is promoted and not being demoted", () => {
   const clone = cloned("promotable = true");
   const promoted = { promoted: true };
   const all = {

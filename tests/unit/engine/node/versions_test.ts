@@ -1,4 +1,4 @@
-/** A node beside one of a later hb: what it understands, counts, tells, and what it goes on by. */
+/** How a node handles messages and settings from a newer version of hb. */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import type { Event, NodeName } from "../../../../src/model/mod.ts";
@@ -11,7 +11,7 @@ const [N1, N2] = nodes(2) as [NodeName, NodeName];
 const DEADTIME = 2000;
 const LATER = { version: "7.0.0", lowest: 7, highest: 8 };
 
-/** n2 with all its words ended; n1 hears what is made up in its name instead. */
+/** Kills n2's daemon, and sends forged messages to n1 in its name. */
 class Ghost {
   readonly rig = Rig.settled({ nodes: 2, ...WEB });
   readonly #generation: number;
@@ -22,7 +22,9 @@ class Ghost {
     this.rig.kill(N2);
   }
 
-  /** @param late how long ago it was written. @param life of n2. */
+  /**
+   * Sends a message as n2. @param late the age of the message. @param generation n2's generation.
+   */
   say(word: Readonly<Record<string, unknown>>, late = 0, life = this.#generation): void {
     const at = Math.round(this.rig.now) - late;
     const text = JSON.stringify({ level: 1, to: null, at, ...word });
@@ -50,7 +52,7 @@ for (
     ["malformed", { kind: "keepalive" }],
   ] as const
 ) {
-  Deno.test(`what is not understood is a sign of life, counted as ${junk}, and told once a minute`, () => {
+  Deno.test(`an unparsable message keeps its sender alive, counts as ${junk} and is logged once`, () => {
     const ghost = new Ghost();
     for (let time = 0; time < 3 * DEADTIME; time += 200) {
       ghost.rig.run(200);
@@ -66,7 +68,7 @@ for (
   });
 }
 
-Deno.test("what is not understood, and was held up on its way, is no sign of life", () => {
+Deno.test("a delayed unparsable message does not keep its sender alive", () => {
   const ghost = new Ghost();
   for (let time = 0; time < 2 * DEADTIME; time += 200) {
     ghost.rig.run(200);
@@ -75,7 +77,7 @@ Deno.test("what is not understood, and was held up on its way, is no sign of lif
   assertEquals(ghost.told("peerDead"), 1);
 });
 
-Deno.test("what is not understood keeps no lease: who is not answered releases all", () => {
+Deno.test("unparsable messages do not renew the lease, so the node stops its resources", () => {
   const ghost = new Ghost();
   assertEquals(ghost.rig.runsOn(N1), ["vip", "nginx"]);
   for (let time = 0; time < DEADTIME; time += 200) {
@@ -86,7 +88,7 @@ Deno.test("what is not understood keeps no lease: who is not answered releases a
   assertEquals(ghost.rig.runsOn(N1), []);
 });
 
-Deno.test("a node without a common level is told of and shown, and stays apart", () => {
+Deno.test("a peer without a common protocol level is logged and shown, but does not join", () => {
   const ghost = new Ghost();
   const nextLife = Date.UTC(2026, 1);
   const say = () => ghost.say({ level: 7, kind: "keepalive", release: LATER }, 0, nextLife);
@@ -101,20 +103,20 @@ Deno.test("a node without a common level is told of and shown, and stays apart",
   assertEquals(events, [{ kind: "notUnderstood", node: N2, release: LATER, own }]);
   assertEquals(ghost.rig.runsOn(N1), ["vip", "nginx"]);
   ghost.rig.run(DEADTIME);
-  assertEquals(ghost.view.peer.hb, null, "it is there no more");
+  assertEquals(ghost.view.peer.hb, null, "the peer is no longer shown");
   ghost.rig.run(60_000);
   say();
   assertEquals(ghost.told("notUnderstood"), 2);
 });
 
-Deno.test("the version of each node is shown once it has said it", () => {
+Deno.test("the snapshot shows the version that each node advertises", () => {
   const rig = Rig.settled({ nodes: 3, ...WEB });
   const { nodes, level } = rig.daemons.get(N1)!.node.snapshot(rig.now);
   const hb = { version: "0.1.0", ...LEVELS, understood: true };
   assertEquals([level, ...nodes.map((node) => node.hb)], [LEVELS.highest, hb, hb, hb]);
 });
 
-Deno.test("a setting that only a later hb knows is kept, saved and passed on", () => {
+Deno.test("a setting that only a newer hb knows is kept, saved and replicated", () => {
   const rig = new Rig(clusterConfig({ nodes: 2, ...WEB }));
   const setting = { value: "n2", stamp: { counter: 9, by: N2 } };
   const { disk } = rig.host(N1);

@@ -1,4 +1,7 @@
-/** A cold start with wait_for_all: nothing runs before all have been there at once. */
+/**
+ * A cold start with wait_for_all: no resource starts until all nodes have been online at the same
+ * time.
+ */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import type { NodeName } from "../../../../src/model/mod.ts";
@@ -13,7 +16,7 @@ const running = (rig: Rig) => rig.names.filter((name) => rig.runsOn(name).length
 const waitsFor = (rig: Rig, name: NodeName) =>
   rig.daemons.get(name)?.node.snapshot(rig.now).quorum.waitsFor;
 
-Deno.test("two of three wait for the third, long past initdead, and then begin", () => {
+Deno.test("two of three nodes wait for the third beyond initdead, and start resources when it joins", () => {
   const rig = rigOf(3);
   rig.start(N1);
   rig.start(N2);
@@ -25,7 +28,7 @@ Deno.test("two of three wait for the third, long past initdead, and then begin",
   assertEquals(waitsFor(rig, N1), []);
 });
 
-Deno.test("one of two does not begin alone, and goes on alone once both have been there", () => {
+Deno.test("one of two nodes starts nothing alone, but takes over once both have been online", () => {
   const rig = rigOf(2);
   rig.start(N2);
   rig.run(30_000);
@@ -38,7 +41,7 @@ Deno.test("one of two does not begin alone, and goes on alone once both have bee
   assertEquals(running(rig), [N2]);
 });
 
-Deno.test("one that starts again while the others have quorum joins them though one is missing", () => {
+Deno.test("a rebooted node forms a quorum with a running peer without waiting for the third node", () => {
   const rig = rigOf(3);
   for (const name of rig.names) rig.start(name);
   rig.run(3000);
@@ -51,7 +54,7 @@ Deno.test("one that starts again while the others have quorum joins them though 
   assertEquals(waitsFor(rig, N1), []);
 });
 
-Deno.test("what is left of two goes on when only its daemon starts again", () => {
+Deno.test("the survivor of two nodes keeps its resources after a daemon restart", () => {
   const rig = rigOf(2);
   for (const name of rig.names) rig.start(name);
   rig.run(3000);

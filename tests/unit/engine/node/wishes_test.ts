@@ -1,4 +1,7 @@
-/** What operators stop, leave alone and put into maintenance: what is taken, and what is refused. */
+/**
+ * Runtime settings (stop, unmanage, maintenance): which commands are accepted and which are
+ * refused.
+ */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { type NodeName, nodeName, unitName } from "../../../../src/model/mod.ts";
@@ -34,7 +37,7 @@ const maintenance = (on: boolean, node: string | null = null): Request => ({
 
 const wishes = (rig: Rig, name: NodeName) => rig.daemons.get(name)?.node.snapshot(rig.now).wishes;
 
-Deno.test("what is stopped stays so when every daemon has been started again", () => {
+Deno.test("a stopped group stays stopped after all daemons restart", () => {
   const rig = settled();
   assertEquals(rig.ask(N2, stop("web")), null);
   rig.run(1000);
@@ -50,7 +53,7 @@ Deno.test("what is stopped stays so when every daemon has been started again", (
   assertEquals(rig.runsOn(N1).includes("nginx"), true);
 });
 
-Deno.test("a start takes back what is said of all in it; of a member alone it is refused", () => {
+Deno.test("start and manage apply to a whole group, and are refused for one member of a disabled or unmanaged group", () => {
   const rig = settled();
   rig.ask(N1, stop("nginx"));
   rig.ask(N1, stop("web"));
@@ -69,7 +72,7 @@ Deno.test("a start takes back what is said of all in it; of a member alone it is
   assertEquals(wishes(rig, N1)?.managed, {});
 });
 
-Deno.test("a start and a manage override the file, and only as long as it says so", () => {
+Deno.test("start and manage override target_role and managed in the file", () => {
   const more = ["[[group]]", 'name = "idle"', 'members = ["one"]', 'target_role = "stopped"'];
   const rig = Rig.settled({
     nodes: 2,
@@ -87,7 +90,7 @@ Deno.test("a start and a manage override the file, and only as long as it says s
   assertEquals(wishes(rig, N1)?.targetRoles, { idle: "stopped" });
 });
 
-Deno.test("unknown names are refused with the nearest", () => {
+Deno.test("an unknown name is refused with a suggestion", () => {
   const rig = settled();
   assertEquals(
     rig.ask(N1, stop("nginy")),
@@ -99,7 +102,7 @@ Deno.test("unknown names are refused with the nearest", () => {
   );
 });
 
-Deno.test("only what may be touched restarts", () => {
+Deno.test("a restart is refused for a resource that is disabled, unmanaged or in maintenance", () => {
   const rig = settled();
   rig.ask(N1, stop("web"));
   assertEquals(rig.ask(N1, restart("web")), "it is disabled; run: hb start web");
@@ -120,7 +123,7 @@ Deno.test("only what may be touched restarts", () => {
   );
 });
 
-Deno.test("a restart that is under way ends with maintenance", () => {
+Deno.test("maintenance mode cancels a restart in progress", () => {
   const rig = settled();
   rig.ask(N1, restart("web"));
   assertEquals(wishes(rig, N1)?.restarting, ["web"]);
@@ -128,7 +131,7 @@ Deno.test("a restart that is under way ends with maintenance", () => {
   assertEquals(wishes(rig, N1)?.restarting, []);
 });
 
-Deno.test("what cannot move is refused with its reason", () => {
+Deno.test("a move is refused for a clone, an unmanaged or disabled resource, or a target in maintenance", () => {
   const rig = settled();
   const move = (unit: string) => rig.ask(N1, { kind: "move", unit: unitName(unit), to: null });
   assertEquals(
@@ -156,7 +159,7 @@ Deno.test("a move is refused while the resource's node is in maintenance", () =>
   );
 });
 
-Deno.test("a snapshot says what is wanted of each unit and resource, with all that it inherits", () => {
+Deno.test("the snapshot shows each unit's and resource's target role and managed flag, including inherited ones", () => {
   const rig = settled();
   rig.ask(N1, stop("web"));
   rig.ask(N1, manage("pings", false));
@@ -191,11 +194,11 @@ Deno.test("a snapshot says what is wanted of each unit and resource, with all th
 
 for (
   const [what, name] of [
-    ["what is not managed, and nobody starts it elsewhere", "web"],
-    ["what something needs that is not managed", "nginx"],
+    ["an unmanaged group, which no other node starts", "web"],
+    ["the dependencies of an unmanaged resource", "nginx"],
   ] as const
 ) {
-  Deno.test(`a leaving node leaves ${what}`, () => {
+  Deno.test(`a node that shuts down does not stop ${what}`, () => {
     const rig = settled();
     rig.ask(N1, manage(name, false));
     rig.run(100);
@@ -207,7 +210,7 @@ for (
   });
 }
 
-Deno.test("in maintenance no monitor runs, and a node that is cut off keeps what it has", () => {
+Deno.test("in maintenance mode no monitor runs, and an isolated node keeps its resources", () => {
   const rig = new Rig(clusterConfig({ nodes: 3, ...WEB }));
   for (const name of rig.names) rig.start(name);
   rig.run(3000);
@@ -224,7 +227,7 @@ Deno.test("in maintenance no monitor runs, and a node that is cut off keeps what
   assertEquals(rig.runsOn(N2), []);
 });
 
-Deno.test("what a node leaves running in maintenance is known to run there", () => {
+Deno.test("a resource that a shutdown leaves running in maintenance mode is still reported as started", () => {
   const rig = settled();
   const [holder, other] = rig.runsOn(N1).includes("vip") ? [N1, N2] : [N2, N1];
   rig.ask(N1, maintenance(true));
@@ -238,7 +241,7 @@ Deno.test("what a node leaves running in maintenance is known to run there", () 
   assertEquals(vip.on.find(({ node }) => node === holder)?.state, "started");
 });
 
-Deno.test("every node tells whose command it was, once, and keeps it over a new start", () => {
+Deno.test("every node logs each command once with its user, and does not repeat it after a restart", () => {
   const rig = settled();
   rig.ask(N1, stop("web"), "alice (uid 1001)");
   rig.ask(N1, stop("web"), "bob (uid 1002)");
@@ -273,7 +276,7 @@ Deno.test("every node tells whose command it was, once, and keeps it over a new 
   assertEquals(told(N1).map(({ user }) => user), ["carol (uid 1003)"]);
 });
 
-Deno.test("what is said of a node until it restarts is told with whose word it is, if it is news", () => {
+Deno.test("a transient attribute is logged with its user, but only if its value changes", () => {
   const rig = settled();
   const say = (value: string | null) =>
     rig.ask(N1, { kind: "attribute", node: N1, name: "note", value, scope: "reboot" }, "bob");
@@ -285,7 +288,7 @@ Deno.test("what is said of a node until it restarts is told with whose word it i
   ]);
 });
 
-Deno.test("what agents keep for good is bounded, and keeps no operator's word from being taken", () => {
+Deno.test("cluster properties have a size limit, and reaching it does not block other commands", () => {
   const rig = settled();
   const keep = (at: number, value: string | null) =>
     rig.ask(N1, { kind: "property", name: `p${at}`, value });
@@ -300,7 +303,7 @@ Deno.test("what agents keep for good is bounded, and keeps no operator's word fr
   assertEquals(properties["p1"]?.length, 4000);
 });
 
-Deno.test("settings without end from one who has the key are not taken, and told once", () => {
+Deno.test("oversized settings in a correctly signed report are rejected and logged once", () => {
   const rig = new Rig(clusterConfig({ nodes: 2, ...WEB }));
   for (const name of [N1, N2]) rig.start(name);
   rig.run(3000);
@@ -314,7 +317,7 @@ Deno.test("settings without end from one who has the key are not taken, and told
     new Set([N1]),
     RELEASE,
   );
-  // Above all that n2 itself has said.
+  // Advance the sequence number beyond any that n2 has used.
   const letter = (message: Message) => ({ to: null, at: rig.now, message });
   while (codec.lastSeq < 5000) codec.write(letter({ kind: "want", lost: [] }));
   const settings = Object.fromEntries(
