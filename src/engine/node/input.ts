@@ -28,7 +28,7 @@ export interface Datagram {
 
 export type Input =
   /**
-   * The time from `deadline()` has come. After a late wake, `queued` holds the datagrams that
+   * The time from `deadline()` has come. After a late wake, this input carries the datagrams that
    * arrived meanwhile, so that the engine reads them before it declares a peer dead.
    */
   | { readonly kind: "wake"; readonly heard?: readonly Datagram[] }

@@ -53,7 +53,10 @@ export class Readiness {
     this.generation = generation;
   }
 
-  /** The same object until it changes. Undefined if the node is offline or runs an older hb. */
+  /**
+   * The node's readiness report, which is the same object until it changes. Undefined if the node
+   * is offline or runs an older hb.
+   */
   of(node: NodeName): ReadinessReport | undefined {
     if (node === this.self) return this.#report;
     const peer = this.membership.peer(node);
@@ -67,7 +70,10 @@ export class Readiness {
     this.#isDue = true;
   }
 
-  /** A verification may explain a failed start. The ban then ends when a later one passes. */
+  /**
+   * Schedules a verification after a failed start, because it may explain the failure. The ban then
+   * ends when a later verification passes.
+   */
   noteResults(effects: readonly ExecutorEffect[]): void {
     this.#isDue ||= effects.some((effect) =>
       effect.kind === "report" && effect.event.kind === "operation" &&
@@ -158,7 +164,10 @@ export class Readiness {
     if (JSON.stringify(next) !== JSON.stringify(this.#report)) this.#report = next;
   }
 
-  /** An unpromoted instance does not count, because a DRBD secondary gives no access to its data. */
+  /**
+   * The resources that are fully active on this node. An unpromoted instance does not count,
+   * because a DRBD secondary gives no access to its data.
+   */
   #active(config: ClusterConfig, now: Instant): ReadonlySet<ResourceId> {
     const { resources } = this.executor.changesSince(0, now);
     return new Set(

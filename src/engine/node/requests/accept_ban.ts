@@ -29,17 +29,23 @@ import type { BanRequest, ClearRequest } from "../input.ts";
 
 const CONSTRAINT_ID = /^[A-Za-z_][\w.-]*$/;
 
-/** The key of a time limit contains the key of its ban. */
+/**
+ * True if the ban's keys fit the length limit. The key of its expiry is the longest, because it
+ * contains the ban's key.
+ */
 const isStorable = (ban: Pick<ResourceBan, "resource" | "id">): boolean =>
   `lifetime/${banKey(ban)}`.length <= MAX_NAME;
 
-/** A cloned resource or instance stands for its clone, because agents only know their own name. */
+/**
+ * Resolves a name, mapping a cloned resource or instance to its clone, because agents know only
+ * their own name.
+ */
 function partNamed(name: string, { config }: WishView): Part | undefined {
   const part = partsOf(config).get(stripNumber(name));
   return part?.around.find((outer) => config.clones.some((one) => one.name === outer.name)) ?? part;
 }
 
-/** Returns null if the resource is not configured. */
+/** Validates a ban and returns the new settings. Returns null if the resource is not configured. */
 export function acceptBan(
   { name, id, nodes, except, promoted, legacyRole, lasts, replaces, validateOnly }: BanRequest,
   view: WishView,
@@ -83,8 +89,9 @@ export function acceptBan(
 }
 
 /**
- * A ban with its own ID may protect data, as DRBD's does, so only that ID lifts it. Returns null if
- * the resource is neither configured nor banned.
+ * Lifts the matching bans and returns the new settings, or null if the resource is neither
+ * configured nor banned. A ban with its own ID may protect data, as DRBD's does, so only that ID
+ * lifts it.
  */
 export function acceptClear(
   { name, id, node, promoted }: ClearRequest,

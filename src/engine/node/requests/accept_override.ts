@@ -1,4 +1,7 @@
-/** The conditions for a quorum override, and its part of the snapshot. */
+/**
+ * Validates a quorum override (`hb fence confirm --override-quorum`), and describes it for the
+ * snapshot.
+ */
 import { isPair, votesOf } from "../../membership/mod.ts";
 import type { ClusterConfig, Instant, NodeName } from "../../../model/mod.ts";
 import type { NodeParts } from "../node_parts.ts";
@@ -16,12 +19,16 @@ export function overrideQuorum(
   if (leadership.quorum.held) return null;
   const problem = whyRunning(nodes, parts, now) ?? whyInsufficient(nodes, parts);
   if (problem !== null) return problem;
-  // One of two nodes has quorum alone, once it no longer waits for its peer.
+  // A node of a two-node cluster needs no proxy votes: it has quorum alone once it stops waiting
+  // for its peer.
   membership.overrideQuorum(isPair(config) ? [] : nodes);
   return null;
 }
 
-/** Any sign of life counts, because a node that receives nothing cannot be verified. */
+/**
+ * Returns a refusal if one of the nodes may be running. Unverified heartbeats count too, because a
+ * node that receives nothing cannot be verified.
+ */
 function whyRunning(nodes: readonly NodeName[], parts: Parts, now: Instant): string | null {
   const { self, membership, safeguards } = parts;
   const delay = delayOf(parts, now);
@@ -42,7 +49,10 @@ function whyRunning(nodes: readonly NodeName[], parts: Parts, now: Instant): str
       `available to ${self} without an override`;
 }
 
-/** A witness runs no resources, so it needs a confirmation only if its vote is needed. */
+/**
+ * Returns a refusal if this node's configuration is outdated or the command omits an unreachable
+ * node. A witness runs no resources, so it must be named only if its vote is needed.
+ */
 function whyInsufficient(nodes: readonly NodeName[], parts: Parts): string | null {
   const { self, change, config, leadership } = parts;
   if (change.view.outdated) {

@@ -1,4 +1,7 @@
-/** Wishes that hold until they are taken back: start, stop, manage, restart, maintenance. */
+/**
+ * Validates the commands that override the configuration until they are undone: start, stop,
+ * manage, restart and maintenance.
+ */
 import { baseOf } from "../../executor/mod.ts";
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import {
@@ -30,7 +33,10 @@ export interface WishView {
   readonly snapshot: () => Snapshot;
 }
 
-/** Null: there is no resource, group or clone of that name. A node that is named must be configured. */
+/**
+ * Returns the new settings or a refusal, or null if no resource, group or clone has that name. The
+ * caller must check that a named node is configured.
+ */
 export function acceptWish(
   request: WishRequest,
   view: WishView,
@@ -59,7 +65,10 @@ const write = (
 ): Settings =>
   wishes.map((wish) => setOverride(settings, wish, self, seconds)).reduce(mergeSettings, settings);
 
-/** In maintenance nothing is restarted, so maintenance of the cluster ends all restarts. */
+/**
+ * The overrides for a maintenance request. Cluster maintenance also cancels all pending restarts,
+ * because nothing restarts during it.
+ */
 function maintenance(node: NodeName | null, on: boolean, view: WishView): readonly Override[] {
   if (node !== null) return [{ kind: "nodeMaintenance", node, value: on ? true : null }];
   const restarts = on ? overridesIn(view.settings).restarting : [];
@@ -95,7 +104,10 @@ function wishesFor(
   }
 }
 
-/** Takes back all stops of the part and of its members, and overrides the file where that says stopped. */
+/**
+ * The overrides for `hb start`. They undo the stops of the part and its members, and override a
+ * stopped target role in cluster.toml.
+ */
 function started(part: Part, view: WishView): Result<readonly Override[], string> {
   const stopped = part.around.findLast((outer) => metaIn(outer, view).targetRole === "stopped");
   if (stopped !== undefined) {
@@ -148,7 +160,7 @@ function restart(part: Part, view: WishView): Result<readonly Override[], string
   return ok([{ kind: "restart", name, value: unit?.holder ?? "*" }]);
 }
 
-/** Nodes on which a resource of the part runs, or may run. */
+/** The nodes on which one of the part's resources is not known to be stopped. */
 const placesOf = (part: Part, { units }: Snapshot): readonly NodeName[] =>
   units.flatMap((unit) => unit.resources)
     .filter(({ id }) => isIn(part, id))
@@ -160,8 +172,9 @@ const metaIn = (part: Part, { config, settings }: WishView): ResourceMeta =>
   metaOf(part, config.defaults, overridesIn(settings));
 
 /**
- * The part and its members, each with the meta attributes to override. Those are the part's own, with all
- * that it inherits, and those of the resource or group in a clone. A member's own in the file stay.
+ * Lists the part and its members, each with the configured meta attributes that a command may
+ * override. These are the part's own, including inherited ones, and those of the resource or group
+ * in a clone. Other members keep what cluster.toml sets for them.
  */
 function parts(
   part: Part,

@@ -1,12 +1,12 @@
 /**
- * Transient attributes: agents set them, and they last as long as their node is up.
+ * Transient node attributes, which agents set and which last while their node is up.
  *
- *     an agent on A, of A:  write ─► own ─► A's report
- *     an agent on A, of B:  write ─► pending ─► (sent, repeated) ─► B: take ─► own ─► B's report
+ *     agent on A, for A:  write ─► own ─► A's report
+ *     agent on A, for B:  write ─► pending ─► (sent, repeated) ─► B: receive ─► own ─► B's report
  *
- * Invariants: only a node itself keeps its attributes, so they end with its life. An accepted write for
- * another node is repeated until that node's report contains it, and readers here see it at once. A node
- * never has more attributes than a report can carry.
+ * Invariants: only a node itself stores its attributes, so they disappear with it. A write for
+ * another node is repeated until that node's report acknowledges it, and is visible locally at
+ * once. A node never has more attributes than a report can carry.
  */
 import type { Reports } from "../../coordinator/mod.ts";
 import { own } from "../../../base/mod.ts";
@@ -38,7 +38,9 @@ export class Attributes {
   readonly #pending = new Map<NodeName, readonly AttributeWrite[]>();
   #serial = 0;
   readonly #oversize = new OversizeLog("attributes");
-  /** Events on attributes that were saved and are not kept. */
+  /**
+   * Warnings about saved attributes that were dropped at start-up because they exceed the limits.
+   */
   readonly leftOut: readonly Event[];
 
   constructor(
@@ -52,7 +54,7 @@ export class Attributes {
     this.leftOut = this.#oversize.note(self, this.#keep(writes), now);
   }
 
-  /** This node begins a new life. Its serials go on, so the others accept its writes. */
+  /** Switches to a new generation. The serial numbers continue, so peers accept its writes. */
   begin(generation: number): void {
     this.generation = generation;
   }
@@ -67,19 +69,19 @@ export class Attributes {
     return this.#delays;
   }
 
-  /** The last write taken from each other node. */
+  /** The last write that was applied from each peer. */
   get written(): NodeReport["written"] {
     return this.#written;
   }
 
-  /** The node's attributes by its report, with the writes that were accepted here. */
+  /** The node's reported attributes, overlaid with this node's pending writes. */
   of(node: NodeName): AttributeValues {
     if (node === this.self) return this.#own;
     const reported = this.reports.of(node)?.attributes ?? {};
     return (this.#pending.get(node) ?? []).reduce(changed, reported);
   }
 
-  /** The node's attributes for the scheduler. */
+  /** The node's attributes after dampening, as the scheduler uses them. */
   dampenedOf(node: NodeName): AttributeValues {
     return { ...this.of(node), ...this.#dampening.published(node) };
   }
@@ -103,9 +105,9 @@ export class Attributes {
   }
 
   /**
-   * Writes an attribute of any node. Null: it is accepted; else the reason why not.
+   * Writes an attribute of any node. Returns the reason if the write is refused, otherwise null.
    *
-   * @param there the node is up. A write for a node that is down is forgotten at once.
+   * @param isNodeUp if false, the write is accepted but discarded.
    */
   write(
     node: NodeName,
@@ -140,7 +142,10 @@ export class Attributes {
     return null;
   }
 
-  /** Takes another node's writes for this one, as many as can be kept. */
+  /**
+   * Applies a peer's writes to this node's attributes, skipping duplicates and those that exceed
+   * the limits.
+   */
   take(
     from: NodeName,
     generation: number,
@@ -156,7 +161,10 @@ export class Attributes {
     return this.#oversize.note(from, this.#keep(news), now);
   }
 
-  /** Null: all writes are kept; else why some are not. */
+  /**
+   * Applies the writes that are valid and within the limits. Returns a description of the rejected
+   * ones, or null.
+   */
   #keep(writes: readonly AttributeWrite[]): string | null {
     const left = writes.flatMap((write) => {
       const why = problemOfAttribute(write.name, write.value) ?? excessOf(this.#own, write);
@@ -174,7 +182,7 @@ export class Attributes {
     this.#delays = changedDelays(this.#delays, write);
   }
 
-  /** Drops the pending writes that a node's report contains. */
+  /** Drops the pending writes that a node's report acknowledges. */
   confirm({ node, written }: Pick<NodeReport, "node" | "written">): void {
     const pending = this.#pending.get(node);
     if (pending === undefined) return;
@@ -184,24 +192,24 @@ export class Attributes {
     else this.#pending.set(node, left);
   }
 
-  /** Forgets the writes for a node that is gone. */
+  /** Discards the pending writes and dampening state of a node that is gone. */
   drop(node: NodeName): void {
     this.#pending.delete(node);
     this.#dampening.drop(node);
   }
 
-  /** Forgets this node's own attributes, for it leaves. */
+  /** Deletes this node's own attributes at a shutdown. */
   clear(): void {
     if (Object.keys(this.#own).length > 0) this.#own = {};
   }
 
-  /** The writes that the node's report does not contain yet. */
+  /** The writes that the node has not acknowledged yet. */
   pendingFor(node: NodeName): readonly AttributeWrite[] {
     return this.#pending.get(node) ?? [];
   }
 }
 
-/** The serial of the last write from the writer's present life; 0: there is none. */
+/** The serial of the last write from this generation of the writer, or 0. */
 const lastOf = (last: LastWrite | undefined, generation: number): number =>
   last?.generation === generation ? last.serial : 0;
 
@@ -225,7 +233,10 @@ function changedDelays(
 const isConnectivityMark = ([name, value]: readonly [string, string]): boolean =>
   value === "out" && isConnectivityAttribute(name);
 
-/** Why `write` would be too much; null: it would not be. A write that makes them shorter always fits. */
+/**
+ * Describes the limit that `write` would exceed, or returns null. A write that shrinks the
+ * attributes is always allowed.
+ */
 function excessOf(all: AttributeValues, write: AttributeWrite): string | null {
   if (write.value === null) return null;
   // One lost carrier marks every virtual IP on the interface, so these marks have their own limit.

@@ -44,7 +44,10 @@ import { needsFreshReadiness } from "../readiness/planned_move.ts";
 
 type Command = Input & { readonly kind: "request" };
 
-/** Both limits count from the command's arrival. A client waits 10 s for the reply. */
+/**
+ * The timeouts for reaching a quorum and for the reply. Both count from the command's arrival, and
+ * a client waits 10 s.
+ */
 const CONTACT_WITHIN: Millis = 6000;
 const REPLY_WITHIN: Millis = 9000;
 /** A command whose save is only `advised` waits this long for slow disks. */
@@ -70,7 +73,10 @@ interface Stored extends Waiting {
 const REQUIRED: Needs = { quorum: true, save: "required" };
 const ADVISED: Needs = { quorum: true, save: "advised" };
 
-/** Returns null for a request that must also work on an isolated node, or has its own protocol. */
+/**
+ * The confirmations that a request needs. Null if it must also work on an isolated node, or has its
+ * own protocol.
+ */
 function needsOf(request: Request, { self, leadership }: NodeParts): Needs | null {
   switch (request.kind) {
     case "ban":

@@ -3,7 +3,7 @@ import type { OperationEnd } from "../../executor/mod.ts";
 import type { NodeName } from "../../../model/mod.ts";
 import type { Attributes } from "./attributes.ts";
 
-/** The returned operation has failed if the value cannot be stored. */
+/** Returns `end`, changed to a failure if the attribute cannot be stored. */
 export function storeAttribute(
   end: OperationEnd,
   attributes: Attributes,

@@ -1,4 +1,7 @@
-/** Requests of operators: each is refused with a reason, or written into the settings. */
+/**
+ * Validates administrators' requests, and either refuses them with a reason or writes them to the
+ * runtime settings.
+ */
 import { nearest, ok, own, refuse, type Result } from "../../../base/mod.ts";
 import {
   bansAgainst,
@@ -48,7 +51,7 @@ import type { Snapshot } from "../snapshot/snapshot.ts";
 export interface RequestView extends NodeParts, ClusterView {
   readonly generation: number;
   readonly now: Instant;
-  /** Made when it is needed, for it takes time where there are many resources. */
+  /** Computed lazily, because a snapshot is expensive with many resources. */
   readonly snapshot: () => Snapshot;
 }
 
@@ -57,13 +60,16 @@ const HOST_NAME = /^[\w.-]{1,253}$/;
 type SettingRequest = Exclude<Request, FileRequest>;
 
 export interface Accepted {
-  /** The settings with the request in them. */
+  /** The runtime settings after the request. */
   readonly settings: Settings;
-  /** Events on changes that no setting holds. */
+  /** Events for changes that are not runtime settings, such as transient attributes. */
   readonly events: readonly Event[];
 }
 
-/** The changes of a request, signed with the user's name; or why it is refused. */
+/**
+ * Validates a request. Returns its changes, attributed to the user `by`, or the reason for the
+ * refusal.
+ */
 export function acceptFrom(
   by: string | undefined,
   request: SettingRequest,
@@ -83,7 +89,7 @@ export function acceptFrom(
 const transientValue = (request: Request, { attributes }: RequestView): string | undefined =>
   request.kind === "attribute" ? attributes.of(request.node)[request.name] : undefined;
 
-/** The event for a transient attribute, in the words that a permanent one has. */
+/** The event for a change of a transient attribute, worded like that of a permanent one. */
 function attributeSet(
   { node, name }: AttributeRequest,
   value: string | null,
@@ -186,7 +192,7 @@ const isRepeatedByAgent = (
 
 type AttributeRequest = Request & { readonly kind: "attribute" };
 
-/** A permanent attribute becomes a setting; a transient one is written at once. */
+/** A permanent attribute becomes a runtime setting. A transient one is written directly. */
 function acceptAttribute(
   request: AttributeRequest,
   view: RequestView,
@@ -215,7 +221,10 @@ function currentOf({ node, name, scope }: AttributeRequest, view: RequestView): 
   return own(nodeFacts(settings, "attribute", node, configured), name);
 }
 
-/** The value after Pacemaker's `NAME++` and `NAME+=5`. Source: attrd_updater(8), crm_attribute(8). */
+/**
+ * Evaluates Pacemaker's increments `NAME++` and `NAME+=5`. Source: attrd_updater(8),
+ * crm_attribute(8).
+ */
 function expanded(value: string | null, current: string | undefined): string | null {
   const step = value === null ? null : /(\+\+|\+=(-?\d+))$/.exec(value);
   if (step === null) return value;
@@ -241,7 +250,7 @@ function acceptMove(
   return ok(askMove(view.settings, unit.name, to, view.self, seconds));
 }
 
-/** Why the unit can move to no node at all; null: it can move. */
+/** Returns the reason if the unit cannot move to any node, otherwise null. */
 function whyImmovable({ name, clone }: Unit, { snapshot }: RequestView): string | null {
   if (clone !== null && clone.meta.promotable !== true) {
     return "it is a clone and already runs on every eligible node. To stop it on one node, run: " +
@@ -283,7 +292,7 @@ function whyBanned(unit: Unit, to: NodeName, { config, settings }: RequestView):
     : `${describeBan(ban.resource, ban)}; first run: ${clearCommand(ban)}`;
 }
 
-/** Why failures keep the unit off the node; null: they do not. */
+/** Returns the reason if the unit's fail counts ban it from the node, otherwise null. */
 function failedTooOften({ name }: Unit, to: NodeName, { snapshot }: RequestView): string | null {
   const seen = snapshot().units.find((each) => each.name === name);
   for (const { id, migrationThreshold, on } of seen?.resources ?? []) {
@@ -301,7 +310,10 @@ function failedTooOften({ name }: Unit, to: NodeName, { snapshot }: RequestView)
 
 const count = (times: number): string => times === 1 ? "once" : `${times} times`;
 
-/** Why the unit would leave `to` at once; null: it would stay. */
+/**
+ * Returns the reason if `auto_failback` would immediately move the unit away from `to`, otherwise
+ * null.
+ */
 function movesBackAtOnce(unit: Unit, to: NodeName, view: RequestView): string | null {
   const isSticky = unit.clone === null && unit.members.some((one) => one.stickiness >= INFINITY);
   if (!view.config.autoFailback || isSticky) return null;
@@ -371,7 +383,7 @@ function acceptFence(
   if (!devices.some(({ targets }) => Object.hasOwn(targets, node))) {
     return refuse(`no [[fence]] device is configured for ${node}`);
   }
-  // A later coordinator would carry it out when the operator does not expect it any more.
+  // Otherwise a later DC would fence the node when the administrator no longer expects it.
   if (view.snapshot().coordinator === null) {
     return refuse(
       `this partition has no DC to perform fencing. Power off ${node} manually, or run the ` +
@@ -381,7 +393,10 @@ function acceptFence(
   return ok(askFence(view.settings, { node, action }, askerIn(view), seconds));
 }
 
-/** An operator has looked, and confirms that the node is off. It cannot be true of a node that is heard. */
+/**
+ * Records an administrator's confirmation that the node is off. Refuses it if the node still sends
+ * heartbeats.
+ */
 function acceptConfirmation(
   node: NodeName,
   view: RequestView,
