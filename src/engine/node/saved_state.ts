@@ -1,4 +1,7 @@
-/** The state that outlives the daemon. `io` writes it whole or not at all, and gives it back at the next start. */
+/**
+ * The state that outlives the daemon. The driver writes it atomically and passes it back at the
+ * next start.
+ */
 import * as v from "valibot";
 import { SAVED_RESOURCES } from "../executor/mod.ts";
 import {
@@ -21,22 +24,22 @@ import { SAVED_REVISION } from "../reconfiguration/mod.ts";
 const stamp = upTo(MAX_SAVED_STAMP);
 
 export const SAVED_STATE = v.object({
-  /** The calls of fence devices that this node has made. */
+  /** The fence device calls that this node has made. */
   fencing: v.optional(v.array(fenceAttempt(SAVED)), []),
   /** Digests of the fence devices with which this node was unfenced in the same boot. */
   unfenced: v.optional(v.array(v.string())),
-  /** This node's transient attributes, of the same boot. */
+  /** This node's transient attributes. Valid only in the same boot. */
   attributes: v.optional(byName(v.string()), {}),
-  /** The kernel's boot id: instants of another boot mean nothing. */
+  /** The kernel's boot id. Instants from another boot are meaningless. */
   boot: v.string(),
-  /** The life that has saved it. */
+  /** The generation that saved this state. */
   generation: v.optional(GENERATION, 0),
   /** The highest epoch counter seen. */
   epoch: upTo(MAX_SAVED_EPOCH),
   settings: byName(setting(v.string(), v.string(), stamp)),
   /**
-   * Settings that each node carries out once, and this one has: by key their counters. At first these
-   * were clean-ups only, hence the name.
+   * For each one-shot setting, the counter of the last write that this node has executed. Cleanups
+   * are one kind of such settings.
    */
   cleaned: byName(stamp),
   resources: SAVED_RESOURCES,

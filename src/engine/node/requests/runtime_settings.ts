@@ -1,4 +1,4 @@
-/** Operators' wishes: the settings as this node knows them, and those that it carries out itself. */
+/** Holds this node's copy of the runtime settings, and applies those that need a local action. */
 import { baseOf, type Executor } from "../../executor/mod.ts";
 import {
   type ClusterConfig,
@@ -16,19 +16,22 @@ import {
 import { describeSetting, dueCleanups, isInMaintenance, overridesIn } from "../../settings/mod.ts";
 import { OversizeLog } from "../messaging/limited_events.ts";
 
-/** A setting's key, and the counter of its stamp. */
+/** Identifies one write of a setting by its key and its stamp's counter. */
 interface Asked {
   readonly key: string;
   readonly counter: number;
 }
 
 export class RuntimeSettings {
-  /** What was carried out here of what is asked of each node once: by the setting's key its counter. */
+  /**
+   * For each one-shot setting, such as a cleanup, the counter of the last write that this node has
+   * executed.
+   */
   carriedOut: Readonly<Record<string, number>>;
   readonly unmanaged = new Unmanaged();
 
   settings: Settings;
-  /** Events on settings that were saved and are not kept. */
+  /** Warnings about saved settings that were dropped at start-up because they exceed the limits. */
   readonly leftOut: readonly Event[];
   readonly #oversize = new OversizeLog("settings");
 
@@ -45,7 +48,9 @@ export class RuntimeSettings {
     this.leftOut = this.#oversize.note(self, why, now);
   }
 
-  /** Merges another node's settings into the known ones; where together they are too many, takes none. */
+  /**
+   * Merges a peer's settings. If the result would exceed the size limit, none of them is merged.
+   */
   take(from: NodeName, theirs: Settings, now: Instant): readonly Event[] {
     const merged = mergeSettings(this.settings, theirs);
     if (merged === this.settings) return [];
@@ -53,7 +58,10 @@ export class RuntimeSettings {
     return excess === null ? this.adopt(merged) : this.#oversize.note(from, excess, now);
   }
 
-  /** Replaces the known settings by `settings`, which contain them. @returns what is new, as events. */
+  /**
+   * Replaces the settings with `settings`, which must include them. Returns an event for each
+   * change.
+   */
   adopt(settings: Settings): readonly Event[] {
     const known = this.settings;
     if (settings === known) return [];
@@ -77,7 +85,7 @@ export class RuntimeSettings {
     this.carriedOut = { ...this.carriedOut, [key]: counter };
   }
 
-  /** Ends and begins monitors as maintenance asks, and carries out each clean-up of this node once. */
+  /** Pauses or resumes monitors for maintenance, and executes each cleanup for this node once. */
   carryOut(self: NodeName, config: ClusterConfig, executor: Executor): void {
     if (this.unmanaged.update(config, this.settings, self)) {
       executor.pauseMonitors(this.unmanaged.unwatched);
@@ -89,7 +97,10 @@ export class RuntimeSettings {
   }
 }
 
-/** Resources that are neither started nor stopped now: unmanaged, or in maintenance (Pacemaker's words). */
+/**
+ * The resources that hb currently neither starts nor stops, because they are unmanaged or in
+ * maintenance.
+ */
 class Unmanaged {
   #config: ClusterConfig | null = null;
   #settings: Settings | null = null;
@@ -98,7 +109,7 @@ class Unmanaged {
   #unmanaged: ReadonlySet<ResourceId> = new Set();
   #inMaintenance: ReadonlySet<ResourceId> = new Set();
 
-  /** @returns whether anything may have changed. */
+  /** Recomputes the sets. Returns true if they may have changed. */
   update(config: ClusterConfig, settings: Settings, self: NodeName): boolean {
     if (config === this.#config && settings === this.#settings) return false;
     this.#config = config;
@@ -120,15 +131,18 @@ class Unmanaged {
     return this.#isClusterInMaintenance;
   }
 
-  /** No node starts or stops the resource. */
+  /** True if no node may start or stop the resource. */
   readonly onAllNodes = (id: ResourceId): boolean =>
     this.#isClusterInMaintenance || this.#inMaintenance.has(baseOf(id)) ||
     this.#unmanaged.has(baseOf(id));
 
-  /** This node neither starts nor stops the resource. Others may take it over if the node dies. */
+  /**
+   * True if this node may not start or stop the resource. Other nodes may still take it over if
+   * this node dies.
+   */
   readonly here = (id: ResourceId): boolean => this.#isNodeInMaintenance || this.onAllNodes(id);
 
-  /** Resources without monitors; the function keeps the answers of this moment. */
+  /** A predicate for the resources whose monitors are paused. Later updates do not affect it. */
   get unwatched(): (id: ResourceId) => boolean {
     const all = this.#isNodeInMaintenance || this.#isClusterInMaintenance;
     const some = this.#inMaintenance;

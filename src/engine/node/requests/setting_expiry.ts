@@ -1,12 +1,14 @@
 /**
- * The end of what operators want for a while: `hb standby n2 --for 30m`.
+ * Expires the runtime settings that have a time limit, as in `hb standby n2 --for 30m`.
  *
- * A node reads its wall clock once for each such wish: when it learns of it. From then on its boot clock
- * counts, so a wall clock that jumps changes nothing, and nothing lasts longer than it was asked for since
- * this node has known of it. The node that took the command takes the wish back, so that one clock decides
- * from the beginning to the end, however the others' clocks stand. Where that node is no member, the
- * coordinator does it. It also does it once it has itself known of the wish for the whole time: the other
- * node may have an older hb again.
+ * A node reads its wall clock once per setting, when it learns of it, and then counts on its boot
+ * clock. A jump of the wall clock therefore has no effect, and the remaining time never exceeds the
+ * requested duration.
+ *
+ * The node that accepted the command expires the setting, so that one clock measures the whole
+ * duration. The DC does so if that node is not a member. It also does so once it has known the
+ * setting for the whole duration, because that node may have been downgraded to an hb without
+ * expiry.
  */
 import type { Leadership } from "../../coordinator/mod.ts";
 import {
@@ -26,7 +28,7 @@ import type { RuntimeSettings } from "./runtime_settings.ts";
 
 interface Lifetime extends TimedOverride {
   readonly end: Instant;
-  /** Then it has surely lasted for as long as it was to. */
+  /** The time by which the whole duration has certainly passed, whatever the wall clocks show. */
   readonly latest: Instant;
 }
 
@@ -41,13 +43,16 @@ export class SettingExpiry {
     private readonly wall: Pick<WallClock, "at">,
   ) {}
 
-  /** The settings without what is over, as far as this node takes it back. */
+  /** Returns the settings after undoing the expired ones that this node is responsible for. */
   end(now: Instant): Settings {
     return this.#read(now).filter((one) => this.#endOf(one) <= now)
       .reduce((all, { key }) => expireOverride(all, key, this.self, 0), this.wishes.settings);
   }
 
-  /** What was over before it fell to this node ends with the next step, whatever that is for. */
+  /**
+   * The next expiry. A setting that expired before this node became responsible for it ends in the
+   * next step, without a timer.
+   */
   deadline(now: Instant): Instant {
     return earliest(...this.#read(now).map((one) => this.#endOf(one)).filter((end) => end > now));
   }
@@ -64,7 +69,7 @@ export class SettingExpiry {
     return end === undefined ? null : Math.max(0, since(now, end));
   }
 
-  /** When this node takes it back; never: another one does. */
+  /** When this node expires the setting, or `NEVER` if another node is responsible. */
   #endOf({ by, end, latest }: Lifetime): Instant {
     if (by === this.self) return end;
     if (this.leadership.coordinating === null) return NEVER;

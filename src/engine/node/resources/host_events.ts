@@ -1,4 +1,7 @@
-/** What hb sees at once on its own host, between two monitors: a reason to look, or to forget a failure. */
+/**
+ * Changes that hb detects on its host between two monitors. They trigger an immediate monitor or
+ * clear a failure.
+ */
 import type { Executor } from "../../executor/mod.ts";
 import type { Instant } from "../../../model/mod.ts";
 import type { Input } from "../input.ts";

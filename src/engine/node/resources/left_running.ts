@@ -3,7 +3,10 @@ import { baseOf, type Executor, stopOrder, type StopStep } from "../../executor/
 import { getOrInsertComputed } from "../../../base/mod.ts";
 import type { ClusterConfig, ResourceId } from "../../../model/mod.ts";
 
-/** The active resources that are unmanaged or whose stop has failed, and those that they need. */
+/**
+ * Returns the active resources that are unmanaged or whose stop has failed, together with their
+ * dependencies.
+ */
 export function leftRunning(
   config: ClusterConfig,
   executor: Executor,

@@ -1,9 +1,9 @@
 /**
  * Stops the resources that a previous daemon left running, without joining the cluster.
  *
- * The peers see a silent node, so this follows the rules for a loss of quorum: the same stop order, and
- * the same exceptions for maintenance mode and unmanaged resources. The saved state may miss the latest
- * start, so every configured resource gets a stop.
+ * The peers see an unreachable node, so this follows the rules for a loss of quorum: the same stop
+ * order, and the same exceptions for maintenance mode and unmanaged resources. The saved state may
+ * miss the latest start, so every configured resource gets a stop.
  */
 import {
   type Agents,
@@ -59,7 +59,10 @@ export class LocalStop {
       !saved?.unacknowledged?.includes(id);
   }
 
-  /** The meta-data contains the stop timeouts. Only virtual IPs stop before it arrives. */
+  /**
+   * Supplies the agents' meta-data, which contains the stop timeouts. Only virtual IPs stop before
+   * it arrives.
+   */
   takeAgents(agents: Agents, now: Instant): void {
     this.#executor.configure(executorRules(this.config, agents, this.self), now);
     this.#hasMetadata = true;
@@ -81,7 +84,10 @@ export class LocalStop {
     return this.#executor.stuck();
   }
 
-  /** For the next daemon. A precautionary stop adds no fail count: that daemon probes the resource. */
+  /**
+   * The state to save for the next daemon. A precautionary stop adds no fail count, because that
+   * daemon probes the resource.
+   */
   saved(): SavedResources {
     const entries = Object.entries(this.#executor.saved());
     return Object.fromEntries(entries.filter(([id]) => Object.hasOwn(this.#before, id)));

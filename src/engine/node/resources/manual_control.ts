@@ -32,7 +32,9 @@ import { instancesIn } from "../../scheduler/mod.ts";
 import { currentExemptionOf, isInMaintenance } from "../../settings/mod.ts";
 import type { RuntimeSettings } from "../requests/runtime_settings.ts";
 
-/** No node starts the resource, so no probe is needed until this tag ends. */
+/**
+ * The tag of an unmanaged resource. No node starts it, so no probe is needed while it has this tag.
+ */
 const UNMANAGED = "*";
 
 type Resources = NodeReport["resources"];
@@ -125,7 +127,7 @@ export class ManualControl {
     return tag !== undefined && ![tag, UNMANAGED].includes(this.#tagOf(node, id) ?? "");
   }
 
-  /** Undefined: only hb may start the resource on the node. */
+  /** The resource's current tag on the node. Undefined if only hb may start it there. */
   #tagOf(node: NodeName, id: ResourceId): string | undefined {
     if (this.wishes.unmanaged.onAllNodes(id)) return UNMANAGED;
     const active = [...this.#inMaintenance]

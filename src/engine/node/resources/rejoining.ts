@@ -1,6 +1,6 @@
 /**
- * Keeps resources off a node that has returned, while the disks of other nodes still say that it
- * ended. After a power loss, that testimony could spare the running node from fencing.
+ * Keeps resources off a node that has returned, while other nodes' disks still record it as shut
+ * down or fenced. After a power loss, that testimony could spare the running node from fencing.
  */
 import { type ClusterConfig, fencesNodes, type NodeName } from "../../../model/mod.ts";
 import { canVouch, type EntriesParts } from "../node_entries.ts";
@@ -17,7 +17,7 @@ export class Rejoining {
   }
 
   /**
-   * @param generation this node's.
+   * @param generation this node's generation.
    * @param unsavedReturns the nodes that have returned since this node saved their endings.
    */
   settle(config: ClusterConfig, generation: number, unsavedReturns: readonly NodeName[]): void {

@@ -17,7 +17,10 @@ import {
 } from "../../../model/mod.ts";
 import type { RuntimeSettings } from "../requests/runtime_settings.ts";
 
-/** Every report repeats the strays. Further ones appear when these are fixed. */
+/**
+ * The maximum number of strays in a report, because every report repeats them. Further ones appear
+ * when these are fixed.
+ */
 const MAX_REPORTED = 16;
 
 export class Strays {

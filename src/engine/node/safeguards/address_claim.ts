@@ -3,7 +3,7 @@ import type { Instant, ResourceId } from "../../../model/mod.ts";
 import type { NodeParts } from "../node_parts.ts";
 import { hasStalled } from "./own_pause.ts";
 
-/** Changes nothing, and needs no step before it. `expected` is the engine's deadline. */
+/** A read-only query that is safe between steps. `expected` is the engine's deadline. */
 export function mayClaimAddress(
   parts: NodeParts,
   id: ResourceId,

@@ -43,7 +43,10 @@ export class AddressHold {
 
   constructor(private readonly membership: Membership, private readonly entries: NodeEntries) {}
 
-  /** Null until initdead has passed, because a healthy peer also answers before it is seen. */
+  /**
+   * The active hold. Null until initdead has passed, because a healthy peer also answers pings
+   * before its first heartbeat.
+   */
   get current(): Hold | null {
     return this.#hold;
   }
@@ -68,7 +71,10 @@ export class AddressHold {
     return [...this.#setHold(address === undefined ? null : { node, address }), ...pings];
   }
 
-  /** The peer for which only the assumption would be stop evidence, if there is a virtual IP. */
+  /**
+   * The unseen peer whose only stop evidence would be `assumed`. Undefined if there is none, or no
+   * virtual IP to ping.
+   */
   #unseenPeer(config: ClusterConfig, now: Instant): NodeName | undefined {
     if (!isPair(config) || !isQuorumBound(config) || fencesNodes(config.fencing)) return undefined;
     return this.membership.names.find((node) =>

@@ -1,12 +1,13 @@
 /**
- * When this node asks for the arbiter's vote: as soon as the nodes' own votes may not suffice for long.
+ * Decides when this node requests the arbiter's vote: as soon as the nodes' own votes may be about
+ * to fall short.
  *
- * While all is well no node has the vote. So it is free for the first that needs it, and no node dies with
- * it and makes the others wait for the end of a lease.
+ * In a healthy cluster no node has the vote. It is then free for the first node that needs it, and
+ * no node can die with it and make the others wait for its lease to expire.
  *
- * A node that has the vote lends it to the nodes that it hears. Example: three nodes and an arbiter make
- * four votes; when one node fails, each of the other two needs three. A vote that is lent is not given
- * back before the others have stopped counting on it.
+ * The node that has the vote lends it to its connected peers. For example, three nodes and an
+ * arbiter have four votes, so after one node fails, each survivor needs three. A lent vote is not
+ * released until the peers have stopped counting it.
  */
 import type { Leadership } from "../../coordinator/mod.ts";
 import { LENT_PART, type Membership, votesOf } from "../../membership/mod.ts";
@@ -20,22 +21,25 @@ import {
   since,
 } from "../../../model/mod.ts";
 
-/** The vote is asked for while this part of the lease is left, so that it comes before it is needed. */
+/**
+ * The vote is requested when this fraction of the lease remains, so that it arrives before it is
+ * needed.
+ */
 const MARGIN_PART = 1 / 3;
 
 export interface ArbiterNeedView {
   readonly config: ClusterConfig;
-  /** This node has left, and needs no vote any more. */
+  /** True if this node has shut down and no longer needs the vote. */
   readonly leaves: boolean;
-  /** Whether anything runs here. */
+  /** Returns true if this node runs any resource. */
   readonly runs: () => boolean;
 }
 
 export class ArbiterNeed {
   #wanted = false;
-  /** Since when the nodes' own votes have sufficed; null: they do not. */
+  /** Since when the nodes' own votes have formed a majority, or null if they do not. */
   #enoughSince: Instant | null = null;
-  /** When the vote was last lent to others; null: never. */
+  /** When the vote was last lent, or null if it never was. */
   #lentAt: Instant | null = null;
   #lookAt: Instant = NEVER;
 
@@ -54,13 +58,19 @@ export class ArbiterNeed {
     return this.membership.names.length > 1;
   }
 
-  /** Until when a vote from before this daemon's start may count, even without a lease file. */
+  /**
+   * Until when a vote from before this daemon's start may still be counted, even without a lease
+   * file.
+   */
   inheritedUntil(now: Instant): Instant | null {
     const { lease, leaseLeft: { arbiter } } = this.membership;
     return this.#mayLend ? Math.max(arbiter ?? now, later(now, lease)) as Instant : arbiter;
   }
 
-  /** Whether this node wants the vote now. It is given back once it was not needed for deadtime. */
+  /**
+   * Returns true if this node wants the vote. It releases the vote after not needing it for
+   * deadtime.
+   */
   settle(view: ArbiterNeedView, now: Instant): boolean {
     const { config } = view;
     this.#lookAt = config.arbiter === null ? NEVER : later(now, this.#margin / 2);
@@ -75,9 +85,9 @@ export class ArbiterNeed {
   }
 
   /**
-   * For how long other nodes may count on the vote too; null: they may not, or none of them needs it.
+   * Returns how long peers may count the vote too, or null if they may not or do not need it.
    *
-   * @param until when this node's own lease of the vote ends; null: it has none.
+   * @param until when this node's own lease on the vote expires, or null if it has none.
    */
   lend(until: Instant | null, config: ClusterConfig, now: Instant): Millis | null {
     if (until === null || until <= now || !this.#wanted || this.#enoughSince !== null) return null;
@@ -86,12 +96,12 @@ export class ArbiterNeed {
     return since(now, until) * LENT_PART;
   }
 
-  /** Another node may still count on the vote. */
+  /** True if a peer may still be counting the lent vote. */
   #isLent({ deadtime }: ClusterConfig, now: Instant): boolean {
     return this.#lentAt !== null && since(this.#lentAt, now) < deadtime;
   }
 
-  /** This node and another one that it hears are no majority together. */
+  /** True if some connected peer and this node do not form a majority by themselves. */
   #isNeededByOthers(config: ClusterConfig): boolean {
     const own = config.nodes.find(({ name }) => !this.membership.names.includes(name));
     return config.nodes.some(({ name, votes }) =>
@@ -100,12 +110,15 @@ export class ArbiterNeed {
     );
   }
 
-  /** When time alone may change the result of `settle`. */
+  /** When `settle` must run again, even without an input. */
   get deadline(): Instant {
     return this.#lookAt;
   }
 
-  /** Whether a majority counts on this node for a while yet without the arbiter. */
+  /**
+   * True if the peers' leases give this node a majority without the arbiter, with the margin to
+   * spare.
+   */
   #areEnough(config: ClusterConfig, now: Instant): boolean {
     const sure = config.nodes.filter(({ name }) =>
       !this.membership.names.includes(name) || this.#countsOnThis(name, now)
@@ -113,26 +126,33 @@ export class ArbiterNeed {
     return sure.reduce((sum, { votes }) => sum + votes, 0) * 2 > votesOf(config);
   }
 
-  /** The peer surely counts on this node for a while yet, and has not left. */
+  /** True if the peer is not off and its lease to this node lasts beyond the margin. */
   #countsOnThis(name: NodeName, now: Instant): boolean {
     return !this.membership.off(name) &&
       this.membership.holdsLease(name, later(now, this.#margin));
   }
 
-  /** Others may need the vote if this node is too few with it, too. */
+  /**
+   * True if the vote would give this node quorum, or if it has quorum. Otherwise another partition
+   * may need the vote.
+   */
   #isOfUse(now: Instant): boolean {
     return this.leadership.lacksVote || this.membership.hasQuorumLease(now);
   }
 
-  /** The coordinator asks for all its members: several would only take the vote from each other. */
+  /**
+   * True if the DC requests the vote for this node. If members requested it too, they would only
+   * compete for it.
+   */
   #isOthersToAsk(now: Instant): boolean {
     const { coordinator, coordinating } = this.leadership;
     return coordinating === null && coordinator !== null && this.#countsOnThis(coordinator, now);
   }
 
   /**
-   * A node that runs resources may ask at once, so that they go on. A node that runs none may ask once a
-   * peer is gone whose resources it would take over, or has given them up.
+   * A node that runs resources may request the vote immediately, to keep them running. Any other
+   * node must wait until a peer is off or has lost its lease, so that there is something to take
+   * over.
    */
   #mayAsk({ runs }: ArbiterNeedView, now: Instant): boolean {
     if (runs()) return true;
@@ -141,7 +161,7 @@ export class ArbiterNeed {
       membership.names.some((name) => membership.off(name) || this.#isDeafAndAlone(name, now));
   }
 
-  /** The peer is heard, has not heard this node for a lease, and follows nobody. */
+  /** True if the peer sends heartbeats, but has echoed none for a lease and follows no DC. */
   #isDeafAndAlone(name: NodeName, now: Instant): boolean {
     const peer = this.membership.peer(name);
     return peer.kind === "alive" && !peer.hearsUs && peer.keepalive?.coordinator === null &&

@@ -32,9 +32,12 @@ import {
 import { leftRunning } from "../resources/left_running.ts";
 import type { RuntimeSettings } from "../requests/runtime_settings.ts";
 
-/** The saved facts about the previous run of the daemon. */
+/** The saved state of the previous generation that affects the exemption. */
 export interface PreviousRun {
-  /** Null: no state was saved, or a version without exemptions saved it. */
+  /**
+   * The exempt resources that were not acknowledged. Null if no state was saved, or if a version
+   * without exemptions saved it.
+   */
   readonly unacknowledged: readonly ResourceId[] | null;
   readonly shutDownCleanly: boolean;
 }
@@ -63,7 +66,7 @@ export class LeaseExemption {
   /** Whether the resource may keep running here without a lease. */
   readonly covers = (id: ResourceId): boolean => this.#granted.has(id);
 
-  /** Follows maintenance mode, unmanaged resources and failed stops while the daemon runs. */
+  /** Updates the exemption from maintenance mode, unmanaged resources and failed stops. */
   update(config: ClusterConfig, hasLease: boolean): void {
     const { executor, wishes: { unmanaged } } = this;
     if (this.#previous !== null) this.#restore(this.#previous);

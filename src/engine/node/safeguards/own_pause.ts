@@ -1,6 +1,6 @@
 /**
- * Pauses of this node's own process. A process that does not run does not listen either, and the others
- * may have taken the node for dead.
+ * Detects pauses of this daemon's process. A paused node neither sends nor receives, so its peers
+ * may have declared it dead. See docs/safety.md, "Pauses and daemon failures".
  */
 import { LEASE_PART } from "../../membership/mod.ts";
 import {
@@ -12,19 +12,19 @@ import {
 } from "../../../model/mod.ts";
 import type { NodeParts } from "../node_parts.ts";
 
-/** The parts that forget what they knew of the others. */
+/** The components whose knowledge of the peers is reset after a long pause. */
 type Forgetful = Pick<NodeParts, "entries" | "membership" | "safeguards" | "reports" | "lifecycle">;
 
 interface Woken extends Forgetful {
-  /** When the node was to be woken at the latest. */
+  /** The engine's deadline, by which it should have been woken. */
   readonly expected: Instant;
   readonly lastKeepaliveAt: Instant;
   readonly config: ClusterConfig;
 }
 
 /**
- * After a pause the others' silence is no proof against them. Where the pause was so long that they may
- * have given this node up, it releases all resources and starts over.
+ * Handles a late wake. The pause does not count against the peers' deadtime. If it was long enough
+ * for the peers to take over, this node stops its resources and rejoins.
  */
 export function noticePause(node: Woken, now: Instant): readonly Event[] {
   const { membership, safeguards } = node;
@@ -45,7 +45,7 @@ export const hasStalled = (node: Woken, now: Instant): boolean =>
 const isLate = ({ expected, config }: Woken, now: Instant): boolean =>
   since(expected, now) > config.keepalive / 2;
 
-/** Releases all resources, and goes on as after a start: nothing is known of the others. */
+/** Stops the resources, discards all knowledge of the peers, and rejoins as after a start. */
 export function startOver(
   why: string,
   { entries, membership, safeguards, reports, lifecycle }: Forgetful,
@@ -57,11 +57,11 @@ export function startOver(
   return lifecycle.startOver(why, now);
 }
 
-/** For how long this node has said nothing; null: not long enough for others to give it up. */
+/** The time since this node's last heartbeat if its peers may have taken over, otherwise null. */
 function silentFor({ membership, config, lastKeepaliveAt }: Woken, now: Instant): Millis | null {
   const { names, lease, isAlone } = membership;
   const silent = since(lastKeepaliveAt, now);
-  // A node that starts takes this one for dead after initdead.
+  // A peer that boots declares this node dead after initdead.
   const longest = isAlone ? config.initdead * LEASE_PART : lease;
   return names.length > 0 && silent > longest ? silent : null;
 }

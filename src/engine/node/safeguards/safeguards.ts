@@ -1,6 +1,6 @@
 /**
- * The safeguards beside keepalives: fence devices, the arbiter's vote, ping nodes, the watchdog. Each has
- * a class of its own; this one hands them their inputs and collects their effects.
+ * Routes inputs to the safeguards and collects their effects: fence devices, the arbiter's vote,
+ * ping nodes and the watchdog. Each has its own class.
  */
 import { ArbiterLease, type ArbiterView } from "../../arbiter/mod.ts";
 import {
@@ -51,7 +51,7 @@ export type SafeguardInput = Extract<
 >;
 
 export interface SafeguardsView extends ArbiterNeedView {
-  /** A resource should have been stopped here by now, and has not been. */
+  /** True if a resource should have stopped on this node by now, but has not. */
   readonly overdue: boolean;
 }
 
@@ -70,7 +70,7 @@ export class Safeguards {
   readonly #watchdog: WatchdogFeeding;
   readonly #arbiterNeed: ArbiterNeed;
   #arbiter: ArbiterLease | null = null;
-  /** The executor's attempts, when they were last looked at. */
+  /** The fence executor's attempts as of the last step. */
   #seen: readonly FenceAttempt[];
   #sbd: readonly SbdReport[] = [];
   #events: Event[] = [];
@@ -148,12 +148,12 @@ export class Safeguards {
     for (const { device, problem } of reports) this.#emit({ kind: "sbd", device, problem });
   }
 
-  /** The state of a node's sbd daemon, by its last report. */
+  /** The state of a node's sbd daemon, from its last report. */
   sbdOf(node: NodeName): readonly SbdReport[] {
     return node === this.parts.self ? this.#sbd : this.parts.reports.lastOf(node)?.sbd ?? [];
   }
 
-  /** A coordinator's orders, be it another node or this one. */
+  /** Executes fence orders from the DC, which may be this node. */
   order(orders: readonly FenceOrder[], epoch: Epoch, wall: WallTime, now: Instant): void {
     for (const order of orders) {
       this.#fenceExecutor.order(order, { epoch, serial: order.serial }, wall, now);
@@ -168,18 +168,18 @@ export class Safeguards {
     this.#fenceExecutor.unfence(obstacle, now);
   }
 
-  /** This node was paused for `length` and could not listen. */
+  /** Excludes a pause of this process from the ping timeouts. */
   discountPause(length: Millis, now: Instant): void {
     this.#pings.discountPause(length, now);
   }
 
-  /** After a long pause, the arbiter's vote may be lost. */
+  /** Gives up the arbiter's vote, which may have been lost during a long pause. */
   startOver(now: Instant): void {
     this.#emit(...this.#arbiter?.startOver(now) ?? []);
     this.parts.membership.setArbiter(null);
   }
 
-  /** Notices the changes that time alone has made, before anything is decided by them. */
+  /** Processes the timeouts. Must run before any decision that depends on them. */
   tick(now: Instant): void {
     this.#fenceExecutor.tick(now);
     this.#emit(...this.#pings.tick(now), ...this.#arbiter?.tick(now) ?? []);
@@ -196,12 +196,15 @@ export class Safeguards {
     this.parts.membership.setArbiter(until);
   }
 
-  /** For how long others may count on the arbiter's vote, which this node has; null: they may not. */
+  /** How long peers may count the arbiter's vote that this node has, or null if they may not. */
   lend(config: ClusterConfig, now: Instant): Millis | null {
     return this.#arbiterNeed.lend(this.#arbiter?.until ?? null, config, now);
   }
 
-  /** Once it is decided which coordinator this node follows. */
+  /**
+   * Must run after the election, because the arbiter and the watchdog depend on quorum and on the
+   * DC.
+   */
   settle({ config, leaves, overdue, runs }: SafeguardsView, now: Instant): void {
     const { leadership } = this.parts;
     this.#noteOwnProofs(config, now);
@@ -213,7 +216,10 @@ export class Safeguards {
     this.#watchdog.settle({ config, overdue, quorum, hadQuorum }, now);
   }
 
-  /** Notes what this node's own calls prove: the coordinator that ordered them may be gone by now. */
+  /**
+   * Records the fencings that this node has executed, because the DC that ordered them may be gone
+   * by now.
+   */
   #noteOwnProofs({ fencing }: ClusterConfig, now: Instant): void {
     const { attempts } = this.#fenceExecutor.report;
     if (attempts === this.#seen) return;
@@ -238,7 +244,7 @@ export class Safeguards {
     this.#reach.tick(now);
   }
 
-  /** Takes the proofs of the coordinator's fencing. */
+  /** Records confirmed fencings in the node entries. */
   note(over: readonly EndedLife[], now: Instant): void {
     for (const { node, generation, mayBeRunning } of over) {
       this.parts.entries.noteFenced(node, generation, mayBeRunning ? "fenced" : "off", now);
@@ -246,8 +252,9 @@ export class Safeguards {
   }
 
   /**
-   * How long after its lease a node that has not released all is reset by its watchdog, which it feeds no
-   * more. Null: the watchdog was not armed when last heard of, or the node may go on without a lease.
+   * The longest time from the expiry of a node's lease until its watchdog resets it, if it has not
+   * stopped its resources. Null if its last report showed no armed watchdog, or if it may run
+   * without a lease.
    */
   watchdogOf(node: NodeName, config: ClusterConfig): Millis | null {
     const watchdog = this.parts.reports.lastOf(node)?.watchdog;
@@ -294,6 +301,6 @@ export class Safeguards {
   }
 }
 
-/** Receivers refuse longer texts. */
+/** Truncates the problem, because receivers reject longer texts. */
 const clipped = (report: WatchdogReport): WatchdogReport =>
   report.problem === null ? report : { ...report, problem: clip(report.problem, MAX_REASON) };

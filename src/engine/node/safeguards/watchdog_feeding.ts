@@ -1,6 +1,6 @@
 /**
- * When this host's watchdog is fed: while the engine runs. It is not fed once this node should have released
- * all resources and has not. Then the others may take over, and the watchdog resets this host before.
+ * Feeds this host's watchdog while the engine runs. Feeding stops once a local stop is overdue, so
+ * that the watchdog resets the host before its peers take over.
  */
 import {
   type ClusterConfig,
@@ -14,17 +14,19 @@ import type { Effect } from "../effect.ts";
 
 export interface WatchdogFeedingView {
   readonly config: ClusterConfig;
-  /** A resource should have been stopped here by now, and has not been. */
+  /** True if a resource should have stopped on this node by now, but has not. */
   readonly overdue: boolean;
   readonly quorum: boolean;
   readonly hadQuorum: boolean;
 }
 
-/** Times within one timeout, so that one or two late steps do no harm. */
+/** Feedings per timeout, so that one or two late steps do no harm. */
 const FEEDINGS = 4;
 
 export class WatchdogFeeding {
-  /** The device's last known state; null: no watchdog is configured, or it is not known yet. */
+  /**
+   * The device's last known state. Null if no watchdog is configured or its state is not known yet.
+   */
   report: WatchdogReport | null = null;
   #nextAt: Instant;
   #interval: Millis | null = null;

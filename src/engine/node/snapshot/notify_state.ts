@@ -1,4 +1,4 @@
-/** Derives keepalived's states for `[[notify]]` scripts from the local node's view. */
+/** Derives keepalived's states for `[[notify]]` scripts from this node's snapshot. */
 import {
   carrierAttribute,
   INFINITY,
