@@ -1,4 +1,4 @@
-/** Which resource agent a resource names, e.g. `ocf:heartbeat:IPaddr2`. */
+/** A reference to a resource agent, such as `ocf:heartbeat:IPaddr2`. */
 import * as v from "valibot";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import type { Read } from "../schema.ts";
@@ -20,27 +20,30 @@ export const runsInProcess = (agent: AgentRef): agent is Extract<AgentRef, { cla
 export const isVirtualIp = (agent: AgentRef): boolean =>
   runsInProcess(agent) && agent.type === "vip";
 
-/** Whether hb contains the agent, so that nothing has to be installed for it. */
+/** True if the agent is built into hb and needs no installation. */
 export const isBuiltIn = (agent: AgentRef): boolean =>
   runsInProcess(agent) ||
   (agent.class === "ocf" && agent.provider === "hb" && agent.type === "check");
 
-/** Whether it brings up an address, and nothing else. */
+/** True if the agent only manages an IP address. */
 export const isAddress = (agent: AgentRef): boolean =>
   isVirtualIp(agent) || /^(IPaddr2?|IPv6addr)$/.test(agent.type);
 
 /** Source: systemd.unit(5). */
 const UNIT_TYPE = /\.(service|socket|device|mount|automount|swap|target|path|timer|slice|scope)$/;
 
-/** The full name of a systemd unit. As in systemctl, a name without a unit type is a service. */
+/**
+ * Returns the full name of a systemd unit. As in systemctl, a name without a unit type is a
+ * service.
+ */
 export const wholeUnit = (name: string): string => UNIT_TYPE.test(name) ? name : `${name}.service`;
 
 const AGENT_CLASSES = ["hb", "ocf", "lsb", "systemd", "heartbeat"] as const;
 
-/** Names of files, never paths: `..` or `/` would run an agent from another directory. */
+/** A file name, never a path, because `..` or `/` would run an agent from another directory. */
 const FILE_NAME = /^[A-Za-z0-9_][A-Za-z0-9_.@:\\-]*$/;
 
-/** Reads `class:…`. The problem is a sentence on what is allowed. */
+/** Parses `class:…`. An error message describes the valid syntax. */
 export function parseAgentRef(text: string): Result<AgentRef, string> {
   const [agentClass, ...rest] = text.split(":");
   switch (agentClass as (typeof AGENT_CLASSES)[number]) {

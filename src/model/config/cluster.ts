@@ -1,4 +1,4 @@
-/** The contents of cluster.toml, read and without problems. The file is the same on every node. */
+/** The parsed and validated contents of cluster.toml. The file is the same on every node. */
 import type { NotifyScript } from "./notify.ts";
 import type {
   ColocationConstraint,
@@ -18,30 +18,35 @@ import type { WatchdogConfig } from "./watchdog.ts";
 
 export interface ClusterConfig {
   readonly name: string;
-  /** ha.cf `keepalive`: how often a node sends a keepalive. */
+  /** The interval between heartbeats (ha.cf: `keepalive`). */
   readonly keepalive: Millis;
-  /** ha.cf `warntime`: silence after which a peer is called late. */
+  /** The time without heartbeats after which a peer is reported late (ha.cf: `warntime`). */
   readonly warntime: Millis;
-  /** ha.cf `deadtime`: silence after which a peer is taken for dead. */
+  /** The time without heartbeats after which a peer is declared dead (ha.cf: `deadtime`). */
   readonly deadtime: Millis;
-  /** ha.cf `initdead`: the same for a peer that has not been heard since this node started. */
+  /**
+   * The deadtime for a peer that has sent no heartbeat since this node started (ha.cf: `initdead`).
+   */
   readonly initdead: Millis;
   readonly udpport: number;
-  /** True: a unit goes back to its preferred node when that returns. False: it stays. */
+  /** If true, a unit moves back to its preferred node when that node returns. */
   readonly autoFailback: boolean;
-  /** How long the nodes must be stable before a failback. Null: it is immediate. */
+  /** How long the nodes must be stable before a failback. Null for an immediate failback. */
   readonly failbackDelay: Millis | null;
   /** If true, a resource that no node can run because of earlier failures is retried with back-off. */
   readonly retryFailed: boolean;
-  /** The file with the shared keys. */
+  /** The path of the file with the shared cluster keys. */
   readonly keysFile: string;
-  /** Whether messages are encrypted, beside being signed. */
+  /** If true, messages are encrypted as well as signed. */
   readonly encrypt: boolean;
   readonly noQuorum: NoQuorumPolicy;
-  /** True: there is no quorum before all nodes have been there at once (votequorum: wait_for_all). */
+  /**
+   * If true, there is no quorum until all nodes have been online together (votequorum:
+   * wait_for_all).
+   */
   readonly waitForAll: boolean;
   readonly options: ClusterOptionsConfig;
-  /** In the file's order, which breaks ties. At least one. */
+  /** At least one node, in the file's order, which breaks ties. */
   readonly nodes: readonly NodeConfig[];
   readonly links: readonly LinkConfig[];
   readonly groups: readonly GroupConfig[];
@@ -53,8 +58,8 @@ export interface ClusterConfig {
   readonly orders: readonly OrderConstraint[];
   readonly orderSets: readonly OrderSets[];
   /**
-   * The meta attributes of [defaults]. migrationThreshold, failureTimeout and stickiness are not here: each
-   * resource has its own, with the defaults already in it.
+   * The meta attributes of [defaults], except migrationThreshold, failureTimeout and stickiness.
+   * The parser has already applied those to each resource.
    */
   readonly defaults: ResourceMeta;
   readonly fencing: FencingConfig;
@@ -64,7 +69,7 @@ export interface ClusterConfig {
   readonly alerts: readonly AlertConfig[];
   readonly notifyScripts: readonly NotifyScript[];
   readonly runs: readonly RunConfig[];
-  /** The Heartbeat 3 cluster whose protocol the nodes speak; null: they speak hb's own. */
+  /** Set if the nodes use the Heartbeat 3 protocol. Null if they use hb's own. */
   readonly heartbeat: HeartbeatConfig | null;
   readonly log: LogConfig;
   readonly status: StatusConfig;
@@ -72,29 +77,35 @@ export interface ClusterConfig {
 
 export const ALERT_KINDS = ["node", "fencing", "resource"] as const;
 
-/** Who is told of events. Exactly one of command, webhook and mail is not null. */
+/** A destination for event alerts. Exactly one of `command`, `webhook` and `mail` is set. */
 export interface AlertConfig {
   readonly name: string;
-  /** A program; Pacemaker: alert agent. */
+  /** The program to run (Pacemaker: alert agent). */
   readonly command: string | null;
-  /** An address that gets a POST. It is a secret, as chat systems have no other password. */
+  /**
+   * The URL that receives a POST. It is a secret, because chat systems use the URL as the
+   * credential.
+   */
   readonly webhook: string | null;
-  /** Further header fields for the webhook. Their values are secrets. */
+  /** Extra HTTP headers for the webhook. Their values are secrets. */
   readonly headers: Readonly<Record<string, string>>;
-  /** Addresses that get a mail from this host's sendmail. */
+  /** Email addresses, reached through this host's sendmail. */
   readonly mail: readonly string[] | null;
-  /** The program is called once for each; for none once. */
+  /** The program runs once per recipient, or once if there are none. */
   readonly recipients: readonly string[];
-  /** The kinds of events. */
+  /** The kinds of events that trigger the alert. */
   readonly on: readonly (typeof ALERT_KINDS)[number][];
-  /** For one run of the program, or one answer. */
+  /** The timeout for one run of the program or one webhook request. */
   readonly timeout: Millis;
 }
 
-/** Where every mail system of Linux has its own. Source: Linux Standard Base 5, sendmail. */
+/** The standard path of sendmail. Source: Linux Standard Base 5, sendmail. */
 export const SENDMAIL = "/usr/sbin/sendmail";
 
-/** A program that hb keeps running on each node, beside itself and whatever the cluster does (ha.cf: respawn). */
+/**
+ * A program that hb keeps running on every node, independently of the cluster's state (ha.cf:
+ * respawn).
+ */
 export interface RunConfig {
   readonly name: string;
   /** The program's path and its arguments. */
@@ -105,30 +116,30 @@ export interface RunConfig {
 /** The treatment of resources in a partition without quorum (Pacemaker: no-quorum-policy). */
 export type NoQuorumPolicy = "stop" | "freeze" | "ignore" | "demote" | "fence";
 
-/** Whether a node without a quorum must stop its resources and may give no orders. */
+/** True if a node without quorum must stop its resources and may give no orders. */
 export const isQuorumBound = ({ noQuorum }: Pick<ClusterConfig, "noQuorum">): boolean =>
   noQuorum === "stop" || noQuorum === "demote" || noQuorum === "fence";
 
 export interface NodeConfig {
   readonly name: NodeName;
   readonly votes: number;
-  /** The node votes and runs no resources. */
+  /** If true, the node votes but runs no resources. */
   readonly witness: boolean;
   /** Permanent attributes, for rules and node health. */
   readonly attributes: Readonly<Record<string, string>>;
-  /** The node's capacity of each kind that resources use: `cpu`, `memory`, … */
+  /** The node's capacities, such as `cpu` and `memory`. */
   readonly utilization: Readonly<Record<string, number>>;
 }
 
 export const isWitness = ({ nodes }: Pick<ClusterConfig, "nodes">, name: string): boolean =>
   nodes.some((node) => node.name === name && node.witness);
 
-/** Started in the order of `members`, stopped in reverse, always on one node together. */
+/** Resources that run on the same node, start in the order of `members`, and stop in reverse. */
 export interface GroupConfig {
   readonly name: UnitName;
   readonly prefer: readonly NodeName[];
   readonly members: readonly ResourceId[];
-  /** Only those that the file sets; the members inherit them. */
+  /** The meta attributes that cluster.toml sets on the group. Its members inherit them. */
   readonly meta: ResourceMeta;
 }
 
@@ -137,54 +148,66 @@ export interface CloneConfig {
   readonly name: UnitName;
   readonly of: ResourceId | UnitName;
   readonly prefer: readonly NodeName[];
-  /** Only those that the file sets; the cloned resource or group inherits them. */
+  /**
+   * The meta attributes that cluster.toml sets on the clone. The cloned resource or group inherits
+   * them.
+   */
   readonly meta: ResourceMeta;
 }
 
 export interface LogConfig {
-  /** Absent: standard error only. */
+  /** The log file. If absent, hb logs only to standard error. */
   readonly file?: string;
-  /** Syslog facility, e.g. `local0`; absent: no syslog. */
+  /** The syslog facility, such as `local0`. If absent, syslog is not used. */
   readonly facility?: string;
   readonly level: "debug" | "info" | "warning" | "error";
 }
 
 export interface StatusConfig {
-  /** Where the read-only HTTP endpoint listens; absent: `listen = "off"`. */
+  /** The address of the read-only HTTP endpoint. Absent if `listen = "off"`. */
   readonly listen?: { readonly hostname: string; readonly port: number };
-  /** Names in a request's `Host` that are answered, besides addresses and the nodes' names. */
+  /** Accepted values of the `Host` header, in addition to IP addresses and node names. */
   readonly hosts?: readonly string[];
-  /** Networks whose requests are answered besides this host's, e.g. `10.0.0.0/24`; absent: all. */
+  /**
+   * The networks that may connect in addition to this host, such as `10.0.0.0/24`. If absent, all
+   * may.
+   */
   readonly allow?: readonly string[];
-  /** PEM files: the certificate with those between it and its authority, and its key. Absent: no TLS. */
+  /** PEM files with the certificate chain and its private key. If absent, TLS is off. */
   readonly tls?: { readonly certificate: string; readonly key: string };
-  /** A file with the token that requests must have. Absent: whoever may connect may read. */
+  /**
+   * A file with the token that requests must present. If absent, any client that may connect may
+   * read.
+   */
   readonly tokenFile?: string;
 }
 
-/** Options of [cluster] for the whole cluster's behaviour, by the names of Pacemaker's properties. */
+/** Cluster-wide options from [cluster], named after Pacemaker's cluster properties. */
 export interface ClusterOptionsConfig {
-  /** False: a resource runs only where a location or `prefer` allows it (an opt-in cluster). */
+  /**
+   * If false, a resource runs only where a location constraint or `prefer` allows it (an opt-in
+   * cluster).
+   */
   readonly symmetric: boolean;
   readonly stopAllResources: boolean;
-  /** Nothing is started, stopped or monitored. */
+  /** If true, hb starts, stops and monitors nothing. */
   readonly maintenanceMode: boolean;
-  /** Whether a node that joins is probed for resources that run already. */
+  /** If true, a joining node is probed for resources that are already running. */
   readonly enableStartupProbes: boolean;
-  /** A failed start is not tried again on that node before a cleanup. */
+  /** If true, a failed start is not retried on that node before a cleanup. */
   readonly startFailureIsFatal: boolean;
   readonly nodeHealth: NodeHealthConfig;
   readonly placementStrategy: "default" | "utilization" | "minimal" | "balanced";
-  /** The most actions at a time in the cluster; 0: no limit but the nodes' own. */
+  /** The maximum number of concurrent actions in the cluster, or 0 for no cluster-wide limit. */
   readonly batchLimit: number;
-  /** The most actions at a time on one node; 0: twice its processors. */
+  /** The maximum number of concurrent actions on one node, or 0 for two per processor. */
   readonly nodeActionLimit: number;
 }
 
 /** The effect of node attributes named `#health…`, which hold a score or `red`, `yellow`, `green`. */
 export interface NodeHealthConfig {
   readonly strategy: "none" | "only-green" | "migrate-on-red" | "progressive" | "custom";
-  /** The score to which `progressive` adds. */
+  /** The base score of the `progressive` strategy. */
   readonly base: Score;
   readonly red: Score;
   readonly yellow: Score;
@@ -204,49 +227,51 @@ export const DEFAULT_OPTIONS: ClusterOptionsConfig = {
   nodeActionLimit: 0,
 };
 
-/** A store outside of the cluster that lends its vote to one partition at a time. */
+/** An external store that grants a tie-breaking vote to one partition at a time. */
 export interface ArbiterConfig {
   readonly kind: "etcd";
-  /** `http://host:2379`. Where one does not answer, the next is asked. */
+  /** URLs such as `http://host:2379`. If one does not respond, the next is tried. */
   readonly endpoints: readonly string[];
-  /** The key whose value is the node that has the vote; `KEY/turn` has the node that had it last. */
+  /** The key that names the node with the vote. `KEY/turn` names the node that had it last. */
   readonly key: string;
   /**
-   * The time that other nodes wait, after the store has ended a node's lease, before one takes the vote. The
-   * node counts on the vote for ¾ of this time, and the store ends a lease after half of it.
+   * How long other nodes wait to take the vote after the store has expired a node's lease. A node
+   * counts the vote for ¾ of this time, and the store expires the lease after half of it.
    */
   readonly ttl: Millis;
-  /** How long one answer may take. */
+  /** The timeout for one request. */
   readonly timeout: Millis;
   readonly username: string | null;
-  /** A file with the password alone. */
+  /** A file that contains only the password. */
   readonly passwordFile: string | null;
-  /** PEM files: the authority of the store's certificate, then this node's certificate and key. */
+  /** PEM files: the store's CA certificate, and this node's client certificate and key. */
   readonly caFile: string | null;
   readonly certFile: string | null;
   readonly keyFile: string | null;
 }
 
-/** Hosts outside of the cluster by which a node judges its own connection (ha.cf: ping, ping_group; ipfail). */
+/**
+ * External hosts that a node pings to test its own connectivity (ha.cf: ping, ping_group; ipfail).
+ */
 export interface PingConfig {
   readonly name: PingName;
-  /** IPv4 or IPv6. In a ping group one address that answers is enough. */
+  /** IPv4 or IPv6 addresses. A ping group is reachable if any of them replies. */
   readonly addresses: readonly string[];
-  /** How often each address is asked. */
+  /** The interval between pings to each address. */
   readonly interval: Millis;
-  /** Silence after which the ping node counts as not reached (ha.cf: deadping). */
+  /** The time without replies after which the ping node is unreachable (ha.cf: deadping). */
   readonly deadping: Millis;
 }
 
 /** A cluster of Heartbeat 3 nodes in haresources mode (ha.cf: `crm off`). */
 export interface HeartbeatConfig {
-  /** The path of Heartbeat's file authkeys. */
+  /** The path of Heartbeat's authkeys file. */
   readonly authkeys: string;
-  /** True: the other node's ha.cf has `auto_failback legacy`, or no auto_failback. */
+  /** True if the peer's ha.cf has `auto_failback legacy`, or no auto_failback. */
   readonly legacyFailback: boolean;
   /**
-   * By group the first resource of its line in haresources, which is Heartbeat's name for the line. Absent:
-   * that name is as hb writes it.
+   * For each group, the first resource of its haresources line, which Heartbeat uses as the line's
+   * name. A group is omitted if hb derives the same name.
    */
   readonly lines: Readonly<Record<UnitName, string>>;
 }

@@ -1,29 +1,35 @@
-/** Constraints of resources on nodes, on each other and on tickets. Names and defaults are Pacemaker's. */
+/** Location, colocation, order and ticket constraints, with Pacemaker's names and defaults. */
 import { attributesIn, type Rule } from "./rule.ts";
 import type { Score } from "../score.ts";
 
-/** The role of a resource, now or wanted. Only a promotable clone is `unpromoted` or `promoted`. */
+/** A resource's current or target role. Only a promotable clone is `unpromoted` or `promoted`. */
 export type Role = "unknown" | "stopped" | "started" | "unpromoted" | "promoted";
 
 export interface LocationConstraint {
   readonly id: string;
-  /** One resource, group or clone. Where the source names several, there is a constraint for each. */
+  /**
+   * One resource, group or clone. A source constraint that names several is split into one for
+   * each.
+   */
   readonly resource: string;
-  /** The nodes and the score: one node, or every node for which the rule holds. */
+  /** The score, and the nodes that it applies to: one node, or every node that matches the rule. */
   readonly where:
     | { readonly kind: "node"; readonly node: string; readonly score: Score }
     | {
       readonly kind: "rule";
       readonly rule: Rule;
-      /** A score, or the name of the node's attribute that holds it. */
+      /** A score, or the name of the node attribute that contains it. */
       readonly score: Score | { readonly attribute: string };
     };
-  /** The role that the score is for; null: every role. */
+  /** The role that the score applies to, or null for all roles. */
   readonly role: Role | null;
   readonly discovery: "always" | "never" | "exclusive";
 }
 
-/** `resource` is placed with (INFINITY), near, or away from (negative) `with`. */
+/**
+ * Places `resource` relative to `with`. A positive score attracts, a negative one repels, and
+ * INFINITY is mandatory.
+ */
 export interface ColocationConstraint {
   readonly id: string;
   readonly resource: string;
@@ -31,9 +37,12 @@ export interface ColocationConstraint {
   readonly with: string;
   readonly withRole: Role | null;
   readonly score: Score;
-  /** Nodes with the same value of this attribute count as one place; `#uname` by default. */
+  /** Nodes with the same value of this attribute count as one location. The default is `#uname`. */
   readonly nodeAttribute: string;
-  /** Whether preferences of `resource` count for the place of `with`; null: as `critical` says. */
+  /**
+   * If true, the preferences of `resource` affect the placement of `with`. If null, `critical`
+   * decides.
+   */
   readonly influence: boolean | null;
 }
 
@@ -47,32 +56,34 @@ export interface OrderConstraint {
   readonly thenAction: OrderedAction;
   readonly kind: "mandatory" | "optional" | "serialize";
   readonly symmetrical: boolean;
-  /** False: of an unordered set one resource is enough. */
+  /** If false, one active resource of an unordered set is enough. */
   readonly requireAll: boolean;
 }
 
-/** Several resources in one constraint, in order (`sequential`) or beside each other. */
+/**
+ * A set of resources in one constraint. If `sequential`, the constraint also applies among them.
+ */
 export interface ResourceSet {
   readonly id: string;
   readonly resources: readonly string[];
   readonly sequential: boolean;
   /**
-   * In an order: only the end of this sequence is ordered with the next set, as in Pacemaker where
-   * `sequential` is written as true. Absent: every member is.
+   * In an order constraint, true if only the end of this sequence is ordered with the next set, as
+   * Pacemaker does if `sequential` is explicitly true. If absent, every member is.
    */
   readonly orderedByEnds?: boolean;
   readonly requireAll: boolean;
   readonly action: OrderedAction | null;
   readonly role: Role | null;
-  /** The set's own score in a colocation; null: the constraint's. */
+  /** The set's own colocation score, or null to use the constraint's. */
   readonly score: Score | null;
 }
 
 export interface OrderSets {
   readonly id: string;
   /**
-   * How many orders of two resources come before this one in the source. Of several orders between the same
-   * two actions the first counts. Absent: all come before.
+   * The number of simple order constraints that precede this one in the source, or absent if all
+   * do. If several constraints order the same two actions, the first one wins.
    */
   readonly ordersBefore?: number;
   readonly sets: readonly ResourceSet[];

@@ -1,4 +1,4 @@
-/** The other units that a unit needs to run, by mandatory orders and colocations. */
+/** Finds the units that a unit depends on through mandatory order and colocation constraints. */
 import type { ClusterConfig } from "./cluster.ts";
 import type { OrderedAction } from "./constraint.ts";
 import type { UnitName } from "../names.ts";
@@ -11,15 +11,15 @@ type Constrained = Pick<ClusterConfig, "colocations" | "orders" | "orderSets">;
 type Configured = Constrained & Pick<ClusterConfig, "groups" | "resources" | "clones" | "defaults">;
 
 /**
- * A function that finds why a unit is to be stopped with another one: by the unit's name the first thing that
- * it needs, directly or not, and that is to be stopped; null: there is none.
+ * Returns a function that explains why a unit must stay stopped. That function returns the unit's
+ * first direct or indirect dependency that is disabled, or null.
  */
 export function lackingIn(
   config: Configured,
   units: readonly Unit[],
   wishes: Overrides,
 ): (unit: UnitName) => string | null {
-  // Made when it is first needed, for most callers ask of no unit.
+  // Built lazily, because most callers never query a unit.
   let known: { readonly needs: Needs; readonly parts: ReadonlyMap<string, Part> } | null = null;
   return (unit) => {
     known ??= { needs: new Needs(config, units), parts: partsOf(config) };
@@ -34,7 +34,7 @@ export function lackingIn(
 
 class Needs {
   readonly #units = new Map<string, Unit>();
-  /** By a unit's name the names in its constraints. */
+  /** The names of each unit's direct dependencies. */
   readonly #direct = new Map<UnitName, string[]>();
 
   constructor(config: Constrained, units: readonly Unit[]) {
@@ -42,7 +42,8 @@ class Needs {
       for (const name of namesOf(unit)) this.#units.set(name, unit);
     }
     for (const { resource, resourceRole, with: other, score } of config.colocations) {
-      // With the role `promoted`, only its promotion needs the other.
+      // If the constraint has the role `promoted`, only the promotion depends on the other
+      // resource.
       if (score >= INFINITY && resourceRole !== "promoted") this.#add(resource, other);
     }
     for (const { first, firstAction, then, thenAction, kind, requireAll } of config.orders) {
@@ -74,7 +75,9 @@ class Needs {
     else known.push(needed);
   }
 
-  /** The first name that the unit needs, directly or not, for which `isMissing` is true. */
+  /**
+   * Returns the unit's first direct or indirect dependency for which `isMissing` is true, or null.
+   */
   missing(unit: UnitName, isMissing: (name: string) => boolean): string | null {
     const seen = new Set<UnitName>([unit]);
     for (const name of seen) {
@@ -98,7 +101,10 @@ const namesOf = ({ name, clone, members }: Unit): readonly string[] => [
   ...members.map(({ id }) => id),
 ];
 
-/** The names that come with a needed one: a member needs those before it, a unit all of its members. */
+/**
+ * Expands a dependency: a group member implies the members before it, and a unit implies all its
+ * members.
+ */
 function upTo(unit: Unit, needed: string): readonly string[] {
   const index = unit.members.findIndex(({ id }) => id as string === needed);
   const all = namesOf(unit);

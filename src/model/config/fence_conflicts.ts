@@ -1,5 +1,5 @@
 /**
- * Finds the fence calls that would switch another node than their target.
+ * Finds the fence calls that would power off a node other than their target.
  *
  * Such a call stops a healthy node and then reports the target as fenced, so the target's resources
  * start a second time. No agent can notice the mistake, but the configuration often shows it:
@@ -86,7 +86,7 @@ export function nodeNamedBy<Name extends string>(
   return only;
 }
 
-/** Something that a device switches when it fences `target`. */
+/** A plug or management controller that a device switches when it fences `target`. */
 interface Outlet {
   /** Equal for the same outlet, even if two [[fence]] tables describe the device. */
   readonly id: string;
@@ -140,5 +140,5 @@ const ADDRESSES: readonly string[] = ["ip", "ipaddr", "ilo_hostname", "remote_ip
 /** These agents select the target by its node name, or switch nothing. */
 const IGNORES_PLUG = /^fence_(scsi|kdump|heuristics_ping)$/;
 
-/** Parameters in which two tables of the same device often differ. */
+/** Parameters that do not identify the device, and often differ between two of its tables. */
 const NO_ADDRESS = /^(delay|verbose.*|retry_on|.*_(timeout|wait)|hostlist)$/;

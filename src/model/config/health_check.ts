@@ -11,7 +11,7 @@ export const HEALTH_CHECK = v.object({
   tcp: v.optional(v.string()),
   command: v.optional(v.pipe(v.array(v.string()), v.readonly())),
   user: v.optional(v.string()),
-  /** The accepted HTTP status codes; absent: 200 to 399. */
+  /** The accepted HTTP status codes. The default is 200 to 399. */
   status: v.optional(v.pipe(v.array(SAVED.number), v.readonly())),
   /** Text that the response body must contain. */
   body: v.optional(v.string()),
@@ -79,7 +79,7 @@ export interface CheckEndpoint {
   readonly port: number;
 }
 
-/** Returns null for a command and for an invalid target. */
+/** The host and port that a check connects to. Null for a command check or an invalid target. */
 export function checkEndpoint(
   { http, tcp }: Pick<HealthCheck, "http" | "tcp">,
 ): CheckEndpoint | null {

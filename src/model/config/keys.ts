@@ -1,6 +1,8 @@
-/** The secret keys that the nodes share, and the lines of their file. */
+/** The shared cluster keys, and the parsing of the keys file. */
 export interface Key {
-  /** 1 to 32 of `A-Z a-z 0-9 . _ -`. While keys change it tells the old from the new. */
+  /**
+   * 1 to 32 characters from `A-Z a-z 0-9 . _ -`. It distinguishes the keys during a key rotation.
+   */
   readonly id: string;
   readonly secret: Uint8Array;
 }
@@ -8,19 +10,19 @@ export interface Key {
 /** At least one key. The first signs this node's messages; messages signed by any of them are accepted. */
 export type Keys = readonly [Key, ...Key[]];
 
-/** The lines of a keys file. */
+/** Splits a keys file into lines, ignoring a byte order mark. */
 export const keyLines = (text: string): readonly string[] =>
   text.replace(/^\uFEFF/, "").split(/\r?\n/);
 
-/** The words of a line: an ID and a SECRET; none where it is empty or a comment. */
+/** Splits a line into its fields, ID and SECRET. An empty line or a comment has none. */
 export const keyWords = (line: string): readonly string[] =>
   line.replace(/#.*/, "").trim().split(/\s+/).filter((word) => word !== "");
 
-/** @param digits an even number of hexadecimal ones. */
+/** Decodes a secret. @param digits an even number of hexadecimal digits. */
 export const secretOf = (digits: string): Uint8Array =>
   Uint8Array.from(digits.match(/../g) ?? [], (pair) => parseInt(pair, 16));
 
-/** The first key of a file that has no problems; null: the file has no key. */
+/** Returns the first key of a valid keys file, or null if it has none. */
 export function firstKey(text: string): Key | null {
   const [id, secret] = keyLines(text).map(keyWords).find(({ length }) => length > 0) ?? [];
   return id === undefined || secret === undefined ? null : { id, secret: secretOf(secret) };

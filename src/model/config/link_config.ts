@@ -1,4 +1,4 @@
-/** A link: a way between the nodes. */
+/** Links: the communication paths between the nodes. */
 import * as v from "valibot";
 import type { LinkName, NodeName } from "../names.ts";
 import { own } from "../../base/mod.ts";
@@ -20,7 +20,7 @@ export const LINK_CONFIG = v.variant("kind", [
     ...NETWORK_LINK,
     /** An IPv4 or IPv6 address. */
     group: v.string(),
-    /** So many networks a datagram may cross; 1: only its own. */
+    /** The multicast TTL. With 1, datagrams stay on the local network. */
     ttl: upTo(255),
   }),
   v.object({
@@ -32,14 +32,14 @@ export const LINK_CONFIG = v.variant("kind", [
   v.object({
     kind: v.literal("serial"),
     name: named<LinkName>(),
-    /** At each of its two ends: the node, and its device, as `/dev/ttyS0`. */
+    /** The nodes at the two ends, each with its device, such as `/dev/ttyS0`. */
     devices: byName(v.string(), named<NodeName>()),
     baud: WHOLE,
   }),
 ]);
 export type LinkConfig = Read<typeof LINK_CONFIG>;
 type LinkOf<Kind extends LinkConfig["kind"]> = Extract<LinkConfig, { readonly kind: Kind }>;
-/** Whether the node has an end of the link: a serial line has two. */
+/** True if the node is attached to the link. A serial link connects only two nodes. */
 export const isAtLink = (link: LinkConfig, node: NodeName): boolean =>
   link.kind !== "serial" || Object.hasOwn(link.devices, node);
 
@@ -53,9 +53,9 @@ export const LOOPBACK = "lo";
 export const linkInterface = (link: NetworkLinkConfig, node: NodeName): string =>
   own(link.interfaces ?? {}, node) ?? link.interface;
 
-/** Start bit, eight bits, stop bit. */
+/** One start bit, eight data bits and one stop bit. */
 const BITS_OF_BYTE = 10;
 
-/** How long a serial line takes for so many bytes. */
+/** The time to transmit this many bytes over a serial link. */
 export const timeOnLine = (bytes: number, { baud }: Pick<SerialLinkConfig, "baud">): Millis =>
   bytes * BITS_OF_BYTE * 1000 / baud;

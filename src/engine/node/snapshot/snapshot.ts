@@ -1,4 +1,6 @@
-/** All that a node knows at one moment, as plain data. Every view of the status is made from it. */
+/**
+ * A node's view of the cluster at one moment, as plain data. All status views are derived from it.
+ */
 import type { ArbiterView } from "../../arbiter/mod.ts";
 import type {
   AgentAction,
@@ -43,16 +45,16 @@ export interface Snapshot {
   readonly node: NodeName;
   readonly generation: number;
   readonly phase: Phase;
-  /** The coordinator that this node follows; null: it follows none. */
+  /** The DC that this node follows, or null. */
   readonly coordinator: NodeName | null;
-  /** Why this node follows no coordinator; null: it follows one, or has too few votes. */
+  /** Why this node has no DC. Null if it has one, or if the reason is a lack of votes. */
   readonly apart: string | null;
   readonly epoch: Epoch | null;
   readonly quorum: {
     readonly held: boolean;
     readonly votes: number;
     readonly of: number;
-    /** The nodes that must come before there is a quorum (wait_for_all). */
+    /** The nodes that must come online before there is quorum (`wait_for_all`). */
     readonly waitsFor: readonly NodeName[];
     /** In a quorum override, `proxy` casts the votes of `nodes`. `votes` does not include them. */
     readonly override?: { readonly proxy: NodeName; readonly nodes: readonly NodeName[] };
@@ -60,33 +62,38 @@ export interface Snapshot {
     readonly overrideDelay?: Millis;
   };
   readonly fencing: FencingView;
-  /** Null: no arbiter is configured. */
+  /** Null if no arbiter is configured. */
   readonly arbiter: ArbiterView | null;
   readonly configDigest: string;
-  /** The level of this node's messages: the highest that all nodes are known to read. */
+  /** The protocol level that this node sends: the highest that all nodes are known to support. */
   readonly level: number;
   readonly config: ConfigView;
-  /** The cluster.toml that `hb apply` has given to the nodes last; null: there is none. */
+  /** The cluster.toml that `hb apply` last distributed, or null. */
   readonly given: DistributedFileView | null;
   /** Absent in Heartbeat 3 mode and from an older daemon. */
   readonly revisions?: RevisionsView;
   readonly nodes: readonly NodeView[];
   readonly units: readonly UnitView[];
-  /** The whole cluster is in maintenance: nothing is started, stopped or monitored. */
+  /**
+   * True if the whole cluster is in maintenance, so that nothing is started, stopped or monitored.
+   */
   readonly maintenance: boolean;
-  /** Operators' wishes that hold until they are taken back. */
+  /** The administrators' runtime overrides of the configuration. */
   readonly wishes: Overrides;
-  /** Standby and maintenance that end by themselves. */
+  /** The standby and maintenance settings that have a time limit. */
   readonly limited: readonly LimitedView[];
-  /** Absent: none. */
+  /** Runtime bans. Absent if there are none. */
   readonly bans?: readonly BanView[];
-  /** Unmanaged resources that this node must still stop if it loses quorum. Absent: none. */
+  /**
+   * Unmanaged resources that this node must still stop if it loses quorum. Absent if there are
+   * none.
+   */
   readonly unacknowledged?: readonly ResourceId[];
-  /** Split brains that no administrator has acknowledged. Absent: none. */
+  /** Split brains that no administrator has acknowledged. Absent if there are none. */
   readonly splitBrains?: readonly SplitBrain[];
   readonly links: readonly LinkView[];
   readonly pace: PaceView;
-  /** Pacemaker's cluster properties, with those that agents have set. */
+  /** Pacemaker's cluster properties, including those that agents have set. */
   readonly properties: Readonly<Record<string, string>>;
   /**
    * Warnings that no other field shows, e.g. that the state cannot be saved. `views/status/warnings/warnings.ts` adds those
@@ -106,64 +113,74 @@ export interface BanView extends ResourceBan {
 
 export interface LimitedView {
   readonly wish: "standby" | "maintenance";
-  /** Null: of the whole cluster. */
+  /** Null if the setting applies to the whole cluster. */
   readonly node: NodeName | null;
   readonly left: Millis;
 }
 
 /**
- * A node's own phase. starting: it waits for its peers, at most initdead. joined: it follows a
- * coordinator. apart: it follows none. releasing: it stops all resources. leaving: it hands them over.
+ * This node's phase.
+ * - starting: it waits for its peers, for at most initdead.
+ * - joined: it follows a DC.
+ * - apart: it has no DC.
+ * - releasing: it stops its resources without a DC.
+ * - leaving: it shuts down and hands its resources over.
  */
 export type Phase = "starting" | "joined" | "apart" | "releasing" | "leaving";
 
 export type Standing =
   | "online"
   | "standby"
-  /** A member on which nothing is started or stopped. */
+  /** A member on which hb starts and stops nothing. */
   | "maintenance"
-  /** Alive, but not joined yet, or its report is not here. */
+  /** Alive, but it has not joined or its report has not arrived. */
   | "pending"
-  /** Silent. It must be fenced before its resources may run elsewhere. */
+  /** Unreachable. It must be fenced before its resources may run elsewhere. */
   | "unclean"
   | "offline";
 
 export interface NodeView {
   readonly name: NodeName;
   readonly standing: Standing;
-  /** The state that plans are made by, which is more exact. */
+  /** The planner's node state, which is more detailed than `standing`. */
   readonly state: NodeState;
   /** The evidence that an offline node has stopped its resources, except for `mayRun`. */
   readonly stopEvidence?: StopEvidence;
-  /** Resources that may still run on the node although it is offline. Absent: none. */
+  /** Resources that may still run on the node although it is offline. Absent if there are none. */
   readonly mayRun?: readonly ResourceId[];
-  /** An operator has set standby, whatever the standing. */
+  /** True if an administrator has set standby, even if the node is offline. */
   readonly standby: boolean;
-  /** An operator has set maintenance, whatever the standing. */
+  /** True if an administrator has set maintenance, even if the node is offline. */
   readonly maintenance: boolean;
-  /** left: after a planned stop. silent: for deadtime. unseen: not heard since this node started. */
+  /**
+   * This node's contact with the node. heard: it sends heartbeats. left: it shut down cleanly.
+   * silent: no heartbeat for deadtime. unseen: no heartbeat since this node started.
+   */
   readonly because: "heard" | "left" | "silent" | "unseen" | "self";
   readonly generation: number | null;
-  /** How long ago it was last heard; null: never, or it is this node. */
+  /** The time since its last heartbeat. Null if none has arrived, and for this node. */
   readonly heardAgo: Millis | null;
-  /** The longest silence between two of its messages in one life, in the last day or two. */
+  /** The longest gap between two messages of one of its generations, in the last 24 to 48 hours. */
   readonly worstSilence: Millis;
-  /** For how long it has been heard without a break; null: it is not heard, or is this node. */
+  /** How long it has been continuously reachable. Null if it is unreachable, and for this node. */
   readonly heardFor: Millis | null;
   readonly late: boolean;
-  /** Whether it hears this node; null: not known. */
+  /** True if it receives this node's heartbeats. Null if unknown. */
   readonly hearsUs: boolean | null;
-  /** Whether its configuration has the same digest as this node's. */
+  /** True if its configuration has the same digest as this node's. Null if unknown. */
   readonly sameConfig: boolean | null;
-  /** Its version of hb; null: not known. */
+  /** Its version of hb, or null if unknown. */
   readonly hb: HbView | null;
-  /** False: it counts votes by other terms, so neither node counts the other's vote. Null: not known. */
+  /**
+   * False if its quorum configuration differs, so that neither node counts the other's vote. Null
+   * if unknown.
+   */
   readonly sameTerms: boolean | null;
   readonly votes: number;
   readonly witness: boolean;
-  /** Why it must be fenced; null: it need not be. */
+  /** Why it must be fenced, or null if it need not be. */
   readonly unclean: string | null;
-  /** Null: no watchdog is configured, or its state is not known. */
+  /** Null if no watchdog is configured or its state is unknown. */
   readonly watchdog: WatchdogReport | null;
   /** The SBD devices that cannot fence the node; absent if there are none. */
   readonly sbdProblems?: readonly { readonly device: string; readonly problem: string }[];
@@ -179,23 +196,23 @@ export interface NodeView {
     readonly link: LinkName;
     readonly up: boolean;
     readonly heardAgo: Millis | null;
-    /** The longest silence in each of the last 60 minutes, the oldest first; 0: not known. */
+    /** The longest heartbeat gap in each of the last 60 minutes, oldest first, or 0 if unknown. */
     readonly gaps: readonly Millis[];
   }[];
 }
 
 export interface HbView extends Release {
-  /** Whether it speaks a level that this node speaks too. */
+  /** True if it shares a protocol level with this node. */
   readonly understood: boolean;
 }
 
 export interface FencingView {
-  /** Devices are configured, and nodes are fenced where that is needed. */
+  /** True if fence devices are configured and hb fences nodes automatically. */
   readonly enabled: boolean;
   readonly devices: readonly FenceDeviceView[];
-  /** Of all nodes, the newest first. */
+  /** The fence attempts of all nodes, newest first. */
   readonly history: readonly FenceAttempt[];
-  /** Nodes that are to be fenced. */
+  /** The nodes that are waiting to be fenced. */
   readonly pending: readonly FencePending[];
   /** Nodes that cannot start resources because they are not unfenced. Absent if there are none. */
   readonly notUnfenced?: readonly { readonly node: NodeName; readonly why: string }[];
@@ -213,33 +230,39 @@ export interface FenceDeviceView {
 }
 
 export interface NodeAttributes {
-  /** Set by agents, and kept as long as the node is up. */
+  /** Attributes that last while the node is up, usually set by agents. */
   readonly transient: Readonly<Record<string, string>>;
-  /** Of the configuration, and over them those that operators and agents have set for good. */
+  /**
+   * The configured attributes, overridden by those that administrators and agents have set
+   * permanently.
+   */
   readonly permanent: Readonly<Record<string, string>>;
-  /** The node's capacity of each kind that resources use. */
+  /** The node's capacities, such as `cpu` and `memory`. */
   readonly utilization: Readonly<Record<string, string>>;
 }
 
-/** How late this node is with its own work. */
+/** This node's scheduling delays, and the resulting limit on concurrent agents. */
 export interface PaceView {
-  /** The greatest lateness of the last day or two. */
+  /** The longest delay of the engine in the last 24 to 48 hours. */
   readonly worstLateness: Millis;
-  /** How many agents may run at a time; fewer than usual while the node is late. */
+  /** The limit on concurrent agents, which is reduced while the engine runs late. */
   readonly agentsAtOnce: number;
 }
 
 export interface LinkView {
   readonly link: LinkName;
-  /** This host's own side. */
+  /** True if the link's local interface is up. */
   readonly up: boolean;
   readonly why: string;
 }
 
-/** The wanted state of a resource, group or clone, with all that it inherits. */
+/** The desired state of a resource, group or clone, including inherited settings. */
 interface Wanted {
   readonly targetRole: Exclude<Role, "unknown"> | null;
-  /** False: nothing is started or stopped. Maintenance does that too, and ends the monitors. */
+  /**
+   * If false, hb neither starts nor stops it. Maintenance implies that, and also pauses the
+   * monitors.
+   */
   readonly managed: boolean;
   readonly maintenance: boolean;
 }
@@ -247,20 +270,23 @@ interface Wanted {
 export interface UnitView extends Wanted {
   readonly name: UnitName;
   readonly isGroup: boolean;
-  /** Null: the unit is no clone. */
+  /** Null if the unit is not a clone. */
   readonly clone: CloneView | null;
-  /** The nodes that hold the unit, or an instance of it, as `isHeld` says. */
+  /** The nodes on which the unit, or an instance of it, is fully active (`isFullyActive`). */
   readonly holders: readonly NodeName[];
-  /** The first of them, for scripts; null: there is none. */
+  /** The first active node, for scripts, or null. */
   readonly holder: NodeName | null;
-  /** A resource or unit that this one needs and that is to be stopped, so this one is too; null: none. */
+  /**
+   * A disabled resource or unit that this unit depends on, and that keeps it stopped. Null if there
+   * is none.
+   */
   readonly lacks: string | null;
-  /** Why the unit is not as it should be; null: nothing stands in the way. */
+  /** Why the unit cannot reach its desired state, or null if nothing blocks it. */
   readonly blocked: string | null;
-  /** The node that blocks the unit because its resources are not known; null: it is not that. */
+  /** The node whose unknown resource state blocks the unit, or null. */
   readonly unsureOf: NodeName | null;
   readonly resources: readonly ResourceView[];
-  /** The score of each node with its named parts; empty where this node does not coordinate. */
+  /** Each node's score and its components. Empty unless this node is DC. */
   readonly scores: readonly {
     readonly node: NodeName;
     readonly total: Score;
@@ -272,36 +298,39 @@ export interface CloneView {
   /** The resource or group that is cloned. */
   readonly of: UnitName | ResourceId;
   readonly promotable: boolean;
-  /** Each instance has a number in its name (Pacemaker: globally-unique). */
+  /** True if the instances are numbered and distinct (Pacemaker: globally-unique). */
   readonly unique: boolean;
-  /** How many instances there may be. */
+  /** The maximum number of instances. */
   readonly max: number;
-  /** How many instances may be promoted; 0: the clone is not promotable. */
+  /** The maximum number of promoted instances, or 0 if the clone is not promotable. */
   readonly promotedMax: number;
   /** Absent in the status of an older hb. */
   readonly notify?: boolean;
 }
 
 export interface ResourceView extends Wanted {
-  /** With `:N` for an instance of a unique clone. */
+  /** The resource ID, with the suffix `:N` for an instance of a unique clone. */
   readonly id: ResourceId;
   readonly agent: AgentRef;
   readonly migrationThreshold: number;
-  /** Failures are forgotten so long after the last of them; 0: never. Absent: an earlier hb has made this. */
+  /**
+   * Failures expire this long after the last one, or never if 0. Absent in the status of an older
+   * hb.
+   */
   readonly failureTimeout?: Millis;
-  /** Nobody asks whether it is well (`monitor = "off"`). */
+  /** Present if the resource has no monitor (`monitor = "off"`). */
   readonly unmonitored?: true;
-  /** It may run on two nodes while it moves (`overlap = true`). */
+  /** Present if the resource may run on two nodes while it moves (`overlap = true`). */
   readonly overlaps?: true;
   readonly on: readonly ResourceOnNode[];
 }
 
-/** A resource on one node, by that node's last report. */
+/** The state of a resource on one node, from that node's last report. */
 export interface ResourceOnNode {
   readonly node: NodeName;
   readonly state: ResourceState;
   readonly promoted: boolean;
-  /** The operation under way, if any. */
+  /** The operation in progress, or null. */
   readonly busy: AgentAction | null;
   readonly failcount: Score;
   readonly lastFailure: HistoryEntry | null;

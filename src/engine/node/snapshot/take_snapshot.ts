@@ -1,4 +1,4 @@
-/** Makes the snapshot from this node's own state and the others' reports. */
+/** Builds the snapshot from this node's state and its peers' reports. */
 import { baseOf } from "../../executor/mod.ts";
 import type { SeenNode } from "../../coordinator/mod.ts";
 import type { Peer } from "../../membership/mod.ts";
@@ -52,7 +52,7 @@ import { viewUnits } from "./unit_view.ts";
 
 export interface SnapshotSources extends NodeParts, ClusterView {
   readonly generation: number;
-  /** Each node as this one sees it now. */
+  /** The derived state of each node. */
   readonly seen: readonly SeenNode[];
 }
 
@@ -125,7 +125,7 @@ export function takeSnapshot(sources: SnapshotSources, now: Instant): Snapshot {
   };
 }
 
-/** Without a coordinator that gives orders, all units are blocked for one reason. */
+/** The blocked units. If no DC can give orders, all units are blocked for the same reason. */
 function blockedUnits(sources: SnapshotSources): readonly Blocked[] {
   const { units, config, leadership, reports } = sources;
   const { coordinator, coordinating } = leadership;
@@ -150,7 +150,7 @@ function undefinedOn(node: NodeName, { units, seen }: SnapshotSources): readonly
   }));
 }
 
-/** Pacemaker's properties that agents ask for, by their names there. */
+/** The Pacemaker cluster properties that agents query, under Pacemaker's names. */
 const optionsOf = (
   { name, noQuorum, options, fencing, watchdog }: ClusterConfig,
   maintenance: boolean,
@@ -186,7 +186,10 @@ function resourcesOn(name: NodeName, sources: SnapshotSources, now: Instant): No
   return same ? report.resources : {};
 }
 
-/** Resources that a node left running when it left. They count until the node is proved to be off. */
+/**
+ * The resources that a node left running at its shutdown. They count until the node is confirmed
+ * off.
+ */
 function leftRunning(name: NodeName, sources: SnapshotSources, now: Instant): NodeResources {
   const { self, entries, config } = sources;
   return name === self || entries.isFenced(name, config, now) ? {} : leftOn(name, sources);
@@ -212,7 +215,10 @@ function viewSelf(seen: SeenNode, sources: SnapshotSources): NodeView {
   };
 }
 
-/** A restarted daemon shows a peer that it has not seen as its predecessor did. */
+/**
+ * A peer's contact status. After a restart, the saved ending gives an unseen peer the status that
+ * it had before.
+ */
 function contactWith(peer: Peer, ending: NodeEnding | null): NodeView["because"] {
   if (peer.kind === "alive") return "heard";
   if (ending === "left" || (peer.kind === "silent" && peer.cause === "left")) return "left";
@@ -257,7 +263,7 @@ function notUnderstood(name: NodeName, { inbox, config }: SnapshotSources, now: 
   return release === null ? null : { ...release, understood: false };
 }
 
-/** The node's votes by the configuration, and its watchdog and ping nodes by its own report. */
+/** The node's configured votes, and the watchdog, ping and check results that it reports. */
 function ownWords(name: NodeName, sources: SnapshotSources) {
   const { self, config, safeguards, reports } = sources;
   const node = config.nodes.find((each) => each.name === name);
@@ -293,7 +299,7 @@ function stateOf({ name, standing, unclean, departure }: SeenNode, { settings }:
   } as const;
 }
 
-/** The states in crm_mon's words, which are fewer. */
+/** Maps the planner's node states to crm_mon's coarser ones. */
 const SHOWN: Readonly<Record<NodeState, Standing>> = {
   online: "online",
   standby: "standby",
@@ -307,7 +313,7 @@ const SHOWN: Readonly<Record<NodeState, Standing>> = {
   offline: "offline",
 };
 
-/** The fence devices, what was done with them, and what is to be done. */
+/** The fence devices, the fencing history and the pending fencings. */
 function viewFencing(sources: SnapshotSources): FencingView {
   const { config: { fencing }, settings, leadership: { pendingFences: pending } } = sources;
   const reports = fencingReports(sources);
@@ -333,7 +339,7 @@ function viewFencing(sources: SnapshotSources): FencingView {
       .toSorted((one, other) => other.wall - one.wall),
     pending: [
       ...pending,
-      // Requests that have not come to the coordinator yet.
+      // Requests that have not reached the DC yet.
       ...fenceRequests(settings, () => true)
         .filter(({ node }) => pending.every((each) => each.node !== node))
         .map(({ node, action }) => ({
@@ -346,11 +352,13 @@ function viewFencing(sources: SnapshotSources): FencingView {
   };
 }
 
-/** The status is for all to read, and a command's arguments may hold a password. */
+/**
+ * Omits a fence command's arguments, because they may contain a password and the status is public.
+ */
 const withoutArguments = (agent: FenceAgentRef): FenceAgentRef =>
   agent.kind === "command" ? { ...agent, command: agent.command.slice(0, 1) } : agent;
 
-/** By the node whose report it is. */
+/** The available fencing reports, each paired with its node. */
 const fencingReports = ({ self, config, safeguards, reports }: SnapshotSources) =>
   config.nodes.flatMap(({ name }) => {
     const report = name === self ? safeguards.fencing : reports.of(name)?.fencing;

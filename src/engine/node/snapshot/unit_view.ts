@@ -1,4 +1,7 @@
-/** The snapshot's units: where each runs, what stands in its way, and how its resources are on each node. */
+/**
+ * Builds the snapshot's units: their active nodes, what blocks them, and their resources' states on
+ * each node.
+ */
 import { baseOf, type CloneTraits, instancesOf } from "../../executor/mod.ts";
 import { redactAgent } from "../../../config/mod.ts";
 import {
@@ -24,9 +27,9 @@ export interface UnitSources {
   readonly config: ClusterConfig;
   readonly units: readonly Unit[];
   readonly wishes: Overrides;
-  /** By node its own report. */
+  /** The resources that each node reports. */
   readonly resources: ReadonlyMap<NodeName, Readonly<Record<ResourceId, ResourceReport>>>;
-  /** By node the resources that it left running when it left. */
+  /** The resources that each node left running at its shutdown. */
   readonly left: UnitSources["resources"];
   readonly blocked: readonly Blocked[];
   readonly placements: readonly Placement[];
@@ -57,7 +60,7 @@ export function viewUnits(sources: UnitSources): readonly UnitView[] {
   }));
 }
 
-/** A resource's names on its nodes: a unique clone has one for each instance. */
+/** The instance IDs of a resource. A unique clone has one for each instance. */
 interface Instances {
   readonly ids: ResourceId[];
   readonly traits: CloneTraits | null;
@@ -101,7 +104,7 @@ function viewUnit(
   };
 }
 
-/** @param ids of each member the names of its instances. */
+/** @param ids the instance IDs of each member. */
 function activeNodesOf(
   { clone }: Unit,
   ids: readonly (readonly ResourceId[])[],
