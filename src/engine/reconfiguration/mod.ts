@@ -3,7 +3,7 @@
  *
  *     hb apply ─► Transactions ─► cluster.toml ─► reload ─► ConfigChange ─► ActiveConfig
  *
- * `transactions.ts` distributes a file in a Paxos round, `config_change.ts` activates it, and `docs/internals/safety.md` has the argument.
+ * Changes that affect quorum use joint consensus; `docs/internals/safety.md` has the argument.
  */
 export { type ActiveConfig, type ClusterView } from "./active_config.ts";
 export { describeTrial, isRejected, type TrialResult } from "./check_trials.ts";
