@@ -1,12 +1,12 @@
-/** Digests by which nodes notice whether they have read the same text. */
+/** Digests that let nodes detect whether they have the same configuration. */
 import { type ResourceId, stripNumber } from "./names.ts";
 
-/** Stands between the digests of one text under several keys. */
+/** Separates the digests of one text under several keys. */
 export const DIGEST_JOINT = ".";
 
 /**
- * Whether two nodes' digests are of the same text. A node tells one for each of its keys, and while keys
- * change two nodes may have only one key in common.
+ * True if two digests are of the same text. A node sends one digest per cluster key, and during a
+ * key rotation two nodes may share only one key.
  */
 export function sameDigest(one: string, other: string): boolean {
   if (one === other) return true;

@@ -1,7 +1,7 @@
-/** What a state machine asks of the world, in order, until whoever drives it takes it. */
+/** Queues a state machine's effects until its driver drains them. */
 import type { Event } from "./event.ts";
 
-/** An event is an effect, too: it goes into the log and the status. */
+/** The effect that publishes an event to the log and the status. */
 export interface ReportEffect {
   readonly kind: "report";
   readonly event: Event;
@@ -26,7 +26,7 @@ export class Effects<Effect> {
     return this.#waiting.every(isMatch);
   }
 
-  /** All since the last time, each once. */
+  /** Removes and returns all queued effects. */
   drain(): readonly (Effect | ReportEffect)[] {
     return this.#waiting.splice(0);
   }

@@ -1,4 +1,4 @@
-/** Events that an administrator may want to know. `status` makes words of them, `io` adds the time. */
+/** Events for administrators. `views/status` formats them, and the daemon adds the timestamp. */
 import type { UnreachableService } from "./state/external_check.ts";
 import type { FenceAction, FenceAttempt } from "./fencing.ts";
 import type {
@@ -17,7 +17,7 @@ import type { Stray } from "./state/stray.ts";
 
 export type Event = OneOf<Events>;
 
-/** Why the failures of a resource do not count any more. */
+/** Why a resource's failures were cleared. */
 export type ForgottenWhy =
   | "cleanup"
   | "expired"
@@ -33,35 +33,49 @@ interface Events {
   quorum: { held: boolean; votes: number; of: number };
   /** This node casts the votes of `nodes`. The list is empty when the override has ended. */
   quorumOverride: { nodes: readonly NodeName[] };
-  /** `why`: the vote was lost; empty: it is held. `wanted: false`: it was given back. */
+  /**
+   * The arbiter's vote was gained, lost for the reason `why`, or released voluntarily (`wanted:
+   * false`).
+   */
   arbiterVote: { held: boolean; wanted: boolean; why: string };
   arbiterFails: { why: string };
   arbiterAnswers: null;
   peerAlive: { node: NodeName; generation: number; after: Millis | null };
   peerLate: { node: NodeName; silent: Millis };
-  /** The worst silence of a peer that was late and came back in time. */
+  /** A late peer has recovered before deadtime. `silent` is its longest heartbeat gap. */
   peerRecovered: { node: NodeName; silent: Millis };
   peerDead: { node: NodeName; silent: Millis | null };
   peerLeft: { node: NodeName };
-  /** Two hosts have the name `node`. The one that was there first counts; `generation` is the other. */
+  /**
+   * Two hosts use the name `node`. The first remains a member, and `generation` identifies the
+   * other.
+   */
   sameName: { node: NodeName; generation: number };
-  /** This host was restored from a snapshot of its memory, or copied with it. It begins a new life. */
+  /**
+   * This host was restored from a memory snapshot or cloned with its memory. It begins a new
+   * generation.
+   */
   putBack: null;
-  /** The peer is heard but does not hear this node. */
+  /** The peer sends heartbeats but does not receive this node's. */
   notHeard: { node: NodeName };
-  /** Of two nodes: this one reaches neither its peer nor a ping node, or that has ended. */
+  /**
+   * In a two-node cluster, this node has lost or regained contact with its peer and all ping nodes.
+   */
   isolation: { isolated: boolean };
-  /** Of two nodes: the peer sends keepalives that cannot be verified. */
+  /** In a two-node cluster, the peer's unverified heartbeats delay a takeover. */
   takeoverHeld: { node: NodeName };
-  /** Of two nodes: a virtual IP answers pings although the peer was never seen, or that has ended. */
+  /**
+   * In a two-node cluster, a virtual IP has begun or ceased to answer pings although the peer was
+   * never seen.
+   */
   addressHold: { node: NodeName; address: string; held: boolean };
   link: { link: LinkName; node: NodeName | null; up: boolean; why: string };
-  /** This node reaches a ping node again, or no more. `silent`: for how long it has not answered. */
+  /** A ping node has become reachable or unreachable. `silent` is the time without a reply. */
   ping: { ping: PingName; reached: boolean; silent: Millis };
   paused: { length: Millis };
-  /** This node was woken `by` later than its deadline, for the host is too busy. */
+  /** The engine woke `by` milliseconds after its deadline, because the host is overloaded. */
   heldUp: { by: Millis };
-  /** A node speaks that was fenced, or that an operator has confirmed to be off. */
+  /** A node that was fenced or confirmed off still sends heartbeats. */
   stillThere: { node: NodeName; generation: number };
   releasing: { why: string; resources: readonly ResourceId[] };
   released: { took: Millis };
@@ -76,7 +90,10 @@ interface Events {
     /** Only after a failure: the OCF exit status, the expected one, and the monitor's interval. */
     failure?: { rc: number; targetRc: number; interval: Millis };
   };
-  /** A monitor could not be made, for the host lacks what it needs. So nothing new is known. */
+  /**
+   * A monitor could not run because the host lacks something that it needs. The resource's state is
+   * unchanged.
+   */
   notLooked: { resource: ResourceId; action: AgentAction; why: string };
   /** A problem with a health check began or ended. A resulting failure is an `operation` instead. */
   healthCheck: {
@@ -89,33 +106,39 @@ interface Events {
   failures: { resource: ResourceId; count: number; threshold: number };
   renamed: { resource: ResourceId; from: ResourceId };
   failuresForgotten: { resource: ResourceId; why: ForgottenWhy };
-  /** The coordinator has ordered an action, for this reason. */
+  /** The DC has ordered an action. */
   action: { node: NodeName; resource: ResourceId; action: string; because: string };
   blocked: { unit: UnitName; why: string };
   unblocked: { unit: UnitName };
   severalHolders: { unit: UnitName; holders: readonly NodeName[]; kept: NodeName; rule: string };
   oneHolder: { unit: UnitName; kept: NodeName; together: Millis };
-  /** The unit, of which one runs or is promoted, does so in full on this node now. The coordinator tells it. */
+  /**
+   * The unit is now fully started or promoted on `node`. The DC reports this for units with one
+   * active or promoted instance.
+   */
   serves: {
     unit: UnitName;
     node: NodeName;
     promoted: boolean;
     resources: readonly ResourceId[];
   };
-  /** `mac` null: nobody else answers any more. */
+  /** Another host answers for a virtual IP. `mac` is null once it no longer does. */
   addressAnswered: { resource: ResourceId; address: string; mac: string | null };
-  /** The coordinator begins to fence a node, after a delay. */
+  /** The DC will fence a node after `delay`. */
   fencing: { node: NodeName; action: FenceAction; because: string; delay: Millis };
-  /** `action` on: the node is only switched on. `by` empty: its own watchdog has reset it. */
+  /**
+   * A node was fenced, or only powered on if `action` is "on". `by` is empty if its own watchdog
+   * reset it.
+   */
   fenced: {
     node: NodeName;
     action: FenceAction;
     devices: readonly FenceDeviceName[];
     by: readonly NodeName[];
   };
-  /** Every level of its devices has failed. */
+  /** All fencing levels of the node have failed. The next attempt follows after `again`. */
   fencingFailed: { node: NodeName; why: string; again: Millis };
-  /** This node calls a device's agent. */
+  /** This node has begun to call a fence device's agent. */
   fenceBegun: {
     node: NodeName;
     action: FenceAttempt["action"];
@@ -147,26 +170,38 @@ interface Events {
   readiness: { node: NodeName; resource: ResourceId; problem: string | null };
   /** These units could not fail over now. `why` describes the first. Only the DC reports it. */
   failoverImpossible: { units: readonly string[]; why: string };
-  /** No unit is affected any more; `units` were. */
+  /** Failover is possible again for all units. `units` lists those that were affected. */
   failoverPossible: { units: readonly string[] };
   /** A watchdog caused this host's last boot. */
   watchdogReset: { device: string };
-  /** An operator or agent has changed a setting. `user` null: not known, or no user's command. */
+  /**
+   * An administrator or agent has changed a setting. `user` is null if it is unknown or no user
+   * made the change.
+   */
   setting: { what: string; by: NodeName; user: string | null };
-  /** Attributes or settings from `by` are too much to be kept, or this node's report is too long to be sent. */
+  /**
+   * Attributes or settings from `by` exceed a size limit, or this node's report is too large to
+   * send.
+   */
   excess: { what: "attributes" | "settings" | "report"; by: NodeName; why: string };
-  /** The node's hb speaks no level that this one speaks; at most once a minute. */
+  /** The node's hb shares no protocol level with this one. Reported at most once a minute. */
   notUnderstood: { node: NodeName; release: Release; own: Release };
-  /** The node's keepalives arrive but its reports do not. `mtu` is the path MTU that hb needs. */
+  /** The node's heartbeats arrive but its reports do not. `mtu` is the path MTU that hb needs. */
   reportsMissing: { node: NodeName; mtu: number };
   configDiffers: { node: NodeName };
   configAgrees: { node: NodeName };
   reconfigured: null;
-  /** The new configuration has other terms, which all nodes change together. So it waits for them. */
+  /**
+   * The loaded file changes the quorum configuration, so it waits until the other nodes have loaded
+   * it too.
+   */
   configProposed: { changes: readonly string[] };
-  /** The file has the configuration in force again. */
+  /** The proposed change was withdrawn, because the file matches the active configuration again. */
   configWithdrawn: null;
-  /** All nodes have read it. From now on a majority is needed by each of both. */
+  /**
+   * All nodes have loaded the change. Quorum now requires a majority under both configurations
+   * (joint consensus).
+   */
   configJoint: null;
   configNotKept: { problem: string };
   configRefused: { why: string };
@@ -175,18 +210,18 @@ interface Events {
   /** Another partition's revision has replaced this one. `backup` is the suffix of the saved file. */
   revisionDiscarded: { number: number; backup: string };
   legacyFileInstalled: { backup: string };
-  /** All nodes that are heard accept the new first key, so this one signs with it. */
+  /** Key rotation: all reachable nodes accept the new first key, so this node now signs with it. */
   keysTurned: { key: string };
-  /** All nodes sign with new keys, so the old ones are not accepted any more. */
+  /** Key rotation: all nodes sign with new keys, so the old ones are no longer accepted. */
   keysDropped: null;
-  /** The node has other terms, so neither node counts the other's vote. */
+  /** The node has a different quorum configuration, so neither node counts the other's vote. */
   termsDiffer: { node: NodeName };
   termsAgree: { node: NodeName };
-  /** Datagrams were thrown away for this reason; at most once a minute for each. */
+  /** Datagrams were rejected for the reason `junk`. Reported at most once a minute per reason. */
   junk: { junk: string; link: LinkName; count: number };
   stateNotSaved: { problem: string };
   stateSaved: null;
-  /** systemd restarts this daemon; its next life takes up what runs. */
+  /** systemd is restarting this daemon. The next generation adopts the running resources. */
   restarting: null;
   leaving: null;
   /** `running`: the resources that keep running without hb. It includes those in `stopFailed`. */

@@ -1,4 +1,4 @@
-/** Making sure that a node runs nothing any more: devices, and what has been done with them. */
+/** Fencing types: the configuration of devices, and the orders, attempts and reports. */
 import * as v from "valibot";
 import { instructionId } from "./state/epoch.ts";
 import type { FenceDeviceName, NodeName } from "./names.ts";
@@ -14,49 +14,64 @@ import {
 } from "./schema.ts";
 import type { Millis } from "./time.ts";
 
-/** `on` ends what the others began. */
+/** `on` powers a fenced node back on. */
 export const FENCE_ACTION = v.picklist(["off", "reboot", "on"]);
 export type FenceAction = Read<typeof FENCE_ACTION>;
 
-/** What a device can be asked for. */
+/** The actions that a fence device supports. */
 const DEVICE_ACTION = v.picklist([...FENCE_ACTION.options, "status"]);
 
-/** What fencing is done by. */
+/** The agent that implements a fence device. */
 export type FenceAgentRef =
-  /** An agent of the fence-agents package, by its name: `fence_ipmilan`. */
+  /** An agent from the fence-agents package, such as `fence_ipmilan`. */
   | { readonly kind: "fence"; readonly name: string }
-  /** A STONITH plugin of cluster-glue, by its name: `external/ipmi`. */
+  /** A STONITH plugin from cluster-glue, such as `external/ipmi`. */
   | { readonly kind: "stonith"; readonly name: string }
-  /** Called with the action and the node; status 0: done; of `status` 2: it is off. */
+  /**
+   * A command that receives the action and the node. It exits with 0 on success, and with 2 if
+   * `status` finds the node off.
+   */
   | { readonly kind: "command"; readonly command: readonly string[] }
-  /** An operator, who says `hb fence confirm NODE` (Heartbeat: meatware). */
+  /** An administrator, who runs `hb fence confirm NODE` (Heartbeat: meatware). */
   | { readonly kind: "manual" }
-  /** The node's own watchdog, which has reset it when it has been silent for long enough. */
+  /**
+   * The target's own watchdog, which is assumed to have reset it once it has been unreachable for
+   * long enough.
+   */
   | { readonly kind: "watchdog" };
 
 export interface FenceDeviceConfig {
   readonly name: FenceDeviceName;
   readonly agent: FenceAgentRef;
   readonly params: Readonly<Record<string, string>>;
-  /** The nodes that it can fence, and by what name it knows each (Pacemaker: pcmk_host_map). */
+  /** Maps each node that the device can fence to its plug name (Pacemaker: pcmk_host_map). */
   readonly targets: Readonly<Record<NodeName, string>>;
   /** The nodes that may run its agent. */
   readonly from: readonly NodeName[];
-  /** The lower are tried first; of several on one level all must succeed (fencing topology). */
+  /**
+   * The fencing topology level. Lower levels are tried first, and all devices of one level must
+   * succeed.
+   */
   readonly level: number;
-  /** What it does where fencing asks for a reboot or off; null: as the cluster's option says. */
+  /**
+   * The action that this device uses for a reboot or off request, or null for the cluster's
+   * setting.
+   */
   readonly action: "off" | "reboot" | null;
-  /** To wait before it fences each node, so that two do not shoot each other (pcmk_delay_base). */
+  /**
+   * The delay before fencing each node, which prevents two nodes from fencing each other
+   * (pcmk_delay_base).
+   */
   readonly delay: Readonly<Record<NodeName, Millis>>;
-  /** Up to so much more, drawn each time (pcmk_delay_max). */
+  /** The maximum random delay that is added each time (pcmk_delay_max). */
   readonly randomDelay: Millis;
-  /** Of one call of its agent. */
+  /** The timeout for one call of the agent. */
   readonly timeout: Millis;
-  /** Calls more after one that failed, before the next level. */
+  /** The number of retries after a failed call, before the next level is tried. */
   readonly retries: number;
-  /** Whether `status` must say "off" after `off`. */
+  /** If true, `status` must confirm that the node is off after `off`. */
   readonly verify: boolean;
-  /** How often it is asked whether it works; 0: never. */
+  /** The interval between health checks of the device, or 0 for none. */
   readonly monitor: Millis;
   /** The device revokes storage access, and each target restores its own access with `on`. */
   readonly unfencing: boolean;
@@ -64,25 +79,31 @@ export interface FenceDeviceConfig {
   readonly allowSharedPlug: boolean;
 }
 
-/** Source of names and meanings: Pacemaker Explained, stonith-…; `panic`: PCMK_panic_action. */
+/**
+ * The [fencing] options. Sources: the stonith-… properties in Pacemaker Explained, and
+ * PCMK_panic_action for `panic`.
+ */
 export interface FencingConfig {
-  /** False: devices are there, and only `hb fence` uses them. */
+  /** If false, only `hb fence` uses the devices. */
   readonly enabled: boolean;
   readonly action: "off" | "reboot";
   /** Whether a node that has not been seen since this one started is fenced (startup-fencing). */
   readonly startup: boolean;
-  /** More delay for fencing the node on which the more important resources run (priority-fencing-delay). */
+  /**
+   * An extra delay for fencing the node that runs the higher-priority resources
+   * (priority-fencing-delay).
+   */
   readonly priorityDelay: Millis;
-  /** What a node does to itself that must stop at once. */
+  /** How a node fences itself. */
   readonly panic: PanicAction;
   readonly devices: readonly FenceDeviceConfig[];
 }
 
-/** Whether nodes are fenced where that is needed. */
+/** True if hb fences nodes automatically. */
 export const fencesNodes = ({ enabled, devices }: FencingConfig): boolean =>
   enabled && devices.length > 0;
 
-/** What is so where the file says nothing of fencing. */
+/** The defaults for a cluster.toml without fencing. */
 export const NO_FENCING: FencingConfig = {
   enabled: true,
   action: "reboot",
@@ -92,44 +113,44 @@ export const NO_FENCING: FencingConfig = {
   devices: [],
 };
 
-/** reboot, off: without any orderly end. A command: only what it does. */
+/** "reboot" and "off" act immediately, without a clean shutdown. A command replaces them. */
 export type PanicAction = "reboot" | "off" | readonly string[];
 
-/** A call of a device's agent that a node is to make. */
+/** The DC's order to a node to call a fence device's agent. */
 export const FENCE_ORDER = v.object({
   serial: WHOLE,
   target: named<NodeName>(),
-  /** The life of the target that is to end: the latest that is known. */
+  /** The generation to fence: the latest known generation of the target. */
   targetGeneration: GENERATION,
   device: named<FenceDeviceName>(),
   action: DEVICE_ACTION,
-  /** A clause that goes on after "because". */
+  /** The reason, as a clause that follows "because". */
   because: SENTENCE,
 });
 export interface FenceOrder extends Read<typeof FENCE_ORDER> {}
 
-/** One call of one device's agent for one node, by one node, until it ended. */
+/** The schema of one call of a fence agent, in progress or finished. */
 export const fenceAttempt = (strictness: Strictness) =>
   v.object({
     id: instructionId(strictness),
     target: strictness.name<NodeName>(),
-    /** The life of the target that it was to end. */
+    /** The generation of the target that the call fences. */
     generation: GENERATION,
     action: DEVICE_ACTION,
     device: strictness.name<FenceDeviceName>(),
     by: strictness.name<NodeName>(),
-    /** What it was for, as a clause that goes on after "because". */
+    /** The reason, as a clause that follows "because". */
     because: strictness.sentence,
     state: v.picklist(["underWay", "done", "failed"]),
-    /** One line of what the agent said, bounded; empty where it said nothing. */
+    /** One line of the agent's output, truncated. Empty if there was none. */
     why: strictness.sentence,
-    /** When it began, and how long it took; of one under way 0. */
+    /** When the call began. `took` is its duration, or 0 while it is in progress. */
     wall: WALL_TIME,
     took: strictness.number,
   });
 export interface FenceAttempt extends Read<ReturnType<typeof fenceAttempt>> {}
 
-/** How a device answered one node that may use it. */
+/** A fence device's health, as seen from one node that may use it. */
 const FENCE_DEVICE_REPORT = v.object({
   device: named<FenceDeviceName>(),
   state: v.picklist(["unknown", "works", "failed"]),
@@ -137,12 +158,12 @@ const FENCE_DEVICE_REPORT = v.object({
 });
 export interface FenceDeviceReport extends Read<typeof FENCE_DEVICE_REPORT> {}
 
-/** A node that is to be fenced, as its coordinator has it. */
+/** A fencing that the DC has not completed yet. */
 export const FENCE_PENDING = v.object({
   node: named<NodeName>(),
   action: FENCE_ACTION,
   because: SENTENCE,
-  /** What has gone wrong so far; null: nothing. */
+  /** The failure so far, or null if there was none. */
   problem: v.nullable(SENTENCE),
 });
 export interface FencePending extends Read<typeof FENCE_PENDING> {}
@@ -154,9 +175,9 @@ const UNFENCING_REPORT = v.object({
 });
 export interface UnfencingReport extends Read<typeof UNFENCING_REPORT> {}
 
-/** What a node tells of the fencing that it did; only that node ever writes it. */
+/** A node's report of its fencing activity. Only that node writes it. */
 export const FENCING_REPORT = v.object({
-  /** Oldest first, bounded. */
+  /** The most recent attempts, oldest first. */
   attempts: v.array(fenceAttempt(ON_WIRE)),
   devices: v.array(FENCE_DEVICE_REPORT),
   /** Absent if no device with unfencing targets the node. */

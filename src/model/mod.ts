@@ -4,7 +4,7 @@
  *
  *     schema.ts ─► HISTORY_ENTRY ─┬─► type HistoryEntry
  *                                 ├─► wire: messages
- *                                 └─► node, io: the saved state
+ *                                 └─► node, daemon: the saved state
  *
  * This module has no I/O, clock or unseeded randomness, and imports only `base`.
  */

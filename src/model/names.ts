@@ -1,4 +1,4 @@
-/** Names, with a type for each kind: a node's name is never taken for a resource's. */
+/** Branded string types, so that the compiler rejects a node name in place of a resource ID. */
 
 declare const brand: unique symbol;
 
@@ -8,7 +8,7 @@ export type NodeName = string & { readonly [brand]: "NodeName" };
 /** A resource's name in cluster.toml, unique in the cluster. */
 export type ResourceId = string & { readonly [brand]: "ResourceId" };
 
-/** A unit's name: that of a clone, of a group, or of a resource in neither. */
+/** The name of a clone, a group, or a resource that is in neither. */
 export type UnitName = string & { readonly [brand]: "UnitName" };
 
 /** A link's name in status and logs: its kind and interface, e.g. `ucast:eth1`. */
@@ -17,7 +17,7 @@ export type LinkName = string & { readonly [brand]: "LinkName" };
 /** A fence device's name in cluster.toml. */
 export type FenceDeviceName = string & { readonly [brand]: "FenceDeviceName" };
 
-/** A ping node's or ping group's name: its address where it is given no other. */
+/** The name of a ping node or ping group. The default is its address. */
 export type PingName = string & { readonly [brand]: "PingName" };
 
 export const nodeName = (text: string): NodeName => text as NodeName;
@@ -27,15 +27,16 @@ export const linkName = (text: string): LinkName => text as LinkName;
 export const fenceDeviceName = (text: string): FenceDeviceName => text as FenceDeviceName;
 export const pingName = (text: string): PingName => text as PingName;
 
-/** The id without the number of an instance: `rsc` for `rsc:2`. */
+/** Removes a clone instance suffix: `rsc:2` becomes `rsc`. */
 export const stripNumber = (id: string): string => id.replace(/:\d+$/, "");
 
 /** The transient attribute that is "out" while this virtual IP's interface reaches no client. */
 export const carrierAttribute = (address: ResourceId): string => `cable-${address}`;
 
 /**
- * The same while only the default route is lost. It has its own name because location rules may ban
- * a node by `carrierAttribute`, and the node can still serve its subnet.
+ * The transient attribute that is "out" while only the default route is lost. It is separate
+ * because location rules may ban a node by `carrierAttribute`, and this node can still serve its
+ * subnet.
  */
 const routeAttribute = (address: ResourceId): string => `route-${address}`;
 
@@ -68,7 +69,7 @@ export const CONNECTIVITY_LOSSES = {
   none: "has no carrier or has lost the host's address",
 } as const;
 
-/** Compares names as people count, node2 before node10: digits as numbers, letters without their case. */
+/** Compares names in natural order, ignoring case, so that node2 precedes node10. */
 export function compareNames(one: string, other: string): number {
   const ours = one.toLowerCase().match(PARTS) ?? [];
   const theirs = other.toLowerCase().match(PARTS) ?? [];

@@ -1,6 +1,6 @@
 /**
- * Reasons as data: why a node is fenced, a unit is blocked, an action is in a plan, a node is apart. Decisions
- * read the kind and its fields. Only `reasonText` makes words of them.
+ * Structured reasons: why a node is fenced, a unit is blocked, an action is planned, or a node has
+ * no DC. Decisions read the kind and its fields, and only `reasonText` formats them.
  */
 import type { ResourceBan } from "./state/ban.ts";
 import type { NoQuorumPolicy } from "./config/cluster.ts";
@@ -20,20 +20,20 @@ export type Reason =
 export type UncleanReason = OneOf<UncleanReasons>;
 
 interface UncleanReasons {
-  /** Not heard for deadtime. */
+  /** The node has sent no heartbeat for deadtime. */
   silent: null;
-  /** Not heard since this node started. */
+  /** The node has sent no heartbeat since this node started. */
   unheard: null;
-  /** It has left, and could not stop the resource. */
+  /** The node shut down after failing to stop the resource. */
   leftRunning: { resource: ResourceId };
-  /** Not heard; the coordinator has yet to judge it. */
+  /** The node is unreachable, but the DC has not declared it absent yet. */
   notFencedYet: null;
-  /** no_quorum = "fence". */
+  /** The partition has lost quorum, and `no_quorum` is "fence". */
   quorumLost: null;
   notStoppedThere: { resource: ResourceId };
-  /** on_fail = "fence". */
+  /** The resource failed on the node, and `on_fail` is "fence". */
   failedThere: { resource: ResourceId };
-  /** In the words of another program. */
+  /** A reason given as free text by another program. */
   told: { text: string };
 }
 
@@ -41,44 +41,44 @@ interface UncleanReasons {
 export type WaitingReason = OneOf<WaitingReasons>;
 
 interface WaitingReasons {
-  /** An operation of the resource is under way. */
+  /** An operation of the resource is in progress. */
   operation: { resource: ResourceId; node: NodeName };
-  /** It is not known whether the resource runs there. */
+  /** The resource's state on the node is unknown. */
   unknown: { resource: ResourceId; node: NodeName };
   /** The node's configuration lacks the resource, so the node has not probed it. */
   notConfigured: { resource: ResourceId; node: NodeName };
   notUnfenced: { node: NodeName };
   /** The DC knows of a later configuration revision than its own. */
   outdatedDc: { node: NodeName };
-  /** The node must be fenced before. */
+  /** The node must be fenced first. */
   unclean: {
     node: NodeName;
     because: Reason | null;
-    /** Why fencing it has failed so far; null: it has not. */
+    /** Why fencing has failed so far, or null if it has not. */
     problem: string | null;
   };
-  /** The next plan would undo it. */
+  /** The next plan would undo the action. */
   undoneNext: { resource: ResourceId; done: "stopped" | "demoted" };
-  /** It runs on a node that takes no orders. */
+  /** The resource runs on a node that accepts no orders. */
   outOfReach: { resource: string; node: string };
-  /** on_fail = "block". */
+  /** The resource has failed, and `on_fail` is "block". */
   leftFailed: { resource: ResourceId; node: NodeName };
   notStopped: { resource: ResourceId; node: NodeName };
-  /** Another action that is under way comes before this one. */
+  /** Another action in progress must finish first. */
   before: { action: string };
   stopAll: null;
   nowhere: { what: string; objections: readonly Reason[] };
-  /** There is a node for it, and an action before it cannot be done. */
+  /** The resource is assigned to a node, but a prerequisite action is unrunnable. */
   unrunnable: { resource: string; role: "started" | "promoted"; node: string; because: Reason };
   waitsUntil: { resource: string; role: string };
-  /** It must be beside another unit that does not run there. */
+  /** The resource must be colocated with a unit that does not run on the node. */
   alone: { resource: ResourceId; without: UnitName; node: NodeName };
-  /** It must be apart from another unit that runs there. */
+  /** The resource must not be colocated with a unit that runs on the node. */
   together: { resource: ResourceId; with: UnitName; node: NodeName };
-  /** A later member of its group still runs there. */
+  /** A later member of the resource's group still runs on the node. */
   needed: { resource: ResourceId; by: ResourceId; node: NodeName };
   active: { resource: ResourceId; node: NodeName };
-  /** The plans would lead back to the present state, and begin again. */
+  /** The plans form a cycle that leads back to the current state. */
   cycle: { unit: UnitName; retryAfter: Millis };
   /** The final check has rejected an action, because the resource may be active on `node`. */
   unsafePlan: { action: string; node: NodeName };
@@ -96,15 +96,15 @@ interface StandingReasons {
   standing: { node: NodeName; standing: Exclude<NodeState, "online"> };
   otherConfig: { node: NodeName };
   failures: Retried & { resource: ResourceId; node: NodeName; count: number; threshold: number };
-  /** A failure that another start cannot mend. */
+  /** A hard failure, which another start cannot fix. */
   cannotRun: Retried & {
     resource: ResourceId;
     node: NodeName;
-    /** The result of the last operation, in words; null: not known. */
+    /** The last operation and its result, or null if unknown. `said` is the agent's exit reason. */
     last: { readonly action: string; readonly meaning: string } | null;
     said: string;
   };
-  /** By a constraint of that name. */
+  /** The named constraint bans the resource from the node. */
   constraint: { resource: ResourceId; node: NodeName; name: string };
 }
 
@@ -140,7 +140,7 @@ interface ActionReasons {
   plan: null;
 }
 
-/** Why a node follows no coordinator. */
+/** Why a node has no DC. */
 export type ApartReason = OneOf<ApartReasons>;
 
 interface ApartReasons {
@@ -150,10 +150,10 @@ interface ApartReasons {
   standingDown: null;
   /** Another host has the name of this node. */
   twin: null;
-  /** The node has claimed an epoch that is over by now. */
+  /** The node claims an epoch that has been superseded. */
   oldClaim: { node: NodeName };
   awaitsClaim: { node: NodeName };
-  /** A peer follows a node that is not heard here. */
+  /** A peer follows a DC that this node cannot reach. */
   stranger: { follower: NodeName; coordinator: NodeName };
   apart: { because: ApartReason };
 }

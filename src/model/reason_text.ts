@@ -1,4 +1,4 @@
-/** The words for every reason: a clause that can stand after "because" or a colon. */
+/** Formats a reason as a clause that can follow "because" or a colon. */
 import { clearCommand, describeBan } from "./state/ban.ts";
 import type { Reason } from "./reason.ts";
 import { formatMillis, formatUtcTime, type WallTime } from "./time.ts";

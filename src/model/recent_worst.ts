@@ -1,4 +1,4 @@
-/** The greatest value that was noted in the last day or two. */
+/** Tracks the maximum of a value over the last 24 to 48 hours. */
 import { type Instant, type Millis, NEVER, since } from "./time.ts";
 
 const A_DAY: Millis = 86_400_000;
@@ -13,7 +13,7 @@ export class RecentWorst {
     this.#today = Math.max(this.#today, value);
   }
 
-  /** 0: nothing was noted. */
+  /** Returns the maximum, or 0 if no value was recorded. */
   at(now: Instant): Millis {
     this.#turnDay(now);
     return Math.max(this.#today, this.#yesterday);

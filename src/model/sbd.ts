@@ -14,7 +14,7 @@ export const SBD_REPORT = v.object({
   /** The node's definition of the device, which can differ from the DC's during a reload. */
   disks: v.array(SENTENCE),
   slot: SENTENCE,
-  /** Null: a poison pill would reset the node. */
+  /** Null if a poison pill would reset the node. */
   problem: v.nullable(SENTENCE),
 });
 export interface SbdReport extends Read<typeof SBD_REPORT> {}

@@ -1,35 +1,38 @@
 /**
- * The parts of schemas. Each thing that is sent, or kept in a file, has one schema, beside its type, which
- * is inferred from it (`Read`). The schema checks the thing where it comes in.
+ * Building blocks for schemas. Every value that hb sends or saves has one schema, which validates
+ * it on input and from which its type is inferred (`Infer`).
  */
 import * as v from "valibot";
 import { clip, MAX_GENERATION, MAX_NAME, MAX_REASON, MAX_TEXT } from "./config/bounds.ts";
 import { isPrototypeKey } from "../base/mod.ts";
 
-/** The type of what a schema has read. */
+/** The deeply readonly output type of a schema. */
 export type Read<Schema extends v.GenericSchema> = ReadOnly<v.InferOutput<Schema>>;
 
 type ReadOnly<Data> = Data extends string | number | boolean | null | undefined ? Data
   : { readonly [Key in keyof Data]: ReadOnly<Data[Key]> };
 
-/** `schema`, where the compiler knows more of the values than is checked: a brand, a list of words. */
+/**
+ * Narrows a schema's type beyond what it validates, for example to a branded string or a union of
+ * literals.
+ */
 export const typed = <Type>(schema: v.GenericSchema): v.GenericSchema<Type> =>
   schema as v.GenericSchema<Type>;
 
 export const NAME = v.pipe(v.string(), v.minLength(1), v.maxLength(MAX_NAME));
-/** A name of one kind: `named<NodeName>()`. */
+/** The schema of a branded name: `nameSchema<NodeName>()`. */
 export const named = <Name extends string>() => typed<Name>(NAME);
 export const SENTENCE = v.pipe(v.string(), v.maxLength(MAX_TEXT));
 
 export const WHOLE = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
 export const upTo = (most: number) => v.pipe(WHOLE, v.maxValue(most));
 export const GENERATION = upTo(MAX_GENERATION);
-/** A moment that a calendar has (ECMA-262, 21.4.1.1), for people are shown its date. */
+/** A timestamp within the range of `Date` (ECMA-262, 21.4.1.1), so that it can be formatted. */
 export const WALL_TIME = v.pipe(v.number(), v.minValue(-8.64e15), v.maxValue(8.64e15));
 
 /**
- * A record by name. Valibot's own drops a key `prototype` without a word; here every name that
- * cluster.toml allows is kept, and one of JavaScript's own is refused.
+ * A record keyed by name. Valibot's `record` silently drops the key `prototype`. This one keeps
+ * every name that cluster.toml allows, and rejects the names that JavaScript objects inherit.
  */
 export const byName = <Value, Name extends string = string>(
   value: v.GenericSchema<unknown, Value>,
@@ -45,16 +48,16 @@ export const byName = <Value, Name extends string = string>(
   );
 
 /**
- * What the wire and the saved state take differently. Another node's word is refused where it is wrong.
- * Of what this node has saved as much as possible is to be used.
+ * The schemas that differ between the wire and the saved state. An invalid message from a peer is
+ * rejected, but as much as possible of the saved state is recovered.
  */
 export interface Strictness {
   readonly name: <Name extends string>() => v.GenericSchema<Name>;
-  /** For people. */
+  /** Human-readable text. */
   readonly sentence: v.GenericSchema<unknown, string>;
   readonly number: v.GenericSchema<unknown, number>;
   readonly duration: v.GenericSchema<unknown, number>;
-  /** A field that may be null, and is where an early saved state does not have it. */
+  /** A nullable field. If an older saved state lacks it, it defaults to null. */
   readonly addedLater: <Value>(
     schema: v.GenericSchema<unknown, Value>,
   ) => v.GenericSchema<unknown, Value | null>;
@@ -71,7 +74,7 @@ export const ON_WIRE: Strictness = {
 const finite = v.pipe(v.number(), v.finite());
 
 export const SAVED: Strictness = {
-  // The other nodes are told such names, and use them as keys.
+  // These names are sent to peers, which use them as object keys.
   name: <Name extends string>() =>
     typed<Name>(v.pipe(NAME, v.check((name) => !isPrototypeKey(name), "a reserved name"))),
   sentence: v.pipe(v.string(), v.transform((whole) => clip(whole, MAX_REASON))),

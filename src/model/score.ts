@@ -1,4 +1,4 @@
-/** Scores as Pacemaker adds them: INFINITY is 1 000 000, and minus INFINITY always wins. */
+/** A Pacemaker score. INFINITY is 1,000,000, and -INFINITY overrides all other scores. */
 
 export type Score = number;
 
@@ -12,7 +12,7 @@ export function addScores(one: Score, other: Score): Score {
   return Math.max(-INFINITY, Math.min(INFINITY, one + other));
 }
 
-/** A score as people read it: `INFINITY`, `-INFINITY` or the number. */
+/** Formats a score as `INFINITY`, `-INFINITY` or a number. */
 export function formatScore(score: Score): string {
   if (score >= INFINITY) return "INFINITY";
   if (score <= -INFINITY) return "-INFINITY";

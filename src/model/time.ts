@@ -1,35 +1,37 @@
-/** Time in the engine: an `Instant` comes with every input, never from a clock. */
+/** Time types. The engine never reads a clock: each input comes with an `Instant`. */
 
 declare const brand: unique symbol;
 
-/** A length of time in milliseconds. */
+/** A duration in milliseconds. */
 export type Millis = number;
 
 /**
- * A moment on this host's boot clock (CLOCK_BOOTTIME), in milliseconds. The clock never goes back, and goes on
- * while the host is suspended. Moments can be compared over restarts of the daemon within one boot.
+ * A time on this host's boot clock (CLOCK_BOOTTIME), in milliseconds. The clock is monotonic and
+ * continues during a suspend. Instants are comparable across daemon restarts within one boot.
  */
 export type Instant = number & { readonly [brand]: "Instant" };
 
-/** A moment on the wall clock, in milliseconds since 1970. People read it; decisions do not use it. */
+/** A wall-clock time in milliseconds since 1970. It is for display, and timeouts do not use it. */
 export type WallTime = number;
 
 export const instant = (millis: number): Instant => millis as Instant;
 
-/** The moment that lies `millis` after `start`. */
+/** The instant `millis` after `start`. */
 export const later = (start: Instant, millis: Millis): Instant => (start + millis) as Instant;
 
-/** How long ago `then` was at `now`. */
+/** The time elapsed from `then` to `now`. */
 export const since = (then: Instant, now: Instant): Millis => now - then;
 
-/** A moment that never comes. */
+/** An instant that is never reached. */
 export const NEVER: Instant = Infinity as Instant;
 
-/** The earliest of some moments; `NEVER` of none. */
+/** The earliest of the instants, or `NEVER` if there are none. */
 export const earliest = (...moments: readonly Instant[]): Instant =>
   Math.min(Infinity, ...moments) as Instant;
 
-/** A length of time as cluster.toml writes it, in the largest unit that fits: `1500ms`, `2s`, `3m`. */
+/**
+ * Formats a duration as in cluster.toml, in the largest unit that divides it: `1500ms`, `2s`, `3m`.
+ */
 export function formatMillis(millis: Millis): string {
   if (millis >= 3_600_000 && millis % 3_600_000 === 0) return `${millis / 3_600_000}h`;
   if (millis >= 60_000 && millis % 60_000 === 0) return `${millis / 60_000}m`;
@@ -37,7 +39,10 @@ export function formatMillis(millis: Millis): string {
   return `${Math.round(millis)}ms`;
 }
 
-/** The time of day, as this node was last told: for people to read, and for rules on dates. */
+/**
+ * Derives the wall-clock time from the last reading that the engine received, for display and for
+ * date rules.
+ */
 export class WallClock {
   #ahead: Millis = 0;
 
@@ -50,11 +55,11 @@ export class WallClock {
   }
 }
 
-/** The time of day, for text that nodes in other time zones also show. */
+/** Formats the time of day in UTC, for text that nodes in other time zones also show. */
 export const formatUtcTime = (wall: WallTime): string =>
   `${new Date(wall).toISOString().slice(11, 19)} UTC`;
 
-/** ISO 8601 in this host's zone, which is what the reader's watch shows. */
+/** Formats a time as ISO 8601 in this host's time zone. */
 export function formatLocalTime(wall: WallTime): string {
   const date = new Date(wall);
   const minutes = -date.getTimezoneOffset();
@@ -65,7 +70,7 @@ export function formatLocalTime(wall: WallTime): string {
 }
 
 /**
- * A node that receives no acknowledgement for this fraction of deadtime stops its resources. It has the
- * rest of deadtime to do so before another node may take over.
+ * The lease as a fraction of deadtime. A node without echoes for this long stops its resources. The
+ * remainder of deadtime is the stop budget, after which another node may take over.
  */
 export const LEASE_PART = 0.75;

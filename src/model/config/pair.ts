@@ -4,7 +4,7 @@ import type { NodeName } from "../names.ts";
 import type { QuorumConfig } from "./quorum_config.ts";
 import type { Millis } from "../time.ts";
 
-/** Two nodes with one vote each, and no arbiter. */
+/** True for two nodes with one vote each and no arbiter. */
 export const isPair = ({ nodes, arbiter }: Pick<QuorumConfig, "nodes" | "arbiter">): boolean =>
   arbiter === null && nodes.length === 2 && nodes.every(({ votes }) => votes === 1);
 
@@ -16,7 +16,10 @@ export const detectsIsolation = (config: ClusterConfig): boolean =>
   config.pings.length > 0 && isPair(config) && config.noQuorum !== "ignore" &&
   config.deadtime >= MIN_ISOLATION_DEADTIME && config.nodes.every(({ witness }) => !witness);
 
-/** The status and the log explain a hold (`engine/node/safeguards/address_hold.ts`) with the same text. */
+/**
+ * The warning for an address hold (`engine/node/safeguards/address_hold.ts`), shared by the status
+ * and the log.
+ */
 export const addressHoldText = ({ node, address }: { node: NodeName; address: string }): string =>
   `Takeover held back: virtual IP ${address} answers pings, so ${node} may be running resources ` +
   `although no heartbeat has arrived from it. Start hb on ${node}, or check the firewall and the ` +

@@ -1,4 +1,7 @@
-/** The parts of a configuration by name: each resource, group and clone with its members and owners. */
+/**
+ * Indexes the resources, groups and clones of a configuration ("parts") by name, with their members
+ * and parents.
+ */
 import type { ClusterConfig } from "./cluster.ts";
 import type { ResourceId } from "../names.ts";
 import { type Overrides, wishedMeta } from "../state/overrides.ts";
@@ -6,13 +9,13 @@ import type { ResourceMeta } from "./resource_options.ts";
 
 export interface Part {
   readonly name: string;
-  /** Only those that the file sets for this part itself. */
+  /** The meta attributes that cluster.toml sets on this part itself. */
   readonly meta: ResourceMeta;
-  /** The group and the clone that it belongs to, the innermost first. */
+  /** The group and the clone that contain this part, innermost first. */
   readonly around: readonly Part[];
-  /** The names of all its members; of a clone also that of the cloned group. */
+  /** The names of all members. For a clone, this includes the cloned group. */
   readonly within: readonly string[];
-  /** The resource itself, or all resources in it. */
+  /** The part's primitive resources. A resource lists itself. */
   readonly resources: readonly ResourceId[];
 }
 
@@ -46,7 +49,7 @@ export function partsOf({ groups, resources, clones }: Configured): ReadonlyMap<
   return parts;
 }
 
-/** The part's meta attributes, with those that it inherits and operators' wishes. */
+/** The part's effective meta attributes, including inherited ones and runtime overrides. */
 export function metaOf(part: Part, defaults: ResourceMeta, wishes: Overrides): ResourceMeta {
   const [outer] = part.around;
   const inherited = outer === undefined ? defaults : metaOf(outer, defaults, wishes);

@@ -1,6 +1,7 @@
 /**
- * Terms: the part of a configuration that decides whose votes count, and so which node may hold a resource.
- * Nodes with different terms do not count each other's votes. All other keys may differ between nodes.
+ * The quorum configuration: the keys that determine whose votes count. Nodes with different quorum
+ * configurations ignore each other's votes, so these keys change by joint consensus. All other keys
+ * may differ between nodes.
  */
 import * as v from "valibot";
 import { MAX_EPOCH } from "./bounds.ts";
@@ -23,29 +24,35 @@ export const QUORUM_KEYS = [
   "noQuorum",
 ] as const satisfies readonly (keyof ClusterConfig)[];
 
-/** The terms as votes are counted by them. */
+/** The values of the quorum configuration that vote counting needs. */
 export interface QuorumConfig {
-  /** The digest that nodes compare; null: every node's vote counts by these terms. */
+  /** The digest that nodes compare. If null, every node's vote counts under this configuration. */
   readonly digest: string | null;
   readonly nodes: readonly Pick<NodeConfig, "name" | "votes">[];
   readonly arbiter: ArbiterConfig | null;
   readonly deadtime: Millis;
 }
 
-/** What a node says of the terms that it counts by. */
+/** The quorum configuration that a node advertises in its heartbeats. */
 export const ADVERTISED_QUORUM_CONFIG = v.object({
-  /** The digest of those in force. */
+  /** The digest of the active quorum configuration. */
   inForce: NAME,
-  /** How often they have changed; 0: they are of a file, and nobody has had quorum by them yet. */
+  /**
+   * The configuration's number, which increases with each change. 0 means that no majority has used
+   * the file yet.
+   */
   number: upTo(MAX_EPOCH),
-  /** Of those that its file has and that are to come; null: there are none. */
+  /** The digest of the proposed quorum configuration, or null if there is none. */
   next: v.nullable(NAME),
-  /** It needs a majority by each of both (Raft: joint consensus). */
+  /** True if the node needs a majority under both configurations (Raft: joint consensus). */
   joint: v.boolean(),
 });
 export interface AdvertisedQuorumConfig extends Read<typeof ADVERTISED_QUORUM_CONFIG> {}
 
-/** The shared keys for a digest. Of nodes and the arbiter it has only the fields that matter for votes. */
+/**
+ * The input of the quorum configuration's digest. For nodes and the arbiter, it has only the fields
+ * that affect votes.
+ */
 export function sharedTerms(config: ClusterConfig): Readonly<Record<string, unknown>> {
   return {
     ...Object.fromEntries(QUORUM_KEYS.map((key) => [key, config[key]])),
@@ -56,27 +63,31 @@ export function sharedTerms(config: ClusterConfig): Readonly<Record<string, unkn
   };
 }
 
-/** Terms by which no node ever has a majority. */
+/** A quorum configuration under which no node ever has a majority. */
 export const NO_MAJORITY: Omit<QuorumConfig, "deadtime"> = { digest: "", nodes: [], arbiter: null };
 
 /**
- * Whether a node's vote counts by these terms: the node has them in force, or has read them.
+ * True if a node's vote counts under this quorum configuration, because it is the node's active or
+ * proposed one.
  *
- * @param said null: the node's version does not tell its terms.
+ * @param advertised null if the node's version does not advertise its quorum configuration.
  */
 export const votesBy = (
   said: AdvertisedQuorumConfig | null,
   { digest }: Pick<QuorumConfig, "digest">,
 ): boolean => said === null || digest === null || said.inForce === digest || said.next === digest;
 
-/** Whether both are the same key in the same kind of store; the addresses may differ. */
+/** True if both use the same key in the same kind of store. The endpoints may differ. */
 export const isSameArbiter = (one: ArbiterConfig | null, other: ArbiterConfig | null): boolean =>
   JSON.stringify(storeOf(one)) === JSON.stringify(storeOf(other));
 
 const storeOf = (arbiter: ArbiterConfig | null) =>
   arbiter === null ? null : { kind: arbiter.kind, key: arbiter.key };
 
-/** The links of both configurations, so that nodes hear each other while some have changed. */
+/**
+ * Merges the links of two configurations, so that nodes stay connected while only some have
+ * switched.
+ */
 export function joinLinks(
   one: readonly LinkConfig[],
   other: readonly LinkConfig[],
@@ -93,7 +104,10 @@ export function joinLinks(
   return [...known, ...other.filter(({ name }) => !one.some((link) => link.name === name))];
 }
 
-/** Links that have another port, kind or address in `other`, so that they cannot serve both at once. */
+/**
+ * The links whose port, kind or address differs in `other`, so that they cannot serve both
+ * configurations at once.
+ */
 export function movedLinks(
   one: readonly LinkConfig[],
   other: readonly LinkConfig[],
@@ -105,7 +119,7 @@ export function movedLinks(
   }).map(({ name }) => name);
 }
 
-/** What both ends must have alike to hear each other; of ucast besides the addresses. */
+/** The settings that must match at both ends of a link, apart from ucast addresses. */
 function placeOf(link: LinkConfig): string {
   switch (link.kind) {
     case "bcast":

@@ -1,6 +1,6 @@
 /**
- * A resource as cluster.toml defines it. The definition that one runs with outlives the daemon, for it is
- * stopped as it was started; so this is also how the saved state has it.
+ * A resource as cluster.toml defines it. The saved state uses the same schema, because a resource
+ * must be stopped with the definition that started it, even after a daemon restart.
  */
 import * as v from "valibot";
 import { AGENT_REF } from "./agent_ref.ts";
@@ -10,7 +10,7 @@ import { OPERATION_ROLE, TIMED_ACTIONS, type TimedAction } from "../state/report
 import type { OnFail, ResourceMeta } from "./resource_options.ts";
 import { byName, type Read, SAVED, typed } from "../schema.ts";
 
-/** By action; of those that are not known to this hb nothing is kept. */
+/** A record keyed by action. Actions that this version does not know are dropped. */
 const byAction = <Value>(value: v.GenericSchema<unknown, Value>) =>
   v.pipe(
     v.record(v.string(), v.unknown()),
@@ -21,23 +21,28 @@ const byAction = <Value>(value: v.GenericSchema<unknown, Value>) =>
   );
 
 const { number, duration, addedLater } = SAVED;
-/** Words and options are checked in cluster.toml; a later hb may have more of them. */
+/**
+ * Not validated here: the parser checks cluster.toml, and a later hb may have saved other values.
+ */
 const ON_FAIL = typed<OnFail>(v.string());
 const META = typed<ResourceMeta>(byName(v.union([v.string(), v.boolean(), number])));
 
-/** No two of one resource have the same interval, by which Pacemaker tells them apart. */
+/**
+ * A recurring monitor. As in Pacemaker, the interval identifies it, so it must be unique within a
+ * resource.
+ */
 const MONITOR_CONFIG = v.object({
   interval: duration,
   /** OCF_CHECK_LEVEL; 0 is the ordinary monitor. */
   depth: duration,
-  /** Of a promotable clone: the role in which it runs; null: started or unpromoted. */
+  /** The role of a promotable clone in which the monitor runs. Null means started or unpromoted. */
   role: addedLater(OPERATION_ROLE),
-  /** Absent: the resource's timeout for monitors, then as that goes on. */
+  /** If absent, the resource's monitor timeout or its default applies. */
   timeout: v.optional(duration),
   onFail: v.optional(ON_FAIL),
-  /** After the start, before the first. */
+  /** The delay between the resource's start and the first monitor. */
   startDelay: v.optional(duration),
-  /** False: not run. */
+  /** If false, the monitor does not run. */
   enabled: v.optional(v.boolean()),
 });
 export interface MonitorConfig extends Read<typeof MONITOR_CONFIG> {}
@@ -46,25 +51,40 @@ export const RESOURCE_CONFIG = v.object({
   id: typed<ResourceId>(v.string()),
   agent: AGENT_REF,
   params: byName(v.string()),
-  /** Nodes that this resource would rather run on, the best first; of use outside a group only. */
+  /** The preferred nodes, best first. Ignored for a group member. */
   prefer: v.array(typed<NodeName>(v.string())),
-  /** Recurring monitors; the plain one (depth 0, no role) comes first. Empty: never monitored. */
+  /**
+   * The recurring monitors, with the ordinary one (depth 0, no role) first. Empty if the resource
+   * is unmonitored.
+   */
   monitors: v.array(MONITOR_CONFIG),
-  /** Only what the file sets; else the agent's meta-data, else 20 s. */
+  /**
+   * The timeouts that cluster.toml sets. Others come from the agent's meta-data, or default to 20
+   * s.
+   */
   timeouts: byAction(duration),
-  /** Only what the file sets or [defaults.operation] says; `monitor` is that of the plain one. */
+  /**
+   * The policies that the resource or [defaults.operation] sets. `monitor` applies to the ordinary
+   * monitor.
+   */
   onFail: v.optional(byAction(ON_FAIL), {}),
-  /** Only what the file sets, and neither migrationThreshold, failureTimeout nor stickiness. */
+  /**
+   * The meta attributes that cluster.toml sets, except migrationThreshold, failureTimeout and
+   * stickiness.
+   */
   meta: v.optional(META, {}),
-  /** What it uses of what nodes have. */
+  /** The node capacity that the resource consumes. */
   utilization: v.optional(byName(number), {}),
-  /** Failures on a node after which it must move; INFINITY: never for failures of the monitor. */
+  /**
+   * The fail count at which the resource must leave a node. With INFINITY, monitor failures never
+   * move it.
+   */
   migrationThreshold: duration,
-  /** Time after which failures are forgotten; 0: never. */
+  /** The time after which failures expire, or 0 for never. */
   failureTimeout: duration,
-  /** 0; 1 for what is cloned. */
+  /** The default is 0, or 1 for a cloned resource. */
   stickiness: number,
-  /** It may run on two nodes while it moves; absent: not. */
+  /** If true, the resource may run on two nodes while it moves. */
   overlap: v.optional(v.boolean()),
   check: v.optional(HEALTH_CHECK),
   /** A command that tests whether a node could start the resource. Never empty. */

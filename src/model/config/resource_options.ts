@@ -1,11 +1,16 @@
-/** Meta attributes of resources and options of operations. Names, meanings, defaults: Pacemaker's. */
+/**
+ * Resource meta attributes and operation options, with Pacemaker's names, meanings and defaults.
+ */
 import type { Role } from "./constraint.ts";
 import type { Score } from "../score.ts";
 import type { Millis } from "../time.ts";
 
-/** Only those that are set. Others are inherited from clone and group, then from [defaults], then Pacemaker's. */
+/**
+ * Meta attributes. An unset one is inherited from the group and clone, then from [defaults], then
+ * from Pacemaker's default.
+ */
 export interface ResourceMeta {
-  /** Where not all resources can run, those with a lower priority stop first. Default: 0. */
+  /** If not all resources can run, those with a lower priority stop first. Default: 0. */
   readonly priority?: Score;
   /** The default of `influence` in colocations of this resource with others. Default: true. */
   readonly critical?: boolean;
@@ -15,12 +20,15 @@ export interface ResourceMeta {
   /** Default: 0; 1 for instances of clones. */
   readonly stickiness?: Score;
   readonly requires?: "nothing" | "quorum" | "fencing" | "unfencing";
-  /** Default: INFINITY, which 0 means too. */
+  /** Default: INFINITY. 0 also means INFINITY. */
   readonly migrationThreshold?: number;
-  /** 0: failures never expire. */
+  /** If 0, failures never expire. */
   readonly failureTimeout?: Millis;
   readonly multipleActive?: "stop_start" | "block" | "stop_only" | "stop_unexpected";
-  /** restart: the resource restarts with those before it even by an optional order. Default: ignore. */
+  /**
+   * With "restart", the resource restarts with its predecessors even if the order constraint is
+   * optional. Default: ignore.
+   */
   readonly restartType?: "ignore" | "restart";
   readonly allowMigrate?: boolean;
   readonly allowUnhealthyNodes?: boolean;
@@ -29,7 +37,10 @@ export interface ResourceMeta {
   readonly cloneMin?: number;
   readonly globallyUnique?: boolean;
   readonly notify?: boolean;
-  /** Members of a group start in turn (default: true), or instances of a clone (default: false). */
+  /**
+   * If true, a group's members (default: true) or a clone's instances (default: false) start
+   * sequentially.
+   */
   readonly ordered?: boolean;
   /** All members of a group run on one node. Default: true. */
   readonly colocated?: boolean;
@@ -46,9 +57,9 @@ export type OnFail = "ignore" | "block" | "stop" | "restart" | "standby" | "fenc
 export interface OperationOptions {
   /** `monitor`, `start`, `stop`, `promote`, `demote`, `notify`, `migrate_to`, … */
   readonly name: string;
-  /** 0: not recurring. */
+  /** 0 if the operation is not recurring. */
   readonly interval: Millis;
-  /** The role in which a recurring monitor runs; null: started or unpromoted. */
+  /** The role in which a recurring monitor runs. Null means started or unpromoted. */
   readonly role: Role | null;
   readonly onFail?: OnFail;
   readonly enabled?: boolean;

@@ -20,13 +20,22 @@ export interface AttributeRule {
   readonly attribute: string;
   readonly operation: "lt" | "gt" | "lte" | "gte" | "eq" | "ne" | "defined" | "not_defined";
   readonly value?: string;
-  /** Absent: numbers where both sides are numbers (`lt` and its like), else strings. */
+  /**
+   * If absent, ordering operators such as `lt` compare numerically if both sides are numbers. All
+   * other comparisons use strings.
+   */
   readonly type?: "string" | "integer" | "number" | "version";
-  /** literal: `value` itself. param, meta: the resource's parameter or meta attribute of that name. */
+  /**
+   * With "literal", `value` is compared directly. With "param" or "meta", it names a parameter or
+   * meta attribute of the resource.
+   */
   readonly valueSource?: "literal" | "param" | "meta";
 }
 
-/** Seconds since 1970. `spec` holds ranges by unit, e.g. `hours: "9-16"`. */
+/**
+ * A condition on the date. `start` and `end` are seconds since 1970, and `spec` has ranges such as
+ * `hours: "9-16"`.
+ */
 export interface DateRule {
   readonly kind: "date";
   readonly operation: "lt" | "gt" | "in_range" | "date_spec";

@@ -1,11 +1,14 @@
 /**
- * Blots out the values of secret parameters wherever a program repeats them.
+ * Redacts the values of secret parameters from a program's output.
  *
- * Agents print the command lines that they run. So passwords could get into log, state file, datagrams and
- * status port. They are blotted out where the output of an agent comes in.
+ * Agents print the command lines that they run, so passwords could reach the log, the state file,
+ * datagrams and the status port. They are therefore redacted as soon as an agent's output is read.
  */
 
-/** Sources: the parameters of resource-agents and fence-agents 4.12, and of cluster-glue 1.0.12. */
+/**
+ * True if a parameter's name suggests a secret. Sources: the parameters of resource-agents and
+ * fence-agents 4.12, and of cluster-glue 1.0.12.
+ */
 export const isSecretName = (name: string): boolean =>
   (/pass|secret|token|communit|credential|(^|[_-])psk$/i.test(name) || isKeyName(name)) &&
   !/script|method|file|path|dir|public/i.test(name);
@@ -13,14 +16,14 @@ export const isSecretName = (name: string): boolean =>
 const isKeyName = (name: string): boolean =>
   /(^|[_-])key$|(api|access|private|account|auth|encryption|shared)key$/i.test(name);
 
-/** Characters. A shorter secret protects nothing, and blotting it out would spoil ordinary words. */
+/** A shorter secret protects nothing, and redacting it would garble ordinary words. */
 const SHORTEST = 3;
 
 /**
- * The secrets among an agent's parameters, in each form in which a program may print them. The longest come
- * first, for one may be a part of another.
+ * Returns the secrets in an agent's parameters, in every encoding that a program may print. The
+ * longest come first, because one may contain another.
  *
- * @param named parameters that the agent's meta-data calls private.
+ * @param privateNames the parameters that the agent's meta-data marks as private.
  */
 export function secretsAmong(
   params: Readonly<Record<string, string>>,
@@ -28,7 +31,7 @@ export function secretsAmong(
 ): readonly string[] {
   const secrets = Object.entries(params).flatMap(([name, value]) => {
     if (named.includes(name)) return [value];
-    // The path of a key's file is no secret.
+    // The path of a key file is not a secret.
     if (isKeyName(name) && value.startsWith("/")) return [];
     return isSecretName(name) ? [value] : secretsWithin(value);
   });
@@ -36,10 +39,16 @@ export function secretsAmong(
     .toSorted((one, other) => other.length - one.length);
 }
 
-/** It matches from the beginning of a word only, or long words would take very long. */
+/**
+ * Matches an option and its value. It is anchored at the start of a word, because long words would
+ * otherwise be very slow.
+ */
 const OPTION = /(?<![\w-])(?:([\w-]+)=|([\w-]*--[\w-]+)\s+)("[^"]*"|'[^']*'|[^\s,;&]+)/g;
 
-/** `//user:SECRET@host`, `username=x,password=SECRET` as of mounts, `--password SECRET`. */
+/**
+ * Finds secrets embedded in a value: `//user:SECRET@host`, mount options such as `password=SECRET`,
+ * and `--password SECRET`.
+ */
 function secretsWithin(value: string): readonly string[] {
   const inUrls = [...value.matchAll(/:\/\/[^\s/:@]*:([^\s/@]+)@/g)].map(([, secret = ""]) =>
     secret
@@ -65,13 +74,19 @@ const writtenWays = (secret: string): readonly string[] => {
 /** Replaces a secret in all output. */
 export const REDACTED = "****";
 
-/** The text without the secrets. @param cut a secret at an edge of the text may have been cut in two. */
+/**
+ * Replaces each secret in the text. @param isTruncated if true, a partial secret at either end is
+ * replaced too.
+ */
 export function redact(text: string, secrets: readonly string[], cut = false): string {
   const whole = secrets.reduce((rest, secret) => rest.replaceAll(secret, REDACTED), text);
   return cut ? withoutEdges(whole, secrets) : whole;
 }
 
-/** Stands for a character whose bytes were cut in two. */
+/**
+ * The replacement character, which the decoder emits if truncation has split a multi-byte
+ * character.
+ */
 const BROKEN = "\uFFFD";
 
 function withoutEdges(text: string, secrets: readonly string[]): string {
@@ -86,7 +101,10 @@ function withoutEdges(text: string, secrets: readonly string[]): string {
   ].join("");
 }
 
-/** How many characters at the end of `one` are the beginning of `other`; 0: too few to be sure. */
+/**
+ * The length of the longest suffix of `one` that is a prefix of `other`, or 0 if it is below the
+ * minimum secret length.
+ */
 function endAtStart(one: string, other: string): number {
   for (let length = Math.min(one.length, other.length); length >= SHORTEST; length -= 1) {
     if (other.startsWith(one.slice(-length))) return length;

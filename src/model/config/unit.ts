@@ -1,4 +1,4 @@
-/** Units, which are placed as a whole, and the reports by which a node holds one. */
+/** A unit is what the planner places as a whole: a group, a clone or an ungrouped resource. */
 import { isAddress } from "./agent_ref.ts";
 import type { CloneConfig, ClusterConfig } from "./cluster.ts";
 import type { NodeName, UnitName } from "../names.ts";
@@ -6,17 +6,17 @@ import type { ResourceReport } from "../state/report.ts";
 import type { ResourceConfig } from "./resource_config.ts";
 import type { Score } from "../score.ts";
 
-/** A group, or a resource outside of any group; cloned, it runs in several places. */
+/** A group, an ungrouped resource, or a clone of either. */
 export interface Unit {
   readonly name: UnitName;
   readonly isGroup: boolean;
-  /** Null: the unit is no clone. */
+  /** Null if the unit is not a clone. */
   readonly clone: CloneConfig | null;
   readonly prefer: readonly NodeName[];
   readonly members: readonly ResourceConfig[];
 }
 
-/** All units in the order of the file: groups, lone resources, clones. */
+/** Returns all units: groups, then ungrouped resources, then clones, each in the file's order. */
 export function unitsOf(
   config: Pick<ClusterConfig, "groups" | "resources" | "clones">,
 ): readonly Unit[] {
@@ -47,10 +47,13 @@ export function unitsOf(
   return [...lone, ...clones];
 }
 
-/** Above any sum of stickiness that a file is likely to have, below INFINITY. */
+/**
+ * The score per rank in `prefer`. It exceeds any likely total stickiness, but is far below
+ * INFINITY.
+ */
 const PREFER_STEP: Score = 1000;
 
-/** The location scores that the `prefer` keys stand for. */
+/** Converts the `prefer` keys to location scores. */
 export function preferencesOf(
   { groups, clones, resources }: ClusterConfig,
 ): readonly { readonly resource: string; readonly node: NodeName; readonly score: Score }[] {
@@ -65,8 +68,9 @@ export function preferencesOf(
 }
 
 /**
- * The members that may run on two nodes while their unit moves; all others must be addresses, which they can
- * do without. None, if anything else says when or where the unit starts.
+ * Returns the members that may run on two nodes while their unit moves. All other members must be
+ * IP addresses, which these can start without. Returns none if a constraint or the placement
+ * strategy restricts the unit's start.
  */
 export function overlappingIn(
   { clone, name, members }: Pick<Unit, "clone" | "name" | "members">,
@@ -90,10 +94,10 @@ export function overlappingIn(
 }
 
 /**
- * Whether a node holds a unit, or one instance of a clone: every resource is started there, and promoted
- * where the unit is promotable, and none is being stopped or demoted.
+ * True if a unit, or one clone instance, is fully active on a node: every resource is started, is
+ * promoted if the unit is promotable, and is not being stopped or demoted.
  *
- * @param reports the node's report of each resource of the instance; undefined: it has reported none.
+ * @param reports the node's report for each resource, or undefined if it has reported none.
  */
 export const isHeld = (
   reports: readonly (Pick<ResourceReport, "state" | "promoted" | "busy"> | undefined)[],

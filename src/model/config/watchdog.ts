@@ -1,14 +1,14 @@
-/** The watchdog device, which resets a host whose hb does not feed it. */
+/** The watchdog device, which resets the host if hb stops feeding it. */
 import * as v from "valibot";
 import { type Read, SENTENCE } from "../schema.ts";
 import type { Millis } from "../time.ts";
 
 export interface WatchdogConfig {
-  /** `/dev/watchdog`. */
+  /** The device path, such as `/dev/watchdog`. */
   readonly device: string;
-  /** The device resets the host when it was not fed for so long; whole seconds. */
+  /** The device resets the host if it is not fed for this long. A whole number of seconds. */
   readonly timeout: Millis;
-  /** True: the device is not fed while this node has lost a quorum that it had. */
+  /** If true, feeding stops while this node has lost a quorum that it had. */
   readonly requireQuorum: boolean;
 }
 
@@ -20,11 +20,11 @@ export const latestReset = (timeout: Millis): Millis => 2 * timeout;
 
 export const WATCHDOG_REPORT = v.object({
   armed: v.boolean(),
-  /** As the device has it. */
+  /** The timeout that the driver actually uses. */
   timeout: v.number(),
   /** The configured timeout, if the driver has set a longer one. */
   requested: v.optional(v.number()),
-  /** Why it is not armed; null: it is. */
+  /** Why the watchdog is not armed, or null if it is. */
   problem: v.nullable(SENTENCE),
 });
 export interface WatchdogReport extends Read<typeof WATCHDOG_REPORT> {}

@@ -43,7 +43,7 @@ export const bansNode = ({ nodes, except }: BanScope, node: NodeName): boolean =
 export const isLiftedFor = (ban: BanScope, node: NodeName): boolean =>
   ban.lifting === true && !bansNode(ban, node);
 
-/** Null stands for a ban that does not exist. */
+/** True if two bans cover the same nodes and role. Null stands for a ban that does not exist. */
 export const sameBanScope = (one: BanScope | null, other: BanScope | null): boolean =>
   one?.except === other?.except && one?.promoted === other?.promoted &&
   new Set(one?.nodes).symmetricDifference(new Set(other?.nodes)).size === 0;
@@ -65,7 +65,10 @@ export const describeBan = (resource: string, { nodes, except, promoted }: BanSc
   `${resource} is banned from ${promoted ? "the promoted role on " : ""}` +
   `${except ? "all nodes except " : ""}${nodes.join(", ")}`;
 
-/** An older DC would ignore a ban. Returns null if no node is known to run an older hb. */
+/**
+ * Returns a refusal if a node is known to run an older hb, whose DC would ignore a ban. Otherwise
+ * returns null.
+ */
 export function whyBansUnsupported(
   nodes: Parameters<typeof nodesLacking<NodeName>>[1],
 ): string | null {

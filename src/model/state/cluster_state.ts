@@ -1,6 +1,6 @@
 /**
- * All that is known of a cluster at one moment, as plain data. Plans are made from it, also by `hb explain`
- * and `hb simulate`. It can be written as JSON and read back.
+ * The state of a cluster at one moment, as JSON-serializable data. It is the planner's input, also
+ * for `hb explain` and `hb simulate`.
  */
 import type { ResourceBan } from "./ban.ts";
 import type { ClusterConfig } from "../config/cluster.ts";
@@ -14,29 +14,32 @@ import type { Departure } from "./stop_evidence.ts";
 
 export interface ClusterState {
   readonly config: ClusterConfig;
-  /** The coordinator, which is fenced after all other nodes; null: there is none. */
+  /** The DC, or null if there is none. It is fenced after all other nodes. */
   readonly coordinator: NodeName | null;
   /** In the order of the configuration, which breaks ties. */
   readonly nodes: readonly ClusterNodeState[];
   readonly quorum: boolean;
-  /** Whether this partition has ever had quorum; only then does losing it ask for fencing (no_quorum = "fence"). */
+  /**
+   * True if this partition has ever had quorum. Only then does `no_quorum = "fence"` apply to its
+   * loss.
+   */
   readonly hadQuorum: boolean;
-  /** Wall clock, in seconds since 1970, for rules on dates. */
+  /** The wall clock in seconds since 1970, for date rules. */
   readonly now: number;
   /** The digest of each resource's definition as configured now. */
   readonly definitions: Readonly<Record<ResourceId, string>>;
   readonly wishes: Overrides;
-  /** Absent: none. */
+  /** Runtime bans. Absent if there are none. */
   readonly bans?: readonly ResourceBan[];
   readonly moves: Readonly<Record<UnitName, Move>>;
-  /** By unit that several nodes hold the node that keeps it. */
+  /** For each unit that is active on several nodes (split brain), the node that keeps it. */
   readonly kept: Readonly<Record<UnitName, NodeName>>;
   /**
-   * By resource the node on which it was last active in this coordinator's epoch. No other node can have
-   * started it since, so a node whose resources are not known does not block it.
+   * For each resource, the node on which it was last active in this DC's epoch. No other node can
+   * have started it since, so a node in an unknown state does not block it.
    */
   readonly lastHolders: Readonly<Record<ResourceId, NodeName>>;
-  /** Units whose holder is to announce its addresses once there is only one. */
+  /** The units whose active node must send gratuitous ARP once their split brain is resolved. */
   readonly announce: readonly UnitName[];
   /** The nodes have been stable for `failback_delay`. Only the DC knows this. */
   readonly isFailbackDue?: true;
@@ -46,35 +49,41 @@ export interface ClusterState {
 export const failsBack = ({ config, isFailbackDue }: ClusterState): boolean =>
   config.autoFailback && (!config.failbackDelay || isFailbackDue === true);
 
-/** An operator's wish to move a unit once; `to` null: to any other node. */
+/** An administrator's request to move a unit once. If `to` is null, any other node will do. */
 export interface Move {
   readonly to: NodeName | null;
 }
 
-/** One node, as the node that made the picture sees it. */
+/** One node, as seen by the node that built the cluster state. */
 export interface ClusterNodeState {
   readonly name: NodeName;
   readonly standing: NodeState;
-  /** Whether it has the same configuration. */
+  /** True if the node has the same configuration as the observing node. */
   readonly sameConfig: boolean;
   /** The node's configuration is older than the committed revision, so it must not start resources. */
   readonly outdated?: "installing" | "failed";
-  /** Its last report; empty for a node that is off; null: there is none that can be trusted. */
+  /**
+   * The resources from its last report. Empty if the node is off, and null if no report can be
+   * trusted.
+   */
   readonly resources: Readonly<Record<ResourceId, ResourceReport>> | null;
   /** The evidence that resources are stopped, if the node no longer sends reports. */
   readonly departure?: Departure;
-  /** Why it must be fenced; null: it need not be. */
+  /** Why the node must be fenced, or null if it need not be. */
   readonly unclean: UncleanReason | null;
-  /** Why fencing it has failed so far; null: it has not. */
+  /** Why fencing the node has failed so far, or null if it has not. */
   readonly fenceProblem: string | null;
   /** The node is reachable but not unfenced, so it must not start resources. */
   readonly unfencing?: "pending" | "blocked";
-  /** Absent if it is unknown. */
+  /** Absent if the node's readiness is unknown. */
   readonly readiness?: ReadinessReport;
-  /** How many ping nodes it reaches; null: there are none, or the nodes' numbers cannot be compared now. */
+  /**
+   * The number of ping nodes that it reaches. Null if none is configured, or if the nodes' counts
+   * are not comparable yet.
+   */
   readonly reach: number | null;
   /** Permanent and transient attributes. */
   readonly attributes: Readonly<Record<string, string>>;
-  /** The orders to it that are under way. */
+  /** The node's outstanding orders. */
   readonly ordered: Readonly<Record<ResourceId, OrderAction>>;
 }

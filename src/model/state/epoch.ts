@@ -1,6 +1,6 @@
 /**
- * The time in which one node coordinates (Raft: term). It contains the node's name and generation. So no two
- * nodes, and no two lives of one node, ever have the same epoch, even if a disk loses the counter.
+ * A DC's term of office (Raft: term). It contains the DC's name and generation, so no two nodes or
+ * generations ever share an epoch, even if a disk loses the counter.
  */
 import * as v from "valibot";
 import { MAX_EPOCH } from "../config/bounds.ts";
@@ -13,12 +13,12 @@ const epoch = ({ name }: Strictness) =>
 export const EPOCH = epoch(ON_WIRE);
 export interface Epoch extends Read<typeof EPOCH> {}
 
-/** A coordinator's order, for a resource or a fence device. Later orders have greater serials. */
+/** Identifies an order for a resource or a fence device. Later orders have greater serials. */
 export const instructionId = (strictness: Strictness) =>
   v.object({ epoch: epoch(strictness), serial: WHOLE });
 export interface InstructionId extends Read<ReturnType<typeof instructionId>> {}
 
-/** Negative where `one` is older: by the counter, then by the generation, then by the name. */
+/** Negative if `one` is older. Compares the counter, then the generation, then the node name. */
 export function compareEpochs(one: Epoch | null, other: Epoch | null): number {
   if (one === null || other === null) return Number(one !== null) - Number(other !== null);
   if (one.counter !== other.counter) return one.counter - other.counter;

@@ -3,7 +3,7 @@ import * as v from "valibot";
 import type { NodeName, ResourceId } from "../names.ts";
 import { named, type Read, SENTENCE, WHOLE } from "../schema.ts";
 
-/** A standby node's observation. It is no warning until the active node confirms it. */
+/** A standby node's failed check. It causes no warning until the active node confirms it. */
 const EXTERNAL_FAILURE = v.object({
   resource: named<ResourceId>(),
   active: named<NodeName>(),

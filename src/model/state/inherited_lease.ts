@@ -1,4 +1,7 @@
-/** What a daemon leaves to its next life in the same boot. */
+/**
+ * The lease that a daemon passes to its successor in the same boot. See docs/safety.md, "Lease
+ * inheritance".
+ */
 import * as v from "valibot";
 import type { NodeName } from "../names.ts";
 import { byName, GENERATION, named, type Read, WHOLE } from "../schema.ts";
@@ -11,33 +14,38 @@ const MOMENT = v.union([
   v.pipe(v.literal(WITHOUT_END), v.transform(() => NEVER)),
 ]);
 
-/** For `JSON.stringify`: JSON has no number without end. */
+/** A `JSON.stringify` replacer that writes `NEVER` as "never", because JSON has no Infinity. */
 export const neverAsWord = (_key: string, value: unknown): unknown =>
   value === NEVER ? WITHOUT_END : value;
 
-/** Until when its last life surely counted for whom: each granted that by itself, and it ends so. */
+/**
+ * The expiry times of the previous generation's leases. The successor inherits them and does not
+ * extend them.
+ */
 export const LEASE_LEFT = v.object({
-  /** The life that leaves it. */
+  /** The generation that wrote the lease. */
   generation: GENERATION,
-  /** Those that are not in it granted nothing. */
+  /** The expiry of each peer's lease. A peer that is not listed granted none. */
   peers: byName(MOMENT, named<NodeName>()),
-  /** The arbiter's vote; null: it had it not. */
+  /** The expiry of the arbiter's vote, or null if this node did not have it. */
   arbiter: v.nullable(MOMENT),
-  /** The arbiter's vote as a peer had it; null: none had. */
+  /** The expiry of the arbiter's vote as lent by a peer, or null if none lent it. */
   lent: v.optional(v.nullable(MOMENT), null),
-  /** The heartbeats of the other of two nodes were overdue. */
+  /** True if the peer's heartbeats were overdue in a two-node cluster. */
   isPeerFailing: v.optional(v.boolean()),
-  /** The nodes whose votes it cast in a quorum override. */
+  /** The nodes whose votes this node cast in a quorum override. */
   proxyFor: v.optional(v.array(named<NodeName>())),
   /**
-   * The last word that was heard of a life of each other node. What such a life says after that is no
-   * recording, though it may not hear this node.
+   * The last message received from each peer. A later message of the same generation cannot be a
+   * replay, even if the peer does not receive from this node.
    */
   heard: byName(v.object({ generation: GENERATION, seq: WHOLE }), named<NodeName>()),
 });
 export interface LeaseLeft extends Read<typeof LEASE_LEFT> {}
 export type LastHeard = LeaseLeft["heard"][NodeName];
 
-/** Only the survivor of two nodes has a lease without an end. */
+/**
+ * True if the lease never expires, which is the case only for the survivor of a two-node cluster.
+ */
 export const isSurvivorLease = (left: LeaseLeft | null): boolean =>
   Object.values(left?.peers ?? {}).includes(NEVER);

@@ -1,32 +1,35 @@
-/** The states of a node, as the coordinator's plans see it. */
+/** The states of a node, as the planner sees them. */
 
 export type NodeState =
   /** A member that may run resources. */
   | "online"
-  /** A member that is to run no resources. */
+  /** A member that must run no resources. */
   | "standby"
-  /** A member that is to run no resources, for hb stops there. */
+  /** A member that must run no resources because hb is shutting down there. */
   | "leaving"
-  /** A member on which nothing is started or stopped. */
+  /** A member on which hb starts and stops nothing. */
   | "maintenance"
   /** A member that votes and never runs resources. */
   | "witness"
-  /** Alive, but takes no orders yet. */
+  /** Alive, but not accepting orders yet. */
   | "joining"
-  /** Not heard. It may still run its resources. */
+  /** Unreachable. It may still run its resources. */
   | "silent"
-  /** It has left, and resources still run there: unmanaged ones, or after a failed stop. */
+  /** Shut down, but resources still run there because they are unmanaged or their stop failed. */
   | "left"
-  /** Not heard, and to be fenced before it counts as off. Its resources are those of its last report. */
+  /**
+   * Unreachable, and must be fenced before it counts as off. Its resources are those of its last
+   * report.
+   */
   | "unclean"
-  /** Off, or counted as off by the rules of leases. */
+  /** Off, or treated as off because its lease has expired. */
   | "offline";
 
-/** Whether the node takes orders. */
+/** True if the node accepts orders from the DC. */
 export const isMember = ({ standing }: { readonly standing: NodeState }): boolean =>
   standing === "online" || standing === "standby" || standing === "leaving" ||
   standing === "maintenance" || standing === "witness";
 
-/** Whether the node takes no orders but may run resources (Pacemaker: pending). */
+/** True if the node accepts no orders but may run resources (Pacemaker: pending). */
 export const isPending = ({ standing }: { readonly standing: NodeState }): boolean =>
   standing === "joining" || standing === "silent" || standing === "left";

@@ -1,17 +1,17 @@
-/** What operators want of resources until they take it back, over what the configuration says of them. */
+/** Administrators' runtime overrides of the configuration, which last until they are undone. */
 import * as v from "valibot";
 import type { ResourceMeta } from "../config/resource_options.ts";
 import { byName, type Read } from "../schema.ts";
 
 export const TARGET_ROLE = v.picklist(["started", "stopped"]);
 
-/** By the names of resources, groups and clones. */
+/** The overrides, keyed by the name of a resource, group or clone. */
 export const OPERATOR_WISHES = v.object({
   targetRoles: byName(TARGET_ROLE),
   managed: byName(v.boolean()),
-  /** To be stopped now, and to run again as soon as they are. */
+  /** These must stop now, and start again as soon as they have stopped. */
   restarting: v.array(v.string()),
-  /** Of the whole cluster; null: as configured. */
+  /** Cluster-wide maintenance mode, or null to use the configuration. */
   maintenance: v.nullable(v.boolean()),
 });
 export interface Overrides extends Read<typeof OPERATOR_WISHES> {}
@@ -24,9 +24,9 @@ export const NO_WISHES: Overrides = {
 };
 
 /**
- * `meta`, which the configuration says of `names[0]`, with operators' wishes over it; what it is in
- * follows, the innermost first. What stops or leaves alone a group or clone does so with all in it,
- * whatever that says itself.
+ * Applies runtime overrides to `meta`, the configured meta attributes of `names[0]`. The other
+ * names are its group and clone, innermost first. Stopping or unmanaging a group or clone applies
+ * to all its members, regardless of their own settings.
  */
 export function wishedMeta(
   meta: ResourceMeta,

@@ -1,4 +1,4 @@
-/** What a node tells the others of the resources on it. Only that node ever writes it. */
+/** A node's report of its own resources (Pacemaker: resource history). Only that node writes it. */
 import * as v from "valibot";
 import { EPOCH, instructionId } from "./epoch.ts";
 import { EXTERNAL_CHECK_REPORT } from "./external_check.ts";
@@ -25,13 +25,14 @@ import { STRAY } from "./stray.ts";
 import { WATCHDOG_REPORT } from "../config/watchdog.ts";
 
 /**
- * unknown: not probed yet. failed: runs or may run, and is not well. stopFailed: could not be
- * stopped; nothing is done with it until an administrator has looked.
+ * - unknown: not probed yet.
+ * - failed: unhealthy, and may still be running.
+ * - stopFailed: the stop failed, and hb leaves the resource to an administrator.
  */
 const RESOURCE_STATE = v.picklist(["unknown", "stopped", "started", "failed", "stopFailed"]);
 export type ResourceState = Read<typeof RESOURCE_STATE>;
 
-/** What has a timeout of its own. */
+/** The actions that have a configurable timeout. */
 export const TIMED_ACTIONS = [
   "start",
   "stop",
@@ -45,7 +46,7 @@ export const TIMED_ACTIONS = [
 ] as const;
 export type TimedAction = typeof TIMED_ACTIONS[number];
 
-/** What the coordinator can ask of a resource. Names and meanings: Pacemaker's; `announce`: hb's. */
+/** The actions that the DC can order. They are Pacemaker's, except for `announce`. */
 export const ORDER_ACTION = v.picklist([
   ...TIMED_ACTIONS.filter((action) => action !== "monitor"),
   "announce",
@@ -53,28 +54,28 @@ export const ORDER_ACTION = v.picklist([
 export type OrderAction = Read<typeof ORDER_ACTION>;
 
 /**
- * `probe` is a monitor that may find the resource stopped without that being a failure; `announce`
- * tells the network again where an address lives (agents other than the built-in have nothing to do).
+ * `probe` is a monitor for which "stopped" is not a failure. `announce` sends gratuitous ARP for a
+ * virtual IP, and does nothing for agents other than the built-in one.
  */
 const AGENT_ACTION = v.picklist(["probe", "monitor", ...ORDER_ACTION.options]);
 export type AgentAction = Read<typeof AGENT_ACTION>;
 
 export const OPERATION_ROLE = v.picklist(["promoted", "unpromoted"]);
-/** Whether an operation was meant for a promoted instance; null: it has nothing to do with roles. */
+/** The role that an operation applies to, or null if it does not depend on the role. */
 export type OperationRole = Read<typeof OPERATION_ROLE> | null;
 
-/** One finished operation, for people to read. */
+/** The schema of one finished operation in the history that administrators read. */
 export const historyEntry = ({ sentence, number, duration, addedLater }: Strictness) =>
   v.object({
     action: AGENT_ACTION,
     interval: duration,
-    /** Of a monitor: the role that it looked for. */
+    /** For a monitor, the role that it expected. */
     role: addedLater(OPERATION_ROLE),
-    /** The agent's exit status; null: it timed out, or the host lacked what it takes to run it. */
+    /** The agent's exit status. Null if it timed out or the host could not run it. */
     status: v.nullable(number),
-    /** What that means, in the words of crm_mon: `ok`, `not running`, `timed out`. */
+    /** The result as crm_mon prints it: `ok`, `not running`, `timed out`. */
     meaning: sentence,
-    /** What the agent said of it: one line, bounded. */
+    /** The agent's exit reason: one line, truncated. */
     reason: sentence,
     wall: WALL_TIME,
     took: number,
@@ -92,45 +93,48 @@ export const operationFailures = ({ duration, addedLater }: Strictness) =>
     action: AGENT_ACTION,
     interval: duration,
     role: addedLater(OPERATION_ROLE),
-    /** INFINITY: one that trying again cannot mend. */
+    /** INFINITY marks a failure that a retry cannot fix. */
     count: WHOLE,
-    /** The last of them. */
+    /** The time of the last failure. */
     wall: WALL_TIME,
   });
 const OPERATION_FAILURES = operationFailures(ON_WIRE);
 export interface OperationFailures extends Read<typeof OPERATION_FAILURES> {}
 
-/** A live migration that has begun here: towards `node`, or from there. */
+/** A live migration in progress on this node, to or from `node`. */
 export const migration = ({ name }: Strictness) =>
   v.object({ kind: v.picklist(["to", "from"]), node: name<NodeName>() });
 export interface Migration extends Read<ReturnType<typeof migration>> {}
 
 export const RESOURCE_REPORT = v.object({
   state: RESOURCE_STATE,
-  /** True only while it is, or may be, promoted. */
+  /** True while the resource is, or may be, promoted. */
   promoted: v.boolean(),
-  /** Kept until the next start or stop here has ended. */
+  /** Kept until the next start or stop on this node has finished. */
   migration: v.nullable(migration(ON_WIRE)),
-  /** The operation under way that may change the state; monitors do not count. */
+  /** The operation in progress that may change the state, or null. Monitors are excluded. */
   busy: v.nullable(AGENT_ACTION),
-  /** The last order taken for it, and whether it is finished. */
+  /** The last order accepted for the resource, and whether it has finished. */
   instruction: v.nullable(
     v.object({ ...instructionId(ON_WIRE).entries, finished: v.boolean() }),
   ),
-  /** Failures since the last cleanup or expiry; INFINITY: must not run here. */
+  /** The failures since the last cleanup or expiry. INFINITY bans the resource from this node. */
   failcount: WHOLE,
-  /** The same by operation, in the order of the first failure of each. */
+  /** The failures per operation, ordered by each operation's first failure. */
   failures: v.array(OPERATION_FAILURES),
   lastFailure: v.nullable(HISTORY_ENTRY),
-  /** Recent operations, oldest first, bounded; a recurring monitor only when its result changes. */
+  /**
+   * The most recent operations, oldest first. A recurring monitor appears only when its result
+   * changes.
+   */
   history: v.array(HISTORY_ENTRY),
-  /** The digest of the definition it was started with; null while it is stopped. */
+  /** The digest of the definition that started the resource. Null while it is stopped. */
   definition: v.nullable(NAME),
-  /** The digest of the definition that a reload alone would give it; null: there is none. */
+  /** The digest of the definition that a reload would apply without a restart, or null. */
   reloadsTo: v.nullable(NAME),
-  /** How long it has been started here without a break, when the report was made. */
+  /** How long the resource had been running on this node when the report was written. */
   startedFor: v.nullable(v.number()),
-  /** What people should know of it though it runs, e.g. that another host answers for its address. */
+  /** A warning about a running resource, for example that another host answers for its address. */
   remark: v.nullable(SENTENCE),
   /** Absent unless a health check is active. */
   check: v.optional(CHECK_STATUS),
@@ -141,7 +145,7 @@ export const RESOURCE_REPORT = v.object({
 });
 export interface ResourceReport extends Read<typeof RESOURCE_REPORT> {}
 
-/** The resource runs or has run there. A failed probe alone does not show that. */
+/** True if the resource runs or has run on the node. A failed probe alone does not show that. */
 export const isKnownToRun = (
   { state, history }: Pick<ResourceReport, "state" | "history">,
 ): boolean =>
@@ -184,23 +188,34 @@ export interface Unsaved extends Read<typeof UNSAVED> {}
 export const NODE_REPORT = v.object({
   node: named<NodeName>(),
   generation: GENERATION,
-  /** Rises with every change within one generation. */
+  /** Increases with every change within one generation. */
   version: WHOLE,
   configDigest: NAME,
-  /** Whom the node followed when it made this report, and in which epoch; null: no one. */
+  /** The DC and epoch that the node followed when it wrote this report, or null. */
   follows: v.nullable(v.object({ node: named<NodeName>(), epoch: EPOCH })),
-  /** How long ago it was cut off: no link of its own worked, or too few heard it. Null: never. */
+  /**
+   * The time since the node was last partitioned, with all links down or without a quorum lease.
+   * Null if it never was.
+   */
   cutOffFor: v.nullable(v.number()),
-  /** This node's transient attributes: what agents said of it since it last joined. */
+  /** The transient attributes that agents have set on this node since it last joined. */
   attributes: byName(SENTENCE),
   /** The dampening of `attributes` in milliseconds. Absent if unchanged, or if there is none. */
   delays: v.optional(byName(WHOLE)),
-  /** Of each node that wrote to `attributes`: its life then, and the last of its writes that was taken. */
+  /**
+   * Acknowledges each peer's writes to `attributes`: the writer's generation and the last serial
+   * applied.
+   */
   written: byName(v.object({ generation: GENERATION, serial: WHOLE }), named<NodeName>()),
   fencing: FENCING_REPORT,
-  /** Nodes known to be off by fencing or an operator's word, and the last life that this is true of. */
+  /**
+   * The nodes that were fenced or confirmed off, each with the last generation that this covers.
+   */
   fenced: byName(GENERATION, named<NodeName>()),
-  /** The same for nodes that are known to have shut down cleanly. Absent if there is none. */
+  /**
+   * The nodes that are known to have shut down cleanly, each with its last generation. Absent if
+   * there is none.
+   */
   left: v.optional(byName(GENERATION, named<NodeName>())),
   /** The last known generation of each unreachable node. Absent if there is none. */
   unreachable: v.optional(byName(GENERATION, named<NodeName>())),
@@ -210,7 +225,7 @@ export const NODE_REPORT = v.object({
   unsaved: v.optional(UNSAVED),
   /** Why the last write of the state failed. Absent if it succeeded, or if the node runs an older hb. */
   saveProblem: v.optional(SENTENCE),
-  /** Null: none is configured. */
+  /** Null if no watchdog is configured. */
   watchdog: v.nullable(WATCHDOG_REPORT),
   /** One entry for each SBD device that can fence the node. */
   sbd: v.optional(v.array(SBD_REPORT)),
@@ -218,9 +233,12 @@ export const NODE_REPORT = v.object({
   readiness: v.optional(READINESS_REPORT),
   /** Absent if no external health check fails. */
   externalChecks: v.optional(EXTERNAL_CHECK_REPORT),
-  /** Absent if there are none, or if the node runs an older hb. */
+  /**
+   * Copies of resources that run outside hb. Absent if there are none, or if the node runs an older
+   * hb.
+   */
   strays: v.optional(v.array(STRAY)),
-  /** Which ping nodes it reaches; absent: it does not know yet. */
+  /** The reachability of each ping node. A ping node without a result yet is omitted. */
   pings: byName(v.boolean(), named<PingName>()),
   resources: byName(RESOURCE_REPORT, named<ResourceId>()),
 });

@@ -1,4 +1,7 @@
-/** The back-off of a resource that has failed on a node. The node keeps the time; the DC decides. */
+/**
+ * The back-off of a resource that has failed on a node. The node runs the timer, and the DC decides
+ * on the retry.
+ */
 import * as v from "valibot";
 import { type Read, WALL_TIME } from "../schema.ts";
 
@@ -13,7 +16,7 @@ export const RETRY_STATUS = v.object({
    * running services for that attempt.
    */
   stage: v.picklist(["waiting", "due", "overdue"]),
-  /** When those stages begin, for display. Null: never, because `retry_failed` is off. */
+  /** When those stages begin, for display. Null if `retry_failed` is off. */
   dueAt: v.nullable(WALL_TIME),
   overdueAt: v.nullable(WALL_TIME),
 });

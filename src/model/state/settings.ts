@@ -1,42 +1,51 @@
 /**
- * What operators asked of the cluster while it runs: a map that every node holds, where the entry
- * with the later stamp wins (a last-writer-wins register per key). Merging is commutative,
- * associative and idempotent, so the nodes agree however their messages travel.
+ * Runtime settings: a replicated map with a last-writer-wins register per key. Merging is
+ * commutative, associative and idempotent, so the nodes converge even if messages are reordered or
+ * duplicated.
  */
 import * as v from "valibot";
 import { jsonBytes, MAX_STAMP, SETTINGS_BYTES } from "../config/bounds.ts";
 import type { NodeName } from "../names.ts";
 import { byName, NAME, type Read, SENTENCE, typed, upTo } from "../schema.ts";
 
-/** The saved state takes texts and names of any length: `keepable` then leaves out what is too long. */
+/**
+ * The schema of one setting. The saved state accepts strings of any length, and
+ * `settingsWithinLimits` then drops those that are too long.
+ */
 export const setting = (
   text: v.GenericSchema<unknown, string>,
   name: v.GenericSchema<unknown, string>,
   counter: v.GenericSchema<unknown, number>,
 ) =>
   v.object({
-    /** Null: it has been taken back. */
+    /** Null if the setting was removed (a tombstone). */
     value: v.nullable(text),
     stamp: v.object({
-      /** Above all that the writer had seen, and not below its wall clock in seconds. */
+      /**
+       * A hybrid logical clock: above every counter that the writer had seen, and at least its wall
+       * clock in seconds.
+       */
       counter,
       by: typed<NodeName>(name),
     }),
-    /** Whose command it was, as the writer's host knows the user; absent: nobody's, or not known. */
+    /** The user who ran the command on the writer's host. Absent if unknown, or if no user did. */
     user: v.optional(name),
   });
 const SETTING = setting(SENTENCE, NAME, upTo(MAX_STAMP));
 export interface Setting extends Read<typeof SETTING> {}
 export type Stamp = Setting["stamp"];
 
-/** By key, e.g. `standby/NODE`; `KINDS` of the coordinator has the kinds that this hb knows. */
+/**
+ * The settings by key, such as `standby/NODE`. `engine/settings/setting_kinds.ts` lists the kinds
+ * that this hb knows.
+ */
 export const SETTINGS = byName(SETTING);
 export type Settings = Read<typeof SETTINGS>;
 
 const compareStamps = (one: Stamp, other: Stamp): number =>
   one.counter - other.counter || (one.by < other.by ? -1 : one.by > other.by ? 1 : 0);
 
-/** Of each key the later entry. Returns `mine` itself where `theirs` brings nothing new. */
+/** Keeps the later entry of each key. Returns `mine` itself if `theirs` has nothing newer. */
 export function mergeSettings(mine: Settings, theirs: Settings): Settings {
   const news = Object.entries(theirs).filter(([key, setting]) => {
     const known = mine[key];
@@ -45,7 +54,7 @@ export function mergeSettings(mine: Settings, theirs: Settings): Settings {
   return news.length === 0 ? mine : { ...mine, ...Object.fromEntries(news) };
 }
 
-/** `mine`, where every entry that is not so in `before` bears the user's name. */
+/** Attributes to `user` every entry of `mine` that differs from `before`. */
 export function signSettings(mine: Settings, before: Settings, user: string): Settings {
   if (mine === before) return mine;
   const signed = Object.entries(mine).map(([key, setting]) =>
@@ -54,7 +63,7 @@ export function signSettings(mine: Settings, before: Settings, user: string): Se
   return Object.fromEntries(signed);
 }
 
-/** `mine` with one entry written now by `by`. */
+/** Returns `mine` with one entry written by the node `by`, with a stamp above all known ones. */
 export function writeSetting(
   mine: Settings,
   key: string,
@@ -67,7 +76,7 @@ export function writeSetting(
   return { ...mine, [key]: { value, stamp: { counter, by } } };
 }
 
-/** Why nobody could keep so many; null: they can be kept. */
+/** Returns an error message if the settings exceed the size limit, otherwise null. */
 export function explainExcess(settings: Settings): string | null {
   const bytes = jsonBytes(settings);
   return bytes <= SETTINGS_BYTES
@@ -75,7 +84,10 @@ export function explainExcess(settings: Settings): string | null {
     : `runtime settings would use ${bytes} bytes; the limit is ${SETTINGS_BYTES}`;
 }
 
-/** Of what was saved all that can be kept and told to others: the latest first. */
+/**
+ * Filters saved settings to those that are valid on the wire and fit the size limit, preferring the
+ * latest.
+ */
 export function keepable(saved: Settings): Settings {
   const entries = Object.entries(saved).filter(isTellable);
   let bytes = 0;
@@ -85,6 +97,9 @@ export function keepable(saved: Settings): Settings {
   );
 }
 
-/** Receivers refuse others, and with them all that comes with them. */
+/**
+ * True if the setting is valid on the wire. An invalid one would make peers reject the whole
+ * message.
+ */
 const isTellable = ([key, setting]: readonly [string, Setting]): boolean =>
   v.is(SETTINGS, { [key]: setting });

@@ -16,12 +16,12 @@ export type StopEvidence =
   /** The node is a witness, or was added and has never joined. */
   | "neverEligible"
   /**
-   * The administrator accepts silence as evidence: two nodes without a third vote or fencing,
-   * `no_quorum = "ignore"` or `"freeze"`, or a node that `hb simulate` takes offline.
+   * The configuration accepts a timeout alone as evidence: two nodes without a third vote or
+   * fencing, `no_quorum = "ignore"` or `"freeze"`, or a node that `hb simulate` takes offline.
    */
   | "assumed";
 
-/** The evidence on a node that no longer sends reports. */
+/** The stop evidence for a node that no longer sends reports. */
 export interface Departure {
   readonly evidence: StopEvidence;
   /** The resources and clone instances that the evidence does not cover. */
@@ -34,7 +34,7 @@ interface NodeFacts {
   readonly departure?: Departure;
 }
 
-/** The evidence that the resource is stopped on the node; null: the resource may be running. */
+/** The evidence that the resource is stopped on the node, or null if it may be running. */
 export function stopEvidence(node: NodeFacts, id: ResourceId): StopEvidence | null {
   const { standing, resources, departure } = node;
   if (standing === "witness") return "neverEligible";

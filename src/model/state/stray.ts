@@ -19,5 +19,8 @@ export const STRAY = v.object({
 });
 export interface Stray extends Read<typeof STRAY> {}
 
-/** Such a stray is a problem on every node. The others are normal on the active node. */
+/**
+ * True if the stray starts at boot, which is a problem on every node. The other kinds are normal on
+ * the active node.
+ */
 export const startsAtBoot = ({ kind }: Stray): boolean => kind === "enabled" || kind === "fstab";

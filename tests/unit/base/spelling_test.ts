@@ -3,7 +3,7 @@ import { editDistance, nearest } from "../../../src/base/mod.ts";
 
 const KEYS = ["keepalive", "deadtime", "warntime", "initdead", "auto_failback", "monitor"];
 
-Deno.test("letters added, left out, changed and swapped are one mistake each", () => {
+Deno.test("editDistance counts an insertion, deletion, substitution or transposition as one edit", () => {
   assertEquals(
     ["deadtimes", "dedtime", "deadtine", "daedtime"].map((word) => editDistance(word, "deadtime")),
     [1, 1, 1, 1],
@@ -12,7 +12,7 @@ Deno.test("letters added, left out, changed and swapped are one mistake each", (
   assertEquals(editDistance("same", "same"), 0);
 });
 
-Deno.test("the word that was meant is found", () => {
+Deno.test("closestMatch finds the intended key despite typos, case, separators or a missing prefix", () => {
   const meant = {
     warntme: "warntime",
     DEADTIME: "deadtime",
@@ -22,6 +22,6 @@ Deno.test("the word that was meant is found", () => {
   for (const [word, key] of Object.entries(meant)) assertEquals(nearest(word, KEYS), key);
 });
 
-Deno.test("nothing is suggested for a word that is like none", () => {
+Deno.test("closestMatch returns null if no candidate is similar", () => {
   assertEquals([nearest("foo", KEYS), nearest("x", KEYS), nearest("", KEYS)], [null, null, null]);
 });

@@ -18,7 +18,7 @@ const epoch: fc.Arbitrary<Epoch | null> = fc.option(
   { nil: null },
 );
 
-Deno.test("epochs have one order, and only the very same are equal", () => {
+Deno.test("compareEpochs is a total order in which only identical epochs are equal", () => {
   fc.assert(fc.property(epoch, epoch, epoch, (a, b, c) => {
     assertEquals(Math.sign(compareEpochs(a, b)), -Math.sign(compareEpochs(b, a)) + 0);
     assertEquals(compareEpochs(a, b) === 0, JSON.stringify(a) === JSON.stringify(b));
@@ -26,7 +26,7 @@ Deno.test("epochs have one order, and only the very same are equal", () => {
   }));
 });
 
-Deno.test("scores add as Pacemaker adds them", () => {
+Deno.test("addScores follows Pacemaker's rules for INFINITY and -INFINITY", () => {
   const cases: readonly (readonly [number, number, number])[] = [
     [1, 2, 3],
     [INFINITY, -5, INFINITY],

@@ -1,7 +1,10 @@
-/** Text as an attacker would write it, for the tests of every way out. */
+/** Generates hostile text for the tests of output escaping. */
 import fc from "fast-check";
 
-/** What no terminal, log or service manager may be sent: as in `printable`, spelled out once more. */
+/**
+ * The characters that must never reach a terminal, log or service manager. Written independently of
+ * `printable`.
+ */
 export const CONTROL =
   // deno-lint-ignore no-control-regex -- these are what it is there for
   /[\0-\x1f\x7f-\x9f\u061c\u200e\u200f\u2028\u2029\u202a-\u202e\u2066-\u2069]|(?<![\ud800-\udbff])[\udc00-\udfff]|[\ud800-\udbff](?![\udc00-\udfff])/;
@@ -16,7 +19,7 @@ const NASTY = [
   "é漢🦀",
 ];
 
-/** Never empty, so that it shows wherever it is. */
+/** Hostile text that is never empty, so that a test can find it in the output. */
 export const foreignText: fc.Arbitrary<string> = fc
   .array(fc.oneof(fc.constantFrom(...NASTY), fc.string({ maxLength: 4 })), { maxLength: 6 })
   .map((parts) => `x${parts.join("")}x`);

@@ -1,4 +1,4 @@
-/** What a unit needs that is to be stopped. */
+/** Tests the search for a unit's disabled dependencies. */
 import "../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { lackingIn, NO_WISHES, unitName, unitsOf } from "../../../src/model/mod.ts";
@@ -23,24 +23,24 @@ const lacks = (unit: string, ...stopped: readonly string[]): string | null =>
     targetRoles: Object.fromEntries(stopped.map((name) => [name, "stopped" as const])),
   })(unitName(unit));
 
-Deno.test("what is together with what is to be stopped lacks it", () => {
+Deno.test("a unit depends on its colocation target, but not the reverse", () => {
   assertEquals(lacks("web", "dbs"), "dbs");
   assertEquals(lacks("web", "db"), "db");
   assertEquals(lacks("dbs", "web"), null);
   assertEquals(lacks("web"), null);
 });
 
-Deno.test("a member is enough with those before it", () => {
+Deno.test("a dependency on a group member includes the earlier members, but not the later ones", () => {
   assertEquals(lacks("app", "vip"), "vip");
   assertEquals(lacks("app", "web"), "web");
   assertEquals(lacks("app", "php"), null);
 });
 
-Deno.test("so does what needs it by others", () => {
+Deno.test("a disabled dependency is found through indirect dependencies", () => {
   assertEquals(lacks("last", "dbs"), "dbs");
   assertEquals(lacks("front", "nginx"), "nginx");
 });
 
-Deno.test("an optional order is no need", () => {
+Deno.test("an optional order constraint creates no dependency", () => {
   assertEquals(lacks("front", "cache"), null);
 });

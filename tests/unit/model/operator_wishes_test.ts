@@ -1,4 +1,4 @@
-/** What operators want, laid over what the configuration says. */
+/** Tests how runtime overrides combine with the configured meta attributes. */
 import "../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { NO_WISHES, type ResourceMeta, wishedMeta } from "../../../src/model/mod.ts";
@@ -9,12 +9,12 @@ const over = (
   wishes: Partial<typeof NO_WISHES>,
 ): ResourceMeta => wishedMeta(meta, names, { ...NO_WISHES, ...wishes });
 
-Deno.test("without wishes all is as configured", () => {
+Deno.test("the configured meta attributes apply if there are no overrides", () => {
   const meta = { targetRole: "unpromoted", managed: true, priority: 3 } as const;
   assertEquals(over(meta, ["db", "dbs"], {}), meta);
 });
 
-Deno.test("a stop of a group or clone reaches all in it, whatever that says itself", () => {
+Deno.test("stopping a group stops its members, regardless of their own target role", () => {
   const stopped = { targetRoles: { web: "stopped", nginx: "started" } } as const;
   assertEquals(over({ targetRole: "started" }, ["nginx", "web"], stopped), {
     targetRole: "stopped",
@@ -22,7 +22,7 @@ Deno.test("a stop of a group or clone reaches all in it, whatever that says itse
   assertEquals(over({}, ["db"], stopped), {});
 });
 
-Deno.test("a start overrides the configuration of what it names, and of nothing in it", () => {
+Deno.test("starting a group overrides its configured target role, but not that of its members", () => {
   const started = { targetRoles: { web: "started" } } as const;
   assertEquals(over({ targetRole: "stopped" }, ["web"], started), { targetRole: "started" });
   assertEquals(over({ targetRole: "stopped" }, ["nginx", "web"], started), {
@@ -30,11 +30,11 @@ Deno.test("a start overrides the configuration of what it names, and of nothing 
   });
 });
 
-Deno.test("what restarts is to be stopped until it is", () => {
+Deno.test("the members of a restarting group have the target role stopped", () => {
   assertEquals(over({}, ["nginx", "web"], { restarting: ["web"] }), { targetRole: "stopped" });
 });
 
-Deno.test("what is left alone is so with all in it; managed again only where it is said", () => {
+Deno.test("unmanaging a group applies to its members, but managing it does not override theirs", () => {
   assertEquals(over({ managed: true }, ["nginx", "web"], { managed: { web: false } }), {
     managed: false,
   });

@@ -5,7 +5,7 @@ import { isSecretName, redact, secretsAmong } from "../../../src/model/mod.ts";
 const said = (text: string, params: Readonly<Record<string, string>>, named: string[] = []) =>
   redact(text, secretsAmong(params, named));
 
-Deno.test("a parameter is known for a secret by its name", () => {
+Deno.test("isSecretName matches passwords, keys and tokens, but not file paths or public keys", () => {
   const secret = ["passwd", "OCF_password", "admin_pass", "community", "api_key", "key", "secret"];
   const open = ["passwd_script", "password_file", "ip", "keytab_path", "monkey", "public_key"];
   for (const name of [...secret, "authkey", "snmp-psk", "access_token"]) {
@@ -14,7 +14,7 @@ Deno.test("a parameter is known for a secret by its name", () => {
   for (const name of open) assert(!isSecretName(name), name);
 });
 
-Deno.test("secrets are blotted out, the longer one whole where one is part of another", () => {
+Deno.test("redact replaces the longer secret in full if it contains a shorter one", () => {
   const params = {
     ip: "10.0.0.9",
     community: "s3cr",
@@ -27,12 +27,12 @@ Deno.test("secrets are blotted out, the longer one whole where one is part of an
   );
 });
 
-Deno.test("what an agent's meta-data calls private is secret, whatever its name", () => {
+Deno.test("a parameter that the agent's meta-data marks as private is redacted regardless of its name", () => {
   assertEquals(said("pin 4711", { pin: "4711" }), "pin 4711");
   assertEquals(said("pin 4711", { pin: "4711" }, ["pin"]), "pin ****");
 });
 
-Deno.test("a secret within a parameter is one too: mounts' options, addresses, commands", () => {
+Deno.test("secrets embedded in mount options, URLs and command lines are redacted", () => {
   const options = "username=web,password=s3cret,vers=3.0";
   assertEquals(said("mount -o s3cret,vers=3.0", { options }), "mount -o ****,vers=3.0");
   const url = "https://hb:hush@10.0.0.1/x";
@@ -41,23 +41,23 @@ Deno.test("a secret within a parameter is one too: mounts' options, addresses, c
   assertEquals(said("login tops3cret, a b", { command }), "login ****, ****");
 });
 
-Deno.test("a word of any length is looked through at once", () => {
+Deno.test("secretsAmong stays fast on a word of 20,000 characters", () => {
   const word = `${"x".repeat(20_000)}-y:`;
   const start = performance.now();
   assertEquals(secretsAmong({ a: `$ü${word} --password s3cret` }), ["s3cret"]);
   assert(performance.now() - start < 5000);
 });
 
-Deno.test("a secret is found in an address, in JSON, and line by line", () => {
+Deno.test("a secret is redacted if it is URL-encoded, JSON-escaped or printed line by line", () => {
   const params = { password: 'p"w d', private_key: "-----BEGIN-----\nabcdef\n" };
   assertEquals(said('{"p":"p\\"w d"} ?p=p%22w%20d abcdef', params), '{"p":"****"} ?p=**** ****');
 });
 
-Deno.test("the name of a key's file, and what is too short to guard anything, are told", () => {
+Deno.test("key file paths and very short secrets are not redacted", () => {
   assertEquals(said("no /etc/k, ab", { ssh_key: "/etc/k", password: "ab" }), "no /etc/k, ab");
 });
 
-Deno.test("whatever is said around it, and wherever it was cut, no secret is left", () => {
+Deno.test("redact removes a secret from any surrounding text, even if the output is truncated", () => {
   const word = fc.string({ minLength: 6, maxLength: 12, unit: fc.constantFrom(..."abcXYZ019-_") });
   fc.assert(fc.property(word, fc.string(), fc.string(), fc.nat(5), (secret, before, after, cut) => {
     const secrets = secretsAmong({ password: secret });

@@ -1,4 +1,4 @@
-/** Settings are the same everywhere, however the nodes' messages travel. */
+/** Tests that runtime settings converge, regardless of the order of messages. */
 import "../../support/pure.ts";
 import { assert, assertEquals, assertMatch, assertStrictEquals } from "@std/assert";
 import fc from "fast-check";
@@ -26,7 +26,7 @@ const settings: fc.Arbitrary<Settings> = fc.dictionary(
   )
 );
 
-Deno.test("merging is commutative, associative and idempotent", () => {
+Deno.test("mergeSettings is commutative, associative and idempotent", () => {
   fc.assert(fc.property(settings, settings, settings, (a, b, c) => {
     assertEquals(mergeSettings(a, b), mergeSettings(b, a));
     assertEquals(mergeSettings(mergeSettings(a, b), c), mergeSettings(a, mergeSettings(b, c)));
@@ -36,7 +36,7 @@ Deno.test("merging is commutative, associative and idempotent", () => {
   }));
 });
 
-Deno.test("what is written now wins over all that the writer has seen, wherever it is merged", () => {
+Deno.test("a new write wins over every setting that the writer has seen, in either merge order", () => {
   fc.assert(fc.property(settings, fc.nat({ max: 10 }), (seen, wall) => {
     const key = "standby/n1";
     const mine = writeSetting(seen, key, "on", nodeName("n2"), wall);
@@ -46,7 +46,7 @@ Deno.test("what is written now wins over all that the writer has seen, wherever 
   }));
 });
 
-Deno.test("a writer that lost its memory still wins by its clock", () => {
+Deno.test("a later write wins by its wall clock even if the writer has lost its state", () => {
   const before = writeSetting({}, "move/web", "n1", nodeName("n1"), 1000);
   const after = writeSetting({}, "move/web", null, nodeName("n1"), 2000);
   assertEquals(mergeSettings(before, after)["move/web"]?.value, null);
@@ -57,7 +57,7 @@ const of = (value: string | null, counter = 1, by = "n1") => ({
   stamp: { counter, by: nodeName(by) },
 });
 
-Deno.test("of saved settings those stay that can be told to others, the latest first", () => {
+Deno.test("settingsWithinLimits drops invalid settings, and the oldest ones beyond the size limit", () => {
   const whole = { "standby/n1": of("on"), "property/x": of(null, 7) };
   assertEquals(keepable(whole), whole);
   const odd = {
@@ -80,7 +80,7 @@ Deno.test("of saved settings those stay that can be told to others, the latest f
   assertEquals(["property/1099" in kept, "property/0" in kept], [true, false]);
 });
 
-Deno.test("a stamp beyond all numbers leaves one that others can read", () => {
+Deno.test("writeSetting caps its stamp at MAX_STAMP if an existing stamp is out of range", () => {
   const forged = { "standby/n1": of("on", Number.MAX_SAFE_INTEGER) };
   const { stamp } = writeSetting(forged, "standby/n1", null, nodeName("n2"), 1)["standby/n1"]!;
   assertEquals(stamp.counter, MAX_STAMP);
