@@ -6,6 +6,7 @@ export const ROOT: string = new URL("..", import.meta.url).pathname.replace(/\/$
 export interface Tally {
   readonly passed: number;
   readonly failed: number;
+  readonly failedFiles: readonly string[];
   /** Names of the tests that did not run; each says why in its own name or a line of its own. */
   readonly leftOut: readonly string[];
 }
@@ -61,13 +62,17 @@ export async function runSuite(
 export function tallyOf(xml: string): Tally {
   const cases = [...xml.matchAll(/<testcase name="([^"]*)"[^>]*>([\s\S]*?)<\/testcase>/g)];
   const leftOut = cases.filter(([, , body]) => body?.includes("<skipped"));
-  const failed = cases.filter(([, , body]) => /<(failure|error)\b/.test(body ?? ""));
+  const failed = cases.filter(hasFailure);
+  const suites = [...xml.matchAll(/<testsuite name="([^"]*)"[^>]*>([\s\S]*?)<\/testsuite>/g)];
   return {
     passed: cases.length - leftOut.length - failed.length,
     failed: failed.length,
+    failedFiles: suites.filter(hasFailure).map(([, path = ""]) => unescape(path)),
     leftOut: leftOut.map(([, name]) => unescape(name ?? "")),
   };
 }
+
+const hasFailure = ([, , body = ""]: RegExpMatchArray): boolean => /<(failure|error)\b/.test(body);
 
 const unescape = (text: string): string =>
   text.replace(

@@ -15,6 +15,9 @@ import {
 import { ADDRESS } from "./contenders.ts";
 import { server } from "./side_by_side.ts";
 import { spread } from "./table.ts";
+import { seededRandom } from "../support/seed.ts";
+
+const random = seededRandom();
 
 /** In the order in which they run. A frozen service does not recover, so it comes last. */
 export const CHECK_BENCHMARKS = ["check-cpu", "removed-address", "frozen-service"] as const;
@@ -137,7 +140,7 @@ async function downtime(lab: Lab, probe: Probe, fault: keyof typeof FAULTS): Pro
   await server(probe);
   const node = await activeNode(lab);
   // The fault must not have a fixed phase relative to the checks.
-  await pause(Math.random() * 1000);
+  await pause(random.next() * 1000);
   const began = labNow();
   await FAULTS[fault](node);
   const drained = labNow() + 500;

@@ -12,6 +12,9 @@ import {
 } from "../../src/cli/demo/lab/mod.ts";
 import { buildRoutedNetwork, ROUTED_ADDRESS, ROUTED_LAB } from "../support/lab/routed_network.ts";
 import { spread } from "./table.ts";
+import { seededRandom } from "../support/seed.ts";
+
+const random = seededRandom();
 
 const TIMEOUT = 60_000;
 const FLAT_ADDRESS = "10.77.0.200";
@@ -56,7 +59,7 @@ async function measure(hb: HbCommand, { address, build }: Network): Promise<read
       await act();
       await until(`${next} responds`, TIMEOUT, () => probe.firstFrom(next, began));
       // The random part puts the next fault anywhere between two heartbeats.
-      await pause(2000 + 1000 * Math.random());
+      await pause(2000 + 1000 * random.next());
       return probe.longestGap(began);
     };
     await downtime("n1", () => [n1, n2].forEach((node) => node.start()));

@@ -1,5 +1,7 @@
 /** Enforces the source layout of `src/README.md`: imports, purity, file names and unused code. */
 import { assertEquals } from "@std/assert";
+import fc from "fast-check";
+import { SEED } from "../support/seed.ts";
 import { mayImport, moduleOf, MODULES } from "./modules.ts";
 import { type Name, readSources, type SourceFile } from "./sources.ts";
 
@@ -27,6 +29,21 @@ const CIRCLES: readonly { readonly files: readonly string[]; readonly because: s
       .map((name) => `src/engine/scheduler/assign/${name}.ts`),
     because: "what a colocation names gets its place first, whatever kind of resource it is",
   },
+];
+
+/** Unseeded randomness and private seed variables. A random UUID is only a unique name. */
+const UNSEEDED =
+  /\bMath\.random\(|\bgetRandomValues\(|\bos\.urandom\(|\benv\.get\("\w*SEED"|"(npm:fast-check|fast-check\/)/;
+/** Matches fast-check parameters that override the shared seed. */
+const OWN_SEED =
+  /\bconfigureGlobal\(|\bnumRuns\b[^{}]*\bseed\b|\bseed\b[^{}]*\bnumRuns\b|\{ seed: \d+ \}/;
+const MAY_BE_UNSEEDED: readonly string[] = [
+  "tests/support/seed.ts",
+  // These tasks explore new seeds, and print them.
+  "tests/sim/main.ts",
+  "tests/system/blackbox/main.ts",
+  // Parallel tests need different ports.
+  "tests/unit/daemon/free_port.ts",
 ];
 
 const files = await readSources();
@@ -195,6 +212,18 @@ Deno.test("no file knows the machine that it was written on", () => {
   );
   const knowing = files.filter(({ path, text }) => path !== "deno.lock" && own.test(text));
   assertEquals(paths(knowing), []);
+});
+
+Deno.test("tests take their random values from the shared seed", () => {
+  const unseeded = typescript.filter(({ path, code }) =>
+    path.startsWith("tests/") && !MAY_BE_UNSEEDED.includes(path) &&
+    (UNSEEDED.test(code) || OWN_SEED.test(code))
+  );
+  assertEquals(paths(unseeded), []);
+});
+
+Deno.test("importing fast-check applies the shared seed", () => {
+  assertEquals(fc.readConfigureGlobal().seed, SEED);
 });
 
 const paths = (found: readonly SourceFile[]): readonly string[] => found.map(({ path }) => path);

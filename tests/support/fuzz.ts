@@ -2,10 +2,7 @@
 import fc from "fast-check";
 
 /** Few enough for every run of the tests; more for a hunt: FUZZ=20000. */
-export const runs = (few: number) => ({
-  numRuns: Number(Deno.env.get("FUZZ") ?? few),
-  seed: Number(Deno.env.get("SEED") ?? 10),
-});
+export const runs = (few: number) => ({ numRuns: Number(Deno.env.get("FUZZ") ?? few) });
 
 /** What has hurt some reader of texts before. */
 export const ODD: readonly string[] = [

@@ -2,11 +2,6 @@
  * Takes the ambient clock, chance and timers away from a test file that imports this first: what
  * reaches for them in the engine throws.
  */
-import fc from "fast-check";
-
-// A failed property prints its seed, and the variable SEED repeats it.
-const seed = Deno.env.get("SEED") ?? crypto.getRandomValues(new Int32Array(1))[0];
-fc.configureGlobal({ seed: Number(seed) });
 
 const gone = (what: string) => (): never => {
   throw new Error(`the engine is pure: ${what} is not for it`);

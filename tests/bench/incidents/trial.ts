@@ -9,6 +9,9 @@ import { downtimeOf } from "./downtime.ts";
 import type { Incident, Pair } from "./incidents.ts";
 import type { Manager } from "./clusters.ts";
 import { installSite } from "./site.ts";
+import { seededRandom } from "../../support/seed.ts";
+
+const random = seededRandom();
 
 const SET_UP_LIMIT = 120_000;
 /** A new cluster is ready after one node has served for this long. */
@@ -63,7 +66,7 @@ export async function measure(
 ): Promise<number | null> {
   const probe = lab.probe(ADDRESS);
   try {
-    await pause(CLIENT_START + Math.random() * PHASES);
+    await pause(CLIENT_START + random.next() * PHASES);
     const began = labNow();
     await event();
     return await awaitRecovery(probe, began, limit);

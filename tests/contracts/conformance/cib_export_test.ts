@@ -1,6 +1,7 @@
 /** The exported CIB of every example and of generated configurations, judged by three oracles. */
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
+import { runs } from "../../support/fuzz.ts";
 import { formatBatch } from "../../../src/interop/cib/mod.ts";
 import { parseConfig } from "../../../src/config/mod.ts";
 import { printableData } from "../../../src/base/mod.ts";
@@ -32,10 +33,8 @@ const EXAMPLES = [...Deno.readDirSync(FOLDER)].filter(({ name }) => name.endsWit
   .map(({ name }) => [name, parsed(read(name))] as const);
 
 /** XML cannot hold most control characters. */
-const GENERATED = fc.sample(arbitraryConfig, {
-  seed: Number(Deno.env.get("SEED") ?? 1),
-  numRuns: Number(Deno.env.get("FUZZ") ?? 40),
-}).map((config, index) => [`configuration ${index}`, printableData(config)] as const);
+const GENERATED = fc.sample(arbitraryConfig, runs(40))
+  .map((config, index) => [`configuration ${index}`, printableData(config)] as const);
 
 /** The generator combines settings at random. Pacemaker comments on these combinations. */
 const ABOUT_SETTINGS =

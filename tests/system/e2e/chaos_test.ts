@@ -2,15 +2,15 @@
  * Faults at random moments where at most one holder is promised: three nodes; two and a witness; two
  * and an arbiter; two with fencing, which is what daemons that are killed or stand still need.
  *
- * `HB_CHAOS_SECONDS` and `HB_CHAOS_SEED` make it longer and repeat it.
+ * `HB_CHAOS_SECONDS` sets the duration, and `SEED` selects the faults.
  */
 import { clusterFile, type Lab } from "../../../src/cli/demo/lab/mod.ts";
+import { SEED } from "../../support/seed.ts";
 import { type FaultName, HONEST, playChaos } from "./chaos.ts";
 import { ETCD, Etcd } from "./etcd.ts";
 import { ADDRESS, EVENTUALLY, holdsAlone, type Needs, scenario, UNIT } from "./scenario.ts";
 
 const SECONDS = Number(Deno.env.get("HB_CHAOS_SECONDS") ?? 15);
-const SEED = Number(Deno.env.get("HB_CHAOS_SEED") ?? crypto.getRandomValues(new Uint32Array(1))[0]);
 const TC = { tc: "iproute2" };
 
 interface Stage extends Needs {

@@ -12,6 +12,7 @@ import {
   sendDatagrams,
   until,
 } from "../../../src/cli/demo/lab/mod.ts";
+import { randomBytes, SEED, seededRandom } from "../../support/seed.ts";
 import { ADDRESS, allSee, EVENTUALLY, HB, servedBy1, SLACK, UNDISTURBED } from "./scenario.ts";
 
 const PORT = 694;
@@ -88,9 +89,10 @@ const FLOODED_SECONDS = 6;
 
 /** 70 000 datagrams a second, if the machine can. */
 const FLOOD = `
-import os, socket, sys, time
+import random, socket, sys, time
+random.seed(${SEED})
 flooder = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
-garbage, sent, began = [os.urandom(100) for _ in range(700)], 0, time.monotonic()
+garbage, sent, began = [random.randbytes(100) for _ in range(700)], 0, time.monotonic()
 while time.monotonic() < began + ${FLOODED_SECONDS}:
   for each in garbage: flooder.sendto(each, (sys.argv[1], ${PORT}))
   sent += len(garbage)
@@ -105,8 +107,9 @@ async function junk(node: LabNode): Promise<ReadonlyMap<string, number>> {
 
 /** Random bytes of every length, from none to what fits a frame and more. */
 function* garbage(): Generator<Uint8Array> {
+  const random = seededRandom();
   for (let number = 0; number < GARBAGE; number += 1) {
-    yield crypto.getRandomValues(new Uint8Array((number * 7) % 2000));
+    yield randomBytes(random, (number * 7) % 2000);
   }
 }
 

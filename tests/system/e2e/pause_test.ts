@@ -15,6 +15,7 @@ import {
   pause,
   until,
 } from "../../../src/cli/demo/lab/mod.ts";
+import { seededRandom } from "../../support/seed.ts";
 import {
   ADDRESS,
   allSee,
@@ -118,12 +119,13 @@ scenario("a holder that stands still again and again never comes back as a secon
   await holdsAlone(holding, "n1", EVENTUALLY);
   await allSee(lab, "n1", EVENTUALLY);
   const standstills: Standstill[] = [];
+  const random = seededRandom();
   let longest = 0;
   for (let round = 0; round < 8; round++) {
     const stale = lab.nodes.find(({ name }) => name === holding.holders(ADDRESS)[0]);
     assert(stale !== undefined, "nobody holds it");
     // Shorter, as long and longer than the others need to take over.
-    const standstill = await standStill(stale, holding, DEADTIME * (0.8 + Math.random()));
+    const standstill = await standStill(stale, holding, DEADTIME * (0.8 + random.next()));
     standstills.push(standstill);
     const ended = await staleLetsGo(lab, holding, stale.name);
     longest = Math.max(longest, ended - standstill.resumed);

@@ -14,7 +14,7 @@ import {
 import { isArray, isTable } from "../../../src/config/toml/document.ts";
 import type { Path } from "../../../src/config/toml/tree.ts";
 
-const RUNS = { numRuns: 400, seed: 1 };
+const RUNS = { numRuns: 400 };
 
 const KEY = fc.constantFrom("a", "b", "name", "x.y", 'q"', "two words", "é");
 const TEXT = fc.array(

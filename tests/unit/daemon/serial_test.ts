@@ -7,6 +7,7 @@ import { SerialLink } from "../../../src/daemon/link/serial_link.ts";
 import { libc } from "../../../src/host/system/libc.ts";
 import { NullModem } from "./null_modem.ts";
 import { linkName, nodeName } from "../../../src/model/mod.ts";
+import { randomBytes, seededRandom } from "../../support/seed.ts";
 import { eventually } from "./namespaces.ts";
 
 /** It stays open until the process ends; opened within a test, it would be taken for a leak. */
@@ -109,7 +110,8 @@ Deno.test({
     onCable(9600, async (one, other, modem) => {
       assertEquals([one.states, other.states], [["up"], ["up"]]);
       // Random, so that nothing can be packed.
-      const long = () => text(crypto.getRandomValues(new Uint8Array(400))).replace(/[^ -~]/g, "x");
+      const random = seededRandom();
+      const long = () => text(randomBytes(random, 400)).replace(/[^ -~]/g, "x");
       for (let turn = 0; turn < 20; turn += 1) {
         say(one, long());
         await Promise.resolve();
@@ -132,7 +134,7 @@ Deno.test({
         "a beat refers to a keepalive",
       );
 
-      modem.disturb(crypto.getRandomValues(new Uint8Array(100)));
+      modem.disturb(randomBytes(random, 100));
       await eventually(() => {
         say(other, "after the noise", "keepalive");
         return Promise.resolve(one.heard.includes("after the noise"));

@@ -132,7 +132,7 @@ Deno.test("whatever is lost, late, doubled, cut or asleep, nobody could take ove
 
 Deno.test("with a lease of 0.95 deadtime and more somebody soon could", () => {
   for (const part of [0.95, 1.3]) {
-    const found = fc.check(never(asBuilt, part), { numRuns: 400, seed: 1, endOnFailure: true });
+    const found = fc.check(never(asBuilt, part), { numRuns: 400, endOnFailure: true });
     assert(found.failed, `${part}`);
   }
 });

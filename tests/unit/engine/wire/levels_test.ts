@@ -72,7 +72,7 @@ class Talk {
   /** @returns how many understood it. */
   say(from: NodeName, isBelieved = true): number {
     const { release } = this.of(from);
-    const message = { ...fc.sample(messages.keepalive, { numRuns: 1, seed: 1 })[0], release };
+    const message = { ...fc.sample(messages.keepalive, { numRuns: 1 })[0], release };
     const datagrams = this.of(from).write({ to: null, at: 7, message: message as Message });
     return [...this.#posts].filter(([name]) => name !== from).filter(([, codec]) =>
       (datagrams ?? []).some((datagram) => {

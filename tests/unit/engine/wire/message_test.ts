@@ -162,7 +162,7 @@ Deno.test("numbers that no counter can have are refused", () => {
 
 Deno.test("a moment that no calendar has is refused, for people are shown its date", () => {
   const report = (wall: number) => {
-    const made = fc.sample(messages.report, { numRuns: 50, seed: 1 })
+    const made = fc.sample(messages.report, { numRuns: 50 })
       .find((one) => one.kind === "report" && (one.report.fencing?.attempts.length ?? 0) > 0);
     const text = JSON.stringify(
       { ...HEADER, ...made },

@@ -1,0 +1,42 @@
+/**
+ * `deno task explore [--for SECONDS] [FILE…]`: runs randomized tests with a new seed in each round,
+ * until a test fails or the time is over. Without files, it runs all that need only Deno.
+ */
+import { parseArgs } from "node:util";
+import { readSources } from "../tests/contracts/sources.ts";
+import { giveUp } from "./command.ts";
+import { needBinary, runSuite } from "./suite.ts";
+
+/** Returns the test files outside tests/system that import the seed, even indirectly. */
+async function randomizedTests(): Promise<readonly string[]> {
+  const files = await readSources();
+  const seeded = new Set(["tests/support/seed.ts"]);
+  // Iteration over a set includes the entries that are added meanwhile.
+  for (const target of seeded) {
+    for (const { path, imports } of files) if (imports.includes(target)) seeded.add(path);
+  }
+  return [...seeded].filter((path) => /^tests\/(?!system\/).*_test\.ts$/.test(path)).toSorted();
+}
+
+const { values, positionals } = parseArgs({
+  args: Deno.args,
+  options: { for: { type: "string", default: "0" } },
+  allowPositionals: true,
+});
+if (!/^\d+$/.test(values.for)) giveUp("Usage: deno task explore [--for SECONDS] [FILE…]");
+
+const tests = positionals.length > 0 ? positionals : await randomizedTests();
+if (tests.some((path) => path.includes("tests/system"))) await needBinary();
+
+const deadline = Date.now() + Number(values.for) * 1000;
+do {
+  const seed = Math.floor(Math.random() * 2 ** 31);
+  console.log(`Running with SEED=${seed}`);
+  const tally = await runSuite("explore", ["--parallel", ...tests], { SEED: String(seed) });
+  if (tally.failed > 0) {
+    const fuzz = Deno.env.has("FUZZ") ? `FUZZ=${Deno.env.get("FUZZ")} ` : "";
+    const failed = tally.failedFiles.length > 0 ? tally.failedFiles : tests;
+    giveUp(`Repeat the failure with:\n  ${fuzz}SEED=${seed} deno test -A ${failed.join(" ")}`);
+  }
+  console.log(`SEED=${seed}: ${tally.passed} passed, ${tally.leftOut.length} skipped`);
+} while (Date.now() < deadline);
