@@ -43,10 +43,15 @@ export interface Command {
   readonly run: (given: ParsedArgs, world: World, commands: Commands) => number | Promise<number>;
 }
 
+/** A command with the heading under which the help lists it. */
+export interface ListedCommand extends Command {
+  readonly heading: string;
+}
+
 /** All commands, for those that explain or call others. */
 export interface Commands {
   /** In the order of the help. */
-  readonly all: () => Promise<readonly Command[]>;
+  readonly all: () => Promise<readonly ListedCommand[]>;
   /** Runs `args` as if they were typed after `hb`. @returns the exit status. */
   readonly run: (args: readonly string[], world: World) => Promise<number>;
 }

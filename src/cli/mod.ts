@@ -17,7 +17,7 @@
 import { nearest, ok } from "../base/mod.ts";
 import { parseArguments } from "./arguments.ts";
 import { tellBug } from "./bug.ts";
-import type { Command, ParsedArgs } from "./command.ts";
+import type { Command, ListedCommand, ParsedArgs } from "./command.ts";
 import { ExitCode, misused } from "./exit_code.ts";
 import { helpOn, helpOnAll } from "./help/help.ts";
 import { realWorld } from "./real_world.ts";
@@ -55,73 +55,93 @@ const help: Command = {
   },
 };
 
-/** By name, in the order of the help; the code of each is read when it is asked for. */
-const COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
-  setup: async () => (await import("./setup/setup.ts")).setup,
-  run: async () => (await import("./run.ts")).run,
-  status: async () => (await import("./inspect/status.ts")).status,
-  history: async () => (await import("./inspect/history.ts")).history,
-  why: async () => (await import("./inspect/why.ts")).why,
-  standby: async () => (await import("./control/standby.ts")).standby,
-  online: async () => (await import("./control/standby.ts")).online,
-  start: async () => (await import("./control/start_stop.ts")).start,
-  stop: async () => (await import("./control/start_stop.ts")).stop,
-  restart: async () => (await import("./control/start_stop.ts")).restart,
-  reload: async () => (await import("./control/reload.ts")).reload,
-  move: async () => (await import("./control/move.ts")).move,
-  ban: async () => (await import("./control/ban.ts")).ban,
-  clear: async () => (await import("./control/ban.ts")).clear,
-  apply: async () => (await import("./config/apply.ts")).apply,
-  set: async () => (await import("./config/apply.ts")).set,
-  "node add": async () => (await import("./setup/node_add.ts")).nodeAdd,
-  "node remove": async () => (await import("./setup/node_remove.ts")).nodeRemove,
-  "node list": async () => (await import("./inspect/list.ts")).nodeList,
-  "resource add": async () => (await import("./config/edit_resources.ts")).resourceAdd,
-  "resource remove": async () => (await import("./config/edit_resources.ts")).resourceRemove,
-  "resource list": async () => (await import("./inspect/list.ts")).resourceList,
-  "group add": async () => (await import("./config/edit_resources.ts")).groupAdd,
-  "group remove": async () => (await import("./config/edit_resources.ts")).groupRemove,
-  "clone add": async () => (await import("./config/edit_resources.ts")).cloneAdd,
-  "clone remove": async () => (await import("./config/edit_resources.ts")).cloneRemove,
-  "constraint add": async () => (await import("./config/constraint.ts")).constraintAdd,
-  "constraint remove": async () => (await import("./config/constraint.ts")).constraintRemove,
-  "constraint list": async () => (await import("./config/constraint.ts")).constraintList,
-  takeover: async () => (await import("./control/takeover.ts")).takeover,
-  drill: async () => (await import("./control/drill.ts")).drill,
-  cleanup: async () => (await import("./control/cleanup.ts")).cleanup,
-  acknowledge: async () => (await import("./control/acknowledge.ts")).acknowledge,
-  failcount: async () => (await import("./inspect/failcount.ts")).failcount,
-  unmanage: async () => (await import("./control/manage.ts")).unmanage,
-  manage: async () => (await import("./control/manage.ts")).manage,
-  maintenance: async () => (await import("./control/manage.ts")).maintenance,
-  fence: async () => (await import("./control/fence.ts")).fence,
-  "fence add": async () => (await import("./config/edit_fence_devices.ts")).fenceAdd,
-  "fence remove": async () => (await import("./config/edit_fence_devices.ts")).fenceRemove,
-  attribute: async () => (await import("./control/attribute.ts")).attribute,
-  check: async () => (await import("./check/check.ts")).check,
-  report: async () => (await import("./report/report.ts")).report,
-  config: async () => (await import("./config/config.ts")).config,
-  "config edit": async () => (await import("./config/config_edit.ts")).configEdit,
-  "config history": async () => (await import("./config/config_history.ts")).configHistory,
-  "config diff": async () => (await import("./config/config_history.ts")).configDiff,
-  "config rollback": async () => (await import("./config/config_history.ts")).configRollback,
-  simulate: async () => (await import("./inspect/simulate.ts")).simulate,
-  explain: async () => (await import("./inspect/explain.ts")).explain,
-  convert: async () => (await import("./config/convert.ts")).convertFiles,
-  "key rotate": async () => (await import("./setup/key_rotate.ts")).keyRotate,
-  keygen: async () => (await import("./config/keygen.ts")).keygen,
-  agent: async () => (await import("./check/agent.ts")).agent,
-  tool: async () => (await import("./tool.ts")).tool,
-  install: async () => (await import("./install/install.ts")).install,
-  completion: async () => (await import("./help/completion.ts")).completion,
-  demo: async () => (await import("./demo/demo.ts")).demo,
-  version: async () => (await import("./version.ts")).version,
-  help: () => Promise.resolve(help),
+type Loaders = Readonly<Record<string, () => Promise<Command>>>;
+
+/** The table of commands, in the order of the help. The headings follow the manual's sections. */
+const COMMANDS_BY_HEADING: Readonly<Record<string, Loaders>> = {
+  "Start": {
+    demo: async () => (await import("./demo/demo.ts")).demo,
+    install: async () => (await import("./install/install.ts")).install,
+    setup: async () => (await import("./setup/setup.ts")).setup,
+    keygen: async () => (await import("./config/keygen.ts")).keygen,
+    run: async () => (await import("./run.ts")).run,
+  },
+  "Operate: inspect": {
+    status: async () => (await import("./inspect/status.ts")).status,
+    why: async () => (await import("./inspect/why.ts")).why,
+    history: async () => (await import("./inspect/history.ts")).history,
+    explain: async () => (await import("./inspect/explain.ts")).explain,
+    simulate: async () => (await import("./inspect/simulate.ts")).simulate,
+    failcount: async () => (await import("./inspect/failcount.ts")).failcount,
+    check: async () => (await import("./check/check.ts")).check,
+    report: async () => (await import("./report/report.ts")).report,
+    agent: async () => (await import("./check/agent.ts")).agent,
+    "node list": async () => (await import("./inspect/list.ts")).nodeList,
+    "resource list": async () => (await import("./inspect/list.ts")).resourceList,
+    "constraint list": async () => (await import("./config/constraint.ts")).constraintList,
+  },
+  "Operate: control": {
+    standby: async () => (await import("./control/standby.ts")).standby,
+    online: async () => (await import("./control/standby.ts")).online,
+    start: async () => (await import("./control/start_stop.ts")).start,
+    stop: async () => (await import("./control/start_stop.ts")).stop,
+    restart: async () => (await import("./control/start_stop.ts")).restart,
+    reload: async () => (await import("./control/reload.ts")).reload,
+    move: async () => (await import("./control/move.ts")).move,
+    ban: async () => (await import("./control/ban.ts")).ban,
+    clear: async () => (await import("./control/ban.ts")).clear,
+    takeover: async () => (await import("./control/takeover.ts")).takeover,
+    drill: async () => (await import("./control/drill.ts")).drill,
+    cleanup: async () => (await import("./control/cleanup.ts")).cleanup,
+    acknowledge: async () => (await import("./control/acknowledge.ts")).acknowledge,
+    unmanage: async () => (await import("./control/manage.ts")).unmanage,
+    manage: async () => (await import("./control/manage.ts")).manage,
+    maintenance: async () => (await import("./control/manage.ts")).maintenance,
+    fence: async () => (await import("./control/fence.ts")).fence,
+    attribute: async () => (await import("./control/attribute.ts")).attribute,
+  },
+  "Operate: configure": {
+    config: async () => (await import("./config/config.ts")).config,
+    "config edit": async () => (await import("./config/config_edit.ts")).configEdit,
+    "config history": async () => (await import("./config/config_history.ts")).configHistory,
+    "config diff": async () => (await import("./config/config_history.ts")).configDiff,
+    "config rollback": async () => (await import("./config/config_history.ts")).configRollback,
+    apply: async () => (await import("./config/apply.ts")).apply,
+    set: async () => (await import("./config/apply.ts")).set,
+    "node add": async () => (await import("./setup/node_add.ts")).nodeAdd,
+    "node remove": async () => (await import("./setup/node_remove.ts")).nodeRemove,
+    "resource add": async () => (await import("./config/edit_resources.ts")).resourceAdd,
+    "resource remove": async () => (await import("./config/edit_resources.ts")).resourceRemove,
+    "group add": async () => (await import("./config/edit_resources.ts")).groupAdd,
+    "group remove": async () => (await import("./config/edit_resources.ts")).groupRemove,
+    "clone add": async () => (await import("./config/edit_resources.ts")).cloneAdd,
+    "clone remove": async () => (await import("./config/edit_resources.ts")).cloneRemove,
+    "constraint add": async () => (await import("./config/constraint.ts")).constraintAdd,
+    "constraint remove": async () => (await import("./config/constraint.ts")).constraintRemove,
+    "fence add": async () => (await import("./config/edit_fence_devices.ts")).fenceAdd,
+    "fence remove": async () => (await import("./config/edit_fence_devices.ts")).fenceRemove,
+    "key rotate": async () => (await import("./setup/key_rotate.ts")).keyRotate,
+  },
+  "Migrate": {
+    convert: async () => (await import("./config/convert.ts")).convertFiles,
+    tool: async () => (await import("./tool.ts")).tool,
+  },
+  "Reference": {
+    help: () => Promise.resolve(help),
+    completion: async () => (await import("./help/completion.ts")).completion,
+    version: async () => (await import("./version.ts")).version,
+  },
 };
 
-/** All of them, in the order of the help. */
-export const allCommands = (): Promise<readonly Command[]> =>
-  Promise.all(Object.values(COMMANDS).map((read) => read()));
+const COMMANDS: Loaders = Object.assign({}, ...Object.values(COMMANDS_BY_HEADING));
+
+/** Loads every command, in the order of the help. */
+export const allCommands = (): Promise<readonly ListedCommand[]> =>
+  Promise.all(
+    Object.entries(COMMANDS_BY_HEADING).flatMap(([heading, loaders]) =>
+      Object.values(loaders).map(async (load) => ({ ...await load(), heading }))
+    ),
+  );
 
 /** Undefined: there is no command of that name. */
 const commandOf = (name: string): Promise<Command> | undefined =>

@@ -1,24 +1,33 @@
 /** `hb help`: made of the commands themselves, so that it names all that exists and nothing else. */
-import type { Command, Option } from "../command.ts";
+import type { Command, ListedCommand, Option } from "../command.ts";
 
 export const EXIT_STATUS: readonly string[] = [
   "Exit status: 0 success, 1 failure, 64 usage error, 69 daemon unreachable, 70 internal error,",
   "75 configuration change is unsafe to apply in one step, 78 invalid configuration.",
 ];
 
+export const groupByHeading = (
+  commands: readonly ListedCommand[],
+): readonly (readonly [heading: string, group: readonly Command[]])[] => [
+  ...Map.groupBy(commands, ({ heading }) => heading),
+];
+
 /** Every command with one line. */
 export function helpOnAll(
-  commands: readonly Command[],
+  commands: readonly ListedCommand[],
   oldNames: readonly string[],
 ): readonly string[] {
-  const rows = commands.map((command) => [usageOf(command), command.summary] as const);
+  const width = Math.max(...commands.map((command) => usageOf(command).length));
   return [
     "hb: high availability for Linux hosts",
     "",
     "Usage: hb COMMAND [OPTIONS]",
     "",
-    ...inColumns(rows),
-    "",
+    ...groupByHeading(commands).flatMap(([heading, group]) => [
+      heading,
+      ...inColumns(group.map((command) => [usageOf(command).padEnd(width), command.summary])),
+      "",
+    ]),
     "Run hb help COMMAND for details, options and examples.",
     "",
     "hb emulates these commands when you run it through a symlink with that name:",

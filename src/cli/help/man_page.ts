@@ -3,11 +3,11 @@
  * reads the file. Source of their form: groff_man(7).
  */
 import { configReference, type TableReference } from "../../config/mod.ts";
-import type { Command } from "../command.ts";
+import type { Command, ListedCommand } from "../command.ts";
 import { keysLike, sentencesOn } from "./config_help.ts";
-import { exampleLines, EXIT_STATUS, spellingOf, usageOf } from "./help.ts";
+import { exampleLines, EXIT_STATUS, groupByHeading, spellingOf, usageOf } from "./help.ts";
 
-export function manPage(commands: readonly Command[], version: string): string {
+export function manPage(commands: readonly ListedCommand[], version: string): string {
   return [
     `.TH HB 8 "" "hb ${version}"`,
     ".SH NAME",
@@ -16,7 +16,10 @@ export function manPage(commands: readonly Command[], version: string): string {
     ".B hb",
     "COMMAND [OPTIONS]",
     ".SH COMMANDS",
-    ...commands.flatMap(describe),
+    ...groupByHeading(commands).flatMap(([heading, group]) => [
+      `.SS ${plain(heading)}`,
+      ...group.flatMap(describe),
+    ]),
     ".SH EXIT STATUS",
     ...EXIT_STATUS.map(plain),
     ".SH FILES",
@@ -58,7 +61,9 @@ const describeTable = (table: TableReference): readonly string[] => [
 ];
 
 const describe = (command: Command): readonly string[] => [
-  `.SS ${plain(`hb ${usageOf(command)}`)}`,
+  ".PP",
+  `.B ${plain(`hb ${usageOf(command)}`)}`,
+  ".RS",
   plain(`${command.summary}.`),
   ...(command.details === ""
     ? []
@@ -68,6 +73,7 @@ const describe = (command: Command): readonly string[] => [
   ".nf",
   ...exampleLines(command).map(plain),
   ".fi",
+  ".RE",
 ];
 
 const entry = (term: string, text: string): readonly string[] => [".TP", plain(term), plain(text)];

@@ -4,7 +4,7 @@ import cleanupUnit from "../../../config/hb-cleanup.service" with { type: "text"
 import sbdUnit from "../../../config/hb-sbd.service" with { type: "text" };
 import unit from "../../../config/hb.service" with { type: "text" };
 import type { InstalledFile } from "../../host/mod.ts";
-import type { Command } from "../command.ts";
+import type { ListedCommand } from "../command.ts";
 import { bashCompletion } from "../help/completion.ts";
 import { configManPage, manPage } from "../help/man_page.ts";
 
@@ -48,7 +48,7 @@ const LOGROTATE = "/etc/logrotate.d";
 /** @param isThere checks for the directories of logrotate and firewalld, which are optional. */
 export async function supportFiles(
   layout: Layout,
-  commands: readonly Command[],
+  commands: readonly ListedCommand[],
   version: string,
   isThere: (directory: string) => Promise<boolean>,
 ): Promise<readonly InstalledFile[]> {
