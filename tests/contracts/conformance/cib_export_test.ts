@@ -40,6 +40,25 @@ const GENERATED = fc.sample(arbitraryConfig, runs(40))
 const ABOUT_SETTINGS =
   /Blind faith|fencing is disabled|Cannot interleave|Ignoring globally-unique|require-all .* is deprecated/;
 
+/**
+ * Turns off `interleave` for clones in a negative colocation. By design, hb keeps such a clone away
+ * from every instance of the other clone, and Pacemaker from only one (see `comesToRest`).
+ */
+function withoutInterleavedAvoidance(config: ClusterConfig): ClusterConfig {
+  const isNegative = ({ score }: { readonly score: number | null }): boolean => (score ?? 0) < 0;
+  const avoiding = new Set<string>([
+    ...config.colocations.filter(isNegative).map(({ resource }) => resource),
+    ...config.colocationSets.filter((one) => isNegative(one) || one.sets.some(isNegative))
+      .flatMap(({ sets }) => sets.flatMap(({ resources }) => resources)),
+  ]);
+  return {
+    ...config,
+    clones: config.clones.map((one) =>
+      avoiding.has(one.name) ? { ...one, meta: { ...one.meta, interleave: false } } : one
+    ),
+  };
+}
+
 const withPacemaker = (name: string, fn: () => Promise<void>): void =>
   Deno.test({ name, ignore: !HAS_CRM_SIMULATE, fn });
 
@@ -67,7 +86,7 @@ withPacemaker("crm_simulate plans for the exported CIB what hb plans", async () 
   }
   let withActions = 0;
   for (const [name, generated] of GENERATED) {
-    const config = withoutDaemonDifferences(runnable(generated));
+    const config = withoutInterleavedAvoidance(withoutDaemonDifferences(runnable(generated)));
     const planned = await plannedByPacemaker(config);
     if (planned === null) continue;
     assertEquals(planned, scheduledByHb(config), name);
