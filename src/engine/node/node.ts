@@ -74,7 +74,7 @@ export class Node {
     this.#storage = new StorageAccess(this.#parts);
     this.#expected = now;
     const { attributes, change, executor, leadership, lifecycle } = this.#parts;
-    const { lifetimes, membership, outbox, safeguards, wishes } = this.#parts;
+    const { settingExpiry, membership, outbox, safeguards, runtimeSettings } = this.#parts;
     this.#deadlines = new Deadlines({
       keepalive: () => outbox.deadline,
       report: () => outbox.reportDeadline,
@@ -82,7 +82,7 @@ export class Node {
       dampening: () => attributes.deadline,
       commands: () => this.#commands.deadline,
       membership: () => membership.deadline(),
-      lifetimes: () => lifetimes.deadline(this.#now),
+      lifetimes: () => settingExpiry.deadline(this.#now),
       "virtual IP pings": () => this.#parts.addressHold.deadline,
       ...safeguards.deadlines,
       // During a local stop, the executor only waits for its agents and needs no timer.
@@ -91,7 +91,7 @@ export class Node {
       plan: () => leadership.coordinating?.deadline(this.#now) ?? NEVER,
       fencing: () => leadership.coordinating?.fencing.deadline(this.#now) ?? NEVER,
     });
-    this.#emit({ kind: "started", generation }, ...attributes.leftOut, ...wishes.leftOut);
+    this.#emit({ kind: "started", generation }, ...attributes.leftOut, ...runtimeSettings.leftOut);
   }
 
   /**
@@ -161,16 +161,16 @@ export class Node {
   }
 
   #view(now: Instant): ClusterView {
-    const { wishes: { settings }, links } = this.#parts;
+    const { runtimeSettings: { settings }, links } = this.#parts;
     return { ...this.#inForce, settings, cutOffFor: links.cutOffFor(now) };
   }
 
   #noticeOwnPause(now: Instant): void {
     const expected = this.#expected;
     if (now <= expected) return;
-    const { pace, lifecycle, outbox: { lastKeepaliveAt } } = this.#parts;
+    const { throttle, lifecycle, outbox: { lastKeepaliveAt } } = this.#parts;
     const { config } = this.#inForce;
-    const heldUp = pace.note(since(expected, now), config, now);
+    const heldUp = throttle.note(since(expected, now), config, now);
     if (lifecycle.mute) return;
     const paused = noticePause({ ...this.#parts, config, expected, lastKeepaliveAt }, now);
     this.#emit(...paused.length > 0 ? paused : heldUp);
@@ -303,7 +303,7 @@ export class Node {
   }
 
   #read(received: Received, now: Instant): void {
-    const { attributes, outbox, reports, wishes } = this.#parts;
+    const { attributes, outbox, reports, runtimeSettings } = this.#parts;
     const { from, generation, message } = received;
     switch (message?.kind) {
       case undefined:
@@ -317,7 +317,7 @@ export class Node {
         this.#parts.executor.notePeerReports(message.report.resources);
         this.#parts.readiness.notePeer(reports.of(from));
         this.#emit(...this.#parts.strays.notePeer(reports.of(from)));
-        return this.#emit(...wishes.take(from, message.settings, now));
+        return this.#emit(...runtimeSettings.take(from, message.settings, now));
       case "want":
         return void this.#out.push(...outbox.answer(message, this.#ownState(now), from, now));
       case "fence":
@@ -417,7 +417,7 @@ export class Node {
    * Runs before any decision, so that none relies on an expired lease or on a dead peer's report.
    */
   #detectFailures(now: Instant): void {
-    const { entries, leadership, membership, wishes } = this.#parts;
+    const { entries, leadership, membership, runtimeSettings } = this.#parts;
     membership.expectNoHeartbeats([...this.#inForce.added, ...entries.endedAs("added")]);
     for (const event of this.#coordination.forgetPeers(membership.tick(now))) {
       // This node may have missed the final heartbeat of a peer whose shutdown is on record.
@@ -426,7 +426,7 @@ export class Node {
       this.#emit(hasLeft ? { kind: "peerLeft", node: event.node } : event);
     }
     membership.assumeOff([
-      ...leadership.confirmedOff(wishes.settings),
+      ...leadership.confirmedOff(runtimeSettings.settings),
       ...entries.presumedOff(this.#inForce.config),
     ]);
   }
@@ -436,10 +436,10 @@ export class Node {
    * quorum.
    */
   #applySettings(now: Instant): void {
-    const { self, executor, lifetimes, manualControl, wishes } = this.#parts;
+    const { self, executor, settingExpiry, manualControl, runtimeSettings } = this.#parts;
     this.#out.push(...this.#commands.settle(now));
-    this.#adoptSettings(lifetimes.end(now));
-    wishes.carryOut(self, this.#inForce.config, executor);
+    this.#adoptSettings(settingExpiry.end(now));
+    runtimeSettings.carryOut(self, this.#inForce.config, executor);
     manualControl.update(this.#inForce.config, now);
   }
 
@@ -498,8 +498,8 @@ export class Node {
 
   /** Probes begin before the DC plans, so that the plan accounts for them. */
   #runResources(now: Instant): void {
-    const { executor, lifecycle: { phase }, pace, safeguards } = this.#parts;
-    executor.agentsAtOnce = pace.agentsAtOnce(phase, this.#inForce.config, now);
+    const { executor, lifecycle: { phase }, throttle, safeguards } = this.#parts;
+    executor.agentsAtOnce = throttle.agentsAtOnce(phase, this.#inForce.config, now);
     if (phase !== "releasing") {
       executor.tick(now);
       this.#coordinate(now);
@@ -538,7 +538,7 @@ export class Node {
   }
 
   #ownState(now: Instant): OwnState {
-    const { self, attributes, change, leadership, lifecycle, links, safeguards, wishes } =
+    const { self, attributes, change, leadership, lifecycle, links, safeguards, runtimeSettings } =
       this.#parts;
     const { config, configDigest } = this.#inForce;
     return ownStateOf(leadership, {
@@ -549,7 +549,7 @@ export class Node {
       lent: safeguards.lend(config, now),
       ...change.toTell,
       configDigest,
-      settings: wishes.settings,
+      settings: runtimeSettings.settings,
       cutOffFor: links.cutOffFor(now),
       reported: {
         attributes: attributes.own,
@@ -558,7 +558,10 @@ export class Node {
         readiness: this.#parts.readiness.of(self),
         externalChecks: this.#parts.external.report,
         strays: this.#parts.strays.report,
-        unsaved: this.#parts.persistence.unsaved(wishes.settings, this.#parts.entries.saved),
+        unsaved: this.#parts.persistence.unsaved(
+          runtimeSettings.settings,
+          this.#parts.entries.saved,
+        ),
         saveProblem: this.#parts.persistence.problem ?? undefined,
         ...this.#parts.entries.reported,
         ...safeguards.reported,
@@ -585,7 +588,7 @@ export class Node {
    */
   #save(now: Instant): void {
     const { attributes, executor, leadership, lifecycle } = this.#parts;
-    const { membership, persistence, safeguards, wishes } = this.#parts;
+    const { membership, persistence, safeguards, runtimeSettings } = this.#parts;
     const hasLeft = lifecycle.phase === "left";
     if (hasLeft) attributes.clear();
     this.#out.push(
@@ -593,8 +596,8 @@ export class Node {
         {
           generation: this.#generation,
           epoch: leadership.highest,
-          settings: wishes.settings,
-          cleaned: wishes.carriedOut,
+          settings: runtimeSettings.settings,
+          cleaned: runtimeSettings.carriedOut,
           attributes: attributes.own,
           fencing: safeguards.fencing.attempts,
           unacknowledged: this.#parts.exemption.unacknowledged,
@@ -613,7 +616,7 @@ export class Node {
   }
 
   #adoptSettings(settings: Settings, why: readonly Event[] = []): void {
-    this.#emit(...this.#parts.wishes.adopt(settings), ...why);
+    this.#emit(...this.#parts.runtimeSettings.adopt(settings), ...why);
   }
 
   #emit(...events: readonly Event[]): void {

@@ -46,8 +46,13 @@ export function makeParts(init: NodeInit) {
   const reports = new Reports();
   const epoch = saved?.epoch ?? 0;
   const leadership = new Leadership(self, generation, epoch, membership, reports, random.fork());
-  const wishes = new RuntimeSettings(self, saved?.settings ?? {}, saved?.cleaned ?? {}, now);
-  const exemption = new LeaseExemption(self, membership, reports, executor, wishes, {
+  const runtimeSettings = new RuntimeSettings(
+    self,
+    saved?.settings ?? {},
+    saved?.cleaned ?? {},
+    now,
+  );
+  const exemption = new LeaseExemption(self, membership, reports, executor, runtimeSettings, {
     unacknowledged: saved?.unacknowledged ?? null,
     shutDownCleanly: lease === null,
   });
@@ -68,13 +73,20 @@ export function makeParts(init: NodeInit) {
     external: new ExternalResults(self),
     inbox: new Inbox(self, codec, membership),
     leadership,
-    lifetimes: new SettingExpiry(self, wishes, leadership, wall),
-    lifecycle: new Lifecycle(membership, executor, leadership, wishes, exemption, shutdown),
+    settingExpiry: new SettingExpiry(self, runtimeSettings, leadership, wall),
+    lifecycle: new Lifecycle(
+      membership,
+      executor,
+      leadership,
+      runtimeSettings,
+      exemption,
+      shutdown,
+    ),
     links: new OwnLinks(self, config.links),
-    manualControl: new ManualControl(self, executor, reports, wishes),
+    manualControl: new ManualControl(self, executor, reports, runtimeSettings),
     membership,
     outbox: new Outbox(codec, membership, executor, init),
-    pace: new LoadThrottle(init.processors),
+    throttle: new LoadThrottle(init.processors),
     persistence: new Persistence(boot, saved?.nodes ?? {}),
     readiness: new Readiness(self, generation, membership, reports, executor),
     rejoining: new Rejoining(watched),
@@ -87,14 +99,14 @@ export function makeParts(init: NodeInit) {
       random.fork(),
       now,
     ),
-    strays: new Strays(self, executor, wishes),
+    strays: new Strays(self, executor, runtimeSettings),
     transactions: new Transactions(
-      { ...watched, generation, change, executor, wall, wishes },
+      { ...watched, generation, change, executor, wall, wishes: runtimeSettings },
       init.text,
       saved?.revision ?? null,
       now,
     ),
     wall,
-    wishes,
+    runtimeSettings,
   };
 }

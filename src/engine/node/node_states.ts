@@ -299,11 +299,11 @@ export function leftOn(
 /** True if the node's final report shows only resources that it has exempted, and no failed stop. */
 export function hasLeftCleanly(
   name: NodeName,
-  parts: Pick<NodeParts, "membership" | "reports" | "wishes">,
+  parts: Pick<NodeParts, "membership" | "reports" | "runtimeSettings">,
 ): boolean {
   const peer = parts.membership.peer(name);
   if (peer.kind !== "silent" || !hasLastReport(name, peer, parts)) return false;
-  const exempt = exemptionOf(parts.wishes.settings, name);
+  const exempt = exemptionOf(parts.runtimeSettings.settings, name);
   return Object.entries(leftOn(name, parts)).every(([id, { state }]) =>
     state !== "stopFailed" && (exempt === "all" || exempt.includes(id as ResourceId))
   );

@@ -186,10 +186,12 @@ export class CommandQueue {
 
   #write(waiting: Waiting, isTentative: boolean, now: Instant): readonly Effect[] {
     const { command } = waiting;
-    const { wishes } = this.parts;
-    const before = wishes.settings;
+    const { runtimeSettings } = this.parts;
+    const before = runtimeSettings.settings;
     const problem = this.store(isTentative ? { ...command, wall: 0 } : command, now);
-    const changed = Object.entries(wishes.settings).filter(([key, one]) => one !== before[key]);
+    const changed = Object.entries(runtimeSettings.settings).filter(([key, one]) =>
+      one !== before[key]
+    );
     // A repeated command changes nothing, but its first attempt may still be unsaved.
     const isRepeated = changed.length === 0 && waiting.needs.save === "required";
     if (problem !== null || (changed.length === 0 && !isRepeated)) return [reply(command, problem)];

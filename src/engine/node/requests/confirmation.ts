@@ -56,7 +56,7 @@ export interface SaveProgress {
 }
 
 export function saveProgress(parts: NodeParts, changes: Settings, now: Instant): SaveProgress {
-  const { self, entries, persistence, reports, wishes } = parts;
+  const { self, entries, persistence, reports, runtimeSettings } = parts;
   const nodes = [self, ...parts.membership.onlinePeers];
   const savedBy = nodes.filter((node) =>
     contains(
@@ -66,7 +66,9 @@ export function saveProgress(parts: NodeParts, changes: Settings, now: Instant):
   );
   if (speakForCluster(savedBy, parts, now)) return { savedBy, problem: null, isPending: false };
   const failureOn = (node: NodeName): string | null => {
-    if (node === self) return persistence.unsaved(wishes.settings, entries.saved)?.problem ?? null;
+    if (node === self) {
+      return persistence.unsaved(runtimeSettings.settings, entries.saved)?.problem ?? null;
+    }
     return hasReceived(parts, node, changes) ? reports.of(node)?.unsaved?.problem ?? null : null;
   };
   const unsaved = nodes.filter((node) => !savedBy.includes(node));
@@ -103,7 +105,7 @@ export function warnOfAbsentNodes(
 
 /** True if this node wrote the setting and no reachable quorum has saved it. */
 export function isUnconfirmed(parts: NodeParts, key: string, now: Instant): boolean {
-  const setting = parts.wishes.settings[key];
+  const setting = parts.runtimeSettings.settings[key];
   return setting?.stamp.by === parts.self &&
     saveProgress(parts, { [key]: setting }, now).problem !== null;
 }

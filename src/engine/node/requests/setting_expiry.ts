@@ -38,7 +38,7 @@ export class SettingExpiry {
 
   constructor(
     private readonly self: NodeName,
-    private readonly wishes: Pick<RuntimeSettings, "settings">,
+    private readonly runtimeSettings: Pick<RuntimeSettings, "settings">,
     private readonly leadership: Pick<Leadership, "coordinating" | "members">,
     private readonly wall: Pick<WallClock, "at">,
   ) {}
@@ -46,7 +46,10 @@ export class SettingExpiry {
   /** Returns the settings after undoing the expired ones that this node is responsible for. */
   end(now: Instant): Settings {
     return this.#read(now).filter((one) => this.#endOf(one) <= now)
-      .reduce((all, { key }) => expireOverride(all, key, this.self, 0), this.wishes.settings);
+      .reduce(
+        (all, { key }) => expireOverride(all, key, this.self, 0),
+        this.runtimeSettings.settings,
+      );
   }
 
   /**
@@ -77,7 +80,7 @@ export class SettingExpiry {
   }
 
   #read(now: Instant): readonly Lifetime[] {
-    const { settings } = this.wishes;
+    const { settings } = this.runtimeSettings;
     if (settings === this.#settings) return this.#known;
     this.#settings = settings;
     const before = this.#known;

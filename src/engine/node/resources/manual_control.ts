@@ -54,7 +54,7 @@ export class ManualControl {
     private readonly self: NodeName,
     private readonly executor: Executor,
     private readonly reports: Reports,
-    private readonly wishes: RuntimeSettings,
+    private readonly runtimeSettings: RuntimeSettings,
   ) {}
 
   /** Tags this node's resources, and probes those whose state is outdated. */
@@ -95,7 +95,7 @@ export class ManualControl {
   }
 
   #updateTags(config: ClusterConfig, now: Instant): void {
-    const { self, executor, reports, wishes: { settings } } = this;
+    const { self, executor, reports, runtimeSettings: { settings } } = this;
     const nodes = config.nodes.map(({ name }) => name)
       .filter((name) => isInMaintenance(settings, name)).toSorted();
     const versions = nodes.map((name) => name === self ? executor.version : reports.of(name));
@@ -114,7 +114,7 @@ export class ManualControl {
 
   #outdatedStopsIn(report: NodeReport): readonly ResourceId[] {
     return getOrInsertComputed(this.#outdated, report, ({ node, resources }) => {
-      const isExempt = exemptIn(this.wishes.settings, report);
+      const isExempt = exemptIn(this.runtimeSettings.settings, report);
       return (Object.keys(resources) as ResourceId[]).filter((id) => {
         if (resources[id]?.state !== "stopped") return false;
         const tag = resources[id].manualControl ?? (isExempt(id) ? UNMANAGED : undefined);
@@ -129,7 +129,7 @@ export class ManualControl {
 
   /** The resource's current tag on the node. Undefined if only hb may start it there. */
   #tagOf(node: NodeName, id: ResourceId): string | undefined {
-    if (this.wishes.unmanaged.onAllNodes(id)) return UNMANAGED;
+    if (this.runtimeSettings.unmanaged.onAllNodes(id)) return UNMANAGED;
     const active = [...this.#inMaintenance]
       .flatMap(([name, resources]) => isLastSeenRunning(resources[id]) ? name : []);
     if (active.length === 0 && !this.#inMaintenance.has(node)) return undefined;

@@ -31,7 +31,7 @@ export class Strays {
   constructor(
     private readonly self: NodeName,
     private readonly executor: Executor,
-    private readonly wishes: RuntimeSettings,
+    private readonly runtimeSettings: RuntimeSettings,
   ) {}
 
   /** The same object until it changes. Undefined if there are no strays. */
@@ -70,7 +70,7 @@ export class Strays {
       findings.filter(({ resource }) => running.has(resource)).map(({ name }) => name),
     );
     return findings.filter((finding) =>
-      !this.wishes.unmanaged.here(finding.resource) &&
+      !this.runtimeSettings.unmanaged.here(finding.resource) &&
       (startsAtBoot(finding) || !inUse.has(finding.name))
     );
   }

@@ -10,9 +10,9 @@ export function mayClaimAddress(
   expected: Instant,
   now: Instant,
 ): boolean {
-  const { change, executor, lifecycle, outbox: { lastKeepaliveAt }, wishes } = parts;
+  const { change, executor, lifecycle, outbox: { lastKeepaliveAt }, runtimeSettings } = parts;
   const { config } = change.inForce;
   return lifecycle.phase === "ready" && lifecycle.mayRun(config, now) &&
     !hasStalled({ ...parts, config, expected, lastKeepaliveAt }, now) &&
-    !wishes.unmanaged.here(id) && executor.isMeantToRun(id);
+    !runtimeSettings.unmanaged.here(id) && executor.isMeantToRun(id);
 }

@@ -57,7 +57,7 @@ export class LeaseExemption {
     private readonly membership: Membership,
     private readonly reports: Reports,
     private readonly executor: Executor,
-    private readonly wishes: RuntimeSettings,
+    private readonly runtimeSettings: RuntimeSettings,
     previous: PreviousRun,
   ) {
     this.#previous = previous;
@@ -68,7 +68,7 @@ export class LeaseExemption {
 
   /** Updates the exemption from maintenance mode, unmanaged resources and failed stops. */
   update(config: ClusterConfig, hasLease: boolean): void {
-    const { executor, wishes: { unmanaged } } = this;
+    const { executor, runtimeSettings: { unmanaged } } = this;
     if (this.#previous !== null) this.#restore(this.#previous);
     // Without a lease, a withdrawal would stop a resource that the other nodes cannot take over.
     // The exemption also lasts until the probes at the end of maintenance have finished.
@@ -89,10 +89,10 @@ export class LeaseExemption {
 
   /** Removes the exemptions of the peers that are known to be off. */
   revoke(isOff: (peer: NodeName) => boolean): void {
-    const { self, membership, wishes } = this;
+    const { self, membership, runtimeSettings } = this;
     for (const peer of membership.names) {
-      if (exemptionRevision(wishes.settings, peer) === null || !isOff(peer)) continue;
-      wishes.adopt(writeExemption(wishes.settings, peer, [], self));
+      if (exemptionRevision(runtimeSettings.settings, peer) === null || !isOff(peer)) continue;
+      runtimeSettings.adopt(writeExemption(runtimeSettings.settings, peer, [], self));
     }
   }
 
@@ -101,7 +101,7 @@ export class LeaseExemption {
    * it finds. After a crash it keeps only the exemption that was already acknowledged.
    */
   #restore({ unacknowledged, shutDownCleanly }: PreviousRun): void {
-    const { executor, wishes: { settings, unmanaged } } = this;
+    const { executor, runtimeSettings: { settings, unmanaged } } = this;
     const saved = exemptionOf(settings, this.self);
     const active = executor.active();
     const trustsOwnFile = shutDownCleanly || unacknowledged === null;
@@ -116,20 +116,22 @@ export class LeaseExemption {
   }
 
   #publish(ids: readonly ResourceId[], coversAll: boolean): void {
-    const { self, wishes } = this;
+    const { self, runtimeSettings } = this;
     const asAll = coversAll && ids.length > 0;
-    const stored = exemptionRevision(wishes.settings, self);
+    const stored = exemptionRevision(runtimeSettings.settings, self);
     const isRevoked = stored === null && this.#revision !== null;
     if (this.#granted.size > 0) this.#granted = new Set(isRevoked ? [] : ids.filter(this.covers));
     const isCurrent = ids.length === 0 ? stored === null : stored === this.#revision &&
       asAll === this.#isPublishedAsAll && isSameList(ids, this.#published);
     if (!isCurrent) {
       const author = { node: self, generation: this.membership.leaseLeft.generation };
-      wishes.adopt(publishExemption(wishes.settings, author, asAll ? "all" : ids));
+      runtimeSettings.adopt(
+        publishExemption(runtimeSettings.settings, author, asAll ? "all" : ids),
+      );
     }
     this.#published = ids;
     this.#isPublishedAsAll = asAll;
-    this.#revision = isCurrent ? stored : exemptionRevision(wishes.settings, self);
+    this.#revision = isCurrent ? stored : exemptionRevision(runtimeSettings.settings, self);
   }
 
   #countAcknowledgements(config: ClusterConfig): void {

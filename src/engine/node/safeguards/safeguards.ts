@@ -155,8 +155,8 @@ export class Safeguards {
 
   /** Executes fence orders from the DC, which may be this node. */
   order(orders: readonly FenceOrder[], epoch: Epoch, wall: WallTime, now: Instant): void {
-    for (const order of orders) {
-      this.#fenceExecutor.order(order, { epoch, serial: order.serial }, wall, now);
+    for (const fence of orders) {
+      this.#fenceExecutor.order(fence, { epoch, serial: fence.serial }, wall, now);
     }
   }
 

@@ -72,10 +72,12 @@ export function takeSnapshot(sources: SnapshotSources, now: Instant): Snapshot {
   const bans = bansIn(sources.settings, config)
     .map((ban) => ({
       ...ban,
-      left: sources.lifetimes.timeLeft(banKey(ban), now),
+      left: sources.settingExpiry.timeLeft(banKey(ban), now),
       ...isUnconfirmed(sources, banKey(ban), now) ? { unconfirmed: true as const } : {},
     }));
-  const unacknowledged = sources.exemption.unacknowledged.filter(sources.wishes.unmanaged.here);
+  const unacknowledged = sources.exemption.unacknowledged.filter(
+    sources.runtimeSettings.unmanaged.here,
+  );
   const splitBrains = splitBrainsIn(sources.settings);
   return {
     cluster: config.name,
@@ -109,12 +111,12 @@ export function takeSnapshot(sources: SnapshotSources, now: Instant): Snapshot {
     }),
     maintenance,
     wishes,
-    limited: sources.lifetimes.view(now),
+    limited: sources.settingExpiry.view(now),
     ...bans.length === 0 ? {} : { bans },
     ...unacknowledged.length === 0 ? {} : { unacknowledged },
     ...splitBrains.length === 0 ? {} : { splitBrains },
     links: sources.links.all(),
-    pace: sources.pace.view(sources.lifecycle.phase, config, now),
+    pace: sources.throttle.view(sources.lifecycle.phase, config, now),
     properties: { ...optionsOf(config, maintenance), ...properties(sources.settings) },
     warnings: warningsOf(sources, resources, now),
     counters: {
