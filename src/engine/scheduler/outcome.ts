@@ -1,9 +1,8 @@
 /**
- * The input of the next plan: what is known once a plan has been carried out and every action has
- * succeeded.
+ * Simulates a successful transition, to produce the input of the next plan.
  *
- * Only facts change, as agents' answers change them. An action that merely asks another part of the
- * cluster for something (a shutdown, a cleanup) changes nothing, for nothing says that it was done.
+ * Facts change only as agent results would change them. A request to another part of the cluster,
+ * such as a shutdown or a cleanup, changes nothing, because no result confirms it.
  */
 import { getOrInsertComputed } from "../../base/mod.ts";
 import type { HistoryStep, NodeInput, ResourceFact, SchedulerInput } from "./input.ts";
@@ -17,7 +16,10 @@ import {
   type WorkingSet,
 } from "./state/mod.ts";
 
-/** `order`: the plan's actions, each after the actions that it waits for. */
+/**
+ * Returns the input after all planned actions have succeeded. `order` lists them in execution
+ * order.
+ */
 export function afterPlan(
   input: SchedulerInput,
   working: WorkingSet,
@@ -47,7 +49,10 @@ export function afterPlan(
   };
 }
 
-/** The steps that nodes record in their histories. Deletions are not recorded. */
+/**
+ * Converts actions to history steps. Deletions, fail count resets and notifications are not
+ * recorded.
+ */
 const stepsOf = (order: readonly GraphAction[], names: HistoryNames): readonly HistoryStep[] =>
   order.flatMap((action): readonly HistoryStep[] => {
     const { resource, node, task, interval, meta } = action;
@@ -76,7 +81,7 @@ const UNRECORDED: ReadonlySet<string> = new Set([
   "notify",
 ]);
 
-/** A node that was fenced: its transient attributes are gone. */
+/** The node after fencing: offline, and without its transient attributes. */
 function switchedOff(node: NodeInput): NodeInput {
   const attributes = node.permanent ?? node.attributes;
   return {
@@ -95,7 +100,7 @@ function switchedOff(node: NodeInput): NodeInput {
 const isTrue = (value: string | undefined): boolean =>
   value !== undefined && ["true", "on", "yes", "y", "1"].includes(value.toLowerCase());
 
-/** null: nodes record nothing of such an action. */
+/** The fact after a successful action. Null if the action is not recorded. */
 function outcomeOf(
   { task, interval, expects }: GraphAction,
   resource: Primitive,
@@ -124,8 +129,8 @@ function outcomeOf(
       // Nodes record a reload as a start.
       return { ...recovered(fact), role: "started", definition: "same" };
     case "cancel": {
-      // To crm_simulate any successful record is a sign that the resource is active. A real node
-      // would not say so.
+      // crm_simulate treats any successful record, even a cancel, as proof that the resource is
+      // active. A real node would not.
       const role = rank(fact.role) < rank("started") ? activeRole(resource) : fact.role;
       const recurring = fact.recurring.filter((one) => one.interval !== interval);
       return { ...fact, role, recurring };
@@ -140,7 +145,7 @@ function outcomeOf(
 const activeRole = (resource: Primitive): "started" | "unpromoted" =>
   cloneOf(resource)?.promotable ? "unpromoted" : "started";
 
-/** A probe finds the state that it expects. */
+/** The fact after a probe that returns its expected result. */
 function probed(before: ResourceFact, expects: number | null): ResourceFact {
   const fact = { ...before, pending: null };
   if (expects === OCF.notRunning) return { ...fact, role: "stopped" };
@@ -164,7 +169,7 @@ function monitored(
   return { ...fact, role, pending: null, recurring: [...others, recurring] };
 }
 
-/** Reactions that a later success does not lift. An administrator does. */
+/** Failure reactions that a later success does not clear; only an administrator can. */
 const LASTING: readonly ResourceFact["reaction"][] = ["stop", "fence", "ban", "standby"];
 
 function recovered(fact: ResourceFact): ResourceFact {
@@ -179,7 +184,7 @@ function recovered(fact: ResourceFact): ResourceFact {
   };
 }
 
-/** Facts in the order in which they were recorded, node by node. */
+/** A mutable table of facts by node and resource, which preserves their recorded order. */
 class FactBook {
   readonly #byNode = new Map<string, Map<string, ResourceFact>>();
 

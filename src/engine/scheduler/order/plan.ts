@@ -1,4 +1,4 @@
-/** The plan: which actions are carried out, and what each waits for (pcmk__create_graph). */
+/** Selects the actions that enter the plan, and their prerequisites (pcmk__create_graph). */
 import {
   type Clone,
   type Edge,
@@ -10,7 +10,7 @@ import {
 import { actionFlags, latestFirst } from "../graph/mod.ts";
 import { createNotifications } from "../act/mod.ts";
 
-/** Marks the plan's actions as `inPlan`, and of the edges before them those that they wait for. */
+/** Marks as `inPlan` the actions of the plan and the incoming edges that they wait for. */
 export function markPlan(working: WorkingSet): void {
   for (const resource of working.resources) addResource(working, resource);
   latestFirst(working.actions, add);
@@ -38,7 +38,9 @@ function add(action: GraphAction): void {
   for (const edge of action.before) if (isAwaited(action, edge)) edge.state = "inPlan";
 }
 
-/** Edges mostly are in ascending order. Then no two are from the same action. */
+/**
+ * Fast path: edges that are strictly ascending by action id, as most are, contain no duplicates.
+ */
 function isAscending(edges: readonly Edge[]): boolean {
   for (let index = 1; index < edges.length; index += 1) {
     if ((edges[index - 1] as Edge).action.id >= (edges[index] as Edge).action.id) return false;
@@ -46,7 +48,7 @@ function isAscending(edges: readonly Edge[]): boolean {
   return true;
 }
 
-/** Of several edges from the same action one stays, with the flags of all. */
+/** Merges edges from the same action into one edge that has all their flags. */
 function mergeDuplicates(edges: Edge[]): void {
   if (isAscending(edges)) return;
   edges.sort((one, other) => one.action.id - other.action.id);
@@ -61,23 +63,26 @@ function mergeDuplicates(edges: Edge[]): void {
   }
 }
 
-/** Whether an action is carried out, or marks a point between such actions. */
+/** Whether an action is executed, or is a pseudo action that orders executed actions. */
 function belongsToPlan(action: GraphAction): boolean {
   const { resource, node, task } = action;
   if (!action.runnable || (action.optional && !action.shown)) return false;
-  // A resource that is not managed still has monitors, and they can end.
+  // Monitors and cancellations are the only actions that an unmanaged resource gets.
   if (resource !== null && !resource.managed && task !== "monitor" && action.interval === 0) {
     return false;
   }
   if (action.pseudo || task === "stonith" || task === "do_shutdown") return true;
   if (node === null) return false;
-  // The coordinator deletes histories, so the node need not be online.
+  // The DC deletes histories, so the node need not be online.
   return task === "delete" || task === "lrm_delete" || (node.online && !node.unclean);
 }
 
 const PASSIVE = ORDER.optional | ORDER.showsFirst | ORDER.showsThen;
 
-/** Whether an action waits for another. An ordering that does not apply is disabled for good. */
+/**
+ * Whether `action` waits for the action at the start of `edge`. Permanently disables a utilization
+ * or anti-colocation ordering that does not apply.
+ */
 function isAwaited(action: GraphAction, edge: Edge): boolean {
   const { action: input, type } = edge;
   if (edge.state === "inPlan") return true;
@@ -98,7 +103,10 @@ function isAwaited(action: GraphAction, edge: Edge): boolean {
   return !input.optional || input.shown || input.inPlan;
 }
 
-/** A migration needs room on the node that it goes to. */
+/**
+ * Whether a utilization ordering applies. For a migration, the capacity is needed on the target
+ * node.
+ */
 function isRoomNeeded(action: GraphAction, { node, optional }: GraphAction): boolean {
   if (action.resource !== null && action.task === "migrate_to") {
     const { assignedTo } = action.resource;
@@ -111,15 +119,15 @@ function isInTheWay(action: GraphAction, { node, optional }: GraphAction): boole
   return !optional && (node === null || action.node === null || node === action.node);
 }
 
-/** A failed member that is not managed does not hold up the stop of its clone. */
+/** A failed, unmanaged instance does not block the stop of its clone. */
 function isStuckForClone(action: GraphAction, { resource }: GraphAction): boolean {
   return resource !== null && resource !== action.resource && resource.failed &&
     !resource.managed && action.resource?.kind === "clone";
 }
 
 /**
- * Two resources that change places by migration would each wait for the other's room
- * (pcmk__disable_invalid_orderings).
+ * Breaks the deadlock between two resources that swap nodes by migration, where each would wait for
+ * the other to free capacity (pcmk__disable_invalid_orderings).
  */
 export function breakLoadLoops(working: WorkingSet): void {
   if (working.input.options.placementStrategy === "default") return;
@@ -134,7 +142,7 @@ export function breakLoadLoops(working: WorkingSet): void {
   }
 }
 
-/** Whether an action waits for another, directly or through others. */
+/** Whether `action` waits for `other`, directly or transitively. */
 function comesAfter(action: GraphAction, other: GraphAction): boolean {
   const seen = new Set([action]);
   const open = [action];

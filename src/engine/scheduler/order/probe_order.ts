@@ -1,6 +1,6 @@
 /**
- * Probes come first: before anything is done with their resource, and before other resources
- * restart because of it. Source: pcmk__order_probes.
+ * Orders probes before the actions that their results could change, including restarts of dependent
+ * resources. Source: pcmk__order_probes.
  */
 import {
   type GraphAction,
@@ -14,7 +14,7 @@ import { getOrInsertComputed } from "../../../base/mod.ts";
 import { actionsOf, orderActions, probesOf } from "../graph/mod.ts";
 import { compatibleInstance } from "../assign/mod.ts";
 
-/** Adds these orderings for all probes that are to be done. */
+/** Adds the orderings for all scheduled probes. */
 export function orderProbes(working: WorkingSet): void {
   const probes = new Map<Resource, readonly GraphAction[]>();
   for (const resource of working.byId.values()) {
@@ -33,8 +33,8 @@ const isUndoing = ({ task, pseudo, resource }: GraphAction): boolean =>
   (task === "stop" || task === "demote") && !pseudo && resource?.kind === "primitive";
 
 /**
- * Other resources restart if this one starts. They are stopped only after the probe. Source:
- * add_restart_orderings_for_probe.
+ * Starting this resource may restart others. Orders their stops after its probes, which may find it
+ * already running. Source: add_restart_orderings_for_probe.
  */
 function orderBeforeRestarts(
   working: WorkingSet,
@@ -43,7 +43,7 @@ function orderBeforeRestarts(
 ): void {
   const stopsAfter = new Map<GraphAction, readonly GraphAction[]>();
   for (const probe of probes) {
-    // Edges that are added meanwhile are not followed.
+    // Iterating backwards skips the edges that this loop adds.
     for (let index = probe.after.length - 1; index >= 0; index -= 1) {
       const then = probe.after[index]?.action as GraphAction;
       const stops = getOrInsertComputed(
@@ -56,7 +56,7 @@ function orderBeforeRestarts(
   }
 }
 
-/** Stops and demotes of other resources that follow from an action. */
+/** The stops and demotes of other resources that an action would cause. */
 function restartsAfter(
   working: WorkingSet,
   probed: Primitive,
@@ -85,8 +85,8 @@ function undoing({ task }: GraphAction, resource: Primitive): readonly GraphActi
 }
 
 /**
- * Actions that are required with this one. For a group or clone also its members' actions; for an
- * interleaved clone only the one on the same node.
+ * The edges to actions that become required with this one. For a group or clone these include its
+ * children's actions, and for an interleaved clone only those of the instance on the same node.
  */
 function followers(
   working: WorkingSet,
@@ -109,8 +109,8 @@ function followers(
 }
 
 /**
- * Actions that wait for a stop also wait for the probe: it may find that the stop is needed.
- * Source: add_probe_orderings_for_stops.
+ * Actions that wait for a resource's stop also wait for its probes, which may show that the stop is
+ * needed. Source: add_probe_orderings_for_stops.
  */
 function orderBeforeFollowers(
   ordering: Ordering,
@@ -136,7 +136,10 @@ function followersOf(ordering: Ordering): readonly GraphAction[] {
   return actionsOf(thenResource, thenTask, thenInterval);
 }
 
-/** A node is unfenced before its probes. Its shutdown waits only for its own probes. */
+/**
+ * Whether `then` must wait for the probe. A node's unfencing precedes its own probes, and its
+ * shutdown waits only for its own probes.
+ */
 function isNeededBefore(probe: GraphAction, then: GraphAction): boolean {
   const elsewhere = probe.node !== null && then.node !== null && probe.node !== then.node;
   if (then.task === "do_shutdown") return !elsewhere;

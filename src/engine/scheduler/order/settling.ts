@@ -1,14 +1,19 @@
-/** Settling: flags follow from each other along the edges, until none changes any more. */
+/** Propagates action flags along the edges until they reach a fixed point. */
 import type { Follower, GraphAction, Resource, SchedulerNode, WorkingSet } from "../state/mod.ts";
 import { actionFlags, FLAG, ownFlags } from "../graph/mod.ts";
 
-/** Which of an ordering's two actions has changed. */
+/** Bit flags for which of an ordering's two actions changed. */
 export const CHANGED = { nothing: 0, first: 1, then: 2 } as const;
 
-/** How deep one change may call for the next. Deeper ones wait until the outermost is done. */
+/**
+ * The maximum recursion depth of `update`. Deeper updates are queued until the outermost call ends.
+ */
 const DEEPEST = 150;
 
-/** The flags of a group's or clone's action, for a node, and the state in which they were found. */
+/**
+ * Cached flags of a group's or clone's action on a node, valid while `stateOf` still returns
+ * `state`.
+ */
 interface KnownFlags {
   readonly node: SchedulerNode | null;
   readonly state: number;
@@ -16,17 +21,17 @@ interface KnownFlags {
 }
 
 /**
- * Counts every change of an action's flags. So an ordering between two actions that have not
- * changed is not looked at again.
+ * Drives flag propagation. It counts the flag changes of each action, so that an ordering is
+ * evaluated again only if one of its actions has changed.
  */
 export class Settling {
-  /** The count of all changes. */
+  /** A logical clock: the total number of flag changes. */
   clock = 0;
-  /** By action: how often it has changed. */
+  /** The number of flag changes of each action, by action id. */
   readonly #actions: Uint32Array;
-  /** By group or clone: how often an action of its members has changed. */
+  /** The number of flag changes within each group or clone, by resource index. */
   readonly #resources: Uint32Array;
-  /** By action: the clock when all its orderings agreed. */
+  /** By action id: the value of `clock` when the action's orderings were last found consistent. */
   readonly #settled: Float64Array;
   readonly #wholeFlags = new Map<GraphAction, KnownFlags>();
   readonly #nodeFlags = new Map<GraphAction, KnownFlags>();
@@ -46,7 +51,7 @@ export class Settling {
     this.#settled = new Float64Array(working.actions.length).fill(-1);
   }
 
-  /** To be called after every change of a flag. */
+  /** Must be called after every change of an action's flags. */
   readonly touch = (action: GraphAction): void => {
     this.clock += 1;
     this.#actions[action.id]! += 1;
@@ -55,7 +60,7 @@ export class Settling {
     for (; container !== null; container = container.parent) this.#resources[container.index]! += 1;
   };
 
-  /** A number that changes whenever something changes that the action's flags depend on. */
+  /** A version number that changes whenever anything that determines the action's flags changes. */
   stateOf(action: GraphAction): number {
     const own = this.#actions[action.id] as number;
     const { resource } = action;
@@ -63,7 +68,7 @@ export class Settling {
     return own + (this.#resources[resource.index] as number);
   }
 
-  /** The flags of an action; see `actionFlags`. */
+  /** Returns `actionFlags`, cached for groups and clones. */
   flagsOf(action: GraphAction, node: SchedulerNode | null): number {
     if (action.resource === null || action.resource.kind === "primitive") return ownFlags(action);
     const known = node === null ? this.#wholeFlags : this.#nodeFlags;
@@ -77,8 +82,8 @@ export class Settling {
   }
 
   /**
-   * The flags of an action for an ordering whose other action is on `node`. A clone that can do it
-   * anywhere is not held up by one node.
+   * The flags of an action for an ordering whose other action is on `node`. A clone's action stays
+   * runnable if it is runnable on any node.
    */
   flagsForOrdering(action: GraphAction, node: SchedulerNode | null): number {
     const flags = this.flagsOf(action, null);
@@ -86,7 +91,7 @@ export class Settling {
     return this.flagsOf(action, node) | (flags & FLAG.runnable);
   }
 
-  /** Looks at all orderings that end at this action, and follows up all changes. */
+  /** Evaluates all orderings that end at this action, and propagates the resulting changes. */
   update(action: GraphAction): void {
     if (this.#settled[action.id] === this.clock) return;
     if (this.#depth >= DEEPEST) {
@@ -104,7 +109,7 @@ export class Settling {
     }
   }
 
-  /** Does the same for all actions after this one. */
+  /** Updates every action that is ordered directly after this one. */
   updateAfter(action: GraphAction): void {
     for (let index = action.after.length - 1; index >= 0; index -= 1) {
       this.update((action.after[index] as Follower).action);

@@ -1,11 +1,17 @@
-/** Order constraints become orderings, those of sets included (pcmk__unpack_ordering). */
+/**
+ * Turns order constraints, including those with resource sets, into orderings
+ * (pcmk__unpack_ordering).
+ */
 import type { OrderConstraint, OrderedAction, OrderSets, ResourceSet } from "../../../model/mod.ts";
 import { constraintResource, ORDER, type Resource, type WorkingSet } from "../state/mod.ts";
 import { newOrdering, orderTasks, pseudoAction } from "../graph/mod.ts";
 
 type Kind = OrderConstraint["kind"];
 
-/** `one-way`: nothing is said of the way down. `inverse`: that way of a symmetrical constraint. */
+/**
+ * `one-way` is an asymmetrical constraint. `symmetric` and `inverse` are the forward and reverse
+ * directions of a symmetrical one.
+ */
 type Symmetry = "one-way" | "symmetric" | "inverse";
 
 /** Adds the orderings of all order constraints. */
@@ -20,7 +26,7 @@ export function unpackOrders(working: WorkingSet): void {
   for (; done < orders.length; done += 1) unpackOrder(working, orders[done] as OrderConstraint);
 }
 
-/** The action that undoes this one: what starts in order stops in the opposite order. */
+/** The opposite action, for the reverse direction of a symmetrical constraint. */
 function inverse(action: OrderedAction): OrderedAction {
   switch (action) {
     case "start":
@@ -34,7 +40,7 @@ function inverse(action: OrderedAction): OrderedAction {
   }
 }
 
-/** `serialize` only keeps two from being done at once, so there is no inverse. */
+/** `serialize` only prevents concurrent actions, so it has no reverse direction. */
 const symmetryOf = ({ kind, symmetrical }: OrderConstraint | OrderSets): Symmetry =>
   symmetrical && kind !== "serialize" ? "symmetric" : "one-way";
 
@@ -84,14 +90,20 @@ function unpackOrder(working: WorkingSet, order: OrderConstraint): void {
   orderTasks(working, then, up, first, down, back);
 }
 
-/** How many instances of `first` are enough (clone-min, require-all = false). 0: all of them. */
+/**
+ * The number of instances of `first` that must be runnable (clone-min, require-all = false), or 0
+ * for an ordinary ordering.
+ */
 function enoughInstances(first: Resource, order: OrderConstraint): number {
   if (first.kind !== "clone") return 0;
   if (first.meta.cloneMin > 0) return first.meta.cloneMin;
   return order.requireAll ? 0 : 1;
 }
 
-/** A point in between is reached once so many instances can do the action (clone_min_ordering). */
+/**
+ * Orders `then` after a pseudo action that becomes runnable when `enough` instances can run their
+ * action (clone_min_ordering).
+ */
 function orderAfterEnough(
   working: WorkingSet,
   order: OrderConstraint,
@@ -119,7 +131,10 @@ interface OrderedSet {
   readonly members: readonly Resource[];
 }
 
-/** Orders members in each set, and sets after each other. An unknown member ends the constraint. */
+/**
+ * Orders the members of each set, and adjacent sets. An unknown member skips the rest of the
+ * constraint.
+ */
 function orderSets(working: WorkingSet, sets: OrderSets): void {
   let last: OrderedSet | null = null;
   const symmetry = symmetryOf(sets);
@@ -187,7 +202,8 @@ function orderBetween(
   const firstAction = back ? inverse(first.action) : first.action;
   const thenAction = back ? inverse(then.action) : then.action;
   const flags = flagsOf(sets.kind, thenAction, symmetry);
-  // One member is enough only on the way up. On the way down all must wait for the next set.
+  // require-all = false applies only to starts and promotes. Stops and demotes wait for the whole
+  // set.
   const goesDown = firstAction === "stop" || firstAction === "demote";
   if (!first.input.requireAll && !goesDown) {
     orderAfterAny(working, first, firstAction, then, thenAction, flags);
@@ -200,7 +216,10 @@ function orderBetween(
   }
 }
 
-/** The members by which the next set is ordered: one end of a sequence, or all. */
+/**
+ * The members that are ordered against an adjacent set: the first or last of a sequence, or
+ * otherwise all.
+ */
 function ends(set: OrderedSet, end: "first" | "last"): readonly Resource[] {
   if (!set.input.orderedByEnds) return set.members;
   const member = set.members.at(end === "first" ? 0 : -1);

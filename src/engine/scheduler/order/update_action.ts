@@ -1,6 +1,6 @@
 /**
- * Brings an action into agreement with the actions before it: both become required, or impossible,
- * because of each other. Source: pcmk__update_action_for_orderings.
+ * Updates an action and its predecessors according to their orderings, which can make either one
+ * required or unrunnable. Source: pcmk__update_action_for_orderings.
  */
 import { CHANGED, type Settling } from "./settling.ts";
 import {
@@ -16,13 +16,13 @@ import { blockDependents } from "./block_dependents.ts";
 import { endOf, latestAction, orderActions, ownFlags } from "../graph/mod.ts";
 import { updateEdge } from "./update_edge.ts";
 
-/** Looks once at all orderings that end at `then`. Changes are followed up at once. */
+/** Evaluates each ordering that ends at `then` once, and propagates changes immediately. */
 export function scan(s: Settling, then: GraphAction): void {
   const wasRunnable = then.runnable;
   const before = allFlags(then);
   if (then.requiresAny) beginCount(then);
   let changed: number = CHANGED.nothing;
-  // The latest first. Edges that are added meanwhile have been looked at already.
+  // Newest edge first. Edges that are added during the loop are not visited here.
   for (let index = then.before.length - 1; index >= 0; index -= 1) {
     const edge = then.before[index] as Edge;
     if (edge.type === ORDER.none) continue;
@@ -32,7 +32,7 @@ export function scan(s: Settling, then: GraphAction): void {
     const seenThen = s.stateOf(then);
     if (edge.seenFirst === seenFirst && edge.seenThen === seenThen && !counts) continue;
     const now = updateOne(s, edge, then);
-    // A change that this has brought about is looked at once more.
+    // Store the versions from before the update, so that a change causes one more evaluation.
     edge.seenFirst = seenFirst;
     edge.seenThen = seenThen;
     changed = (changed & ~CHANGED.first) | now;
@@ -53,7 +53,7 @@ export function scan(s: Settling, then: GraphAction): void {
 
 const allFlags = (action: GraphAction): number => ownFlags(action) | (action.shown ? 8 : 0);
 
-/** Counts the runnable ones anew, of actions of which `then` needs only some. */
+/** Resets the count of runnable predecessors of an action that needs only some of them. */
 function beginCount(then: GraphAction): void {
   then.requiredBefore.runnable = 0;
   if (then.requiredBefore.count === 0) then.requiredBefore.count = 1;
@@ -76,7 +76,7 @@ function updateOne(s: Settling, edge: Edge, then: GraphAction): number {
   if (end !== first) {
     if (!orderActions(end, then, edge.type)) return CHANGED.nothing;
     edge.type = ORDER.none;
-    // The ordering that has replaced this one is still to be looked at.
+    // The replacement ordering has not been evaluated yet.
     s.touch(then);
     return CHANGED.then;
   }
@@ -85,7 +85,7 @@ function updateOne(s: Settling, edge: Edge, then: GraphAction): number {
   return updateEdge(s, edge, then, firstFlags, thenFlags);
 }
 
-/** A group starts where its members do. */
+/** The node of an action. A group's start uses the node to which its members are assigned. */
 function nodeOf(action: GraphAction): SchedulerNode | null {
   const { resource } = action;
   return resource?.kind === "group" && action.task === "start"
@@ -102,8 +102,9 @@ function cancel(s: Settling, action: GraphAction): void {
 }
 
 /**
- * What comes after a group's or clone's action comes after its end; with notifications, after all
- * have been told of the end. Source: action_for_ordering.
+ * An ordering after a group's or clone's action must wait for its completion, or for its
+ * post-notifications if it has any. Returns that completion action, or else `first`. Source:
+ * action_for_ordering.
  */
 function endOfCollective(first: GraphAction, then: GraphAction): GraphAction {
   const { resource } = first;

@@ -1,4 +1,4 @@
-/** One ordering, flag by flag: what it changes in its two actions. */
+/** Applies each `ORDER` flag of one edge to its two actions. */
 import { clearFlag, FLAG, type Flag } from "../graph/mod.ts";
 import { CHANGED, type Settling } from "./settling.ts";
 import { type Edge, type GraphAction, ORDER, type Resource } from "../state/mod.ts";
@@ -6,7 +6,10 @@ import { isInterleaved, type Relation, updateRelated } from "./update_related.ts
 
 const BOTH = FLAG.optional | FLAG.runnable;
 
-/** `firstFlags`, `thenFlags`: the actions' flags for this ordering, by members and instances. */
+/**
+ * Returns the `CHANGED` bits. `firstFlags` and `thenFlags` are the actions' effective flags, which
+ * include those of members and instances.
+ */
 export function updateEdge(
   s: Settling,
   edge: Edge,
@@ -16,7 +19,7 @@ export function updateEdge(
 ): number {
   const first = edge.action;
   let changed: number = CHANGED.nothing;
-  // If clones are not interleaved, all instances on this node.
+  // Limits the update of a clone to its instances on this node.
   let node = then.node;
   if (has(edge, ORDER.impliesThenThere)) {
     edge.type = (edge.type & ~ORDER.impliesThenThere) | ORDER.impliesThen;
@@ -70,7 +73,7 @@ export function updateEdge(
 
 const has = ({ type }: Edge, flag: number): boolean => (type & flag) !== 0;
 
-/** `whose`: which of the two actions has changed by it. */
+/** Clears a flag. Returns the `CHANGED` bit `whose` if the flag was set. */
 const clear = (s: Settling, action: GraphAction, flag: Flag, whose: number): number =>
   clearFlag(action, flag, s.touch) ? whose : CHANGED.nothing;
 
@@ -82,13 +85,16 @@ function countRunnable(then: GraphAction): number {
   return CHANGED.then;
 }
 
-/** The order alone changes no flag. But it orders interleaved instances one by one. */
+/**
+ * An optional ordering changes no flags, but must be passed on to interleaved instances and cloned
+ * groups.
+ */
 function tiesInstances(first: GraphAction, then: GraphAction): boolean {
   if (then.resource?.kind !== "clone") return false;
   return then.resource.children[0]?.kind === "group" || isInterleaved(first, then);
 }
 
-/** Marks points that are in the plan only to show where something begins or ends. */
+/** Marks pseudo actions that enter the plan, even if optional, to bracket required actions. */
 function showPoints(edge: Edge, then: GraphAction, firstFlags: number, thenFlags: number): void {
   const first = edge.action;
   if (has(edge, ORDER.showsThen) && first.runnable && (firstFlags & FLAG.optional) === 0) {
@@ -101,7 +107,10 @@ function showPoints(edge: Edge, then: GraphAction, firstFlags: number, thenFlags
 
 const CONSEQUENCES = ORDER.impliesThen | ORDER.impliesFirst | ORDER.restart;
 
-/** The resource is blocked and cannot be stopped, so what comes after its stop cannot be done. */
+/**
+ * Whether the edge begins at the unrunnable stop of a blocked resource, which makes the next action
+ * unrunnable.
+ */
 function isStuckStop(edge: Edge): boolean {
   if (!has(edge, CONSEQUENCES)) return false;
   const { resource, task, runnable } = edge.action;

@@ -1,6 +1,6 @@
 /**
- * One flag of an ordering: what it changes in the two actions, and in those of members and
- * instances. Source: pcmk__update_ordered_actions.
+ * Applies one `ORDER` flag to a pair of actions, and to the actions of members and instances.
+ * Source: pcmk__update_ordered_actions.
  */
 import {
   type GraphAction,
@@ -26,17 +26,20 @@ import { compatibleInstance, unassign } from "../assign/mod.ts";
 export interface Relation {
   readonly first: GraphAction;
   readonly then: GraphAction;
-  /** Only instances on this node. null: all. */
+  /** Limits the update to instances on this node. Null for all nodes. */
   readonly node: SchedulerNode | null;
-  /** The flags of `first` that count. */
+  /** The effective `FLAG` bits of `first`. */
   readonly flags: number;
-  /** The flags that may change. */
+  /** The `FLAG` bits that may be changed. */
   readonly filter: number;
-  /** One flag of ORDER. */
+  /** A single `ORDER` flag. */
   readonly type: number;
 }
 
-/** `whose`: the resource that changes. Its kind says how. */
+/**
+ * Applies the ordering according to the kind of the affected resource, `whose`. Returns the
+ * `CHANGED` bits.
+ */
 export function updateRelated(s: Settling, whose: Resource, relation: Relation): number {
   switch (whose.kind) {
     case "primitive":
@@ -78,8 +81,8 @@ function updateClone(s: Settling, relation: Relation): number {
 }
 
 /**
- * Each instance depends only on the one on its node (interleave). On the way down, `first` has the
- * setting that counts.
+ * Whether each instance depends only on the other clone's instance on the same node (interleave).
+ * For stops and demotes the setting of `first` applies; otherwise that of `then`.
  */
 export function isInterleaved(first: GraphAction, then: GraphAction): boolean {
   if (first.resource?.kind !== "clone" || then.resource?.kind !== "clone") return false;
@@ -116,7 +119,7 @@ function updateInterleaved(s: Settling, relation: Relation): number {
   return changed;
 }
 
-/** Changes the two actions themselves, whatever they belong to. */
+/** Updates the two actions themselves, without their members or instances. */
 function updatePair(s: Settling, { first, then, flags, filter, type }: Relation): number {
   const firstBefore = stateOf(first);
   const thenBefore = stateOf(then);
@@ -164,7 +167,7 @@ function updatePair(s: Settling, { first, then, flags, filter, type }: Relation)
   let changed: number = CHANGED.nothing;
   if (stateOf(then) !== thenBefore) {
     changed |= CHANGED.then;
-    // The stop and start of a member, in a cloned group.
+    // Update immediately, to order the stop and start of a member of a cloned group.
     if ((then.resource?.parent ?? null) !== null) s.update(then);
   }
   if (stateOf(first) !== firstBefore) changed |= CHANGED.first;
@@ -173,7 +176,10 @@ function updatePair(s: Settling, { first, then, flags, filter, type }: Relation)
 
 const stateOf = (action: GraphAction): number => ownFlags(action) | (action.pseudo ? 8 : 0);
 
-/** With a one-way order, nothing is done after an action that cannot be done. */
+/**
+ * Applies an asymmetrical ordering: if `first` is unrunnable, so is `then`, unless its resource is
+ * already in the wanted state.
+ */
 function blockAfterUnrunnable(s: Settling, first: GraphAction, then: GraphAction): void {
   const { resource, task } = then;
   if (resource === null || first.runnable) return;
@@ -187,10 +193,13 @@ function blockAfterUnrunnable(s: Settling, first: GraphAction, then: GraphAction
   clearBecause(then, "runnable", first, s.touch);
 }
 
-/** A resource that must start again is stopped, and so are the members after it. */
+/**
+ * Applies a restart ordering: a required start makes the preceding stop required. In a group this
+ * also stops the later members.
+ */
 function restart(s: Settling, first: GraphAction, then: GraphAction, filter: number): void {
   const wanted = (filter & FLAG.optional) !== 0 && !then.optional;
-  // A resource that cannot start again is stopped all the same.
+  // A resource that cannot start again must still stop.
   const stuck = (filter & FLAG.runnable) !== 0 && !then.runnable &&
     then.resource?.managed === true && first.resource === then.resource;
   if (!wanted && !stuck) return;

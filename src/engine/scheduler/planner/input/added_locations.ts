@@ -1,7 +1,7 @@
 /**
- * Location constraints that no file has: hb adds them for one plan. They say where a unit is to be, or
- * not to be, for now: where an operator moves it, where more ping nodes are reached, where its address has a
- * cable, where it has been.
+ * Temporary location constraints that hb adds for a single plan. They express moves and bans by an
+ * administrator, ping scores, the connectivity of virtual IPs, and a preference for the last active
+ * node.
  */
 import {
   bansNode,
@@ -24,7 +24,10 @@ import { isActive, statusOn } from "./resource_status.ts";
 import type { ScheduleInput } from "./schedule_input.ts";
 import { unfencingBans } from "../rules/unfencing.ts";
 
-/** Resources whose start has an obstacle on every node, and resources that may leave their nodes. */
+/**
+ * `obstructed` lists the resources that cannot start on any node now. `mayMove` identifies those
+ * that may leave their node despite stickiness.
+ */
 interface Marked {
   readonly obstructed: ReadonlySet<string>;
   readonly mayMove: (id: string) => boolean;
@@ -72,8 +75,8 @@ function locationsOf(
 }
 
 /**
- * A unit that runs well is not stopped for a better node while its start there has an obstacle. Once a
- * member has begun to move, the move goes on.
+ * Pins a healthy unit to its node while its start elsewhere is blocked. A move that has already
+ * begun continues.
  */
 function stayInDoubt(
   unit: Unit,
@@ -93,8 +96,8 @@ function stayInDoubt(
 }
 
 /**
- * A resource that is stopped only to be started again comes back to its node. Stickiness held it there
- * while it ran. The plan is made anew after the stop, and must find as much in favour of that node.
+ * Gives a restarting resource a preference for its last node, equal to its stickiness. Without it,
+ * the plan that follows the stop could choose another node.
  */
 function comeBack(
   { clone, members }: Unit,
@@ -113,10 +116,13 @@ function comeBack(
   });
 }
 
-/** Above the sum of preferences; below INFINITY, which would hide all other differences of nodes. */
+/**
+ * The score of a move. It exceeds the sum of all preferences, but is below INFINITY, which would
+ * hide all other differences between nodes.
+ */
 const MOVE_SCORE: Score = INFINITY / 2;
 
-/** An operator moves the unit to a node, or away from where it is. */
+/** The locations for an administrator's move, either to a node or away from the active node. */
 function byMove(
   unit: Unit,
   holders: readonly ClusterNodeState[],
@@ -124,7 +130,7 @@ function byMove(
 ): readonly AimedLocation[] {
   const move = moves[unit.name];
   if (move === undefined) return [];
-  // Of a promotable clone the promoted instance moves.
+  // For a promotable clone, a move applies to the promoted role.
   const role: Role | null = unit.clone?.meta.promotable === true ? "promoted" : null;
   const toNode = (name: NodeName): AimedLocation => ({
     ...atNode("move", unit.name, name, MOVE_SCORE),
@@ -135,9 +141,11 @@ function byMove(
   const from = holders.filter(({ resources }) =>
     role === null || unit.members.some(({ id }) => resources?.[id]?.promoted === true)
   );
-  // In favour of the others, not against its node: where no other can have it, it stays.
+  // Prefer the other nodes instead of banning the active one, so that the unit stays if no other
+  // node can run it.
   const others = nodes.flatMap((node) => from.includes(node) ? [] : [toNode(node.name)]);
-  // An agent gives a replica with outdated data a negative promotion score, or none.
+  // The move must not promote a replica with outdated data, whose promotion score is negative or
+  // missing.
   return role === null ? others : others.map((one) => ({ ...one, onlyIfEligible: true }));
 }
 
@@ -148,9 +156,9 @@ const bansOfUnknown = (input: ScheduleInput): readonly AimedLocation[] =>
   );
 
 /**
- * Units are to run where more ping nodes are reached (Heartbeat: ipfail). Nodes that reach more get a
- * score. Those that reach fewer get no ban: they still run what no other node can. Only a node that
- * reaches none gives its units up, unless these stay for another reason.
+ * Prefers the nodes that reach more ping nodes (Heartbeat: ipfail). Nodes that reach fewer are not
+ * banned, so they still run units that no other node can. Only a node that reaches none is banned,
+ * unless the unit is pinned (`stays`).
  */
 function byPingNodes(
   unit: Unit,
@@ -162,7 +170,7 @@ function byPingNodes(
   const worst = worstIn(nodes, best.reach);
   if (worst === undefined || missingOn(worst, best.reach) === 0) return [];
   const roles: readonly (Role | null)[] = unit.clone?.meta.promotable ? [null, "promoted"] : [null];
-  // A node that has not said what it reaches neither gets units for that nor loses them.
+  // A node that has not reported its ping results neither gains nor loses units because of them.
   const isCompared = (node: ClusterNodeState) => node.reach !== null || holders.includes(node);
   return nodes.filter((node) => node.standing === "online" && isCompared(node)).flatMap((node) => {
     const missing = missingOn(node, best.reach);
@@ -219,7 +227,9 @@ export function nodesReachingFewer(nodes: readonly ClusterNodeState[]): Readonly
   return new Set(nodes.flatMap((node) => missingOn(node, most) > 0 ? node.name : []));
 }
 
-/** A node that reaches fewer ping nodes than `target`; null: there is none. */
+/**
+ * The node that reaches the fewest ping nodes, if it reaches fewer than `target`. Otherwise null.
+ */
 export function nodeReachingLess(
   target: string,
   nodes: readonly ClusterNodeState[],
@@ -233,7 +243,10 @@ export function nodeReachingLess(
     : null;
 }
 
-/** Four of them are above all preferences, and below an operator's move. */
+/**
+ * The score for each additional reachable ping node. Four times this score exceeds all preferences,
+ * but not an administrator's move.
+ */
 const A_PING_NODE: Score = INFINITY / 10;
 const MOST = 4;
 
@@ -247,6 +260,8 @@ const bestIn = (nodes: readonly ClusterNodeState[]) =>
 const worstIn = (nodes: readonly ClusterNodeState[], most: number): ClusterNodeState | undefined =>
   nodes.toSorted((one, other) => missingOn(other, most) - missingOn(one, most))[0];
 
-/** How many ping nodes fewer than `most` it reaches, as far as that counts. */
+/**
+ * How many fewer ping nodes the node reaches than the best node, capped at `MAX_PING_DIFFERENCE`.
+ */
 const missingOn = ({ standing, reach }: ClusterNodeState, most: number): number =>
   standing === "online" && reach !== null ? Math.min(MOST, most - reach) : 0;

@@ -1,6 +1,6 @@
 /**
- * cluster.toml as the scheduler takes it: resources, constraints and options by Pacemaker's names, with
- * the operators' wishes laid over them.
+ * Converts cluster.toml, with the runtime settings applied, into the scheduler's resources,
+ * constraints and options.
  */
 import { type CloneTraits, instancesOf } from "../../../executor/mod.ts";
 import {
@@ -31,15 +31,17 @@ import type {
   ResourceInput,
 } from "../../input.ts";
 
-/** How many nodes may have a resource at once. */
+/** The number of nodes that may run a resource at the same time. */
 export interface Limit {
-  /** In whatever role. Infinity: all may. */
+  /** The limit for all roles together. Infinity if every node may run the resource. */
   readonly active: number;
-  /** 0: it is never promoted. */
+  /** The limit for the promoted role. 0 if the resource is not promotable. */
   readonly promoted: number;
 }
 
-/** A resource that nodes can be ordered to run, by the name that they know it by: `db`, `db:0`. */
+/**
+ * A resource or unique clone instance, under the id that nodes use for it, such as `db` or `db:0`.
+ */
 export interface Instance {
   readonly resource: ResourceConfig;
   readonly limit: Limit;
@@ -57,12 +59,12 @@ export const instancesIn = (config: ClusterConfig): readonly Instance[] => {
   return instances;
 };
 
-/** Several stages of every plan need the instances. */
+/** A cache, because several stages of every plan need the instances. */
 const INSTANCES = new WeakMap<ClusterConfig, readonly Instance[]>();
 
 const ONE: Limit = { active: 1, promoted: 0 };
 
-/** @param able how many nodes can run resources. */
+/** @param able the number of nodes that can run resources. */
 const limitIn = (clone: CloneTraits | null, able: number): Limit =>
   clone === null ? ONE : {
     active: clone.unique ? 1 : clone.max < able ? clone.max : Infinity,
@@ -71,22 +73,22 @@ const limitIn = (clone: CloneTraits | null, able: number): Limit =>
 
 export type LimitOf = (id: ResourceId) => Limit;
 
-/** A resource that is not configured any more may be active on one node. */
+/** Returns a lookup of instance limits. An orphaned resource may be active on one node. */
 export function limitsOf(instances: readonly Instance[]): LimitOf {
   const limits = new Map(instances.map(({ resource, limit }) => [resource.id, limit]));
   return (id) => limits.get(id) ?? ONE;
 }
 
-/** What the resources of a plan depend on besides the configuration. */
+/** The runtime state that affects the resources' meta attributes. */
 export interface Circumstances {
   readonly wishes: Overrides;
   /** Whether the resource may leave its node despite its stickiness, as during `hb move`. */
   readonly mayMove: (id: string) => boolean;
-  /** Pacemaker's `requires`; undefined: as by default. */
+  /** Returns Pacemaker's `requires` for the resource, or undefined for the default. */
   readonly requiresOf: (id: ResourceId) => ResourceMeta["requires"];
 }
 
-/** In the order of the file: groups, lone resources, clones. */
+/** The scheduler's resources: groups, then ungrouped resources, then clones, each in file order. */
 export function resourcesOf(
   config: ClusterConfig,
   circumstances: Circumstances,
@@ -162,13 +164,16 @@ export const agentName = (agent: AgentRef): AgentName => ({
   type: agent.type,
 });
 
-/** Without auto_failback a resource leaves its node only where it must, or where an operator moves it. */
+/**
+ * The effective stickiness. Without auto_failback it is INFINITY, so a resource moves only if it
+ * must or if `mayMove` allows it.
+ */
 export function stickinessOf(
   { id, stickiness }: ResourceConfig,
   autoFailback: boolean,
   mayMove: Circumstances["mayMove"],
 ): Score {
-  // 1: a node that is only as good is no reason to move.
+  // A minimum of 1 prevents a move to an equally good node.
   const usual = autoFailback ? stickiness || 1 : INFINITY;
   return mayMove(id) ? Math.min(usual, LOW_STICKINESS) : usual;
 }
@@ -190,13 +195,16 @@ export function monitorOperationsOf(resource: ResourceConfig): readonly Operatio
   }));
 }
 
-/** Without fields that are undefined: an optional field may be absent, but not undefined. */
+/** Removes undefined fields, because an optional field may be absent but not undefined. */
 const optional = <Fields extends object>(fields: Fields) =>
   Object.fromEntries(
     Object.entries(fields).filter(([, value]) => value !== undefined),
   ) as { [Name in keyof Fields]?: Exclude<Fields[Name], undefined> };
 
-/** Above the sum of preferences, below an operator's move. */
+/**
+ * The stickiness of a resource that may move. It exceeds the sum of preferences, but not an
+ * administrator's move.
+ */
 const LOW_STICKINESS: Score = 10_000;
 
 export function constraintsOf(
@@ -215,7 +223,7 @@ export function constraintsOf(
   };
 }
 
-/** A location constraint; `hb explain` and the status show its score by this name. */
+/** A location constraint for one node. `hb explain` and the status show its score under `name`. */
 export const atNode = (
   name: string,
   resource: string,
@@ -238,7 +246,7 @@ export const optionsOf = (
   symmetric: config.options.symmetric,
   stopAllResources: config.options.stopAllResources,
   maintenanceMode: wishes.maintenance ?? config.options.maintenanceMode,
-  // In a running cluster each node probes by itself.
+  // In a running cluster, each node schedules its own probes.
   enableStartupProbes: false,
   fencingEnabled: fencesNodes(config.fencing),
   fencingAction: config.fencing.action,
@@ -255,7 +263,10 @@ export const optionsOf = (
   unfencing: false,
 });
 
-/** These resources and units, and all that groups, clones and colocations tie to them, however far. */
+/**
+ * The given resources and units, plus all that are transitively connected to them by groups, clones
+ * and colocations.
+ */
 export function tiedTo(config: ClusterConfig, first: Iterable<string>): ReadonlySet<string> {
   const pairs = [
     ...config.colocations.map((one) => [one.resource, one.with]),

@@ -1,8 +1,8 @@
 /**
- * The DC's memory of the node on which each resource was last active or was last told to start.
+ * The DC's memory of the node on which each resource was last active or was last ordered to start.
  *
- * Only `mayRunOn` uses it as evidence. All other uses are placement preferences. The memory ends with
- * the DC's epoch, so a new DC waits for every node whose state is unknown.
+ * Only `mayRunOn` uses it as evidence. All other uses are placement preferences. The memory ends
+ * with the DC's epoch, so a new DC waits for every node whose state is unknown.
  */
 import type { ClusterState, NodeName, ResourceId, Unit } from "../../../../model/mod.ts";
 import type { Action } from "../../transition_plan.ts";
@@ -13,7 +13,7 @@ type Memory = Pick<ClusterState, "lastHolders">;
 export const lastActiveNode = (id: ResourceId, { lastHolders }: Memory): NodeName | undefined =>
   Object.hasOwn(lastHolders, id) ? lastHolders[id] : undefined;
 
-/** In the order of the unit's members. */
+/** The last active node of each member of the unit, in member order. */
 export const lastActiveNodes = ({ members }: Unit, memory: Memory): readonly NodeName[] =>
   members.flatMap(({ id }) => lastActiveNode(id, memory) ?? []);
 
@@ -28,8 +28,8 @@ export const mayRunOn = (
 ): boolean => (lastHolderOf(id, picture) ?? node) === node;
 
 /**
- * The only node that may run the resource; undefined if any node may. A resource that has left by
- * live migration counts as arrived, even before its target has an order.
+ * The only node that may be running the resource, or undefined if any node may. After `migrate_to`
+ * this is the migration target, even before `migrate_from` is dispatched.
  */
 export function lastHolderOf(
   id: ResourceId,
@@ -45,7 +45,7 @@ export function lastHolderOf(
   return lastActiveNode(id, picture);
 }
 
-/** The memory after these actions have been dispatched. */
+/** The last active nodes after these actions have been dispatched. */
 export function memoryAfter(
   actions: readonly Action[],
   picture: Memory & Pick<ClusterState, "config">,

@@ -1,7 +1,7 @@
 /**
- * The input for the plan after the last one. A plan is made anew after every step. Half way another node
- * may look better than before. So the targets of the last plan hold until they are reached, or until
- * something changes from outside.
+ * Builds the input for the next plan. hb plans again after every step, and halfway through a move
+ * another node may score higher than before. The previous plan's targets therefore persist until
+ * they are reached or an external change occurs.
  */
 import { baseOf } from "../../../executor/mod.ts";
 import {
@@ -23,7 +23,10 @@ export interface MadePlan {
   readonly transition: Transition;
 }
 
-/** `last` null: no plan was made before. */
+/**
+ * Combines the cluster state with the targets and history of the previous plan. `last` is null for
+ * the first plan.
+ */
 export function nextInput(last: MadePlan | null, picture: ClusterState): ScheduleInput {
   const next = firstInput(picture);
   if (last === null || hasChangedOutside(last.input, next)) {
@@ -31,9 +34,10 @@ export function nextInput(last: MadePlan | null, picture: ClusterState): Schedul
   }
   const { input, transition } = last;
   const isResting = isIdle(transition);
-  // Only something from outside, a date for example, leads away from a state with nothing to do.
+  // Only an external cause, such as a date rule, can end an idle state, so a new history begins.
   const isNewStart = isResting && !isPaused(transition) && input.history.pending.length === 0;
-  // An instance that has just started may be the best one to promote: its score is judged anew.
+  // Changed attributes discard the targets: a newly started instance may now be the best one to
+  // promote.
   const isJudgedAnew = isResting ||
     !input.nodes.every((node, at) => hasSameAttributes(node, next.nodes[at]));
   return {
@@ -46,7 +50,10 @@ export function nextInput(last: MadePlan | null, picture: ClusterState): Schedul
 const hasSameAttributes = (one: ClusterNodeState, other: ClusterNodeState | undefined): boolean =>
   textOf(one.attributes) === textOf(other?.attributes);
 
-/** A unit that waits, and has no node yet, has no target either. */
+/**
+ * The targets that a plan passes to the next. A unit that is temporarily blocked and has no node
+ * gets no target.
+ */
 function targetsAfter({ input, transition: { actions, blocked } }: MadePlan): readonly Target[] {
   const waiting = new Set(blocked.flatMap(({ unit, passing }) => passing ? unit : []));
   const begun = placesOf(actions, carriedOut(actions, input))
@@ -55,7 +62,7 @@ function targetsAfter({ input, transition: { actions, blocked } }: MadePlan): re
   return [...input.targets.filter(({ unit }) => !renewed.has(unit)), ...begun];
 }
 
-/** Whether anything has changed that orders do not change. */
+/** Whether anything has changed that hb's own actions cannot have caused. */
 export const hasChangedOutside = (before: ScheduleInput, now: ScheduleInput): boolean =>
   before.config !== now.config || before.quorum !== now.quorum ||
   before.nodes.length !== now.nodes.length ||
@@ -67,7 +74,10 @@ export const hasChangedOutside = (before: ScheduleInput, now: ScheduleInput): bo
 
 const textOf = (value: unknown): string => JSON.stringify(value);
 
-/** A node that takes no orders for a moment has not changed: it reports afterwards. */
+/**
+ * A node that is briefly pending does not count as changed, because it reports its state
+ * afterwards.
+ */
 function hasNodeChanged(before: ClusterNodeState, now: ClusterNodeState): boolean {
   if (before.name !== now.name) return true;
   if (isPending(before) || isPending(now)) return isGone(before) || isGone(now);
@@ -79,8 +89,9 @@ function hasNodeChanged(before: ClusterNodeState, now: ClusterNodeState): boolea
 }
 
 /**
- * An instance's promotion score (`master-db`) comes with its start and goes with its stop. It is no more
- * of a change than these are, or a circle of plans would never be noticed.
+ * Whether the node's attributes differ, ignoring the promotion scores (`master-db`) of instances
+ * that are changing state. Agents set those during their actions, so treating them as external
+ * changes would hide scheduling cycles.
  */
 function hasOtherAttributes(before: ClusterNodeState, now: ClusterNodeState): boolean {
   if (hasSameAttributes(before, now)) return false;
@@ -103,7 +114,10 @@ const isGone = ({ standing }: ClusterNodeState): boolean =>
 
 type Reports = Readonly<Record<string, ResourceReport>>;
 
-/** A failure is new, cleared or due for a retry, or a resource has become unknown or known. */
+/**
+ * Whether a failure has occurred, been cleared or become due for a retry, or a resource's state has
+ * become unknown or known.
+ */
 const hasNews = (before: Reports, now: Reports): boolean =>
   Object.entries(now).some(([id, report]) => {
     const old = before[id];

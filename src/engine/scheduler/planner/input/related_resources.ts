@@ -3,8 +3,9 @@ import type { ClusterConfig } from "../../../../model/mod.ts";
 import { tiedTo } from "./configured_input.ts";
 
 /**
- * These resources and units, and all that constraints connect to them directly or indirectly. With a
- * placement strategy, any resource may have to make room for another.
+ * The given resources and units, plus all that constraints connect to them directly or indirectly.
+ * With a placement strategy this includes every resource, because any of them may have to free
+ * capacity.
  */
 export function relatedTo(config: ClusterConfig, names: Iterable<string>): ReadonlySet<string> {
   const sharesRoom = config.options.placementStrategy !== "default";

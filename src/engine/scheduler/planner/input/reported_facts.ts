@@ -1,6 +1,7 @@
 /**
- * The nodes' reports as the scheduler takes them: each node, and the role of each resource on it. The
- * scheduler knows roles, as Pacemaker does, and no "unknown": this file says what stands for it.
+ * Converts the nodes' reports into the scheduler's nodes and resource facts. The scheduler needs a
+ * role for every resource, so this file also decides how to represent a state that is still
+ * unknown.
  */
 import { baseOf } from "../../../executor/mod.ts";
 import {
@@ -58,7 +59,7 @@ const uncleanText = ({ unclean }: ClusterNodeState): string =>
 
 const WITHOUT_QUORUM = reasonText({ kind: "quorumLost" });
 
-/** What is known of all resources, for reading the reports of one node. */
+/** The cluster-wide lookups needed to convert one node's reports. */
 export interface Known {
   readonly byId: ReadonlyMap<string, ResourceConfig>;
   readonly limitOf: LimitOf;
@@ -79,10 +80,11 @@ export function factsOf(
     const active = report.state !== "stopped" && report.state !== "unknown";
     const pending = pendingOf(node.ordered[id] ?? null, report);
     const migration = migrationFrom(node, id, report, nodes);
-    // A resource that is not configured any more matters only while it runs.
+    // An orphaned resource matters only while it is active or migrating.
     if (config === undefined && !active && migration === null) return [];
     const reaction = active ? reactionTo(report, config, fencing.mayFenceFor(id, node)) : null;
-    // Until it is probed it counts as started beside the rest of its group, and as not there elsewhere.
+    // An unprobed resource counts as started if another member of its group is active here, and
+    // otherwise as absent.
     const isUnknown = report.state === "unknown" && pending !== "start";
     if (isUnknown && !isGroupOn(id, node)) return [];
     return [{
@@ -112,13 +114,16 @@ const NO_DETAILS = {
   recurring: [],
 } as const;
 
-/** The operation that is under way, or ordered and not begun yet. */
+/**
+ * The operation that is running, or dispatched but not yet begun. Probes and notifications do not
+ * count.
+ */
 function pendingOf(ordered: AgentAction | null, { busy }: ResourceReport): string | null {
   const action = busy ?? ordered;
   return action === "probe" || action === "announce" || action === "notify" ? null : action;
 }
 
-/** A resource that is starting counts as started, and one that is stopping does so still. */
+/** The resource's role. A resource that is starting or stopping counts as started. */
 function roleOf(
   { state, promoted }: ResourceReport,
   pending: string | null,
@@ -131,8 +136,9 @@ function roleOf(
 }
 
 /**
- * Source: Pacemaker Explained, `on-fail` and its defaults. Where nodes cannot be fenced, a failed stop
- * blocks the resource. Any other failure that asks for fencing stops it.
+ * The response to a reported failure. If the node cannot be fenced, a failed stop blocks the
+ * resource, and any other failure with on-fail = fence stops it. Source: Pacemaker Explained,
+ * `on-fail` and its defaults.
  */
 function reactionTo(
   { state, lastFailure }: ResourceReport,
@@ -183,7 +189,10 @@ function onFailOf(
   }
 }
 
-/** Whether it runs as it is configured now, and if not, whether a reload is enough. */
+/**
+ * Compares the running resource's definition with the configuration. Returns `same`, or whether the
+ * change needs a `reload` or a `restart`.
+ */
 export function definitionOf(
   id: ResourceId,
   { definition, reloadsTo }: ResourceReport,
@@ -201,7 +210,10 @@ export function definitionOf(
 
 const REMOVED: ResourceFact["agent"] = { class: "ocf", provider: null, type: "removed" };
 
-/** The node itself forgets failures after `failure_timeout`; all that it reports count. */
+/**
+ * The node's fail counts. They have no time of failure, because the node itself expires them after
+ * `failure_timeout`.
+ */
 export const failuresOf = (node: ClusterNodeState): readonly FailureInput[] =>
   Object.entries(node.resources ?? {}).flatMap(([resource, { failcount }]) =>
     failcount === 0 ? [] : [{
@@ -214,9 +226,10 @@ export const failuresOf = (node: ClusterNodeState): readonly FailureInput[] =>
   );
 
 /**
- * What a node that is to be fenced may have, by its last report: its fencing stops it. A resource whose
- * start does not wait for the fencing counts as stopped there. So does one that is active elsewhere by
- * now: the scheduler would take it for being in two places.
+ * The resources that may be active on an unclean node, according to its last report. Fencing will
+ * stop them. A resource counts as stopped there if its start does not wait for that fencing, or if
+ * it is already active elsewhere, because the scheduler would otherwise treat it as multiply
+ * active.
  */
 export const uncleanFacts = (
   node: ClusterNodeState,
@@ -244,7 +257,9 @@ export const uncleanFacts = (
     }];
   });
 
-/** Null: not known. */
+/**
+ * The role in the node's last report. Null if the resource was inactive or its state is unknown.
+ */
 function lastRole(
   { resources }: ClusterNodeState,
   id: ResourceId,
@@ -257,15 +272,16 @@ function lastRole(
   return !active ? null : promotable ? "unpromoted" : "started";
 }
 
-/** What a live migration changes in the report of the node that the resource leaves. */
+/** The role and migration state of a resource on the source node of a live migration. */
 interface Migration {
   readonly role: Role;
   readonly fact: MigrationFact;
 }
 
 /**
- * A live migration that is under way, or has failed; null: none. Until the resource has arrived it
- * counts as running at both ends: so the migration goes on, and no third node gets the resource.
+ * Describes a pending or failed live migration from this node, or returns null. Until it completes,
+ * the resource counts as running on both nodes, so that the migration continues and no third node
+ * starts it.
  */
 function migrationFrom(
   source: ClusterNodeState,
@@ -296,7 +312,7 @@ function migrationFrom(
   if (!arriving && isLater(there.instruction, report.instruction)) {
     return { role: "started", fact: { failed: true } };
   }
-  // It failed to leave: it may be at either end.
+  // `migrate_to` did not succeed, so the resource may be active on either node.
   if (report.state !== "stopped") return { role: "started", fact: { alsoOn: node } };
   return {
     role: "started",
@@ -304,7 +320,9 @@ function migrationFrom(
   };
 }
 
-/** Whether the target has obeyed an order after the one by which the resource left. */
+/**
+ * Whether the target has executed an action that was dispatched after the source's `migrate_to`.
+ */
 function isLater(there: InstructionId | null, here: InstructionId | null): boolean {
   if (there === null || here === null) return false;
   const epochs = compareEpochs(there.epoch, here.epoch);

@@ -1,6 +1,6 @@
 /**
- * The state of a resource on a node, in the few words that the rest of this folder needs; and which nodes
- * have it. The node's report says it, together with the orders that the node has not finished.
+ * A summary of a resource's state on a node, which all planner stages use. It combines the node's
+ * report with the actions that were dispatched to the node and are not finished.
  */
 import { baseOf } from "../../../executor/mod.ts";
 import { stopEvidence } from "../../../../model/mod.ts";
@@ -16,13 +16,15 @@ import type {
 
 export interface ResourceStatus {
   readonly state: "off" | "on" | "failed" | "stopFailed" | "unknown";
-  /** It is, or may be, promoted. */
+  /** The resource is promoted or is being promoted. */
   readonly promoted: boolean;
-  /** An operation or an order is under way: nothing else may be begun. */
+  /** An operation is running or dispatched, so no other action may begin. */
   readonly busy: boolean;
-  /** It is busy with something that may change its state: a start, but not a monitor. */
+  /**
+   * The pending operation may change the resource's state, as a start does but a monitor does not.
+   */
   readonly changing: boolean;
-  /** It has left by live migration; at most its stop here is still to be done. */
+  /** The resource has left by live migration. At most its stop on this node remains. */
   readonly migratedAway: boolean;
 }
 
@@ -59,7 +61,10 @@ export function statusOn(
   };
 }
 
-/** One object for all resources at rest: a plan asks for each of them many times. */
+/**
+ * Shared status objects for idle resources. They avoid allocations, because a plan queries each
+ * status many times.
+ */
 const RESTING: Readonly<Record<ResourceReport["state"], ResourceStatus>> = {
   unknown: { state: "unknown", ...IDLE },
   stopped: { state: "off", ...IDLE },
@@ -75,7 +80,7 @@ const workOf = (
   changing: actions.some((action) => action !== null && !UNCHANGING.has(action)),
 });
 
-/** Instances with names of their own (`db:0`, `db:1`): each is reported for itself. */
+/** The statuses of a unique clone's instances (`db:0`, `db:1`), which are reported separately. */
 function instancesOn(node: ClusterNodeState, base: ResourceId): readonly ResourceStatus[] {
   const { resources } = node;
   if (resources === null) return [];
@@ -87,10 +92,13 @@ function instancesOn(node: ClusterNodeState, base: ResourceId): readonly Resourc
   return (byBase.get(base) ?? []).map((id) => statusOn(node, { id }));
 }
 
-/** The instances in a report by their resource: to look through all of it for each would take too long. */
+/**
+ * Caches the instance ids in each report by base id, to avoid scanning the report for every
+ * resource.
+ */
 const instances = new WeakMap<object, ReadonlyMap<ResourceId, readonly ResourceId[]>>();
 
-/** Of several instances the first of these states counts. */
+/** The precedence of states when several instances are combined; the first has the highest. */
 const BY_WEIGHT = ["stopFailed", "failed", "on", "unknown", "off"] as const;
 
 const together = (all: readonly ResourceStatus[]): ResourceStatus => ({
@@ -101,7 +109,7 @@ const together = (all: readonly ResourceStatus[]): ResourceStatus => ({
   migratedAway: false,
 });
 
-/** It runs, may run, or is on its way up or down. */
+/** Whether the resource is running, has failed, or is starting or stopping. */
 export const isActive = ({ state, changing, migratedAway }: ResourceStatus): boolean =>
   state === "on" || state === "failed" || state === "stopFailed" ||
   (changing && state !== "unknown" && !migratedAway);
@@ -113,7 +121,7 @@ export function isAwaitingCheck({ resources, ordered }: ClusterNodeState, id: Re
     (busy === "start" || busy === "promote" || busy === "migrate_from");
 }
 
-/** Nodes on which any member of the unit is active, in the order of the configuration. */
+/** The nodes on which any member of the unit is active, in configuration order. */
 export const activeNodesOf = (
   unit: Unit,
   nodes: readonly ClusterNodeState[],

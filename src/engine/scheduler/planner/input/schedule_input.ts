@@ -1,4 +1,4 @@
-/** What a plan is made from: the picture of the cluster, and what the last plans leave to the next. */
+/** The planner's input: the cluster state, plus the data carried over from earlier plans. */
 import {
   type ClusterNodeState,
   type ClusterState,
@@ -12,57 +12,63 @@ import type { Obstacle } from "../../input.ts";
 import type { Action } from "../../transition_plan.ts";
 
 export interface ScheduleInput extends ClusterState {
-  /** The groups, clones and lone resources of the configuration. */
+  /** The groups, clones and ungrouped resources of the configuration. */
   readonly units: readonly Unit[];
-  /** Where the last plan was bringing units. */
+  /** The nodes to which the previous plan was moving units. */
   readonly targets: readonly Target[];
   readonly history: PlanHistory;
-  /** Starts and promotions that the next plan would undo: they are not begun. */
+  /** Starts and promotions that are withheld because the next plan would undo them. */
   readonly shortLived: readonly Obstacle[];
 }
 
-/** Nodes on which a unit, or one instance of it, is to be, even if another node looks better. */
+/**
+ * The nodes on which a unit, or one of its instances, should run even if another node scores
+ * higher.
+ */
 export interface Target {
   readonly unit: UnitName;
-  /** The unit itself; where instances have names of their own, the members of one instance. */
+  /** The unit's name or, for a unique clone, the members of one instance. */
   readonly resources: readonly (UnitName | ResourceId)[];
   readonly nodes: ReadonlySet<NodeName>;
-  /** Those of the nodes on which it is to be promoted. */
+  /** The subset of `nodes` on which the unit should be promoted. */
   readonly promoted: ReadonlySet<NodeName>;
 }
 
-/** A state in two numbers. */
+/** A fingerprint of the resource state, for cycle detection. */
 export interface StateSummary {
-  /** Two different states hardly ever have the same. */
+  /** A hash of the state. Collisions are very unlikely. */
   readonly hash: number;
-  /** How many resources run; a promoted one counts twice. */
+  /** The number of running resources. A promoted instance counts twice. */
   readonly services: number;
 }
 
 export interface NodeSummary extends StateSummary, Pick<ClusterNodeState, "resources"> {
-  /** The node's external conditions when it last accepted orders; null: it has not yet. */
+  /**
+   * The node's external conditions when it last accepted actions. Null if it has not accepted any
+   * yet.
+   */
   readonly conditions: string | null;
 }
 
 /** The effects of hb's own actions since the last external change; see `rules/cycles.ts`. */
 export interface PlanHistory {
-  /** The current state is the last. */
+  /** The visited states, ending with the current one. */
   readonly states: readonly StateSummary[];
   /** The last reported state of each node. */
   readonly nodes: ReadonlyMap<NodeName, NodeSummary>;
   /** Actions that were planned within this history and may still be running. */
   readonly pending: readonly Action[];
-  /** How often the plan was retried after a cycle. */
+  /** The number of times that the plan was retried after a cycle. */
   readonly retries: number;
 }
 
 export const NO_HISTORY: PlanHistory = { states: [], nodes: new Map(), pending: [], retries: 0 };
 
-/** The unit of each resource. */
+/** Maps each resource id to its unit. */
 export const unitsByMember = ({ units }: ScheduleInput): ReadonlyMap<string, Unit> =>
   new Map(units.flatMap((unit) => unit.members.map(({ id }) => [id as string, unit] as const)));
 
-/** For a plan that follows no other. */
+/** The input for a plan that has no predecessor. */
 export const firstInput = (picture: ClusterState): ScheduleInput => ({
   ...picture,
   units: unitsOf(picture.config),

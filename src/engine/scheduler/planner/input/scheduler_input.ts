@@ -1,6 +1,6 @@
 /**
- * The scheduler's input for a running cluster: the configuration with the operators' wishes, the nodes'
- * reports, and what hb adds to both.
+ * The scheduler's input for a running cluster. It combines the configuration, the runtime settings,
+ * the nodes' reports and hb's temporary constraints.
  */
 import {
   type ClusterNodeState,
@@ -128,9 +128,10 @@ const monitorsOf = (
     }));
 
 /**
- * Whether a resource may leave its node despite its stickiness: an operator moves it, it is on
- * several nodes, or its node reaches fewer ping nodes, or has no cable for its address. So may all that is
- * tied to such a one. With auto_failback, only an operator overrides the configured stickiness.
+ * Returns a predicate for the resources that may leave their node despite stickiness. These are
+ * units that an administrator moves, that are multiply active, or whose node has worse ping or
+ * interface connectivity, plus everything colocated with them. With auto_failback, only an
+ * administrator's move overrides the configured stickiness.
  */
 function mayMoveIn(input: ScheduleInput) {
   const { config, units, nodes, moves } = input;
@@ -145,7 +146,10 @@ function mayMoveIn(input: ScheduleInput) {
   return (id: string): boolean => tied.has(id);
 }
 
-/** Units that run get their nodes first, and so do those that a plan has stopped half way. */
+/**
+ * Sorts running units first, so that they are assigned first. A stopped unit whose last node is
+ * online counts as running, because it may be halfway through a plan.
+ */
 function runningFirst(
   resources: readonly ResourceInput[],
   { units, nodes }: ScheduleInput,
@@ -158,7 +162,7 @@ function runningFirst(
   return [...resources.filter(runs), ...resources.filter((one) => !runs(one))];
 }
 
-/** Where groups and lone resources were last, if that node could have them again. */
+/** The last active node of each group and ungrouped resource, if that node is online. */
 function lastPlaces(input: ScheduleInput): ReadonlyMap<string, string> {
   const { units, nodes } = input;
   const online = new Set(nodes.flatMap(({ name, standing }) => standing === "online" ? name : []));
@@ -171,7 +175,7 @@ function lastPlaces(input: ScheduleInput): ReadonlyMap<string, string> {
   );
 }
 
-/** Whether another member of the resource's group is active on the node. */
+/** Returns a predicate: whether another member of the resource's group is active on the node. */
 function groupsIn({ units }: ScheduleInput): (id: string, node: ClusterNodeState) => boolean {
   const groups = new Map(
     units.flatMap(({ clone, members }) =>

@@ -1,16 +1,15 @@
 /**
- * The filter stage. Pacemaker's scheduler plans some actions that hb must not order yet, or at all. This
- * stage removes them, together with the actions that depend on them, so that:
+ * Pacemaker's scheduler plans some actions that hb must delay or never dispatch. This stage removes
+ * them and their dependent actions, so that:
  *
- * - nothing is started or promoted while another node may have it;
- * - no node gets more instances of a clone than it may have;
- * - nothing is stopped while a later member of its group runs there;
- * - nothing is stopped while a failed stop keeps a dependent group from stopping;
- * - nothing healthy is stopped while a resource that it depends on is being probed;
- * - nothing moves before a check that its location rules use has a result;
- * - nothing is promoted that does not run;
- * - a unit that must run with another one does not start without it, nor one that must run apart from
- *   another beside that.
+ * - no resource is started or promoted while another node may be running it;
+ * - no node gets more instances of a clone than clone-node-max allows;
+ * - no resource is stopped while a later member of its group runs on the node;
+ * - no resource is stopped while a failed stop keeps a dependent group from stopping;
+ * - no healthy resource is stopped while a resource that it depends on is being probed;
+ * - no resource moves before a check that its location rules use has a result;
+ * - no stopped resource is promoted;
+ * - no unit starts in violation of a mandatory colocation or anti-colocation.
  */
 import { baseOf } from "../../../executor/mod.ts";
 import {
@@ -44,18 +43,24 @@ import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
 export interface Filtered {
   readonly actions: readonly Action[];
   readonly blocked: readonly Blocked[];
-  /** In the order in which they were found: a unit may wait for one that waits itself. */
+  /**
+   * The starts that colocations block, in the order found, because a unit may wait for another
+   * blocked unit.
+   */
   readonly separated: readonly Separated[];
 }
 
-/** A unit that does not start, since one that it must run with is not on that node, or the other way round. */
+/**
+ * A unit whose start is blocked because its mandatory colocation or anti-colocation with `from`
+ * would be violated.
+ */
 export interface Separated {
   readonly unit: UnitName;
   readonly from: UnitName;
   readonly reason: Reason;
 }
 
-/** Leaves out actions that break a rule, and all that were to follow them. */
+/** Removes the actions that break a rule, and all actions that depend on them. */
 export function filterActions(
   actions: readonly Action[],
   stalled: ReadPlan["stalled"],
@@ -98,7 +103,10 @@ export function filterActions(
   };
 }
 
-/** Each action that is left out may leave another one without the unit that it needs. */
+/**
+ * Removes the refused actions and their dependents. It repeats until nothing changes, because each
+ * removal may violate another colocation.
+ */
 function withoutRefused(
   actions: readonly Action[],
   refused: ActionId[],
@@ -132,8 +140,8 @@ function withoutRefused(
 }
 
 /**
- * No instance is told of an operation that is not done: it was left out just now, or no plan does it,
- * such as a stop with `on_fail = "block"`.
+ * Removes the notifications for operations that will not run. Such an operation was either filtered
+ * out or never planned, like a stop with `on_fail = "block"`.
  */
 function withoutNeedlessNotices(actions: readonly Action[], isLess: boolean): readonly Action[] {
   const notices = actions.filter(({ kind }) => kind === "notify");
@@ -155,7 +163,7 @@ function withoutNeedlessNotices(actions: readonly Action[], isLess: boolean): re
       : !isAfterAny(notice, notice.meta["notify_operation"] ?? "");
   const needless = new Map(notices.filter(isNeedless).map(({ id, after }) => [id, after]));
   if (needless.size === 0) return actions;
-  // An action that was to follow such a notice follows those before the notice.
+  // An action that waited for a removed notification inherits that notification's prerequisites.
   const without = (after: readonly ActionId[]): readonly ActionId[] => [
     ...new Set(after.flatMap((id) => needless.has(id) ? without(needless.get(id) ?? []) : id)),
   ];
@@ -163,7 +171,10 @@ function withoutNeedlessNotices(actions: readonly Action[], isLess: boolean): re
     .map((action) => ({ ...action, after: without(action.after) }));
 }
 
-/** Pacemaker plans such a promotion where the start waits for a unit that must run there too. */
+/**
+ * Whether the plan promotes a resource that is neither running nor being started. Pacemaker plans
+ * this if the start waits for a colocated unit.
+ */
 function isPromotionOfStopped(
   { kind, resource, node }: Action,
   plan: readonly Action[],
@@ -179,7 +190,10 @@ function isPromotionOfStopped(
   );
 }
 
-/** What keeps a start from its node: a unit that it needs and that is not there, or that it shuns and is. */
+/**
+ * The unit that blocks a start: a colocation primary that is absent, or an anti-colocation primary
+ * that is present.
+ */
 interface Company {
   readonly unit: UnitName;
   readonly isThere: boolean;
@@ -188,9 +202,10 @@ interface Company {
 type WrongCompany = (start: Action, plan: readonly Action[]) => Company | null;
 
 /**
- * Example: a cache must run beside its database (a colocation of INFINITY). It starts only where the
- * database runs, or is started by the same plan; with -INFINITY only where it does neither. For Pacemaker it
- * is enough that the database is to be there, or elsewhere.
+ * Returns a function that checks a start against mandatory colocations. For example, a cache
+ * colocated with its database at INFINITY starts only on a node where the database runs or is
+ * started by the same plan. At -INFINITY the opposite applies. Pacemaker checks only where the
+ * database is assigned.
  */
 function wrongCompanyIn(
   { config, units, nodes }: ScheduleInput,
@@ -228,7 +243,10 @@ function wrongCompanyIn(
   };
 }
 
-/** As many other nodes as allowed may have the resource, and the plan does not stop it there before. */
+/**
+ * Blocks a start or promote if the resource may already be at its instance limit on other nodes,
+ * and the plan does not stop or demote it there first.
+ */
 function otherHolder(
   action: Action,
   byId: ReadonlyMap<ActionId, Action>,
@@ -257,7 +275,10 @@ function otherHolder(
   return holders.size < most ? null : holders.values().next().value ?? null;
 }
 
-/** Why the node may have the resource, or have it promoted; null: it has not. */
+/**
+ * The reason why the resource may be active on the node, or promoted if `promotes` is set. Null if
+ * it is not.
+ */
 function holding(
   id: ResourceId,
   { state, promoted, changing }: ResourceStatus,
@@ -276,8 +297,8 @@ function holding(
 }
 
 /**
- * The node has as many instances of the clone as it may, and the plan stops none there before. Pacemaker
- * does not count one that has failed and is left as it is (`on_fail = "block"`).
+ * Blocks a start if the node has reached clone-node-max and the plan stops no instance there first.
+ * Pacemaker does not count a failed instance that is blocked (`on_fail = "block"`).
  */
 function oneTooMany(
   action: Action,
@@ -287,7 +308,7 @@ function oneTooMany(
 ): BlockReason | null {
   const { kind, resource, node: name } = action;
   const node = nodes.find((one) => one.name === name);
-  // Instances without numbers are the same on each node.
+  // Only unique clones can have several instances on one node.
   if (kind !== "start" || !unit?.clone || node === undefined || baseOf(resource) === resource) {
     return null;
   }
@@ -302,7 +323,7 @@ function oneTooMany(
     : { reason: { kind: "active", resource: first, node: name }, passing: false };
 }
 
-/** A later member of the group runs on the node, and the plan does not stop it. */
+/** Blocks a stop if a later member of the group runs on the node and the plan does not stop it. */
 function stillNeeded(
   { kind, resource, node }: Action,
   byId: ReadonlyMap<ActionId, Action>,

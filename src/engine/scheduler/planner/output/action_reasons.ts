@@ -1,4 +1,6 @@
-/** Why each action is in the plan, as an administrator would ask: "because n1 is in standby". */
+/**
+ * Explains to an administrator why each action is in the plan, such as "because n1 is in standby".
+ */
 import {
   type ActionReason,
   bansAgainst,
@@ -83,7 +85,7 @@ export class ActionReasons {
   }
 
   #whyRestart(resource: Primitive, node: NodeName, action: GraphAction): Reason {
-    // Its own fault, then one of another member: they restart together.
+    // Check the resource itself first, then the other members, because a group restarts together.
     const members = this.#unitOf.get(resource.baseId)?.members ?? [];
     for (const id of [resource.baseId, ...members.map((member) => member.id)]) {
       const fault = this.#faultOf(id, node);
@@ -92,7 +94,10 @@ export class ActionReasons {
     return schedulerReason(action) ?? { kind: "dependencyRestarts" };
   }
 
-  /** It has failed there, does not run, or has another definition now; null: nothing of that. */
+  /**
+   * Returns a reason if the resource has failed on the node, is stopped there, or has a changed
+   * definition. Otherwise null.
+   */
   #faultOf(id: string, name: NodeName): ActionReason | null {
     const node = this.input.nodes.find((one) => one.name === name);
     const report = node?.resources?.[id as ResourceId];
@@ -126,7 +131,10 @@ export class ActionReasons {
       this.#checkFailure(resource, node) ?? { kind: "otherPromoted", of: topOf(resource).id };
   }
 
-  /** An operator stops or restarts the resource, its group or clone, or something that it needs. */
+  /**
+   * Returns a reason if an administrator has stopped or restarted the resource, its group or clone,
+   * or a resource that it depends on.
+   */
   #operatorReason(resource: Primitive): Reason | null {
     const { targetRoles, restarting } = this.input.wishes;
     for (let one: Resource | null = resource; one !== null; one = one.parent) {
@@ -158,14 +166,17 @@ export class ActionReasons {
     return unit === undefined ? null : this.input.kept[unit.name] ?? null;
   }
 
-  /** Why its unit cannot run on the node. */
+  /** The reason why the resource's unit cannot run on the node, or null. */
   #objection({ baseId }: Primitive, node: string): Reason | null {
     const unit = this.#unitOf.get(baseId);
     const placement = this.#placements.get(unit?.name);
     return placement?.candidates.find((one) => one.node === node)?.against ?? null;
   }
 
-  /** The health check of a member of the resource's unit has failed on the node. */
+  /**
+   * Returns a reason if the health check of any member of the resource's unit has failed on the
+   * node.
+   */
   #checkFailure({ baseId }: Primitive, node: NodeName): Reason | null {
     const members = this.#unitOf.get(baseId)?.members ?? [];
     const failed = members.find(({ id }) => this.#reportOf(id, node)?.retry?.cause === "check");
@@ -187,6 +198,6 @@ function whyNowhere(resource: Primitive): Reason | null {
   return resource.assignedTo === null ? { kind: "noPlace" } : null;
 }
 
-/** The scheduler's own reason, in Pacemaker's words. */
+/** The reason that the scheduler recorded, in Pacemaker's wording. */
 const schedulerReason = ({ reason }: GraphAction): Reason | null =>
   reason === null ? null : { kind: "told", text: reason };

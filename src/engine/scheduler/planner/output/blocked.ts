@@ -1,4 +1,4 @@
-/** Units that are not as they should be, and stay so after the plan: one reason for each. */
+/** Finds the units that the plan cannot bring to their wanted state, with one reason for each. */
 import { baseOf } from "../../../executor/mod.ts";
 import { assert, own } from "../../../../base/mod.ts";
 import {
@@ -24,7 +24,7 @@ import { isActive, statusOn } from "../input/resource_status.ts";
 import { withNextAttempt } from "../rules/retries.ts";
 import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
 
-/** A reason that lasts comes before one that ends by itself. */
+/** Returns the blocked units. A permanent reason takes precedence over a temporary one. */
 export function blockedUnits(
   working: WorkingSet,
   live: SchedulerInput,
@@ -55,14 +55,15 @@ export function blockedUnits(
       ...withoutPlace(working, unit, placement, input, lacking, isChanging),
     ];
     const lasting = all.find(({ passing }) => !passing) ?? all[0];
-    // What cannot be done is told only if nothing above explains it, and no operator wanted it so.
+    // Report an unrunnable action only if there is no other reason and an administrator did not
+    // cause it.
     const isWanted = lacking(unit.name) !== null || instances.some(({ managed }) => !managed);
     const chosen = lasting ?? (isWanted ? null : notRunnable(unit, instances, isChanging));
     return chosen === null ? [] : [{ unit: unit.name, ...chosen }];
   });
 }
 
-/** A resource on a node that takes no orders cannot be stopped there. */
+/** The resource cannot be stopped, because its node does not accept actions at present. */
 const outOfReach = (resource: string, node: string): BlockReason => ({
   reason: { kind: "outOfReach", resource, node },
   passing: true,
@@ -88,7 +89,9 @@ const duplicatesOutOfReach = (
     })
     : [];
 
-/** A start or promotion has an obstacle, or the unit stays where it is because of one. */
+/**
+ * The obstacles that block a start or promotion of the unit, or that pin it to its current node.
+ */
 function heldByObstacles(
   instances: readonly Primitive[],
   obstacles: readonly Obstacle[],
@@ -107,7 +110,7 @@ const isHeld = (resource: Primitive, task: string, node: string | null): boolean
     (node === null || action.node?.name === node)
   );
 
-/** Another node would have the unit, if it did not stay because its start there is in doubt. */
+/** Whether the unit would move to a better node if its start there were not blocked. */
 function staysInDoubt({ node, candidates }: Placement): boolean {
   const holder = candidates.find((one) => one.node === node);
   if (!holder?.parts.some(({ kind }) => kind === "stay")) return false;
@@ -119,8 +122,8 @@ function staysInDoubt({ node, candidates }: Placement): boolean {
 }
 
 /**
- * A resource that could not be stopped, or has failed with `on_fail = "block"`. Its node is fenced, or
- * it is left as it is until an administrator has looked.
+ * Reasons for members whose stop failed, or that failed with `on_fail = "block"`. Either the node
+ * is fenced, or the resource stays blocked until an administrator intervenes.
  */
 const leftFailed = (
   unit: Unit,
@@ -146,7 +149,10 @@ const leftFailed = (
     })
   );
 
-/** A member on the unit's node counts as running until it has been probed. */
+/**
+ * Reasons for members that have not been probed on the unit's node. They count as running until
+ * then.
+ */
 const notProbed = (
   unit: Unit,
   placement: Placement,
@@ -159,13 +165,16 @@ const notProbed = (
     })
   );
 
-/** An action waits for an operation that is under way. After that the plan is made anew. */
+/**
+ * A temporary reason for an action that waits for a running operation. hb plans again when that
+ * operation ends.
+ */
 const afterOperation = ([first]: readonly Action[]): readonly BlockReason[] => {
   if (first === undefined) return [];
   return [{ reason: { kind: "before", action: first.id }, passing: true }];
 };
 
-/** No node may have the unit, or one of its members. */
+/** Returns a reason if the unit, or one of its members, cannot run on any node. */
 function withoutPlace(
   working: WorkingSet,
   unit: Unit,
@@ -176,7 +185,7 @@ function withoutPlace(
 ): readonly BlockReason[] {
   const { quorum, config } = input;
   const all = membersIn(working, unit);
-  // An operator has stopped a member: those after it are as they should be.
+  // Members after one that an administrator has stopped are meant to be stopped too.
   const end = all.findIndex(({ meta }) => meta.targetRole === "stopped");
   const members = end < 0 ? all : all.slice(0, end);
   const homeless = members.find((member) =>
@@ -197,7 +206,8 @@ function withoutPlace(
   const objections = candidates.flatMap(({ against }) =>
     against === null ? [] : withNextAttempt(against, working, input)
   );
-  // The unit that it must run with may still be starting, or its instance be promoted.
+  // The block may be temporary, because a colocation primary may still be starting or being
+  // promoted.
   const passing = isChanging && objections.some(({ kind }) => kind === "constraint");
   return [{ reason: { kind: "nowhere", what: homeless.baseId, objections }, passing }];
 }
@@ -208,8 +218,9 @@ const withoutQuorum = (policy: NoQuorumPolicy): BlockReason => ({
 });
 
 /**
- * A start or promotion that has its node, and waits for an action that cannot be done. Of a clone it is
- * told only while no instance is started, or promoted. `passing`: that action may still become possible.
+ * Returns a reason if an assigned start or promotion depends on an unrunnable action. For a clone,
+ * it does so only if no instance has or will get that role. `passing` is true if the action may
+ * still become runnable.
  */
 function notRunnable(
   { clone }: Unit,
@@ -234,7 +245,7 @@ function notRunnable(
   return null;
 }
 
-/** The instance has the role already, or the plan gives it the role. */
+/** Whether the instance already has the role or gets it in this plan. */
 const hasRole = (one: Primitive, role: "started" | "promoted", task: string): boolean =>
   rank(one.role) >= rank(role) && cloneOf(one) !== null ||
   one.actions.some((action) => action.task === task && action.inPlan);

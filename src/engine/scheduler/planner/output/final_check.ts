@@ -30,7 +30,7 @@ interface Violation {
   readonly node: NodeName;
 }
 
-/** Returns `plan` itself if it is safe. */
+/** Withholds unsafe actions and their dependents. Returns `plan` itself if it is safe. */
 export function finalCheck(plan: Transition, rules: Rules, input: ScheduleInput): Transition {
   const violations = violationsIn(plan.actions, rules, input);
   if (violations.length === 0) return plan;
@@ -81,7 +81,10 @@ function violationsIn(
   });
 }
 
-/** Whether the node may have the resource in the role that the action gives it elsewhere. */
+/**
+ * Whether the resource may already have, on this node, the role that the action gives it on
+ * another.
+ */
 function mayConflict(
   { kind, resource }: Action,
   node: ClusterNodeState,
