@@ -1,34 +1,37 @@
 /**
- * Tells a new datagram of one life of its sender from one seen before, though they may overtake each
- * other: the sliding window of RFC 4303 (3.4.3).
+ * Detects replayed datagrams of one sender's generation while allowing reordering. It is the
+ * sliding window of RFC 4303, section 3.4.3.
  */
 export class ReplayWindow {
-  /** As many as the longest message has, so that a lost part may be sent once more. */
+  /** The window covers the longest message, so that any lost fragment can be retransmitted. */
   static readonly SIZE = 16_384;
-  /** Of so many it is known what they were. */
+  /** The number of recent datagrams whose signature prefix is kept, to detect a cloned host. */
   static readonly MARKED = 1024;
 
   #highest = -1;
   /** A bit for each sequence number above `highest - SIZE`. */
   readonly #seen = new Uint32Array(ReplayWindow.SIZE / 32);
-  /** By which the last of them would be known again. */
+  /** The signature prefixes of the last `MARKED` datagrams. */
   #marks: Uint32Array | null = null;
 
-  /** @param floor the last sequence number that is too old in any case. */
+  /** @param floor sequence numbers up to this one are always rejected. */
   constructor(private readonly floor = -1) {}
 
-  /** The highest sequence number so far; -1 before the first. */
+  /** The highest sequence number accepted, or -1 before the first. */
   get highest(): number {
     return this.#highest;
   }
 
-  /** Whether another datagram of this number has been seen: two hosts say that they are this life. */
+  /**
+   * Whether a different datagram had this sequence number, which means that two hosts send as one
+   * generation.
+   */
   isTwin(seq: number, mark: number): boolean {
     return this.#marks !== null && seq > this.#highest - ReplayWindow.MARKED && this.has(seq) &&
       this.#marks[seq % ReplayWindow.MARKED] !== mark;
   }
 
-  /** Whether this has not been seen before; from then on it has. */
+  /** Records the sequence number. Returns false if it is a duplicate or too old. */
   accept(seq: number, mark: number | null = null): boolean {
     const { SIZE, MARKED } = ReplayWindow;
     if (seq <= Math.max(this.floor, this.#highest - SIZE) || this.has(seq)) return false;
@@ -41,7 +44,7 @@ export class ReplayWindow {
     return true;
   }
 
-  /** Whether this has been seen, and is not too old to be known. */
+  /** Whether the sequence number is inside the window and has been seen. */
   has(seq: number): boolean {
     const place = seq % ReplayWindow.SIZE;
     return seq <= this.#highest && seq > this.#highest - ReplayWindow.SIZE &&

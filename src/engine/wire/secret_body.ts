@@ -1,11 +1,11 @@
 /**
- * What a datagram says, for those alone who have the key (`encrypt` of [cluster]).
+ * Encrypts a datagram's body (`encrypt` in `[cluster]`).
  *
- *     the first 16 bytes of HMAC-SHA256(all that comes before the body, the body) | AES-256-CTR of the body
+ *     IV: the first 16 bytes of HMAC-SHA256(header, body) | AES-256-CTR of the body
  *
- * The beginning is made of what is said, as in RFC 5297. So it never comes twice with another body, also not
- * from a machine that was put back to a snapshot, and nobody has to count it over a restart. The envelope's
- * own signature covers the whole.
+ * The IV is synthetic, as in RFC 5297. It never repeats with a different body, even after a
+ * snapshot rollback, and needs no counter that survives a restart. The envelope's signature
+ * authenticates the result.
  */
 import { Buffer } from "node:buffer";
 import { createCipheriv, createDecipheriv } from "node:crypto";
@@ -17,14 +17,14 @@ const CIPHER = "aes-256-ctr";
 const START_LENGTH = 16;
 
 interface Derived {
-  /** It has taken in its key already. */
+  /** The HMAC that computes the IV, already initialized with its key. */
   readonly start: ReturnType<typeof hmac.create>;
   readonly body: Uint8Array;
 }
 
 const KNOWN = new WeakMap<Key, Derived>();
 
-/** Keys for this alone, so that no signature is ever a key's stream. */
+/** Derives separate keys for the IV and the cipher, so that neither reuses the signing key. */
 function derived(key: Key): Derived {
   const known = KNOWN.get(key);
   if (known !== undefined) return known;
@@ -35,24 +35,26 @@ function derived(key: Key): Derived {
   return made;
 }
 
-/** By so much a body grows. */
+/** The number of bytes that encryption adds to a body. */
 export const SECRET_OVERHEAD = START_LENGTH;
 
-/** @param header what comes before the body; no two datagrams have the same. */
+/**
+ * Encrypts a body. `header` contains the sender, generation and sequence number, so it is unique.
+ */
 export function encryptBody(header: Uint8Array, body: Uint8Array, key: Key): Uint8Array {
   const { start: begun, body: secret } = derived(key);
   const start = begun.clone().update(header).update(body).digest().subarray(0, START_LENGTH);
   return Buffer.concat([start, ended(createCipheriv(CIPHER, secret, start), body)]);
 }
 
-/** The inverse; a body whose signature was good. */
+/** Decrypts a body. The caller must have verified the datagram's signature. */
 export const decryptBody = (body: Uint8Array, key: Key): Uint8Array =>
   ended(
     createDecipheriv(CIPHER, derived(key).body, body.subarray(0, START_LENGTH)),
     body.subarray(START_LENGTH),
   );
 
-/** `final` brings no byte more in this mode; without it Deno keeps the cipher for ever. */
+/** Runs the cipher. `final` adds no bytes in CTR mode, but Deno leaks the cipher without it. */
 function ended(cipher: ReturnType<typeof createCipheriv>, bytes: Uint8Array): Uint8Array {
   const result = cipher.update(bytes);
   cipher.final();

@@ -1,13 +1,16 @@
-/** The arbiter's vote: how soon it is had, and that two nodes never count it at once. */
+/**
+ * Tests how fast a node acquires the arbiter's vote, and that two nodes never count it
+ * concurrently.
+ */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import fc from "fast-check";
 import { Contest, type Fault, NO_TROUBLE, type Trouble, TTL } from "./contest.ts";
 
-/** Two requests, in the steps that the contest's time goes in. */
+/** The time for two requests, rounded up to the simulation's steps. */
 const SOON = 100;
 
-/** n1 has it, n2 has looked. */
+/** Two nodes, of which n1 has the vote and n2 has read the store. */
 function wonByFirst(): Contest {
   const contest = new Contest(2, 1, NO_TROUBLE);
   const [n1] = contest.nodes;
@@ -18,7 +21,7 @@ function wonByFirst(): Contest {
   return contest;
 }
 
-/** How long it takes until `name` has it. */
+/** Runs the simulation until `name` has the vote, and returns how long that took. */
 function untilHeldBy(contest: Contest, name: string): number {
   const from = contest.time;
   contest.run(10 * TTL, () => contest.holders().includes(name));
@@ -26,7 +29,7 @@ function untilHeldBy(contest: Contest, name: string): number {
   return contest.time - from;
 }
 
-Deno.test("who has the vote keeps it for as long as it is wanted", () => {
+Deno.test("a node keeps the arbiter's vote for as long as it needs it, even if a peer competes", () => {
   const contest = wonByFirst();
   const [, n2] = contest.nodes;
   contest.want(n2!, true);
@@ -38,7 +41,7 @@ Deno.test("who has the vote keeps it for as long as it is wanted", () => {
   assertEquals([gaps, contest.holders()], [0, ["n1"]]);
 });
 
-Deno.test("what was given back is had at once, and seen by all in the key", () => {
+Deno.test("a released vote is acquired immediately, and the previous owner sees the new one", () => {
   const contest = wonByFirst();
   const [n1, n2] = contest.nodes;
   contest.want(n1!, false);
@@ -51,7 +54,7 @@ Deno.test("what was given back is had at once, and seen by all in the key", () =
   assertEquals([holder, held, leaseFor, problem], ["n2", false, null, null]);
 });
 
-Deno.test("of one that died with it, it is had when the store has ended its lease and ttl is over", () => {
+Deno.test("a crashed node's vote is acquired after its stored lease has expired and ttl has passed", () => {
   const contest = wonByFirst();
   const [n1, n2] = contest.nodes;
   contest.crash(n1!);
@@ -60,7 +63,7 @@ Deno.test("of one that died with it, it is had when the store has ended its leas
   assert(took >= TTL * 1.25 && took <= TTL * 1.5 + 300, `${took}`);
 });
 
-Deno.test("a new life of the node that died with it has it at once", () => {
+Deno.test("a node that crashed with the vote reacquires it immediately after a restart", () => {
   const contest = wonByFirst();
   const [n1] = contest.nodes;
   contest.crash(n1!);
@@ -69,7 +72,7 @@ Deno.test("a new life of the node that died with it has it at once", () => {
   assert(untilHeldBy(contest, "n1") <= SOON);
 });
 
-Deno.test("a lease that the store ends too early is had again by the same node, and counts meanwhile", () => {
+Deno.test("the owner keeps the vote without a gap if the store expires its lease early", () => {
   const contest = wonByFirst();
   const [, n2] = contest.nodes;
   contest.want(n2!, true);
@@ -82,7 +85,7 @@ Deno.test("a lease that the store ends too early is had again by the same node, 
   assertEquals(gaps, 0);
 });
 
-Deno.test("without an answer it counts for ¾ ttl from when the last answered request was sent", () => {
+Deno.test("the vote expires ¾ ttl after the last successful request if the store stops responding", () => {
   const contest = wonByFirst();
   const [n1] = contest.nodes;
   const until = n1!.lease.until!;
@@ -92,7 +95,7 @@ Deno.test("without an answer it counts for ¾ ttl from when the last answered re
   assertMatch(n1!.lease.view(contest.clockOf(n1!)).problem ?? "", /no answer/);
 });
 
-Deno.test("after an own pause nothing counts before it was found held anew", () => {
+Deno.test("after a pause, the vote does not count until the store confirms it", () => {
   const contest = wonByFirst();
   const [n1] = contest.nodes;
   n1!.lease.startOver(contest.clockOf(n1!));
@@ -110,7 +113,7 @@ const TROUBLE: Trouble = {
   changesMind: 60,
 };
 
-/** The first violation in 200 seconds drawn by `seed`; null: none. */
+/** Simulates 200 seconds with `seed`, and returns the first safety violation or null. */
 function violationOf(seed: number, fault: Fault | null): string | null {
   const contest = new Contest(2 + seed % 2, seed, TROUBLE, fault);
   for (const node of contest.nodes) contest.want(node, true);
@@ -118,14 +121,14 @@ function violationOf(seed: number, fault: Fault | null): string | null {
   return contest.violations[0] ?? null;
 }
 
-Deno.test("two nodes never count it at once, nor before the other could release all", () => {
+Deno.test("under random faults, a node counts the vote only a quarter of ttl after another last did", () => {
   const seeds = fc.integer({ min: 0, max: 2 ** 31 });
   fc.assert(fc.property(seeds, (seed) => assertEquals(violationOf(seed, null), null)), {
     numRuns: 60,
   });
 });
 
-Deno.test("after any trouble, it is had by one of those who want it within 3 ttl", () => {
+Deno.test("a node that needs the vote acquires it within 3 ttl after the faults end", () => {
   const seeds = fc.integer({ min: 0, max: 2 ** 31 });
   fc.assert(
     fc.property(seeds, (seed) => {
@@ -134,7 +137,7 @@ Deno.test("after any trouble, it is had by one of those who want it within 3 ttl
       contest.run(50_000);
       contest.trouble = { ...NO_TROUBLE, lateBy: 0 };
       for (const node of contest.nodes) contest.want(node, true);
-      // What is paused or under way yet has its time first.
+      // Let the remaining pauses and delayed requests finish.
       contest.run(5 * TTL);
       contest.run(3 * TTL, () => contest.holders().length === 1);
       assertEquals(contest.holders().length, 1);
@@ -145,7 +148,7 @@ Deno.test("after any trouble, it is had by one of those who want it within 3 ttl
 
 const FAULTS: readonly Fault[] = ["countsFromAnswer", "endsAreReleases", "releasesAnything"];
 for (const fault of FAULTS) {
-  Deno.test(`the contest finds a planted fault: ${fault}`, () => {
+  Deno.test(`the arbiter simulation detects a planted bug: ${fault}`, () => {
     const found = Array.from({ length: 60 }, (_, seed) => violationOf(seed, fault))
       .some((violation) => violation !== null);
     assert(found);

@@ -1,6 +1,6 @@
 /**
- * Nodes that want the arbiter's vote, each on a clock of its own that drifts, with a store and a way
- * to it on which everything may be late or lost; what must never be is checked after every event.
+ * Simulates nodes that compete for the arbiter's vote, with drifting clocks and an unreliable path
+ * to the store. It checks mutual exclusion after every event.
  */
 import {
   type ArbiterAnswer,
@@ -31,20 +31,23 @@ export const CONFIG: ArbiterConfig = {
   keyFile: null,
 };
 
-/** Clocks differ by a thousandth at most. */
+/** The maximum error of a clock's rate. */
 const DRIFT = 0.001;
 
-/** `countsFromAnswer`: as if a lease began when its answer came. */
+/**
+ * A planted bug. `countsFromAnswer` starts the lease when the response arrives, not when the
+ * request was sent.
+ */
 export type Fault = StoreFault | "countsFromAnswer";
 
-/** What can go wrong on the way and in the world; all 0: nothing does. */
+/** The rates of the injected faults. All zeros means no faults. */
 export interface Trouble {
-  /** Of a thousand. */
+  /** The messages that are lost, or `late`, out of every thousand. */
   readonly lost: number;
   readonly late: number;
-  /** How late at most. */
+  /** The maximum delay of a late message. */
   readonly lateBy: Millis;
-  /** Of a thousand seconds. */
+  /** This field and the following ones are occurrences per thousand seconds. */
   readonly endsEarly: number;
   readonly pauses: number;
   readonly restarts: number;
@@ -70,7 +73,7 @@ interface Contestant {
   wanted: boolean;
   pausedUntil: Millis;
   answeredHeldAt: Instant | null;
-  /** By everyone's time: when it last counted the vote without giving it back after that. */
+  /** The real time at which the node last counted the vote. Null if it has since released it. */
   countedAt: Millis | null;
   holds: boolean;
 }
@@ -82,7 +85,7 @@ interface Later {
 
 export class Contest {
   time: Millis = 0;
-  /** What was seen that must never be. */
+  /** The violations of mutual exclusion found so far. */
   readonly violations: string[] = [];
   readonly nodes: readonly Contestant[];
   readonly #random: Random;
@@ -133,7 +136,7 @@ export class Contest {
     this.#after(node);
   }
 
-  /** It ends at once, with requests on their way, and says no more. */
+  /** Crashes the node. Its requests that are in transit still reach the store. */
   crash(node: Contestant): void {
     node.life += 1;
     node.pausedUntil = Infinity;
@@ -202,11 +205,15 @@ export class Contest {
     for (const request of node.lease.drain()) this.#send(node, request);
   }
 
-  /** To the store, where its two halves are done one after the other, and back. */
+  /**
+   * Delivers a request to the store, runs its two phases with separate delays, and delivers the
+   * response.
+   */
   #send(node: Contestant, request: ArbiterRequest): void {
     const { life } = node;
     const answer = (answer: ArbiterAnswer) => this.#answer(node, life, request.id, answer);
-    // As `io` does, whatever becomes of the request; some `io` is late itself.
+    // Like the daemon, report a timeout whatever happens to the request. Sometimes that report is
+    // late.
     const givenUpAt = this.time + CONFIG.timeout * this.#random.pick([1, 1, 1.9]);
     this.#queue.push({
       at: givenUpAt,
@@ -225,7 +232,7 @@ export class Contest {
 
   #answer(node: Contestant, life: number, id: number, answer: ArbiterAnswer): void {
     if (node.life !== life) return;
-    // A paused process finds the answer when it goes on.
+    // A paused process receives the response when it resumes.
     if (node.pausedUntil > this.time) {
       this.#queue.push({
         at: node.pausedUntil,
@@ -252,8 +259,8 @@ export class Contest {
   }
 
   /**
-   * Who begins to count the vote does so when everyone else has counted it last a quarter of `ttl`
-   * ago, so that they could release all; one that has given it back counts no more.
+   * Checks that a node begins to count the vote only a quarter of `ttl` after any other node did,
+   * which is the time to stop resources. A node that released the vote is exempt.
    */
   #look(node: Contestant): void {
     const holds = this.#counts(node);

@@ -1,4 +1,4 @@
-/** A linearizable store as etcd is one, on a clock of its own, and with etcd's known faults. */
+/** A simulated linearizable store with its own clock and etcd's known faults. */
 import type {
   ArbiterAnswer,
   ArbiterRecord,
@@ -6,11 +6,11 @@ import type {
 } from "../../../../src/engine/arbiter/mod.ts";
 import type { Millis } from "../../../../src/model/mod.ts";
 
-/** What a store must never do, to see that it would be noticed. */
+/** Planted bugs in the store, which the simulation must detect. */
 export type StoreFault =
-  /** A lease that has ended looks as if it had been given back. */
+  /** An expired lease is reported as released. */
   | "endsAreReleases"
-  /** A release is done whatever it comes after. */
+  /** A release succeeds even if its revision is outdated. */
   | "releasesAnything";
 
 type Acquire = Extract<ArbiterRequest, { readonly kind: "acquire" }>;
@@ -27,8 +27,9 @@ export class SimulatedStore {
   constructor(private readonly fault: StoreFault | null) {}
 
   /**
-   * A request's two halves, either of which may be done late: the lease, then the record. What the
-   * first returns is for the second. `isDeposed`: the leader that renews the lease is one no more.
+   * Runs the first of a request's two phases: the lease, then the record (`endWith`). Returns the
+   * granted lease's ID. If `isDeposed` is set, a former etcd leader handles the renewal, so it has
+   * no effect.
    */
   beginWith(request: ArbiterRequest, now: Millis, isDeposed: boolean): string {
     this.#endLeases(now);
@@ -55,7 +56,10 @@ export class SimulatedStore {
     }
   }
 
-  /** As a leader does that stood still and has not noticed yet that it was deposed. */
+  /**
+   * Expires the lease early, like an etcd leader that stalled and has not noticed that it was
+   * deposed.
+   */
   endLeaseTooEarly(): void {
     this.#held = null;
   }

@@ -1,4 +1,4 @@
-/** Each branch of the election, with its reason. */
+/** Tests each branch of the DC election. */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -16,7 +16,7 @@ const epoch = (counter: number, node = N2, generation = 1): Epoch => ({
   generation,
 });
 
-/** n1, ready, alone, of three; has never seen an epoch. */
+/** The view of n1 in a three-node cluster: ready, without peers, and before any epoch. */
 const ALONE: ElectionView = {
   self: N1,
   generation: 5,
@@ -68,7 +68,7 @@ const decided = (changes: Partial<ElectionView>) => {
   }
 };
 
-Deno.test("alone and ready it claims, above all it has ever seen and in its own name", () => {
+Deno.test("a ready node without a DC claims an epoch above every counter that it has seen", () => {
   assertEquals(elect({ ...ALONE, highest: 7 }), {
     kind: "claim",
     epoch: { counter: 8, node: N1, generation: 5 },
@@ -76,7 +76,7 @@ Deno.test("alone and ready it claims, above all it has ever seen and in its own 
   assertEquals(decided({ highest: 2, peers: [peer(N2, { highest: 9 })] }), "claim 10");
 });
 
-Deno.test("who has the arbiter's vote claims before the first node does", () => {
+Deno.test("the node with the arbiter's vote claims the epoch ahead of the first configured node", () => {
   const voter = peer(N2, { lent: 500 });
   assertEquals(elect({ ...ALONE, peers: [voter] }), {
     kind: "apart",
@@ -86,7 +86,7 @@ Deno.test("who has the arbiter's vote claims before the first node does", () => 
   assertEquals(decided({ hasVote: true, peers: [voter] }), "claim 1");
 });
 
-Deno.test("a claim that lacks a quorum gives way to who has the arbiter's vote", () => {
+Deno.test("the node with the arbiter's vote outbids a DC that lacks quorum", () => {
   const without = { ...leads(epoch(3)), leads: { members: [N2], quorum: false } };
   const peers = [peer(N2, without)];
   assertEquals(decided({ hasVote: true, peers }), "claim 4");
@@ -95,7 +95,7 @@ Deno.test("a claim that lacks a quorum gives way to who has the arbiter's vote",
   assertEquals(decided({ hasVote: true, peers: [peer(N2, leads(epoch(3)))] }), "follow n2 in 3");
 });
 
-Deno.test("whoever claims is followed", () => {
+Deno.test("a node follows a peer that claims an epoch, even while it is starting", () => {
   assertEquals(decided({ peers: [peer(N2, leads(epoch(3)))] }), "follow n2 in 3");
   assertEquals(
     decided({ phase: "starting", peers: [peer(N2, leads(epoch(3)))] }),
@@ -103,14 +103,14 @@ Deno.test("whoever claims is followed", () => {
   );
 });
 
-Deno.test("of several claims the highest is followed, the later generation and name break ties", () => {
+Deno.test("a node follows the highest of several claims, and the later generation breaks a tie", () => {
   const peers = [peer(N2, leads(epoch(3))), peer(N3, leads(epoch(4, N3)))];
   assertEquals(decided({ peers }), "follow n3 in 4");
   const tied = [peer(N2, leads(epoch(3, N2, 2))), peer(N3, leads(epoch(3, N3, 1)))];
   assertEquals(decided({ peers: tied }), "follow n2 in 3");
 });
 
-Deno.test("the epoch accepted is followed on, an older one never", () => {
+Deno.test("a node keeps following its accepted epoch and never follows an older one", () => {
   const peers = [peer(N2, leads(epoch(3)))];
   assertEquals(decided({ accepted: epoch(3), peers }), "follow n2 in 3");
   assertEquals(
@@ -119,7 +119,7 @@ Deno.test("the epoch accepted is followed on, an older one never", () => {
   );
 });
 
-Deno.test("who leads goes on leading until somebody claims more", () => {
+Deno.test("a DC stays in office until a peer claims a higher epoch", () => {
   const view = { leading: true, accepted: epoch(3, N1, 5), highest: 3 };
   assertEquals(decided(view), "lead");
   assertEquals(decided({ ...view, peers: [peer(N2, { highest: 3 })] }), "lead");
@@ -127,14 +127,14 @@ Deno.test("who leads goes on leading until somebody claims more", () => {
   assertEquals(decided({ ...view, peers: [peer(N2, leads(epoch(4)))] }), "follow n2 in 4");
 });
 
-Deno.test("who leads in an epoch that a peer has outgrown claims anew, so that it is obeyed", () => {
+Deno.test("a DC claims a new epoch if a peer has seen a later one than its own", () => {
   const view = { leading: true, accepted: epoch(3, N1, 5), highest: 6 };
   assertEquals(decided({ ...view, peers: [peer(N2, { highest: 6 })] }), "claim 7");
   const accepted = peer(N2, { epoch: epoch(3, N3, 9), highest: 3 });
   assertEquals(decided({ ...view, highest: 3, peers: [accepted] }), "claim 4");
 });
 
-Deno.test("without a claim the first ready node of the configuration's order claims", () => {
+Deno.test("without a claim, the first ready node in the configuration claims an epoch", () => {
   assertEquals(decided({ peers: [peer(N2), peer(N3)] }), "claim 1");
   assertEquals(
     decided({ order: [N2, N1, N3], peers: [peer(N2)] }),
@@ -144,18 +144,18 @@ Deno.test("without a claim the first ready node of the configuration's order cla
   assertEquals(decided({ order: [N2, N1, N3], peers: [leaving] }), "claim 1");
 });
 
-Deno.test("who hears more nodes claims before the first node does", () => {
+Deno.test("the node that reaches more peers claims the epoch ahead of the first configured node", () => {
   const peers = [peer(N2, { hears: [heard(N3)] })];
   assertEquals(decided({ peers }), "apart: this node is waiting for n2 to become DC");
   assertEquals(decided({ hears: 1, peers }), "claim 1");
 });
 
-Deno.test("a node that is only to be added is not waited for, whomever it hears", () => {
+Deno.test("a node that is still being added is not a candidate, however many peers it reaches", () => {
   const added = peer(nodeName("n9"), { hears: [heard(N1), heard(N2)] });
   assertEquals(decided({ hears: 1, peers: [added, peer(N2, { hears: [heard(N1)] })] }), "claim 1");
 });
 
-Deno.test("a claim that only a peer has heard yet is awaited, and not outbid", () => {
+Deno.test("a DC does not outbid a later claim that only a peer has received so far", () => {
   const follower = peer(N3, { epoch: epoch(4), coordinator: N2, highest: 4 });
   const view = {
     leading: true,
@@ -166,7 +166,7 @@ Deno.test("a claim that only a peer has heard yet is awaited, and not outbid", (
   assertEquals(decided(view), "apart: this node is waiting for n2 to become DC");
 });
 
-Deno.test("who leaves coordinates only where nobody else can", () => {
+Deno.test("a node that is shutting down becomes DC only if no peer is ready", () => {
   assertEquals(
     decided({ phase: "leaving", peers: [peer(N2)] }),
     "apart: this node is waiting for n2 to become DC",
@@ -174,19 +174,19 @@ Deno.test("who leaves coordinates only where nobody else can", () => {
   assertEquals(decided({ phase: "leaving", peers: [peer(N2, { phase: "starting" })] }), "claim 1");
 });
 
-Deno.test("who starts, or releases all, claims nothing", () => {
+Deno.test("a node claims no epoch while it is starting or stopping all its resources", () => {
   assertEquals(decided({ phase: "starting" }), "apart: this node is waiting for its peers");
   assertEquals(decided({ phase: "releasing" }), "apart: this node must stop its resources first");
 });
 
-Deno.test("one deaf node does not unseat whom the others follow", () => {
+Deno.test("a node that cannot reach its peer's DC does not claim an epoch", () => {
   assertEquals(
     decided({ peers: [peer(N2, { coordinator: N3, epoch: epoch(3, N3) })] }),
     "apart: n2 uses n3 as its DC, which this node cannot reach",
   );
 });
 
-Deno.test("a group that hears each other settles on one coordinator, wherever it starts from", () => {
+Deno.test("connected nodes converge on one DC from any initial state", () => {
   const start = fc.record({
     highest: fc.nat({ max: 5 }),
     claims: fc.boolean(),

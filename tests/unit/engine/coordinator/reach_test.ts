@@ -14,7 +14,7 @@ const ping = (name: typeof GATE): PingConfig => ({
 });
 const CONFIG = { pings: [ping(GATE), ping(DNS)], deadtime: 2000 };
 
-/** Both reach both, and that is settled. */
+/** Scores in which both nodes have reached both ping nodes for deadtime. */
 function settled(): PingScores {
   const reach = new PingScores(CONFIG);
   for (const node of [N1, N2]) reach.note(node, { [GATE]: true, [DNS]: true }, instant(0));
@@ -24,7 +24,7 @@ function settled(): PingScores {
 
 const numbers = (reach: PingScores) => [reach.of(N1), reach.of(N2)];
 
-Deno.test("nothing may be compared before all is known and nothing new has come for deadtime", () => {
+Deno.test("a ping score is unknown until all results are in and have been stable for deadtime", () => {
   const reach = new PingScores(CONFIG);
   reach.note(N1, { [GATE]: true }, instant(0));
   reach.tick(instant(2000));
@@ -38,7 +38,7 @@ Deno.test("nothing may be compared before all is known and nothing new has come 
   assertEquals(reach.deadline(), Infinity);
 });
 
-Deno.test("two that notice a dead ping node a little apart never seem to differ", () => {
+Deno.test("ping scores stay equal if two nodes detect a dead ping node at slightly different times", () => {
   const reach = settled();
   const dead = { [GATE]: false, [DNS]: true };
   reach.note(N1, dead, instant(3000));
@@ -51,7 +51,7 @@ Deno.test("two that notice a dead ping node a little apart never seem to differ"
   assertEquals(numbers(reach), [1, 1]);
 });
 
-Deno.test("one that alone does not reach a ping node does so after deadtime", () => {
+Deno.test("the ping score of a node that alone loses its ping nodes drops after deadtime", () => {
   const reach = settled();
   reach.note(N1, { [GATE]: false, [DNS]: false }, instant(3000));
   reach.note(N1, { [DNS]: false, [GATE]: false }, instant(4000));
@@ -59,7 +59,7 @@ Deno.test("one that alone does not reach a ping node does so after deadtime", ()
   assertEquals(numbers(reach), [0, 2]);
 });
 
-Deno.test("what comes back in time has changed nothing", () => {
+Deno.test("a ping outage shorter than deadtime does not change the scores", () => {
   const reach = settled();
   reach.note(N1, { [GATE]: false, [DNS]: true }, instant(3000));
   reach.note(N1, { [GATE]: true, [DNS]: true }, instant(4000));
@@ -67,14 +67,14 @@ Deno.test("what comes back in time has changed nothing", () => {
   assertEquals(numbers(reach), [2, 2]);
 });
 
-Deno.test("one that is gone is not compared, and does not hold up the others", () => {
+Deno.test("a node that has left has no ping score and does not restart the dampening", () => {
   const reach = settled();
   reach.forget(N2);
   assertEquals(reach.deadline(), Infinity);
   assertEquals(numbers(reach), [2, null]);
 });
 
-Deno.test("a ping node more is one more to reach", () => {
+Deno.test("ping scores count only the ping nodes of the new configuration after a change", () => {
   const reach = settled();
   reach.configure({ ...CONFIG, pings: [ping(GATE)] }, instant(3000));
   reach.tick(instant(5000));

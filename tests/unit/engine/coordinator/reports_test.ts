@@ -14,7 +14,7 @@ import { STOPPED } from "../scheduler/story.ts";
 
 const N1 = nodeName("n1");
 
-/** What n1's version `version` changed since `base`: resources with their failcounts. */
+/** A delta of n1's report from `base` to `version`. `resources` maps IDs to fail counts. */
 const message = (
   base: number,
   version: number,
@@ -56,7 +56,7 @@ const known = (reports: Reports) =>
     Object.entries(reports.of(N1)?.resources ?? {}).map(([id, { failcount }]) => [id, failcount]),
   );
 
-Deno.test("a whole report, then what has changed in it", () => {
+Deno.test("a delta updates, adds and removes resources in a stored full report", () => {
   const reports = new Reports();
   assertEquals(reports.take(N1, 1, message(0, 3, { a: 0, b: 0 })), true);
   assertEquals(reports.take(N1, 1, message(3, 5, { b: 2, c: 0 }, ["a"])), true);
@@ -64,7 +64,7 @@ Deno.test("a whole report, then what has changed in it", () => {
   assertEquals(reports.of(N1)?.version, 5);
 });
 
-Deno.test("a change of what was never had asks for the whole", () => {
+Deno.test("a delta is not applied if its base version is missing", () => {
   const reports = new Reports();
   assertEquals(reports.take(N1, 1, message(2, 3, { a: 0 })), false);
   assertEquals(reports.of(N1), null);
@@ -73,7 +73,7 @@ Deno.test("a change of what was never had asks for the whole", () => {
   assertEquals(known(reports), { a: 0 });
 });
 
-Deno.test("what was overtaken changes nothing, and nothing is missing", () => {
+Deno.test("a report that is older than the stored one is ignored", () => {
   const reports = new Reports();
   reports.take(N1, 1, message(0, 5, { a: 5 }));
   assertEquals(reports.take(N1, 1, message(2, 4, { a: 4 })), true);
@@ -81,14 +81,14 @@ Deno.test("what was overtaken changes nothing, and nothing is missing", () => {
   assertEquals(known(reports), { a: 5 });
 });
 
-Deno.test("a change reaching further back than what is known is fine", () => {
+Deno.test("a delta is applied if its base is older than the stored version", () => {
   const reports = new Reports();
   reports.take(N1, 1, message(0, 5, { a: 5 }));
   assertEquals(reports.take(N1, 1, message(2, 6, { a: 6, b: 3 })), true);
   assertEquals(known(reports), { a: 6, b: 3 });
 });
 
-Deno.test("a new life begins with a whole report", () => {
+Deno.test("a new generation's first report must be a full report", () => {
   const reports = new Reports();
   reports.take(N1, 1, message(0, 9, { a: 9 }));
   assertEquals(reports.take(N1, 2, message(1, 2, { b: 0 }, [], 2)), false);
@@ -96,14 +96,14 @@ Deno.test("a new life begins with a whole report", () => {
   assertEquals(known(reports), { b: 1 });
 });
 
-Deno.test("a report that its sender does not sign for is nothing", () => {
+Deno.test("a report is ignored if its node or generation differs from the sender's", () => {
   const reports = new Reports();
   assertEquals(reports.take(nodeName("n2"), 1, message(0, 1, { a: 0 })), true);
   assertEquals(reports.take(N1, 2, message(0, 1, { a: 0 })), true);
   assertEquals(reports.of(N1), null);
 });
 
-Deno.test("a report is current in its own life, from the version asked for", () => {
+Deno.test("a report is current only for its own generation and up to its own version", () => {
   const reports = new Reports();
   reports.take(N1, 1, message(0, 5));
   assertEquals(reports.current(N1, 1, 5)?.version, 5);
@@ -113,7 +113,7 @@ Deno.test("a report is current in its own life, from the version asked for", () 
   assertEquals(reports.current(N1, 1, 5), null);
 });
 
-Deno.test("changes lost, doubled and overtaken: with a whole report on demand the truth is known", () => {
+Deno.test("the stored report converges after lost and reordered deltas, given a full report on request", () => {
   const change = fc.tuple(fc.constantFrom("a", "b", "c"), fc.nat({ max: 3 }));
   const travels = fc.array(fc.record({ lost: fc.boolean(), delay: fc.nat({ max: 3 }) }));
   fc.assert(fc.property(fc.array(change, { maxLength: 20 }), travels, (changes, travels) => {
@@ -137,7 +137,7 @@ Deno.test("changes lost, doubled and overtaken: with a whole report on demand th
   }));
 });
 
-Deno.test("what a node did of fencing is kept until it says something else of it", () => {
+Deno.test("the fencing report is kept if a delta omits it", () => {
   const reports = new Reports();
   const fencing = {
     attempts: [],
@@ -150,7 +150,7 @@ Deno.test("what a node did of fencing is kept until it says something else of it
   assertEquals(reports.of(N1)?.fencing, fencing);
 });
 
-Deno.test("of attributes only what has changed is told; null is one that is gone", () => {
+Deno.test("a delta merges node attributes, and a null value deletes one", () => {
   const reports = new Reports();
   const told = (base: number, version: number, attributes: Record<string, string | null>) => {
     const whole = message(base, version);
@@ -163,10 +163,10 @@ Deno.test("of attributes only what has changed is told; null is one that is gone
   told(2, 3, {});
   assertEquals(known(), { a: "1", c: "3" });
   told(0, 4, { d: "4" });
-  assertEquals(known(), { d: "4" }, "the whole has no base");
+  assertEquals(known(), { d: "4" }, "a full report replaces all attributes");
 });
 
-Deno.test("a change that overtakes an earlier one is applied when the gap closes", () => {
+Deno.test("a delta that arrives early is applied once the missing one arrives", () => {
   const reports = new Reports();
   reports.take(N1, 1, message(0, 1, { a: 1 }));
   assertEquals(reports.take(N1, 1, message(2, 3, { b: 3 })), false);

@@ -1,4 +1,6 @@
-/** Who keeps what several hold: the rules one by one, in their order. */
+/**
+ * Tests the rules that choose the surviving node after a split brain, in their order of precedence.
+ */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { type Holder, keepOne } from "../../../../src/engine/coordinator/mod.ts";
@@ -13,7 +15,7 @@ const WEB = {
   members: [member("vip"), member("nginx")],
 };
 
-/** A node on which the members named have run for so long. */
+/** A node on which each resource in `runs` has been running for the given time. */
 const holder = (
   name: string,
   runs: Readonly<Record<string, number>>,
@@ -30,7 +32,7 @@ const holder = (
   cutOffFor,
 });
 
-Deno.test("first: not in standby, whatever runs there", () => {
+Deno.test("a node in standby loses a split brain even if it runs more resources", () => {
   const kept = keepOne(WEB, [
     { ...holder("n1", { vip: 9000, nginx: 9000 }), inStandby: true },
     holder("n2", { vip: 100 }, 50),
@@ -38,7 +40,7 @@ Deno.test("first: not in standby, whatever runs there", () => {
   assertEquals([kept.node, kept.rule], ["n2", "n1 is in standby"]);
 });
 
-Deno.test("then: where more of it runs, however short and cut off", () => {
+Deno.test("the node that runs more of the group wins a split brain, even if it was disconnected", () => {
   const kept = keepOne(WEB, [
     holder("n1", { vip: 9000 }),
     holder("n2", { vip: 100, nginx: 100 }, 50),
@@ -46,7 +48,7 @@ Deno.test("then: where more of it runs, however short and cut off", () => {
   assertEquals([kept.node, kept.rule], ["n2", "it runs more of the group's resources"]);
 });
 
-Deno.test("then: the one that had not lost its own links while both had it", () => {
+Deno.test("a node that was disconnected during a split brain loses it", () => {
   const both = { vip: 5000, nginx: 5000 };
   const kept = keepOne(WEB, [
     holder("n1", { vip: 90_000, nginx: 90_000 }, 100),
@@ -55,7 +57,7 @@ Deno.test("then: the one that had not lost its own links while both had it", () 
   assertEquals([kept.node, kept.rule], ["n2", "n1 was disconnected"]);
 });
 
-Deno.test("links lost long before do not count", () => {
+Deno.test("a disconnection before the split brain began does not affect the choice", () => {
   const kept = keepOne(WEB, [
     holder("n1", { vip: 90_000, nginx: 90_000 }, 5001),
     holder("n2", { vip: 5000, nginx: 5000 }),
@@ -63,7 +65,7 @@ Deno.test("links lost long before do not count", () => {
   assertEquals([kept.node, kept.rule], ["n1", "it has been active longer"]);
 });
 
-Deno.test("then: the one that has held it longer, then the first in the configuration", () => {
+Deno.test("the node that was active longer wins a split brain, and the configuration order breaks a tie", () => {
   const both = { vip: 5000, nginx: 5000 };
   const longer = keepOne(WEB, [holder("n1", both), holder("n2", { vip: 5001, nginx: 10 })]);
   assertEquals([longer.node, longer.rule], ["n2", "it has been active longer"]);
@@ -71,7 +73,7 @@ Deno.test("then: the one that has held it longer, then the first in the configur
   assertEquals([first.node, first.rule], ["n1", "it comes first in the configuration"]);
 });
 
-Deno.test("how long two had it is how long the second longest had it", () => {
+Deno.test("the duration of a split brain is the second-longest time that a node was active", () => {
   const kept = keepOne(WEB, [
     holder("n1", { vip: 9000 }),
     holder("n2", { vip: 400, nginx: 300 }),

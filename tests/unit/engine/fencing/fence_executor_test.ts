@@ -38,7 +38,7 @@ const order = (serial: number, changes: Partial<FenceOrder> = {}): FenceOrder =>
   ...changes,
 });
 
-/** A desk on n1 and what it has asked of the world. */
+/** A `FenceExecutor` on n1, with a record of its agent calls and events. */
 class Seat {
   readonly fenceExecutor: FenceExecutor;
   readonly called: FenceOperation[] = [];
@@ -60,7 +60,7 @@ class Seat {
     this.#drain();
   }
 
-  /** The last call ends. */
+  /** Completes the latest call. */
   end(outcome: FenceOutcome, took = 1000): void {
     this.now += took;
     const last = this.called.at(-1)?.id ?? 0;
@@ -68,7 +68,7 @@ class Seat {
     this.#drain();
   }
 
-  /** To its next deadline. */
+  /** Advances the time to the executor's next deadline. */
   wake(): void {
     this.now = this.fenceExecutor.deadline();
     this.fenceExecutor.tick(this.at());
@@ -103,7 +103,7 @@ class Seat {
 
 const ipmi = device("ipmi");
 
-Deno.test("an order is one call, and its report says when it began and how it went", () => {
+Deno.test("a repeated fence order causes one call, and the report shows its start time and result", () => {
   const seat = new Seat([ipmi]);
   seat.now = 5000;
   seat.order(1);
@@ -121,7 +121,7 @@ Deno.test("an order is one call, and its report says when it began and how it we
   assertEquals(seat.events.map(({ kind }) => kind), ["fenceBegun", "fenceEnded"]);
 });
 
-Deno.test("one device is called once at a time, another one meanwhile", () => {
+Deno.test("calls to one fence device run in sequence, and calls to different devices concurrently", () => {
   const seat = new Seat([ipmi, device("pdu")]);
   seat.order(1);
   seat.order(2, { target: n3 });
@@ -132,7 +132,7 @@ Deno.test("one device is called once at a time, another one meanwhile", () => {
   assertEquals(seat.calls.at(-1), "ipmi off n3");
 });
 
-Deno.test("status has succeeded if the node is off, the others if they are done", () => {
+Deno.test("a status call succeeds only if the target is off, and other calls if the agent succeeds", () => {
   const judged = (action: FenceOrder["action"], outcome: FenceOutcome): string => {
     const seat = new Seat([ipmi]);
     seat.order(1, { action });
@@ -147,7 +147,7 @@ Deno.test("status has succeeded if the node is off, the others if they are done"
   assertEquals(judged("off", { kind: "isOff" }).slice(0, 8), "1 failed");
 });
 
-Deno.test("what this node cannot call fails at once, and says why", () => {
+Deno.test("a fence order fails immediately with a reason if this node cannot use the device", () => {
   const seat = new Seat([
     device("others", { from: [n2] }),
     device("hand", { agent: { kind: "manual" } }),
@@ -166,7 +166,7 @@ Deno.test("what this node cannot call fails at once, and says why", () => {
   ]);
 });
 
-Deno.test("a call without an answer is given up, and its late answer means nothing", () => {
+Deno.test("a fence call times out without a result, and a late result is ignored", () => {
   const seat = new Seat([ipmi]);
   seat.order(1);
   seat.wake();
@@ -177,7 +177,7 @@ Deno.test("a call without an answer is given up, and its late answer means nothi
   assertEquals(seat.states, ["1 failed: timed out", "2 underWay"]);
 });
 
-Deno.test("what one coordinator wanted and was not begun ends with the first word of the next", () => {
+Deno.test("an order from a new DC drops the queued calls of the previous DC", () => {
   const seat = new Seat([ipmi]);
   seat.order(1);
   seat.order(2, { target: n3 });
@@ -187,7 +187,7 @@ Deno.test("what one coordinator wanted and was not begun ends with the first wor
   assertEquals(seat.states, ["1 done", "1 underWay"]);
 });
 
-Deno.test("of its history two dozen attempts are kept, and none is ever made twice", () => {
+Deno.test("the fencing history keeps 24 attempts, and older orders are still not repeated", () => {
   const seat = new Seat([ipmi]);
   for (let serial = 1; serial <= 50; serial += 1) {
     seat.order(serial);
@@ -199,7 +199,7 @@ Deno.test("of its history two dozen attempts are kept, and none is ever made twi
   assertEquals(seat.calls.length, 50);
 });
 
-Deno.test("what fails as it did before is kept once, so that the rest of the history is not lost", () => {
+Deno.test("identical fencing failures share one history entry, so that other entries are kept", () => {
   const seat = new Seat([ipmi]);
   seat.order(1);
   seat.end(DONE);
@@ -212,7 +212,7 @@ Deno.test("what fails as it did before is kept once, so that the rest of the his
   assertEquals(seat.calls.length, 2000);
 });
 
-Deno.test("a new coordinator counts from one, and an old one is not listened to any more", () => {
+Deno.test("a new DC can reuse serials, and orders from the previous DC are then ignored", () => {
   const seat = new Seat([ipmi]);
   for (let serial = 1; serial <= 1100; serial += 1) {
     seat.order(serial);
@@ -227,7 +227,7 @@ Deno.test("a new coordinator counts from one, and an old one is not listened to 
   assertEquals(seat.calls.at(-1), "ipmi off n3");
 });
 
-Deno.test("its history outlives the daemon; what was under way then has failed", () => {
+Deno.test("the fencing history survives a restart, and an interrupted call counts as failed", () => {
   const before = new Seat([ipmi]);
   before.order(1);
   before.end(DONE);
@@ -238,7 +238,7 @@ Deno.test("its history outlives the daemon; what was under way then has failed",
   assertEquals(seat.calls, []);
 });
 
-Deno.test("the report is the same object until something in it changes", () => {
+Deno.test("the fencing report stays the same object until it changes", () => {
   const seat = new Seat([ipmi]);
   const before = seat.fenceExecutor.report;
   seat.fenceExecutor.tick(seat.at());
@@ -251,7 +251,7 @@ Deno.test("the report is the same object until something in it changes", () => {
   assertStrictEquals(seat.fenceExecutor.report, under);
 });
 
-Deno.test("devices are asked whether they work, soon after the start and then at their interval", () => {
+Deno.test("a fence device is monitored soon after the start and then at its interval", () => {
   const seat = new Seat([{ ...ipmi, monitor: 3_600_000 }, device("never")]);
   seat.wake();
   assert(seat.now <= 10_000);
@@ -263,7 +263,7 @@ Deno.test("devices are asked whether they work, soon after the start and then at
   assertEquals(seat.events, []);
 });
 
-Deno.test("a device that fails is told of, asked again within a minute, and told of again", () => {
+Deno.test("a failed fence device is monitored every minute, and its failure and recovery are logged once", () => {
   const seat = new Seat([{ ...ipmi, monitor: 3_600_000 }]);
   seat.wake();
   seat.end(BROKEN);
@@ -281,7 +281,7 @@ Deno.test("a device that fails is told of, asked again within a minute, and told
   ]);
 });
 
-Deno.test("a device that has fenced a node works, one that could not is not called broken for it", () => {
+Deno.test("successful fencing marks a device as working, but failed fencing does not mark it as failed", () => {
   const seat = new Seat([ipmi]);
   seat.order(1);
   seat.end(BROKEN);
@@ -291,7 +291,7 @@ Deno.test("a device that has fenced a node works, one that could not is not call
   assertEquals(seat.fenceExecutor.report.devices[0]?.state, "works");
 });
 
-Deno.test("a device that the configuration drops ends its call and is gone; a changed one is new", () => {
+Deno.test("a removed fence device finishes its running call, and a changed one loses its health state", () => {
   const seat = new Seat([ipmi, device("pdu")]);
   seat.order(1);
   seat.configure([device("pdu")]);
@@ -309,7 +309,7 @@ Deno.test("a device that the configuration drops ends its call and is gone; a ch
   assertEquals(seat.fenceExecutor.report.devices[0]?.state, "unknown");
 });
 
-Deno.test("calls in line for one device are bounded, and so is what is told of each", () => {
+Deno.test("the queue of a fence device and the length of each reason are limited", () => {
   const seat = new Seat([device("ipmi")]);
   for (let serial = 1; serial <= 100; serial++) seat.order(serial, { because: "x".repeat(5000) });
   const { attempts } = seat.fenceExecutor.report;

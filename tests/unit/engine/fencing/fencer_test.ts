@@ -7,7 +7,7 @@ const ipmi = device("ipmi");
 const pdu1 = device("pdu1", { level: 2 });
 const pdu2 = device("pdu2", { level: 2 });
 
-Deno.test("a node is fenced by its device, and that is proved for the life that was known", () => {
+Deno.test("a fencing result names the device and the target's known generation", () => {
   const plant = new Plant([ipmi]);
   plant.needs = [need(n2)];
   plant.lives.set(n2, 7);
@@ -20,7 +20,7 @@ Deno.test("a node is fenced by its device, and that is proved for the life that 
   ]);
 });
 
-Deno.test("what is wanted on and on is said once, and not fenced again at once", () => {
+Deno.test("a node that still needs fencing after a success is fenced again only after a pause", () => {
   const plant = new Plant([ipmi]);
   plant.needs = [need(n2)];
   plant.run(9000);
@@ -29,7 +29,7 @@ Deno.test("what is wanted on and on is said once, and not fenced again at once",
   assertEquals(plant.calls.length, 2);
 });
 
-Deno.test("a life that begins while the device is called is not what was ended", () => {
+Deno.test("a fencing result does not cover a generation that starts during the call", () => {
   const plant = new Plant([ipmi]);
   plant.needs = [need(n2)];
   plant.run(500);
@@ -38,7 +38,7 @@ Deno.test("a life that begins while the device is called is not what was ended",
   assertEquals(plant.results.map((each) => each.kind === "fenced" && each.generation), [1]);
 });
 
-Deno.test("of several devices it is the life that the first of them was called for", () => {
+Deno.test("with several devices, the result covers the generation known at the first call", () => {
   const plant = new Plant([pdu1, pdu2]);
   plant.needs = [need(n2)];
   plant.run(500);
@@ -47,7 +47,7 @@ Deno.test("of several devices it is the life that the first of them was called f
   assertEquals(plant.results.map((each) => each.kind === "fenced" && each.generation), [1]);
 });
 
-Deno.test("the next level is tried where one device of a level fails", () => {
+Deno.test("the next fencing level is tried if a device of the current level fails", () => {
   const plant = new Plant(
     [ipmi, pdu1, pdu2],
     (operation) => operation.device === ipmi ? fails("no route to host") : done(),
@@ -62,7 +62,7 @@ Deno.test("the next level is tried where one device of a level fails", () => {
   assertEquals(plant.results.map(({ devices }) => devices), [[pdu1.name, pdu2.name]]);
 });
 
-Deno.test("a reboot by several devices is all off, which proves it, then all on", () => {
+Deno.test("a reboot through several devices powers all off, succeeds, and then powers all on", () => {
   const plant = new Plant([pdu1, pdu2], ({ action }) => action === "on" ? fails("stuck") : done());
   plant.needs = [need(n2)];
   plant.run(2000);
@@ -78,14 +78,14 @@ Deno.test("a reboot by several devices is all off, which proves it, then all on"
   assertEquals(plant.results.length, 1);
 });
 
-Deno.test("a device that is to be off is not switched on again with the others", () => {
+Deno.test("a device with action off is not powered on with the rest of its level", () => {
   const plant = new Plant([pdu1, { ...pdu2, action: "off" }]);
   plant.needs = [need(n2)];
   plant.run(9000);
   assertEquals(plant.calls.at(-1), "n1: pdu1 on n2");
 });
 
-Deno.test("a failed call is tried again on another node, as often as the device has retries", () => {
+Deno.test("a failed fence call is retried from another node until the device's retries are used up", () => {
   const plant = new Plant(
     [{ ...ipmi, retries: 2 }, pdu1],
     ({ device }) => device.name === ipmi.name ? fails("timed out") : done(),
@@ -100,7 +100,7 @@ Deno.test("a failed call is tried again on another node, as often as the device 
   ]);
 });
 
-Deno.test("the target never calls a device for itself, nor does a node that may not", () => {
+Deno.test("a fence device is called neither by the target nor by a node outside its from list", () => {
   const plant = new Plant([{ ...ipmi, from: [n2, n3] }]);
   plant.members = NODES;
   plant.needs = [need(n2)];
@@ -108,7 +108,7 @@ Deno.test("the target never calls a device for itself, nor does a node that may 
   assertEquals(plant.calls, ["n3: ipmi reboot n2"]);
 });
 
-Deno.test("only an operator has the last member fence itself", () => {
+Deno.test("the only member fences itself only at an administrator's request", () => {
   const plant = new Plant([ipmi]);
   plant.members = [n1];
   plant.needs = [need(n1)];
@@ -120,7 +120,7 @@ Deno.test("only an operator has the last member fence itself", () => {
   assertEquals(plant.calls, ["n1: ipmi reboot n1"]);
 });
 
-Deno.test("the call of a node that was lost has failed, whatever comes of it later", () => {
+Deno.test("a fence call fails if the calling node is lost, even if the call later succeeds", () => {
   const plant = new Plant([{ ...ipmi, from: [n3], retries: 1 }]);
   plant.needs = [need(n2)];
   plant.run(500);
@@ -134,7 +134,7 @@ Deno.test("the call of a node that was lost has failed, whatever comes of it lat
   );
 });
 
-Deno.test("where off is to be verified, the device must say afterwards that the node is off", () => {
+Deno.test("with verify, fencing succeeds only if a status call confirms that the node is off", () => {
   const verified = { ...ipmi, verify: true, action: "off" as const };
   const good = new Plant([verified]);
   good.needs = [need(n2)];
@@ -158,7 +158,7 @@ Deno.test("where off is to be verified, the device must say afterwards that the 
   }
 });
 
-Deno.test("a retry after a check that failed switches off anew", () => {
+Deno.test("a retry after a failed verification repeats the power-off", () => {
   let checks = 0;
   const plant = new Plant(
     [{ ...ipmi, verify: true, retries: 1 }],
@@ -175,7 +175,7 @@ Deno.test("a retry after a check that failed switches off anew", () => {
   assertEquals(plant.results.length, 1);
 });
 
-Deno.test("after a round in which all failed there is a rest, twice as long each time", () => {
+Deno.test("the back-off between failed fencing rounds doubles up to a minute", () => {
   const plant = new Plant([ipmi], () => fails("no route to host"));
   plant.needs = [need(n2)];
   plant.run(300_000);
@@ -187,7 +187,7 @@ Deno.test("after a round in which all failed there is a rest, twice as long each
   assertEquals(told.length, 1);
 });
 
-Deno.test("a need that goes ends what has not begun, and what is under way still proves", () => {
+Deno.test("a withdrawn fencing need cancels pending steps, but a running call's result still counts", () => {
   const plant = new Plant([device("slow", { delay: { [n2]: 5000 } })]);
   plant.needs = [need(n2)];
   plant.run(4000);
@@ -210,7 +210,7 @@ Deno.test("a need that goes ends what has not begun, and what is under way still
   assertEquals(half.results, []);
 });
 
-Deno.test("before each round it waits: what is asked, the device's delay, and a random part", () => {
+Deno.test("fencing waits for the sum of the requested, configured and random delays", () => {
   const at = (seed: number): number => {
     const slow = device("slow", { delay: { [n2]: 5000 }, randomDelay: 3000 });
     const plant = new Plant([slow], works, seed);
@@ -223,7 +223,7 @@ Deno.test("before each round it waits: what is asked, the device's delay, and a 
   assert(new Set(drawn).size > 1, drawn.join());
 });
 
-Deno.test("an operator's wish does not wait", () => {
+Deno.test("an administrator's fence request skips the delay", () => {
   const plant = new Plant([device("slow", { delay: { [n2]: 5000 }, randomDelay: 3000 })]);
   plant.needs = [need(n2)];
   plant.run(1000);
@@ -232,7 +232,7 @@ Deno.test("an operator's wish does not wait", () => {
   assertEquals(plant.calls, ["n1: slow off n2"]);
 });
 
-Deno.test("an operator hears what came of his own wish, not of what was tried before", () => {
+Deno.test("an administrator's fence request clears the error of earlier attempts", () => {
   const plant = new Plant([ipmi], () => fails("no route to host"));
   const problem = () => plant.fencer.progress[0]?.problem ?? null;
   plant.needs = [need(n2)];
@@ -245,7 +245,7 @@ Deno.test("an operator hears what came of his own wish, not of what was tried be
   assertEquals(problem(), "ipmi on n1: no route to host");
 });
 
-Deno.test("switching on proves nothing", () => {
+Deno.test("powering a node on does not count as fencing", () => {
   const plant = new Plant([ipmi, device("hand", { agent: { kind: "manual" } })]);
   plant.needs = [need(n2, { byOperator: true, action: "on" })];
   plant.run(1500);
@@ -254,7 +254,7 @@ Deno.test("switching on proves nothing", () => {
   ]);
 });
 
-Deno.test("several nodes are fenced at once, and one device is called for one at a time", () => {
+Deno.test("nodes are fenced concurrently unless they share a device", () => {
   const plant = new Plant([
     device("each2", { targets: { [n2]: "2" } }),
     device("each3", { targets: { [n3]: "3" } }),
@@ -272,7 +272,7 @@ Deno.test("several nodes are fenced at once, and one device is called for one at
   assertEquals(shared.calls, ["n1: ipmi reboot n2", "n3: ipmi reboot n1"]);
 });
 
-Deno.test("a call that another coordinator has begun ends before the device is called again", () => {
+Deno.test("a new DC waits for the previous DC's running call before it uses the device", () => {
   const plant = new Plant([ipmi]);
   const id = { serial: 4, epoch: { counter: 0, node: n3, generation: 1 } };
   const ordered = { serial: 4, target: n2, targetGeneration: 1, device: ipmi.name };
@@ -284,7 +284,7 @@ Deno.test("a call that another coordinator has begun ends before the device is c
   assertEquals(plant.calls, ["n3: ipmi off n2", "n1: ipmi reboot n2"]);
 });
 
-Deno.test("a device that is the operator comes after those before it, each round, and before none", () => {
+Deno.test("a manual fence device lets earlier levels be retried and blocks later levels", () => {
   const hand = device("hand", { level: 2, agent: { kind: "manual" } });
   const last = device("last", { level: 3 });
   const plant = new Plant([ipmi, hand, last], () => fails("no route to host"));
@@ -297,7 +297,7 @@ Deno.test("a device that is the operator comes after those before it, each round
   );
 });
 
-Deno.test("a watchdog has done it once the node has been silent for long enough", () => {
+Deno.test("watchdog fencing succeeds once the target has been unreachable for the timeout plus a margin", () => {
   const dog = device("dog", { agent: { kind: "watchdog" } });
   const plant = new Plant([dog]);
   plant.watchdogOf = 20_000;
@@ -311,7 +311,7 @@ Deno.test("a watchdog has done it once the node has been silent for long enough"
   ]);
 });
 
-Deno.test("a node that is heard again has not been reset by its watchdog", () => {
+Deno.test("watchdog fencing does not succeed if the target becomes reachable again", () => {
   const plant = new Plant([device("dog", { agent: { kind: "watchdog" } })]);
   plant.watchdogOf = 20_000;
   plant.silentSince = instant(0);
@@ -322,7 +322,7 @@ Deno.test("a node that is heard again has not been reset by its watchdog", () =>
   assertEquals(plant.results, []);
 });
 
-Deno.test("a watchdog that was not armed, or of a node that is heard, proves nothing", () => {
+Deno.test("watchdog fencing fails if the watchdog was not armed or the target is reachable", () => {
   const dog = device("dog", { agent: { kind: "watchdog" } });
   for (
     const [silentSince, watchdogOf, why] of [
@@ -339,14 +339,14 @@ Deno.test("a watchdog that was not armed, or of a node that is heard, proves not
   }
 });
 
-Deno.test("a node without any device is said to have none", () => {
+Deno.test("fencing reports an error if no device is configured for the target", () => {
   const plant = new Plant([device("other", { targets: { [n3]: "3" } })]);
   plant.needs = [need(n2)];
   plant.run(100);
   assertEquals(plant.fencer.progress[0]?.problem, "no fence device is configured for the node");
 });
 
-Deno.test("a node to which the device did not answer is asked last", () => {
+Deno.test("a node whose monitor of the device failed is the last choice to call it", () => {
   const plant = new Plant(
     [{ ...ipmi, monitor: 60_000 }],
     (_, by) => by === n1 ? fails("no route to host") : done(),
@@ -358,7 +358,7 @@ Deno.test("a node to which the device did not answer is asked last", () => {
   assertEquals(plant.results.length, 1);
 });
 
-Deno.test("an agent that never answers is given up, and the next level tried", () => {
+Deno.test("the next fencing level is tried if an agent never returns", () => {
   const plant = new Plant([ipmi, pdu1], ({ device }) => device.name === "ipmi" ? null : done());
   plant.needs = [need(n2)];
   plant.run(24_000);
@@ -368,7 +368,7 @@ Deno.test("an agent that never answers is given up, and the next level tried", (
   assertEquals(plant.results.map(({ devices }) => devices), [[pdu1.name]]);
 });
 
-Deno.test("a member that never says what came of a call is given up too", () => {
+Deno.test("the next fencing level is tried if the calling node never reports a result", () => {
   const plant = new Plant([{ ...ipmi, from: [n3] }, pdu1]);
   plant.deaf = [n3];
   plant.needs = [need(n2)];
@@ -378,7 +378,7 @@ Deno.test("a member that never says what came of a call is given up too", () => 
   assertEquals(plant.results.map(({ devices }) => devices), [[pdu1.name]]);
 });
 
-Deno.test("who wants it otherwise meanwhile has it begun anew, once no call is under way", () => {
+Deno.test("a changed fence action restarts the round after the running call has ended", () => {
   const plant = new Plant([{ ...ipmi, retries: 3 }], () => fails("no route to host"));
   plant.needs = [need(n2)];
   plant.run(1500);

@@ -1,4 +1,4 @@
-/** Whatever devices answer, and whoever is lost meanwhile: what is proved is so. */
+/** Property tests: fencing results are true despite random device faults and lost nodes. */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -18,7 +18,7 @@ import {
   Plant,
 } from "./plant.ts";
 
-/** What a device does the next time, whoever calls it. */
+/** The outcome of a device's next call, whichever node makes it. */
 type Whim = "does" | "fails" | "hangs" | "doesAndFails";
 
 const devices: fc.Arbitrary<readonly FenceDeviceConfig[]> = fc.array(
@@ -80,10 +80,12 @@ const happening: fc.Arbitrary<Happening> = fc.oneof(
   },
 );
 
-/** The power supplies: each device is one of them, and a node lives while any of its supplies is on. */
+/** Simulates the devices' power outlets, and records the actions that they confirm. */
 class Power {
   readonly off = new Map<NodeName, Set<FenceDeviceName>>();
-  /** What a device has done and said so, and the life of the target that saw it. */
+  /**
+   * The actions that a device performed and confirmed, with the target's generation at the time.
+   */
   readonly confirmed: {
     device: FenceDeviceName;
     action: string;
@@ -155,7 +157,7 @@ function play(
   return plant;
 }
 
-Deno.test("nothing is proved but by all devices of one level, each of which has confirmed it", () => {
+Deno.test("a node counts as fenced only after every device of one level has confirmed it", () => {
   let proofs = 0;
   fc.assert(
     fc.property(
@@ -186,7 +188,7 @@ Deno.test("nothing is proved but by all devices of one level, each of which has 
   assert(proofs > 20, `${proofs} proofs`);
 });
 
-Deno.test("no device is called for two at once, and none by a node that may not or is the target", () => {
+Deno.test("fence calls to one device never overlap, and never come from the target or an excluded node", () => {
   fc.assert(fc.property(
     devices,
     whims,
@@ -205,7 +207,7 @@ Deno.test("no device is called for two at once, and none by a node that may not 
   ));
 });
 
-Deno.test("once its devices work a node that is wanted off is proved off within two minutes", () => {
+Deno.test("fencing succeeds within 200 seconds after the devices recover", () => {
   fc.assert(fc.property(
     devices,
     whims,

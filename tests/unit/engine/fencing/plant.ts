@@ -1,4 +1,7 @@
-/** A coordinator's Fencer, the desks of some nodes, and devices that do as they are told to. */
+/**
+ * Simulates the DC's `Fencer`, each node's `FenceExecutor`, and fence devices with scripted
+ * results.
+ */
 import {
   FenceExecutor,
   type FenceOperation,
@@ -39,7 +42,7 @@ export const need = (node: NodeName, changes: Partial<FencerNeed> = {}): FencerN
   ...changes,
 });
 
-/** What comes of a call, and after how long. Null: never an answer. */
+/** The outcome of a call and its duration. Null if the call never returns. */
 export type Answer = { readonly outcome: FenceOutcome; readonly after: Millis } | null;
 export type Answers = (operation: FenceOperation, by: NodeName) => Answer;
 
@@ -49,7 +52,7 @@ export const fails = (why: string, after: Millis = 1000): Answer => ({
   outcome: { kind: "failed", why },
   after,
 });
-/** All goes well. */
+/** A device whose calls all succeed. */
 export const works: Answers = ({ action }) => action === "status" ? isOff() : done();
 
 interface Running {
@@ -67,7 +70,7 @@ export class Plant {
   now: Instant = instant(0);
   needs: readonly FencerNeed[] = [];
   members: readonly NodeName[] = [n1, n3];
-  /** Members that never hear an order. */
+  /** The members that never receive an order. */
   deaf: readonly NodeName[] = [];
   readonly lives = new Map<NodeName, number>(NODES.map((node) => [node, 1]));
   silentSince: Instant | null = null;
@@ -76,9 +79,9 @@ export class Plant {
   readonly desks: ReadonlyMap<NodeName, FenceExecutor>;
   readonly results: FenceResult[] = [];
   readonly events: (readonly [Instant, NodeName, Event])[] = [];
-  /** Calls that began: `n1: ipmi reboot n2`. */
+  /** The calls that have begun, such as `n1: ipmi reboot n2`. */
   readonly calls: string[] = [];
-  /** Calls that began while their device was being called, by the same node or for a node. */
+  /** The calls that began while another call to the same device should have blocked them. */
   readonly overlaps: string[] = [];
   readonly #running = new Set<Running>();
   #forever = 0;
@@ -96,12 +99,12 @@ export class Plant {
     );
   }
 
-  /** How many calls have begun that nobody will ever answer. */
+  /** The number of calls that will never return. */
   get unanswered(): number {
     return this.#forever;
   }
 
-  /** Lets `length` go by. */
+  /** Advances the simulation by `length`. */
   run(length: Millis): this {
     const end = later(this.now, length);
     for (let steps = 0;; steps += 1) {
@@ -125,7 +128,7 @@ export class Plant {
     this.fencer.drop(node);
   }
 
-  /** Says everything that is to be said until nobody has any news. */
+  /** Exchanges orders and reports until nothing changes. */
   #settle(): void {
     for (let news = true; news;) {
       for (const node of this.members) this.fencer.confirm(node, this.#desk(node).report);
@@ -165,7 +168,7 @@ export class Plant {
     this.calls.push(`${by}: ${device.name} ${action}${target === null ? "" : ` ${target}`}`);
     const isMonitor = (each: FenceOperation): boolean => each.action === "monitor";
     const isOfDevice = (each: FenceOperation) => each.device.name === device.name;
-    // As the world does it: what fences ends the monitor of its device first.
+    // Like the daemon, abort a device's running monitor when a fence call begins.
     for (const each of this.#running) {
       const givesWay = each.by === by && isMonitor(each.operation) && !isMonitor(operation);
       if (givesWay && isOfDevice(each.operation)) this.#running.delete(each);

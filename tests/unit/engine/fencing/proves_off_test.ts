@@ -34,27 +34,27 @@ const attempt = (changes: Partial<FenceAttempt> = {}): FenceAttempt => ({
 const proves = (devices: readonly FenceDeviceConfig[], changes: Partial<FenceAttempt> = {}) =>
   provesOff({ ...NO_FENCING, devices }, attempt(changes));
 
-Deno.test("the only device of its level proves it by itself", () => {
+Deno.test("a successful call proves the target off if its device is alone in its level", () => {
   assertEquals(proves([device("power"), device("spare", { level: 2 })]), true);
   assertEquals(proves([device("power")], { action: "reboot" }), true);
 });
 
-Deno.test("a call that failed, or that switched the node on, proves nothing", () => {
+Deno.test("a failed, unfinished or power-on call does not prove the target off", () => {
   assertEquals(proves([device("power")], { state: "failed" }), false);
   assertEquals(proves([device("power")], { state: "underWay" }), false);
   assertEquals(proves([device("power")], { action: "on" }), false);
 });
 
-Deno.test("one of two supplies proves nothing; one that feeds another node does not matter", () => {
+Deno.test("one of two devices in a level proves nothing, unless the other is for a different node", () => {
   assertEquals(proves([device("power"), device("second")]), false);
   assertEquals(proves([device("power"), device("other", { targets: { [N2]: "n2" } })]), true);
 });
 
-Deno.test("where the device is to be asked afterwards, its answer is what counts", () => {
+Deno.test("with verify, only the status call proves the target off", () => {
   assertEquals(proves([device("power", { verify: true })]), false);
   assertEquals(proves([device("power", { verify: true })], { action: "status" }), true);
 });
 
-Deno.test("a device that is configured no more proves nothing", () => {
+Deno.test("a call to a device that is no longer configured proves nothing", () => {
   assertEquals(proves([]), false);
 });

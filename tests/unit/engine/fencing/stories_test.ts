@@ -1,4 +1,4 @@
-/** The stories of fencing: tests/golden/fencing, one file a case. */
+/** Runs the fencing scripts in tests/golden/fencing, one case per file. */
 import "../../../support/pure.ts";
 import { replay } from "../../../support/replay.ts";
 import { tellStory } from "./story.ts";

@@ -1,11 +1,11 @@
 /**
- * A story of fencing, line by line, and what the log of the cluster says of it. n1 coordinates.
+ * Runs a fencing script with n1 as the DC, and returns the cluster's log. A script has these lines:
  *
  *     device ipmi level 1 retries 2 verify action off delay n2 5s from n3 n1
  *     device hand manual | device dog watchdog
  *     ipmi fails: why | ipmi fails on n1: why | ipmi works | ipmi takes 5s
- *     reboot n2: because | off n2: because        wanted from now on
- *     operator off n2                             the same by hand
+ *     reboot n2: because | off n2: because        fencing is needed from now on
+ *     operator off n2                             an administrator's request
  *     n2 is wanted no more | n3 is lost | n2 is silent for 10s | watchdog of n2 30s
  *     run 20s
  */
@@ -20,7 +20,7 @@ import {
 import { describe } from "../../../../src/views/status/mod.ts";
 import { type Answer, device, fails, need, Plant, works } from "./plant.ts";
 
-/** How a device is with whoever calls it. */
+/** A device's error for each calling node, and the duration of its calls. */
 interface Behaviour {
   readonly fails: Readonly<Record<string, string>>;
   readonly takes: Millis;
