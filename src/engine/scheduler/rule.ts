@@ -1,7 +1,7 @@
 /**
- * Whether a rule holds. Source: Pacemaker Explained, "Rules".
+ * Evaluates Pacemaker rules. Source: Pacemaker Explained, "Rules".
  *
- * A part of a rule that asks for something that is not there (a node, an operation) is false.
+ * An expression is false if the context lacks what it tests, such as a node or an operation.
  */
 import type { AgentName } from "./input.ts";
 import type { AttributeRule, DateRule, Millis, Rule } from "../../model/mod.ts";
@@ -10,9 +10,12 @@ import { matchesSpec } from "./date_spec.ts";
 export interface RuleContext {
   /** Seconds since 1970. */
   readonly now: number;
-  /** Attributes of the node, `#uname` and its like included. null: there is no node. */
+  /**
+   * The node's attributes, including built-in ones such as `#uname`. Null if the rule is evaluated
+   * without a node.
+   */
   readonly attributes: ReadonlyMap<string, string> | null;
-  /** Parameters of the resource, for rules whose value names one. */
+  /** The resource's parameters, for expressions with value-source = param. */
   readonly params?: ReadonlyMap<string, string>;
   readonly meta?: ReadonlyMap<string, string>;
   readonly agent?: AgentName;
@@ -84,8 +87,8 @@ function wantedValue(rule: AttributeRule, { params, meta }: RuleContext): string
 }
 
 /**
- * Equality compares texts, unless the rule has a type. Less and greater compare numbers; with a
- * point, numbers with fractions.
+ * The comparison type. Unless the rule specifies one, equality compares strings, and ordering
+ * compares integers, or decimals if a value contains a point.
  */
 function typeOf(rule: AttributeRule, actual: string, wanted: string) {
   if (rule.type !== undefined) return rule.type;
@@ -110,7 +113,7 @@ function compareAs(
   }
 }
 
-/** Texts that are no numbers are compared as texts. */
+/** Compares numerically, or as strings if either value is not a number. */
 function compareNumbers(one: string, other: string, form: RegExp): number {
   const [left, right] = [form.exec(one), form.exec(other)];
   if (left === null || right === null) return compareTexts(one, other);
@@ -122,7 +125,10 @@ function compareTexts(one: string, other: string): number {
   return left === right ? 0 : left < right ? -1 : 1;
 }
 
-/** `1.10` is later than `1.9`. A missing part is less than any. */
+/**
+ * Compares dotted versions numerically, so `1.10` is later than `1.9`. A missing component sorts
+ * first.
+ */
 export function compareVersions(one: string | null, other: string | null): number {
   if (one === null || other === null) return Number(one !== null) - Number(other !== null);
   const [left, right] = [one.split("."), other.split(".")];

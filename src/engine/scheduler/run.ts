@@ -1,4 +1,4 @@
-/** One run of the scheduler: its stages, in their order. */
+/** Runs the scheduler's stages in order. */
 import { reasonText } from "../../model/mod.ts";
 import type { SchedulerInput } from "./input.ts";
 import type { WorkingSet } from "./state/mod.ts";
@@ -14,12 +14,15 @@ import {
 import { applyNodeCriteria, assignAll, keepAlikeInPlace, unpackPlacement } from "./assign/mod.ts";
 import { applyOrderings, internalConstraints, markPlan, unpackOrders } from "./order/mod.ts";
 
-/** All actions; those that are `inPlan` are the plan. `explain`: with the parts of scores. */
+/**
+ * Returns the working set, whose `inPlan` actions form the plan. With `explain`, it also records
+ * the components of each score.
+ */
 export function run(input: SchedulerInput, explain = false): WorkingSet {
   return drain(runInStages(input, explain));
 }
 
-/** The same, one stage at a time, for a daemon that has keepalives to send in between. */
+/** Runs the scheduler and yields between stages, so that a daemon can send heartbeats. */
 export function* runInStages(input: SchedulerInput, explain = false): Generator<void, WorkingSet> {
   const working = unpack(input, explain);
   yield;
@@ -48,7 +51,7 @@ export function* runInStages(input: SchedulerInput, explain = false): Generator<
   return working;
 }
 
-/** Runs all stages at once. */
+/** Runs a staged computation to its end without pausing. */
 export function drain<Result>(stages: Generator<void, Result>): Result {
   for (;;) {
     const { done, value } = stages.next();
@@ -56,7 +59,10 @@ export function drain<Result>(stages: Generator<void, Result>): Result {
   }
 }
 
-/** An action with an obstacle cannot be done, nor can the actions that need it. */
+/**
+ * Makes actions that have an obstacle unrunnable. Flag propagation later blocks the actions that
+ * need them.
+ */
 function holdUp({ input, byId }: WorkingSet): void {
   const held = Map.groupBy(input.obstacles ?? [], ({ task, resource }) => `${task} ${resource}`);
   if (held.size === 0) return;

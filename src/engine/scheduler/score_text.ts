@@ -1,15 +1,15 @@
-/** Scores as texts, in node attributes and in CIBs. */
+/** Parses scores from node attributes and CIBs. */
 import { INFINITY, type Score } from "../../model/mod.ts";
 import type { ClusterOptions } from "./input.ts";
 
-/** What each colour of node health counts as a score. */
+/** The score of each node health colour. */
 export interface HealthScores {
   readonly red: Score;
   readonly yellow: Score;
   readonly green: Score;
 }
 
-/** `INFINITY`, a colour of health, or the number that the text begins with. Any other text is 0. */
+/** Parses `INFINITY`, a health colour, or a leading integer. Any other text is 0. */
 export function readScore(text: string, health: HealthScores | null): Score {
   switch (text.toLowerCase()) {
     case "infinity":
@@ -28,7 +28,7 @@ export function readScore(text: string, health: HealthScores | null): Score {
   return Number.isNaN(number) ? 0 : Math.max(-INFINITY, Math.min(INFINITY, number));
 }
 
-/** What each colour counts with this node-health-strategy. Source: Pacemaker Explained. */
+/** The score of each health colour under this node-health-strategy. Source: Pacemaker Explained. */
 export function healthScores(
   { strategy, red, yellow, green }: ClusterOptions["nodeHealth"],
 ): HealthScores {

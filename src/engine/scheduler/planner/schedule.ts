@@ -1,4 +1,4 @@
-/** The plan for a running cluster. `mod.ts` has the way through the files of this folder. */
+/** Computes the plan for a running cluster. `mod.ts` describes the stages. */
 import { baseOf } from "../../executor/mod.ts";
 import type { UnitName } from "../../../model/mod.ts";
 import type { Obstacle } from "../input.ts";
@@ -25,10 +25,13 @@ import { withRetries } from "./rules/retries.ts";
 import { type ScheduleInput, unitsByMember } from "./input/schedule_input.ts";
 import { runAvoidingUnready } from "./rules/unready_nodes.ts";
 
-/** The actions that bring the cluster to where it should be; none if it is there. */
+/**
+ * Plans the actions that bring the cluster to its wanted state. The plan is empty if it is already
+ * there.
+ */
 export const schedule = (input: ScheduleInput): Transition => drain(scheduleInStages(input));
 
-/** The same a stage at a time, so that the caller can send keepalives between them. */
+/** Like `schedule`, but yields between stages, so that the caller can send heartbeats. */
 export function* scheduleInStages(input: ScheduleInput): Generator<void, Transition> {
   const { schedulerInput: _, ...transition } = yield* checkedPlan(input);
   return transition;
@@ -39,10 +42,10 @@ interface Plan extends Transition {
   readonly schedulerInput: LiveInput;
 }
 
-/** All stages of planning. */
+/** Runs all stages of planning, including cycle detection and the final check. */
 export function* checkedPlan(input: ScheduleInput): Generator<void, Plan> {
   const plan = yield* lastingPlan(input);
-  // All targets are reached: the best nodes are looked for anew.
+  // All targets have been reached, so choose the best nodes again.
   if (input.targets.length > 0 && isIdle(plan)) {
     return yield* checkedPlan({ ...input, targets: [] });
   }
@@ -51,14 +54,14 @@ export function* checkedPlan(input: ScheduleInput): Generator<void, Plan> {
   return { ...finalCheck(finished, schedulerInput, input), schedulerInput };
 }
 
-/** The plan without what the plans after it would undo. */
+/** A plan without the actions that later plans would undo. */
 function* lastingPlan(input: ScheduleInput): Generator<void, Plan> {
   const first = yield* planInStages(input);
   const staying = yield* targetsToStay(first, input, planInStages);
   const lasting = staying.length === 0 ? input : { ...input, targets: staying };
   let plan = staying.length === 0 ? first : yield* planInStages(lasting);
   let shortLived: readonly Obstacle[] = [];
-  // Where one instance of a clone is not started, the next plan may start another one instead.
+  // Repeat, because after one clone instance is withheld, the next plan may start another instead.
   for (;;) {
     const found = yield* shortLivedIn(plan, input, planInStages);
     const more = found.filter((one) => !shortLived.some((known) => isSameAction(one, known)));
@@ -71,7 +74,7 @@ function* lastingPlan(input: ScheduleInput): Generator<void, Plan> {
 const isSameAction = (one: Obstacle, other: Obstacle): boolean =>
   one.resource === other.resource && one.task === other.task && one.node === other.node;
 
-/** One plan, whatever the plans before and after it do. */
+/** Computes a single plan, without checking that the sequence of plans converges. */
 function* planInStages(reported: ScheduleInput): Generator<void, Plan> {
   const known = withTranslatedReports(reported);
   const overlapping = overlappingUnits(known);
@@ -105,7 +108,8 @@ function* planInStages(reported: ScheduleInput): Generator<void, Plan> {
     actions: [...actions, ...announcements(actions, input)],
     blocked: onePerUnit(withSeparated(
       [
-        // A corrected plan has lost the starts that wait, and with them the reason.
+        // Use the uncorrected plan, because a corrected one lacks the waiting starts and their
+        // reasons.
         ...blockedUnits(first, live, input, placements, actions),
         ...blockedByFencing(read.postponed, live, input),
         ...blocked,
@@ -129,7 +133,10 @@ const busyIn = ({ nodes }: ScheduleInput): IsBusy => (id, name, wanted) => {
   return (wanted !== "stop" && wanted !== "demote") || !isAwaitingCheck(node, id);
 };
 
-/** A unit waits for as long as the one that it must run with; for good, if nothing changes that one. */
+/**
+ * Adds the units that a colocation blocks. Each block is temporary only if the other unit's block
+ * is, or if the plan changes that unit.
+ */
 const withSeparated = (
   blocked: readonly Blocked[],
   separated: readonly Separated[],
@@ -140,11 +147,11 @@ const withSeparated = (
     return [...all, { unit, reason, passing }];
   }, blocked);
 
-/** The first reason of each unit. */
+/** Keeps only the first reason of each unit. */
 const onePerUnit = (blocked: readonly Blocked[]): readonly Blocked[] =>
   [...new Map(blocked.toReversed().map((one) => [one.unit, one])).values()].toReversed();
 
-/** What waited for other units to change waits for good. */
+/** While the plan is paused, a block that waits for other units to change becomes permanent. */
 const withoutHope = (blocked: Blocked): Blocked =>
   ["nowhere", "unrunnable", "alone", "together"].includes(blocked.reason.kind)
     ? { ...blocked, passing: false }
@@ -161,7 +168,8 @@ function withoutChanges(plan: Transition, input: ScheduleInput): Transition {
   return {
     ...plan,
     actions: plan.actions.filter(({ kind, after }) => kind === "announce" && after.length === 0),
-    // These come first: the plan's own reasons suppose that its actions are under way.
+    // The cycle reasons take precedence, because the plan's own reasons assume that its actions
+    // run.
     blocked: onePerUnit([...staying, ...plan.blocked.map(withoutHope)]),
   };
 }

@@ -1,64 +1,73 @@
 /**
- * A node of the graph: something that the cluster could do. Most actions turn out optional, and are
- * not in the plan. (The orders of a running cluster are `Action`s, in `transition_plan.ts`.)
- * Pacemaker: pe_action_t.
+ * A vertex of the action graph: an action that the cluster could run. Most stay optional and never
+ * enter the plan. The actions dispatched in a running cluster are `PlannedAction`s
+ * (`transition_plan.ts`). Pacemaker: pe_action_t.
  *
- * There are as many actions as resources times nodes, so parts that few actions need are made when
- * they are asked for.
+ * The number of actions grows with resources times nodes, so rarely used fields are allocated
+ * lazily.
  */
 import type { Resource } from "./resource.ts";
 import type { SchedulerNode } from "./node.ts";
 import type { Millis } from "../../../model/mod.ts";
 
 export class GraphAction {
-  /** It need not be done. */
+  /** The action is not required. */
   optional = true;
-  /** It can be done: everything that it needs is there. */
+  /** The action can run, because all its requirements are met. */
   runnable = true;
-  /** Nothing is carried out: it marks a point in the order. */
+  /** The action executes nothing and exists only for ordering. */
   pseudo = false;
-  /** It is set up again, for its definition has changed. */
+  /** A recurring operation that must be rescheduled, because its definition has changed. */
   reschedule = false;
-  /** It needs only some of the actions before it (require-all = false, clone-min). */
+  /** The action needs only some of its predecessors (require-all = false, clone-min). */
   requiresAny = false;
-  /** A live migration may take the place of this stop or start. */
+  /** A live migration may replace this stop or start. */
   migrateRunnable = false;
-  /** In the plan. */
+  /** The action was selected for the plan. */
   inPlan = false;
-  /** A stage after the scheduler has added it, e.g. the stop of a duplicate instance. */
+  /** A planner stage added the action after the scheduler ran, such as the stop of a duplicate. */
   added = false;
-  /** It stops half of a migration that was given up. No start follows from it. */
+  /** The stop cleans up a dangling migration, and does not imply a start. */
   dangling = false;
-  /** It is in the plan even where it is optional, for it marks where something begins or ends. */
+  /**
+   * The action enters the plan even if it is optional, for example to bracket required actions
+   * (Pacemaker: pe_action_print_always).
+   */
   shown = false;
-  /** What it needs before it can be done. */
+  /** The cluster condition that the action requires. */
   needs: "nothing" | "quorum" | "fencing" = "nothing";
-  /** What it is to find: OCF status; null: 0. */
+  /** The expected OCF exit status. Null means 0. */
   expects: number | null = null;
-  /** Why, as a clause; the first reason stays. */
+  /**
+   * The reason for the action, or for its being unrunnable. The first recorded reason is normally
+   * kept.
+   */
   reason: string | null = null;
-  /** The action because of which it cannot be done, if that is the reason. */
+  /** The action that made this one unrunnable, if any. */
   awaits: GraphAction | null = null;
-  /** What must be done before. */
+  /** The incoming edges, from actions that run earlier. */
   readonly before: Edge[] = [];
-  /** What must be done after. */
+  /** The outgoing edges, to actions that run later. */
   readonly after: Follower[] = [];
-  /** Where `after` is long: the flags given between it and each other action, by that one's id. */
+  /**
+   * An index of `after`, built only if that list is long: the original `ORDER` flags by successor
+   * id.
+   */
   kindsAfter: Map<number, number> | null = null;
   #requiredBefore: { count: number; runnable: number } | null = null;
   #meta: Map<string, string> | null = null;
   #key: string | null;
   readonly #custom: boolean;
 
-  /** `key` null: the usual key. */
+  /** A null `key` selects the default, `RESOURCE_TASK_INTERVAL`. */
   constructor(
-    /** Its number, in the order in which actions were made. */
+    /** The action's index in creation order. */
     readonly id: number,
     readonly resource: Resource | null,
     public node: SchedulerNode | null,
     /**
-     * Pacemaker's name: `monitor`, `start`, `stonith`, … `running`, `stopped`, `promoted` and
-     * `demoted` end a task of a group or clone.
+     * Pacemaker's task name, such as `monitor`, `start` or `stonith`. The tasks `running`,
+     * `stopped`, `promoted` and `demoted` mark the completion of a group's or clone's task.
      */
     public task: string,
     readonly interval: Millis,
@@ -73,17 +82,19 @@ export class GraphAction {
     return this.#key ??= `${this.resource?.id}_${this.task}_${this.interval}`;
   }
 
-  /** With `requiresAny`: how many it needs, and how many of them are runnable. */
+  /**
+   * For `requiresAny`: the number of runnable predecessors that are needed, and the number found.
+   */
   get requiredBefore(): { count: number; runnable: number } {
     return this.#requiredBefore ??= { count: 0, runnable: 0 };
   }
 
-  /** By what more it is told, e.g. `notify_type`. */
+  /** The action's meta attributes, such as `notify_type`. */
   get meta(): Map<string, string> {
     return this.#meta ??= new Map();
   }
 
-  /** Turns the start of a recurring operation into its end, which is found by the same name. */
+  /** Turns a recurring operation into its cancellation. The action keeps its key. */
   turnIntoCancel(): void {
     if (this.task === "cancel") return;
     this.#key = this.key;
@@ -91,7 +102,7 @@ export class GraphAction {
     this.task = "cancel";
   }
 
-  /** `key` null: the usual key. */
+  /** Whether the action has this task and key. A null `key` means the default key. */
   isNamed(task: string, key: string | null): boolean {
     const name = this.task === "cancel" ? this.meta.get("operation") : this.task;
     if (name !== task) return false;
@@ -100,27 +111,31 @@ export class GraphAction {
   }
 }
 
-/** What agents answer when they are asked how a resource is. Source: OCF 1.1, exit statuses. */
+/** The exit statuses that a monitor can expect besides success. Source: OCF 1.1. */
 export const OCF = {
   notRunning: 7,
   promoted: 8,
 } as const;
 
-/** What comes after an action. */
+/** An outgoing edge of the action graph. */
 export interface Follower {
   readonly action: GraphAction;
-  /** The set of `ORDER` flags with which it was put there. */
+  /** The `ORDER` flags with which the edge was created. */
   readonly given: number;
 }
 
-/** What comes before an action, and what is left of that. */
+/** An incoming edge of the action graph, with its propagation state. */
 export interface Edge extends Follower {
-  /** As `given`, but for what has turned out not to apply. */
+  /** The current `ORDER` flags: `given`, without those that turned out not to apply. */
   type: number;
-  /** Whether it is in the plan; a duplicate is another edge between the same two. */
+  /**
+   * Whether the edge is in the plan. A `duplicate` was merged into another edge between the same
+   * actions.
+   */
   state: "none" | "inPlan" | "duplicate";
   /**
-   * The states of first and then at the last look. While they stay there is no need for another.
+   * The versions of both actions when the edge was last evaluated. It needs no evaluation while
+   * they are unchanged.
    */
   seenFirst: number;
   seenThen: number;

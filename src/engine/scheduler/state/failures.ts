@@ -1,4 +1,4 @@
-/** Failures of a resource on a node: how many, when they expire, and what on-fail asks for. */
+/** Fail counts, their expiry, and the effective on-fail policy of an operation. */
 import type { FailureInput, PrimitiveInput } from "../input.ts";
 import { getOrInsertComputed } from "../../../base/mod.ts";
 import { addScores, type Millis, type OnFail, type OperationOptions } from "../../../model/mod.ts";
@@ -7,7 +7,8 @@ import type { Primitive } from "./resource.ts";
 import type { SchedulerNode } from "./node.ts";
 
 /**
- * The operation as configured, disabled or not. `migrate` stands for either half of a migration.
+ * Finds a configured operation, even a disabled one. An operation named `migrate` matches both
+ * `migrate_to` and `migrate_from`.
  */
 export function findOperation(
   input: PrimitiveInput,
@@ -20,9 +21,9 @@ export function findOperation(
 }
 
 /**
- * What a failure of the operation asks for. Not every on-fail suits every operation: a failed stop
- * cannot be answered by a stop, and `demote` is only for operations of a promoted instance. Source:
- * Pacemaker Explained, "Operation Properties".
+ * The effective on-fail policy of an operation. Invalid combinations fall back to the default: a
+ * failed stop cannot be recovered by a stop, and `demote` applies only to promotes and promoted
+ * monitors. Source: Pacemaker Explained, "Operation Properties".
  */
 function onFailOf(
   working: WorkingSet,
@@ -53,7 +54,7 @@ const promotedMonitor = (input: PrimitiveInput): OperationOptions | undefined =>
     one.onFail !== "demote"
   );
 
-/** By node and resource. */
+/** Caches the failures of each working set by node and resource. */
 const indexes = new WeakMap<WorkingSet, ReadonlyMap<string, readonly FailureInput[]>>();
 const NONE: readonly FailureInput[] = [];
 
@@ -72,11 +73,11 @@ function failuresOf(
   return index.get(`${node.name} ${resource.unique ? resource.id : resource.baseId}`) ?? NONE;
 }
 
-/** The failcount, expired failures included. */
+/** The fail count, including expired failures. */
 export const failcount = (working: WorkingSet, resource: Primitive, node: SchedulerNode): number =>
   failuresOf(working, resource, node).reduce((sum, { count }) => addScores(sum, count), 0);
 
-/** The failcount; 0 once the last failure is older than failure-timeout (pe_get_failcount). */
+/** The fail count, or 0 if the last failure is older than failure-timeout (pe_get_failcount). */
 export function effectiveFailcount(
   working: WorkingSet,
   resource: Primitive,

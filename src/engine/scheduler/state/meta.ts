@@ -1,7 +1,10 @@
-/** Meta attributes with all defaults: own ones, the parent's, the cluster's, Pacemaker's. */
+/**
+ * Resolves meta attributes. The precedence is: the resource, its parent, the resource defaults,
+ * Pacemaker's defaults.
+ */
 import { INFINITY, type ResourceMeta } from "../../../model/mod.ts";
 
-/** Attributes whose default depends on more than the resource. */
+/** Attributes that have no fixed default, because it depends on the context. */
 type Open = "targetRole" | "requires" | "stickiness" | "cloneMax" | "ordered";
 
 export type Meta =
@@ -30,7 +33,7 @@ const DEFAULTS: Meta = {
   promotedNodeMax: 1,
 };
 
-/** `inherited`: the parent's, with the parent's defaults already filled in. */
+/** `inherited` is the parent's resolved meta attributes, which already include its defaults. */
 export const resolveMeta = (
   own: ResourceMeta,
   inherited: ResourceMeta | null,

@@ -1,14 +1,14 @@
 /**
- * Names by which histories and constraints know a resource.
+ * The names under which resources appear in operation histories and constraints.
  *
- * All instances of an anonymous clone are alike, and histories know them by the name of what is
- * cloned. Older histories number them.
+ * All instances of an anonymous clone are recorded under the id of the cloned primitive. Older
+ * histories add an instance number.
  */
 import type { WorkingSet } from "./working_set.ts";
 import { childrenOf, type Primitive, type Resource, topOf } from "./resource.ts";
 
 export class HistoryNames {
-  /** All ids, and all names in histories. */
+  /** All resource ids and all names that occur in histories. */
   readonly #known = new Set<string>();
 
   constructor({ resources }: WorkingSet) {
@@ -22,20 +22,20 @@ export class HistoryNames {
     for (const child of childrenOf(resource)) this.#note(child);
   }
 
-  /** The name that a new history of the resource gets. */
+  /** The name under which a new history of the resource is recorded. */
   newName(resource: Primitive): string {
     if (resource.unique) return resource.id;
     return (resource.orphan ? recordedName(resource) : null) ?? resource.baseId;
   }
 
-  /** The name that people are shown. An instance has its own name until its clone has a history. */
+  /** The name to display. An instance is shown with its number until its clone has a history. */
   shownName(resource: Primitive): string {
     const preferred = this.newName(resource);
     return this.#known.has(preferred) ? preferred : recordedName(resource) ?? resource.id;
   }
 }
 
-/** The name in histories, where it is not the id. null: there is no other name. */
+/** The resource's name in histories, or null if that is its id. */
 export function recordedName(resource: Resource): string | null {
   if (resource.kind !== "primitive") return null;
   if (resource.recordedAs !== null) return resource.recordedAs;
@@ -47,9 +47,9 @@ export function recordedName(resource: Resource): string | null {
 }
 
 /**
- * The resource that a constraint means by an id. The id of what is cloned stands for its clone, but
- * only once there is a history by that name: before that, Pacemaker does not find it and ignores
- * the constraint. Source: pcmk__find_constraint_resource.
+ * Finds the resource that a constraint refers to. The id of a cloned primitive resolves to its
+ * clone, but only if a history has that name. Otherwise Pacemaker does not find it, and ignores the
+ * constraint. Source: pcmk__find_constraint_resource.
  */
 export function constraintResource(working: WorkingSet, id: string): Resource | null {
   const named = working.byId.get(id);

@@ -1,41 +1,41 @@
-/** A node, while a plan is made (pe_node_t). */
+/** A node's state during one scheduler run (pe_node_t). */
 import type { NodeInput } from "../input.ts";
 import type { Resource } from "./resource.ts";
 import type { GraphAction } from "./action.ts";
 
 export interface SchedulerNode {
-  /** Its place in the configuration, and in every array of scores. */
+  /** The node's position in the configuration and in every score array. */
   readonly index: number;
   readonly name: string;
   readonly input: NodeInput;
   online: boolean;
-  /** It must be fenced before its resources may run elsewhere. */
+  /** The node must be fenced before its resources may run elsewhere. */
   unclean: boolean;
   uncleanBecause: string | null;
   pending: boolean;
   standby: boolean;
-  /** It is in standby because of a failure with on-fail = "standby". */
+  /** The node is in standby because of a failure with on-fail = "standby". */
   standbyOnFail: boolean;
   maintenance: boolean;
   shutdown: boolean;
   dc: boolean;
-  /** `#uname` and its like included. */
+  /** The node attributes, including built-in ones such as `#uname`. */
   readonly attributes: Map<string, string>;
-  /** Primitives that run on it now. */
+  /** The primitives that are currently active on the node. */
   readonly running: Resource[];
-  /** Primitives that are assigned to it. */
+  /** The primitives that are assigned to the node. */
   readonly assigned: Resource[];
-  /** How many resources are there, or will be. Between equal nodes the one with fewer wins. */
+  /** The number of assigned resources. If scores are equal, the node with fewer wins. */
   count: number;
-  /** The capacity that is left (utilization). */
+  /** The free utilization capacity. */
   readonly capacity: Map<string, number>;
-  /** Its fencing and unfencing, by task: `reboot`, `off`, `on`. */
+  /** The node's fencing and unfencing actions, by task: `reboot`, `off` or `on`. */
   readonly fencing: Map<string, GraphAction>;
-  /** What its health adds to each resource's score for it. */
+  /** The node's health score, which is added to every resource's score on it. */
   health: number;
 }
 
-/** Whether the node could run anything new (pcmk__node_available). */
+/** Whether resources may be assigned to the node (pcmk__node_available). */
 export function isAvailable(node: SchedulerNode): boolean {
   return node.online && !node.unclean && !node.shutdown && !node.standby && !node.maintenance &&
     !node.pending;

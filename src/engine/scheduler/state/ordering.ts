@@ -1,57 +1,70 @@
-/** Orderings: which action comes before which, and what follows from that. */
+/** Orderings between actions, and the flags that define their effects. */
 import type { Resource } from "./resource.ts";
 import type { GraphAction } from "./action.ts";
 
 /**
- * What an ordering means beside "first before then". One ordering may have several flags. Before
- * the colon stands Pacemaker's name (`pe_order_…`).
+ * The effects of an ordering in addition to "`first` runs before `then`". Flags can be combined.
+ * Each comment begins with Pacemaker's name for the flag (`pe_order_…`).
  */
 export const ORDER = {
-  /** none: it turned out not to apply. */
+  /** none: the ordering does not apply. */
   none: 0,
-  /** optional: only the order counts, where both are done. */
+  /** optional: orders the actions if both run, but requires neither. */
   optional: 1 << 0,
-  /** apply_first_non_migratable: not where first migrates. Its migration is ordered instead. */
+  /**
+   * apply_first_non_migratable: ignored if `first` migrates, because its migration is ordered
+   * instead.
+   */
   unlessFirstMigrates: 1 << 1,
-  /** implies_first: if then is required, so is first. */
+  /** implies_first: if `then` is required, so is `first`. */
   impliesFirst: 1 << 2,
-  /** promoted_implies_first: the same, where the resource of then is promoted. */
+  /**
+   * promoted_implies_first: if `then` is required and its resource is promoted, `first` is
+   * required.
+   */
   impliesFirstIfPromoted: 1 << 3,
-  /** implies_then: if first is required, so is then. */
+  /** implies_then: if `first` is required, so is `then`. */
   impliesThen: 1 << 4,
-  /** implies_then_on_node: the same, only for instances on the node of first. */
+  /** implies_then_on_node: like implies_then, but only for instances on the node of `first`. */
   impliesThenThere: 1 << 5,
-  /** runnable_left: then can be done only if first can. */
+  /** runnable_left: `then` is runnable only if `first` is. */
   needsFirst: 1 << 6,
-  /** implies_first_migratable: both of one migration. First is not begun if then cannot follow. */
+  /**
+   * implies_first_migratable: links the steps of a migration. `first` is unrunnable if `then` is.
+   */
   migration: 1 << 7,
-  /** pseudo_left: first is done in place of then, which is a mark unless first cannot be done. */
+  /**
+   * pseudo_left: `first` replaces `then`, which stays a pseudo action unless `first` is unrunnable.
+   */
   insteadOfThen: 1 << 8,
-  /** restart: first stops what then starts. It is required if then is, or cannot be done. */
+  /** restart: the stop `first` is required if the start `then` is required or unrunnable. */
   restart: 1 << 9,
-  /** same_node: only if both are on one node. */
+  /** same_node: applies only if both actions are on the same node. */
   sameNode: 1 << 10,
-  /** serialize_only: never both at once. */
+  /** serialize_only: the actions never run concurrently. */
   neverTogether: 1 << 11,
-  /** implies_first_printed: if then is in the plan, so is first, as a mark. */
+  /** implies_first_printed: if `then` is required, `first` enters the plan even if optional. */
   showsFirst: 1 << 12,
-  /** implies_then_printed: if first is in the plan, so is then, as a mark. */
+  /** implies_then_printed: if `first` is required, `then` enters the plan even if optional. */
   showsThen: 1 << 13,
-  /** asymmetrical: there is no ordering for the way back. Then is not done if first cannot be. */
+  /** asymmetrical: has no reverse ordering. `then` does not run if `first` is unrunnable. */
   oneWay: 1 << 14,
-  /** load: first frees capacity (utilization) that then takes. */
+  /** load: `first` frees utilization capacity that `then` needs. */
   load: 1 << 15,
-  /** one_or_more: then needs only some of several firsts. */
+  /** one_or_more: `then` needs only some of its predecessors with this flag. */
   oneOrMore: 1 << 16,
-  /** anti_colocation: first frees a node that then must not share. */
+  /** anti_colocation: `first` vacates a node that the resource of `then` must not share. */
   apart: 1 << 17,
-  /** preserve: whether first can be done or not. For stops that fencing brings about. */
+  /** preserve: applies whether or not `first` is runnable. Used for stops that fencing implies. */
   always: 1 << 18,
-  /** then_cancels_first: if then is required, first is not. */
+  /** then_cancels_first: if `then` is required, `first` becomes optional. */
   cancelsFirst: 1 << 19,
 } as const;
 
-/** An ordering between actions that may still be missing. It becomes edges once all are made. */
+/**
+ * An ordering between actions that may not exist yet. It becomes edges after all actions are
+ * created.
+ */
 export interface Ordering {
   readonly firstResource: Resource | null;
   readonly firstTask: string | null;

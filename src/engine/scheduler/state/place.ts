@@ -1,12 +1,15 @@
 /**
- * Where a resource is, is to be, or may be looked for, and in what role; also of groups, clones.
+ * Queries for the current and next node and role of any resource, and for its resource-discovery.
  */
 import { type Discovery, type Location, rank, type Resource } from "./resource.ts";
 import type { SchedulerNode } from "./node.ts";
 import type { Role } from "../../../model/mod.ts";
 import { needsFencing } from "./requirement.ts";
 
-/** The node where the whole resource is (`now`) or is to be (`next`). null: none, or several. */
+/**
+ * The node on which the whole resource runs (`now`) or will run (`next`). Null if there is none or
+ * there are several.
+ */
 export function placeOf(resource: Resource, when: "now" | "next"): SchedulerNode | null {
   const found = onlyPlace(resource, when);
   return found === "several" ? null : found;
@@ -28,7 +31,7 @@ function onlyPlace(resource: Resource, when: "now" | "next"): SchedulerNode | "s
   return only;
 }
 
-/** The highest role that any part of it has (`now`) or is to have (`next`). */
+/** The highest current (`now`) or assigned (`next`) role of any primitive in the resource. */
 export function roleOf(resource: Resource, when: "now" | "next"): Role {
   if (resource.kind === "primitive") return when === "now" ? resource.role : resource.nextRole;
   let highest: Role = "unknown";
@@ -39,14 +42,14 @@ export function roleOf(resource: Resource, when: "now" | "next"): Role {
   return highest;
 }
 
-/** Whether any part of it is blocked. */
+/** Whether the resource or any of its children is blocked. */
 export const isBlocked = (resource: Resource): boolean =>
   resource.blocked || (resource.kind !== "primitive" && resource.children.some(isBlocked));
 
 /**
- * Of several nodes where it is active, the one that counts: the source of a live migration; else,
- * if fencing is not waited for, the first that is online and clean; else the first. null: it is
- * active nowhere. Source: pe__find_active_on.
+ * The resource's current node, or null if it is inactive. If it is active on several nodes, this is
+ * the source of a partial migration, else the first clean online node if the resource does not
+ * require fencing, else the first node. Source: pe__find_active_on.
  */
 export function activeNode(resource: Resource): SchedulerNode | null {
   const { runningOn } = resource;
@@ -58,7 +61,10 @@ export function activeNode(resource: Resource): SchedulerNode | null {
   return runningOn.find(({ online, unclean }) => online && !unclean) ?? first;
 }
 
-/** A group or clone goes by its own `requires`, or else by its first member. */
+/**
+ * Whether the resource requires fencing. A group or clone without its own `requires` uses that of
+ * its first child.
+ */
 function waitsForFencing(resource: Resource): boolean {
   if (resource.kind === "primitive") return needsFencing(resource);
   const { requires } = resource.meta;
@@ -70,9 +76,9 @@ function waitsForFencing(resource: Resource): boolean {
 type Mode = Location["discovery"];
 
 /**
- * Where constraints let it be looked for (resource-discovery), those of its group and clone
- * included. null: none says anything. It is first asked for when locations are applied: those for a
- * role count by the role that is wanted then.
+ * The resource-discovery settings from the location constraints of the resource and its parents, or
+ * null if there are none. The result is cached on first use, right after locations are applied, so
+ * role-specific constraints use the next role at that time.
  */
 export function discoveryOf(resource: Resource): Discovery | null {
   if (resource.discovery === undefined) resource.discovery = collect(resource);

@@ -1,4 +1,4 @@
-/** Where each unit is to run, and how each node was judged for it: for `hb explain` and the status. */
+/** The target node of each unit and the scores of all nodes, for `hb explain` and the status. */
 import {
   addScores,
   type ClusterNodeState,
@@ -26,7 +26,10 @@ export const placementsOf = (working: WorkingSet, input: ScheduleInput): readonl
     return { unit: unit.name, node, candidates };
   });
 
-/** The unit's members in the plan; of a clone those of its first instance, a promoted one before others. */
+/**
+ * The unit's primitives in the working set. A clone is represented by one instance, preferably a
+ * promoted one.
+ */
 export function membersIn(working: WorkingSet, unit: Unit): readonly Primitive[] {
   const instance = firstInstance(working, unit);
   if (instance === undefined || instance.kind === "clone") return [];
@@ -46,7 +49,7 @@ const firstMember = (instance: Resource | undefined): Resource | undefined =>
 const placeOf = (instance: Resource | undefined): NodeName | null =>
   (firstMember(instance)?.assignedTo?.name ?? null) as NodeName | null;
 
-/** Without quorum a unit has a place only where it runs, and may go on. */
+/** Without quorum, a unit has a node only if it already runs there and may keep running. */
 function placeWithoutQuorum(instance: Resource | undefined): NodeName | null {
   const isHeld = firstMember(instance)?.actions.some(({ task, runnable }) =>
     task === "start" && !runnable
@@ -85,8 +88,8 @@ function judge(
 }
 
 /**
- * The parts of a score by the words of cluster.toml, those of one name added up. What comes from the
- * other members of the group is left out: they have it themselves.
+ * The components of a node's score, named as in cluster.toml and summed by name. Scores from other
+ * members of the group are omitted, because those members list them.
  */
 function partsOf(
   resource: Resource,
@@ -103,7 +106,7 @@ function partsOf(
   return [...sums.values()];
 }
 
-/** Why a member of a unit cannot run on the node; null: it can. */
+/** The reason why a member of a unit cannot run on the node, or null if it can. */
 function objectionTo(
   member: ResourceConfig,
   resource: Resource | undefined,
@@ -134,6 +137,8 @@ function failuresAgainst(
   return { kind: "cannotRun", resource, node, last, said: lastFailure?.reason ?? "" };
 }
 
-/** The scheduler puts the kind of a constraint before its name; made names have it already. */
+/**
+ * Removes the constraint type that the scheduler prefixes to a name, where it would be redundant.
+ */
 const configuredName = (name: string): string =>
   name.replace(/^location /, "").replace(/^colocation colocation-/, "colocation-");

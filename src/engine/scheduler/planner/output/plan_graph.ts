@@ -20,7 +20,7 @@ import { idOf, isForNode, type NodeAction, reportedAs } from "./read_plan.ts";
 import { statusOn } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
-/** Afterwards the graph has exactly the plan's resource actions, with the plan's dependencies. */
+/** Changes the graph so that it has exactly the plan's resource actions and dependencies. */
 export function conformToPlan(graph: WorkingSet, plan: Transition, input: ScheduleInput): void {
   const planned = new Map(plan.actions.map((action) => [action.id, action]));
   const shown = new Map<ActionId, GraphAction>();
@@ -42,7 +42,10 @@ export function conformToPlan(graph: WorkingSet, plan: Transition, input: Schedu
   for (const action of plan.actions) reorder(action, planned, shown);
 }
 
-/** Puts the fencing before all actions. It stops the resources that `current` has on the fenced nodes. */
+/**
+ * Inserts fencing before all other actions, with the implied stops of the resources that `current`
+ * shows on the fenced nodes.
+ */
 export function prependFencing(
   graph: WorkingSet,
   fences: readonly FenceNeed[],
@@ -150,7 +153,10 @@ function add(
   return action;
 }
 
-/** Cuts the edges that the plan does not have, and adds those that the graph lacks. */
+/**
+ * Removes the action's incoming edges that the plan does not have, and adds those that the graph
+ * lacks.
+ */
 function reorder(
   action: Action,
   planned: ReadonlyMap<ActionId, Action>,
@@ -167,7 +173,7 @@ function reorder(
   for (const id of missing) link(shown.get(id) as GraphAction, then);
 }
 
-/** The action and its predecessors, as far back as the nearest actions that nodes get orders for. */
+/** The action and its predecessors, as far back as the nearest actions that nodes execute. */
 function upToOrders(action: GraphAction): readonly GraphAction[] {
   const found = new Set([action]);
   for (const one of found) {

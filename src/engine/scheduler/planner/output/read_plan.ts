@@ -1,7 +1,7 @@
 /**
- * The scheduler's finished plan as orders for the nodes. It has many actions that only mark points in
- * the order ("all of group web is started"). Here only real operations are left, each with those that
- * must be done before it.
+ * Extracts the actions for the nodes from the scheduler's graph. The graph contains many pseudo
+ * actions, such as "group web is running". The result has only real operations, each with its
+ * prerequisites.
  */
 import { assert } from "../../../../base/mod.ts";
 import type { NodeName, OrderAction, Reason, ResourceId } from "../../../../model/mod.ts";
@@ -12,7 +12,7 @@ import { type Primitive, primitivesOf } from "../../state/resource.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
 import { type Action, type ActionId, actionId } from "../../transition_plan.ts";
 
-/** Tasks that nodes get orders for. */
+/** Maps the scheduler's tasks to the actions that can be dispatched to nodes. */
 const KINDS: ReadonlyMap<string, OrderAction> = new Map([
   ["start", "start"],
   ["stop", "stop"],
@@ -25,15 +25,15 @@ const KINDS: ReadonlyMap<string, OrderAction> = new Map([
 ]);
 
 /**
- * Whether an action must wait for a running or ordered operation of the resource on the node.
+ * Whether an action must wait for a running or dispatched operation of the resource on the node.
  * `wanted` is the action's task, or null if the action belongs to another resource.
  */
 export type IsBusy = (resource: ResourceId, node: NodeName, wanted: string | null) => boolean;
 
 export interface ReadPlan {
-  /** In an order in which they could be done one by one. */
+  /** The actions in topological order. */
   readonly actions: readonly Action[];
-  /** Actions that wait for a fencing. They are not in `actions`, nor is what follows them. */
+  /** The actions that wait for fencing. They and their dependents are not in `actions`. */
   readonly postponed: readonly Postponed[];
   /** Stops and demotions in `actions` that must not run, because a dependent cannot be stopped. */
   readonly stalled: ReadonlyMap<ActionId, Reason>;
@@ -41,7 +41,7 @@ export interface ReadPlan {
 
 export interface Postponed {
   readonly action: Action;
-  /** The node that is to be fenced before. */
+  /** The node that must be fenced first. */
   readonly fenced: NodeName;
 }
 
@@ -83,7 +83,7 @@ export function readPlan(
   return { actions: inOrder(all.filter(({ id }) => !left.has(id))), postponed, stalled };
 }
 
-/** An action that a node gets an order for. */
+/** A graph action that a node executes, as opposed to a pseudo action or fencing. */
 export interface NodeAction extends GraphAction {
   readonly resource: Primitive;
   readonly node: SchedulerNode;
@@ -100,7 +100,10 @@ export function idOf({ task, meta, resource, node }: NodeAction): ActionId {
   return actionId(operation as OrderAction, reportedAs(resource), node.name as NodeName);
 }
 
-/** For some actions of a plan: these, and all that are to be done after any of them. */
+/**
+ * Returns a function that extends a set of actions with all actions that transitively wait for
+ * them.
+ */
 export function followersIn(
   actions: readonly Action[],
 ): (first: readonly ActionId[]) => ReadonlySet<ActionId> {
@@ -120,7 +123,9 @@ function nextIn(actions: readonly Action[]): ReadonlyMap<ActionId, readonly Acti
   return next;
 }
 
-/** Each action after those that it waits for. `after` loses those that another one in it waits for. */
+/**
+ * Sorts the actions topologically, and removes transitively redundant entries from each `after`.
+ */
 export function inOrder(actions: readonly Action[]): readonly Action[] {
   const byId = new Map(actions.map((action) => [action.id, action]));
   const placed = new Map<ActionId, Action>();
@@ -129,7 +134,7 @@ export function inOrder(actions: readonly Action[]): readonly Action[] {
   const begun = new Set<ActionId>();
   const earlierOf = ({ after }: Action): Earlier => {
     const all = new Set<ActionId>();
-    // Many of them may share one object: it is read once.
+    // Many prerequisites share one `Prerequisites` object, so read each object once.
     for (const one of new Set(after.map((id) => earlier.get(id)))) {
       for (const id of one?.all ?? []) all.add(id);
     }
@@ -138,7 +143,7 @@ export function inOrder(actions: readonly Action[]): readonly Action[] {
     return { all, direct };
   };
   const place = (action: Action): void => {
-    // Actions that wait for each other in a cycle are never begun, so it may be cut anywhere.
+    // Actions in a dependency cycle never begin, so the cycle may be broken anywhere.
     if (begun.has(action.id)) return;
     begun.add(action.id);
     for (const id of action.after) {
@@ -155,26 +160,32 @@ export function inOrder(actions: readonly Action[]): readonly Action[] {
   return [...placed.values()];
 }
 
-/** The actions before one; the same object for all that wait for the same actions. */
+/**
+ * The transitive and direct prerequisites of an action. Actions with the same `after` share one
+ * object.
+ */
 interface Earlier {
   readonly all: ReadonlySet<ActionId>;
   readonly direct: readonly ActionId[];
 }
 
-/** The name by which nodes know an instance: `db` where all are alike, `db:1` where they are not. */
+/**
+ * The id that nodes use for a resource: `db` for an anonymous clone instance, and `db:1` for a
+ * unique one.
+ */
 export const reportedAs = (resource: Primitive): ResourceId =>
   (resource.unique ? resource.id : resource.baseId) as ResourceId;
 
-/** The real operations before an action, found through all that only mark points in the order. */
+/** Collects the real operations that precede an action, searching through pseudo actions. */
 class Before {
   readonly ids = new Set<ActionId>();
-  /** An operation that is under way must end before. */
+  /** True if a running operation must end first. */
   waits = false;
-  /** A node that is to be fenced before; null: there is none. */
+  /** A node that must be fenced first, or null. */
   fenced: NodeName | null = null;
   /** Failed resources that keep an earlier group or clone from stopping. */
   readonly unstoppable: Primitive[] = [];
-  /** Actions that were looked at, and whether as part of the plan. */
+  /** The visited actions, and whether each was reached through edges in the plan. */
   readonly #seen = new Map<GraphAction, boolean>();
 
   constructor(
@@ -182,7 +193,10 @@ class Before {
     private readonly isBusy: IsBusy,
   ) {}
 
-  /** Behind a point that is not in the plan only operations that are under way count. */
+  /**
+   * Walks the action's predecessors. Beyond an edge that is not in the plan, only running
+   * operations count.
+   */
   collect(action: GraphAction, isPlanned = true): void {
     for (const { action: first, type, state } of action.before) {
       if (type === ORDER.none) continue;
@@ -205,14 +219,14 @@ class Before {
 }
 
 /**
- * Pacemaker's graph keeps the actions that follow a "stopped" which can never happen, and its
- * controller waits for that input in vain.
+ * The failed, blocked resources that make a "stopped" pseudo action unrunnable. Pacemaker's graph
+ * keeps the actions that follow it, and its controller waits for them in vain.
  */
 const blockersOf = ({ task, runnable, resource }: GraphAction): readonly Primitive[] =>
   task === "stopped" && !runnable && resource !== null
     ? primitivesOf(resource).filter(({ failed, blocked }) => failed && blocked)
     : [];
 
-/** Whether the plan has a node fenced by this action. */
+/** Whether this is a fencing action (not unfencing) in the plan. */
 export const isFencing = ({ task, inPlan, meta }: GraphAction): boolean =>
   task === "stonith" && inPlan && meta.get("stonith_action") !== "on";

@@ -58,14 +58,17 @@ export function forecast(input: ScheduleInput): Forecast {
   return { current, graph, outcome: carriedOut(plan.actions, state) };
 }
 
-/** The current state as the scheduler describes it, including duplicate instances. */
+/** The current state as scheduler input, including duplicate instances. */
 export const describedState = (input: ScheduleInput): SchedulerInput =>
   withMonitors(
     { ...liveInput(withTranslatedReports({ ...input, kept: {} })), obstacles: [] },
     input,
   );
 
-/** Only hypothetical nodes and resources lack a report. A reported "unknown" stays unknown. */
+/**
+ * Assumes that resources without a report are stopped. Only hypothetical nodes and resources lack
+ * one; a reported "unknown" stays unknown.
+ */
 function afterProbes(input: ScheduleInput): ScheduleInput {
   const ids = instancesIn(input.config).map(({ resource }) => resource.id);
   const isUnprobed = (node: ClusterNodeState): boolean =>

@@ -1,4 +1,4 @@
-/** The cluster after the DC has carried out its plan, for the assessment of failover readiness. */
+/** The DC's plan and its expected outcome, which the assessment of failover readiness uses. */
 import type { ClusterState } from "../../../../model/mod.ts";
 import type { Transition } from "../../transition_plan.ts";
 import { carriedOut } from "./state_after_plan.ts";

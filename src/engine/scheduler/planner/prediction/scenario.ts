@@ -1,4 +1,4 @@
-/** A running cluster as it would be after a change: `hb simulate --down n1`. The plan for it is the daemon's. */
+/** Applies hypothetical events to a running cluster's state, as in `hb simulate --node-down n1`. */
 import {
   type ClusterNodeState,
   fencesNodes,
@@ -50,7 +50,7 @@ function changed(
   }
 }
 
-/** Where nodes are fenced it is to be fenced; else it counts as off. */
+/** The node after a sudden failure: unclean if fencing is enabled, and otherwise offline. */
 function lost(node: ClusterNodeState, { config }: ScheduleInput): ClusterNodeState {
   if (node.standing === "offline" || node.standing === "unclean") return node;
   return fencesNodes(config.fencing)
@@ -58,7 +58,9 @@ function lost(node: ClusterNodeState, { config }: ScheduleInput): ClusterNodeSta
     : { ...node, standing: "offline", resources: {} };
 }
 
-/** As its node would report it. A failure with `on_fail = "ignore"` is not counted. */
+/**
+ * The report after a monitor failure. With `on_fail = "ignore"`, the fail count does not increase.
+ */
 function failed(
   report: ResourceReport,
   config: ResourceConfig | undefined,

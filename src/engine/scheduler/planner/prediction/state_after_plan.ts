@@ -1,4 +1,4 @@
-/** How the cluster stands once a plan has been carried out without failures: for the plan after it. */
+/** Predicts the cluster state after a plan has succeeded, as input for the following plan. */
 import { baseOf } from "../../../executor/mod.ts";
 import type {
   AgentAction,
@@ -14,7 +14,7 @@ import { memoryAfter } from "../input/last_active.ts";
 import { isActive, type ResourceStatus, statusOn } from "../input/resource_status.ts";
 import type { ScheduleInput, Target } from "../input/schedule_input.ts";
 
-/** What is under way has ended, then these actions are done. */
+/** The cluster state after all pending operations and then these actions have succeeded. */
 export function carriedOut(actions: readonly Action[], input: ScheduleInput): ScheduleInput {
   const nodes = input.nodes.map((node): ClusterNodeState => {
     if (node.resources === null) return { ...node, ordered: {} };
@@ -96,8 +96,8 @@ function reportAfter(
 }
 
 /**
- * The nodes that now have the units of these actions, as targets for the next plans. Where a clone's
- * instances have names of their own, each is a target for itself.
+ * The current nodes of the units that these actions affect, as targets for the next plans. Each
+ * instance of a unique clone gets its own target.
  */
 export function placesOf(
   actions: readonly Action[],
@@ -138,13 +138,13 @@ export function placesOf(
   );
 }
 
-/** Whether the action only tells something, and changes nothing. */
+/** Whether the action is a notification or gratuitous ARP, which changes no resource state. */
 export const isNotice = ({ kind }: Action): boolean => kind === "notify" || kind === "announce";
 
 /** Whether the plan changes nothing. */
 export const isIdle = ({ actions }: Transition): boolean => actions.every(isNotice);
 
-/** How many resources run on the node; a promoted one counts twice. */
+/** The number of resources that run on the node. A promoted instance counts twice. */
 export const servicesOn = (node: ClusterNodeState, instances: readonly Instance[]): number =>
   instances.map(({ resource }) => statusOn(node, resource)).filter(isActive)
     .reduce((sum, { promoted }) => sum + (promoted ? 2 : 1), 0);

@@ -1,6 +1,6 @@
 /**
- * A plan by Pacemaker's judgement can have two flaws. Each is found in the finished plan; then the
- * scheduler runs again, with an input that avoids it.
+ * Detects two known flaws in plans that follow Pacemaker's rules. For each, it returns a corrected
+ * input with which the scheduler runs again.
  */
 import { baseOf } from "../../../executor/mod.ts";
 import { INFINITY, type NodeName } from "../../../../model/mod.ts";
@@ -13,10 +13,10 @@ import { atNode } from "../input/configured_input.ts";
 import { readPlan } from "../output/read_plan.ts";
 
 /**
- * Something is stopped or demoted for the sake of an instance that cannot start, or be promoted, yet.
- * Example: a web server comes after a clone of a database. The clone is to get one more instance, whose
- * node is still unknown. Pacemaker restarts the web server for it, in this plan and each that follows.
- * Null: there is no such instance.
+ * Corrects a plan that stops or demotes a resource for an instance that cannot start or be promoted
+ * yet. For example, a web server is ordered after a database clone, which should get another
+ * instance on a node whose state is unknown. Pacemaker would restart the web server in every plan.
+ * Returns null if no correction is needed.
  */
 export function withoutWaitingInstances<Input extends SchedulerInput>(
   working: WorkingSet,
@@ -31,7 +31,7 @@ export function withoutWaitingInstances<Input extends SchedulerInput>(
   return { ...input, forgone, constraints: { ...constraints, locations } };
 }
 
-/** The start or promotion of an instance that has its node, and cannot be done. */
+/** Whether this is a required but unrunnable start or promote of an assigned clone instance. */
 const isWaiting = ({ resource, node, task, optional, runnable }: GraphAction): boolean =>
   (task === "start" || task === "promote") && !optional && !runnable && node !== null &&
   resource?.kind === "primitive" && cloneOf(resource) !== null;
@@ -49,8 +49,8 @@ const startsOf = ({ actions }: Primitive): readonly GraphAction[] =>
   actions.filter(({ task, inPlan }) => task === "start" && inPlan);
 
 /**
- * An instance stays promoted while the one that is to take its place cannot be promoted. A demotion that
- * has begun goes on: the promotion elsewhere waits for nothing else.
+ * Pins the promoted role to its node while the replacement cannot be promoted. A demote that has
+ * already begun continues, because the new promotion waits only for that.
  */
 function stayOf(
   { resource, node, task, inPlan }: GraphAction,
@@ -68,11 +68,10 @@ function stayOf(
 }
 
 /**
- * A live migration waits for an action that waits for this migration. Example: a virtual machine is to
- * migrate after the start of a web server. The server needs the machine's room on the old node.
- * Pacemaker gives up such a plan half way. Here the machine is stopped, the server started, and then
- * the machine.
- * Null: there is no such migration.
+ * Corrects a plan in which a live migration and another action wait for each other. For example, a
+ * virtual machine must migrate after a web server starts, but the server needs the machine's
+ * capacity on the old node. Pacemaker abandons such a plan halfway. hb stops the machine, starts
+ * the server, and then starts the machine. Returns null if there is no such deadlock.
  */
 export function withoutCircularMigrations<Input extends SchedulerInput>(
   working: WorkingSet,

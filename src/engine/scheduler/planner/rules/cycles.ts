@@ -27,7 +27,7 @@ import {
   type StateSummary,
 } from "../input/schedule_input.ts";
 
-/** A longer cycle is not detected. */
+/** The maximum length of the history. A longer cycle is not detected. */
 const MAX_STATES = 1000;
 
 const FIRST_RETRY: Millis = 30_000;
@@ -37,13 +37,17 @@ const MAX_RETRY: Millis = 86_400_000;
 /** A history that begins with the current state. */
 export const newHistory = (input: ScheduleInput): PlanHistory => withState(NO_HISTORY, input);
 
-/** The history after `plan`, which was made for its last state. */
+/**
+ * Extends the history with the state that followed `plan`. Begins a new history if the plan does
+ * not explain that state.
+ */
 export function continuedHistory(
   history: PlanHistory,
   plan: Transition,
   input: ScheduleInput,
 ): PlanHistory {
-  // A waiting action is not ordered by this plan. It may stand for an order that predates the history.
+  // This plan does not dispatch a waiting action, which may have been dispatched before the history
+  // began.
   const planned = new Map(
     [...history.pending, ...plan.actions.filter(({ waits }) => !waits)]
       .map((action) => [action.id, action]),
@@ -59,7 +63,8 @@ export function continuedHistory(
   const hasRejoinedChanged = input.nodes.some((node) =>
     !isPending(node) && history.nodes.get(node.name)?.conditions !== conditionsOf(node)
   );
-  // An order to an unreachable node may be lost, so a return to an earlier state proves nothing.
+  // An action sent to an unreachable node may be lost, so a return to an earlier state proves
+  // nothing.
   const unreachable = new Set(input.nodes.filter(isPending).map(({ name }) => name));
   const mayHaveLostOrder = history.pending.some(({ node }) => unreachable.has(node));
   if (!isExplained || hasRejoinedChanged || mayHaveLostOrder) return newHistory(input);
@@ -71,7 +76,7 @@ export function continuedHistory(
 const conditionsOf = ({ standing, sameConfig, reach, unfencing }: ClusterNodeState): string =>
   `${standing} ${sameConfig} ${reach} ${unfencing}`;
 
-/** The actions whose success would explain the change; null if nothing has changed. */
+/** The actions whose success would explain the change in a report. Null if nothing has changed. */
 function causesOf(
   before: ResourceReport | undefined,
   { state, promoted, failcount }: ResourceReport,
@@ -149,7 +154,7 @@ function summaryOf(
   };
 }
 
-/** Two FNV-1a hashes of 32 bits with different beginnings, as one number of 53 bits. */
+/** Combines two 32-bit FNV-1a hashes with different seeds into one 53-bit number. */
 function hashOf(texts: readonly string[]): number {
   let [high, low] = [0x811c9dc5, 0x01000193];
   for (const text of texts) {

@@ -1,6 +1,6 @@
 /**
- * Fencing in a running cluster: the failures that ask for it and the starts that wait for it; then, of a
- * finished plan, the nodes that it wants fenced.
+ * Fencing in a running cluster: which failures require it, which starts wait for it, and which
+ * nodes a finished plan fences.
  */
 import { baseOf } from "../../../executor/mod.ts";
 import {
@@ -25,18 +25,21 @@ import { isActive, statusOn } from "../input/resource_status.ts";
 import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
 
 export interface Fencing {
-  /** Whether a failure of the resource there may lead to the fencing of the node. */
+  /** Whether a failure of the resource on the node may cause the node to be fenced. */
   readonly mayFenceFor: (id: ResourceId, node: ClusterNodeState) => boolean;
-  /** Whether no node may start or promote the resource before this unclean node is off. */
+  /** Whether this unclean node must be fenced before any node may start or promote the resource. */
   readonly isAwaited: (id: ResourceId, node: ClusterNodeState) => boolean;
-  /** Pacemaker's `requires` for the resource, so that its start waits for these nodes only. */
+  /**
+   * The value of Pacemaker's `requires` that makes the resource's start wait only for the fencing
+   * that it needs.
+   */
   readonly requiresOf: (id: ResourceId) => ResourceMeta["requires"];
 }
 
 /**
- * With `requires = "fencing"` a start waits for all unclean nodes, with `quorum` or `nothing` for none
- * (Pacemaker Explained, `requires`). By default it waits for those that may have the resource; that of a
- * clone's instance waits for all.
+ * With `requires = "fencing"` a start waits for all unclean nodes, and with `quorum` or `nothing`
+ * for none (Pacemaker Explained, `requires`). By default it waits only for unclean nodes that may
+ * be running the resource, except that clone instances wait for all.
  */
 export function fencingIn(input: ScheduleInput): Fencing {
   const { config, wishes, nodes } = input;
@@ -70,24 +73,27 @@ export function fencingIn(input: ScheduleInput): Fencing {
   };
 }
 
-/** Storage fencing does not end a failed resource. */
+/** Whether the node has a power fencing device. Storage fencing does not stop a failed resource. */
 const isFenceable = ({ config: { fencing } }: ScheduleInput, name: NodeName): boolean =>
   fencesNodes(fencing) && powerDevicesOf(fencing, name).length > 0;
 
 /**
- * With `no_quorum = "fence"` a partition that loses quorum fences its own members, the coordinator last.
- * One that never had quorum stops its resources instead.
+ * With `no_quorum = "fence"`, a partition that loses quorum fences its own members, the DC last. A
+ * partition that never had quorum stops its resources instead.
  */
 export const isFencedWithoutQuorum = (node: ClusterNodeState, input: ScheduleInput): boolean =>
   !input.quorum && noQuorumIn(input) === "fence" && node.standing !== "witness" && isMember(node);
 
-/** `no_quorum`; "stop" where it says "fence" and that cannot be done. */
+/**
+ * The effective `no_quorum` policy. "fence" becomes "stop" if fencing is disabled or the partition
+ * never had quorum.
+ */
 export const noQuorumIn = ({ config, hadQuorum }: ScheduleInput) =>
   config.noQuorum === "fence" && !(fencesNodes(config.fencing) && hadQuorum)
     ? "stop"
     : config.noQuorum;
 
-/** A resource that the unclean node may have does not start elsewhere yet. */
+/** The block reason for a resource that may be running on an unclean node. */
 export const uncleanOn = (
   { name, unclean, fenceProblem }: ClusterNodeState,
   because: Reason | null = unclean,
@@ -96,7 +102,7 @@ export const uncleanOn = (
   passing: fenceProblem === null,
 });
 
-/** The nodes that the plan wants fenced: all at once, but the coordinator after the others. */
+/** The nodes that the plan fences. They are fenced concurrently, except that the DC goes last. */
 export const fencesOf = (
   working: WorkingSet,
   live: SchedulerInput,
@@ -114,7 +120,10 @@ export const fencesOf = (
     }];
   });
 
-/** The node is unclean, has lost quorum, or has a failure that only fencing ends. */
+/**
+ * The reason for fencing a node: it is unclean, has lost quorum, or has a failure that requires
+ * fencing.
+ */
 function whyFenced({ name, unclean, resources }: ClusterNodeState, live: SchedulerInput): Reason {
   if (unclean !== null) return unclean;
   const withoutQuorum = live.nodes.find((node) => node.name === name)?.unclean ?? null;
@@ -125,7 +134,10 @@ function whyFenced({ name, unclean, resources }: ClusterNodeState, live: Schedul
   return { kind: isStuck ? "notStoppedThere" : "failedThere", resource };
 }
 
-/** Starts and promotions that wait until a node is off: the plan made then has them. */
+/**
+ * The units whose start or promotion waits for fencing. Those actions appear in the first plan
+ * after it succeeds.
+ */
 export const blockedByFencing = (
   postponed: readonly Postponed[],
   live: SchedulerInput,
@@ -144,10 +156,10 @@ export const blockedByFencing = (
 };
 
 /**
- * Two halves of a cluster that cannot hear each other fence each other. How long this half waits before
- * it fences a node on which more resources run, so that they stay there. Where as many run, the first
- * node of the configuration is spared. With priorities the scheduler itself says the delay (Pacemaker:
- * priority-fencing-delay).
+ * The fencing delay that decides the fence race in an even split. This partition delays fencing a
+ * node that runs more resources than its own nodes do, so that those resources survive. In a tie,
+ * the first node in the configuration survives. If resources have priorities, the scheduler
+ * computes the delay instead (Pacemaker: priority-fencing-delay).
  */
 function halfDelay(target: ClusterNodeState, input: ScheduleInput): Millis {
   const { nodes, config: { fencing: { priorityDelay } } } = input;
@@ -165,7 +177,9 @@ const hasPriorities = ({ config: { defaults, resources, groups, clones } }: Sche
   [defaults, ...[...resources, ...groups, ...clones].map(({ meta }) => meta)]
     .some(({ priority = 0 }) => priority !== 0);
 
-/** How many resources are active there; on a silent node by its last report. */
+/**
+ * The number of resources that are active on the node. For an unclean node, its last report counts.
+ */
 const runningOn = (node: ClusterNodeState, { config }: ScheduleInput): number =>
   config.resources.filter((resource) => {
     const seen = node.standing === "unclean" ? { ...node, standing: "silent" as const } : node;

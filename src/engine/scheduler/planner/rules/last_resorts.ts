@@ -63,11 +63,12 @@ function rankOf(
   const report = node.resources?.[id];
   const status = statusOn(node, { id });
   if (cause !== "check") {
-    // While the fail count is visible, it bans the node.
+    // No rank is needed: either the fail count still bans the node, or the resource already runs
+    // there.
     if (report?.failcount !== 0 || isActive(status)) return RANK.healthy;
     return stage === "overdue" ? RANK.retryOverdue : RANK.retry;
   }
-  // Another instance of a promotable clone runs too, but does not serve.
+  // An unpromoted instance of a promotable clone is running, but does not provide the service.
   const serves = clone?.meta.promotable === true ? status.promoted : isActive(status);
   if (report?.check?.state === "failing" || status.state === "failed") {
     return serves ? RANK.checkFailingHere : RANK.checkFailedRecently;
@@ -75,7 +76,8 @@ function rankOf(
   const action = node.ordered[id] ?? report?.busy;
   const isLeaving = action === "stop" || action === "demote";
   const isStarting = serves && !isLeaving && (report?.check !== undefined || status.changing);
-  // A starting service gets its time, but a restarted instance attracts nothing before it passes.
+  // A starting service counts as healthy. A restarted clone instance must first pass its check, so
+  // that it does not attract colocated resources.
   if (isStarting && (clone === null || clone.meta.promotable === true)) return RANK.healthy;
   if (stage !== "waiting") return RANK.checkFailedEarlier;
   return lastActiveNode(id, input) === node.name ? RANK.checkFailingHere : RANK.checkFailedRecently;

@@ -1,7 +1,8 @@
 /**
- * Units that are active on several nodes, though one node may have them: after a cut of all links, for
- * example. The coordinator chooses the node that keeps the unit (`kept`). Nothing is done to it there.
- * The duplicates on the other nodes are hidden from the scheduler; their stops are added to its plan.
+ * Resolves a split brain: a unit that is active on several nodes, for example after a network
+ * partition. The DC chooses the node that keeps the unit (`kept`), and the unit is not restarted
+ * there. The duplicates on the other nodes are hidden from the scheduler, and their stops are added
+ * to its plan.
  */
 import { baseOf, stopOrder, type StopStep } from "../../../executor/mod.ts";
 import {
@@ -20,8 +21,8 @@ import { activeNodesOf, type ResourceStatus, statusOn } from "../input/resource_
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
 /**
- * Whether one and the same resource of the unit is active on two nodes, and must not be. One that may
- * overlap may be, where a coordinator with quorum moves it.
+ * Whether any resource of the unit is wrongly active on several nodes. Resources with `overlap` are
+ * exempt while the DC has quorum.
  */
 export function isMultipleActive(
   unit: Unit,
@@ -37,7 +38,7 @@ export function isMultipleActive(
   return twice.some((member) => !overlapping.includes(member));
 }
 
-/** The nodes' reports without the duplicates. */
+/** The nodes' states, with the duplicates reported as stopped. */
 export const withoutDuplicates = (input: ScheduleInput): readonly ClusterNodeState[] =>
   input.nodes.map((node) => {
     const hidden = input.units.filter((unit) => isDuplicateOn(unit, node, input));
@@ -54,14 +55,20 @@ export const withoutDuplicates = (input: ScheduleInput): readonly ClusterNodeSta
 export const asStopped = (report: ResourceReport): ResourceReport =>
   report.state === "unknown" ? report : { ...report, state: "stopped", busy: null };
 
-/** False too where `multiple_active` says what to do: then the scheduler does it. */
+/**
+ * Whether hb must stop the unit on this node as a duplicate. False if `multiple_active` is
+ * configured, because the scheduler then applies that policy.
+ */
 function isDuplicateOn(unit: Unit, node: ClusterNodeState, input: ScheduleInput): boolean {
   const keeper = input.kept[unit.name];
   const configured = unit.members.some(({ meta }) => meta.multipleActive !== undefined);
   return keeper !== undefined && keeper !== node.name && !configured && mayStop(unit, node, input);
 }
 
-/** Whether hb may stop the unit there: neither is in maintenance, and it is managed. */
+/**
+ * Whether hb may stop the unit on the node: the unit is managed, and neither the node nor the
+ * cluster is in maintenance mode.
+ */
 export function mayStop(
   unit: Unit,
   { standing }: ClusterNodeState,
@@ -83,7 +90,10 @@ interface DuplicateStops {
   readonly awaited: readonly (readonly [ActionId, readonly ActionId[]])[];
 }
 
-/** The stops follow groups and order constraints, like the stops without a DC. */
+/**
+ * The stops of the duplicates on one node. They respect groups and order constraints, as local
+ * stops without a DC do.
+ */
 function duplicateStopsOn(
   node: ClusterNodeState,
   planned: readonly Action[],
@@ -129,12 +139,12 @@ function duplicateStopsOn(
   return { stops: [...stops.values()], awaited };
 }
 
-/** It may still turn out to run. */
+/** Whether the resource may still turn out to be running. */
 const isOpen = ({ state, busy }: ResourceStatus): boolean => busy || state === "unknown";
 
 /**
- * The plan with the duplicates' stops. A start of the same resource comes after them. After a migration that has
- * failed the plan has such a stop already.
+ * Adds the stops of duplicates to the plan, and orders any start of the same resource after them.
+ * If the plan already has such a stop, as after a failed migration, it is replaced.
  */
 export function withDuplicateStops(
   actions: readonly Action[],
@@ -168,7 +178,10 @@ function inExecutionOrder(actions: readonly Action[]): readonly Action[] {
   return actions.flatMap(({ id }) => take(id));
 }
 
-/** Two nodes have held an address: the one that keeps it tells the network again. */
+/**
+ * Plans gratuitous ARP from the node that keeps a virtual IP after a split brain, because neighbors
+ * may have cached the other node's MAC address.
+ */
 export function announcements(
   actions: readonly Action[],
   input: ScheduleInput,

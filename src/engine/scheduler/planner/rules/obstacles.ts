@@ -1,7 +1,7 @@
 /**
- * Starts and promotions that must not be begun now, whatever the scores say. "One holder" is kept here:
- * a resource that another node may have is not started. It waits for operations under way, for probes
- * without an answer, and for unclean nodes.
+ * Finds the starts and promotions that must wait, regardless of scores. This prevents split brain:
+ * a resource does not start while another node may be running it. It waits for pending operations,
+ * unfinished probes and unclean nodes.
  */
 import { baseOf } from "../../../executor/mod.ts";
 import {
@@ -61,7 +61,8 @@ function obstaclesOf(
       const why = whyNowhere(id, status, status.changing && status.promoted, node, input);
       if (why !== null) found.push({ resource: id, task: "promote", node: null, ...why });
     }
-    // The node must know this resource, and each instance of a unique clone: one more may be too many.
+    // The resource must be probed on this node. So must every instance of a unique clone, or the
+    // start could exceed clone-node-max.
     const other = baseOf(id) === id ? undefined : unknownOf.get(node.name)?.get(baseOf(id));
     const unknown = status.state === "unknown" ? id : other;
     if (unknown === undefined) return found;
@@ -74,7 +75,7 @@ function obstaclesOf(
   });
 }
 
-/** By resource without number: the first instance that may run on the node, as far as is known. */
+/** Maps a base resource id to its first instance whose state on the node is unknown. */
 type UnknownInstances = ReadonlyMap<ResourceId, ResourceId>;
 
 const unknownInstancesOn = ({ resources }: ClusterNodeState): UnknownInstances => {
@@ -83,7 +84,7 @@ const unknownInstancesOn = ({ resources }: ClusterNodeState): UnknownInstances =
   return new Map(unknown.toReversed().map((id) => [baseOf(id), id]));
 };
 
-/** Why the state of this node keeps the resource from starting on any node; null: it does not. */
+/** The reason why this node's state prevents the resource from starting on any node, or null. */
 function whyNowhere(
   id: ResourceId,
   { state }: ResourceStatus,
@@ -101,8 +102,8 @@ function whyNowhere(
 }
 
 /**
- * A member of a group waits until those before it are known on the same node. In a clone with `notify`
- * all members wait: a plan that stops half way would not have all notices.
+ * A group member waits until the earlier members have been probed on the same node. In a clone with
+ * `notify` all members wait, because a partial plan would lack some notifications.
  */
 const behindUnknown = (unit: Unit, { nodes }: ScheduleInput): readonly Obstacle[] =>
   nodes.flatMap((node) => {
@@ -118,7 +119,10 @@ const behindUnknown = (unit: Unit, { nodes }: ScheduleInput): readonly Obstacle[
     }));
   });
 
-/** With `notify` no member of a clone starts anywhere while one of them may not, for the same reason. */
+/**
+ * In a cloned group with `notify`, an unknown state that blocks one member on all nodes blocks
+ * every member.
+ */
 function withAll({ clone, members }: Unit, own: readonly Obstacle[]): readonly Obstacle[] {
   if (clone?.meta.notify !== true) return [];
   const unknown = own.find(({ resource, task, node, reason }) =>

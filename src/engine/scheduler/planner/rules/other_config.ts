@@ -46,11 +46,17 @@ export const outdatedObstacles = (
     }))
   );
 
-/** A restarted daemon has no usable report at first. A node with another file may never probe. */
+/**
+ * Whether the node is expected to probe its resources. A restarted daemon has no usable report at
+ * first, and a node with a different file may never probe.
+ */
 export const willProbe = ({ standing, sameConfig, resources }: ClusterNodeState): boolean =>
   standing === "online" ? sameConfig : standing === "joining" && (sameConfig || resources === null);
 
-/** Translates the reports of such nodes, so that later stages can read them like any other. */
+/**
+ * Translates the reports of nodes with a different configuration, so that later stages can read
+ * them like any other.
+ */
 export function withTranslatedReports(input: ScheduleInput): ScheduleInput {
   if (input.nodes.every(({ sameConfig }) => sameConfig)) return input;
   const nodes = input.nodes.map((node) =>

@@ -1,13 +1,13 @@
 /**
- * Resources with `overlap = true` may run on two nodes while their unit moves. So a service that starts slowly
- * is up on the new node before the address goes there:
+ * A resource with `overlap = true` may run on two nodes while its unit moves. A service that starts
+ * slowly is then ready on the new node before the virtual IP arrives:
  *
  *     n1   vip, nginx ─────────────────── vip stops ──────────── nginx stops
  *     n2                nginx starts ─────────────── vip starts
  *
- * One that runs where the rest of its unit does not, or not yet, is a _copy_. The scheduler, as Pacemaker's,
- * knows a resource on one node only. It is not told of copies, and so plans an ordinary move, which
- * `overlap_move.ts` puts in this order.
+ * Such a resource is a _copy_ while it runs on a node without the rest of its unit. Like Pacemaker,
+ * the scheduler expects a resource on only one node. Copies are therefore hidden from it, and it
+ * plans an ordinary move, which `overlap_move.ts` reorders as shown.
  */
 import {
   type ClusterNodeState,
@@ -27,23 +27,23 @@ export interface Copy {
   readonly unit: Unit;
   readonly resource: ResourceId;
   readonly node: ClusterNodeState;
-  /** It runs well, and as it is configured now; so do those that come before it. */
+  /** The copy and the earlier overlapping members are healthy and use their current definitions. */
   readonly isGood: boolean;
 }
 
-/** A unit with resources that may run on two nodes. */
+/** A unit and those of its members that allow `overlap`. */
 export interface Overlapping {
   readonly unit: Unit;
   readonly members: readonly ResourceConfig[];
 }
 
-/** Without quorum nothing moves in a better order, so there are none. */
+/** The units that may use an overlapping move. Without quorum there are none. */
 export const overlappingUnits = (
   { units, config, kept, quorum }: ScheduleInput,
 ): readonly Overlapping[] =>
   !quorum ? [] : units.flatMap((unit) => {
     const members = overlappingIn(unit, config);
-    // Of several holders of a whole unit one keeps it, and the others stop all of it.
+    // After a split brain, one node keeps the unit and the others stop all of its members.
     return members.length === 0 || kept[unit.name] !== undefined ? [] : [{ unit, members }];
   });
 
@@ -54,7 +54,7 @@ export const copiesIn = (
   overlapping.flatMap(({ unit, members }) => {
     const bound = unit.members.filter((member) => !members.includes(member));
     const seats = activeNodesOf({ ...unit, members: bound }, input.nodes);
-    // Two nodes have all of it; which one keeps it is about to be decided.
+    // This is a split brain, and the DC has yet to choose the node that keeps the unit.
     if (seats.length > 1) return [];
     const seat = seats[0] ?? seatOf(unit, input);
     return input.nodes.flatMap((node) =>
@@ -79,7 +79,10 @@ function isGood(id: ResourceId, node: ClusterNodeState, { definitions }: Schedul
     statusOn(node, { id }).state === "on";
 }
 
-/** Nothing but copies runs: where the unit is to be, else where it was started last. */
+/**
+ * The unit's primary node if only overlapping members run. It prefers the unit's target, then its
+ * last active node.
+ */
 function seatOf(
   unit: Unit,
   input: ScheduleInput,
@@ -92,7 +95,7 @@ function seatOf(
     holders.find((name) => last.includes(name)) ?? holders[0];
 }
 
-/** The picture as the scheduler is to see it: copies count as stopped. */
+/** The input for the scheduler, with all copies reported as stopped. */
 export function withoutCopies(input: ScheduleInput, copies: readonly Copy[]): ScheduleInput {
   if (copies.length === 0) return input;
   const nodes = input.nodes.map((node): ClusterNodeState => {

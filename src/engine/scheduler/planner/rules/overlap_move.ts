@@ -1,7 +1,7 @@
 /**
- * A move of a unit with copies (`overlap.ts`), out of the ordinary one that the scheduler has planned. What may
- * run on two nodes starts first on the new one, and stops last on the old one. If it cannot start there,
- * nothing has been stopped.
+ * Reorders the scheduler's ordinary move of a unit that allows `overlap` (see `overlap.ts`).
+ * Overlapping resources start first on the new node and stop last on the old one. If that start
+ * fails, nothing has been stopped yet.
  */
 import {
   isMember,
@@ -33,15 +33,15 @@ export function withHandOvers(
   return changed === actions ? actions : inOrder(changed);
 }
 
-/** What becomes of a unit's actions. */
+/** The changes to the order of a unit's actions. */
 interface Changes {
-  /** Starts of what runs there already. */
+  /** Starts to remove, because a healthy copy already runs on the node. */
   readonly done: ReadonlySet<ActionId>;
-  /** Starts that come before all stops. */
+  /** Starts to move before all stops. */
   readonly early: ReadonlySet<ActionId>;
-  /** Stops that come after all starts. */
+  /** Stops to move after all starts. */
   readonly late: ReadonlySet<ActionId>;
-  /** Other stops, and what stops before them since it needs them: they wait for the early starts. */
+  /** Actions that must wait for the early starts: the unit's stops and their prerequisites. */
   readonly held: ReadonlySet<ActionId>;
   readonly starts: readonly ActionId[];
 }
@@ -63,7 +63,7 @@ function handedOver(
   return inNewOrder(plan, { ...changes, held }, new Set(mine.map(({ id }) => id)));
 }
 
-/** Null: none. */
+/** Classifies the unit's actions. Returns null if their order does not change. */
 function changesTo(
   actions: readonly Action[],
   { members: all }: Unit,
@@ -102,7 +102,7 @@ function inNewOrder(
   own: ReadonlySet<ActionId>,
 ): readonly Action[] {
   const byId = new Map(plan.map((action) => [action.id, action]));
-  /** What comes before, through all that is done, or now has another place in the order. */
+  /** An action's prerequisites, where removed or moved actions pass on their own prerequisites. */
   const before = (action: Action): readonly ActionId[] =>
     action.after.flatMap((id) => {
       const earlier = byId.get(id);
@@ -119,7 +119,9 @@ function inNewOrder(
   });
 }
 
-/** Stops of copies that are not, or no longer, needed: after the unit's starts elsewhere. */
+/**
+ * Adds stops for the copies that are not needed, ordered after the unit's starts on other nodes.
+ */
 function withStops(
   plan: readonly Action[],
   members: readonly ResourceConfig[],
@@ -148,7 +150,10 @@ function withStops(
   return [...stops, ...later];
 }
 
-/** Whether the stop of a copy comes before an action on the same node: its own start, or the stop of what it needs. */
+/**
+ * Whether a copy's stop must precede an action on the same node: its own start, or the stop of an
+ * earlier member.
+ */
 function comesBefore(
   copy: ResourceId,
   { kind, resource }: Action,
@@ -168,7 +173,7 @@ function stopOf(
 ): Action {
   const mine = plan.filter((one) => unit.members.some(({ id }) => id === one.resource));
   const isLeft = mine.some((one) => one.kind === "stop" && one.node === node.name);
-  // One that still serves does so until the unit has started elsewhere.
+  // A copy that still provides the service keeps running until the unit has started elsewhere.
   const elsewhere = isGood && !isLeft
     ? mine.filter((one) => one.kind === "start" && one.node !== node.name)
     : [];
@@ -188,11 +193,11 @@ function stopOf(
   };
 }
 
-/** An operation of the unit is under way: its next start may be due after that. */
+/** Whether a state-changing operation of the unit is running. Another start may follow it. */
 const isChanging = ({ members }: Unit, { nodes }: ScheduleInput): boolean =>
   nodes.some((node) => members.some((member) => statusOn(node, member).changing));
 
-/** Null: it is to run nowhere. */
+/** The node to which the resource is assigned, or null if it should be stopped. */
 function placeOf(id: ResourceId, { byId }: WorkingSet): NodeName | null {
   const resource = byId.get(id);
   if (resource?.kind !== "primitive" || resource.nextRole === "stopped") return null;

@@ -58,7 +58,7 @@ export function withNextAttempt(
   return at === null ? reason : { ...reason, retryAt: at };
 }
 
-/** A location constraint bans the node, so no retry will use it. */
+/** Whether a location constraint bans the node, so that no retry will use it. */
 function isForbidden(
   id: ResourceId,
   { name }: ClusterNodeState,
@@ -81,7 +81,10 @@ export const retriesOn = (
   return found;
 };
 
-/** No node runs the resource, or has it promoted if it is promotable. `isUseless` copies do not count. */
+/**
+ * Whether no node runs the resource or, if it is promotable, has it promoted. Copies for which
+ * `isUseless` is true do not count.
+ */
 function isDown(
   id: ResourceId,
   input: ScheduleInput,

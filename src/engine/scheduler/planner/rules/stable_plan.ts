@@ -1,7 +1,7 @@
 /**
- * Whether the plans after this one would undo it. Scores that depend on where other resources run can
- * make each node look better from the other one. Then a resource that runs well would move for ever; it
- * stays where it is instead.
+ * Detects plans that later plans would undo. Scores that depend on the placement of other resources
+ * can make each of two nodes look better than the other in turn. A healthy resource would then move
+ * forever, so it is pinned to its node instead.
  */
 import type { Obstacle } from "../../input.ts";
 import type { Action, Transition } from "../../transition_plan.ts";
@@ -10,12 +10,15 @@ import { instancesIn } from "../input/configured_input.ts";
 import { isActive, statusOn } from "../input/resource_status.ts";
 import type { ScheduleInput, Target } from "../input/schedule_input.ts";
 
-/** After so many plans in a row a cluster counts as one that does not come to rest. */
+/** A cluster that is not idle after this many consecutive plans is considered not to converge. */
 const MAX_PLANS = 6;
 
 type PlanInStages = (input: ScheduleInput) => Generator<void, Transition>;
 
-/** Units that the plan moves, and that are to stay since it would not last; empty: the plan is fine. */
+/**
+ * Returns targets that pin the plan's moving units to their current nodes, if the plans would not
+ * converge. Empty if the plan may proceed.
+ */
 export function* targetsToStay(
   plan: Transition,
   input: ScheduleInput,
@@ -29,7 +32,8 @@ export function* targetsToStay(
   const then = carriedOut(plan.actions, untargeted);
   if (yield* comesToRest(then, planOf)) return [];
   yield;
-  // A move after which more runs is worth it where it can be held: that cannot go on for ever.
+  // Allow a move that increases the number of running resources, if the result can be pinned. Such
+  // moves cannot repeat forever.
   const isMore = servicesIn(then) > servicesIn(now);
   if (isMore && isIdle(yield* planOf({ ...then, targets: placesOf(plan.actions, then) }))) {
     return [];
@@ -38,8 +42,9 @@ export function* targetsToStay(
 }
 
 /**
- * Starts and promotions that the next plan would undo, and the one after it do again. Pacemaker starts a
- * resource that comes after a promotion though no instance can be promoted, and then stops it.
+ * Finds starts and promotions that later plans would undo and repeat forever. For example,
+ * Pacemaker starts a resource that is ordered after a promotion even if no instance can be
+ * promoted, and then stops it.
  */
 export function* shortLivedIn(
   { actions }: Transition,
@@ -68,7 +73,7 @@ export function* shortLivedIn(
   }));
 }
 
-/** Whether plans, each carried out whole, come to one with nothing to do. */
+/** Whether executing successive plans completely leads to an idle plan within `MAX_PLANS`. */
 function* comesToRest(first: ScheduleInput, planOf: PlanInStages): Generator<void, boolean> {
   let state = first;
   for (let round = 0; round < MAX_PLANS; round += 1) {
@@ -85,12 +90,12 @@ function servicesIn({ config, nodes }: ScheduleInput): number {
   return nodes.reduce((sum, node) => sum + servicesOn(node, instances), 0);
 }
 
-/** Only units that are tied to each other, or share room, can make each other move for ever. */
+/** Only clones, colocations and shared capacity can make units move each other forever. */
 const isTied = ({ config }: ScheduleInput): boolean =>
   config.clones.length + config.colocations.length + config.colocationSets.length > 0 ||
   config.options.placementStrategy !== "default";
 
-/** Whether the action stops or demotes a resource that runs well. */
+/** Whether the action stops, demotes or migrates a healthy resource. */
 function isMove({ kind, resource, node: name }: Action, { nodes }: ScheduleInput): boolean {
   if (kind !== "stop" && kind !== "demote" && kind !== "migrate_to") return false;
   const node = nodes.find((one) => one.name === name);

@@ -49,7 +49,10 @@ export function* runAvoidingUnready(
   return [live, plain];
 }
 
-/** The part of a node's readiness that affects plans; empty if there is none. */
+/**
+ * A comparison key for the part of a node's readiness that affects plans. Empty if the node is
+ * fully ready.
+ */
 export const readinessKey = ({ readiness }: Pick<ClusterNodeState, "readiness">): string =>
   readiness?.state === "starting" ? "*" : Object.keys(readiness?.failed ?? {}).join();
 
