@@ -1,7 +1,9 @@
 /**
- * A member that slept for a lease by its own, fast clock forgets whom it heard, and says since when it has
- * listened; the coordinator, by its own clock, saw too short a silence to know. The holder, whose clock
- * is slow, counts the member's last word for longer than the member slept. All clocks within 5 %.
+ * Tests Absence with a member that has forgotten the leases that it granted.
+ *
+ * The member is suspended for a whole lease on its fast clock, so it discards its state. The DC's
+ * clock shows too short a gap to notice that. The active node's slow clock keeps the member's last
+ * lease valid for longer than the suspend. All clocks are within 5%.
  */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
@@ -9,7 +11,10 @@ import type { NodeName } from "../../../../src/model/mod.ts";
 import { SkewedTalk } from "./skewed_talk.ts";
 import { voters } from "./voters.ts";
 
-/** n1 could coordinate, n2 holds, n3 sleeps. Deadtime is 2 s, a lease 1.5 s. */
+/**
+ * Returns the unsafe takeovers if n1 is the DC, n2 runs resources and n3 is suspended. Deadtime is
+ * 2 s and a lease 1.5 s.
+ */
 function play(rate: number, sleeps: number, cutBefore: number, offset: number): readonly string[] {
   const rates = [rate, 0.95, 1.05];
   const talk = new SkewedTalk({ config: voters([1, 1, 1]), rates, seed: 1, slowest: 5, loss: 0 });
@@ -17,7 +22,7 @@ function play(rate: number, sleeps: number, cutBefore: number, offset: number): 
   const found: string[] = [];
   talk.run(4000 + offset);
   talk.begin();
-  // n1 and n2 do not hear each other from now on; n3 hears both.
+  // The link between n1 and n2 fails, while n3 still reaches both.
   talk.cut(n2, n1);
   talk.cut(n1, n2);
   talk.run(cutBefore);
@@ -29,7 +34,7 @@ function play(rate: number, sleeps: number, cutBefore: number, offset: number): 
 }
 
 for (const rate of [0.95, 1.05]) {
-  Deno.test(`nobody takes over by the word of one that has forgotten, at a rate of ${rate}`, () => {
+  Deno.test(`the DC does not rely on a member that forgot its leases in a suspend, at clock rate ${rate}`, () => {
     for (let sleeps = 1400; sleeps <= 1600; sleeps += 20) {
       for (const cutBefore of [400, 1200, 3000]) {
         for (const offset of [0, 100]) {

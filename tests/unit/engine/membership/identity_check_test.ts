@@ -1,4 +1,4 @@
-/** Which life of a node is believed, and which is answered only. */
+/** Tests which generations of a peer are verified, and which are only echoed. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { instant, nodeName } from "../../../../src/model/mod.ts";
@@ -13,7 +13,7 @@ const N3 = nodeName("n3");
 const OWN = 7;
 const UNSEEN: Peer = { kind: "unseen", dead: false };
 
-/** n1 in life 7, which has said number 10 at 1000. */
+/** The check on n1 in generation 7, which sent sequence number 10 at time 1000. */
 function doorkeeper(): IdentityCheck {
   const admission = new IdentityCheck(N1, OWN);
   admission.noteSent(10, instant(1000));
@@ -43,7 +43,10 @@ function meet(
   { at = 1100, from = N2, generation = 3, known = UNSEEN, others = [], words = {} }: Visit = {},
 ): boolean {
   const message = { ...keepalive(echo(10)), ...words };
-  const word = { ...received({ from, generation, seq: 5, message }, at), proven: false };
+  const word: ReturnType<typeof received> = {
+    ...received({ from, generation, seq: 5, message }, at),
+    proven: false,
+  };
   const peers = new Map([[from, known], ...others.map((peer) => [N3, peer] as const)]);
   return admission.check(word, peers, LEASE, instant(at)).accepted;
 }
@@ -51,20 +54,24 @@ function meet(
 const alive = (generation: number): Peer =>
   newlyHeard(UNSEEN, generation, instant(900), instant(900));
 
-Deno.test("a life is believed that answers what this one has said a moment ago, and no other", () => {
+Deno.test("a generation is verified only if it echoes a recent message of this generation", () => {
   assertEquals(meet(doorkeeper()), true);
-  assertEquals(meet(doorkeeper(), { words: { hears: [] } }), false, "it answers nothing");
+  assertEquals(meet(doorkeeper(), { words: { hears: [] } }), false, "no echo");
   assertEquals(
     meet(doorkeeper(), { words: { hears: echo(10, OWN - 1) } }),
     false,
-    "an earlier life",
+    "an echo of an earlier generation",
   );
-  assertEquals(meet(doorkeeper(), { words: { hears: echo(11) } }), false, "nobody has said that");
+  assertEquals(
+    meet(doorkeeper(), { words: { hears: echo(11) } }),
+    false,
+    "an echo of an unsent message",
+  );
   assertEquals(meet(doorkeeper(), { at: 1000 + LEASE }), true);
   assertEquals(meet(doorkeeper(), { at: 1001 + LEASE }), false, "that was too long ago");
 });
 
-Deno.test("what is not believed is answered, the latest life of a name at once", () => {
+Deno.test("unverified generations are echoed for a limited time, and the latest is never evicted", () => {
   const admission = doorkeeper();
   for (const generation of [5, 9, 4, 3, 2]) {
     meet(admission, { generation, words: { hears: [] } });
@@ -79,16 +86,16 @@ Deno.test("what is not believed is answered, the latest life of a name at once",
   assertEquals(admission.answers(), [], "not for ever");
 });
 
-Deno.test("while a life is there, its own next one is let in at once, and no other", () => {
+Deno.test("only a live generation's direct successor can replace it, and needs no echo", () => {
   assertEquals(meet(doorkeeper(), { known: alive(2) }), false);
   assertEquals(meet(doorkeeper(), { known: alive(2), words: { succeeds: 2 } }), true);
   assertEquals(meet(doorkeeper(), { known: alive(2), words: { succeeds: 1 } }), false);
   const deaf = { succeeds: 2, hears: [] };
-  assertEquals(meet(doorkeeper(), { known: alive(2), words: deaf }), true, "also a deaf one");
-  assertEquals(meet(doorkeeper(), { words: deaf }), false, "but not of a life that is not known");
+  assertEquals(meet(doorkeeper(), { known: alive(2), words: deaf }), true, "without an echo");
+  assertEquals(meet(doorkeeper(), { words: deaf }), false, "the predecessor is unknown");
 });
 
-Deno.test("what was answered before the last life was let in proves nothing of another one", () => {
+Deno.test("a new generation must echo a message sent after the previous one was verified", () => {
   const admission = doorkeeper();
   assertEquals(meet(admission, { at: 1100 }), true);
   assertEquals(meet(admission, { at: 1200, generation: 2 }), false);
@@ -96,7 +103,7 @@ Deno.test("what was answered before the last life was let in proves nothing of a
   assertEquals(meet(admission, { at: 1200, generation: 4, words: { hears: echo(11) } }), true);
 });
 
-Deno.test("two hosts of one name are told of once, when the first has spoken after the second", () => {
+Deno.test("a duplicate node name is reported once, after both hosts have proved to be alive", () => {
   const admission = doorkeeper();
   meet(admission, { known: alive(2), at: 1100 });
   assertEquals(admission.reportDuplicate(N2, instant(1050)), [], "the first may have gone since");
@@ -106,7 +113,7 @@ Deno.test("two hosts of one name are told of once, when the first has spoken aft
   assertEquals(admission.reportDuplicate(N2, instant(1200)), []);
 });
 
-Deno.test("who answers what was never said shows that this life was put back; a twin, too", () => {
+Deno.test("a rollback is detected if a peer echoes an unsent message or reports a clone", () => {
   for (const [heard, putBack] of [[echo(10), false], [echo(11), true]] as const) {
     const admission = doorkeeper();
     admission.noticeRollback(keepalive(heard));
@@ -119,7 +126,7 @@ Deno.test("who answers what was never said shows that this life was put back; a 
   assertEquals(admission.isRolledBack, false);
 });
 
-Deno.test("another host of this node's own name is noticed, and forgotten when it is gone", () => {
+Deno.test("another host with this node's name is detected, and forgotten after a timeout", () => {
   const admission = doorkeeper();
   assertEquals(admission.hasDuplicate(2000, instant(1100)), false);
   assertEquals(meet(admission, { from: N1, generation: 8 }), false);
@@ -127,7 +134,7 @@ Deno.test("another host of this node's own name is noticed, and forgotten when i
   assertEquals(admission.hasDuplicate(2000, instant(3200)), false);
 });
 
-/** n3, which hears n1, and has heard message 5 of n2's third life. */
+/** The state of n3, which echoes n1 and has received message 5 of n2's generation 3. */
 const vouching = (said: Partial<PeerEcho> = {}, known: Partial<Alive> = {}): Peer => ({
   ...newlyHeard(UNSEEN, 1, instant(1000), instant(1000)),
   hearsUs: true,
@@ -137,27 +144,27 @@ const vouching = (said: Partial<PeerEcho> = {}, known: Partial<Alive> = {}): Pee
   ...known,
 });
 
-Deno.test("who hears nobody is believed where a peer vouches for it, and its recordings are not", () => {
+Deno.test("a generation without an echo is verified if a peer vouches for it, but a replay is not", () => {
   const deaf = (other: Peer, rest: Visit = {}) =>
     meet(doorkeeper(), { others: [other], words: { hears: [] }, ...rest });
   assertEquals(deaf(vouching()), true);
   assertEquals(deaf(vouching({ seq: 6 })), false, "an older message than the peer has heard");
-  assertEquals(deaf(vouching({ generation: 4 })), false, "another life");
-  assertEquals(deaf(vouching({ alive: false })), false, "the peer does not believe it either");
-  assertEquals(deaf(vouching({ twins: true })), false, "nor which of two hosts it is");
-  assertEquals(deaf(vouching({}, { hearsUs: false })), false, "the peer may be a recording itself");
+  assertEquals(deaf(vouching({ generation: 4 })), false, "another generation");
+  assertEquals(deaf(vouching({ alive: false })), false, "the peer has not verified it");
+  assertEquals(deaf(vouching({ twins: true })), false, "the peer has detected a clone");
+  assertEquals(deaf(vouching({}, { hearsUs: false })), false, "the peer itself may be a replay");
   assertEquals(deaf(vouching(), { at: 1001 + LEASE }), false, "the peer is silent");
-  assertEquals(deaf(vouching(), { known: alive(2) }), false, "another life is there");
+  assertEquals(deaf(vouching(), { known: alive(2) }), false, "another generation is alive");
 });
 
-Deno.test("nobody vouches for a recording of this node's own last life", () => {
+Deno.test("a peer cannot vouch for a replay of this node's own previous generation", () => {
   const admission = doorkeeper();
   const others = [vouching({ node: N1 })];
   meet(admission, { from: N1, others, words: { hears: [] } });
   assertEquals(admission.hasDuplicate(2000, instant(1100)), false);
 });
 
-Deno.test("an echo is dated although long reports followed the message", () => {
+Deno.test("an echo's send time is still known after many fragments of long reports", () => {
   const admission = doorkeeper();
   for (let seq = 11; seq <= 20_010; seq += 1) {
     admission.noteSent(seq, instant(1001 + Math.floor((seq - 11) / 500)));
@@ -167,7 +174,7 @@ Deno.test("an echo is dated although long reports followed the message", () => {
   assertEquals(dated, [null, 1000, 1001, 1001, 1002, 1040, null]);
 });
 
-Deno.test("an echo of a message that has left the log has no date", () => {
+Deno.test("an echo has no send time once its message has left the log", () => {
   const admission = doorkeeper();
   for (let seq = 11; seq <= 10_000; seq += 1) admission.noteSent(seq, instant(1000 + seq));
   const dated = [10, 5904, 5905, 10_000].map((seq) => admission.answeredBy(keepalive(echo(seq))));

@@ -1,10 +1,11 @@
 /**
- * The arithmetic of one holder, D being deadtime, L the lease (¾ D), and each clock wrong by up to ε:
+ * Tests the lease arithmetic of docs/internals/safety.md. D is deadtime, L = ¾ D is the lease, and
+ * ε is the largest error of a clock's rate.
  *
- *   a voter gives a silent holder up no sooner than  D / (1 + ε)  after it heard it,
- *   the holder has released all no later than              L / (1 − ε)  after it sent what was heard,
- *   so for stopping there is                         D / (1 + ε) − L / (1 − ε),
- *   and what the coordinator is told is recent enough while (1 − ε) / (1 + ε) ≥ (L + (D − L) / 2) / D.
+ * - A voter declares a node dead no earlier than D / (1 + ε) after its last message.
+ * - That node's lease ends no later than L / (1 − ε) after it sent the message.
+ * - The stop budget is therefore D / (1 + ε) − L / (1 − ε).
+ * - The members' statements are recent enough if (1 − ε) / (1 + ε) ≥ (L + (D − L) / 2) / D.
  */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
@@ -19,14 +20,17 @@ import type { NodeName } from "../../../../src/model/mod.ts";
 import { SkewedTalk } from "./skewed_talk.ts";
 import { voters } from "./voters.ts";
 
-/** How wrong a clock may go. */
+/** The largest error of a clock's rate. */
 const SKEW = 0.05;
 
 type Judge = (one: Absences, name: NodeName, of: Membership) => boolean;
 
 const asBuilt: Judge = (one, name) => one.isSure(name);
 
-/** Takes over when none is known to hear it, however old that knowledge is. */
+/**
+ * An unsafe rule that takes over once no member lists the node as alive, however old their
+ * statements are.
+ */
 const hasty: Judge = (_, name, of) =>
   of.off(name) && !of.names.some((other) => {
     const peer = of.peer(other);
@@ -50,7 +54,9 @@ interface Phase {
   readonly cuts: readonly (readonly [number, number])[];
   readonly sleeper: number;
   readonly sleeps: number;
-  /** What happens to the sleeper: it stands still, its daemon is killed or leaves, and comes back. */
+  /**
+   * The fault on `sleeper`: a suspend, a crash or a clean shutdown. The node returns afterwards.
+   */
   readonly how: "stands" | "killed" | "leaves";
   readonly lend: number;
 }
@@ -92,11 +98,14 @@ const happen: Record<Phase["how"], (talk: SkewedTalk, name: NodeName, length: nu
   leaves: (talk, name, length) => talk.leave(name, length),
 };
 
-/** The first moment at which one could take over from another that still held; null: there was none. */
+/**
+ * Describes the first moment at which a node could take over from one that still runs resources, or
+ * returns null.
+ */
 function firstFault(drawn: World, judge: Judge, leasePart?: number): string | null {
   const { votes, arbiter, phases, ...shape } = drawn;
   const config = voters(votes, arbiter);
-  // What is left of a pair takes over by policy, not by votes.
+  // The survivor of two nodes takes over without a majority, so the property does not apply.
   if (isPair(config)) return null;
   const talk = new SkewedTalk({
     ...shape,
@@ -126,11 +135,11 @@ function firstFault(drawn: World, judge: Judge, leasePart?: number): string | nu
 const never = (judge: Judge, leasePart?: number) =>
   fc.property(world, (drawn) => assertEquals(firstFault(drawn, judge, leasePart), null));
 
-Deno.test("whatever is lost, late, doubled, cut or asleep, nobody could take over what another, awake, still holds", () => {
+Deno.test("no node can take over from a running node that has a lease, under random network and host faults", () => {
   fc.assert(never(asBuilt), { numRuns: 300 });
 });
 
-Deno.test("with a lease of 0.95 deadtime and more somebody soon could", () => {
+Deno.test("the simulation finds an unsafe takeover if the lease is 0.95 deadtime or longer", () => {
   for (const part of [0.95, 1.3]) {
     const found = fc.check(never(asBuilt, part), { numRuns: 400, endOnFailure: true });
     assert(found.failed, `${part}`);
@@ -138,8 +147,8 @@ Deno.test("with a lease of 0.95 deadtime and more somebody soon could", () => {
 });
 
 /**
- * n3 does not hear n2, then n1 does not either; `silence` later n3 hears n2 again, and n1 hears n3 no
- * more. Whether n1 could take over from n2, which n3 keeps alive.
+ * Whether n1 could take over from n2 while n3 still renews n2's lease. First n3 and then n1 lose
+ * contact with n2. After `silence`, n3 regains it, but its heartbeats no longer reach n1.
  */
 function couldTakeOver(silence: number, judge: Judge): boolean {
   const shape = { config: voters([1, 1, 1]), rates: [1, 1, 1], seed: 1, slowest: 5, loss: 0 };
@@ -159,13 +168,13 @@ function couldTakeOver(silence: number, judge: Judge): boolean {
   return could;
 }
 
-Deno.test("if a coordinator believed what members said before, it could", () => {
+Deno.test("a takeover is unsafe if the DC trusts old statements, and safe with the common interval", () => {
   const silences = Array.from({ length: 20 }, (_, index) => 100 * (index + 1));
   assertEquals(silences.filter((silence) => couldTakeOver(silence, asBuilt)), []);
   assert(silences.some((silence) => couldTakeOver(silence, hasty)));
 });
 
-Deno.test("clocks may be wrong by a twentieth, and a seventh of deadtime is left for stopping", () => {
+Deno.test("a clock error of 5% leaves a stop budget of more than a seventh of deadtime", () => {
   const left = 1 / (1 + SKEW) - LEASE_PART / (1 - SKEW);
   assert(left > 1 / 7, `${left}`);
   assert((1 - SKEW) / (1 + SKEW) >= LEASE_PART + (1 - LEASE_PART) / 2);

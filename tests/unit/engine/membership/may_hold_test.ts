@@ -1,10 +1,16 @@
-/** When a node that is not heard must release all: always before those that do not hear it take over. */
+/**
+ * Tests that a node loses its lease before the peers that no longer receive its heartbeats can take
+ * over.
+ */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { DEADTIME, KEEPALIVE, LEASE, Talk } from "./talk.ts";
 
-/** Of `count` nodes that hear each other n1 is cut off as told; after how long may it not hold? */
+/**
+ * Applies the link failures to a healthy cluster, and returns how long n1 keeps its lease. Null if
+ * it never loses it.
+ */
 function letsGoAfter(count: number, cut: (talk: Talk) => void): number | null {
   const talk = new Talk(count);
   talk.run(KEEPALIVE * 5);
@@ -17,7 +23,7 @@ function letsGoAfter(count: number, cut: (talk: Talk) => void): number | null {
   return end;
 }
 
-/** Some nodes do not hear n1 any more; `deaf`: nor does n1 hear them. */
+/** Drops n1's heartbeats to the given nodes. With `isTwoWay`, it also drops theirs to n1. */
 const unheardBy = (numbers: readonly number[], deaf = false) => (talk: Talk) => {
   const [n1] = talk.names;
   for (const number of numbers) {
@@ -27,41 +33,41 @@ const unheardBy = (numbers: readonly number[], deaf = false) => (talk: Talk) => 
   }
 };
 
-/** What the others heard last was sent one keepalive before the cut. */
+/** The last heartbeat that the peers received was sent one keepalive before the link failed. */
 const ON_TIME = LEASE + 1 - KEEPALIVE;
-/** Where the cut is two-way, that they heard it was never told. */
+/** After a two-way failure, the echo of that last heartbeat never arrives. */
 const NOT_TOLD = ON_TIME - KEEPALIVE;
 
-Deno.test("of three, a node heard by one of the others holds on", () => {
+Deno.test("one of three nodes keeps its lease while one peer receives its heartbeats", () => {
   assertEquals(letsGoAfter(3, unheardBy([2])), null);
   assertEquals(letsGoAfter(3, unheardBy([2], true)), null);
 });
 
-Deno.test("of three, a node heard by none releases all at ¾ deadtime after its last heard word was sent", () => {
+Deno.test("one of three nodes loses its lease ¾ deadtime after it sent the last echoed heartbeat", () => {
   assertEquals(letsGoAfter(3, unheardBy([2, 3])), ON_TIME);
   assertEquals(letsGoAfter(3, unheardBy([2, 3], true)), NOT_TOLD);
 });
 
-Deno.test("of five, two that hear it are enough, one is not", () => {
+Deno.test("one of five nodes needs echoes from two peers to keep its lease", () => {
   assertEquals(letsGoAfter(5, unheardBy([2, 3])), null);
   assertEquals(letsGoAfter(5, unheardBy([2, 3, 4])), ON_TIME);
   assertEquals(letsGoAfter(5, unheardBy([3, 4, 5], true)), NOT_TOLD);
 });
 
-Deno.test("of two, a node releases all once a peer that it hears says that it has not heard it so long", () => {
+Deno.test("one of two nodes loses its lease if its peer keeps sending but no longer echoes it", () => {
   const after = letsGoAfter(2, unheardBy([2]));
   assert(after !== null && after >= ON_TIME && after <= ON_TIME + KEEPALIVE, `${after}`);
 });
 
-Deno.test("of two, a node that hears nothing either goes on: the other may be off", () => {
+Deno.test("one of two nodes keeps running after a two-way link failure, because its peer may be off", () => {
   assertEquals(letsGoAfter(2, unheardBy([2], true)), null);
 });
 
-Deno.test("a node alone in its configuration always holds", () => {
+Deno.test("the node of a single-node cluster always has a lease", () => {
   assertEquals(letsGoAfter(1, () => {}), null);
 });
 
-Deno.test("whatever is cut, of three and five none holds what a majority takes for dead", () => {
+Deno.test("with three or five nodes, no node has a lease while a majority considers it dead", () => {
   const step = fc.record({
     run: fc.integer({ min: 1, max: 3000 }),
     cuts: fc.array(fc.tuple(fc.nat({ max: 4 }), fc.nat({ max: 4 })), { maxLength: 12 }),
@@ -96,7 +102,7 @@ Deno.test("whatever is cut, of three and five none holds what a majority takes f
   );
 });
 
-Deno.test("of two, whenever one is not heard, it never holds what the other takes it to be dead for", () => {
+Deno.test("with two nodes and a one-way link, a node has no lease while its peer considers it dead", () => {
   const step = fc.tuple(fc.integer({ min: 1, max: 4000 }), fc.boolean());
   fc.assert(
     fc.property(fc.integer({ min: 1, max: 100 }), fc.array(step), (delay, steps) => {

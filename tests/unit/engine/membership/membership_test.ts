@@ -14,7 +14,7 @@ const N3 = nodeName("n3");
 const CONFIG = clusterConfig({ nodes: 3, interfaces: ["eth0", "eth1"] });
 const GENERATION = 7;
 
-/** n1, started at 0, with short ways of saying what it hears of n2. */
+/** The `Membership` of n1, started at time 0, with helpers that deliver messages from n2. */
 class Ear {
   readonly membership: Membership;
 
@@ -42,7 +42,7 @@ const shortly = (event: { readonly kind: string; readonly node?: string | null }
 const echo = (seq: number, generation = GENERATION) =>
   keepalive([{ node: N1, generation, seq, alive: true, direct: true, twins: false }]);
 
-Deno.test("a peer is late at warntime and dead at deadtime, not a moment earlier", () => {
+Deno.test("a peer becomes late exactly at warntime and dead exactly at deadtime", () => {
   const ear = new Ear();
   assertEquals(ear.hear(100, 1), ["link n2", "peerAlive n2"]);
   assertEquals(ear.tick(1099), []);
@@ -62,7 +62,7 @@ Deno.test("a peer is late at warntime and dead at deadtime, not a moment earlier
   });
 });
 
-Deno.test("a peer that was late and is heard again has recovered, and its silence is remembered", () => {
+Deno.test("a late peer recovers at its next heartbeat, and the gap is recorded", () => {
   const ear = new Ear();
   ear.hear(0, 1);
   ear.tick(1500);
@@ -71,7 +71,7 @@ Deno.test("a peer that was late and is heard again has recovered, and its silenc
   assertEquals(ear.membership.worstSilence(N2, instant(1700)), 1600);
 });
 
-Deno.test("a silence counts against a peer that said nothing, and not where the network was cut", () => {
+Deno.test("a heartbeat gap is recorded if the peer stalled, but not after a network partition", () => {
   const worstOf = (seq: number) => {
     const ear = new Ear();
     ear.hear(0, 1);
@@ -79,11 +79,11 @@ Deno.test("a silence counts against a peer that said nothing, and not where the 
     ear.hear(3000, seq);
     return ear.membership.worstSilence(N2, instant(3000));
   };
-  assertEquals(worstOf(2), 3000, "its host stood still");
+  assertEquals(worstOf(2), 3000, "the peer stalled");
   assertEquals(worstOf(16), 0, "fourteen keepalives were lost");
 });
 
-Deno.test("a peer never heard is dead at initdead only", () => {
+Deno.test("a peer that was never seen is declared dead only after initdead", () => {
   const ear = new Ear();
   assertEquals(ear.tick(4999), []);
   assertEquals(ear.membership.off(N2), false);
@@ -91,7 +91,7 @@ Deno.test("a peer never heard is dead at initdead only", () => {
   assertEquals(ear.membership.off(N2), true);
 });
 
-Deno.test("what left is off at once, and nothing of that life is believed any more", () => {
+Deno.test("a peer is offline immediately after its final heartbeat, until a new generation appears", () => {
   const ear = new Ear();
   ear.hear(0, 1);
   assertEquals(ear.hear(100, 2, keepalive([], "left")), ["peerLeft n2"]);
@@ -101,15 +101,15 @@ Deno.test("what left is off at once, and nothing of that life is believed any mo
   assertEquals(ear.membership.off(N2), false);
 });
 
-Deno.test("a peer is mutual only with an echo of this very life that was fresh", () => {
+Deno.test("a peer is mutual only if it echoes a recent message of this generation", () => {
   const ear = new Ear();
   ear.membership.noteSent(10, instant(1000));
   ear.hear(1001, 1, keepalive([]));
-  assertEquals(ear.membership.mutual(N2), false, "it has not heard n1");
+  assertEquals(ear.membership.mutual(N2), false, "no echo");
   ear.hear(1002, 2, echo(10, GENERATION - 1));
-  assertEquals(ear.membership.mutual(N2), false, "it heard an earlier life of n1");
+  assertEquals(ear.membership.mutual(N2), false, "an echo of an earlier generation");
   ear.hear(1003, 3, echo(11));
-  assertEquals(ear.membership.mutual(N2), false, "n1 has never said that");
+  assertEquals(ear.membership.mutual(N2), false, "an echo of an unsent message");
   ear.hear(1004, 4, echo(10));
   assertEquals(ear.membership.mutual(N2), true);
   assertEquals(ear.hear(1000 + LEASE, 5, echo(10)), []);
@@ -117,7 +117,7 @@ Deno.test("a peer is mutual only with an echo of this very life that was fresh",
   assertEquals(ear.membership.mutual(N2), false, "that was too long ago");
 });
 
-Deno.test("of three, the lease of one peer is enough; it counts from when the echoed message was sent, by this clock, to its last moment", () => {
+Deno.test("with three nodes, one peer's lease suffices and runs from when the echoed message was sent", () => {
   const ear = new Ear();
   ear.membership.noteSent(10, instant(1000));
   ear.hear(2000, 1, echo(10));
@@ -125,7 +125,7 @@ Deno.test("of three, the lease of one peer is enough; it counts from when the ec
   assertEquals(ear.membership.hasQuorumLease(instant(1001 + LEASE)), false);
 });
 
-Deno.test("what a peer's last life granted lasts until its next one has listened for a lease", () => {
+Deno.test("a lease survives the peer's restart until it has listened for a lease without echoing", () => {
   const ear = new Ear();
   ear.membership.noteSent(10, instant(1000));
   ear.hear(1001, 1, echo(10));
@@ -139,12 +139,12 @@ Deno.test("what a peer's last life granted lasts until its next one has listened
   say(1, 10, 1300);
   assertEquals(ear.membership.hasQuorumLease(instant(1000 + LEASE)), true);
   assertEquals(ear.membership.hasQuorumLease(instant(1001 + LEASE)), false);
-  // This host was paused with its clock, and the next life of the other one is there for long.
+  // This host was paused with its clock, so the peer's new generation is already a lease old.
   say(2, LEASE, 1400);
   assertEquals(ear.membership.hasQuorumLease(instant(1400)), false);
 });
 
-Deno.test("an overtaken keepalive is not news", () => {
+Deno.test("a heartbeat that arrives after a newer one is ignored", () => {
   const ear = new Ear();
   ear.membership.noteSent(10, instant(1000));
   ear.hear(1002, 8, echo(10));
@@ -152,7 +152,7 @@ Deno.test("an overtaken keepalive is not news", () => {
   assertEquals(ear.membership.mutual(N2), true);
 });
 
-Deno.test("a copy that another link brings late shows that the link works, not that the peer lives", () => {
+Deno.test("a late duplicate on another link shows that the link works, not that the peer is alive", () => {
   const ear = new Ear();
   ear.hear(0, 1);
   const said = { from: N2, generation: 1, seq: 1, message: null };
@@ -161,10 +161,10 @@ Deno.test("a copy that another link brings late shows that the link works, not t
   assertEquals(events?.map(shortly), ["link n2"]);
   assertEquals(ear.tick(2000), ["peerDead n2", "link n2"]);
   ear.membership.hear({ ...copy, seq: 0 }, ETH1, instant(2100));
-  assertEquals(ear.membership.off(N2), true, "the dead are not raised by what was recorded");
+  assertEquals(ear.membership.off(N2), true, "a replay does not revive a dead peer");
 });
 
-Deno.test("this node's own sleep is not its peers' silence", () => {
+Deno.test("a pause of this node does not count towards its peers' timeouts", () => {
   const ear = new Ear();
   ear.hear(0, 1);
   ear.membership.discountPause(3000, instant(3100));
@@ -175,7 +175,7 @@ Deno.test("this node's own sleep is not its peers' silence", () => {
   assertEquals(ear.peer.kind === "alive" && ear.peer.heardAt, instant(4100), "not later than now");
 });
 
-Deno.test("forgiving never lengthens the lease that peers have granted", () => {
+Deno.test("discounting a pause does not extend this node's lease", () => {
   const ear = new Ear();
   ear.membership.noteSent(10, instant(0));
   ear.hear(1, 1, echo(10));
@@ -183,7 +183,7 @@ Deno.test("forgiving never lengthens the lease that peers have granted", () => {
   assertEquals(ear.membership.hasQuorumLease(instant(5001)), false);
 });
 
-Deno.test("after a long pause all peers are unseen, with a whole initdead to come back", () => {
+Deno.test("after a long pause, all peers are unseen and get a whole initdead to return", () => {
   const ear = new Ear();
   ear.hear(0, 1);
   ear.membership.startOver(instant(9000));
@@ -193,7 +193,7 @@ Deno.test("after a long pause all peers are unseen, with a whole initdead to com
   assertEquals(ear.tick(14_000), ["peerDead n2", "peerDead n3"]);
 });
 
-Deno.test("links that are silent after a long pause do not stay up", () => {
+Deno.test("a link without heartbeats goes down after a long pause of this node", () => {
   const ear = new Ear();
   ear.hear(0, 1);
   ear.membership.startOver(instant(1000));
@@ -201,7 +201,7 @@ Deno.test("links that are silent after a long pause do not stay up", () => {
   assertEquals(ear.membership.links.of(N2, instant(2000)).map(({ up }) => up), [false, false]);
 });
 
-Deno.test("each link is down after deadtime of its own silence", () => {
+Deno.test("each link goes down after its own deadtime without heartbeats", () => {
   const ear = new Ear();
   ear.hear(0, 1);
   const other = received({ from: N2, generation: 1, seq: 2, message: null }, 1500);
@@ -211,7 +211,7 @@ Deno.test("each link is down after deadtime of its own silence", () => {
   assertEquals(ear.membership.links.of(N2, instant(2000)).map(({ up }) => up), [false, true]);
 });
 
-Deno.test("a report may be late only where a peer is heard over serial lines alone", () => {
+Deno.test("a report gets extra time only if the peer is reachable over serial links alone", () => {
   const ear = new Ear();
   const line = linkName("serial:ttyS0");
   const devices = { [N1]: "/dev/ttyS0", [N2]: "/dev/ttyS0" };
@@ -229,7 +229,7 @@ Deno.test("a report may be late only where a peer is heard over serial lines alo
   assertEquals(delay(), 0);
 });
 
-Deno.test("who is taken out of the configuration is forgotten, who stays is not", () => {
+Deno.test("a configuration change forgets removed peers and keeps the state of the others", () => {
   const ear = new Ear();
   ear.hear(0, 1);
   ear.membership.configure(clusterConfig({ nodes: 2 }));
@@ -242,7 +242,7 @@ Deno.test("who is taken out of the configuration is forgotten, who stays is not"
   assertEquals(ear.membership.off(N3), true);
 });
 
-Deno.test("silences under another deadtime are no news under this one", () => {
+Deno.test("the longest heartbeat gap is reset when deadtime changes", () => {
   const ear = new Ear();
   ear.hear(0, 1);
   ear.hear(900, 2);
@@ -251,7 +251,7 @@ Deno.test("silences under another deadtime are no news under this one", () => {
   assertEquals(ear.membership.worstSilence(N2, instant(900)), 0);
 });
 
-Deno.test("at each deadline there is something to say, and the next lies in the future", () => {
+Deno.test("a tick at the membership's deadline always moves the deadline forward", () => {
   const heard = fc.double({ min: 0, max: 5000, noNaN: true });
   fc.assert(fc.property(fc.array(heard, { minLength: 1, maxLength: 8 }), (moments) => {
     const ear = new Ear();
@@ -269,12 +269,12 @@ Deno.test("at each deadline there is something to say, and the next lies in the 
   }));
 });
 
-Deno.test("a life goes on with the lease of the last, else with none", () => {
+Deno.test("a new generation inherits its predecessor's lease, capped at one lease duration", () => {
   const leases = [
     [instant(300), 300],
     [instant(1500), 1500],
     [null, 0],
-    // A damaged file, or one of a life that needed no quorum.
+    // A damaged lease file, or one from a generation that needed no quorum.
     [instant(1e15), 1500],
     [NEVER, 1500],
   ] as const;

@@ -1,4 +1,4 @@
-/** How old words are when they come, by their sender's clock. */
+/** Tests the estimate of a message's age from its sender's timestamp. */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -11,7 +11,7 @@ const gaps = fc.array(fc.double({ min: 1, max: 400, noNaN: true }), {
   maxLength: 60,
 });
 
-/** Words written after each of `gaps`, each `delayOf` it on its way. */
+/** The estimated ages of messages that are sent after each of `gaps` and delayed by `delayOf`. */
 function ages(
   gaps: readonly number[],
   sender: number,
@@ -29,14 +29,14 @@ function ages(
   });
 }
 
-Deno.test("words that come in time are of no age, whatever the clocks' pace", () => {
+Deno.test("messages with a constant delay have age zero at any clock rate within 5%", () => {
   fc.assert(fc.property(gaps, rate, rate, (gaps, sender, receiver) => {
     const most = Math.max(...ages(gaps, sender, receiver, () => 5));
     assert(most < 0.001, `${most}`);
   }));
 });
 
-Deno.test("a word that was held back is as old as that, but for what clocks may differ by", () => {
+Deno.test("a delayed message's estimated age matches its delay, within the clock drift", () => {
   fc.assert(fc.property(gaps, rate, rate, fc.nat({ max: 5000 }), (gaps, sender, receiver, held) => {
     const all = ages(gaps, sender, receiver, (at) => at === gaps.length - 1 ? held : 0);
     const age = all.at(-1) ?? 0;
@@ -47,15 +47,15 @@ Deno.test("a word that was held back is as old as that, but for what clocks may 
   }));
 });
 
-Deno.test("recordings at their own pace, all late by the same time, stay old for long", () => {
+Deno.test("a replay with a constant delay still looks old after several messages", () => {
   const late = ages(Array(60).fill(100), 1, 1, (at) => at < 10 ? 0 : 2000);
   assertEquals(late.slice(10, 15).every((age) => age > 1500), true);
 });
 
-Deno.test("an echo shows a word to be younger than the sender's clock says, after a pause", () => {
+Deno.test("an echo corrects the estimated age after the sender's clock was paused", () => {
   const now = instant(10_000);
   const { offset } = ageOf(null, 5000, null, now);
-  // The sender's clock has stood for 3 s.
+  // The sender's clock was paused for 3 s.
   const later = instant(14_000);
   assertEquals(Math.round(ageOf(offset, 6000, null, later).age / 100), 25);
   const echoed = ageOf(offset, 6000, instant(13_950), later);

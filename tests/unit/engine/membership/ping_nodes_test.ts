@@ -9,7 +9,7 @@ const CONFIG: readonly PingConfig[] = [
   { name: GATE, addresses: ["192.0.2.1"], interval: 1000, deadping: 10_000 },
 ];
 
-/** One ping node, with short ways of saying what it does. */
+/** `PingNodes` with one ping node, and helpers that deliver its replies. */
 class Gate {
   readonly pings = new PingNodes(CONFIG, instant(0));
 
@@ -31,7 +31,7 @@ class Gate {
   }
 }
 
-Deno.test("it is not known before the first answer, and that it answers then is no news", () => {
+Deno.test("a ping node is unknown until its first reply, which causes no event", () => {
   const gate = new Gate();
   assertEquals(gate.tick(9999), []);
   assertEquals(gate.reached, undefined);
@@ -39,13 +39,13 @@ Deno.test("it is not known before the first answer, and that it answers then is 
   assertEquals(gate.reached, true);
 });
 
-Deno.test("one that has not answered within deadping of the start is not reached", () => {
+Deno.test("a ping node is unreachable if it does not reply within deadping of the start", () => {
   const gate = new Gate();
   assertEquals(gate.tick(10_000), ["gate false 10000"]);
   assertEquals(gate.reached, false);
 });
 
-Deno.test("a lost answer changes nothing, silence for deadping does, once", () => {
+Deno.test("a ping node is reported unreachable once, after deadping without a reply", () => {
   const gate = new Gate();
   gate.answers(1000);
   assertEquals(gate.tick(10_999), []);
@@ -53,21 +53,21 @@ Deno.test("a lost answer changes nothing, silence for deadping does, once", () =
   assertEquals(gate.tick(12_000), []);
 });
 
-Deno.test("one that was not reached counts again after answering for half of deadping", () => {
+Deno.test("an unreachable ping node recovers after it has replied for half of deadping", () => {
   const gate = new Gate();
   gate.tick(10_000);
   assertEquals(gate.answers(20_000, 21_000, 22_000, 24_000, 24_999), []);
   assertEquals(gate.answers(25_000), ["gate true 0"]);
 });
 
-Deno.test("answers now and then do not make one that was not reached count again", () => {
+Deno.test("sporadic replies do not make an unreachable ping node recover", () => {
   const gate = new Gate();
   gate.tick(10_000);
   assertEquals(gate.answers(20_000, 25_000, 30_000, 36_000, 41_000, 60_000), []);
   assertEquals(gate.reached, false);
 });
 
-Deno.test("this node's own sleep is not a ping node's silence", () => {
+Deno.test("a pause of this node does not count towards deadping", () => {
   const gate = new Gate();
   gate.answers(1000);
   gate.pings.discountPause(60_000, instant(61_500));
@@ -75,7 +75,7 @@ Deno.test("this node's own sleep is not a ping node's silence", () => {
   assertEquals(gate.tick(71_000), ["gate false 10000"]);
 });
 
-Deno.test("of a new configuration what stays keeps its state", () => {
+Deno.test("a ping node keeps its state if it remains in a new configuration", () => {
   const gate = new Gate();
   gate.answers(1000);
   const other = { ...CONFIG[0]!, name: pingName("other") };
@@ -85,7 +85,7 @@ Deno.test("of a new configuration what stays keeps its state", () => {
   assertEquals(gate.pings.states, {});
 });
 
-Deno.test("however it answers, it changes at most every half deadping, and each deadline is in the future", () => {
+Deno.test("a ping node's state changes at most once per half deadping, for any pattern of replies", () => {
   fc.assert(
     fc.property(fc.array(fc.integer({ min: 1, max: 15_000 }), { maxLength: 60 }), (gaps) => {
       const gate = new Gate();

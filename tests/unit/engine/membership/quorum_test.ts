@@ -6,7 +6,7 @@ import { voters } from "./voters.ts";
 
 const quorate = (here: number, of: number) => hasQuorum({ here, of, survivor: false });
 
-Deno.test("of any votes, however they are parted, two parts never both have quorum", () => {
+Deno.test("two partitions never both have quorum, for any distribution of votes", () => {
   const voter = fc.record({ votes: fc.nat({ max: 9 }), part: fc.nat({ max: 2 }) });
   fc.assert(fc.property(fc.array(voter, { minLength: 1, maxLength: 12 }), (all) => {
     const sum = (part: number | null) =>
@@ -20,7 +20,7 @@ Deno.test("of any votes, however they are parted, two parts never both have quor
   }));
 });
 
-Deno.test("half of the votes is no quorum", () => {
+Deno.test("exactly half of the votes is not a quorum", () => {
   assertEquals(quorate(2, 3), true);
   assertEquals(quorate(2, 4), false);
   assertEquals(quorate(3, 4), true);
@@ -28,11 +28,11 @@ Deno.test("half of the votes is no quorum", () => {
   assertEquals(quorate(0, 0), false);
 });
 
-Deno.test("what is left of a pair has quorum", () => {
+Deno.test("the survivor of two nodes has quorum", () => {
   assertEquals(hasQuorum({ here: 1, of: 2, survivor: true }), true);
 });
 
-Deno.test("a pair is two nodes with a vote each and no arbiter", () => {
+Deno.test("the two-node rule applies only to two nodes with one vote each and no arbiter", () => {
   assertEquals(isPair(voters([1, 1])), true);
   assertEquals(isPair(voters([1, 1], true)), false);
   assertEquals(isPair(voters([2, 1])), false);
@@ -41,7 +41,7 @@ Deno.test("a pair is two nodes with a vote each and no arbiter", () => {
   assertEquals(isPair(voters([1])), false);
 });
 
-Deno.test("the arbiter is one more vote", () => {
+Deno.test("the arbiter adds one vote to the total", () => {
   assertEquals(votesOf(voters([1, 1])), 2);
   assertEquals(votesOf(voters([1, 1], true)), 3);
   assertEquals(votesOf(voters([3, 0, 2])), 5);

@@ -6,10 +6,10 @@ import { instant } from "../../../../src/model/mod.ts";
 const MINUTE = 60_000;
 const at = (minutes: number) => instant(minutes * MINUTE);
 
-/** The last minutes, up to `now`. */
+/** The gaps of the last `count` minutes at minute `now`. */
 const last = (gaps: RecentGaps, count: number, now: number) => gaps.list(at(now)).slice(-count);
 
-Deno.test("of each minute the longest silence is kept, and older ones are forgotten", () => {
+Deno.test("the longest heartbeat gap of each minute is kept for an hour", () => {
   const gaps = new RecentGaps();
   gaps.note(instant(1000), instant(2000));
   gaps.note(instant(2000), instant(4500));
@@ -21,7 +21,7 @@ Deno.test("of each minute the longest silence is kept, and older ones are forgot
   assertEquals(new Set(gaps.list(at(70))), new Set([0]));
 });
 
-Deno.test("a silence over several minutes counts in each as long as it was by then", () => {
+Deno.test("a gap that spans several minutes counts in each with the length that it had reached", () => {
   const gaps = new RecentGaps();
   gaps.note(at(10.5), at(12.25));
   assertEquals(last(gaps, 4, 12.25), [0, 30_000, 90_000, 105_000]);

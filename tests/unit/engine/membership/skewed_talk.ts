@@ -1,6 +1,7 @@
 /**
- * Memberships whose clocks go at rates of their own, over links that lose, delay and double, on hosts
- * that sleep and whose daemons start anew; each judges of each other whether it could take over from it.
+ * Simulates `Membership` and `Absences` on several nodes with skewed clocks, unreliable links,
+ * suspends and restarts. It finds the moments at which one node could take over from another that
+ * still runs resources.
  */
 import {
   Absences,
@@ -24,11 +25,11 @@ import { ETH0, keepalive, received } from "./talk.ts";
 
 export interface SkewedShape {
   readonly config: ClusterConfig;
-  /** How fast each clock goes. */
+  /** The rate of each node's clock. */
   readonly rates: readonly number[];
   readonly leasePart?: number;
   readonly seed: number;
-  /** Of each datagram. */
+  /** The maximum delay of a datagram. */
   readonly slowest: number;
   readonly loss: number;
 }
@@ -41,12 +42,14 @@ const STEP = 10;
 interface Speaker {
   membership: Membership;
   generation: number;
-  /** The latest life heard of each. */
+  /** The latest generation received from each peer. */
   readonly lives: Map<NodeName, number>;
-  /** Its daemon is down until it sleeps no more; null: it is up. */
+  /**
+   * The leases to inherit when the daemon restarts at `sleepsUntil`. Null while the daemon runs.
+   */
   nextLife: { readonly left: LeaseLeft } | null;
   absences: Absences;
-  /** By its clock; it lends the arbiter's vote on until then. */
+  /** The local time until which the node lends the arbiter's vote. */
   lendsUntil: Instant;
   readonly rate: number;
   readonly offset: number;
@@ -54,9 +57,9 @@ interface Speaker {
   lastKeepaliveAt: Instant;
   nextAt: Instant;
   expected: Instant;
-  /** True time until which it sleeps. */
+  /** The real time until which the node is suspended or down. */
   sleepsUntil: number;
-  /** Has run something without a break since `begin`. */
+  /** Whether the node has run resources without a break since `begin`. */
   holds: boolean;
   readonly inbox: (() => void)[];
 }
@@ -103,7 +106,7 @@ export class SkewedTalk {
     }
   }
 
-  /** From now on each that may hold holds something of its own, until it must release it. */
+  /** Starts resources on every node that has a lease. Each runs them until it loses that lease. */
   begin(): void {
     for (const one of this.#speakers.values()) {
       one.holds = one.membership.hasQuorumLease(this.#now(one));
@@ -122,14 +125,14 @@ export class SkewedTalk {
     this.#of(name).sleepsUntil = this.time + millis;
   }
 
-  /** The daemon is killed, and its next life takes up what it ran, if that life comes in time. */
+  /** Kills the daemon. Its successor keeps the resources if it starts before the lease expires. */
   kill(name: NodeName, downFor: number): void {
     const one = this.#of(name);
     one.nextLife ??= { left: one.membership.leaseLeft };
     this.sleep(name, downFor);
   }
 
-  /** The daemon hands all over, says so, and starts again. */
+  /** Shuts the daemon down cleanly, and restarts it after `downFor`. */
   leave(name: NodeName, downFor: number): void {
     const one = this.#of(name);
     if (this.#sleeps(one)) return;
@@ -138,7 +141,7 @@ export class SkewedTalk {
     this.kill(name, downFor);
   }
 
-  /** The arbiter lends its vote, if nobody has it; who has it keeps it for longer. */
+  /** Grants the arbiter's vote to the node if it is free, or renews it if the node has it. */
   lend(to: NodeName): void {
     const outbox = this.#of(to);
     if (this.#config.arbiter === null || this.#sleeps(outbox)) return;
@@ -149,7 +152,9 @@ export class SkewedTalk {
     outbox.lendsUntil = until;
   }
 
-  /** Who could take over from whom though that one still runs what it ran: `n1 from n2`. */
+  /**
+   * The unsafe takeovers that are possible now, such as `n1 from n2` while n2 still runs resources.
+   */
   takeovers(judge: (one: Absences, name: NodeName, of: Membership) => boolean): readonly string[] {
     return this.names.flatMap((name) => {
       const one = this.#of(name);
@@ -163,7 +168,7 @@ export class SkewedTalk {
     });
   }
 
-  /** Lets true time pass. */
+  /** Advances real time. */
   run(millis: number, afterEach: () => void = () => {}): void {
     for (let left = millis; left > 0; left -= STEP) {
       this.time += STEP;
@@ -175,7 +180,9 @@ export class SkewedTalk {
     }
   }
 
-  /** What a node does in one step: it looks at its own sleep before it listens. */
+  /**
+   * Runs one step of a node. Like the engine, it checks for its own pause before it reads messages.
+   */
   #turn(name: NodeName): void {
     const one = this.#of(name);
     if (this.#sleeps(one)) return;
@@ -221,7 +228,7 @@ export class SkewedTalk {
     if (!one.membership.hasQuorumLease(now)) one.holds = false;
   }
 
-  /** All that could follow it. */
+  /** The peers that could follow this node as DC. */
   #members({ membership, ...one }: Speaker): readonly NodeName[] {
     const now = this.#now(one);
     return membership.names.filter((name) =>

@@ -1,4 +1,4 @@
-/** Memberships that talk to each other over links that can be cut, each by a clock of its own. */
+/** Simulates the `Membership` of several nodes, with separate clocks and links that can fail. */
 import { type Instant, instant, linkName, type NodeName } from "../../../../src/model/mod.ts";
 import { Membership } from "../../../../src/engine/membership/mod.ts";
 import type { Heartbeat, Received, SenderPhase } from "../../../../src/engine/wire/mod.ts";
@@ -9,7 +9,7 @@ export const DEADTIME = 2000;
 export const LEASE = 1500;
 export const ETH0 = linkName("bcast:eth0");
 
-/** What a keepalive says that matters to membership, and the rest. */
+/** A heartbeat with the given echoes, and defaults for the fields that membership ignores. */
 export const keepalive = (
   hears: Heartbeat["hears"],
   phase: SenderPhase = "ready",
@@ -33,7 +33,7 @@ export const keepalive = (
   release: { version: "0.1.0", lowest: 1, highest: 1 },
 });
 
-/** What brings a message of a life that is believed, which `at` by its clock was written. */
+/** A direct datagram from a verified generation, with the sender's timestamp `at`. */
 export const received = (
   said: Pick<Received, "from" | "generation" | "seq" | "message">,
   at: number | null,
@@ -46,16 +46,19 @@ const STRAIGHT = {
   refused: null,
   isTwin: false,
   lacks: [],
-} as const;
+} satisfies Partial<Received>;
 
 interface Voice {
   readonly membership: Membership;
-  /** This clock minus the true time. */
+  /** The offset of this node's clock from real time. */
   readonly offset: number;
   seq: number;
 }
 
-/** Everybody speaks every keepalive at the same true time; what is not cut arrives `delay` later. */
+/**
+ * All nodes send their heartbeats at the same real time. On a working link, each arrives after
+ * `delay`.
+ */
 export class Talk {
   readonly names: readonly NodeName[];
   readonly #voices = new Map<NodeName, Voice>();
@@ -77,7 +80,7 @@ export class Talk {
     return this.#voice(name).membership;
   }
 
-  /** The time by this node's clock. */
+  /** The current time on the node's clock. */
   now(name: NodeName): Instant {
     return instant(this.time + this.#voice(name).offset);
   }
@@ -94,7 +97,7 @@ export class Talk {
     return this.of(name).hasQuorumLease(this.now(name));
   }
 
-  /** Lets true time pass, one millisecond a step. */
+  /** Advances real time in steps of one millisecond. */
   run(millis: number, afterEach: () => void = () => {}): void {
     for (let left = millis; left > 0; left -= 1) {
       if (this.time % KEEPALIVE === 0) { for (const name of this.names) this.#speak(name); }

@@ -1,8 +1,8 @@
-/** Configurations that differ in who votes. */
+/** Builds test configurations with different votes. */
 import type { ClusterConfig } from "../../../../src/model/mod.ts";
 import { clusterConfig, ETCD } from "../../../support/cluster_config.ts";
 
-/** Nodes with these votes, and an arbiter or none. */
+/** A configuration whose nodes have the given votes, with an optional arbiter. */
 export function voters(
   votes: readonly number[],
   arbiter: boolean = false,

@@ -1,4 +1,4 @@
-/** Who has quorum and who may hold on, where votes differ, with an arbiter, and while it waits for all. */
+/** Tests quorum and leases with unequal votes, an arbiter and `wait_for_all`. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { hasQuorum, Membership } from "../../../../src/engine/membership/mod.ts";
@@ -18,7 +18,7 @@ const N3 = nodeName("n3");
 
 const HEARD = { node: N1, generation: 7, alive: true, direct: true, twins: false };
 
-/** n1, and what it hears of others that hear it. */
+/** The `Membership` of n1, with helpers that deliver its peers' echoes. */
 class Voter {
   readonly membership: Membership;
   #seq = 0;
@@ -27,7 +27,7 @@ class Voter {
     this.membership = new Membership(config, N1, 7, instant(0), left);
   }
 
-  /** n1 has just spoken, and `from` says that it has heard it. */
+  /** Sends a message from n1, and delivers its echo from the peer `from`. */
   heardBy(
     from: typeof N2,
     at: number,
@@ -44,7 +44,7 @@ class Voter {
     return hasQuorum(this.membership.votes(members, instant(at)));
   }
 
-  /** The last moment, of each millisecond up to `until`, at which it may hold; null: none. */
+  /** The last millisecond up to `until` at which n1 has a quorum lease, or null. */
   holdsUntil(until: number): number | null {
     let last: number | null = null;
     for (let at = 0; at <= until; at += 1) {
@@ -54,13 +54,13 @@ class Voter {
   }
 }
 
-Deno.test("one with more than half of all votes needs nobody", () => {
+Deno.test("a node with more than half of all votes has quorum alone", () => {
   const one = new Voter(voters([3, 1, 1]));
   assertEquals(one.hasQuorum([], 0), true);
   assertEquals(one.membership.hasQuorumLease(instant(1e9)), true);
 });
 
-Deno.test("one without a vote holds while those with more than half of them hear it", () => {
+Deno.test("a node without a vote has a lease while peers with a majority echo it", () => {
   const one = new Voter(voters([0, 1, 2]));
   one.heardBy(N3, 1000);
   one.heardBy(N2, 2000);
@@ -69,7 +69,7 @@ Deno.test("one without a vote holds while those with more than half of them hear
   assertEquals(one.holdsUntil(5000), 1000 + LEASE, "n2 alone has one of three votes");
 });
 
-Deno.test("the lease lasts as long as the latest word that makes the votes more than half", () => {
+Deno.test("the quorum lease ends when the remaining leases no longer form a majority", () => {
   const one = new Voter(voters([1, 1, 1, 2]));
   one.heardBy(N2, 1000);
   one.heardBy(nodeName("n4"), 1200);
@@ -77,8 +77,8 @@ Deno.test("the lease lasts as long as the latest word that makes the votes more 
   assertEquals(one.holdsUntil(5000), 1200 + LEASE);
 });
 
-Deno.test("the arbiter's vote counts for whom its holder hears, for as long as that says, and no lease longer", () => {
-  // Of four votes, three nodes' and the arbiter's, two are no majority.
+Deno.test("a loan of the arbiter's vote lasts as long as the lender states, and at most one lease", () => {
+  // Three nodes and the arbiter have four votes, so two nodes are not a majority.
   for (const [lent, until] of [[null, 0], [700, 1700], [9000, 1000 + LEASE]] as const) {
     const one = new Voter(voters([1, 1, 1], true));
     one.heardBy(N2, 1000, null, lent);
@@ -88,10 +88,10 @@ Deno.test("the arbiter's vote counts for whom its holder hears, for as long as t
   const alone = new Voter(voters([1, 1, 1], true));
   alone.heardBy(N2, 1000, null, 700);
   alone.heardBy(N2, 1100);
-  assertEquals(alone.holdsUntil(5000), 0, "what is no longer said counts no more");
+  assertEquals(alone.holdsUntil(5000), 0, "a withdrawn loan no longer counts");
 });
 
-Deno.test("of two nodes with different votes the smaller releases all, and the greater goes on", () => {
+Deno.test("of two nodes with unequal votes, the one with fewer loses quorum when its peer fails", () => {
   const small = new Voter(voters([1, 2]));
   small.heardBy(N2, 1000);
   assertEquals(small.holdsUntil(20_000), 1000 + LEASE);
@@ -100,7 +100,7 @@ Deno.test("of two nodes with different votes the smaller releases all, and the g
   assertEquals(small.hasQuorum([], 20_000), false);
 });
 
-Deno.test("with an arbiter, what is left of two nodes has quorum while it has the arbiter's vote", () => {
+Deno.test("with an arbiter, the survivor of two nodes has quorum only while it has the arbiter's vote", () => {
   const one = new Voter(voters([1, 1], true));
   one.heardBy(N2, 1000);
   assertEquals(
@@ -119,7 +119,7 @@ Deno.test("with an arbiter, what is left of two nodes has quorum while it has th
   assertEquals(one.membership.hasQuorumLease(instant(4000)), false);
 });
 
-Deno.test("when the arbiter's vote ends there is something to do", () => {
+Deno.test("the expiry of the arbiter's vote sets a deadline", () => {
   const one = new Voter(voters([1, 1], true));
   one.membership.setArbiter(instant(700));
   one.membership.tick(instant(600));
@@ -128,7 +128,7 @@ Deno.test("when the arbiter's vote ends there is something to do", () => {
   assertEquals(one.membership.deadline() > 701, true);
 });
 
-Deno.test("an arbiter that is taken out of the configuration lends nothing any more", () => {
+Deno.test("the arbiter's vote stops counting when the arbiter is removed from the configuration", () => {
   const one = new Voter(voters([1, 1, 1], true));
   one.membership.setArbiter(instant(9000));
   one.membership.configure(voters([1, 1, 1]));
@@ -137,7 +137,7 @@ Deno.test("an arbiter that is taken out of the configuration lends nothing any m
 
 const PATIENT = { waitForAll: true };
 
-Deno.test("what waits for all has no quorum before all have been there at once", () => {
+Deno.test("with wait_for_all, a node has no quorum until all nodes have been online together", () => {
   const one = new Voter(voters([1, 1, 1], false, PATIENT));
   assertEquals(one.membership.waitsFor, [N2, N3]);
   one.heardBy(N2, 100);
@@ -150,7 +150,7 @@ Deno.test("what waits for all has no quorum before all have been there at once",
   assertEquals(one.hasQuorum([N2], 4000), true);
 });
 
-Deno.test("one of two that waits for all does not go on alone", () => {
+Deno.test("with wait_for_all, one of two nodes gains no quorum alone after initdead", () => {
   const one = new Voter(voters([1, 1], false, PATIENT));
   one.membership.tick(instant(6000));
   assertEquals(one.membership.off(N2), true);
@@ -158,7 +158,7 @@ Deno.test("one of two that waits for all does not go on alone", () => {
   assertEquals(one.membership.hasQuorumLease(instant(6000)), false);
 });
 
-Deno.test("the wait is over when one that is there coordinates with quorum", () => {
+Deno.test("wait_for_all ends when a peer is a DC with quorum", () => {
   const one = new Voter(voters([1, 1, 1], false, PATIENT));
   one.heardBy(N2, 100, { members: [N2], quorum: false });
   assertEquals(one.membership.waitsFor, [N3]);
@@ -166,7 +166,7 @@ Deno.test("the wait is over when one that is there coordinates with quorum", () 
   assertEquals(one.membership.waitsFor, []);
 });
 
-Deno.test("a life that takes up another's lease waits for nobody, one that comes too late does", () => {
+Deno.test("a restarted daemon skips wait_for_all only if its inherited lease is still valid", () => {
   const config = voters([1, 1], false, PATIENT);
   const left = (until: number) => ({
     generation: 6,
@@ -179,7 +179,7 @@ Deno.test("a life that takes up another's lease waits for nobody, one that comes
   assertEquals(new Voter(config, left(-1)).membership.waitsFor, [N2]);
 });
 
-Deno.test("one that waits hands no lease on, so that its next life waits too", () => {
+Deno.test("a node passes no lease to its successor during wait_for_all", () => {
   const one = new Voter(voters([1, 1, 1], false, PATIENT));
   one.heardBy(N2, 100);
   assertEquals(one.membership.leaseLeft, {
@@ -191,7 +191,7 @@ Deno.test("one that waits hands no lease on, so that its next life waits too", (
   });
 });
 
-Deno.test("after a long sleep it waits for all again", () => {
+Deno.test("wait_for_all applies again after a long pause", () => {
   const one = new Voter(voters([1, 1], false, PATIENT));
   one.heardBy(N2, 100);
   assertEquals(one.membership.waitsFor, []);
@@ -199,7 +199,7 @@ Deno.test("after a long sleep it waits for all again", () => {
   assertEquals(one.membership.waitsFor, [N2]);
 });
 
-Deno.test("an operator ends the wait by taking it out of the configuration", () => {
+Deno.test("disabling wait_for_all in the configuration ends the wait", () => {
   const one = new Voter(voters([1, 1], false, PATIENT));
   one.membership.configure(voters([1, 1]));
   assertEquals(one.membership.waitsFor, []);

@@ -1,4 +1,4 @@
-/** What operators want, as it stands in the settings. */
+/** Tests how administrators' overrides are stored in the runtime settings. */
 import "../../../support/pure.ts";
 import { assertEquals, assertStrictEquals } from "@std/assert";
 import {
@@ -37,13 +37,13 @@ const VIP = resourceId("vip");
 const wishing = (settings: Settings, ...wishes: readonly Override[]): Settings =>
   wishes.reduce((all, wish) => setOverride(all, wish, N1, 5), settings);
 
-Deno.test("standby, and online again", () => {
+Deno.test("standby can be set and cleared for one node", () => {
   const on = setStandby({}, N2, true, N1, 5);
   assertEquals([isStandby(on, N1), isStandby(on, N2)], [false, true]);
   assertEquals(isStandby(setStandby(on, N2, false, N1, 5), N2), false);
 });
 
-Deno.test("a move is pending until it is ended, and leaves nothing behind", () => {
+Deno.test("a move is pending until it is cleared", () => {
   const asked = askMove({}, WEB, null, N1, 5);
   assertEquals(pendingMoves(asked), [{ unit: WEB, to: null }]);
   const chosen = askMove(asked, WEB, N2, N1, 0);
@@ -51,7 +51,7 @@ Deno.test("a move is pending until it is ended, and leaves nothing behind", () =
   assertEquals(pendingMoves(endMove(chosen, WEB, N1, 0)), []);
 });
 
-Deno.test("a clean-up is due once on each node it is meant for", () => {
+Deno.test("a cleanup is due once per request, and only on its target node", () => {
   const asked = askCleanup({}, [VIP], N1, N2, 5);
   assertEquals(dueCleanups(asked, N2, {}), []);
   const [due] = dueCleanups(asked, N1, {});
@@ -61,13 +61,13 @@ Deno.test("a clean-up is due once on each node it is meant for", () => {
   assertEquals(dueCleanups(askCleanup(asked, [VIP], N1, N2, 5), N1, done).length, 1, "once more");
 });
 
-Deno.test("a clean-up of everything everywhere is one setting", () => {
+Deno.test("a cleanup of all resources on all nodes is a single setting", () => {
   const asked = askCleanup({}, null, null, N1, 5);
   assertEquals(Object.keys(asked).length, 1);
   assertEquals(dueCleanups(asked, N2, {}).map(({ resource }) => resource), [null]);
 });
 
-Deno.test("each setting can be said, and the end of a move is not worth saying", () => {
+Deno.test("standby, moves, cleanups and unknown settings have a log text, but a finished move has none", () => {
   const said = (settings: ReturnType<typeof askMove>) =>
     Object.entries(settings).map(([key, { value }]) => describeSetting(key, value));
   assertEquals(said(setStandby({}, N2, true, N1, 5)), ["n2 is in standby"]);
@@ -82,7 +82,7 @@ Deno.test("each setting can be said, and the end of a move is not worth saying",
   assertEquals(describeSetting("pinned/web", null), `${later} not set`);
 });
 
-Deno.test("each wish is read as it was written, and is gone once it is taken back", () => {
+Deno.test("each override is read back as written, and a null value removes it", () => {
   const all = wishing(
     {},
     { kind: "target", name: "web", value: "stopped" },
@@ -120,7 +120,7 @@ Deno.test("a repeated command gets a new stamp", () => {
   assertEquals([once, twice].map((one) => one["target/web"]?.stamp.counter), [5, 6]);
 });
 
-Deno.test("what a later hb may write is not understood, and does no harm", () => {
+Deno.test("setting values from a newer hb version are ignored", () => {
   const stamp = { counter: 1, by: N1 };
   const strange = (value: string) => ({ value, stamp });
   assertEquals(
@@ -133,7 +133,7 @@ Deno.test("what a later hb may write is not understood, and does no harm", () =>
   );
 });
 
-Deno.test("each wish that lasts can be said", () => {
+Deno.test("setting or removing an override has the expected log text", () => {
   const said = (wish: Override) =>
     Object.entries(wishing({}, wish)).map(([key, { value }]) => describeSetting(key, value));
   assertEquals(said({ kind: "target", name: "web", value: "stopped" }), [
@@ -156,7 +156,7 @@ Deno.test("each wish that lasts can be said", () => {
   );
 });
 
-Deno.test("keys and values are written as every version of hb reads them", () => {
+Deno.test("setting keys and values keep the format that every hb version reads", () => {
   const n1 = { node: N1, generation: 7 };
   const said = { kind: "attribute", node: N2, name: "a/b", value: "x" } as const;
   const facts = [

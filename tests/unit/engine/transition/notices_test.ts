@@ -1,4 +1,4 @@
-/** What clones are told before and after operations, over plans that remember nothing. */
+/** Tests that clone notifications are sent correctly across plans, which keep no state. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import {
@@ -40,7 +40,7 @@ const plan = (...actions: readonly Action[]): Transition => ({
   placements: [],
 });
 
-/** db is promoted on n2; n1, which runs it too, is told before and after. */
+/** A plan that promotes db on n2, and notifies the instance on n1 before and after. */
 const PROMOTION = plan(
   action("notify pre-promote db on n1"),
   action("promote db on n2", "notify pre-promote db on n1"),
@@ -55,7 +55,7 @@ class Cluster {
     [N2, { [DB]: { ...STOPPED, state: "started" } }],
   ]);
 
-  /** What can begin now of this plan, and begins. */
+  /** Dispatches the plan's ready actions, and returns their IDs. */
   next(transition: Transition): readonly string[] {
     const prepared = this.notices.prepare(
       transition,
@@ -77,7 +77,7 @@ class Cluster {
   }
 }
 
-Deno.test("a notice before an operation is given once, and the operation waits for it", () => {
+Deno.test("a pre-notification is sent once, and the operation waits for it", () => {
   const cluster = new Cluster();
   assertEquals(cluster.next(PROMOTION), ["notify pre-promote db on n1"]);
   assertEquals(cluster.next(PROMOTION), []);
@@ -85,7 +85,7 @@ Deno.test("a notice before an operation is given once, and the operation waits f
   assertEquals(cluster.next(PROMOTION), ["promote db on n2"]);
 });
 
-Deno.test("a notice after an operation is given when the plan no longer speaks of it", () => {
+Deno.test("a post-notification is sent even though the new plan no longer contains it", () => {
   const cluster = new Cluster();
   cluster.next(PROMOTION);
   cluster.end(N1);
@@ -97,7 +97,7 @@ Deno.test("a notice after an operation is given when the plan no longer speaks o
   assertEquals(cluster.next(plan()), []);
 });
 
-Deno.test("what comes next for the clone waits until all has been told", () => {
+Deno.test("a clone's next action waits for its pending post-notifications", () => {
   const cluster = new Cluster();
   cluster.next(PROMOTION);
   cluster.end(N1);
@@ -109,7 +109,7 @@ Deno.test("what comes next for the clone waits until all has been told", () => {
   assertEquals(cluster.next(then), ["demote db on n2"]);
 });
 
-Deno.test("nothing is told after an operation that failed, nor to a node that is gone", () => {
+Deno.test("no post-notification is sent after a failed operation or to an instance that is gone", () => {
   const failed = new Cluster();
   failed.next(PROMOTION);
   failed.end(N1);
@@ -126,12 +126,12 @@ Deno.test("nothing is told after an operation that failed, nor to a node that is
   assertEquals(gone.next(plan()), []);
 });
 
-Deno.test("what is owed to a node that says nothing for a moment is told when it does again", () => {
+Deno.test("a pending post-notification is sent after the nodes were briefly unreachable", () => {
   const cluster = new Cluster();
   cluster.next(PROMOTION);
   cluster.end(N1);
   cluster.next(PROMOTION);
-  // Orders to a node that is silent are dropped, and what it said does not count.
+  // The DC drops the orders and reports of an unreachable node.
   const reports = new Map(cluster.reports);
   cluster.underWay.clear();
   cluster.reports.clear();
@@ -143,7 +143,7 @@ Deno.test("what is owed to a node that says nothing for a moment is told when it
   assertEquals(cluster.next(plan()), ["notify post-promote db on n1"]);
 });
 
-Deno.test("a notice is given again when it says something else", () => {
+Deno.test("a pre-notification is sent again if its content changes", () => {
   const cluster = new Cluster();
   cluster.next(PROMOTION);
   cluster.end(N1);

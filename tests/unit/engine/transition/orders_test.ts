@@ -9,7 +9,7 @@ const N1 = nodeName("n1");
 const N2 = nodeName("n2");
 const EPOCH: Epoch = { counter: 3, node: N1, generation: 1 };
 
-/** Actions written `start vip on n1 after stop vip on n2`. */
+/** Builds a plan from descriptions such as `start vip on n1 after stop vip on n2`. */
 function plan(...texts: readonly string[]): Transition {
   const actions = texts.map((text): Action => {
     const [id = "", after] = text.split(" after ");
@@ -31,7 +31,7 @@ function plan(...texts: readonly string[]): Transition {
 const begun = (orders: InFlightActions, ...texts: readonly string[]) =>
   orders.release(plan(...texts)).map(({ id }) => id);
 
-/** A node's report of the order that it took last for vip. */
+/** A node's report that names its latest order for vip. */
 const report = (serial: number, finished: boolean, counter = 3) => ({
   [resourceId("vip")]: {
     ...STOPPED,
@@ -42,7 +42,7 @@ const report = (serial: number, finished: boolean, counter = 3) => ({
 const untaken = (orders: InFlightActions, node = N1) =>
   orders.unacknowledged(node).map(({ serial }) => serial);
 
-Deno.test("only what waits for nothing is given", () => {
+Deno.test("only actions without pending prerequisites are dispatched", () => {
   const orders = new InFlightActions(EPOCH);
   assertEquals(begun(orders, "stop vip on n2", "start vip on n1 after stop vip on n2"), [
     "stop vip on n2",
@@ -56,7 +56,7 @@ Deno.test("only what waits for nothing is given", () => {
   assertEquals(orders.unacknowledged(N1), []);
 });
 
-Deno.test("one order for a resource on a node at a time, whatever the next plan says", () => {
+Deno.test("a resource has at most one outstanding order on a node, even if the plan changes", () => {
   const orders = new InFlightActions(EPOCH);
   begun(orders, "start vip on n1");
   assertEquals(begun(orders, "start vip on n1"), []);
@@ -68,7 +68,7 @@ Deno.test("one order for a resource on a node at a time, whatever the next plan 
   assertEquals([...orders.underWay(N1).keys()], ["vip", "db"]);
 });
 
-Deno.test("an order is said until it is seen to be taken, and is over when it is seen to be finished", () => {
+Deno.test("an order is resent until it is acknowledged, and ends when it is reported finished", () => {
   const orders = new InFlightActions(EPOCH);
   begun(orders, "start vip on n1");
   orders.confirm(N1, {});
@@ -82,7 +82,7 @@ Deno.test("an order is said until it is seen to be taken, and is over when it is
   assertEquals(untaken(orders), [2], "the next has a serial of its own");
 });
 
-Deno.test("what an earlier epoch, or an earlier order, has finished confirms nothing", () => {
+Deno.test("a result for another order, epoch or node does not acknowledge an order", () => {
   const orders = new InFlightActions(EPOCH);
   begun(orders, "start vip on n1");
   orders.confirm(N1, report(1, true));
@@ -93,7 +93,7 @@ Deno.test("what an earlier epoch, or an earlier order, has finished confirms not
   assertEquals(untaken(orders), [2]);
 });
 
-Deno.test("an order that the node has passed over is over", () => {
+Deno.test("an order ends if the node reports a later order or epoch", () => {
   const [later, newer] = [new InFlightActions(EPOCH), new InFlightActions(EPOCH)];
   begun(later, "start vip on n1");
   later.confirm(N1, report(9, false));
@@ -103,7 +103,7 @@ Deno.test("an order that the node has passed over is over", () => {
   assertEquals([...newer.underWay(N1)], []);
 });
 
-Deno.test("orders to a node that is gone are dropped, the others stand", () => {
+Deno.test("dropping a node ends its orders and keeps those of other nodes", () => {
   const orders = new InFlightActions(EPOCH);
   begun(orders, "start vip on n1", "start db on n2");
   orders.drop(N1);

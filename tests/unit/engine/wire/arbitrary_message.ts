@@ -1,8 +1,8 @@
-/** Messages of every kind, for properties. */
+/** Generators of every message kind, for property tests. */
 import fc from "fast-check";
 import type { AddressedMessage, Message, SentMessage } from "../../../../src/engine/wire/mod.ts";
 
-/** As cluster.toml allows them, and some that would hurt a careless record. */
+/** Names that cluster.toml allows, including some that are hazardous as object keys. */
 const name = fc.oneof(
   fc.stringMatching(/^[A-Za-z0-9]([A-Za-z0-9_.-]{0,8}[A-Za-z0-9_])?$/),
   fc.constantFrom("prototype", "length", "0", "1e3"),
@@ -213,7 +213,7 @@ export const messages: Readonly<Record<Message["kind"], fc.Arbitrary<Message>>> 
   }),
 };
 
-/** All that stands in datagrams: what nodes understand, and beats, of which the codec makes keepalives. */
+/** Generators of all messages on the wire, including short heartbeats. */
 export const sentMessages: Readonly<Record<SentMessage["kind"], fc.Arbitrary<SentMessage>>> = {
   ...messages,
   beat: beat as unknown as fc.Arbitrary<SentMessage>,
@@ -221,7 +221,7 @@ export const sentMessages: Readonly<Record<SentMessage["kind"], fc.Arbitrary<Sen
 
 const life = fc.record({ node: name, generation: counter });
 
-/** A message, and what its sender says of it. */
+/** Generates a message together with its header. */
 export const letterOf = <Kind extends SentMessage>(message: fc.Arbitrary<Kind>) =>
   fc.record({ to: maybe(life), at: whole, message }) as unknown as fc.Arbitrary<
     AddressedMessage<Kind>

@@ -1,4 +1,4 @@
-/** Keepalives that refer to an earlier one: nobody but the codecs sees a difference. */
+/** Tests that short heartbeats are transparent outside the codec. */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertLess } from "@std/assert";
 import fc from "fast-check";
@@ -10,10 +10,10 @@ const KEYS: Keys = [{ id: "key", secret: new Uint8Array(32).fill(1) }];
 const [A, B] = [nodeName("a"), nodeName("b")];
 const LINK = linkName("bcast:eth0");
 const RELEASE = { version: "0.1.0", ...LEVELS };
-/** Longer than any keepalive is referred to. */
+/** Longer than the interval between full heartbeats. */
 const LATER = 6000;
 
-/** a and b. Each knows that the other reads all levels, and b believes a. */
+/** Two codecs, a and b, that have verified each other. a writes the highest protocol level. */
 class Pair {
   readonly a = new MessageCodec("web", A, 1, KEYS, new Set([B]), RELEASE);
   readonly b = new MessageCodec("web", B, 1, KEYS, new Set([A]), RELEASE);
@@ -33,7 +33,7 @@ class Pair {
     return this.#write(this.a, message);
   }
 
-  /** What b takes from these datagrams at last. */
+  /** Delivers the datagrams to b, and returns its result for the last one. */
   hear(datagrams: readonly Uint8Array[]) {
     const read = datagrams.map((datagram) => this.b.read(datagram, LINK)).at(-1);
     assert(read?.ok && read.value !== null);
@@ -52,7 +52,7 @@ const keepalives = messages.keepalive.map((message) => ({
   release: RELEASE,
 }));
 
-/** The next keepalive of a node at rest. */
+/** The next heartbeat of an idle node, in which only the counters differ. */
 const next = (message: Heartbeat, by: number): Heartbeat => ({
   ...message,
   listening: Math.floor(message.listening) + by,
@@ -63,7 +63,7 @@ const next = (message: Heartbeat, by: number): Heartbeat => ({
 const lengthOf = (datagrams: readonly Uint8Array[]): number =>
   datagrams.reduce((sum, { length }) => sum + length, 0);
 
-Deno.test("what is said again is short, and read as if it were whole", () => {
+Deno.test("an unchanged heartbeat is sent in short form and decoded as a full one", () => {
   fc.assert(fc.property(keepalives, fc.nat({ max: 500 }), (first, by) => {
     const pair = new Pair();
     const whole = pair.say(first);
@@ -75,7 +75,7 @@ Deno.test("what is said again is short, and read as if it were whole", () => {
   }));
 });
 
-Deno.test("news are said as a whole, and so is all from time to time, and where it must be", () => {
+Deno.test("a heartbeat is sent in full after a change, periodically, and if the caller requires it", () => {
   const [message] = fc.sample(keepalives, 1) as [Heartbeat];
   const pair = new Pair();
   const whole = lengthOf(pair.say(message));
@@ -89,7 +89,7 @@ Deno.test("news are said as a whole, and so is all from time to time, and where 
   assertLess(whole / 2, lengthOf(unreferred ?? []));
 });
 
-Deno.test("a keepalive that was lost is asked for, and then what refers to it is understood", () => {
+Deno.test("a short heartbeat triggers the retransmission of a lost full one, and then decodes", () => {
   fc.assert(fc.property(keepalives, fc.nat(), (message, lost) => {
     const pair = new Pair();
     const whole = pair.say(message);
@@ -104,7 +104,7 @@ Deno.test("a keepalive that was lost is asked for, and then what refers to it is
   }));
 });
 
-Deno.test("a beat that comes late, after a newer keepalive, asks for nothing", () => {
+Deno.test("a short heartbeat that arrives after a newer full one requests no retransmission", () => {
   const [message] = fc.sample(keepalives, 1) as [Heartbeat];
   const pair = new Pair();
   pair.hear(pair.say(message));
@@ -114,7 +114,7 @@ Deno.test("a beat that comes late, after a newer keepalive, asks for nothing", (
   assertEquals([said, lacks, first], [null, [], true]);
 });
 
-Deno.test("a node that may not read it gets no beat", () => {
+Deno.test("short heartbeats are not sent while a peer's protocol level is unknown", () => {
   const [message] = fc.sample(keepalives, 1) as [Heartbeat];
   const pair = new Pair();
   pair.a.configure(KEYS, new Set([B, nodeName("c")]), false);
@@ -122,7 +122,7 @@ Deno.test("a node that may not read it gets no beat", () => {
   assertEquals(lengthOf(first), lengthOf(second));
 });
 
-Deno.test("a beat can refer to the keepalive that verified its sender", () => {
+Deno.test("a short heartbeat can refer to the heartbeat that verified its sender", () => {
   const [message] = fc.sample(keepalives, 1) as [Heartbeat];
   const pair = new Pair();
   pair.b.begin(2);

@@ -1,4 +1,4 @@
-/** Two versions of hb side by side: which level each writes in, and who understands whom. */
+/** Tests protocol level negotiation between different hb versions. */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -19,7 +19,7 @@ const others = (self: NodeName) => new Set(NAMES.slice(0, 3).filter((name) => na
 const anyLevels: fc.Arbitrary<Levels> = fc.tuple(fc.integer({ min: 1, max: 4 }), fc.nat({ max: 3 }))
   .map(([lowest, more]) => ({ lowest, highest: lowest + more }));
 
-Deno.test("what is written is never above what any node is known to read, or could be", () => {
+Deno.test("the negotiated level is the highest that all peers are known to read", () => {
   const heard = fc.array(fc.tuple(fc.constantFrom(...NAMES), anyLevels, fc.boolean()));
   fc.assert(fc.property(anyLevels, heard, (own, words) => {
     const peers = others(N1);
@@ -35,7 +35,7 @@ Deno.test("what is written is never above what any node is known to read, or cou
   }));
 });
 
-Deno.test("who speaks no common level is found out from both sides alike", () => {
+Deno.test("two versions agree on whether they share a protocol level", () => {
   fc.assert(fc.property(anyLevels, anyLevels, (one, other) => {
     const shared = [1, 2, 3, 4, 5, 6, 7].some((level) =>
       [one, other].every(({ lowest, highest }) => lowest <= level && level <= highest)
@@ -44,7 +44,7 @@ Deno.test("who speaks no common level is found out from both sides alike", () =>
   }));
 });
 
-/** Nodes that hear each other, and believe what they hear. */
+/** Connected codecs that verify every generation that they receive. */
 class Talk {
   readonly #posts = new Map<NodeName, MessageCodec>();
 
@@ -69,7 +69,7 @@ class Talk {
     return [...this.#posts.values()].map(({ level }) => level);
   }
 
-  /** @returns how many understood it. */
+  /** Broadcasts a heartbeat, and returns how many peers decoded it. */
   say(from: NodeName, isBelieved = true): number {
     const { release } = this.of(from);
     const message = { ...fc.sample(messages.keepalive, { numRuns: 1 })[0], release };
@@ -91,7 +91,7 @@ class Talk {
   }
 }
 
-Deno.test("a new level is written once all nodes have said that they read it, and not before", () => {
+Deno.test("a new protocol level is used only after all nodes have advertised it", () => {
   const talk = new Talk({ n1: NEW, n2: NEW, n3: NEW });
   assertEquals(talk.levels, [1, 1, 1]);
   talk.say(N1);
@@ -102,21 +102,21 @@ Deno.test("a new level is written once all nodes have said that they read it, an
   assertEquals(talk.levels, [2, 2, 2]);
 });
 
-Deno.test("in every order of an upgrade, and back, each understands every word", () => {
+Deno.test("all nodes decode every heartbeat in any order of upgrades and downgrades", () => {
   const life = fc.record({ who: fc.constantFrom(N1, N2, N3), own: fc.constantFrom(OLD, NEW) });
   fc.assert(fc.property(fc.array(life, { maxLength: 12 }), (lives) => {
     const talk = new Talk({ n1: OLD, n2: OLD, n3: OLD });
     talk.sayAll();
     for (const [at, { who, own }] of lives.entries()) {
       talk.begin(who, own, at + 2);
-      // The others hear from its first word what it reads.
+      // The first heartbeat advertises the new generation's levels to its peers.
       talk.say(who);
       for (let round = 0; round < 3; round += 1) talk.sayAll();
     }
   }));
 });
 
-Deno.test("a recording can lower the level, never raise it, and the next word sets it right", () => {
+Deno.test("an unverified heartbeat can lower the level but not raise it, and a verified one restores it", () => {
   const own = { version: null, ...NEW };
   const common = new CommonLevel(own, new Set([N2]));
   common.note(N2, NEW, false);
@@ -131,7 +131,7 @@ Deno.test("a recording can lower the level, never raise it, and the next word se
   assertEquals(common.level, 2);
 });
 
-Deno.test("a node that is taken out of the configuration holds nobody back", () => {
+Deno.test("a node that is removed from the configuration no longer limits the level", () => {
   const common = new CommonLevel(NEW, new Set([N2, N3]));
   common.note(N2, NEW, true);
   common.note(N3, OLD, true);

@@ -32,14 +32,14 @@ const post = (self = A, generation = 1, keys = KEYS, cluster = "web") =>
 const secretPost = (): MessageCodec =>
   new MessageCodec("web", A, 1, KEYS, new Set([B]), RELEASE, true);
 
-/** That of b, which believes the first life of a. */
+/** The codec of b, which has verified generation 1 of a. */
 const believing = (keys = KEYS): MessageCodec => {
   const receiver = post(B, 1, keys);
   receiver.admit(A, 1, 0);
   return receiver;
 };
 
-/** The datagrams of a message that is not too long. */
+/** Encodes a message, and asserts that it is within the size limit. */
 const written = (sender: MessageCodec, message: Message, to: NodeGeneration | null = null) => {
   const datagrams = sender.write({ to, at: 7, message });
   assert(datagrams !== null);
@@ -57,7 +57,7 @@ const problem = (receiver: MessageCodec, bytes: Uint8Array, link = ETH0): string
   return read.ok ? null : read.problem;
 };
 
-/** A report of which the body has `parts` parts. */
+/** A report that needs `parts` fragments. */
 function long(parts: number, mark = "x"): ReportMessage {
   const gone = Array.from({ length: parts * 5 - 2 }, () => mark.repeat(220));
   return {
@@ -85,7 +85,7 @@ function long(parts: number, mark = "x"): ReportMessage {
   };
 }
 
-Deno.test("what one writes the other reads, whatever it is and however long", () => {
+Deno.test("any message survives a round trip through the codec, with or without encryption", () => {
   fc.assert(fc.property(anyMessage, fc.boolean(), (message, isSecret) => {
     const receiver = believing();
     const read = written(isSecret ? secretPost() : post(), message).map((datagram) =>
@@ -97,7 +97,7 @@ Deno.test("what one writes the other reads, whatever it is and however long", ()
   }));
 });
 
-Deno.test("without the key nobody reads what is encrypted, nor sees that the same is said again", () => {
+Deno.test("an encrypted body looks random and differs each time the same message is sent", () => {
   const sender = secretPost();
   const [first, second] = [one(sender, long(1, "~")), one(sender, long(1, "~"))] as const;
   const ends = [first, second].map((datagram) => datagram.slice(-1000));
@@ -106,14 +106,14 @@ Deno.test("without the key nobody reads what is encrypted, nor sees that the sam
   assertEquals(
     one(secretPost(), long(1, "~")),
     first,
-    "a snapshot's second life gives nothing away",
+    "a restored snapshot repeats the ciphertext only for the same body",
   );
 });
 
 for (
   const [kind, datagram] of [["signed", one(post())], ["encrypted", one(secretPost())]] as const
 ) {
-  Deno.test(`no byte of a datagram can be changed, none cut off and none added: ${kind}`, () =>
+  Deno.test(`a datagram is rejected if any byte is changed, removed or appended: ${kind}`, () =>
     checkEachByte(datagram));
 }
 
@@ -131,7 +131,7 @@ function checkEachByte(datagram: Uint8Array): void {
   assertEquals(problem(receiver, datagram), null, "and the datagram itself is still good");
 }
 
-Deno.test("no bytes make the reader throw", () => {
+Deno.test("the codec rejects random bytes without throwing", () => {
   const receiver = post(B);
   const garbage = fc.uint8Array({ maxLength: 400 });
   fc.assert(fc.property(garbage, (bytes) => assert(!receiver.read(bytes, ETH0).ok)));
@@ -139,7 +139,7 @@ Deno.test("no bytes make the reader throw", () => {
   fc.assert(fc.property(almost, (bytes) => assert(!receiver.read(bytes, ETH0).ok)));
 });
 
-Deno.test("each refusal has its name", () => {
+Deno.test("each kind of invalid datagram is rejected with its own reason", () => {
   const receiver = post(B);
   assertEquals(problem(receiver, one(post(A, 1, KEYS, "other"))), "foreignCluster");
   assertEquals(problem(receiver, one(post(A, 1, [NEW]))), "unknownKey");
@@ -151,7 +151,7 @@ Deno.test("each refusal has its name", () => {
   assertEquals(problem(receiver, new Uint8Array(0)), "foreignProtocol");
 });
 
-Deno.test("the same datagram twice on one link is a replay, also long after", () => {
+Deno.test("a repeated datagram on the same link is rejected as a replay, even much later", () => {
   const sender = post();
   const receiver = believing();
   const first = one(sender);
@@ -164,7 +164,7 @@ Deno.test("the same datagram twice on one link is a replay, also long after", ()
 const PLAIN = { refused: null, isTwin: false, lacks: [] };
 const SIGN = { from: A, generation: 1, seq: 1, proven: true, hops: 0, ...PLAIN } as const;
 
-Deno.test("a copy over a second link is a sign of life there and nothing else", () => {
+Deno.test("a duplicate on a second link is accepted once, without its message", () => {
   const receiver = believing();
   const datagram = one(post());
   assertEquals(receiver.read(datagram, ETH0), {
@@ -178,7 +178,7 @@ Deno.test("a copy over a second link is a sign of life there and nothing else", 
   assertEquals(problem(receiver, datagram, ETH1), "replayed");
 });
 
-Deno.test("a life that is not believed says what it says, and is believed once it is admitted", () => {
+Deno.test("a generation's datagrams are marked unverified until it is admitted", () => {
   const receiver = post(B);
   const sender = post();
   const first = one(sender);
@@ -193,16 +193,16 @@ Deno.test("a life that is not believed says what it says, and is believed once i
   assertEquals(
     new Set(written(sender, long(52)).map((part) => problem(receiver, part))),
     new Set(["unproven"]),
-    "so long is no keepalive",
+    "no heartbeat is this long",
   );
   const { lastSeq } = sender;
   receiver.admit(A, 1, lastSeq);
   const next = receiver.read(one(sender), ETH0);
   assertEquals(next.ok && next.value?.proven, true);
-  assertEquals(problem(receiver, first), "unproven", "what it said before is not heard any more");
+  assertEquals(problem(receiver, first), "unproven", "earlier datagrams are rejected");
 });
 
-Deno.test("of several lives one is believed, be it the later one or not", () => {
+Deno.test("only the generation admitted last is verified, even if it is the older one", () => {
   const receiver = post(B);
   const [earlier, later] = [post(A, 1), post(A, 2)];
   const isBelieved = (sender: MessageCodec) => {
@@ -215,7 +215,7 @@ Deno.test("of several lives one is believed, be it the later one or not", () => 
   assertEquals([isBelieved(earlier), isBelieved(later)], [true, false]);
 });
 
-Deno.test("what is for another life than this one is a sign of life, and is not acted on", () => {
+Deno.test("a message to another generation yields its timestamp but no content", () => {
   const receiver = believing();
   const sender = post();
   const lives = [{ node: B, generation: 1 }, { node: B, generation: 2 }, {
@@ -230,7 +230,7 @@ Deno.test("what is for another life than this one is a sign of life, and is not 
   assertEquals(brought, [[WANT, 7], [null, 7], [null, 7]]);
 });
 
-Deno.test("what is not understood, but signed, is a sign of life", () => {
+Deno.test("a signed message that cannot be decoded is still accepted as a sign of life", () => {
   const read = (receiver: MessageCodec, text: string, seq: number) => {
     const body = new TextEncoder().encode(text);
     const envelope = { cluster: "web", from: A, generation: 1, seq, part: 0, parts: 1, body };
@@ -245,10 +245,14 @@ Deno.test("what is not understood, but signed, is a sign of life", () => {
   assertEquals(read(receiver, song, 5), ["unknownKind", true, true, 9, null]);
   assertEquals(read(receiver, later, 6), ["unknownLevel", true, true, 9, null]);
   assertEquals(read(receiver, "la la", 7), ["malformed", true, true, null, null]);
-  assertEquals(read(post(B), later, 5), ["unknownLevel", true, false, 9, null], "of no stranger");
+  assertEquals(
+    read(post(B), later, 5),
+    ["unknownLevel", true, false, 9, null],
+    "unverified sender",
+  );
 });
 
-Deno.test("what was handed on says so, and is the same otherwise", () => {
+Deno.test("a relayed datagram yields its hop count and the original message", () => {
   const receiver = believing();
   const datagram = one(post());
   const once = handOn(datagram);
@@ -259,7 +263,7 @@ Deno.test("what was handed on says so, and is the same otherwise", () => {
   assertEquals(problem(receiver, once), "replayed");
 });
 
-Deno.test("one's own words are nothing, handed on or not; another life's are a stranger's", () => {
+Deno.test("a node ignores its own datagrams, and treats those of its other generations as unverified", () => {
   const self = post();
   assertEquals(self.read(one(self), ETH0), { ok: true, value: null });
   assertEquals(self.read(handOn(one(self)), ETH0), { ok: true, value: null });
@@ -267,7 +271,7 @@ Deno.test("one's own words are nothing, handed on or not; another life's are a s
   assertEquals(read.ok && read.value?.proven, false);
 });
 
-Deno.test("keys roll over without a word lost: the first signs, all are accepted", () => {
+Deno.test("key rotation loses no message, because the first key signs and all keys verify", () => {
   const stages: readonly Keys[] = [[OLD], [OLD, NEW], [NEW, OLD], [NEW]];
   const [a, b] = [post(A), believing()];
   const peers = (self: typeof A) => new Set([self === A ? B : A]);
@@ -280,7 +284,7 @@ Deno.test("keys roll over without a word lost: the first signs, all are accepted
   assertEquals(problem(b, one(post(A, 2, [OLD]))), "unknownKey");
 });
 
-Deno.test("a long message goes in frames, its parts come in any order, doubled and mixed", () => {
+Deno.test("a long message is reassembled from reordered, duplicated and interleaved fragments", () => {
   const sender = post();
   const two = [long(2, "x"), long(3, "y")] as const;
   const parts = two.map((message) => written(sender, message));
@@ -317,7 +321,7 @@ Deno.test("an encrypted, relayed IPv6 packet fits an MTU of 1280 with names of a
   }
 });
 
-Deno.test("the 1200-byte parts of earlier versions are still accepted", () => {
+Deno.test("the 1200-byte fragments of earlier versions are still accepted", () => {
   const whole = encodeMessage({ to: null, at: 7, message: long(2) }, 1);
   const receiver = believing();
   const read = [whole.subarray(0, 1200), whole.subarray(1200)].map((body, part) => {
@@ -335,7 +339,7 @@ Deno.test("the 1200-byte parts of earlier versions are still accepted", () => {
   assertEquals(read.map((each) => each.ok && each.value?.message), [null, long(2)]);
 });
 
-Deno.test("a message of which a part is lost is never there; those after it are", () => {
+Deno.test("a lost fragment does not keep later messages from being reassembled", () => {
   const sender = post();
   const receiver = believing();
   const [first] = written(sender, long(2));
@@ -346,7 +350,7 @@ Deno.test("a message of which a part is lost is never there; those after it are"
   }
 });
 
-Deno.test("parts may come over different links", () => {
+Deno.test("the fragments of one message may arrive over different links", () => {
   const receiver = believing();
   const [first, second] = written(post(), long(2)) as [Uint8Array, Uint8Array];
   assertEquals(problem(receiver, first, ETH0), null);
@@ -354,14 +358,14 @@ Deno.test("parts may come over different links", () => {
   assertEquals(read.ok && read.value?.message?.kind, "report");
 });
 
-Deno.test("what is longer than any message can be is not written, and nothing breaks by it", () => {
+Deno.test("an oversized message is not written and uses no sequence number", () => {
   const sender = post();
   assertEquals(sender.write({ to: null, at: 7, message: long(20_000) }), null);
   assertEquals(sender.lastSeq, 0);
   assertEquals(problem(post(B), one(sender)), null);
 });
 
-Deno.test("numbers that nobody could repeat are refused", () => {
+Deno.test("a datagram is rejected if its generation or sequence number is out of range", () => {
   const envelope = {
     cluster: "web",
     from: A,
@@ -377,7 +381,7 @@ Deno.test("numbers that nobody could repeat are refused", () => {
   }
 });
 
-Deno.test("two hosts that speak as one life are found out by what they say under one number", () => {
+Deno.test("a cloned host is detected by two different datagrams with the same sequence number", () => {
   const receiver = believing();
   const [one, other] = [post(), post()];
   const first = written(one, WANT)[0] as Uint8Array;

@@ -12,7 +12,7 @@ import { anyMessage, letterOf, messages, sentMessages } from "./arbitrary_messag
 
 const decoded = (text: string, levels = LEVELS) =>
   decodeMessage(new TextEncoder().encode(text), levels);
-/** Why it is refused; null: it is not. */
+/** The reason why the message cannot be decoded, or null if it can. */
 const refusal = (text: string) => {
   const read = decoded(text);
   return read.ok ? null : read.problem.why;
@@ -24,7 +24,7 @@ const readMessage = (text: string) => {
 };
 
 for (const [kind, arbitrary] of Object.entries(sentMessages)) {
-  Deno.test(`a ${kind} is read as it was written, in each level`, () => {
+  Deno.test(`a ${kind} message survives a round trip at every protocol level`, () => {
     const level = fc.integer({ min: LEVELS.lowest, max: LEVELS.highest });
     fc.assert(fc.property(letterOf(arbitrary), level, (addressed, written) => {
       assertEquals(decodeMessage(encodeMessage(addressed, written), LEVELS), {
@@ -35,18 +35,18 @@ for (const [kind, arbitrary] of Object.entries(sentMessages)) {
   });
 }
 
-/** As it stands in a datagram. */
+/** The message's JSON on the wire, at protocol level 1. */
 const onWire = (message: Message): Record<string, unknown> =>
   JSON.parse(new TextDecoder().decode(encodeMessage({ to: null, at: 5, message }, 1)));
 
-Deno.test("fields that are not known are ignored at every place, so that a later hb may say more", () => {
+Deno.test("unknown fields are ignored at every depth, so that a newer hb can add some", () => {
   fc.assert(fc.property(anyMessage, (message) => {
     const more = decoded(JSON.stringify(withMore(onWire(message))));
     assertEquals(more, { ok: true, value: { to: null, at: 5, message } });
   }));
 });
 
-Deno.test("a later hb's report is understood while it lists an unreachable node", () => {
+Deno.test("a newer hb's report with extra fields is decoded while it lists an unreachable node", () => {
   fc.assert(fc.property(messages.report, (message) => {
     assert(message.kind === "report");
     const report = { ...message.report, unreachable: { n1: 3 } };
@@ -54,7 +54,7 @@ Deno.test("a later hb's report is understood while it lists an unreachable node"
   }));
 });
 
-/** What an earlier hb of this level does not say, and how that is read. */
+/** The fields that an older hb omits, with their defaults. */
 const LATER = {
   isolated: false,
   lent: null,
@@ -64,7 +64,7 @@ const LATER = {
   lost: [],
 };
 
-Deno.test("what an earlier hb does not say has the value that says nothing", () => {
+Deno.test("heartbeat fields that an older hb omits get their default values", () => {
   fc.assert(fc.property(messages.keepalive, (message) => {
     const { lost: _, ...unsaid } = LATER;
     const none = Object.fromEntries(Object.keys(unsaid).map((key) => [key, undefined]));
@@ -77,7 +77,7 @@ Deno.test("what an earlier hb does not say has the value that says nothing", () 
   }));
 });
 
-Deno.test("a message with a field too few is refused as a whole", () => {
+Deno.test("a message is rejected if a required field is missing", () => {
   fc.assert(fc.property(anyMessage, fc.nat(), (message, which) => {
     const whole = onWire(message);
     const keys = Object.keys(whole).filter((key) => !(key in LATER));
@@ -86,7 +86,7 @@ Deno.test("a message with a field too few is refused as a whole", () => {
   }));
 });
 
-Deno.test("a word that a list does not have is refused with its message: a new one raises the level", () => {
+Deno.test("a message with an unknown enum value is rejected, so a new value needs a new level", () => {
   fc.assert(fc.property(messages.keepalive, messages.instruct, (keepalive, instruct) => {
     assertEquals(
       refusal(JSON.stringify({ ...HEADER, ...keepalive, phase: "dreaming" })),
@@ -97,7 +97,7 @@ Deno.test("a word that a list does not have is refused with its message: a new o
   }));
 });
 
-Deno.test("every level that is known is read, and no other", () => {
+Deno.test("a message is decoded only if its protocol level is supported", () => {
   const known = { lowest: 2, highest: 4 };
   fc.assert(
     fc.property(letterOf(anyMessage), fc.integer({ min: 1, max: 6 }), (addressed, level) => {
@@ -111,10 +111,10 @@ Deno.test("every level that is known is read, and no other", () => {
   assertEquals(refusal(JSON.stringify({ ...HEADER, kind: "want", level: 0 })), "malformed");
 });
 
-Deno.test("of what is not understood it is known when it was written, and by which hb", () => {
+Deno.test("a decoding error includes the timestamp and the sender's release if they are readable", () => {
   fc.assert(fc.property(messages.keepalive, (message) => {
     assert(message.kind === "keepalive");
-    // Of a later level nothing but the header and the release has a form that is known.
+    // At an unknown level, only the header and the release have a known format.
     const { kind, release } = message;
     const read = decoded(JSON.stringify({ ...HEADER, level: 7, kind, release, phase: [] }));
     assertEquals(read, { ok: false, problem: { why: "unknownLevel", at: 5, release } });
@@ -129,13 +129,13 @@ Deno.test("of what is not understood it is known when it was written, and by whi
   assertEquals(undated, { ok: false, problem: { why: "malformed", at: null, release: null } });
 });
 
-Deno.test("an hb whose highest level is below its lowest is refused", () => {
+Deno.test("a heartbeat is rejected if its highest level is below its lowest", () => {
   const [message] = fc.sample(messages.keepalive, 1);
   const release = { version: "1", lowest: 2, highest: 1 };
   assertEquals(refusal(JSON.stringify({ ...HEADER, ...message, release })), "malformed");
 });
 
-Deno.test("no JSON makes the reader throw", () => {
+Deno.test("the decoder never throws on arbitrary JSON", () => {
   fc.assert(fc.property(fc.json(), (text) => {
     decoded(text);
   }));
@@ -145,7 +145,7 @@ Deno.test("no JSON makes the reader throw", () => {
   assertEquals(noText, { ok: false, problem: { why: "malformed", at: null, release: null } });
 });
 
-Deno.test("numbers that no counter can have are refused", () => {
+Deno.test("a message is rejected if a counter is negative, fractional or too large", () => {
   const want = (counter: string) =>
     decoded(
       `{"level":1,"to":null,"at":5,"kind":"instruct",` +
@@ -160,7 +160,7 @@ Deno.test("numbers that no counter can have are refused", () => {
   ]);
 });
 
-Deno.test("a moment that no calendar has is refused, for people are shown its date", () => {
+Deno.test("a report is rejected if a timestamp is outside the range of valid dates", () => {
   const report = (wall: number) => {
     const made = fc.sample(messages.report, { numRuns: 50 })
       .find((one) => one.kind === "report" && (one.report.fencing?.attempts.length ?? 0) > 0);

@@ -3,7 +3,7 @@ import { assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { ReplayWindow } from "../../../../src/engine/wire/mod.ts";
 
-/** The same with everything remembered. */
+/** A reference implementation that remembers every sequence number. */
 class NaiveWindow {
   readonly #seen = new Set<number>();
 
@@ -20,7 +20,7 @@ class NaiveWindow {
 const near = fc.nat({ max: 3 * ReplayWindow.SIZE });
 const seqs = fc.oneof(near, fc.nat({ max: 8 }), near.map((seq) => seq * ReplayWindow.SIZE));
 
-Deno.test("the window says what a memory of everything would say", () => {
+Deno.test("the replay window agrees with a reference implementation on any sequence", () => {
   fc.assert(fc.property(fc.integer({ min: -1, max: 6 }), fc.array(seqs), (floor, heard) => {
     const window = new ReplayWindow(floor);
     const naive = new NaiveWindow(floor);
@@ -28,7 +28,7 @@ Deno.test("the window says what a memory of everything would say", () => {
   }));
 });
 
-Deno.test("a datagram is never taken for another one of its own number", () => {
+Deno.test("the replay window reports a conflict only for a different datagram with the same number", () => {
   const markOf = (seq: number) => seq % 7919;
   fc.assert(fc.property(fc.array(seqs), (heard) => {
     const window = new ReplayWindow();
@@ -40,14 +40,14 @@ Deno.test("a datagram is never taken for another one of its own number", () => {
   assertEquals([5000, 6].map((mark) => window.isTwin(5000, mark)), [false, true]);
 });
 
-Deno.test("the last of the window is still new, the one before it is too old", () => {
+Deno.test("the oldest number inside the replay window is accepted, and the one before it is rejected", () => {
   const window = new ReplayWindow();
   assertEquals(window.accept(50_000), true);
   assertEquals(window.accept(50_000 - ReplayWindow.SIZE + 1), true);
   assertEquals(window.accept(50_000 - ReplayWindow.SIZE), false);
 });
 
-Deno.test("what was said before its sender proved itself is never heard", () => {
+Deno.test("the replay window rejects sequence numbers up to its floor", () => {
   const window = new ReplayWindow(900);
   assertEquals([window.accept(900), window.accept(1), window.accept(901)], [false, false, true]);
 });

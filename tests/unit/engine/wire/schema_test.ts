@@ -1,4 +1,4 @@
-/** The form of each message: what hb reads of it, and what a change of that asks for. */
+/** Compares the message schemas with their golden files, to catch incompatible changes. */
 import { assertEquals } from "@std/assert";
 import { LEVELS } from "../../../../src/engine/wire/levels.ts";
 import { MESSAGE } from "../../../../src/engine/wire/message.ts";
@@ -7,25 +7,29 @@ import { assertSchema, breaksOf, goldenSchemas } from "../../../support/schema_g
 const kinds = MESSAGE.options.map((schema) => ({ schema, kind: schema.entries.kind.literal }));
 
 for (const { kind, schema } of kinds) {
-  Deno.test(`the form of a message changes with its level, or by fields that have a default: ${kind}`, () =>
+  Deno.test(`a message schema changes only with the protocol level or by optional fields: ${kind}`, () =>
     assertSchema(`message_${kind}`, `the message "${kind}"`, `level ${LEVELS.highest}`, schema));
 }
 
-Deno.test("no kind of message is forgotten", () => {
+Deno.test("the golden schemas match the set of message kinds", () => {
   const known = goldenSchemas().filter((name) => name.startsWith("message_"));
   assertEquals(known, kinds.map(({ kind }) => `message_${kind}`).sort());
 });
 
-Deno.test("what breaks with an earlier hb is found, and what does not is let be", () => {
+Deno.test("the schema comparison flags incompatible changes and accepts new optional fields", () => {
   const before = ['kind: "want"', "list[].word: one of a b", "old?.more: string"];
   const breaks = (...now: string[]) => breaksOf(before, now).length;
   assertEquals(breaks(...before), 0);
   assertEquals(breaks(...before, "new?: string, or null"), 0);
   assertEquals(breaks(...before, "list[].new?: number"), 0);
   assertEquals(breaks(...before, "new?.inner: number", "new?.other: number"), 0);
-  assertEquals(breaks(...before, "new: string, or null"), 1, "an earlier one does not say it");
-  assertEquals(breaks(...before, "old?.needed: string"), 1, "nor what is new in what it says");
-  assertEquals(breaks(...before.slice(1)), 1, "it may need it");
-  assertEquals(breaks(...before.with(1, "list[].word: one of a b c")), 2, "it refuses the word");
+  assertEquals(breaks(...before, "new: string, or null"), 1, "an older hb omits the field");
+  assertEquals(breaks(...before, "old?.needed: string"), 1, "an older hb omits the nested field");
+  assertEquals(breaks(...before.slice(1)), 1, "an older hb may require the field");
+  assertEquals(
+    breaks(...before.with(1, "list[].word: one of a b c")),
+    2,
+    "an older hb rejects the value",
+  );
   assertEquals(breaks(...before.with(2, "old.more: string")), 2);
 });
