@@ -1,4 +1,4 @@
-/** A plan: what is to be done, in which order, why; and what is not done, and why not. */
+/** A plan: the ordered actions with their reasons, and the units that are blocked. */
 import type {
   Millis,
   NodeName,
@@ -12,7 +12,10 @@ import type { BlockReason } from "./input.ts";
 
 export interface Transition {
   readonly actions: readonly Action[];
-  /** Nodes to be fenced. What waits for that is not in `actions`: the plan made then will say it. */
+  /**
+   * The nodes to fence. Actions that wait for fencing are not in `actions`; they appear in the
+   * first plan after it succeeds.
+   */
   readonly fences: readonly FenceNeed[];
   readonly blocked: readonly Blocked[];
   readonly placements: readonly Placement[];
@@ -22,29 +25,35 @@ export interface FenceNeed {
   readonly node: NodeName;
   readonly action: "off" | "reboot";
   readonly because: Reason;
-  /** To wait before, so that the node with the more important resources shoots first. */
+  /**
+   * The delay before fencing, which lets the node with the more important resources win a fence
+   * race.
+   */
   readonly delay: Millis;
-  /** Another fencing, or the stop of something, comes first. */
+  /** True if the fencing of another node must complete first. */
   readonly waits: boolean;
 }
 
-/** An order for a node, read from the `GraphAction`s of a plan. */
+/** An action to dispatch to a node, extracted from the scheduler's `GraphAction`s. */
 export interface Action {
   readonly id: ActionId;
   readonly kind: OrderAction;
-  /** As its node knows it: without the number of an instance that is like the others. */
+  /** The id that the node uses. An anonymous clone instance has no `:N` suffix. */
   readonly resource: ResourceId;
   readonly node: NodeName;
-  /** Actions of the same plan that must be done before. */
+  /** The actions of the same plan that must complete first. */
   readonly after: readonly ActionId[];
-  /** Something under way that must end before: the plan made then will say more. */
+  /**
+   * True if a running operation must end first. The action is not dispatched, and a later plan
+   * reconsiders it.
+   */
   readonly waits: boolean;
-  /** What the agent is told besides (OCF_RESKEY_CRM_meta_…). */
+  /** The meta attributes that the agent receives (OCF_RESKEY_CRM_meta_…). */
   readonly meta: Readonly<Record<string, string>>;
   readonly because: Reason;
 }
 
-/** `start vip on node1`: unique in a plan. */
+/** An id such as `start vip on node1`, which is unique within a plan. */
 export type ActionId = string;
 
 export const actionId = (
@@ -53,7 +62,7 @@ export const actionId = (
   node: NodeName,
 ): ActionId => `${kind} ${resource} on ${node}`;
 
-/** All that is to be done before an action, directly or by others. */
+/** The ids of all direct and indirect prerequisites of an action. */
 export function allBefore(
   { after }: Action,
   byId: ReadonlyMap<ActionId, Action>,
@@ -67,26 +76,28 @@ export interface Blocked extends BlockReason {
   readonly unit: UnitName;
 }
 
-/** Where a unit is to run, and how each node was judged. */
+/** The target node of a unit, and the evaluation of each candidate node. */
 export interface Placement {
   readonly unit: UnitName;
-  /** Of a clone: where the first of it is to be, the promoted before the others. */
+  /** The target node, or null. For a clone, that of one instance, preferably a promoted one. */
   readonly node: NodeName | null;
   readonly candidates: readonly Candidate[];
 }
 
 export interface Candidate {
   readonly node: NodeName;
-  /** How many of the unit's members, from the first on, may run there. */
+  /** The number of leading members of the unit that may run on the node. */
   readonly room: number;
-  /** Why not all of them; null: nothing speaks against it. */
+  /** The reason why not all members may run on the node, or null if they may. */
   readonly against: Reason | null;
   readonly total: Score;
   readonly parts: readonly PlacementPart[];
 }
 
 export interface PlacementPart {
-  /** `move`: an operator moves it there. `stay`: it stays, since its start elsewhere is in doubt. */
+  /**
+   * `move` is an administrator's move. `stay` pins the unit because its start elsewhere is blocked.
+   */
   readonly kind: "move" | "stay" | "other";
   readonly name: string;
   readonly score: Score;

@@ -1,22 +1,21 @@
-/** What a resource needs before it may start (`requires`): quorum, or unclean nodes fenced. */
+/** Queries on a resource's `requires` setting, and on unfencing. */
 import type { Primitive, Resource } from "./resource.ts";
 import type { WorkingSet } from "./working_set.ts";
 import type { SchedulerNode } from "./node.ts";
 
-/** Whether it may start only once all unclean nodes have been fenced. */
+/** Whether the resource may start only after all unclean nodes have been fenced. */
 export const needsFencing = (resource: Resource): boolean =>
   resource.kind === "primitive" &&
   (resource.requires === "fencing" || resource.requires === "unfencing");
 
-/** Whether it may start only on a node that has been unfenced. */
+/** Whether the resource may start only on a node that has been unfenced. */
 export const needsUnfencing = (resource: Resource): boolean =>
   resource.kind === "primitive" && resource.requires === "unfencing";
 
-/** Whether it is a fence device. */
 export const isFenceDevice = (resource: Resource): resource is Primitive =>
   resource.kind === "primitive" && resource.input.agent.class === "stonith";
 
-/** Whether nodes must be unfenced before use: a device or a resource asks for it. */
+/** Whether nodes must be unfenced before use, because a device or a resource requires it. */
 export const isUnfencingUsed = (working: WorkingSet): boolean => working.input.options.unfencing;
 
 /** Whether the node has been unfenced since it was last fenced (pcmk__node_unfenced). */

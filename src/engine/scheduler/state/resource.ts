@@ -1,4 +1,4 @@
-/** A resource, while a plan is made: a primitive, group, clone, or an instance (pe_resource_t). */
+/** A primitive, group, clone or clone instance during one scheduler run (pe_resource_t). */
 import type { Meta } from "./meta.ts";
 import type { Role, Score, TicketConstraint } from "../../../model/mod.ts";
 import type { SchedulerNode } from "./node.ts";
@@ -14,85 +14,99 @@ import type {
 
 export type Resource = Primitive | Group | Clone;
 
-/** What a clone consists of. */
+/** A child of a clone or group. */
 export type Instance = Primitive | Group;
 
 interface ResourceBase {
-  /** `rsc`; of an instance `rsc:N`. */
+  /** The resource id, such as `rsc`, or `rsc:N` for a clone instance. */
   readonly id: string;
   /** The id without `:N`. */
   readonly baseId: string;
-  /** Its number, in the order in which resources were unpacked. */
+  /** The resource's index, in unpacking order. */
   readonly index: number;
   parent: Group | Clone | null;
-  /** Its own settings, then its parents', the cluster's defaults, Pacemaker's. */
+  /** The meta attributes, with inherited values and defaults filled in. */
   readonly meta: Meta;
-  /** Colocations of the promoted role raise and lower it for a while. */
+  /**
+   * The resource's priority. During role selection it temporarily holds an instance's promotion
+   * score.
+   */
   priority: Score;
   stickiness: Score;
   managed: boolean;
-  /** Nothing more is done with it until an administrator has looked (on-fail = "block"). */
+  /** No action may run until an administrator intervenes (on-fail = "block"). */
   blocked: boolean;
   failed: boolean;
-  /** It has failed, and the failure is only shown (on-fail = "ignore"). */
+  /** The resource has a failure that is displayed but not recovered (on-fail = "ignore"). */
   failureIgnored: boolean;
-  /** It is no longer configured. */
+  /** The resource is no longer configured, or is an instance beyond clone-max. */
   orphan: boolean;
-  /** Instances have names of their own (globally-unique). Also true outside of clones. */
+  /** False for an anonymous clone and its instances (globally-unique = false). */
   unique: boolean;
-  /** Its instances are told what others do (notify). */
+  /** The clone's instances are notified of each other's actions. */
   notify: boolean;
-  /** In maintenance: nothing is done with it, and its monitors end. */
+  /** The resource is in maintenance mode: it gets no actions, and its monitors are cancelled. */
   maintenance: boolean;
-  /** It has no place yet. Pacemaker: pe_rsc_provisional. */
+  /** The resource has not been assigned yet. Pacemaker: pe_rsc_provisional. */
   unassigned: boolean;
-  /** It is being assigned. If colocations come back to it, the circle ends here. */
+  /** The resource is being assigned. This flag breaks colocation cycles. */
   assigning: boolean;
-  /** A start is under way on its node. */
+  /** A start of the resource is pending. */
   startPending: boolean;
-  /** Its failure requires a stop. */
+  /** A failure requires the resource to stop. */
   stopping: boolean;
-  /** The actions of its restart are being made. */
+  /** True while the resource's restart actions are being created. */
   restarting: boolean;
-  /** Its definition has changed, and the agent takes it in without a restart. */
+  /** The definition has changed, and the agent can reload it without a restart. */
   reload: boolean;
   role: Role;
   nextRole: Role;
-  /** Why `nextRole` is what it is. null: because of the assignment. */
+  /** The reason for `nextRole`. Null if it simply follows from the assignment. */
   nextRoleBecause: string | null;
-  /** Nodes where it is active now, in the order in which they were found. */
+  /** The nodes on which the resource is active, in the order in which they were found. */
   readonly runningOn: SchedulerNode[];
-  /** By node index: 1 where it has been probed. */
+  /** By node index: 1 if the resource has been probed on the node. */
   known: Uint8Array;
   allowed: Weights;
-  /** The node where it is to be; of a group, its first member's. */
+  /** The assigned node. A group has that of its first assigned member. */
   assignedTo: SchedulerNode | null;
-  /** Location constraints, and what nodes' health says. */
+  /** The resource's location constraints, including those for node health. */
   readonly locations: Location[];
-  /** Colocations in which it is the dependent. */
+  /** The colocations in which this resource is the dependent. */
   readonly thisWith: Colocation[];
-  /** Colocations in which it is the primary. */
+  /** The colocations in which this resource is the primary. */
   readonly withThis: Colocation[];
-  /** Its own actions, in the order in which they were made. */
+  /** The resource's own actions, in creation order. */
   readonly actions: GraphAction[];
   readonly tickets: Ticket[];
-  /** Where it may be looked for. null: anywhere; undefined: nobody has asked yet. */
+  /**
+   * Cache for `resourceDiscoveryOf`. Null if probes are unrestricted, and undefined until first
+   * used.
+   */
   discovery: Discovery | null | undefined;
-  /** The named parts of its scores, for `hb explain`. null: not collected. */
+  /**
+   * The named components of the resource's scores, for `hb explain`. Null unless scores are
+   * collected.
+   */
   parts: ScorePart[] | null;
 }
 
 export interface Weights {
   /** By node index: ABSENT, or a score between −INFINITY and INFINITY. */
   readonly scores: Int32Array;
-  /** Of a clone: how many instances are assigned to each node. null: none yet. */
+  /**
+   * For a clone, the number of instances assigned to each node. Null if they are not being counted.
+   */
   counts: Int32Array | null;
 }
 
-/** A part of a score, with the name of its cause. */
+/** One component of a node score, with the name of its cause. */
 export interface ScorePart {
   readonly node: string;
-  /** `group`: it comes from another member of the group. Absent: anything else. */
+  /**
+   * `move` and `stay` mark hb's temporary locations, and `group` a score from another group member.
+   * Absent for other causes.
+   */
   readonly kind?: "move" | "stay" | "group";
   readonly name: string;
   readonly score: Score;
@@ -101,23 +115,26 @@ export interface ScorePart {
 export interface Primitive extends ResourceBase {
   readonly kind: "primitive";
   readonly input: PrimitiveInput;
-  /** By node index. */
+  /** The resource's state on each node, by node index. */
   readonly facts: Map<number, ResourceFact>;
-  /** The operation that is under way. */
+  /** The pending operation, or null. */
   pendingTask: string | null;
-  /** The node where `pendingTask` is under way. */
+  /** The node on which `pendingTask` is running. */
   pendingNode: SchedulerNode | null;
-  /** Its name in histories, where that is not its id: `rsc:3` of an earlier life. */
+  /**
+   * The name in the history if it differs from the id, such as an earlier instance number
+   * (`rsc:3`).
+   */
   recordedAs: string | null;
-  /** What it needs before it may start. */
+  /** The cluster condition that the resource needs before it may start. */
   readonly requires: "nothing" | "quorum" | "fencing" | "unfencing";
-  /** A live migration that is under way. */
+  /** A live migration that has begun but not completed. */
   partialMigration: { readonly source: SchedulerNode; readonly target: SchedulerNode } | null;
-  /** Nodes where half a migration has left something that must be stopped. */
+  /** The source nodes of dangling migrations, on which the resource must still be stopped. */
   readonly danglingMigrations: SchedulerNode[];
-  /** The node that it waits for after a shutdown (shutdown-lock). */
+  /** The node to which shutdown-lock binds the resource, or null. */
   lockedTo: SchedulerNode | null;
-  /** The promotion score of an instance. Below 0 it is not promoted. */
+  /** An instance's final promotion score. An instance with a negative score is not promoted. */
   sortIndex: Score;
 }
 
@@ -125,7 +142,7 @@ export interface Group extends ResourceBase {
   readonly kind: "group";
   readonly input: GroupInput;
   readonly children: Primitive[];
-  /** As a primitive's. */
+  /** The final promotion score, if the group is a clone instance. */
   sortIndex: Score;
   readonly ordered: boolean;
   readonly colocated: boolean;
@@ -139,7 +156,7 @@ export interface Clone extends ResourceBase {
   readonly ordered: boolean;
   readonly cloneMax: number;
   readonly cloneNodeMax: number;
-  /** The points in the order around notifications, once they are made. */
+  /** The notification pseudo actions of each operation. Null until they are created. */
   notifications: {
     start: NotificationPoints | null;
     stop: NotificationPoints | null;
@@ -148,7 +165,7 @@ export interface Clone extends ResourceBase {
   };
 }
 
-/** All instances of a clone are told before an action of one, and again after it. */
+/** The pseudo actions that order a clone's pre- and post-notifications for one operation. */
 export interface NotificationPoints {
   readonly operation: "start" | "stop" | "promote" | "demote";
   readonly pre: GraphAction | null;
@@ -157,28 +174,31 @@ export interface NotificationPoints {
   readonly postDone: GraphAction;
 }
 
-/** A preference for nodes, or against them. */
+/** A location constraint, resolved to node scores. */
 export interface Location {
-  /** What the part of the score is called: `location ID`, or `health`. */
+  /** The name of the score component: `location ID`, or `health`. */
   readonly name: string;
   readonly aim?: AimedLocation["aim"];
   readonly onlyIfEligible?: AimedLocation["onlyIfEligible"];
-  /** It holds for this role only. null: for any. */
+  /** The role to which the constraint is limited, or null for all roles. */
   readonly role: Role | null;
-  /** By node index; only nodes that the constraint names. */
+  /** The scores by node index, only for the nodes that the constraint matches. */
   readonly scores: ReadonlyMap<number, Score>;
   readonly discovery: "always" | "never" | "exclusive";
 }
 
-/** Where a resource may be looked for (resource-discovery). */
+/** The nodes on which a resource may be probed (resource-discovery). */
 export interface Discovery {
-  /** It is looked for only on nodes that an exclusive constraint names. */
+  /** The resource is probed only on nodes that an exclusive constraint names. */
   readonly exclusive: boolean;
-  /** By node index. Without an entry: `always`. */
+  /** The discovery mode by node index. The default is `always`. */
   readonly modes: ReadonlyMap<number, Location["discovery"]>;
 }
 
-/** The dependent is to be with the primary, or (score below 0) apart from it. */
+/**
+ * A colocation: the dependent should run with the primary, or apart from it if the score is
+ * negative.
+ */
 export interface Colocation {
   readonly id: string;
   readonly dependent: Resource;
@@ -187,19 +207,19 @@ export interface Colocation {
   readonly primaryRole: Role | null;
   readonly score: Score;
   readonly nodeAttribute: string;
-  /** Both are members of one group. */
+  /** True for the implicit colocation between members of a group. */
   readonly inGroup?: boolean;
-  /** The dependent's preferences count for the primary's place, even if the primary is active. */
+  /** The dependent's preferences affect the primary's placement even if the primary is active. */
   readonly influence: boolean;
 }
 
-/** A ticket constraint, and the state of its ticket. null: nothing is known of it. */
+/** A ticket constraint and the state of its ticket, which is null if unknown. */
 export interface Ticket {
   readonly constraint: TicketConstraint;
   readonly state: TicketInput | null;
 }
 
-/** The clone of an instance, or of a member of a cloned group. null: it is in no clone. */
+/** The clone that contains the resource or is the resource itself. Null if there is none. */
 export function cloneOf(resource: Resource): Clone | null {
   for (let one: Resource | null = resource; one !== null; one = one.parent) {
     if (one.kind === "clone") return one;
@@ -207,7 +227,7 @@ export function cloneOf(resource: Resource): Clone | null {
   return null;
 }
 
-/** The outermost group or clone around it, or itself. */
+/** The outermost group or clone that contains the resource, or else the resource itself. */
 export function topOf(resource: Resource): Resource {
   let one = resource;
   while (one.parent !== null) one = one.parent;
@@ -217,7 +237,7 @@ export function topOf(resource: Resource): Resource {
 export const childrenOf = (resource: Resource): readonly Instance[] =>
   resource.kind === "primitive" ? [] : resource.children;
 
-/** Itself, or all primitives in it, in order. */
+/** All primitives in the resource, in order. A primitive returns itself. */
 export const primitivesOf = (resource: Resource): readonly Primitive[] =>
   resource.kind === "primitive" ? [resource] : resource.children.flatMap(primitivesOf);
 
@@ -227,10 +247,10 @@ export function isInside(outer: Resource, inner: Resource): boolean {
   return false;
 }
 
-/** Instances by their numbers, `rsc:2` before `rsc:10`: they were made in that order. */
+/** Sorts instances by number (`rsc:2` before `rsc:10`), which is their creation order. */
 export const byNumber = (one: Resource, other: Resource): number => one.index - other.index;
 
-/** Nothing more is done with it until an administrator has looked. */
+/** Blocks all actions on the resource until an administrator intervenes. */
 export function block(resource: Resource): void {
   resource.managed = false;
   resource.blocked = true;
@@ -244,5 +264,5 @@ const RANKS: Readonly<Record<Role, number>> = {
   promoted: 4,
 };
 
-/** Roles in the order in which a resource goes up. */
+/** Ranks roles from `unknown` (lowest) to `promoted`, so that they can be compared. */
 export const rank = (role: Role): number => RANKS[role];

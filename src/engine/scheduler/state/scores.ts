@@ -1,9 +1,12 @@
-/** A resource's scores for the nodes, by node index, and how they are added up. */
+/** Creates and updates a resource's node scores. */
 import { addScores, INFINITY, type Score } from "../../../model/mod.ts";
 import { childrenOf, type Resource, type Weights } from "./resource.ts";
 import type { SchedulerNode } from "./node.ts";
 
-/** The score of a node that is not allowed: no constraint names it (symmetric-cluster = false). */
+/**
+ * Marks a node on which the resource is not allowed, because no constraint names it
+ * (symmetric-cluster = false).
+ */
 export const ABSENT = -0x8000_0000;
 
 export const newWeights = (nodes: number, score: Score): Weights => ({
@@ -11,7 +14,7 @@ export const newWeights = (nodes: number, score: Score): Weights => ({
   counts: null,
 });
 
-/** Adds to a resource's score for a node, and to the scores of all that is in the resource. */
+/** Adds a score on one node to a resource and to all its children. */
 export function addScore(
   resource: Resource,
   node: SchedulerNode,
@@ -27,7 +30,7 @@ export function addScore(
   parts?.push({ node: node.name, name, score });
 }
 
-/** The same for every node. */
+/** Calls `addScore` for every node. */
 export function addScoreEverywhere(
   resource: Resource,
   nodes: readonly SchedulerNode[],

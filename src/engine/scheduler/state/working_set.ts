@@ -1,5 +1,5 @@
 /**
- * All that one run of the scheduler works on. It is made from the input, and thrown away with the
+ * All the mutable state of one scheduler run. It is built from the input and discarded with the
  * plan (pe_working_set_t).
  */
 import type { SchedulerInput } from "../input.ts";
@@ -16,17 +16,17 @@ export interface WorkingSet {
   readonly resources: Resource[];
   /** All resources by id, instances included (`rsc:0`). */
   readonly byId: Map<string, Resource>;
-  /** In the order in which they were made. */
+  /** All orderings, in creation order. */
   readonly orderings: Ordering[];
-  /** All actions. An action's `id` is its place here. */
+  /** All actions, indexed by their `id`. */
   readonly actions: GraphAction[];
-  /** Actions that belong to no resource, by key: fencings, shutdowns, points in the order. */
+  /** The actions that belong to no resource, by key: fencing, shutdowns and pseudo actions. */
   readonly singles: Map<string, GraphAction[]>;
   /** Fencing is enabled, and there is a device or a watchdog. */
   readonly fencingPossible: boolean;
-  /** This partition has quorum. Without it, no-quorum-policy says what may go on. */
+  /** Whether this partition has quorum. Without it, no-quorum-policy applies. */
   readonly quorum: boolean;
-  /** Scores are collected with their named parts, and as lines. */
+  /** Whether to record the named components of scores, and `scoreLines`. */
   readonly collectScores: boolean;
   /** The lines of `crm_simulate -s`, in its order. Empty unless collected. */
   readonly scoreLines: string[];

@@ -1,4 +1,7 @@
-/** Notes that a resource is active on a node, and what follows if it is on several. */
+/**
+ * Records that a resource is active on a node, and applies multiple-active if it is active on
+ * several.
+ */
 import {
   addScore,
   block,
@@ -29,7 +32,9 @@ export function addRunning(working: WorkingSet, resource: Resource, node: Schedu
   if (resource.parent !== null) addRunning(working, resource.parent, node);
 }
 
-/** A node that is off does not count, nor one that is fenced before anything starts. */
+/**
+ * Cleanly offline nodes do not count. Unclean nodes count only if the resource requires fencing.
+ */
 function isMultiplyActive(resource: Primitive): boolean {
   const fenced = needsFencing(resource);
   const counted = resource.runningOn.filter(({ online, unclean }) => unclean ? fenced : online);

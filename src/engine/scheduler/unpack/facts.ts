@@ -1,4 +1,7 @@
-/** From facts, what is known of each resource on each node, to its role, place and flags. */
+/**
+ * Derives each resource's role, active nodes and flags from its state on each node
+ * (`ResourceFact`).
+ */
 import {
   addScore,
   addScoreEverywhere,
@@ -18,8 +21,8 @@ import { INFINITY, stripNumber } from "../../../model/mod.ts";
 import { addRunning } from "./add_running.ts";
 
 /**
- * Nodes that are online come first, so that instances there get the lowest numbers. With fencing or
- * shutdown locks, facts come in the order in which they were recorded.
+ * Unpacks the facts of online nodes first, so that their clone instances get the lowest numbers.
+ * With fencing or shutdown locks, all facts are unpacked in recorded order instead.
  */
 export function unpackFacts(working: WorkingSet): void {
   const { options: { fencingEnabled, shutdownLock }, facts } = working.input;
@@ -68,7 +71,7 @@ function unpackFact(working: WorkingSet, fact: ResourceFact, node: SchedulerNode
   if (rank(before) > rank(resource.role)) resource.role = before;
 }
 
-/** A recurring operation that is active already is optional. */
+/** Creates an optional action for each recurring operation that is already active. */
 function noteRecurring(
   working: WorkingSet,
   resource: Primitive,
@@ -81,7 +84,10 @@ function noteRecurring(
   }
 }
 
-/** An instance can have two histories on a node: by its number now, and by an earlier one. */
+/**
+ * Stores a fact, merged with any earlier one for the node. An instance can have two histories
+ * there, under its current and an earlier number.
+ */
 function noteFact(resource: Primitive, fact: ResourceFact, node: SchedulerNode): void {
   const known = resource.facts.get(node.index);
   resource.facts.set(
@@ -103,7 +109,10 @@ function strictest(
   return one === "same" ? other : one;
 }
 
-/** There is a record of a resource that is configured no more (process_orphan_resource). */
+/**
+ * Creates an orphan for a resource that has a history but is no longer configured
+ * (process_orphan_resource).
+ */
 function addOrphan(working: WorkingSet, { resource: recorded, agent }: ResourceFact): Primitive {
   const input = {
     kind: "primitive",
@@ -134,7 +143,7 @@ function notePending(resource: Primitive, task: string, node: SchedulerNode): vo
   resource.pendingNode = node;
 }
 
-/** A failure can hold a resource to a role. A later success lifts that. */
+/** A failure can force a resource's next role, and a later success clears it. */
 function noteNextRole(resource: Primitive, fact: ResourceFact): void {
   if (fact.nextRoleCleared) {
     resource.nextRole = "unknown";
@@ -145,7 +154,7 @@ function noteNextRole(resource: Primitive, fact: ResourceFact): void {
   resource.nextRoleBecause = "failure";
 }
 
-/** A migration that is half done also says something of other nodes. */
+/** Applies an incomplete migration, which also affects the resource's state on other nodes. */
 function noteMigration(
   working: WorkingSet,
   resource: Primitive,
@@ -167,26 +176,31 @@ function noteMigration(
   }
 }
 
-/** The agent says that it can never run there, or anywhere. Nor can its group or clone. */
+/**
+ * Bans a resource after a hard or fatal agent error: from one node, or from all if `name` is null.
+ */
 function ban(working: WorkingSet, whole: Resource, name: string | null, why: string): void {
   if (name === null) return addScoreEverywhere(whole, working.nodes, -INFINITY, why);
   const node = working.nodeByName.get(name);
   if (node !== undefined) addScore(whole, node, -INFINITY, why);
 }
 
-/** Members and instances keep their scores for now. */
+/** Bans a resource from all nodes, without changing the scores of its members or instances yet. */
 function banWhole({ nodes }: WorkingSet, { allowed, parts }: Resource, why: string): void {
   allowed.scores.fill(-INFINITY);
   for (const { name: node } of nodes) parts?.push({ node, name: why, score: -INFINITY });
 }
 
-/** Instances of an anonymous clone are alike: where one cannot run, none can. */
+/**
+ * The resource to which a ban applies: the whole clone for an anonymous instance, and otherwise the
+ * primitive.
+ */
 function wholeOf(resource: Primitive) {
   const top = topOf(resource);
   return top.kind === "clone" && !top.unique ? top : resource;
 }
 
-/** Puts the resource on its node, and begins what its failure asks for. */
+/** Records the resource's state on the node, and applies the reaction to any failure. */
 function settle(
   working: WorkingSet,
   resource: Primitive,
@@ -195,7 +209,7 @@ function settle(
 ): void {
   if (resource.role !== "unknown") resource.known[node.index] = 1;
   noteUnreachable(working, resource, node);
-  // Fencing answers every failure: the resource may start again after it.
+  // Fencing an unclean node resolves all its failures, so the resource may start again afterwards.
   const reaction = node.unclean ? "ignore" : fact.reaction ?? "ignore";
   react(working, resource, reaction, node);
   if (rank(resource.role) > rank("stopped")) {
@@ -203,7 +217,7 @@ function settle(
     if (reaction === "demote" || reaction === "block") resource.failed = true;
     else if (reaction !== "ignore") resource.failed = resource.stopping = true;
   } else if (resource.recordedAs !== null && resource.recordedAs.includes(":")) {
-    // The number of a stopped instance is free again.
+    // A stopped instance releases its recorded number.
     resource.recordedAs = null;
   } else {
     for (const action of resource.actions) {
@@ -217,14 +231,17 @@ function settle(
   }
 }
 
-/** It seems to be active on a node that is offline: only fencing makes sure that it is not. */
+/**
+ * Fences an offline node on which the resource appears to be active, because only fencing proves
+ * that it has stopped.
+ */
 function noteUnreachable(working: WorkingSet, resource: Primitive, node: SchedulerNode): void {
   if (rank(resource.role) <= rank("stopped") || node.online || node.maintenance) return;
   if (!resource.managed || !working.input.options.fencingEnabled) return;
   fenceNode(working, node, `${resource.id} is thought to be active there`);
 }
 
-/** Begins what on-fail asks for. */
+/** Applies the on-fail policy. */
 function react(
   working: WorkingSet,
   resource: Primitive,

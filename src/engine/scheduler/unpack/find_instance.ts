@@ -1,4 +1,4 @@
-/** The resource, or instance of a clone, that a name in a history stands for. */
+/** Maps a name in an operation history to a resource or clone instance. */
 import {
   addScore,
   type Clone,
@@ -13,7 +13,7 @@ import {
 import { INFINITY, stripNumber } from "../../../model/mod.ts";
 import { addInstance } from "./resources.ts";
 
-/** null: no such resource is configured. */
+/** Returns null if no such resource is configured. */
 export function findRecorded(
   working: WorkingSet,
   recorded: string,
@@ -26,15 +26,19 @@ export function findRecorded(
   return instanceOn(working, clone, known.baseId, node);
 }
 
-/** Histories name an anonymous clone's instance by what is cloned; old ones add a number. */
+/**
+ * Finds instance 0 of an anonymous clone. Histories use the cloned primitive's id, and older ones
+ * add a number.
+ */
 function zeroth(working: WorkingSet, recorded: string) {
   const instance = working.byId.get(`${stripNumber(recorded)}:0`);
   return instance?.unique ? undefined : instance;
 }
 
 /**
- * The instance that is active on this node; else a free one; else one more than there should be.
- * All are alike, and the number only tells them apart here. Source: find_anonymous_clone.
+ * Returns the anonymous instance that is active on this node, else an inactive instance, else a new
+ * orphan instance. Instances are interchangeable, so their numbers matter only within this run.
+ * Source: find_anonymous_clone.
  */
 function instanceOn(
   working: WorkingSet,
@@ -51,7 +55,7 @@ function instanceOn(
     if (places.length > 0) {
       if (places[0] !== node) continue;
       if (member.runningOn.length > 0) {
-        // This clone has a second history on the node, from a time when its instances were unique.
+        // The clone has a second history on this node, left from when it was globally unique.
         mayBeFree = false;
         continue;
       }
@@ -66,7 +70,10 @@ function instanceOn(
   return memberOf(addLate(working, clone), baseId);
 }
 
-/** A node that is offline must not use up a number: another node could start that instance. */
+/**
+ * Whether using this instance for an offline or unclean node would prevent another node from
+ * starting it.
+ */
 function isWasted(
   working: WorkingSet,
   clone: Clone,
@@ -77,7 +84,10 @@ function isWasted(
   return !needsFencing(instance) && (!node.online || node.unclean) && !everywhere;
 }
 
-/** Makes one instance too many. It is not allowed on nodes that are known to be off. */
+/**
+ * Adds an orphan instance beyond clone-max. It is banned from nodes that are offline or shutting
+ * down.
+ */
 function addLate(working: WorkingSet, clone: Clone): Instance {
   const instance = addInstance(working, clone);
   if (!working.input.options.symmetric) return instance;

@@ -1,4 +1,7 @@
-/** Resources, as a plan begins with them: trees of groups and clones, with every instance. */
+/**
+ * Builds the resource trees of the working set: primitives, groups, and clones with all their
+ * instances.
+ */
 import {
   ABSENT,
   type Clone,
@@ -23,7 +26,9 @@ import type { ResourceMeta, Role } from "../../../model/mod.ts";
 
 type Parent = Group | Clone | null;
 
-/** By priority, the highest first; of the same, in the order of the configuration. */
+/**
+ * Unpacks all resources and sorts them by descending priority. Ties keep the configuration order.
+ */
 export function unpackResources(w: WorkingSet): void {
   for (const input of w.input.resources) w.resources.push(unpackResource(w, input, null));
   w.resources.sort((one, other) => other.priority - one.priority);
@@ -76,10 +81,10 @@ function unpackGroup(w: WorkingSet, input: GroupInput, parent: Parent): Group {
 function unpackClone(w: WorkingSet, input: CloneInput): Clone {
   const own = resolveMeta(input.meta, null, input.defaults);
   const unique = own.globallyUnique && canBeUnique(input.child);
-  // A little stickiness, so that instances do not change places for nothing.
+  // Clones default to a stickiness of 1, so that instances do not swap nodes needlessly.
   const meta = { ...own, globallyUnique: unique, stickiness: own.stickiness ?? 1 };
   const cloneMax = meta.cloneMax ?? Math.max(1, w.nodes.length);
-  // A clone that cannot have unique instances has one on each node at most.
+  // A clone that is forced to be anonymous has at most one instance per node.
   const limit = own.globallyUnique && !unique ? w.nodes.length : Infinity;
   const clone: Clone = enlist(w, {
     ...baseOf(w, input, meta, null),
@@ -92,12 +97,12 @@ function unpackClone(w: WorkingSet, input: CloneInput): Clone {
     cloneNodeMax: unique ? meta.cloneNodeMax : Math.min(1, meta.cloneNodeMax),
     notifications: { start: null, stop: null, promote: null, demote: null },
   });
-  // Even with clone-max = 0 there is one instance, for anything that is found running.
+  // Even with clone-max = 0 there is one instance, to represent a copy that is found running.
   for (let number = 0; number < Math.max(1, clone.cloneMax); number += 1) addInstance(w, clone);
   return clone;
 }
 
-/** One more instance. Beyond `clone-max` it is an orphan, and is stopped. */
+/** Adds an instance to a clone. An instance beyond `clone-max` is an orphan, and is stopped. */
 export function addInstance(w: WorkingSet, clone: Clone): Instance {
   const instance = unpackResource(w, clone.input.child, clone) as Instance;
   clone.children.push(instance);
@@ -108,13 +113,18 @@ export function addInstance(w: WorkingSet, clone: Clone): Instance {
   return instance;
 }
 
-/** Two init scripts or systemd units on one node have no names that could tell them apart. */
+/**
+ * Whether the agents support unique instances. Init scripts and systemd units cannot distinguish
+ * two instances on one node.
+ */
 const canBeUnique = (child: PrimitiveInput | GroupInput): boolean =>
   child.kind === "group" ? child.members.every(canBeUnique) : UNIQUE_CLASSES.has(child.agent.class);
 
 const UNIQUE_CLASSES: ReadonlySet<string> = new Set(["ocf", "hb", "stonith"]);
 
-/** Its clone was to have unique instances, and cannot. */
+/**
+ * Whether the enclosing clone is configured as globally unique, but its agents do not support that.
+ */
 function isForcedAnonymous(parent: Parent): boolean {
   const clone = parent?.kind === "group" ? parent.parent : parent;
   if (clone?.kind !== "clone" || clone.unique) return false;
@@ -122,7 +132,7 @@ function isForcedAnonymous(parent: Parent): boolean {
   return meta.globallyUnique ?? defaults.globallyUnique ?? false;
 }
 
-/** `:N` of an instance, and of the members of a cloned group. Empty: it is in no clone. */
+/** The `:N` suffix for a clone instance or a member of a cloned group. Empty outside of clones. */
 const numberIn = (parent: Parent): string =>
   parent?.kind === "clone"
     ? `:${parent.children.length}`
@@ -178,7 +188,7 @@ function baseOf(w: WorkingSet, input: ResourceInput, meta: Meta, parent: Parent)
   };
 }
 
-/** The role that `target-role` holds it to. null: any. */
+/** The role to which `target-role` limits the resource, or null if there is no limit. */
 export function wantedRole(meta: ResourceMeta, parent: Parent): Role | null {
   switch (meta.targetRole) {
     case undefined:
@@ -197,7 +207,7 @@ function isPromotable(meta: ResourceMeta, parent: Parent): boolean {
   return clone?.promotable ?? meta.promotable ?? false;
 }
 
-/** What a resource needs before it may start. Source: Pacemaker Explained, `requires`. */
+/** The effective `requires` of a resource. Source: Pacemaker Explained, `requires`. */
 function requirementOf(
   input: PrimitiveInput,
   { requires }: Meta,

@@ -1,11 +1,11 @@
-/** From the input to the working set. */
+/** Builds the working set from the scheduler's input. */
 import type { NodeInput, ResourceInput, SchedulerInput } from "../input.ts";
 import type { SchedulerNode, WorkingSet } from "../state/mod.ts";
 import { unpackResources } from "./resources.ts";
 import { unpackFacts } from "./facts.ts";
 import { fenceAction } from "../graph/mod.ts";
 
-/** `collectScores`: with the named parts of every score. That costs time. */
+/** With `collectScores`, the named components of every score are recorded, which is slower. */
 export function unpack(input: SchedulerInput, collectScores = false): WorkingSet {
   const nodes = unpackNodes(input);
   const { fencingEnabled, watchdogFencing } = input.options;
@@ -31,7 +31,10 @@ export function unpack(input: SchedulerInput, collectScores = false): WorkingSet
   return working;
 }
 
-/** Fences unclean nodes that have been seen; others later, if at all (startup-fencing). */
+/**
+ * Creates optional fencing actions for unclean nodes that have been seen. Unseen nodes are handled
+ * later (startup-fencing).
+ */
 function noteUnclean(working: WorkingSet): void {
   for (const node of working.nodes) {
     if (node.unclean && node.input.seen) {
@@ -70,7 +73,7 @@ const unpackNodes = ({ nodes, options }: SchedulerInput): readonly SchedulerNode
     health: 0,
   }));
 
-/** With the attributes that every node has. Source: Pacemaker Explained. */
+/** The node's attributes plus the built-in ones, such as `#uname`. Source: Pacemaker Explained. */
 function attributesOf(input: NodeInput, clusterName: string | null): Map<string, string> {
   const attributes = new Map(input.attributes);
   attributes.set("#uname", input.name);

@@ -1,4 +1,4 @@
-/** Which actions are made for a resource, and which of them are needed. */
+/** Tests which actions are created for a resource, and which of them are required. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import {
@@ -20,7 +20,7 @@ const TWO = [aNode("n1"), aNode("n2")];
 const MONITOR = { name: "monitor", interval: 10_000, role: null };
 const FENCING = { ...OPTIONS, fencingEnabled: true, watchdogFencing: true };
 
-/** `r` is to be on `place` (null: nowhere). */
+/** Creates the actions with resource `r` assigned to `place`, or unassigned if that is null. */
 function act(input: SchedulerInput, place: string | null): WorkingSet {
   const working = unpack(input);
   clearPastFailures(working);
@@ -45,7 +45,7 @@ const tell = ({ task, interval, node, pseudo, runnable, expects }: GraphAction):
 const needed = (working: WorkingSet): readonly string[] =>
   working.actions.filter((a) => !a.optional).map(tell);
 
-Deno.test("a stopped resource is probed where nobody has looked, started, then monitored", () => {
+Deno.test("a stopped resource is probed on unprobed nodes, then started and monitored", () => {
   const input = aCluster(TWO, [aPrimitive("r", {}, [MONITOR])], [
     aFact("r", "n1", { role: "stopped" }),
   ]);
@@ -56,7 +56,7 @@ Deno.test("a stopped resource is probed where nobody has looked, started, then m
   ]);
 });
 
-Deno.test("what runs where it should needs nothing; a monitor that is missing is begun", () => {
+Deno.test("a correctly placed resource needs no action, except to start a missing monitor", () => {
   const known = aFact("r", "n2", { role: "stopped" });
   const recurring = [{ name: "monitor", interval: 10_000, same: true, expects: 0 }];
   const resources = [aPrimitive("r", {}, [MONITOR])];
@@ -66,7 +66,7 @@ Deno.test("what runs where it should needs nothing; a monitor that is missing is
   assertEquals(plan({}), ["monitor=10000 n1"]);
 });
 
-Deno.test("a monitor that is configured no longer is cancelled; a changed one is set up again", () => {
+Deno.test("a removed monitor is cancelled, and a changed monitor is rescheduled", () => {
   const recurring = [{ name: "monitor", interval: 10_000, same: false, expects: 0 }];
   const facts = [aFact("r", "n1", { recurring }), aFact("r", "n2", { role: "stopped" })];
   assertEquals(needed(act(aCluster(TWO, [aPrimitive("r")], facts), "n1")), ["cancel=10000 n1"]);
@@ -74,7 +74,7 @@ Deno.test("a monitor that is configured no longer is cancelled; a changed one is
   assertEquals(needed(act(changed, "n1")), ["monitor=10000 n1"]);
 });
 
-Deno.test("a move is a stop and a start, or a migration where it is allowed", () => {
+Deno.test("a move is a stop and a start, or a live migration with allow-migrate", () => {
   const facts = [aFact("r", "n1"), aFact("r", "n2", { role: "stopped" })];
   const plan = (meta: Parameters<typeof aPrimitive>[1]) =>
     act(aCluster(TWO, [aPrimitive("r", meta)], facts), "n2");
@@ -85,7 +85,7 @@ Deno.test("a move is a stop and a start, or a migration where it is allowed", ()
   assertEquals(moving.map(({ task }) => task), ["stop", "start", "migrate_to", "migrate_from"]);
 });
 
-Deno.test("active on two nodes: all stop, or all but the one that is to stay", () => {
+Deno.test("a multiply active resource stops everywhere, or only on the other nodes with stop_unexpected", () => {
   const facts = [aFact("r", "n1"), aFact("r", "n2")];
   const plan = (meta: Parameters<typeof aPrimitive>[1]) =>
     needed(act(aCluster(TWO, [aPrimitive("r", meta)], facts), "n1"));
@@ -99,7 +99,7 @@ Deno.test("a failed resource is restarted", () => {
   assertEquals(needed(act(input, "n1")), ["stop n1", "start n1"]);
 });
 
-Deno.test("a changed definition restarts, or is reloaded where the agent can do that", () => {
+Deno.test("a changed definition causes a restart, or a reload if the agent supports it", () => {
   const plan = (definition: "reload" | "restart") =>
     needed(
       act(aCluster([aNode("n1")], [aPrimitive("r")], [aFact("r", "n1", { definition })]), "n1"),
@@ -108,7 +108,7 @@ Deno.test("a changed definition restarts, or is reloaded where the agent can do 
   assertEquals(plan("reload"), ["reload-agent n1"]);
 });
 
-Deno.test("on an unclean node fencing takes the place of the stop, and the start waits for it", () => {
+Deno.test("fencing implies the stop on an unclean node, and the start waits for the fencing", () => {
   const nodes = [aNode("n1", { online: false, unclean: "it is lost" }), aNode("n2", { dc: true })];
   const facts = [aFact("r", "n1"), aFact("r", "n2", { role: "stopped" })];
   const working = act(aCluster(nodes, [aPrimitive("r")], facts, { options: FENCING }), "n2");
@@ -118,21 +118,21 @@ Deno.test("on an unclean node fencing takes the place of the stop, and the start
   assertEquals(fencing?.after.map(({ action }) => action.id), [start?.id, stop?.id]);
 });
 
-Deno.test("without quorum nothing is started, and nothing of another partition fenced", () => {
+Deno.test("a partition without quorum starts no resource and fences no node outside it", () => {
   const nodes = [aNode("n1", { online: false, unclean: "it is lost" }), aNode("n2")];
   const facts = [aFact("r", "n2", { role: "stopped" })];
   const input = aCluster(nodes, [aPrimitive("r")], facts, { options: FENCING, quorum: false });
   assertEquals(needed(act(input, "n2")), []);
 });
 
-Deno.test("a node that leaves waits for the stops on it", () => {
+Deno.test("a node's shutdown is scheduled together with the move of its resources", () => {
   const nodes = [aNode("n1", { shutdown: true }), aNode("n2")];
   const facts = [aFact("r", "n1"), aFact("r", "n2", { role: "stopped" })];
   const working = act(aCluster(nodes, [aPrimitive("r")], facts), "n2");
   assertEquals(needed(working), ["stop n1", "start n2", "do_shutdown n1"]);
 });
 
-Deno.test("an action that exists becomes required, and never optional again", () => {
+Deno.test("newAction reuses an existing action, and a required action stays required", () => {
   const working = unpack(aCluster(TWO, [aPrimitive("r")], []));
   const resource = working.byId.get("r") as Primitive;
   const [node = null] = working.nodes;
@@ -143,7 +143,7 @@ Deno.test("an action that exists becomes required, and never optional again", ()
   assertEquals(first.optional, false);
 });
 
-Deno.test("failures are forgotten after failure-timeout, unless they block", () => {
+Deno.test("failures expire after failure-timeout, unless the operation has on-fail = block", () => {
   const failures = [{
     resource: "r",
     node: "n1",

@@ -1,4 +1,4 @@
-/** Clusters in every state, for properties. */
+/** Generators of clusters in arbitrary states, for property tests. */
 import fc from "fast-check";
 import {
   type ClusterNodeState,
@@ -42,7 +42,7 @@ const units = (names: readonly NodeName[]): fc.Arbitrary<readonly Unit[]> =>
         }),
         { minLength: size, maxLength: size },
       ).map((changes): Unit => ({
-        // A lone resource is its own unit.
+        // An ungrouped resource is its own unit.
         name: unitName(size > 1 ? `u${index}` : `vip${index}`),
         isGroup: size > 1,
         clone: null,
@@ -65,7 +65,10 @@ const report: fc.Arbitrary<ResourceReport> = fc.record({
   definition: state === "stopped" ? null : definition,
 }));
 
-/** A report that holds things up: an operation under way, a failed stop, not probed yet. */
+/**
+ * A report that sometimes blocks planning, with a pending operation, a failed stop or an unknown
+ * state.
+ */
 const obstructed: fc.Arbitrary<ResourceReport> = fc.oneof(
   { weight: 12, arbitrary: report },
   fc.constantFrom<ResourceReport>(
@@ -97,7 +100,7 @@ function node(
   }));
 }
 
-/** Out of reach: it takes no orders; it has said something, or nothing. */
+/** Sometimes makes the node pending, so that it accepts no actions, with or without a report. */
 const perhapsPending = (known: ClusterNodeState): fc.Arbitrary<ClusterNodeState> =>
   known.standing === "offline" ? fc.constant(known) : fc.constantFrom<ClusterNodeState>(
     known,
@@ -123,7 +126,10 @@ const perhapsUnclean = (known: ClusterNodeState): fc.Arbitrary<ClusterNodeState>
 const perhapsFar = (known: ClusterNodeState): fc.Arbitrary<ClusterNodeState> =>
   fc.constantFrom(null, null, 0, 1, 2).map((reach) => ({ ...known, reach }));
 
-/** `calm`: nothing is under way, stuck or unknown, and all nodes can be reached or are off. */
+/**
+ * With `calm`, no resource has a pending operation, a failed stop or an unknown state, and no node
+ * is pending.
+ */
 export const arbitraryInput = (calm: boolean): fc.Arbitrary<ScheduleInput> =>
   fc.integer({ min: 1, max: 4 }).map(nodes).chain((names) =>
     units(names).chain((all) => {
@@ -180,7 +186,10 @@ export const arbitraryInput = (calm: boolean): fc.Arbitrary<ScheduleInput> =>
     })
   );
 
-/** Each unit whole on one node or nowhere, and no two nodes equally good for it. */
+/**
+ * Clusters in which each unit is either stopped or complete on one node, and no two nodes have
+ * equal scores.
+ */
 export const tidyInput: fc.Arbitrary<ScheduleInput> = arbitraryInput(true).chain((input) =>
   fc.tuple(...input.units.map(() =>
     fc.record({

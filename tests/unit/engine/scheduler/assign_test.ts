@@ -1,5 +1,5 @@
 /**
- * Assignment: which node each resource gets. The expected scores are those of crm_simulate 2.1.5.
+ * Tests the assignment of resources to nodes. The expected scores are those of crm_simulate 2.1.5.
  */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
@@ -26,7 +26,7 @@ function assigned(input: SchedulerInput): WorkingSet {
   return working;
 }
 
-/** `resource node` of each primitive. */
+/** Lists each primitive with its assigned node, as `resource node`. */
 const places = (working: WorkingSet): readonly string[] =>
   [...working.byId.values()].filter(({ kind }) => kind === "primitive").map(({ id, assignedTo }) =>
     `${id} ${assignedTo?.name ?? "nowhere"}`
@@ -37,7 +37,7 @@ const scores = (working: WorkingSet, id: string): readonly string[] =>
   allocationScores(working).filter((line) => line.startsWith(`pcmk__primitive_assign: ${id} `))
     .map((line) => line.slice(line.lastIndexOf(" on ") + 4));
 
-Deno.test("resources without preferences are spread; names break ties", () => {
+Deno.test("resources without preferences are spread evenly, with node names breaking ties", () => {
   const resources = ["a", "b", "c", "d"].map((id) => aPrimitive(id));
   assertEquals(places(assigned(aCluster(THREE, resources, []))), [
     "a n1",
@@ -47,7 +47,7 @@ Deno.test("resources without preferences are spread; names break ties", () => {
   ]);
 });
 
-Deno.test("those that are to be with it count by the colocation's score, theirs not further weakened", () => {
+Deno.test("a dependent's preferences are scaled by its own colocation score, not by the whole chain", () => {
   const input = withConstraints(
     aCluster(THREE, ["a", "b", "c"].map((id) => aPrimitive(id)), []),
     {
@@ -61,7 +61,7 @@ Deno.test("those that are to be with it count by the colocation's score, theirs 
   assertEquals(scores(working, "c"), ["n1: 0", "n2: 1000", "n3: 100000"]);
 });
 
-Deno.test("a group is drawn by its first member, and draws what depends on it by its last", () => {
+Deno.test("a group's first member follows its primaries, and its last member gets its dependents' scores", () => {
   const input = withConstraints(
     aCluster(
       THREE,
@@ -88,7 +88,7 @@ Deno.test("a group is drawn by its first member, and draws what depends on it by
   assertEquals(places(working), ["a n2", "g1 n2", "g2 n2", "g3 n2", "c n3", "d n1"]);
 });
 
-Deno.test("it stays where it runs, unless another node is better by more than its stickiness", () => {
+Deno.test("a resource moves only if another node's score exceeds its stickiness", () => {
   const at = (stickiness: number) =>
     places(assigned(withConstraints(
       aCluster(THREE, [aPrimitive("a", { stickiness })], [aFact("a", "n2")]),
@@ -98,7 +98,7 @@ Deno.test("it stays where it runs, unless another node is better by more than it
   assertEquals(at(100), ["a n2"]);
 });
 
-Deno.test("an anonymous clone's instances stay on their nodes; one node has one", () => {
+Deno.test("anonymous clone instances stay on their current nodes, one per node", () => {
   const input = aCluster(THREE, [aClone("c", aPrimitive("r"), { cloneMax: 2 })], [
     aFact("r", "n3"),
     aFact("r", "n2"),
@@ -106,7 +106,7 @@ Deno.test("an anonymous clone's instances stay on their nodes; one node has one"
   assertEquals(places(assigned(input)), ["r:0 n3", "r:1 n2"]);
 });
 
-Deno.test("the instance with the highest promotion score is promoted, none without one", () => {
+Deno.test("the instance with the highest promotion score is promoted, unless it is negative or missing", () => {
   const promotable = aClone("c", aPrimitive("r"), { promotable: true });
   const roles = (attribute: readonly [string, string] | null) => {
     const attributes = new Map(attribute === null ? [] : [attribute]);
@@ -120,7 +120,7 @@ Deno.test("the instance with the highest promotion score is promoted, none witho
   assertEquals(roles(null), ["unpromoted", "unpromoted"]);
 });
 
-Deno.test("after as many failures as are allowed a node is out, until they are forgotten", () => {
+Deno.test("a node is banned at migration-threshold until the failures expire", () => {
   const at = (count: number, last: number | null) =>
     places(assigned(
       aCluster(
@@ -135,7 +135,7 @@ Deno.test("after as many failures as are allowed a node is out, until they are f
   assertEquals(at(3, 1_000_000 - 61), ["a n2"]);
 });
 
-Deno.test("with utilization, a resource goes where there is room for all that must be with it", () => {
+Deno.test("utilization places a resource on a node with capacity for its mandatory colocations too", () => {
   const nodes = [
     aNode("n1", { utilization: new Map([["cpu", 2]]) }),
     aNode("n2", { utilization: new Map([["cpu", 4]]) }),
@@ -149,7 +149,7 @@ Deno.test("with utilization, a resource goes where there is room for all that mu
   assertEquals(places(assigned(input)), ["a n2", "b n2"]);
 });
 
-Deno.test("each part of a score is told by name", () => {
+Deno.test("each score component is recorded with the name of its cause", () => {
   const working = assigned(withConstraints(
     aCluster(THREE, [aPrimitive("a", { stickiness: 7 }), aPrimitive("b")], [aFact("a", "n2")]),
     {
@@ -168,13 +168,13 @@ Deno.test("each part of a score is told by name", () => {
   }]);
 });
 
-Deno.test("an instance that is found one too many is stopped; of the others the clone has as many as it may", () => {
+Deno.test("an active instance beyond clone-max is stopped, and the others stay on their nodes", () => {
   const facts = ["n1", "n2", "n3"].map((node) => aFact("r", node));
   const input = aCluster(THREE, [aClone("c", aPrimitive("r"), { cloneMax: 2 })], facts);
   assertEquals(places(assigned(input)), ["r:0 n1", "r:1 n2", "r:2 nowhere"]);
 });
 
-Deno.test("what must be with a promoted instance goes where it is promoted", () => {
+Deno.test("a resource colocated with the promoted role is placed on the promoted instance's node", () => {
   const nodes = [aNode("n1"), aNode("n2", { attributes: new Map([["master-r", "5"]]) })];
   const promotable = aClone("c", aPrimitive("r"), { promotable: true });
   const input = withConstraints(
@@ -184,7 +184,7 @@ Deno.test("what must be with a promoted instance goes where it is promoted", () 
   assertEquals(places(assigned(input)), ["r:0 n1", "r:1 n2", "ip n2"]);
 });
 
-Deno.test("the wish to be apart is given up where it leaves no node, the demand is not", () => {
+Deno.test("an optional anti-colocation is ignored if it leaves no node, but a mandatory one is not", () => {
   const at = (score: number) =>
     places(assigned(withConstraints(
       aCluster([aNode("n1")], [aPrimitive("a"), aPrimitive("b")], []),
@@ -194,14 +194,14 @@ Deno.test("the wish to be apart is given up where it leaves no node, the demand 
   assertEquals(at(-INFINITY), ["a n1", "b nowhere"]);
 });
 
-Deno.test("with exclusive discovery, it runs only where a constraint lets it be found", () => {
+Deno.test("with exclusive resource-discovery, a resource runs only on a node that the constraint names", () => {
   const input = withConstraints(aCluster(THREE, [aPrimitive("a")], []), {
     locations: [aLocation("a", "n2", 0, { discovery: "exclusive" })],
   });
   assertEquals(places(assigned(input)), ["a n2"]);
 });
 
-Deno.test("a node whose health is red is left, but for what may run on unhealthy nodes", () => {
+Deno.test("a resource leaves a node whose health is red, unless it has allow-unhealthy-nodes", () => {
   const nodes = [aNode("n1", { attributes: new Map([["#health-disk", "red"]]) }), aNode("n2")];
   const nodeHealth = { ...OPTIONS.nodeHealth, strategy: "migrate-on-red" as const };
   const at = (allowUnhealthyNodes: boolean) =>
@@ -215,7 +215,7 @@ Deno.test("a node whose health is red is left, but for what may run on unhealthy
   assertEquals(at(true), ["a n1"]);
 });
 
-Deno.test("in an asymmetric cluster it runs only where a constraint says so", () => {
+Deno.test("in an asymmetric cluster, a resource runs only where a location constraint allows it", () => {
   const asymmetric = { ...OPTIONS, symmetric: false };
   const input = withConstraints(
     aCluster(THREE, [aPrimitive("a"), aPrimitive("b")], [], { options: asymmetric }),
@@ -224,7 +224,7 @@ Deno.test("in an asymmetric cluster it runs only where a constraint says so", ()
   assertEquals(places(assigned(input)), ["a n3", "b nowhere"]);
 });
 
-Deno.test("thirty resources that are to be apart are placed before long", () => {
+Deno.test("assignment finishes and places all of thirty mutually anti-colocated resources", () => {
   const ids = Array.from({ length: 30 }, (_, index) => `r${index}`);
   const input = withConstraints(aCluster(THREE, ids.map((id) => aPrimitive(id)), []), {
     colocations: ids.flatMap((id, index) =>

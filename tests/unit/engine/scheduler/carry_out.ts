@@ -1,4 +1,4 @@
-/** Plans, carried out one after the other as a cluster without failures would. */
+/** Executes successive plans, as a cluster without failures would. */
 import { assertEquals } from "@std/assert";
 import { LastActiveNodes } from "../../../../src/engine/coordinator/active_nodes.ts";
 import type { ClusterNodeState, OrderAction, ResourceReport } from "../../../../src/model/mod.ts";
@@ -14,7 +14,7 @@ import {
 import { STOPPED, tellPlan } from "./story.ts";
 import { verify } from "./verify.ts";
 
-/** The report after an action that has not failed. */
+/** The resource's report after a successful action. */
 function done(
   { kind, resource }: Action,
   before: ResourceReport,
@@ -40,7 +40,7 @@ function done(
   }
 }
 
-/** The cluster after some actions of plan number `serial`, each of which was ready. */
+/** The cluster after these ready actions of plan number `serial` have succeeded. */
 function after(
   input: ScheduleInput,
   actions: readonly Action[],
@@ -64,7 +64,7 @@ function after(
   return { ...input, nodes };
 }
 
-/** The cluster while these actions are under way. */
+/** The cluster while these actions are dispatched but not finished. */
 const during = (input: ScheduleInput, actions: readonly Action[]): ScheduleInput => ({
   ...input,
   nodes: input.nodes.map((node) => ({
@@ -77,12 +77,12 @@ const during = (input: ScheduleInput, actions: readonly Action[]): ScheduleInput
   })),
 });
 
-/** A cluster that has not come to rest after so many plans never will. */
+/** A cluster that is not idle after this many plans is considered not to converge. */
 const ROUNDS = 80;
 
-/** What happens beside the plans. */
+/** Hooks that a test runs around each plan. */
 export interface Beside {
-  /** What is asked for when a plan is made. */
+  /** Adjusts the input before each plan, for example to add requested moves. */
   readonly asked: (input: ScheduleInput) => ScheduleInput;
   readonly planned: (transition: Transition) => void;
 }
@@ -90,8 +90,9 @@ export interface Beside {
 const NOTHING: Beside = { asked: (input) => input, planned: () => {} };
 
 /**
- * Carries out plans until nothing is left to do. `picks` say which ready action is done before the next
- * plan is made; empty: the whole plan is. @throws {Error} where it does not end.
+ * Executes plans until the cluster is idle. `picks` selects the one ready action to execute before
+ * each replanning; if it is empty, each plan is executed completely.
+ * @throws {Error} if the plans do not converge.
  */
 export function carryOut(
   first: ScheduleInput,

@@ -1,11 +1,11 @@
-/** A unit that must run beside another one does not start before that one can. */
+/** Tests that a colocated unit does not start before its primary can. */
 import { assertEquals } from "@std/assert";
 import { INFINITY, reasonText } from "../../../../src/model/mod.ts";
 import { schedule, type ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
 import { verify } from "./verify.ts";
 import { readStory } from "./story.ts";
 
-/** The cache must be where all of web is. */
+/** A cluster in which the cache has a mandatory colocation with the group web. */
 function tied(...lines: readonly string[]): ScheduleInput {
   const story = readStory(["group web: vip nginx", "resource cache", ...lines]);
   return {
@@ -41,13 +41,13 @@ function planOf(input: ScheduleInput) {
   };
 }
 
-Deno.test("a cache that must run beside a group starts with it", () => {
+Deno.test("a resource colocated with a group starts on the group's node", () => {
   const { starts, blocked } = planOf(tied("n1", "n2"));
   assertEquals(starts.toSorted(), ["start cache on n1", "start nginx on n1", "start vip on n1"]);
   assertEquals(blocked, []);
 });
 
-Deno.test("it waits while the group's first member is not known on their node", () => {
+Deno.test("a colocated resource waits until the group's first member has been probed on their node", () => {
   assertEquals(planOf(tied("n1: vip=unknown", "n2 standby")), {
     starts: [],
     blocked: [
@@ -58,11 +58,11 @@ Deno.test("it waits while the group's first member is not known on their node", 
   });
 });
 
-Deno.test("it waits while the group is still to be stopped elsewhere", () => {
+Deno.test("a colocated resource waits while the group is still stopping on another node", () => {
   assertEquals(planOf(tied("n1", "n2 standby: vip=busy stop")).starts, []);
 });
 
-Deno.test("it waits for good for what cannot be stopped elsewhere", () => {
+Deno.test("a colocated resource is blocked permanently if the group failed to stop on another node", () => {
   const { starts, blocked } = planOf(tied("n1", "n2 standby: vip=stopFailed INFINITY"));
   assertEquals(starts, []);
   assertEquals(blocked.every((one) => !one.endsWith("…")), true);

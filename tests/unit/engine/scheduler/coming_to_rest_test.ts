@@ -1,4 +1,4 @@
-/** Plans come to rest: carried out one after the other, without failures, they end with nothing to do. */
+/** Tests convergence: successive plans that run without failures end in an idle plan. */
 import "../../../support/pure.ts";
 import fc from "fast-check";
 import { assertEquals } from "@std/assert";
@@ -16,42 +16,45 @@ import { drawCluster } from "./drawn_cluster.ts";
 import { carryOut } from "./carry_out.ts";
 import { member, readStory, STOPPED } from "./story.ts";
 
-/** The cluster drawn by `seed`. */
+/** Asserts that the random cluster for `seed` converges. */
 function comeToRest(seed: number, picks: readonly number[]): void {
   const cluster = drawCluster(seed);
   fc.pre(cluster !== null);
   if (cluster !== null) carryOut(cluster, picks);
 }
 
-/** Not shrunk: a smaller seed does not draw a smaller cluster. */
+/** Seeds are not shrunk, because a smaller seed does not produce a smaller cluster. */
 const cluster = fc.noShrink(fc.integer({ min: 1, max: 2 ** 31 }));
 const picks = fc.array(fc.nat({ max: 5 }), { minLength: 1, maxLength: 5 });
 
-/** Carried out whole, and broken off after each action in several orders. */
+/** Execution orders: whole plans first, then several orders that replan after each action. */
 const PICKS: readonly (readonly number[])[] = [[], [0], [1], [2], [0, 1, 2]];
 
-Deno.test("plans come to rest, carried out whole", () => {
+Deno.test("plans converge if each is executed completely", () => {
   fc.assert(fc.property(cluster, (seed) => comeToRest(seed, [])), runs(100));
 });
 
-Deno.test("plans come to rest, broken off after every action", () => {
+Deno.test("plans converge if the DC replans after every action", () => {
   fc.assert(fc.property(cluster, picks, comeToRest), runs(100));
 });
 
 const FOUND = [
-  [302, "an instance whose score is another where it runs"],
-  [745, "a start and a stop in turn"],
-  [1021, "instances with names of their own that change places"],
-  [1233, "a promotion without the start before it"],
+  [302, "an instance whose score depends on where it runs"],
+  [745, "alternating starts and stops"],
+  [1021, "unique instances that swap nodes"],
+  [1233, "a promotion without a preceding start"],
 ] as const;
 
 for (const [seed, what] of FOUND) {
-  Deno.test(`plans come to rest: ${seed}, ${what}`, () => {
+  Deno.test(`plans converge for regression seed ${seed}: ${what}`, () => {
     for (const picks of PICKS) comeToRest(seed, picks);
   });
 }
 
-/** Three promotable clones, each after the promotion of the one before. No instance can be promoted. */
+/**
+ * Three promotable clones, each ordered after the promotion of the previous one. No instance can be
+ * promoted.
+ */
 function chainOfPromotions(): ScheduleInput {
   const resources = ["a", "b", "c"].map((id) => member(id));
   const clones = resources.map(({ id }): CloneConfig => ({
@@ -79,7 +82,7 @@ function chainOfPromotions(): ScheduleInput {
     resources,
     clones,
     orders,
-    // The second could be promoted, if it could start.
+    // The second clone could be promoted if it could start.
     locations: [{
       id: "b-promoted",
       resource: "all-b",
@@ -103,7 +106,7 @@ function chainOfPromotions(): ScheduleInput {
   };
 }
 
-Deno.test("a resource that the next plan would stop is not started, and the status says why", () => {
+Deno.test("a resource that the next plan would stop is not started, and is reported as blocked", () => {
   const input = chainOfPromotions();
   const { actions, blocked } = schedule(input);
   assertEquals(actions.map(({ id }) => id), []);

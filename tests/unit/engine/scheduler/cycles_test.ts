@@ -32,7 +32,7 @@ const planThrough = (
   states.map((state) => planner.plan([state], () => nextInput(planner.last, state), now))
     .at(-1) as Transition;
 
-Deno.test("a cycle pauses where the most resources run, and the reason names a way out", () => {
+Deno.test("a cycle pauses in the state with the most running resources, and the reason suggests a cleanup", () => {
   assert(planThrough([HALF, WHOLE, HALF]).actions.length > 0);
   const { actions, blocked } = planThrough([WHOLE, HALF, WHOLE]);
   assertEquals(actions, []);
@@ -40,7 +40,7 @@ Deno.test("a cycle pauses where the most resources run, and the reason names a w
   assertMatch(reasonText(blocked[0]!.reason), /^scheduling cycle: .* 30s\..*hb cleanup web$/);
 });
 
-Deno.test("a cycle is detected although a report is missing for a moment", () => {
+Deno.test("a cycle is detected even if a node's report is briefly missing", () => {
   assert(isPaused(planThrough([WHOLE, stateOf("n1 silent", "n2:"), HALF, WHOLE])));
 });
 
@@ -70,7 +70,7 @@ Deno.test("the pause doubles with each retry, and an external change resets it",
   assertEquals(planner.deadline(now), later(now, 30_000));
 });
 
-Deno.test("a pause can be ended early", () => {
+Deno.test("retryNow ends a cycle pause early", () => {
   const planner = new Planner();
   assert(isPaused(planThrough([WHOLE, HALF, WHOLE], planner)));
   planner.retryNow(instant(0));

@@ -1,4 +1,4 @@
-/** The parts of a picture, and of a plan's input, that most tests have no need to set. */
+/** Defaults for the fields of a `ScheduleInput` that most tests do not set. */
 import { NO_WISHES } from "../../../../src/model/mod.ts";
 import { NO_HISTORY } from "../../../../src/engine/scheduler/planner/input/schedule_input.ts";
 
@@ -18,7 +18,7 @@ export const DEFAULT_PICTURE = {
   shortLived: [],
 } as const;
 
-/** The same for a node. */
+/** Defaults for the fields of a node's state that most tests do not set. */
 export const DEFAULT_NODE = {
   sameConfig: true,
   unclean: null,

@@ -1,4 +1,7 @@
-/** What the simulator draws for a cluster to run, with some of it running, as the scheduler's input. */
+/**
+ * Generates planner inputs from the simulator's random configurations, with some resources already
+ * running.
+ */
 import { instancesOf } from "../../../../src/engine/executor/mod.ts";
 import { parseConfig } from "../../../../src/config/mod.ts";
 import { Random } from "../../../../src/base/mod.ts";
@@ -10,7 +13,9 @@ import { DEFAULT_NODE, DEFAULT_PICTURE } from "./default_picture.ts";
 
 const STARTED: ResourceReport = { ...STOPPED, state: "started", definition: "new" };
 
-/** Null: what is drawn is refused, since something could run nowhere. */
+/**
+ * Returns null if the generated configuration is rejected, because a resource could run on no node.
+ */
 export function drawCluster(seed: number): ScheduleInput | null {
   const random = new Random(seed);
   const shape = {

@@ -1,4 +1,4 @@
-/** Fencing and clones; failed stops; and how `hb simulate` tells of a fencing. */
+/** Tests fencing with clones and failed stops, and how `hb simulate` shows fencing. */
 import "../../../support/pure.ts";
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import {
@@ -22,7 +22,7 @@ const CLONE = (name: string, of: string, ...more: readonly string[]) =>
 const RUNS: ResourceReport = { ...STOPPED, state: "started" };
 const PROMOTED: ResourceReport = { ...RUNS, promoted: true };
 
-/** Each node's standing and the resources that run there; all others are stopped. */
+/** Each node's state and its running resources. All other resources are stopped. */
 type Told = readonly (readonly [
   ClusterNodeState["standing"],
   Readonly<Record<string, ResourceReport>>,
@@ -59,7 +59,7 @@ const DB = clusterConfig({
   more: [CLONE("dbs", "db", "promotable = true")],
 });
 
-Deno.test("no instance is promoted before the node with the promoted one is off", () => {
+Deno.test("no instance is promoted until the node with the promoted instance is fenced", () => {
   const others = [["online", { db: RUNS }], ["online", { db: RUNS }]] as const;
   const silent = cluster(DB, [["unclean", { db: PROMOTED }], ...others]);
   assertEquals(plan(silent), ["fence n1"]);
@@ -68,7 +68,7 @@ Deno.test("no instance is promoted before the node with the promoted one is off"
   assertEquals(plan(cluster(DB, [["offline", {}], ...others])), ["promote db on n3"]);
 });
 
-Deno.test("instances on other nodes go on during a fencing, and none is added", () => {
+Deno.test("during fencing, clone instances on other nodes keep running and no instance starts", () => {
   const input = cluster(DB, [
     ["unclean", {}],
     ["online", { db: PROMOTED }],
@@ -77,7 +77,7 @@ Deno.test("instances on other nodes go on during a fencing, and none is added", 
   assertEquals(plan(input), ["fence n1"]);
 });
 
-Deno.test("the only instance of a clone is started once every node has said that it has none", () => {
+Deno.test("a clone's only instance starts after every node has reported it stopped", () => {
   const config = clusterConfig({
     nodes: 2,
     alone: ["db"],
@@ -89,7 +89,7 @@ Deno.test("the only instance of a clone is started once every node has said that
   assertEquals(plan(told), ["start db on n2"]);
 });
 
-Deno.test("resources after a clone go on, too, though an instance waits for the fencing", () => {
+Deno.test("resources ordered after a clone keep running while a new instance waits for fencing", () => {
   const config = clusterConfig({
     nodes: 3,
     alone: ["lock", "disk"],
@@ -105,7 +105,7 @@ Deno.test("resources after a clone go on, too, though an instance waits for the 
   ]);
 });
 
-Deno.test("a witness has no instance, and none is missing there", () => {
+Deno.test("a witness gets no clone instance, and the clone is not reported as blocked", () => {
   const config = {
     ...DB,
     nodes: DB.nodes.map((node, index) => ({ ...node, witness: index === 2 })),
@@ -119,7 +119,7 @@ Deno.test("a witness has no instance, and none is missing there", () => {
   assertEquals(schedule(input).blocked, []);
 });
 
-Deno.test("hb simulate tells of a running cluster's fencing as crm_simulate does", () => {
+Deno.test("hb simulate shows fencing in a running cluster in crm_simulate's format", () => {
   const config = clusterConfig({ nodes: 2, alone: ["vip"] });
   const input = cluster(config, [["unclean", { [resourceId("vip")]: RUNS }], ["online", {}]]);
   const text = simulationLines(simulateLive(input)).join("\n");
@@ -128,7 +128,7 @@ Deno.test("hb simulate tells of a running cluster's fencing as crm_simulate does
   assertStringIncludes(text, "Move       vip     ( n1 -> n2 )");
 });
 
-Deno.test("a stop that fails fences the node, but not where its agent cannot be executed", () => {
+Deno.test("a failed stop fences the node, unless the agent could not be executed", () => {
   const failed = (status: number, meaning: string, notExecuted: boolean): ResourceReport => {
     const stop = { action: "stop", interval: 0, role: null, reason: "", wall: 0, took: 1 } as const;
     return {

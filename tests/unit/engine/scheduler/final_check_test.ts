@@ -23,7 +23,7 @@ function remaining(actions: readonly Action[], input: ScheduleInput): readonly s
   return checked.actions.map(({ id }) => id);
 }
 
-Deno.test("a safe plan passes unchanged", () => {
+Deno.test("the final check returns a safe plan unchanged", () => {
   const plan = schedule(MOVING);
   assertEquals(plan.actions.length, 4);
   assertStrictEquals(finalCheck(plan, liveInput(MOVING), MOVING), plan);

@@ -1,4 +1,4 @@
-/** Groups, clones and constraints for small clusters. */
+/** Builders for the groups, clones and constraints of small test clusters. */
 import type {
   ColocationConstraint,
   LocationConstraint,
@@ -62,7 +62,7 @@ export const aColocation = (
   ...changes,
 });
 
-/** The cluster, with these constraints only. */
+/** The input with its locations and colocations replaced by these. */
 export const withConstraints = (
   input: SchedulerInput,
   { locations = [], colocations = [] }: {

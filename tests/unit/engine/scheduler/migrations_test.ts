@@ -1,4 +1,4 @@
-/** Live migrations in a running cluster: the plan for each pair of reports from source and target. */
+/** Tests the plan for each combination of source and target reports during a live migration. */
 import { assertEquals } from "@std/assert";
 import {
   type Migration,
@@ -19,7 +19,10 @@ const N2 = nodeName("n2");
 const LEFT: ResourceReport = { ...STOPPED, migration: { kind: "to", node: N2 } };
 const RUNS: ResourceReport = { ...STOPPED, state: "started", startedFor: 1000 };
 
-/** Three nodes. An operator moves `vm` from n1 to n2, which report `here` and `there`. */
+/**
+ * A three-node cluster in which an administrator moves `vm` from n1 to n2. `here` and `there` are
+ * their reports.
+ */
 function moved(here: ResourceReport, there: ResourceReport): ScheduleInput {
   const input = readStory(["resource vm", "n1", "n2", "n3", "move vm n2"]);
   const migrating = { allowMigrate: true };
@@ -60,7 +63,7 @@ const instruction = (serial: number) => ({
   finished: true,
 });
 
-Deno.test("a resource that may migrate leaves, then arrives, and is not started anew", () => {
+Deno.test("a live migration runs migrate_to, migrate_from and a stop on the source, without a start", () => {
   assertEquals(plan(moved(RUNS, STOPPED)), [
     "migrate_to n1",
     "migrate_from n2 after 1",
@@ -68,12 +71,12 @@ Deno.test("a resource that may migrate leaves, then arrives, and is not started 
   ]);
 });
 
-Deno.test("a resource that has left arrives, and only then is stopped on the source", () => {
+Deno.test("after migrate_to, migrate_from runs before the stop on the source", () => {
   assertEquals(plan(moved(LEFT, STOPPED)), ["migrate_from n2", "stop n1 after 1"]);
   assertEquals(plan(moved(LEFT, RUNS)), ["stop n1"]);
 });
 
-Deno.test("nothing is begun while it leaves or arrives", () => {
+Deno.test("no action begins while migrate_to or migrate_from is running", () => {
   const begun = (input: ScheduleInput) =>
     schedule(input).actions.filter(({ after, waits }) => after.length === 0 && !waits);
   const migration: Migration = { kind: "from", node: N1 };
@@ -84,7 +87,7 @@ Deno.test("nothing is begun while it leaves or arrives", () => {
   assertEquals(begun(moved(LEFT, { ...STOPPED, migration, busy: "migrate_from" })), []);
 });
 
-Deno.test("a resource that could not arrive is stopped at both ends before it starts", () => {
+Deno.test("after a failed migrate_from, the resource stops on both nodes before it starts", () => {
   const failed: ResourceReport = {
     ...STOPPED,
     state: "failed",
@@ -98,26 +101,26 @@ Deno.test("a resource that could not arrive is stopped at both ends before it st
   assertEquals(actions.at(-1), "start n2 after 2");
 });
 
-Deno.test("after a failed migration to a node that had it already, each stop is there once", () => {
+Deno.test("after a failed migration to a node that already runs the resource, each node gets one stop", () => {
   const input = moved({ ...LEFT, state: "failed" }, RUNS);
   const kept = { ...input, kept: { [unitName("vm")]: N1 } };
   assertEquals(verify(schedule(kept), kept), []);
   assertEquals(plan(kept), ["stop n2", "stop n1", "start n1 after 2"]);
 });
 
-Deno.test("if the target is lost, the resource is stopped on the source, and starts anew", () => {
+Deno.test("if the migration target is lost, the resource stops on the source and starts again", () => {
   const actions = plan(offline(moved(LEFT, STOPPED), "n2"));
   assertEquals(actions[0], "stop n1");
   assertEquals(actions[1]?.startsWith("start "), true, actions.join());
 });
 
-Deno.test("a resource that the target has stopped since is stopped on the source, too", () => {
+Deno.test("a migrated resource is stopped on the source if the target has since stopped it", () => {
   const here = { ...LEFT, instruction: instruction(1) };
   const there = { ...STOPPED, instruction: instruction(3) };
   assertEquals(plan(moved(here, there))[0], "stop n1");
 });
 
-Deno.test("a resource is stopped, not migrated, if another one needs its room before", () => {
+Deno.test("a resource restarts instead of migrating if its prerequisite needs its capacity", () => {
   const input = moved(RUNS, STOPPED);
   const story = readStory(["resource vm", "resource web: web prefer n1", "n1", "n2", "move vm n2"]);
   const cpu = { cpu: 2 };

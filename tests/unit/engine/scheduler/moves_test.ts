@@ -1,6 +1,6 @@
 /**
- * An operator's move is carried out though a plan is made after each of its steps, and while it is under
- * way: the unit arrives wherever it does when the plans are carried out whole.
+ * Tests that an administrator's move reaches the same node whether hb replans during and after each
+ * step or executes each plan completely.
  */
 import "../../../support/pure.ts";
 import fc from "fast-check";
@@ -14,7 +14,7 @@ import { carryOut } from "./carry_out.ts";
 import { drawCluster } from "./drawn_cluster.ts";
 import { readStory } from "./story.ts";
 
-/** Where the unit runs whole, or is promoted. */
+/** The node on which all members of the unit are started, and promoted if it is a clone. */
 const placeOf = ({ members, clone }: Unit, nodes: readonly ClusterNodeState[]): NodeName | null =>
   nodes.find(({ resources }) =>
     members.every(({ id }) =>
@@ -23,7 +23,10 @@ const placeOf = ({ members, clone }: Unit, nodes: readonly ClusterNodeState[]): 
     )
   )?.name ?? null;
 
-/** Null: it is no unit that could be moved, or the cluster does not come to rest. */
+/**
+ * Requests a move and executes plans until the cluster is idle. Returns the unit's final node, or
+ * null if it has none.
+ */
 function afterMove(
   rested: ScheduleInput,
   unit: Unit,
@@ -42,7 +45,7 @@ function afterMove(
   const planned = (transition: Transition) => {
     settings = settleMoves(settings, transition, { ...rested, self }, nodes);
   };
-  // The plan that has seen the move's end may have others after it.
+  // Further plans may follow the one that ends the move.
   const arrived = carryOut(rested, picks, { asked, planned });
   return placeOf(unit, carryOut(arrived, picks, { asked, planned }).nodes);
 }
@@ -67,7 +70,7 @@ function arrives(seed: number, which: number, picks: readonly number[]): boolean
 const PICKS = fc.array(fc.nat({ max: 5 }), { minLength: 1, maxLength: 5 });
 const SEEDS = fc.noShrink(fc.integer({ min: 1, max: 2 ** 31 }));
 
-Deno.test("a move that whole plans carry out is carried out step by step, too", () => {
+Deno.test("a move that succeeds with whole plans also succeeds with replanning after each action", () => {
   let arrived = 0;
   const options = runs(100);
   fc.assert(
@@ -79,7 +82,7 @@ Deno.test("a move that whole plans carry out is carried out step by step, too", 
   assert(arrived >= options.numRuns / 3, `only ${arrived} of ${options.numRuns} moves arrived`);
 });
 
-Deno.test("a move to an online node always arrives if no constraint forbids it", () => {
+Deno.test("a move to an online node always succeeds if no constraint forbids it", () => {
   const cluster = readStory([
     "group web: vip fs nginx prefer n1",
     "resource db prefer n2",

@@ -1,4 +1,4 @@
-/** What follows from the order of actions: which are required, impossible, or told to whom. */
+/** Tests how orderings make actions required or unrunnable, and which instances are notified. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import type { OrderConstraint, ResourceMeta } from "../../../../src/model/mod.ts";
@@ -62,7 +62,7 @@ const cluster = (
   return { ...input, constraints: { ...input.constraints, orders } };
 };
 
-/** `places`: the node of each resource. A resource without one is to stop. */
+/** Orders the actions for the assignment in `places`. A resource without an entry is stopped. */
 function plan(input: SchedulerInput, places: Record<string, string>): WorkingSet {
   const working = unpack(input);
   unpackOrders(working);
@@ -81,7 +81,7 @@ function plan(input: SchedulerInput, places: Record<string, string>): WorkingSet
   return working;
 }
 
-/** The actions that are carried out, each after those that it waits for. */
+/** The plan's real actions, in an order in which they can be executed. */
 function steps(working: WorkingSet): string[] {
   const told: string[] = [];
   const done = new Set<number>();
@@ -103,7 +103,7 @@ const [a, b, c] = [aPrimitive("a"), aPrimitive("b"), aPrimitive("c")];
 const onOne = (id: string, changes: Partial<ResourceFact> = {}) => aFact(id, "n1", changes);
 const redefined = { definition: "restart" as const };
 
-Deno.test("a restart of the first is one of the other too, and comes around it", () => {
+Deno.test("with a mandatory order, a dependent stops before its prerequisite restarts and starts after it", () => {
   const facts = [onOne("a", redefined), onOne("b")];
   const working = plan(cluster([a, b], [order("a", "b")], facts), { a: "n1", b: "n1" });
   assertEquals(steps(working), ["stop b n1", "stop a n1", "start a n1", "start b n1"]);
@@ -113,7 +113,7 @@ Deno.test("a restart of the first is one of the other too, and comes around it",
   );
 });
 
-Deno.test("an optional order, or one of only one way, restarts nothing", () => {
+Deno.test("an optional or asymmetrical order does not restart the dependent", () => {
   const facts = [onOne("a", redefined), onOne("b")];
   for (const changes of [{ kind: "optional" as const }, { symmetrical: false }]) {
     const working = plan(cluster([a, b], [order("a", "b", changes)], facts), { a: "n1", b: "n1" });
@@ -121,7 +121,7 @@ Deno.test("an optional order, or one of only one way, restarts nothing", () => {
   }
 });
 
-Deno.test("what comes after something that has no place does not start, and stops if it runs", () => {
+Deno.test("a resource ordered after an unassigned resource does not start, and stops if it is running", () => {
   const orders = [order("a", "b")];
   const stopped = plan(cluster([a, b], orders, []), { b: "n1" });
   assertEquals(steps(stopped), []);
@@ -129,13 +129,13 @@ Deno.test("what comes after something that has no place does not start, and stop
   assertEquals(steps(running), ["stop b n1"]);
 });
 
-Deno.test("a group stops from behind, as far as must be, and starts again from there", () => {
+Deno.test("restarting a group member stops the later members first and starts them again afterwards", () => {
   const facts = [onOne("a"), onOne("b", redefined), onOne("c")];
   const working = plan(cluster([group("g", a, b, c)], [], facts), { a: "n1", b: "n1", c: "n1" });
   assertEquals(steps(working), ["stop c n1", "stop b n1", "start b n1", "start c n1"]);
 });
 
-Deno.test("instances wait for all of the other clone, or for the one beside them if interleaved", () => {
+Deno.test("restarting an instance restarts all dependent instances, or only the local one if interleaved", () => {
   const told = (interleave: boolean): string[] => {
     const clones = [clone("A", a, { interleave }), clone("B", b, { interleave })];
     const facts = ["n1", "n2"].flatMap((node) => [aFact("a", node), aFact("b", node)]);
@@ -154,7 +154,7 @@ Deno.test("instances wait for all of the other clone, or for the one beside them
   assertEquals(told(false).filter((step) => step.endsWith("n2")), ["stop b n2", "start b n2"]);
 });
 
-Deno.test("one instance is enough where not all are required", () => {
+Deno.test("with require-all = false, one runnable clone instance is enough to start the dependent", () => {
   const clones = [clone("A", a, { cloneMax: 2 }), b];
   const places = { "a:0": "n1", b: "n2" };
   const told = (requireAll: boolean) =>
@@ -165,7 +165,7 @@ Deno.test("one instance is enough where not all are required", () => {
   assertEquals(steps(nowhere), []);
 });
 
-Deno.test("those that run are told before and after another instance starts", () => {
+Deno.test("running instances are notified before and after another instance starts", () => {
   const input = cluster([clone("A", a, { notify: true })], [], [onOne("a")]);
   const working = plan(input, { "a:0": "n1", "a:1": "n2" });
   assertEquals(steps(working), [

@@ -10,10 +10,10 @@ import {
 } from "../../../../src/engine/scheduler/mod.ts";
 import { DEFAULT_NODE, DEFAULT_PICTURE } from "./default_picture.ts";
 
-/** "booting" means that the virtual IP is not probed either. */
+/** The state of the check on a node. With "booting", the virtual IP is not probed either. */
 type Check = "booting" | "unprobed" | "stopped" | "starting" | "0" | "1";
 
-/** The virtual IP prefers n1, and `rule` bans it. */
+/** A cluster whose virtual IP prefers n1 and is banned from nodes that match `rule`. */
 function cluster(
   rule: string,
   checks: readonly Check[],

@@ -1,10 +1,10 @@
-/** How each node was judged, as the status tells it. */
+/** Tests the placements and node scores that the status shows. */
 import { assertEquals } from "@std/assert";
 import { schedule } from "../../../../src/engine/scheduler/mod.ts";
 import type { NodeName } from "../../../../src/model/mod.ts";
 import { readStory } from "./story.ts";
 
-Deno.test('a [[location]] named "move" is no move by an operator', () => {
+Deno.test('a [[location]] named "move" is not mistaken for an administrator\'s move', () => {
   const story = readStory(["resource web", "n1: web", "n2:"]);
   const { placements } = schedule({
     ...story,
@@ -27,7 +27,7 @@ Deno.test('a [[location]] named "move" is no move by an operator', () => {
   }]);
 });
 
-Deno.test("an address goes where its interface has a cable, and stays where none has", () => {
+Deno.test("a virtual IP moves to a node with carrier, and stays if no node has carrier", () => {
   const story = readStory(["group web: vip nginx", "n1: vip nginx", "n2:"]);
   const placeWithout = (...cables: readonly string[]) =>
     schedule({
@@ -42,7 +42,7 @@ Deno.test("an address goes where its interface has a cable, and stays where none
   assertEquals(placeWithout("n1", "n2"), "n1");
 });
 
-Deno.test("a virtual IP prefers a default route, and a missing route to a missing carrier", () => {
+Deno.test("a virtual IP prefers a node with a default route, then one without a route, then one without carrier", () => {
   const story = readStory(["group web: vip nginx", "n1: vip nginx", "n2:"]);
   const placeWith = (...attributes: readonly Record<string, string>[]) =>
     schedule({

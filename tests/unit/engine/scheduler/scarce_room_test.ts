@@ -1,12 +1,12 @@
-/** Where there is not room for all: a plan that is half done gives the room to the same resource. */
+/** Tests that with scarce capacity, replanning halfway gives the capacity to the same resource. */
 import { assertEquals } from "@std/assert";
 import { schedule, type ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
 import { verify } from "./verify.ts";
 import { readStory } from "./story.ts";
 
 /**
- * There is room for one of `big` and `fresh`. `chat` must not run beside `fresh`, so `fresh` gets its node
- * first.
+ * A node has capacity for either `big` or `fresh`. `chat` is anti-colocated with `fresh`, so
+ * `fresh` is assigned first.
  */
 function crowded(...lines: readonly string[]): ScheduleInput {
   const story = readStory(["resource chat", "resource big", "resource fresh", ...lines]);
@@ -41,7 +41,7 @@ const ids = (input: ScheduleInput): readonly string[] => {
   return transition.actions.map(({ id }) => id);
 };
 
-Deno.test("a resource that was stopped to make room does not take the room back", () => {
+Deno.test("a resource that was stopped to free capacity does not take that capacity back", () => {
   const whole = ids(crowded("n1: chat big"));
   assertEquals(whole.toSorted(), ["start fresh on n1", "stop big on n1", "stop chat on n1"]);
   const rest = ids(crowded("n1: big", "last chat n1", "last big n1"));

@@ -1,4 +1,4 @@
-/** Properties of every plan, in drawn clusters. */
+/** Property tests for the plans of randomly generated clusters. */
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -26,7 +26,7 @@ import { STOPPED, tellPlan } from "./story.ts";
 
 const RUNS = { numRuns: 500 };
 
-/** The report after an action that has not failed. */
+/** The resource's report after a successful action. */
 function done(action: Action, before: ResourceReport): ResourceReport {
   switch (action.kind) {
     case "start":
@@ -38,7 +38,7 @@ function done(action: Action, before: ResourceReport): ResourceReport {
   }
 }
 
-/** The cluster after `actions` and `fences`, as its coordinator goes on with it. */
+/** The cluster state that the DC would see after `actions` and `fences` have succeeded. */
 function after(
   input: ScheduleInput,
   actions: readonly Action[],
@@ -72,7 +72,7 @@ function after(
 
 const sizeOf = (record: object): number => Object.keys(record).length;
 
-/** Some actions of a plan, each after those that it waits for; `picks` say which is next. */
+/** A valid partial execution of a plan. `picks` selects the next ready action at each step. */
 function prefix({ actions }: Transition, picks: readonly number[]): readonly Action[] {
   const begun: Action[] = [];
   for (const pick of picks) {
@@ -85,7 +85,7 @@ function prefix({ actions }: Transition, picks: readonly number[]): readonly Act
   return begun;
 }
 
-/** Moves that are over are struck out, as the coordinator does. */
+/** Removes finished and impossible moves, as the DC does. */
 function withoutMovesDone(input: ScheduleInput): ScheduleInput {
   const { placements } = schedule(input);
   const moves = Object.entries(input.moves).filter(([name, { to }]) => {
@@ -98,7 +98,7 @@ function withoutMovesDone(input: ScheduleInput): ScheduleInput {
   return { ...input, moves: Object.fromEntries(moves) };
 }
 
-Deno.test("no plan breaks a rule of `verify`", () => {
+Deno.test("every plan passes the plan checker", () => {
   fc.assert(
     fc.property(arbitraryInput(false), (input) => {
       assertEquals(verify(schedule(input), input), []);
@@ -107,7 +107,7 @@ Deno.test("no plan breaks a rule of `verify`", () => {
   );
 });
 
-Deno.test("members stop in reverse: none while a later one still runs there", () => {
+Deno.test("a group member stops only after the later members on its node", () => {
   fc.assert(
     fc.property(arbitraryInput(false), (input) => {
       const plan = schedule(input);
@@ -117,7 +117,7 @@ Deno.test("members stop in reverse: none while a later one still runs there", ()
         const index = unit?.members.findIndex((one) => one.id === resource) ?? 0;
         const agent = unit?.members[index]?.agent;
         const isSpared = agent !== undefined && isAddress(agent);
-        // What may overlap does without addresses for a moment.
+        // A unit with `overlap` may briefly run without its virtual IPs.
         if (unit && isSpared && overlappingIn(unit, input.config).length > 0) continue;
         const needing = unit?.members.slice(index + 1).findLast((one) => {
           const report = input.nodes.find(({ name }) => name === node)?.resources?.[one.id];
@@ -133,15 +133,15 @@ Deno.test("members stop in reverse: none while a later one still runs there", ()
   );
 });
 
-Deno.test("once the fenced nodes are off, a plan that is carried out leaves nothing to do", () => {
+Deno.test("after fencing, executing one plan completely leaves nothing to do", () => {
   const picks = fc.array(fc.nat(), { minLength: 60, maxLength: 60 });
   fc.assert(
     fc.property(arbitraryInput(true), picks, (first, order) => {
       const input = withFencesDone(first);
-      // What was moved, or kept by one of several, goes after that where it is better off.
+      // After a move or a split brain, a unit may move again to a better node.
       const better = input.config.autoFailback || input.nodes.some(({ reach }) => reach !== null);
       fc.pre(!better || sizeOf(input.kept) + sizeOf(input.moves) === 0);
-      // What several hold moves only once one of them has it alone.
+      // A multiply active unit moves only after its duplicates have stopped.
       fc.pre(sizeOf(input.kept) === 0 || sizeOf(input.moves) === 0);
       // The scheduler sees a copy as a start, which can wait for a node that cannot be fenced. The
       // group then needs a second plan. The next test checks that the plans converge.
@@ -160,7 +160,7 @@ Deno.test("once the fenced nodes are off, a plan that is carried out leaves noth
   );
 });
 
-/** One fencing may wait for another: the coordinator is fenced last. */
+/** Completes all fencing, in rounds, because the DC is fenced after the other nodes. */
 function withFencesDone(input: ScheduleInput): ScheduleInput {
   const { fences } = schedule(input);
   const ready = fences.filter(({ waits }) => !waits);
@@ -168,7 +168,7 @@ function withFencesDone(input: ScheduleInput): ScheduleInput {
   return fences.length === 0 ? input : withFencesDone(after(input, [], ready));
 }
 
-Deno.test("wherever a plan is broken off, the next is sound, and in the end there is nothing to do", () => {
+Deno.test("plans stay valid and converge wherever their execution is interrupted", () => {
   const rounds = fc.array(fc.array(fc.nat(), { minLength: 1, maxLength: 4 }), {
     minLength: 60,
     maxLength: 60,
@@ -191,7 +191,7 @@ Deno.test("wherever a plan is broken off, the next is sound, and in the end ther
   );
 });
 
-Deno.test("with all well every unit runs whole on one node, and only there", () => {
+Deno.test("in a healthy cluster, all members of a unit run on its target node and nowhere else", () => {
   fc.assert(
     fc.property(tidyInput, (input) => {
       const plan = schedule(input);
@@ -209,7 +209,7 @@ Deno.test("with all well every unit runs whole on one node, and only there", () 
   );
 });
 
-Deno.test("the order of nodes and units decides nothing but ties", () => {
+Deno.test("the order of nodes and units does not affect the plan if there are no ties", () => {
   const shortly = ({ actions, placements }: Transition) => ({
     actions: actions.map(({ id, after }) => `${id} after ${[...after].sort()}`).sort(),
     places: placements.map(({ unit, node }) => `${unit} on ${node}`).sort(),

@@ -1,4 +1,4 @@
-/** A cluster of a few nodes and resources, for tests of one stage of the scheduler. */
+/** Builders for small clusters, for tests of a single scheduler stage. */
 import type { OperationOptions, ResourceMeta } from "../../../../src/model/mod.ts";
 import type {
   ClusterOptions,

@@ -1,4 +1,4 @@
-/** The scheduler's stories: tests/golden/scheduler, one file a case. */
+/** Golden tests for the planner. Each file in tests/golden/scheduler is one scenario. */
 import { assertEquals } from "@std/assert";
 import { schedule } from "../../../../src/engine/scheduler/mod.ts";
 import { verify } from "./verify.ts";

@@ -1,24 +1,24 @@
 /**
- * A scheduler's input in a few lines, and its plan as text.
+ * Parses a short text scenario into a planner input, and formats a plan as text.
  *
  *     group web: vip nginx prefer n1      resource db prefer n2       threshold nginx 3
- *     n1: vip nginx                       these run there, all else is stopped
- *     n1: vip nginx=failed 1              one failure counted; also: stopFailed, unknown, INFINITY
- *     n1: vip=busy start                  an operation is under way
- *     n1: nginx=started old               with an older definition
- *     n2 standby | maintenance | pending | offline      also with a list of what runs there
- *     n2 silent                           nothing is known of it
- *     n2 differs                          it has another configuration
+ *     n1: vip nginx                       these run on n1; all other resources are stopped
+ *     n1: vip nginx=failed 1              fail count 1; also: stopFailed, unknown, INFINITY
+ *     n1: vip=busy start                  an operation is running
+ *     n1: nginx=started old               started with an older definition
+ *     n2 standby | maintenance | pending | offline      may be followed by a resource list
+ *     n2 silent                           the node has sent no report
+ *     n2 differs                          the node has a different configuration
  *     move web n2 | move web *            kept web n1     announce web
  *     stop web | started web | unmanaged vip | managed vip | restart web | maintenance
  *     auto_failback | no quorum | no_quorum freeze | had quorum
- *     fencing | fencing n1                nodes can be fenced: all, or these
- *     overlap nginx                       it may run on two nodes while it moves
- *     requires vip quorum | priority vip 10 | on_fail vip fence     of its monitor
- *     n2 unclean | n2 unclean silent      to be fenced; of the latter nothing else is known
- *     n2 unclean unfenced                 fencing it has failed
- *     n3 witness | n1 reach=2             reaches two ping nodes
- *     coordinator n1                      last vip n1     where it was last seen
+ *     fencing | fencing n1                all nodes, or the named ones, can be fenced
+ *     overlap nginx                       nginx may run on two nodes while it moves
+ *     requires vip quorum | priority vip 10 | on_fail vip fence     on_fail is for the monitor
+ *     n2 unclean | n2 unclean silent      must be fenced; `silent` also removes its report
+ *     n2 unclean unfenced                 fencing the node has failed
+ *     n3 witness | n1 reach=2             n1 reaches two ping nodes
+ *     coordinator n1                      last vip n1     the last active node of vip
  */
 import {
   type ClusterNodeState,
@@ -214,7 +214,7 @@ export function readStory(lines: readonly string[]): ScheduleInput {
   });
 }
 
-/** Nodes that are seen as witnesses are configured as such. */
+/** Configures as witnesses the nodes whose state is `witness`. */
 export const withWitnesses = (input: ScheduleInput): ScheduleInput => {
   const isWitness = (name: NodeName) =>
     input.nodes.some((node) => node.name === name && node.standing === "witness");
@@ -222,7 +222,7 @@ export const withWitnesses = (input: ScheduleInput): ScheduleInput => {
   return { ...input, config: { ...input.config, nodes } };
 };
 
-/** One device for these nodes. */
+/** A fencing configuration with one device that covers these nodes. */
 export const fencingOf = (names: readonly string[]): FencingConfig => ({
   ...NO_FENCING,
   priorityDelay: 5000,
@@ -233,7 +233,7 @@ export const fencingOf = (names: readonly string[]): FencingConfig => ({
 
 const WHOLE = clusterConfig({ nodes: 1, alone: ["any"] });
 
-/** The configuration that places these units, which are groups and lone resources. */
+/** A configuration that contains these units, which must be groups or ungrouped resources. */
 export function configOf(
   units: readonly Unit[],
   names: readonly NodeName[],
@@ -319,7 +319,7 @@ function readNode(
   };
 }
 
-/** `vip nginx=failed 1 db` as `vip`, `nginx=failed 1`, `db`. */
+/** Splits `vip nginx=failed 1 db` into `vip`, `nginx=failed 1` and `db`. */
 const REPORT = /\w+(=\w+( (\d+|INFINITY|old|start|stop|probe)\b)?)?/g;
 
 function readReport(text: string): readonly [ResourceId, ResourceReport] {

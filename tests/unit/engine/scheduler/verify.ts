@@ -1,6 +1,6 @@
 /**
- * A linter for the running cluster's plans. It knows what no plan may say, and nothing of how plans
- * are made. The simulator and the scheduler's tests check every plan with it.
+ * Checks the invariants of a running cluster's plans, independently of how they are computed. The
+ * simulator and the scheduler's tests apply it to every plan.
  */
 import { instancesOf } from "../../../../src/engine/executor/mod.ts";
 import {
@@ -29,7 +29,7 @@ import {
   type Transition,
 } from "../../../../src/engine/scheduler/mod.ts";
 
-/** One sentence for each mistake; none for a good plan. */
+/** Returns one message for each violated invariant. Empty for a valid plan. */
 export function verify(transition: Transition, input: ScheduleInput): readonly string[] {
   const plan = new Plan(transition.actions);
   return [
@@ -68,7 +68,7 @@ class Plan {
     this.byId = new Map(actions.map((action) => [action.id, action]));
   }
 
-  /** All actions that come before it, directly or through others. */
+  /** All direct and indirect prerequisites of the action. */
   before(action: Action): readonly Action[] {
     return [...allBefore(action, this.byId)].flatMap((id) => this.byId.get(id) ?? []);
   }
@@ -104,7 +104,10 @@ function isCyclic({ byId }: Plan): boolean {
 
 const GIVES: ReadonlySet<Action["kind"]> = new Set(["start", "promote", "migrate_from"]);
 
-/** Only a member gets orders, and without quorum nothing begins. */
+/**
+ * Checks that actions go only to members that can run them, and that starts have quorum if they
+ * need it.
+ */
 function misplaced(action: Action, input: ScheduleInput): readonly string[] {
   const { nodes, quorum, config } = input;
   const node = nodes.find(({ name }) => name === action.node);
@@ -126,7 +129,10 @@ function misplaced(action: Action, input: ScheduleInput): readonly string[] {
 const overlaps = (resource: ResourceId, unit: Unit, { config }: ScheduleInput): boolean =>
   overlappingIn(unit, config).some(({ id }) => id === resource);
 
-/** A start needs the resource off on all other nodes, or a stop of it before. */
+/**
+ * Checks that a started resource is stopped on all other nodes, or that the plan stops it there
+ * first.
+ */
 function secondPlace(action: Action, plan: Plan, input: ScheduleInput): readonly string[] {
   const unit = unitOf(action.resource, input);
   if (action.kind !== "start" || unit === undefined || unit.clone !== null) return [];
@@ -148,8 +154,8 @@ function secondPlace(action: Action, plan: Plan, input: ScheduleInput): readonly
 }
 
 /**
- * A start waits until unclean nodes that may have the resource are fenced, unless `requires` says
- * otherwise.
+ * Checks that a start waits for the fencing of unclean nodes that may run the resource, unless
+ * `requires` exempts it.
  */
 function tooEarly(action: Action, input: ScheduleInput): readonly string[] {
   if (!GIVES.has(action.kind) || isUnderWay(action, input)) return [];
@@ -164,7 +170,8 @@ function tooEarly(action: Action, input: ScheduleInput): readonly string[] {
 }
 
 /**
- * A node is fenced only for a reason and by a partition that may, and nothing begins there before.
+ * Checks that fencing has a reason, that this partition may fence, and that no resource starts on
+ * the target.
  */
 function unfounded({ node: name }: FenceNeed, plan: Plan, input: ScheduleInput): readonly string[] {
   const { config, quorum } = input;
@@ -184,12 +191,13 @@ function unfounded({ node: name }: FenceNeed, plan: Plan, input: ScheduleInput):
   ];
 }
 
-/** An earlier plan ordered it, for reasons that were good then. */
+/** Whether an earlier plan already dispatched the action, so that it was checked then. */
 const isUnderWay = ({ resource, node, waits }: Action, { nodes }: ScheduleInput): boolean =>
   waits && nodes.some((one) => one.name === node && statusOn(one, { id: resource }).busy);
 
 /**
- * A member of a group starts only where the member before it runs, or has been started by the plan.
+ * Checks that a group member starts only on a node where the previous member runs or is started
+ * first.
  */
 function outOfGroupOrder(action: Action, plan: Plan, input: ScheduleInput): readonly string[] {
   if (action.kind !== "start" || isUnderWay(action, input)) return [];
@@ -204,7 +212,7 @@ function outOfGroupOrder(action: Action, plan: Plan, input: ScheduleInput): read
     : [`${action.id}: ${earlier.id} does not run there before`];
 }
 
-/** With a mandatory order, the first resource runs, or is started before. */
+/** Checks that the first resource of a mandatory order is running or is started first. */
 function outOfOrder(action: Action, plan: Plan, input: ScheduleInput): readonly string[] {
   if (action.kind !== "start" || isUnderWay(action, input)) return [];
   const unit = unitOf(action.resource, input);
@@ -222,7 +230,7 @@ function outOfOrder(action: Action, plan: Plan, input: ScheduleInput): readonly 
   });
 }
 
-/** A resource that is not managed counts as in its right state, as for Pacemaker. */
+/** Whether the resource is unmanaged. As in Pacemaker, it then satisfies any dependency. */
 const isLeftAlone = ({ id }: ResourceConfig, input: ScheduleInput): boolean =>
   metaIn(id, input).managed === false;
 
@@ -238,9 +246,9 @@ function runsOrStarts(
   plan: Plan,
 ): boolean {
   const { state, busy } = statusOn(node, member);
-  // A resource that has failed and is left alone counts as running.
+  // A failed resource that the plan does not stop counts as running.
   const runs = (state === "on" || state === "failed") && !plan.holds("stop", member.id, node.name);
-  // An action that waits for an operation under way is planned anew after that.
+  // An action that waits for a running operation is planned again when that operation ends.
   return runs || (action.waits && busy) ||
     plan.before(action).some((before) =>
       (before.kind === "start" || before.kind === "migrate_from") &&
@@ -251,12 +259,12 @@ function runsOrStarts(
 const unitOf = (resource: string, { units }: ScheduleInput): Unit | undefined =>
   units.find(({ members }) => members.some(({ id }) => id as string === resource));
 
-/** No plan adds an instance, or a promoted one, where there are as many as there may be. */
+/** Checks that the plan does not exceed the limits for active and promoted instances. */
 const tooMany = (actions: readonly Action[], input: ScheduleInput): readonly string[] =>
   instancesOf(input.config).flatMap(([{ id }, clone]) => {
     const end = endOf(id, actions, input);
     const unit = unitOf(id, input);
-    // One that may overlap is stopped elsewhere once that node takes orders again.
+    // An overlapping resource is stopped on its old node when that node accepts actions again.
     if (clone === null && unit !== undefined && overlaps(id, unit, input)) return [];
     const copies = clone === null || clone.unique ? 1 : clone.max;
     const promoted = clone?.promoted?.max ?? 0;
@@ -268,7 +276,7 @@ const tooMany = (actions: readonly Action[], input: ScheduleInput): readonly str
     ];
   });
 
-/** How many instances there are once the plan is done, and whether the plan adds any. */
+/** The numbers of active and promoted instances after the plan, and whether the plan adds any. */
 function endOf(id: ResourceId, actions: readonly Action[], input: ScheduleInput) {
   const mine = actions.filter(({ resource }) => resource === id);
   const does = (node: NodeName, ...kinds: readonly Action["kind"][]) =>
@@ -282,13 +290,17 @@ function endOf(id: ResourceId, actions: readonly Action[], input: ScheduleInput)
     const stays = fact.promoted && !does(name, "demote", "stop");
     if (does(name, "promote") || stays) promoted += 1;
   }
-  // The next plan judges what still waits. What is under way was judged by an earlier one.
+  // Waiting actions are checked in the next plan, and running actions were checked in an earlier
+  // one.
   const adds = (...kinds: readonly Action["kind"][]) =>
     mine.some((one) => kinds.includes(one.kind) && !one.waits && !isBegun(one, input));
   return { active, promoted, started: adds("start", "migrate_from"), promoting: adds("promote") };
 }
 
-/** The member before it runs there already: it completes an instance, and adds none. */
+/**
+ * Whether the previous group member already runs on the node, so that the action completes an
+ * instance instead of adding one.
+ */
 function isBegun({ resource, node }: Action, { units, nodes }: ScheduleInput): boolean {
   const unit = units.find((one) => one.members.some(({ id }) => id === resource));
   const earlier = unit?.members[unit.members.findIndex(({ id }) => id === resource) - 1];
@@ -296,7 +308,7 @@ function isBegun({ resource, node }: Action, { units, nodes }: ScheduleInput): b
   return earlier !== undefined && here !== undefined && isActive(statusOn(here, earlier));
 }
 
-/** A mandatory colocation holds once the plan is done. */
+/** Checks that a start satisfies the mandatory colocations after the plan has run. */
 function besideNothing(
   { id, kind, resource, node }: Action,
   actions: readonly Action[],
@@ -319,7 +331,7 @@ function besideNothing(
   });
 }
 
-/** The unit's first member runs there once the plan is done, or is left alone there. */
+/** Whether the unit's first member is active on the node after the plan has run. */
 function isThere({ members }: Unit, node: ClusterNodeState, actions: readonly Action[]): boolean {
   const first = members[0];
   if (first === undefined) return false;
