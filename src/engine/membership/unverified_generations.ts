@@ -10,14 +10,14 @@ interface UnverifiedGeneration {
   readonly generation: number;
   readonly seq: number;
   readonly direct: boolean;
-  readonly heardAt: Instant;
+  readonly lastReceivedAt: Instant;
   /**
    * When this generation proved current while another one of the same name was alive. Null if it
    * has not.
    */
   readonly duplicateSince: Instant | null;
   /** Whether the `sameName` event has been emitted. */
-  readonly told: boolean;
+  readonly isReported: boolean;
 }
 
 /**
@@ -37,8 +37,8 @@ export class UnverifiedGenerations {
     const known = this.#known.get(node) ?? [];
     const before = known.find(({ generation }) => generation === said.generation);
     const seq = Math.max(before?.seq ?? 0, said.seq);
-    const { duplicateSince = null, told = false } = before ?? {};
-    const one = { ...said, seq, heardAt: now, duplicateSince, told };
+    const { duplicateSince = null, isReported = false } = before ?? {};
+    const one = { ...said, seq, lastReceivedAt: now, duplicateSince, isReported };
     const others = known.filter((each) => each !== before);
     const latest = [one, ...others].toSorted((a, b) => b.generation - a.generation)[0];
     const rest = [one, ...others].filter((each) => each !== latest).slice(0, MOST - 1);
@@ -62,11 +62,11 @@ export class UnverifiedGenerations {
    * current. Null if there is none to report.
    */
   duplicateOf(node: NodeName, answered: Instant): number | null {
-    const duplicate = this.#known.get(node)?.find(({ duplicateSince, told }) =>
-      duplicateSince !== null && duplicateSince < answered && !told
+    const duplicate = this.#known.get(node)?.find(({ duplicateSince, isReported }) =>
+      duplicateSince !== null && duplicateSince < answered && !isReported
     );
     if (duplicate === undefined) return null;
-    this.#change(node, duplicate.generation, (one) => ({ ...one, told: true }));
+    this.#change(node, duplicate.generation, (one) => ({ ...one, isReported: true }));
     return duplicate.generation;
   }
 
@@ -90,7 +90,7 @@ export class UnverifiedGenerations {
 
   tick(patience: Millis, now: Instant): void {
     for (const node of this.#known.keys()) {
-      this.#keep(node, ({ heardAt }) => since(heardAt, now) < patience);
+      this.#keep(node, ({ lastReceivedAt }) => since(lastReceivedAt, now) < patience);
     }
   }
 

@@ -13,8 +13,8 @@ export type IsUnderWay = (resource: ResourceId, node: NodeName) => boolean;
 interface Owed {
   readonly notice: Action;
   /** The operations that the notification reports on. */
-  readonly told: Action[];
-  given: boolean;
+  readonly operations: Action[];
+  isSent: boolean;
 }
 
 interface SentPreNotification {
@@ -42,8 +42,8 @@ export class Notices {
     );
     // A node without a current report does not delay the others.
     const owing = new Set(
-      [...this.#owed.values()].filter(({ notice, told }) =>
-        [notice, ...told].every(({ node }) => reportOf(node) !== null)
+      [...this.#owed.values()].filter(({ notice, operations }) =>
+        [notice, ...operations].every(({ node }) => reportOf(node) !== null)
       ).map(({ notice }) => notice.resource),
     );
     const rest = transition.actions.filter(({ id }) => !said.has(id) && !this.#owed.has(id))
@@ -52,9 +52,9 @@ export class Notices {
         after: action.after.filter((id) => !said.has(id)),
         waits: action.waits || owing.has(action.resource),
       }));
-    const due = [...this.#owed.values()].filter(({ notice, told, given }) =>
-      !given && reportOf(notice.node) !== null &&
-      !told.some((one) => isOpen(one, reportOf, isUnderWay))
+    const due = [...this.#owed.values()].filter(({ notice, operations, isSent }) =>
+      !isSent && reportOf(notice.node) !== null &&
+      !operations.some((one) => isOpen(one, reportOf, isUnderWay))
     );
     return { ...transition, actions: [...due.map(({ notice }) => notice), ...rest] };
   }
@@ -67,7 +67,7 @@ export class Notices {
     const notices = actions.filter(isAfter);
     for (const action of begun) {
       const owed = this.#owed.get(action.id);
-      if (owed !== undefined) owed.given = true;
+      if (owed !== undefined) owed.isSent = true;
       else if (isBefore(action)) this.#given.set(action.id, { notice: action, operations: [] });
       else {
         this.#recordAnnounced(action);
@@ -95,8 +95,8 @@ export class Notices {
       const known = this.#owed.get(notice.id);
       this.#owed.set(notice.id, {
         notice: { ...notice, after: [], waits: false },
-        told: [...known?.told ?? [], told],
-        given: false,
+        operations: [...known?.operations ?? [], told],
+        isSent: false,
       });
     }
   }
@@ -112,10 +112,10 @@ export class Notices {
       const hasEnded = operations.some((one) => !isOpen(one, reportOf, isUnderWay));
       if (hasEnded || !planned.has(id)) this.#given.delete(id);
     }
-    for (const [id, { notice, told, given }] of this.#owed) {
-      const said = given && !isUnderWay(notice.resource, notice.node);
-      const over = !told.some((one) => isOpen(one, reportOf, isUnderWay));
-      const failed = told.every(({ kind, resource, node }) => {
+    for (const [id, { notice, operations, isSent }] of this.#owed) {
+      const said = isSent && !isUnderWay(notice.resource, notice.node);
+      const over = !operations.some((one) => isOpen(one, reportOf, isUnderWay));
+      const failed = operations.every(({ kind, resource, node }) => {
         const report = reportOf(node)?.[resource];
         return report === undefined || !hasCome(kind, report);
       });

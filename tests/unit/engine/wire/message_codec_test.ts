@@ -10,6 +10,7 @@ import {
   type Message,
   MessageCodec,
   type NodeGeneration,
+  type Received,
   type ReportMessage,
   sealEnvelope,
 } from "../../../../src/engine/wire/mod.ts";
@@ -162,7 +163,9 @@ Deno.test("a repeated datagram on the same link is rejected as a replay, even mu
 });
 
 const PLAIN = { refused: null, isTwin: false, lacks: [] };
-const SIGN = { from: A, generation: 1, seq: 1, proven: true, hops: 0, ...PLAIN } as const;
+const SIGN = { from: A, generation: 1, seq: 1, proven: true, hops: 0, ...PLAIN } satisfies Partial<
+  Received
+>;
 
 Deno.test("a duplicate on a second link is accepted once, without its message", () => {
   const receiver = believing();
