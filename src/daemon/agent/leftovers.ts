@@ -1,9 +1,9 @@
 /**
- * Agents of an earlier life of the daemon that are still running, because it was killed.
+ * Tracks agents that are still running after their daemon was killed.
  *
- * A start may end after its daemon, when the next life has already found the resource stopped. So
- * the process of each state change is noted. Before its first operation on a resource, a new life
- * waits for the end of the old one, or kills it after its timeout.
+ * A start may finish after the restarted daemon has already probed the resource as stopped. So the
+ * process of each state-changing operation is recorded in a file. Before its first operation on a
+ * resource, a new daemon waits for the old agent to exit, or kills it after its timeout.
  */
 import { type Instant, instant, type ResourceId } from "../../model/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
@@ -21,31 +21,31 @@ interface Note {
 const LOOK_EVERY_MS = 20;
 
 export class LeftoverAgents {
-  /** Resources without such an agent: checked already in this life. */
+  /** Resources that this daemon has already checked for a leftover agent. */
   readonly #settled = new Set<ResourceId>();
 
   constructor(private readonly directory: string) {}
 
-  /** Notes an agent's process for the next life. */
+  /** Records an agent's process, so that the next daemon can wait for it. */
   note(resource: ResourceId, { pid, startedAt }: Omit<Child, "ended">, until: Instant): void {
     if (startedAt === null) return;
     try {
       Deno.writeTextFileSync(this.#pathOf(resource), `${pid} ${startedAt} ${until}`);
     } catch {
-      // The next life does not wait for this agent then.
+      // Without the record, the next daemon does not wait for this agent.
     }
   }
 
-  /** The agent has ended. */
+  /** Removes the record after the agent has exited. */
   forget(resource: ResourceId): void {
     try {
       Deno.removeSync(this.#pathOf(resource));
     } catch {
-      // It was never noted.
+      // The agent was never recorded.
     }
   }
 
-  /** Resolves when no agent of an earlier life runs for the resource. */
+  /** Resolves when no agent of an earlier daemon is running for the resource. */
   async settle(resource: ResourceId, signal: AbortSignal): Promise<void> {
     if (this.#settled.has(resource)) return;
     const note = this.#read(resource);

@@ -31,13 +31,19 @@ import { within } from "../../host/system/time_limit.ts";
 import { runInquiry } from "./run_agent.ts";
 import { areSameTraits, readSavedTraits, saveTraits } from "./saved_traits.ts";
 
-/** How many agents run at the same time. They are shell scripts, and a start is busy anyway. */
+/**
+ * The maximum number of concurrent queries. It is low because agents are shell scripts and the host
+ * is busy at startup.
+ */
 const AT_ONCE = 4;
 
 interface Timing {
   /** How long `load` waits for the queries. */
   readonly wait: Millis;
-  /** The interval for repeating failed queries, and those of units, which may have been edited. */
+  /**
+   * The interval for repeating failed queries. systemd units are also queried again, because they
+   * may have been edited.
+   */
   readonly repeat: Millis;
 }
 
@@ -46,11 +52,11 @@ const NONE: AgentTraits = { timeouts: {}, reload: null };
 export class AgentCatalog {
   /** Includes agents that are no longer configured: their resources may still have to stop. */
   readonly #traits = new Map<string, AgentTraits>();
-  /** The last valid answers. */
+  /** Each agent's last valid traits, which are also saved on disk. */
   readonly #saved = new Map<string, AgentTraits>();
   /** The agents whose last query is overdue or has failed, with the warning that was logged. */
   readonly #failed = new Map<string, string>();
-  /** Reads and writes the file, one access at a time. */
+  /** The latest access to the saved traits. Accesses are chained, so that they never overlap. */
   #disk: Promise<void> | null = null;
   #timer: ReturnType<typeof setInterval> | undefined;
   #isLoading = false;

@@ -43,7 +43,10 @@ import { priorityOf, workQueue } from "../../host/system/work_queue.ts";
 export class AgentRunner {
   readonly #running = new Map<number, AbortController>();
   readonly #leftovers: LeftoverAgents;
-  /** The marks of runs that have timed out, by resource: their children may be the service. */
+  /**
+   * The environment marks of operations that timed out, by resource. Their child processes were not
+   * killed, because they may be the service.
+   */
   readonly #spared = new Map<ResourceId, readonly string[]>();
   readonly #startMarks = new Map<ResourceId, string>();
   readonly #services: ServiceDeaths;
@@ -80,7 +83,7 @@ export class AgentRunner {
     const start = bootNow();
     this.#execute(operation, controller.signal).then((outcome) => {
       this.#running.delete(operation.id);
-      // All nodes keep it in each report, so it is short.
+      // The duration is rounded to 0.1 ms, because it is sent in every report.
       this.finished(operation.id, outcome, Math.round(10 * (bootNow() - start)) / 10);
     });
   }
@@ -120,7 +123,10 @@ export class AgentRunner {
     return await workQueue.run(priorityOf(operation.action), begin, options.signal) ?? CANCELLED;
   }
 
-  /** After the end of an agent that an earlier life of the daemon has left running. */
+  /**
+   * Runs the operation after any agent that an earlier daemon left running for the resource has
+   * exited.
+   */
   async #runAlone(operation: Operation, signal: AbortSignal): Promise<Outcome> {
     const { resource: { id }, action } = operation;
     await this.#leftovers.settle(id, signal);
@@ -147,14 +153,17 @@ export class AgentRunner {
     return outcome;
   }
 
-  /** The resource is stopped, so children of earlier runs are not the service. */
+  /**
+   * Kills the processes that timed-out operations left behind. The resource has stopped, so they
+   * cannot be the service.
+   */
   async #endSpared(id: ResourceId): Promise<void> {
     const marks = this.#spared.get(id) ?? [];
     this.#spared.delete(id);
     for (const mark of marks) await killEscaped(mark);
   }
 
-  /** Ends an operation as after a timeout, if it still runs. */
+  /** Aborts a running operation as if it had timed out. */
   cancel(id: number): void {
     this.#running.get(id)?.abort();
   }
@@ -222,8 +231,9 @@ async function runOnce(
 }
 
 /**
- * Asks an OCF agent for its meta-data or to check its parameters; null: agents of that class cannot
- * be asked. Of `meta-data` only standard output is kept, up to 1 MiB.
+ * Runs an OCF agent to get its meta-data or to validate its parameters. For `meta-data`, only
+ * standard output is kept, up to 1 MiB.
+ * @returns null if the agent's class does not support the query.
  */
 export async function runInquiry(
   resource: ResourceConfig,

@@ -22,7 +22,10 @@ const TRAITS = v.object({
 
 const CONTENT = v.pipe(v.string(), v.parseJson(), v.record(v.string(), TRAITS));
 
-/** Empty if the file is missing or damaged: the agents are queried in any case. */
+/**
+ * Returns no traits if the file is missing or damaged. This is harmless, because the agents are
+ * queried anyway.
+ */
 export async function readSavedTraits(directory: string): Promise<Agents> {
   const text = await readText(`${directory}/${FILE}`);
   const parsed = v.safeParse(CONTENT, text.ok ? text.value : "{}");

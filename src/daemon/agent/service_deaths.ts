@@ -1,9 +1,10 @@
 /**
- * Sees a service's main process end, seconds before the next monitor would. It is a hint: what it means for the
- * resource says the monitor, which the engine then runs at once.
+ * Detects the exit of a service's main process, seconds before the next monitor would. The exit is
+ * only a hint: the engine runs a monitor immediately, and that monitor determines the resource's
+ * state.
  *
- * systemd says which process it is. Of other agents the service's own pid file does, where there is one; a file
- * that names a wrong process costs a monitor more, and no more.
+ * The PID comes from systemd or, for other agents, from the service's PID file if it has one. A
+ * wrong PID only costs one extra monitor.
  */
 import type { Operation, Outcome } from "../../engine/executor/mod.ts";
 import { type ResourceId, wholeUnit } from "../../model/mod.ts";
@@ -16,12 +17,18 @@ export class ServiceDeaths {
   readonly #deaths = new Deaths();
   /** The process that is watched for each resource. */
   readonly #watched = new Map<ResourceId, number>();
-  /** The last process that exited before its watch. A repeated report would cause endless monitors. */
+  /**
+   * For each resource, the last process that exited before it could be watched. Reporting the same
+   * exit again would cause endless monitors.
+   */
   readonly #missed = new Map<ResourceId, number>();
 
   constructor(private readonly died: (id: ResourceId) => void) {}
 
-  /** Takes the end of any operation that has found the resource running, or has started it. */
+  /**
+   * Watches the service's main process. Call it after each operation that started the resource or
+   * found it running.
+   */
   async learn(operation: Operation, outcome: Outcome): Promise<void> {
     const { id, agent } = operation.resource;
     const pid = await mainProcess(operation, outcome);
@@ -42,7 +49,7 @@ export class ServiceDeaths {
   }
 }
 
-/** 0: it is not known. */
+/** Returns the PID of the service's main process, or 0 if it is unknown. */
 async function mainProcess(
   { resource: { agent }, action, pidFiles = [] }: Operation,
   outcome: Outcome,
@@ -59,7 +66,7 @@ async function mainProcess(
   return Number(/^MainPID=(\d+)$/m.exec(output)?.[1] ?? 0);
 }
 
-/** The first line is the process; PostgreSQL has more of them. */
+/** Reads the PID from the first numeric line, because PostgreSQL's PID file has several lines. */
 function processIn(path: string): number {
   const text = readTextSync(path);
   return text.ok ? Number(/^\s*(\d+)\s*$/m.exec(text.value)?.[1] ?? 0) : 0;

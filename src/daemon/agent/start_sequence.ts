@@ -13,7 +13,10 @@ import type { Millis, ResourceId } from "../../model/mod.ts";
 const MAX_PAUSE: Millis = 30_000;
 
 export class StartSequence {
-  /** A repeated start order must not restart a service that hb already runs. */
+  /**
+   * Resources that were last seen stopped. Only their starts may restart a service, so that a
+   * repeated start does not restart one that hb already runs.
+   */
   readonly #stopped = new Set<ResourceId>();
   readonly #starting = new Set<number>();
   #beganAt: Millis = 0;

@@ -1,10 +1,10 @@
 /**
- * Pacemaker's tools for agents, as programs that ask this node's daemon.
+ * Provides Pacemaker's command-line tools to resource agents, as clients of this node's daemon.
  *
  * Some agents call a dozen tools in each monitor, and sleep for a second if one takes longer than
- * 100 ms. With perl, which each Debian has, a tool is one request to the control socket and takes
- * 10 ms. Without perl, or without an answer, hb itself runs under the tool's name, which takes 100
- * ms.
+ * 100 ms. With Perl, which every Debian system has, a tool makes one request to the control socket
+ * and takes 10 ms. If Perl is missing or the daemon does not respond, hb itself runs under the
+ * tool's name, which takes 100 ms.
  *
  * Each tool is a symbolic link to one client script. The kernel applies `noexec` to the target of a
  * link, so only that script has to move if /run is mounted `noexec`.
@@ -34,7 +34,7 @@ const X_OK = 1;
 
 const PERL = "/usr/bin/perl";
 
-/** The directories that agents need. */
+/** The directories and the control socket that agents need. */
 export interface AgentPlaces {
   readonly runtime: string;
   readonly agents: string;
@@ -52,7 +52,7 @@ export function makeAgentTools(
   socket: string,
   fallback: string = TOOL_CLIENT_DIRECTORY,
 ): readonly string[] {
-  // Also for agents that go on as another user.
+  // The directory must also be accessible to agents that switch to another user.
   makeDirectory(directory, 0o755, true);
   const script = statOf(PERL)?.isFile ? inPerl(socket) : inShell();
   const client = installClient(script, [directory, fallback]);
@@ -117,7 +117,7 @@ function replaceAtomically(path: string, create: (temporary: string) => void): v
   }
 }
 
-/** @returns warnings if the directories and tools are ready. */
+/** Creates the agents' directories and installs the tools. On success, returns any warnings. */
 export function makeAgentDirectories(
   { runtime, agents, tools, socket }: AgentPlaces,
 ): Result<readonly string[], string> {
@@ -143,7 +143,7 @@ export async function testAgentTools(directory: string): Promise<string | null> 
 const inShell = (): string =>
   `#!/bin/sh\nexec ${ownCommand().map(quoted).join(" ")} tool "\${0##*/}" "$@"\n`;
 
-/** The format is described in `http/tool_endpoint.ts`. */
+/** Returns the Perl client script. `http/tool_endpoint.ts` describes its protocol. */
 const inPerl = (socket: string): string =>
   `#!${PERL}
 use strict;
@@ -168,7 +168,7 @@ for my $line (split(/^/, $said)) {
 exit($status);
 `;
 
-/** What runs this process: the executable, or Deno with the source. */
+/** Returns the command that runs hb: the compiled executable, or Deno with the main module. */
 function ownCommand(): readonly string[] {
   const program = Deno.execPath();
   if (Deno.build.standalone) return [program];

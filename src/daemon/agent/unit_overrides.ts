@@ -1,10 +1,12 @@
 /**
- * Tells systemd which units are hb's, by drop-ins on /run as Pacemaker writes them: when the host goes down
- * such a unit stops after hb, which hands over first, and systemd never starts it again by itself.
- * The unit has no start limit, which would refuse hb's recovery. hb's fail counts limit the restarts.
+ * Marks the systemd units that hb manages with drop-ins in /run, as Pacemaker does. At host
+ * shutdown such a unit stops after hb, which first moves its resources away. systemd never restarts
+ * the unit. The drop-in also removes the start limit, which would block hb's recovery; hb's fail
+ * counts limit restarts instead.
  *
- * The unit is ordered by a target that does nothing else (`config/hb.service`), and not by hb.service itself:
- * a daemon that was killed would not be started again before a start or stop that is under way has ended.
+ * The unit is ordered against a dedicated target (see `config/hb.service`), not against hb.service.
+ * Otherwise systemd would not restart a killed daemon until the unit's pending start or stop had
+ * finished.
  */
 import { type ResourceConfig, wholeUnit } from "../../model/mod.ts";
 import { makeDirectory, statOf } from "../../host/file/stat.ts";
@@ -12,7 +14,9 @@ import { readTextSync } from "../../host/file/text_file.ts";
 import { runTool } from "../../host/process/run_tool.ts";
 
 const UNITS = "/run/systemd/system";
-/** Of several drop-ins the last by name counts; `systemctl edit` makes override.conf. */
+/**
+ * The last drop-in by name wins, so this name sorts after the override.conf of `systemctl edit`.
+ */
 const NAME = "zz-hb.conf";
 
 export class UnitOverrides {
@@ -20,9 +24,12 @@ export class UnitOverrides {
 
   constructor(private readonly complain: (problem: string) => void) {}
 
-  /** From now on the units of these are hb's, and none that were before. */
+  /**
+   * Writes drop-ins for the units of these resources, and removes those of units that are no longer
+   * configured.
+   */
   async configure(resources: readonly ResourceConfig[]): Promise<void> {
-    // Without systemd there is no such directory (sd_booted(3)).
+    // The directory exists only if the host runs systemd (sd_booted(3)).
     if (statOf(UNITS) === null) return;
     const units = new Set(
       resources.flatMap(({ agent }) => agent.class === "systemd" ? [wholeUnit(agent.type)] : []),
@@ -35,13 +42,16 @@ export class UnitOverrides {
     if (status !== 0) this.complain(`Cannot reload the systemd configuration: ${output}`);
   }
 
-  /** hb leaves: what an operator starts now is systemd's again, which reads a unit when it starts. */
+  /**
+   * Removes all drop-ins at shutdown. No daemon-reload is needed, because systemd reads a unit when
+   * an administrator starts it.
+   */
   close(): void {
     this.#units.forEach(takeBack);
     this.#units = [];
   }
 
-  /** Whether anything has changed. */
+  /** Writes the unit's drop-in. Returns true if the file changed. */
   #emit(unit: string): boolean {
     const [path, text] = [pathOf(unit), textFor(unit)];
     const there = readTextSync(path);

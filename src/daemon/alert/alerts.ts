@@ -1,6 +1,7 @@
 /**
- * Tells those that `[[alert]]` names: runs programs, posts to webhooks, sends mail. Each gets its events one
- * after the other; one that hangs or fails holds up no other, and never the engine.
+ * Delivers events to the `[[alert]]` targets: programs, webhooks and mail. Each target has its own
+ * queue and receives its events in order. A target that hangs or fails delays neither other targets
+ * nor the engine.
  */
 import { type AlertConfig, type Instant, SENDMAIL } from "../../model/mod.ts";
 import { type Alert, mailOf, webhookBody } from "../../views/status/mod.ts";
@@ -12,17 +13,20 @@ import { type WebhookOptions, Webhooks } from "./webhook.ts";
 /** The limit applies to each kind, so that a mass failover cannot displace a fencing alert. */
 const MAX_WAITING = 100;
 
-/** That of Pacemaker whose interface this is. */
+/** The Pacemaker version whose alert interface hb implements. */
 const VERSION = "2.1.5";
 
 interface Queue {
   readonly waiting: Alert["kind"][];
   last: Promise<void>;
-  /** What was complained of since it was last told something. */
+  /** The errors that were logged since the last successful delivery. */
   readonly said: Set<string>;
 }
 
-/** An alert, when it was told, and to whom of the recipients; empty: the target has none. */
+/**
+ * An alert with the time at which it was queued and its recipient. The recipient is empty if the
+ * target has none.
+ */
 interface News extends Alert {
   readonly at: Instant;
   readonly recipient: string;
@@ -37,7 +41,7 @@ export class Alerts {
   readonly #webhooks: Webhooks;
   #sequence = 0;
 
-  /** @param complain is told what could not be told, a sentence for each reason until it works again. */
+  /** @param complain receives delivery errors, each only once until a delivery succeeds again. */
   constructor(
     private readonly complain: (text: string) => void,
     private readonly options: AlertsOptions = {},
@@ -66,12 +70,12 @@ export class Alerts {
     }
   }
 
-  /** Ends what waits for an answer. Programs that run go on. */
+  /** Aborts pending webhook requests. Running programs continue. */
   async close(): Promise<void> {
     await this.#webhooks.close();
   }
 
-  /** Queues of targets that the configuration does not have any more. */
+  /** Drops the empty queues of targets that are no longer configured. */
   #forget(alerts: readonly AlertConfig[]): void {
     const known = new Set(alerts.map(targetOf));
     for (const [key, { waiting }] of this.#queues) {
@@ -79,7 +83,7 @@ export class Alerts {
     }
   }
 
-  /** To the end of the target's queue. */
+  /** Appends the alert to the queue of its target and recipient. */
   #line(alert: AlertConfig, news: News): void {
     const key = `${targetOf(alert)}\n${news.recipient}`;
     const queue: Queue = this.#queues.get(key) ??
@@ -102,7 +106,7 @@ export class Alerts {
     });
   }
 
-  /** Null: it was told; else why not. */
+  /** Returns null on success, or the reason for the failure. */
   #deliver(alert: AlertConfig, news: News): Promise<string | null> {
     const { command, webhook, mail, timeout } = alert;
     if (webhook !== null) return this.#webhooks.post(alert, webhookBody(news), news.at);
@@ -116,11 +120,14 @@ export class Alerts {
   }
 }
 
-/** Another address is another target, of which nothing was complained yet. JSON has no line end. */
+/**
+ * Identifies a target. A changed address gives a new key, so its errors are logged afresh. The key
+ * contains no newline, because it is JSON.
+ */
 const targetOf = ({ name, command, webhook, headers, mail }: AlertConfig): string =>
   JSON.stringify([name, command, webhook, headers, mail]);
 
-/** Null: it has succeeded; else why not. */
+/** Runs a program. Returns null on success, or the reason for the failure. */
 async function run(
   [program, ...args]: readonly [string, ...string[]],
   variables: Readonly<Record<string, string>>,

@@ -1,4 +1,4 @@
-/** Posts to the webhooks of `[[alert]]`, again and again while they do not answer. */
+/** Posts alerts to the webhooks of `[[alert]]`, and retries after transient failures. */
 import { getOrInsertComputed } from "../../base/mod.ts";
 import { type AlertConfig, type Instant, type Millis, redact, since } from "../../model/mod.ts";
 import { readText } from "../../host/file/text_file.ts";
@@ -7,10 +7,13 @@ import { within } from "../../host/system/time_limit.ts";
 import { CA_BUNDLES } from "../../host/net/ca_bundles.ts";
 import { createClient, proxyFor, type SelectedProxy } from "../../host/net/proxy.ts";
 
-/** Between two tries. A takeover may cut this host off for a while. */
+/** The delays between attempts. A failover may disconnect this host for a while. */
 const PAUSES: readonly Millis[] = [1000, 4000, 15_000, 60_000, 60_000, 60_000];
 
-/** News that have waited for longer get one try, or a webhook that is gone would hold up all others. */
+/**
+ * An alert older than this gets only one attempt. Otherwise a dead webhook would delay all later
+ * alerts.
+ */
 const OLD_AFTER: Millis = 300_000;
 
 export interface WebhookOptions {
@@ -20,12 +23,15 @@ export interface WebhookOptions {
 
 export class Webhooks {
   readonly #end = new AbortController();
-  /** By the label of their proxy. */
+  /** HTTP clients, by the label of their proxy. */
   readonly #clients = new Map<string | undefined, Promise<Deno.HttpClient>>();
 
   constructor(private readonly options: WebhookOptions = {}) {}
 
-  /** @param since when it happened. @returns why it was not taken; null: it was. */
+  /**
+   * Posts the body, with retries. `happened` is the time of the event. Returns null on success, or
+   * the reason for the failure.
+   */
   async post(alert: AlertConfig, body: string, happened: Instant): Promise<string | null> {
     const pauses = this.options.pauses ?? PAUSES;
     for (let nth = 0;; nth++) {
@@ -75,11 +81,11 @@ export class Webhooks {
 
 interface Refusal {
   readonly why: string;
-  /** It may be taken the next time. */
+  /** True if a retry may succeed. */
   readonly again: boolean;
 }
 
-/** Request Timeout, Too Many Requests, and what is the server's own fault. */
+/** Request Timeout, Too Many Requests and server errors are worth a retry. */
 const isPassing = (status: number): boolean => status === 408 || status === 429 || status >= 500;
 
 async function openClient(
@@ -92,12 +98,13 @@ async function openClient(
   try {
     return createClient({ ...options, caCerts });
   } catch {
-    // One that cannot be read spoils all; what Deno brings itself is left.
+    // One invalid certificate makes the whole list fail, so fall back to Deno's built-in
+    // authorities.
     return createClient(options);
   }
 }
 
-/** The innermost cause. The outer ones repeat the address. */
+/** Returns the innermost cause, because the outer errors repeat the URL. */
 const reasonOf = (error: Error): string =>
   error.cause instanceof Error ? reasonOf(error.cause) : error.message;
 

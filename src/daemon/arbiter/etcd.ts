@@ -1,13 +1,14 @@
 /**
- * etcd as the arbiter's store.
+ * Stores the arbiter's vote in etcd.
  *
- *     KEY        who has the vote: its value is the node's name; it ends with the lease
- *     KEY/turn   who had it last, and how long the others wait then; written with every change of
- *                holder, and never ends: its mod_revision is the record's revision
+ *     KEY        the name of the node that has the vote; expires with the lease
+ *     KEY/turn   the last node that had the vote, and how long the others must wait after it;
+ *                written whenever the vote changes hands, and never expires;
+ *                its mod_revision is the record's revision
  *
- * A renewal is a keepalive and then a read. The keepalive alone proves nothing: the leader answers it
- * from its own memory, and may have been deposed (etcd-io/etcd#15247); reads and transactions are
- * linearizable. Source: etcd.io, "KV API guarantees" and "Lease API".
+ * A renewal is a keepalive followed by a read. The keepalive alone proves nothing: the etcd leader
+ * answers it from memory, and may have been deposed (etcd-io/etcd#15247). Reads and transactions
+ * are linearizable. Source: etcd.io, "KV API guarantees" and "Lease API".
  */
 import type {
   ArbiterAnswer,
@@ -37,7 +38,8 @@ export class EtcdStore implements ArbiterStore {
   }
 
   /**
-   * Tests the requests of an acquire. Null: etcd is not readable either.
+   * Checks that etcd would accept the writes that acquire the vote. Returns null if etcd cannot
+   * even be read.
    *
    * The puts are in the branch that never runs, so they add no revision that would need compaction.
    * etcd still commits the transaction through Raft, and checks permissions and quota for both
@@ -55,7 +57,7 @@ export class EtcdStore implements ArbiterStore {
     return isReadable ? { problem: result.ok ? null : result.problem } : null;
   }
 
-  /** What is under way has until its timeout; then nothing of it is left. */
+  /** Waits for requests in flight, up to their timeout, then closes the connections. */
   close(): Promise<void> {
     return this.#gateway.close();
   }
@@ -106,7 +108,10 @@ export class EtcdStore implements ArbiterStore {
     return readRecord(await call("kv/txn", { success: this.#reads }));
   }
 
-  /** `record`: the present record, if it was not `after` and so nothing was written; else null. */
+  /**
+   * Compare-and-swap: writes only if the record's revision is `after`. The returned `record` is
+   * null on success, and the current record otherwise.
+   */
   async #writeAfter(after: string, writes: readonly unknown[], call: Call): Promise<{
     readonly revision: string;
     readonly record: ArbiterRecord | null;
@@ -139,7 +144,7 @@ const grantLease = async (duration: Millis, call: Call): Promise<string> =>
 const revokeLease = (lease: string, call: Call): Promise<unknown> =>
   call("lease/revoke", { ID: lease }).catch(() => null);
 
-/** The store of the arbiter that the configuration names, if it names one. */
+/** Sends the engine's requests to the configured arbiter. Does nothing if there is no arbiter. */
 export class ArbiterClient {
   #store: EtcdStore | null;
 
@@ -154,14 +159,17 @@ export class ArbiterClient {
     this.#store?.ask(request).then((answer) => this.answered(request.id, answer));
   }
 
-  /** Certificates and passwords are read again, too. */
+  /** Replaces the store, which also rereads certificates and passwords. */
   configure(config: ArbiterConfig | null): void {
     const before = this.#store;
     this.#store = openStore(config);
     void before?.close();
   }
 
-  /** Waits for requests under way, up to their timeout, so that a vote given back is free. */
+  /**
+   * Waits for requests in flight, up to their timeout, so that a pending release of the vote
+   * completes.
+   */
   async close(): Promise<void> {
     await this.#store?.close();
   }
@@ -175,7 +183,7 @@ interface Turn {
   readonly ttl: Millis;
 }
 
-/** The record, from both keys as one transaction has read them. */
+/** Builds the record from a transaction that read both keys. */
 function readRecord(answer: Fields): ArbiterRecord {
   const [held, turn] = readKeys(answer.responses);
   const revision = turn === undefined ? "0" : text(turn.mod_revision);
@@ -189,7 +197,7 @@ function readRecord(answer: Fields): ArbiterRecord {
     : { kind: "none", last: readTurn(last), revision };
 }
 
-/** Of each range the one key and value that it found; undefined: there is none. */
+/** Returns the key-value pair of each range response, or undefined for a missing key. */
 function readKeys(responses: unknown): readonly (Fields | undefined)[] {
   if (!Array.isArray(responses) || responses.length !== 2) throw notEtcds(responses);
   return responses.map((response) => {

@@ -1,6 +1,6 @@
 /**
- * etcd's HTTP/JSON gateway: several endpoints, TLS, a user's token, all within one timeout.
- * Source: etcd.io, "gRPC gateway" (`/v3/…`: etcd 3.4 and later).
+ * A client for etcd's HTTP/JSON gateway, with endpoint failover, TLS and token authentication. One
+ * timeout covers all attempts. Source: etcd.io, "gRPC gateway" (`/v3/…`: etcd 3.4 and later).
  */
 import type { Result } from "../../base/mod.ts";
 import { type ArbiterConfig, clip, type Millis } from "../../model/mod.ts";
@@ -9,10 +9,10 @@ import { createClient } from "../../host/net/proxy.ts";
 
 export type Fields = Readonly<Record<string, unknown>>;
 
-/** One method of etcd's API. @throws what has gone wrong. */
+/** Calls one method of etcd's API. @throws if the request fails. */
 export type Call = (method: string, body: unknown) => Promise<Fields>;
 
-/** etcd's answers here are some hundred bytes. */
+/** The size limit of a response. The expected responses have a few hundred bytes. */
 const MAX_ANSWER = 64 * 1024;
 const MAX_PROBLEM = 300;
 const MAX_QUOTE = 110;
@@ -20,7 +20,7 @@ const MAX_QUOTE = 110;
 export class EtcdGateway {
   #client: Deno.HttpClient | null = null;
   #token: string | null = null;
-  /** The endpoint that answered last is asked first. */
+  /** The index of the endpoint to try first, normally the last one that responded. */
   #first = 0;
   readonly #underWay = new Set<Promise<unknown>>();
 
@@ -29,7 +29,10 @@ export class EtcdGateway {
     private readonly caBundles: readonly string[],
   ) {}
 
-  /** The result of `work` with the first endpoint that succeeds; else all problems. */
+  /**
+   * Runs `work` against each endpoint until one succeeds. If none does, returns the errors of all
+   * attempts.
+   */
   async within<Value>(work: (call: Call) => Promise<Value>): Promise<Result<Value, string>> {
     const turn = this.#inTurn(work);
     this.#underWay.add(turn);
@@ -89,7 +92,9 @@ export class EtcdGateway {
     }
   }
 
-  /** Logs in where a user is configured; once more if the store has forgotten the token. */
+  /**
+   * Authenticates first if a user is configured, and once more if etcd no longer accepts the token.
+   */
   async #call(
     endpoint: string,
     method: string,
@@ -134,7 +139,7 @@ export class EtcdGateway {
       client: this.#client,
     });
     const fields = readFields(await readBounded(response), response.status);
-    // A stream's message comes as its `result`, or as an `error` under status 200.
+    // A streaming method wraps its message in `result`, or returns an `error` with status 200.
     const { error, result } = fields;
     if (!response.ok || error !== undefined) throw refusal(response.status, fields);
     return isFields(result) ? result : fields;
@@ -143,14 +148,17 @@ export class EtcdGateway {
 
 class TokenRefused extends Error {}
 
-/** The innermost cause of a failed fetch, without what the endpoint's name has said already. */
+/** Returns the innermost cause of a failed fetch, without the URL, which the caller adds. */
 function reasonOf(error: Error): string {
   if (error.cause instanceof Error) return reasonOf(error.cause);
   return error.message.replace(/^error sending request for url \(\S*\): /, "")
     .replace(/^client error \(\w+\): /, "").replace(/: (.+): \1$/, ": $1");
 }
 
-/** HTTP/1: a request that hangs is ended with its connection, so that the next one has a new one. */
+/**
+ * Uses HTTP/1, so that aborting a hung request closes its connection and the next request opens a
+ * new one.
+ */
 function openClient(
   { endpoints, caFile, certFile, keyFile }: ArbiterConfig,
   caBundles: readonly string[],
@@ -188,7 +196,7 @@ function readFields(text: string, status: number): Fields {
     const fields: unknown = JSON.parse(text);
     if (isFields(fields)) return fields;
   } catch {
-    // Said below.
+    // Invalid JSON is reported below.
   }
   const body = JSON.stringify(clip(text.trim(), MAX_QUOTE));
   throw new Error(
@@ -206,8 +214,9 @@ export const isFields = (value: unknown): value is Fields =>
   typeof value === "object" && value !== null;
 
 /**
- * Source: api/v3rpc/rpctypes/error.go: an unknown token is Unauthenticated (16); one given before
- * users changed is "revision of auth store is old"; without one, "user name is empty".
+ * Converts an error response, and recognizes token errors. An unknown token gives Unauthenticated
+ * (16), a token issued before the users changed gives "revision of auth store is old", and a
+ * missing token gives "user name is empty". Source: api/v3rpc/rpctypes/error.go.
  */
 function refusal(status: number, { message, error }: Fields): Error {
   const said = message ?? (isFields(error) ? error.message : error);
@@ -216,7 +225,7 @@ function refusal(status: number, { message, error }: Fields): Error {
   return isToken ? new TokenRefused(why) : new Error(why);
 }
 
-/** All but the end of the line, which editors add. */
+/** Strips the trailing newline that editors add. */
 async function readPassword(path: string): Promise<string> {
   const text = await readText(path);
   if (!text.ok) throw new Error(`Cannot read ${path}: ${text.problem}`);

@@ -20,7 +20,7 @@ export class WriteChecker {
     private readonly every: Millis = CHECK_EVERY,
   ) {}
 
-  /** Null: there is no arbiter, it is unreachable, or the first check has not finished. */
+  /** Null if there is no arbiter, it is unreachable, or the first check has not finished. */
   get result(): ArbiterWriteCheck | null {
     return this.#result;
   }

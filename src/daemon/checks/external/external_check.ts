@@ -32,7 +32,10 @@ const MAX_ADVICE = 500;
 export class ExternalCheck {
   failure: ExternalFailure | null = null;
   unreachable: UnreachableService | null = null;
-  /** Each standby's failure count when the local check began to pass. Null: it is not passing. */
+  /**
+   * Each standby's failure count when the local check began to pass. Null while the local check is
+   * not passing.
+   */
   #baseline: ReadonlyMap<NodeName, number> | null = null;
 
   constructor(
