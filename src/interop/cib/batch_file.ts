@@ -23,19 +23,27 @@ export interface Batch {
   readonly base: string;
   /** The edited cluster.toml, with its secrets. */
   readonly text: string;
-  /** The format of hb 0.2.0: a header line and the text, without XML. */
+  /** True for the format of hb 0.2.0: a header line and the text, without XML. */
   readonly isToml?: boolean;
 }
 
-/** Standard output usually cannot contain cluster.toml, so it only identifies the configuration. */
+/**
+ * Replaces cluster.toml in a CIB printed to standard output, which usually cannot contain that
+ * file. It only identifies the configuration by digests.
+ */
 export interface BatchReference {
-  /** The digests of the printed configuration and of the `<configuration>` element. */
+  /**
+   * The digest of the printed configuration. `view` is the digest of the `<configuration>` element.
+   */
   readonly shown: string;
   readonly view: string;
   readonly hasSecrets: boolean;
 }
 
-/** The digests of the base and of cluster.toml in the file, and the XML that hb wrote. */
+/**
+ * Records what hb wrote to a batch file, so that edits can be detected: the digests of the base
+ * configuration and of the embedded cluster.toml, and the XML itself.
+ */
 export interface BatchStamp {
   readonly base: string;
   readonly source: string;
@@ -53,13 +61,19 @@ const TOML_HEADER = "# hb batch file for pcs -f, based on configuration ";
 const TOML_FILE = new RegExp(`^${TOML_HEADER}(\\w{64})\\r?\\n(.*)$`, "s");
 const XML_FILE = /^(<.*?)<!-- hb-batch (\S+)\r?\n(.*?)-->\r?\n?(.*)$/s;
 
-/** Ignores the final newline, which printing may add. */
+/**
+ * Returns the SHA-256 digest of the text without trailing whitespace, because printing may add a
+ * newline.
+ */
 export const batchDigest = (text: string): string =>
   createHash("sha256").update(text.trimEnd()).digest("hex");
 
 export const formatTomlBatch = ({ base, text }: Batch): string => `${TOML_HEADER}${base}\n${text}`;
 
-/** The separators keep a substitution such as `s/30/60/` from matching inside the stamp. */
+/**
+ * Compresses the stamp to base64. A `~` between all characters keeps a substitution such as
+ * `s/30/60/` from matching inside it.
+ */
 const encode = (stamp: XmlBatch["stamp"]): string =>
   [...gzipSync(JSON.stringify(stamp)).toString("base64")].join("~");
 

@@ -1,4 +1,4 @@
-/** The cluster's properties (`crm_config`). Names and defaults: Pacemaker 2.1. */
+/** Reads the cluster properties (`crm_config`). Names and defaults follow Pacemaker 2.1. */
 import { INFINITY } from "../../model/mod.ts";
 import { type ClusterOptions, healthScores } from "../../engine/scheduler/mod.ts";
 import { descend, type Element } from "./element.ts";
@@ -12,7 +12,7 @@ export function readProperties(reading: Reading): Pairs {
   return addPairs(reading, element, spec, new Map());
 }
 
-/** `unfencing`: whether any resource is to be unfenced, or any device unfences. */
+/** @param unfencing true if any resource requires unfencing or any fence device provides it. */
 export function readClusterOptions(
   cib: Element,
   properties: Pairs,
@@ -49,7 +49,7 @@ export function readClusterOptions(
   };
 }
 
-/** To fence all makes sense only where there was quorum once, and where fencing is on. */
+/** `suicide` falls back to `stop` unless fencing is enabled and the partition has had quorum. */
 function readNoQuorumPolicy(
   cib: Element,
   value: string | undefined,
@@ -77,5 +77,5 @@ function readNodeHealth(properties: Pairs): ClusterOptions["nodeHealth"] {
   return { ...health, ...healthScores(health) };
 }
 
-/** Only in small letters. */
+/** Unlike other options, `placement-strategy` is case-sensitive. */
 const PLACEMENTS = ["utilization", "minimal", "balanced"] as const;

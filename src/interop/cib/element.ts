@@ -1,16 +1,16 @@
-/** The elements of a CIB, and ways through them. */
+/** Parses a CIB into XML elements and traverses them. */
 import { refuse, type Result } from "../../base/mod.ts";
 import { childOf, type Element, parseXml as parse } from "../../base/xml/mod.ts";
 
 export { childOf, childrenOf, type Element, type Place } from "../../base/xml/mod.ts";
 
-/** The root element, or why there is none: a sentence with line and column. Texts in it mean nothing. */
+/** Returns the root element, or an error message with line and column. Text nodes are ignored. */
 export function parseXml(xml: string): Result<Element, string> {
   const root = parse(xml);
   return root.ok ? root : refuse(`Cannot read the CIB: ${root.problem}`);
 }
 
-/** The element that a path of names leads to; null: there is none. */
+/** Follows a path of child element names. Null if an element on the path is missing. */
 export const descend = (element: Element | null, ...names: readonly string[]): Element | null =>
   names.reduce<Element | null>(childOf, element);
 

@@ -1,9 +1,12 @@
-/** Dates, times and durations by ISO 8601, as far as a CIB has them. Without an offset: UTC. */
+/**
+ * Parses the ISO 8601 dates, times and durations that occur in a CIB. A time without an offset is
+ * UTC.
+ */
 import type { Millis } from "../../model/mod.ts";
 
 const DAY = 86_400;
 
-/** Seconds since 1970; null: no date. */
+/** Parses a date with an optional time into seconds since 1970. Null if the text is not a date. */
 export function readTime(text: string | undefined): number | null {
   if (text === undefined) return null;
   const found = /^(.*?)(?:[T ]\s*(\S+)\s*(.*))?$/s.exec(text.trim());
@@ -15,7 +18,7 @@ export function readTime(text: string | undefined): number | null {
   return second === null ? null : day + second;
 }
 
-/** `2009-08-31`, `20090831`, `2009-243`, `2009-W36-1`. */
+/** Parses a date such as `2009-08-31`, `20090831`, `2009-243` or `2009-W36-1`. */
 function readDate(text: string): number | null {
   const epoch = /^epoch(?:\+(\d+))?$/.exec(text);
   if (epoch !== null) return Number(epoch[1] ?? 0);
@@ -31,7 +34,10 @@ function readDate(text: string): number | null {
   return null;
 }
 
-/** `12`, `12:30`, `12:30:15`, `123015`, each with `Z`, `+02:00`, `-0300` or nothing. */
+/**
+ * Parses a time such as `12`, `12:30`, `12:30:15` or `123015`, with an optional zone: `Z`, `+02:00`
+ * or `-0300`.
+ */
 function readClock(text: string): number | null {
   const found = /^(\d{2}):?(\d{2})?:?(\d{2})?(?:[.,]\d+)?\s*(Z|[+-]\d{1,2}(?::?\d{2})?)?$/.exec(
     text,
@@ -62,7 +68,7 @@ const PARTS = ["years", "months", "weeks", "days", "hours", "minutes", "seconds"
 
 export type DurationParts = Readonly<Partial<Record<typeof PARTS[number], number>>>;
 
-/** `start` and so much later, by the calendar. */
+/** Adds a duration to `start` (seconds since 1970) with calendar arithmetic. */
 export function addDuration(start: number, parts: DurationParts): number {
   const date = new Date(start * 1000);
   const day = date.getUTCDate();
@@ -74,7 +80,7 @@ export function addDuration(start: number, parts: DurationParts): number {
     (parts.hours ?? 0) * 3600 + (parts.minutes ?? 0) * 60 + (parts.seconds ?? 0);
 }
 
-/** Of attributes of those names. */
+/** Reads the attributes of a `<duration>` element, such as `years` and `hours`. */
 export function durationParts(attributes: Readonly<Record<string, string>>): DurationParts {
   const parts: Partial<Record<typeof PARTS[number], number>> = {};
   for (const part of PARTS) {
@@ -84,7 +90,7 @@ export function durationParts(attributes: Readonly<Record<string, string>>): Dur
   return parts;
 }
 
-/** `P1DT2H30M`; null: no duration. */
+/** Parses a duration such as `P1DT2H30M`. Null if the text is not a duration. */
 export function durationMillis(text: string): Millis | null {
   const found =
     /^P(?:(\d+)Y)?(?:(\d+)M)?(?:(\d+)W)?(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+)S)?)?/

@@ -1,11 +1,11 @@
 /**
- * What schemas before 3.0 called otherwise, or said elsewhere, in the words of now. Source: the
+ * Upgrades settings that schemas before 3.0 named differently or kept elsewhere. Source: the
  * transformations that Pacemaker ships with its schemas.
  */
 import { own } from "../../base/mod.ts";
 import { childOf, type Element } from "./element.ts";
 
-/** A CIB of an older schema as one of now; others as they are. */
+/** Upgrades a CIB whose schema is older than 3.0. Returns any other CIB unchanged. */
 export function upgrade(cib: Element): Element {
   const version = /^pacemaker-(\d+)\.(\d+)$/.exec(cib.attributes["validate-with"] ?? "");
   if (version === null || Number(version[1]) >= 3) return cib;
@@ -45,7 +45,7 @@ const RENAMED: Readonly<Record<string, string>> = {
   "transition-idle-timeout": "cluster-delay",
 };
 
-/** Gone, or known by no name with hyphens. */
+/** Obsolete properties that the upgrade removes. */
 const DROPPED: ReadonlySet<string> = new Set([
   "default-migration-threshold",
   "notification-agent",
@@ -71,7 +71,10 @@ function movedDefaults(configuration: Element): readonly MovedPair[] {
   );
 }
 
-/** Of the stickiness of failures only "leave at the first" has a word still. */
+/**
+ * Returns the value of a moved property. Failure stickiness has an equivalent only for -INFINITY,
+ * which becomes `migration-threshold=1`.
+ */
 function movedValue(pair: Element): string | null {
   const { value = "" } = pair.attributes;
   if (!hyphenated(pair).endsWith("failure-stickiness")) return value;
@@ -105,7 +108,10 @@ const UNDERSCORED: ReadonlySet<string> = new Set([
   "symmetric_cluster",
 ]);
 
-/** What a set of the same name says already stays. */
+/**
+ * Adds the moved properties as a set with the lowest score, so that existing defaults take
+ * precedence.
+ */
 function addDefaults(
   configuration: Element,
   section: string,
@@ -134,7 +140,10 @@ function upgradeResource(element: Element): readonly Element[] {
   return [element];
 }
 
-/** What an operation requires is said of its resource now; other settings stand in meta attributes. */
+/**
+ * Moves an operation's `requires` to its resource, and its other settings from instance attributes
+ * to meta attributes.
+ */
 function upgradeOperations(resource: Element): Element {
   const operations = resource.children.filter(({ name }) => name === "operations")
     .flatMap(({ children }) => children.filter(({ name }) => name === "op"));
@@ -181,7 +190,9 @@ function upgradeOperation(operation: Element): Element {
   return { ...operation, attributes, children };
 }
 
-/** For where the resource does not say so itself. */
+/**
+ * Adds a meta attribute with the lowest score, so that the resource's own value takes precedence.
+ */
 const withDefault = (resource: Element, name: string, value: string): Element => {
   const pair = { name: "nvpair", attributes: { name, value }, children: [] };
   const attributes = { id: `${resource.attributes["id"]}-moved`, score: "-1000000" };
@@ -216,7 +227,7 @@ function mapPairs(set: Element, names: Readonly<Record<string, string>>): Elemen
   return { ...set, children };
 }
 
-/** Each element within replaced by what `change` makes of it. */
+/** Replaces every descendant with the elements that `change` returns for it. */
 function deepMap(element: Element, change: (one: Element) => readonly Element[]): Element {
   return {
     ...element,

@@ -1,4 +1,4 @@
-/** Meta attributes of resources as the scheduler has them. What cannot be read counts as not set. */
+/** Parses the meta attributes of resources for the scheduler. An invalid value counts as unset. */
 import { own } from "../../base/mod.ts";
 import { INFINITY, type ResourceMeta } from "../../model/mod.ts";
 import type { HealthScores } from "../../engine/scheduler/mod.ts";
@@ -18,13 +18,13 @@ export function readMeta(pairs: Pairs, health: HealthScores): ResourceMeta {
   for (const [name, value] of pairs) {
     const normal = value.toLowerCase() === "default" ? own(NORMAL, name) ?? value : value;
     const read = own(READERS, name)?.(normal, health);
-    // What has a later name too goes by that one.
+    // The current name of an attribute takes precedence over its deprecated name.
     meta = FORMER.has(name) ? { ...read, ...meta } : { ...meta, ...read };
   }
   return meta;
 }
 
-/** What `default` stands for, whatever the cluster's defaults say. */
+/** The values that the keyword `default` selects, regardless of `rsc_defaults`. */
 const NORMAL: Readonly<Record<string, string>> = {
   "is-managed": "true",
   "resource-stickiness": "0",
@@ -61,7 +61,7 @@ const READERS: Readonly<Record<string, Reader>> = {
     const threshold = readScore(value, health);
     return { migrationThreshold: threshold < 0 ? 1 : Math.min(threshold, INFINITY) };
   },
-  // Pacemaker counts whole seconds.
+  // Pacemaker truncates the timeout to whole seconds.
   "failure-timeout": (value) => ({ failureTimeout: Math.floor(readInterval(value) / 1000) * 1000 }),
   "multiple-active": (value) => ({
     multipleActive: readWord(value, ["stop_only", "block", "stop_unexpected"]) ?? "stop_start",
@@ -69,7 +69,7 @@ const READERS: Readonly<Record<string, Reader>> = {
   "restart-type": (value) => ({ restartType: readWord(value, ["restart"]) ?? "ignore" }),
   "allow-migrate": flag("allowMigrate"),
   "allow-unhealthy-nodes": flag("allowUnhealthyNodes"),
-  // Those that only groups and clones look at.
+  // The remaining attributes apply only to groups and clones.
   "clone-max": number("cloneMax"),
   "clone-node-max": number("cloneNodeMax"),
   "clone-min": number("cloneMin"),

@@ -1,4 +1,4 @@
-/** The nodes: what is configured of them, and what their `node_state` says. */
+/** Reads the configuration and the `node_state` of each node. */
 import { compareNames } from "../../model/mod.ts";
 import type { ClusterOptions, NodeInput } from "../../engine/scheduler/mod.ts";
 import { childOf, childrenOf, descend, type Element } from "./element.ts";
@@ -6,14 +6,17 @@ import { addPairs, type Pairs } from "./nvpairs.ts";
 import type { Reading } from "./reading.ts";
 import { isTrue, readInteger, readScore } from "./value.ts";
 
-/** A node while its state is read; what resources' histories say may still change it. */
+/**
+ * A node as parsed from the CIB. It is mutable because a resource's history can still mark it as
+ * unclean.
+ */
 export interface NodeReading {
   readonly id: string;
   readonly name: string;
   readonly kind: NodeInput["kind"];
   readonly dc: boolean;
   readonly attributes: Pairs;
-  /** Without the transient ones. */
+  /** The node attributes, without the transient ones. */
   readonly permanent: ReadonlyMap<string, string>;
   readonly utilization: ReadonlyMap<string, number>;
   score: number;
@@ -27,7 +30,7 @@ export interface NodeReading {
   expectedUp: boolean;
 }
 
-/** In the order of their names, as Pacemaker has them. */
+/** Returns the nodes sorted by name, as in Pacemaker. */
 export function readNodes(
   reading: Reading,
   cib: Element,
@@ -59,7 +62,7 @@ export function readNodes(
   return nodes;
 }
 
-/** The node that a `node_state` is of; null: it is no longer configured. */
+/** Returns the node that a `node_state` describes, or null if it is no longer configured. */
 export function nodeOf(nodes: readonly NodeReading[], state: Element): NodeReading | null {
   const { id, uname } = state.attributes;
   if (id === undefined || uname === undefined) return null;
@@ -136,7 +139,7 @@ function readState(
   }
 }
 
-/** The first reason for which a node must be fenced stays. */
+/** Marks a node as needing fencing. If there are several reasons, the first is kept. */
 export function condemn(node: NodeReading, because: string): void {
   node.unclean ??= because;
 }
@@ -163,7 +166,10 @@ function judgeUnfenceable(state: Element, node: NodeReading): boolean {
   return false;
 }
 
-/** A node that does not leave as it should is off only once it has been fenced. */
+/**
+ * Returns whether a node is online when fencing is enabled. A node that left unexpectedly is marked
+ * as unclean.
+ */
 function judgeFenceable(state: Element, node: NodeReading): boolean {
   const inCluster = isTrue(state.attributes["in_ccm"]);
   const process = is(state, "crmd", "online");
@@ -192,16 +198,19 @@ function judgeFenceable(state: Element, node: NodeReading): boolean {
   return inCluster;
 }
 
-/** It has not joined yet. */
+/** Marks a node that has not joined yet as pending, which also puts it in standby. */
 function expectJoin(node: NodeReading): void {
   node.standby = node.pending = true;
 }
 
-/** Also a time at which it was asked for. */
+/** The `terminate` attribute is either a boolean or the timestamp of the fencing request. */
 const mustTerminate = (value: string | undefined): boolean =>
   isTrue(value) || /^[1-9]/.test(value ?? "");
 
-/** Clusters of old noted on a node that its probes had all been done, or were still to be. */
+/**
+ * Converts a node for the scheduler. Old Pacemaker versions set `probe_complete` once all probes on
+ * a node had run.
+ */
 export const toNodeInput = (node: NodeReading): NodeInput => ({
   ...node,
   probes: isTrue(node.attributes.get("probe_complete") ?? "true"),

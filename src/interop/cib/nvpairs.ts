@@ -1,4 +1,7 @@
-/** Sets of names and values (`instance_attributes`, `meta_attributes`, …) in the order that counts. */
+/**
+ * Merges sets of name-value pairs (`instance_attributes`, `meta_attributes`, …) in order of
+ * precedence.
+ */
 import { holds, type RuleContext } from "../../engine/scheduler/mod.ts";
 import { childrenOf, type Element } from "./element.ts";
 import type { Reading } from "./reading.ts";
@@ -8,21 +11,22 @@ import { readScore } from "./value.ts";
 export type Pairs = Map<string, string>;
 
 export interface PairsSpec {
-  /** The name of the sets' elements. */
+  /** The element name of the sets, such as `meta_attributes`. */
   readonly sets: string;
-  /** Whether later ones replace what is already there. */
+  /** If true, a value replaces an existing value of the same name. */
   readonly overwrite?: boolean;
   /** The id of a set that comes first, whatever its score. */
   readonly first?: string;
 }
 
-/** What rules are asked about where there is no node, resource or operation. */
+/** The node, resource and operation that the rules of a set are evaluated against. */
 export type PairsContext = Omit<RuleContext, "now">;
 const NOTHING: PairsContext = { attributes: null };
 
 /**
- * Adds to `into` what the sets of `element` say. Those with higher scores come first, of the same
- * score the later ones, and a name that is there keeps its value; `#default` removes it.
+ * Adds the pairs from the sets of `element` to `into`. Sets are processed by descending score, and
+ * in reverse document order if their scores are equal. An existing name keeps its value unless
+ * `overwrite` is set. The value `#default` removes the name.
  */
 export function addPairs(
   reading: Reading,
@@ -39,7 +43,7 @@ export function addPairs(
   return into;
 }
 
-/** The sets that there are, the one that counts first at the front. Their rules are not asked. */
+/** Returns the sets of `element` in processing order, without evaluating their rules. */
 export function sortedSets(
   reading: Reading,
   element: Element | null,
@@ -56,7 +60,7 @@ export function sortedSets(
   return sorted;
 }
 
-/** Very old sets have their pairs in an element of their own. */
+/** Returns the `nvpair` elements of a set. Very old CIBs wrap them in an `attributes` element. */
 export function pairsOf(set: Element): readonly Element[] {
   const inner = set.children[0]?.name === "attributes" ? set.children[0] : set;
   return childrenOf(inner, "nvpair");

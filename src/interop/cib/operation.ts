@@ -1,4 +1,4 @@
-/** A resource's operations, with the cluster's defaults laid under what they say themselves. */
+/** Reads the operations of a resource, with `op_defaults` as the fallback for their settings. */
 import type { Millis, OnFail, OperationOptions } from "../../model/mod.ts";
 import { type AgentName, compareVersions } from "../../engine/scheduler/mod.ts";
 import { childOf, childrenOf, descend, type Element } from "./element.ts";
@@ -6,7 +6,7 @@ import { addPairs, type Pairs } from "./nvpairs.ts";
 import type { Reading } from "./reading.ts";
 import { readBoolean, readInterval, readMillis, readRole, readWord } from "./value.ts";
 
-/** One `op` as it was found. */
+/** An `op` element with its parsed name, interval and enabled flag. */
 export interface Operation {
   readonly element: Element;
   readonly name: string;
@@ -31,7 +31,7 @@ export function findOperations(reading: Reading, primitive: Element): readonly O
   });
 }
 
-/** Operations whose failure blocks the resource. References do not matter to Pacemaker here. */
+/** Returns the operations with `on-fail=block`. As in Pacemaker, `id-ref` is not followed here. */
 export const blockingOperations = (
   primitive: Element,
 ): readonly Pick<Operation, "name" | "interval">[] =>
@@ -41,7 +41,10 @@ export const blockingOperations = (
       name === undefined ? [] : [{ name, interval: readInterval(interval) }]
     );
 
-/** All that holds for an operation: `op_defaults`, its meta attributes, what stands in it. */
+/**
+ * Returns the effective settings of an operation. Its XML attributes override its meta attributes,
+ * which override `op_defaults`.
+ */
 export function settingsOf(
   reading: Reading,
   agent: AgentName,
@@ -60,7 +63,7 @@ export function settingsOf(
   return settings;
 }
 
-/** An operation as the scheduler has it. */
+/** Converts an operation to the scheduler's input format. */
 export function readOperation(
   reading: Reading,
   agent: AgentName,
@@ -76,21 +79,22 @@ export function readOperation(
   };
 }
 
-/** What of an operation's settings decides what is done when. */
+/** Extracts the only operation setting that affects scheduling, `on-fail`. */
 export function readSettings(settings: Pairs): Pick<OperationOptions, "onFail"> {
   const onFail = readOnFail(settings.get("on-fail"));
   if (onFail === null) return {};
-  // A failure recorded asks for these by itself; to plan an operation it is a restart.
+  // These two reactions come from the recorded failure. When actions are scheduled, they count as a
+  // restart.
   return { onFail: onFail === "ban" || onFail === "restart-container" ? "restart" : onFail };
 }
 
-/** Pacemaker's default for what cannot be read. */
+/** Parses a timeout. A missing or invalid value gives Pacemaker's default of 20 s. */
 export function readTimeout(text: string | undefined): Millis {
   const timeout = readMillis(text);
   return timeout === null || timeout < 0 ? 20_000 : timeout;
 }
 
-/** null: nothing is said, or nothing that is known. */
+/** Parses `on-fail`. Null if the value is missing or unknown. */
 export function readOnFail(
   value: string | undefined,
 ): OnFail | "ban" | "restart-container" | null {
@@ -103,6 +107,6 @@ const ON_FAIL = [
   ...["restart-container", "migrate", "nothing"] as const,
 ];
 
-/** Histories of clusters before 1.1.17 have one failcount a resource, not one an operation. */
+/** Pacemaker before 1.1.17 keeps one fail count per resource instead of one per operation. */
 export const hasFailcountsByResource = (cib: Element): boolean =>
   compareVersions(cib.attributes["crm_feature_set"] ?? null, "3.0.13") < 0;

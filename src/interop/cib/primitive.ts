@@ -1,4 +1,4 @@
-/** A primitive, and with it what its history is judged by. */
+/** A parsed primitive, with the context needed to interpret its operation history. */
 import type { AgentName, HealthScores, PrimitiveInput } from "../../engine/scheduler/mod.ts";
 import { descend, type Element } from "./element.ts";
 import { readMeta } from "./meta.ts";
@@ -10,15 +10,15 @@ export interface PrimitiveReading {
   readonly element: Element;
   readonly input: PrimitiveInput;
   readonly operations: readonly Operation[];
-  /** Those whose failure blocks it. */
+  /** The operations with `on-fail=block`. */
   readonly blocking: readonly Pick<Operation, "name" | "interval">[];
-  /** The group and the clone that it is in, the innermost first. */
+  /** The enclosing group and clone, innermost first. */
   readonly parents: readonly Element[];
-  /** The clone that it is in. */
+  /** The enclosing clone, or null. */
   readonly clone: CloneReading | null;
-  /** All that holds for it: its own, its parents', the cluster's. */
+  /** The effective meta attributes: the primitive's own, then its parents', then `rsc_defaults`. */
   readonly meta: Pairs;
-  /** It is no longer configured. */
+  /** True if the resource has a history but is no longer configured. */
   readonly orphan: boolean;
 }
 
@@ -26,11 +26,14 @@ export interface CloneReading {
   readonly id: string;
   readonly promotable: boolean;
   readonly unique: boolean;
-  /** How many instances there may be; null: one a node. */
+  /** The value of `clone-max`. Null means one instance per node. */
   readonly max: number | null;
 }
 
-/** Of what is known by its history only: what the cluster's defaults say of such an agent. */
+/**
+ * Builds a primitive for an orphan, which exists only in the history. Its meta attributes are the
+ * `rsc_defaults` for its agent.
+ */
 export function orphanReading(
   reading: Reading,
   health: HealthScores,
@@ -62,7 +65,10 @@ export const agentOf = ({ attributes }: Element): AgentName => ({
   type: attributes["type"] ?? "",
 });
 
-/** Parameters: of the resource, then what its parents and the cluster's defaults add. */
+/**
+ * Returns the effective parameters of a resource. Its own override its parents', which override
+ * `rsc_defaults`.
+ */
 export function paramsOf(
   reading: Reading,
   elements: readonly Element[],

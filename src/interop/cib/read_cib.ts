@@ -1,4 +1,4 @@
-/** The whole document: sections are read in the order in which they need each other. */
+/** Reads a whole CIB, processing its sections in dependency order. */
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { MAX_INSTANCES, stripNumber } from "../../model/mod.ts";
 import type { ClusterOptions, SchedulerInput, Supposition } from "../../engine/scheduler/mod.ts";
@@ -22,16 +22,19 @@ import { suppose } from "./suppose.ts";
 import { isTrue, readInteger } from "./value.ts";
 
 export interface CibInput extends SchedulerInput {
-  /** What has been ignored. */
+  /** Warnings about the elements that were ignored. */
   readonly warnings: readonly CibProblem[];
-  /** The same after changes, each of a node or resource that is there. */
+  /**
+   * Returns the scheduler input after simulated changes. Each change must name an existing node or
+   * resource.
+   */
   readonly supposing: (changes: readonly Supposition[]) => SchedulerInput;
 }
 
 export interface CibSettings {
-  /** The moment to look from where the CIB does not say itself (`execution-date`): seconds since 1970. */
+  /** The current time in seconds since 1970. It is used if the CIB has no `execution-date`. */
   readonly now?: number;
-  /** The moment to look from, whatever the CIB says. */
+  /** A time that overrides both `now` and the CIB's `execution-date`. */
   readonly at?: number;
 }
 
@@ -52,7 +55,7 @@ export function readCib(
   if (configuration === null) {
     return refuse([{ where: "cib", text: "Cannot read the CIB: it has no <configuration>" }]);
   }
-  // 0 is said by those who do not know it.
+  // An `execution-date` of 0 means that the time is unknown.
   const recorded = readInteger(cib.attributes["execution-date"]) || null;
   const now = settings.at ?? recorded ?? settings.now ?? 0;
   const reading = new Reading(configuration, now);
@@ -65,7 +68,10 @@ export function readCib(
   });
 }
 
-/** So many instances that no cluster could run them, nor any tool answer in time. */
+/**
+ * Reports clones that take the total above `MAX_INSTANCES`. No cluster could run that many, and
+ * planning would take too long.
+ */
 function excessOf({ resources, nodes }: SchedulerInput): readonly CibProblem[] {
   let all = 0;
   return resources.flatMap((one): readonly CibProblem[] => {
@@ -83,7 +89,8 @@ function readAll(cib: Element, reading: Reading): Omit<CibInput, "supposing"> {
   const unfencing = asksForUnfencing(reading.configuration);
   const options = readClusterOptions(cib, readProperties(reading), unfencing);
   const nodes = readNodes(reading, cib, options);
-  // Before histories are read: what they make of a node is decided again, in turn, by the scheduler.
+  // Copy the nodes before the histories can mark them as unclean. The scheduler repeats that
+  // decision itself, in order.
   const nodeInputs = nodes.map(toNodeInput);
   const resources = readResources(reading, options);
   const states = childrenOf(childOf(cib, "status"), "node_state");
@@ -129,7 +136,10 @@ function readAll(cib: Element, reading: Reading): Omit<CibInput, "supposing"> {
   };
 }
 
-/** In resources or their defaults; rules and references do not matter to Pacemaker here. */
+/**
+ * True if a resource or `rsc_defaults` provides or requires unfencing. As in Pacemaker, rules and
+ * `id-ref` are ignored here.
+ */
 function asksForUnfencing(configuration: Element): boolean {
   const asks = (set: Element): boolean =>
     set.name === "meta_attributes" &&
@@ -144,7 +154,7 @@ function asksForUnfencing(configuration: Element): boolean {
   return childOf(configuration, "rsc_defaults")?.children.some(asks) ?? false;
 }
 
-/** Whether this partition can have a node fenced. */
+/** Returns a predicate that is true if this partition can fence the given node. */
 function fencer(
   options: ClusterOptions,
   { primitives }: ResourcesReading,
@@ -156,7 +166,10 @@ function fencer(
   return (node) => able && (quorum || options.noQuorumPolicy === "ignore" || node.online);
 }
 
-/** Failures of what a failure blocks are never forgotten by themselves. */
+/**
+ * Returns all fail counts. Those of a resource with an `on-fail=block` failure are marked as
+ * `lasting` and never expire.
+ */
 function failuresOf(
   failcounts: Failcounts,
   states: readonly Element[],

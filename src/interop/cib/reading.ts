@@ -1,25 +1,31 @@
-/** What every part of the reader needs: the document, the time, and where problems are noted. */
+/**
+ * The context that all parts of the CIB reader share: the configuration, the current time and the
+ * problems found.
+ */
 import { descendantsOf, type Element } from "./element.ts";
 
 export interface CibProblem {
-  /** Of what, e.g. `rsc_location prefer-node1`. */
+  /** The element that has the problem, such as `rsc_location prefer-node1`. */
   readonly where: string;
-  /** Goes on after `where`; or, with a capital, a sentence of its own. */
+  /**
+   * The message. It continues the sentence that `where` begins, unless it starts with a capital
+   * letter.
+   */
   readonly text: string;
   /** Groups problems whose texts differ only in an id. Other problems group if they are identical. */
   readonly kind?: "unknownReference" | "duplicateId";
 }
 
 export class Reading {
-  /** What Pacemaker passes over, too. */
+  /** Problems in elements that Pacemaker also ignores. */
   readonly warnings: CibProblem[] = [];
-  /** What would be misread. */
+  /** Problems that make hb reject the CIB, because it would interpret it incorrectly. */
   readonly refusals: CibProblem[] = [];
   #byId: Map<string, Element> | null = null;
 
   constructor(
     readonly configuration: Element,
-    /** Seconds since 1970. */
+    /** The current time, in seconds since 1970. */
     readonly now: number,
   ) {}
 
@@ -31,7 +37,10 @@ export class Reading {
     this.refusals.push({ where: nameOf(element), text });
   }
 
-  /** What an `id-ref` stands for; itself without one; null: it refers to nothing. */
+  /**
+   * Follows an element's `id-ref`. Returns the element itself if it has none, or null if the target
+   * does not exist.
+   */
   resolve(element: Element): Element | null {
     const reference = element.attributes["id-ref"];
     if (reference === undefined) return element;

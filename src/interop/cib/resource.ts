@@ -1,4 +1,4 @@
-/** The resources: primitives, groups, clones, with templates expanded and defaults resolved. */
+/** Reads primitives, groups and clones, expanding templates and resolving defaults. */
 import type { ResourceMeta } from "../../model/mod.ts";
 import type {
   AgentName,
@@ -32,11 +32,11 @@ import { expandTemplate } from "./template.ts";
 
 export interface ResourcesReading {
   readonly inputs: readonly ResourceInput[];
-  /** By id. */
+  /** All primitives by id, including those in groups and clones. */
   readonly primitives: ReadonlyMap<string, PrimitiveReading>;
-  /** Which resources are made after a template, by its id. */
+  /** The ids of the resources that use each template, by template id. */
   readonly derived: ReadonlyMap<string, readonly string[]>;
-  /** For resources that are configured no more. */
+  /** Returns the default meta attributes for an agent, which orphaned resources need. */
   readonly defaultsOf: (agent: AgentName) => ResourceMeta;
 }
 
@@ -128,7 +128,10 @@ class ResourceReader {
     return { kind: "clone", id: clone.id, meta, defaults, child };
   }
 
-  /** Only where agents are told which instance they are. */
+  /**
+   * A clone can be globally unique only if all its agents are OCF or fence agents, which receive
+   * the instance number.
+   */
   #canBeUnique(clone: Element): boolean {
     return [...descendantsOf(clone)].filter(({ name }) => name === "primitive").every((one) => {
       const standard = expandTemplate(this.reading, one, this.#resources)?.attributes["class"] ??
@@ -212,8 +215,9 @@ class ResourceReader {
   }
 
   /**
-   * What a resource that is part of another sets, or its parents do, or the cluster's defaults for
-   * its agent: so rules on agents choose for the members of a group, whatever the group itself has.
+   * Returns a resource's meta attributes. For a member of a group or clone, they include its
+   * parents' values and the `rsc_defaults` for its own agent, so that `rsc_expression` rules apply
+   * to each member separately.
    */
   #settledMeta(
     element: Element,
@@ -244,7 +248,10 @@ class ResourceReader {
   }
 }
 
-/** Made for the plugins of Nagios that look into a virtual machine; not for what is cloned. */
+/**
+ * Reads the `container` meta attribute, meant for Nagios plugins that monitor a virtual machine.
+ * Cloned resources ignore it.
+ */
 function containerOf(
   id: string,
   meta: Pairs,
@@ -254,7 +261,9 @@ function containerOf(
   return container === undefined || container === id || clone !== null ? {} : { container };
 }
 
-/** Groups and clones have no agent: rules on agents hold only if they ask for nothing. */
+/**
+ * Groups and clones have no agent, so an `rsc_expression` matches them only if it has no criteria.
+ */
 const NO_AGENT: AgentName = { class: "", provider: null, type: "" };
 
 const idOf = ({ attributes }: Element): string => attributes["id"] ?? "";

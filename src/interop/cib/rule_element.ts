@@ -1,11 +1,11 @@
-/** A `rule` element as data. Source: Pacemaker Explained, "Rules". */
+/** Parses `rule` elements. Source: Pacemaker Explained, "Rules". */
 import type { Rule } from "../../model/mod.ts";
 import { childOf, childrenOf, type Element } from "./element.ts";
 import { addDuration, durationParts, readTime } from "./iso_time.ts";
 import type { Reading } from "./reading.ts";
 import { readInterval, readWord } from "./value.ts";
 
-/** Parts of an id that an `rsc-pattern` matched: `%0`, `%1`, … in names of attributes. */
+/** The submatches of an `rsc-pattern`, which replace `%0`, `%1`, … in attribute names. */
 export type Matches = readonly string[];
 
 const NEVER: Rule = { kind: "any", of: [] };
@@ -18,7 +18,7 @@ export function readRule(reading: Reading, reference: Element, matches: Matches 
   return { kind: either ? "any" : "all", of };
 }
 
-/** Of all rules in an element one is enough; without rules: null. */
+/** Combines all rules in an element with OR. Null if it has no rules. */
 export function readRules(reading: Reading, element: Element): Rule | null {
   const rules = childrenOf(element, "rule");
   if (rules.length === 0) return null;
@@ -77,7 +77,10 @@ function readAttributeRule(reading: Reading, part: Element, matches: Matches | n
   };
 }
 
-/** `%1` is what the first group of the pattern matched, where it matched something. */
+/**
+ * Replaces `%0` to `%9` with the submatches of an `rsc-pattern`. An unmatched group becomes the
+ * empty string.
+ */
 export const expandMatches = (text: string, matches: Matches | null): string =>
   matches === null
     ? text

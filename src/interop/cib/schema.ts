@@ -1,6 +1,6 @@
 /**
- * What may stand where in a configuration: all that Pacemaker's schemas from 1.0 to 3.9 allow, taken
- * together. What none of them has would be passed over in silence, or misread; Pacemaker refuses it.
+ * Validates a CIB against the union of Pacemaker's schemas 1.0 to 3.9. Pacemaker rejects anything
+ * that no schema allows, and without this check hb would silently ignore or misread it.
  */
 import { own } from "../../base/mod.ts";
 import type { Element } from "./element.ts";
@@ -13,7 +13,10 @@ const PRIMITIVE = `${RESOURCE} operations utilization`;
 const CLONE = ["description id", `${RESOURCE} group primitive`] as const;
 const TIMES = "hours id minutes monthdays months moon seconds weekdays weeks weekyears years";
 
-/** Attributes and children. Elements without an entry decide nothing here (ACLs, alerts, bundles' parts). */
+/**
+ * The allowed attributes and children of each element. Elements that do not affect scheduling
+ * (ACLs, alerts, the contents of bundles) have no entry and are not checked.
+ */
 const ELEMENTS: Readonly<Record<string, readonly [attributes: string, children: string]>> = {
   cib: ["", "configuration status"],
   configuration: [
@@ -104,7 +107,7 @@ const among = (words: string) => {
 const ROLE = among("stopped started promoted unpromoted master slave");
 const ACTION = among("start stop promote demote");
 
-/** What the values that decide something must be; in old words too. */
+/** Validators for the attributes that affect scheduling. They also accept deprecated values. */
 const VALUES: Readonly<Record<string, (text: string) => boolean>> = {
   action: ACTION,
   "boolean-op": among("and or"),
@@ -127,10 +130,15 @@ const VALUES: Readonly<Record<string, (text: string) => boolean>> = {
   "with-rsc-role": ROLE,
 };
 
-/** Elements whose id names another element, or a node. */
+/**
+ * Elements whose `id` refers to another element or identifies a node, and so need not be unique.
+ */
 const NAMING: ReadonlySet<string> = new Set(["node", "obj_ref", "resource_ref"]);
 
-/** Schemas before 1.0 had other elements, and "none" allows all, which Pacemaker then ignores. */
+/**
+ * True if the CIB declares schema 1.0 or later. Older schemas had other elements, and "none" allows
+ * anything.
+ */
 const isChecked = ({ attributes }: Element): boolean =>
   /^pacemaker-[1-9]/.test(attributes["validate-with"] ?? "");
 
@@ -143,7 +151,7 @@ export function findMisfits(cib: Element): readonly CibProblem[] {
     if (allowed === undefined) return;
     if (!NAMING.has(element.name)) noteTwin(element, strict, seen, problems);
     const [attributes, children] = allowed;
-    // Those of the document itself say how old it is, and by whom.
+    // The attributes of `<cib>` hold only metadata, such as versions and the last writer.
     if (strict && element !== cib) problems.push(...unfitAttributes(element, attributes));
     for (const child of element.children) {
       if (strict && !children.has(child.name)) {
@@ -164,7 +172,7 @@ function unfitAttributes(element: Element, allowed: Names): readonly CibProblem[
 }
 
 function misfitOf(name: string, value: string, allowed: Names): string | null {
-  // Attributes of other namespaces say nothing to Pacemaker.
+  // Pacemaker ignores attributes from other namespaces.
   if (!allowed.has(name) && !/[:]|^xmlns$/.test(name)) {
     return `has the attribute ${name}, which the Pacemaker schema does not allow here`;
   }
@@ -173,7 +181,10 @@ function misfitOf(name: string, value: string, allowed: Names): string | null {
     : `has the invalid ${name} value ${JSON.stringify(value)}`;
 }
 
-/** Without a schema to keep to, only what is named by its id must have it alone. */
+/**
+ * Reports a duplicate id. Without schema validation, only resources, templates and tags need unique
+ * ids.
+ */
 function noteTwin(
   element: Element,
   strict: boolean,

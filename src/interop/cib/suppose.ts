@@ -1,4 +1,7 @@
-/** A CIB as it would be after a change: what crm_simulate writes into it for --node-up, --inject and the like. */
+/**
+ * Injects simulated events into a CIB's status section, as crm_simulate does for --node-up and
+ * similar options.
+ */
 import { stripNumber } from "../../model/mod.ts";
 import type {
   PrimitiveInput,
@@ -9,7 +12,11 @@ import type {
 import { childOf, childrenOf, descendantsOf, type Element } from "./element.ts";
 import { readInteger } from "./value.ts";
 
-/** `known`: what the CIB says without the changes. */
+/**
+ * Returns the CIB with the changes applied.
+ *
+ * @param known the scheduler input read from the unchanged CIB.
+ */
 export const suppose = (
   cib: Element,
   changes: readonly Supposition[],
@@ -38,7 +45,7 @@ function supposeOne(cib: Element, change: Supposition, known: SchedulerInput): E
 
 const MEMBER = { crmd: "online", join: "member", expected: "member" };
 
-/** A monitor that ended with 1, counted as attrd would. */
+/** Injects a monitor that exited with status 1, and increments the fail count as attrd would. */
 function withFailure(
   state: Element,
   { resource, node }: Supposition & { readonly kind: "failed" },
@@ -81,7 +88,7 @@ const latestCall = (state: Element): number =>
     0,
   );
 
-/** The interval of the monitor that looks after it in its role; 0: it has none. */
+/** Returns the interval of the monitor for the resource's current role, or 0 if there is none. */
 function monitorOf(
   resources: readonly ResourceInput[],
   recorded: string,
@@ -123,7 +130,10 @@ const withAttributes = (element: Element, more: Element["attributes"]): Element 
   attributes: { ...element.attributes, ...more },
 });
 
-/** Each step: the first child of that name and with those attributes; made where there is none. */
+/**
+ * A path through the XML. Each step selects the first child with that name and those attributes,
+ * and creates it if it is missing.
+ */
 type Path = readonly (readonly [name: string, attributes?: Element["attributes"]])[];
 
 function inside(parent: Element, path: Path, change: (found: Element) => Element): Element {

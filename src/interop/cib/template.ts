@@ -1,8 +1,14 @@
-/** Resources made after a `template`: its content, with the resource's own after it. */
+/**
+ * Expands resources that refer to a `template`. The template's children come first, followed by the
+ * resource's own.
+ */
 import { childOf, childrenOf, type Element } from "./element.ts";
 import type { Reading } from "./reading.ts";
 
-/** null: the template does not exist, so the resource cannot be made. */
+/**
+ * Returns the resource merged with its template, if it has one. Null if the template does not
+ * exist.
+ */
 export function expandTemplate(
   reading: Reading,
   element: Element,

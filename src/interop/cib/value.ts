@@ -1,4 +1,6 @@
-/** Values as a CIB writes them. Source: Pacemaker Explained, and Pacemaker's leniency. */
+/**
+ * Parses the scalar values of a CIB as leniently as Pacemaker does. Source: Pacemaker Explained.
+ */
 import type { Millis, Role, Score } from "../../model/mod.ts";
 import { type HealthScores, readScore as readText } from "../../engine/scheduler/mod.ts";
 import { durationMillis } from "./iso_time.ts";
@@ -6,7 +8,7 @@ import { durationMillis } from "./iso_time.ts";
 const TRUE = new Set(["true", "on", "yes", "y", "1"]);
 const FALSE = new Set(["false", "off", "no", "n", "0"]);
 
-/** null: neither. */
+/** Parses a Pacemaker boolean. Null if the text is neither true nor false. */
 export function readBoolean(text: string | undefined): boolean | null {
   const word = text?.toLowerCase() ?? "";
   return TRUE.has(word) ? true : FALSE.has(word) ? false : null;
@@ -15,19 +17,19 @@ export function readBoolean(text: string | undefined): boolean | null {
 export const isTrue = (text: string | undefined): boolean =>
   text !== undefined && TRUE.has(text.toLowerCase());
 
-/** The word of these that the text is, in whatever case; null: it is none of them. */
+/** Returns the keyword that equals the text, ignoring case, or null if none does. */
 export const readWord = <const Word extends string>(
   text: string | undefined,
   words: readonly Word[],
 ): Word | null => words.find((word) => word === text?.toLowerCase()) ?? null;
 
-/** The number that a text begins with; null: it begins with none. */
+/** Parses the integer at the start of the text. Null if there is none. */
 export function readInteger(text: string | undefined): number | null {
   const found = Number.parseInt(text ?? "", 10);
   return Number.isNaN(found) ? null : found;
 }
 
-/** None is 0, as is what is no score. */
+/** Parses a score. A missing or invalid value is 0. */
 export const readScore = (text: string | undefined, health: HealthScores | null = null): Score =>
   text === undefined ? 0 : readText(text, health);
 
@@ -44,7 +46,7 @@ const UNITS: readonly (readonly [string, number])[] = [
   ["h", 3_600_000],
 ];
 
-/** `20`, `20s`, `5min`, `100ms`; null: it is none. */
+/** Parses a duration such as `20`, `20s`, `5min` or `100ms`. Null if it is invalid. */
 export function readMillis(text: string | undefined): Millis | null {
   const found = /^\s*([+-]?\d+)\s*(.*)$/s.exec(text ?? "");
   if (found === null) return null;
@@ -54,11 +56,13 @@ export function readMillis(text: string | undefined): Millis | null {
   return known === undefined ? null : Math.trunc(Number(number) * known[1]);
 }
 
-/** As `readMillis`, or ISO 8601 (`PT5M`); what is none is 0. */
+/** Parses an interval like `readMillis`, or in ISO 8601 format (`PT5M`). An invalid value is 0. */
 export const readInterval = (text: string | undefined): Millis =>
   Math.max(0, (text?.startsWith("P") ? durationMillis(text) : readMillis(text)) ?? 0);
 
-/** Also by its former names; null: no role's name. */
+/**
+ * Parses a role, including the deprecated names Master and Slave. Null if the text is not a role.
+ */
 export function readRole(text: string | undefined): Role | null {
   const word = readWord(text, [...ROLES, "slave", "master"]);
   return word === "slave" ? "unpromoted" : word === "master" ? "promoted" : word;

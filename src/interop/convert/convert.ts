@@ -1,4 +1,7 @@
-/** Runs the readers of all systems, and writes the new file with its remarks. */
+/**
+ * Runs the converters for all source formats, and renders cluster.toml with remarks on the
+ * conversion.
+ */
 import { generateKeys, parseConfig } from "../../config/mod.ts";
 import { describeFenceConflict, fenceConflicts } from "../../model/mod.ts";
 import { type Attachment, comment, Draft, paragraph } from "./draft.ts";
@@ -12,14 +15,14 @@ import { Account, type Fate, type Remark } from "./statement.ts";
 import type { Host, OldFile, Task } from "./task.ts";
 
 export interface Conversion {
-  /** cluster.toml's text; empty: none of the files could be understood. */
+  /** The text of cluster.toml. Empty if no input file was recognized. */
   readonly config: string;
-  /** The keys file's: a new key, for all nodes. */
+  /** The text of the keys file, with a new key for all nodes. */
   readonly keys: string;
   readonly attachments: readonly Attachment[];
-  /** In the order of the old files. */
+  /** The remarks on the input statements, in file and line order. */
   readonly remarks: readonly Remark[];
-  /** Problems that are left in the new file: sentences. */
+  /** Messages about the problems that remain in the new configuration. */
   readonly open: readonly string[];
 }
 
@@ -33,11 +36,11 @@ const KNOWN = [
   /^keepalived\.conf$/,
 ];
 
-/** The names of a directory's files that can be converted. */
+/** Selects the file names that `hb convert` recognizes. */
 export const convertible = (names: readonly string[]): readonly string[] =>
   KNOWN.flatMap((known) => names.filter((name) => known.test(name)).toSorted());
 
-/** @param host null: nothing is known of the host that this runs on. */
+/** @param host facts about the local host, or null if they are unavailable. */
 export function convert(
   files: readonly OldFile[],
   randomBytes: Task["randomBytes"],
@@ -106,7 +109,7 @@ function inOrder(remarks: readonly Remark[], files: readonly OldFile[]): readonl
   );
 }
 
-/** Reports files that no reader has understood. */
+/** Returns an error message for each non-empty file that no converter recognized. */
 const unread = (files: readonly OldFile[], account: Account): readonly string[] => {
   const read = new Set(account.statements.map(({ file }) => file));
   return files.flatMap(({ name, text }) =>
@@ -134,7 +137,7 @@ const TITLES: Partial<Readonly<Record<Fate, string>>> = {
   needless: "No longer needed:",
 };
 
-/** Statements with the same remark stand together. */
+/** Renders remarks as TOML comments, grouping the statements that have the same remark. */
 function remarksAsComments(
   remarks: readonly Remark[],
   fates: readonly Fate[],

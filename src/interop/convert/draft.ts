@@ -1,9 +1,14 @@
-/** cluster.toml while it is made: tables in their order, keys with their origin. */
+/**
+ * Builds cluster.toml during a conversion. Tables are kept in a fixed order, and each key records
+ * its origin.
+ */
 import { parseNetwork, type TomlValue, tomlValue } from "../../config/mod.ts";
 import { isPrototypeKey, printable } from "../../base/mod.ts";
 import type { Account, Statement } from "./statement.ts";
 
-/** The old statements that a value comes from, or a text: why hb convert chose it. */
+/**
+ * The input statements that a value comes from, or a text that explains why `hb convert` chose it.
+ */
 export type Origin = Statement | readonly Statement[] | string;
 
 interface Entry {
@@ -39,7 +44,7 @@ const ORDER = [
 
 export type Header = typeof ORDER[number];
 
-/** Tables whose names may not collide. */
+/** Tables that share one namespace for their names. */
 const NAMED: ReadonlySet<string> = new Set<Header>([
   "[[resource]]",
   "[[group]]",
@@ -48,13 +53,13 @@ const NAMED: ReadonlySet<string> = new Set<Header>([
   "[[tag]]",
 ]);
 
-/** Leaves room for a number. */
+/** The maximum length of a generated name. It leaves space for a numeric suffix. */
 const MAX_NAME = 58;
 
-/** The longest line with a comment behind it. */
+/** The maximum width of a comment line, or of a line with a trailing comment. */
 const WIDEST = 100;
 
-/** Another file that the converted cluster needs. */
+/** An additional file that the converted cluster needs. */
 export interface Attachment {
   /** The path at which the administrator installs it on each node. */
   readonly path: string;
@@ -68,7 +73,10 @@ export class Draft {
 
   constructor(readonly account: Account) {}
 
-  /** A new table. Of `[…]` a file has one, so a second call returns the first. */
+  /**
+   * Adds a table. A `[single]` table can occur only once, so a second call returns the existing
+   * one.
+   */
   table(header: Header): Table {
     const there = header.startsWith("[[") ? undefined : this.tables(header)[0];
     if (there !== undefined) return there;
@@ -81,7 +89,10 @@ export class Draft {
     return this.#tables.filter((table) => table.header === header);
   }
 
-  /** A free name for a resource, group, clone, template or tag, as near to `wanted` as possible. */
+  /**
+   * Returns an unused name for a resource, group, clone, template or tag, as close to `wanted` as
+   * possible.
+   */
   freeName(wanted: string): string {
     const plain = plainName(wanted, MAX_NAME);
     const taken = new Set(
@@ -101,12 +112,17 @@ export class Draft {
   }
 }
 
-/** `wanted` without the characters that a name cannot have; it may be empty. */
+/**
+ * Replaces the characters that a name cannot contain, and truncates it. The result may be empty.
+ */
 export const plainName = (wanted: string, longest: number): string =>
   wanted.replaceAll(/[^A-Za-z0-9_.-]+/g, "-").replace(/^[^A-Za-z0-9]+/, "")
     .slice(0, longest).replace(/[.-]+$/, "");
 
-/** `255.255.255.0` is 24; undefined: it is no netmask. */
+/**
+ * Converts a netmask such as `255.255.255.0` to its prefix length. Undefined if it is not a
+ * netmask.
+ */
 export function widthOf(netmask: string): number | undefined {
   const bits = parseNetwork(netmask)?.bits.toString(2) ?? "";
   return bits.length === 32 ? /^(1+)0*$/.exec(bits)?.[1]?.length : undefined;
@@ -121,7 +137,7 @@ export class Table {
 
   constructor(readonly header: string, readonly account: Account) {}
 
-  /** Sets a key. A second value replaces the first, as in the old systems. */
+  /** Sets a key. A second value replaces the first, as in the source formats. */
   set(key: string, value: TomlValue, origin: Origin): this {
     for (const statement of statementsOf(origin)) this.account.carried(statement);
     const at = this.#entries.findIndex((entry) => entry.key === key);
@@ -129,7 +145,7 @@ export class Table {
     return this;
   }
 
-  /** Sets a key, unless `usual`, hb's default, is the same value. */
+  /** Sets a key unless the value equals `usual`, which is hb's default. */
   setUnless(usual: TomlValue, key: string, value: TomlValue, statement: Statement): this {
     if (value !== usual) return this.set(key, value, statement);
     this.account.needless(statement, "this is hb's default");
@@ -140,13 +156,13 @@ export class Table {
     return this.#entries.find((entry) => entry.key === key)?.value;
   }
 
-  /** A comment above the table's keys. */
+  /** Adds a comment above the table's keys. */
   note(text: string): this {
     this.#notes.push(text);
     return this;
   }
 
-  /** A table within this one: `inner("operation")` of `[[resource]]` is `[[resource.operation]]`. */
+  /** Adds a nested table: `inner("operation")` on `[[resource]]` gives `[[resource.operation]]`. */
   inner(name: string): Table {
     const table = new Table(`[[${this.header.replaceAll(/[[\]]/g, "")}.${name}]]`, this.account);
     this.#inner.push(table);
@@ -158,7 +174,7 @@ export class Table {
       this.#inner.every((table) => table.isEmpty);
   }
 
-  /** One comment for several keys in a row with the same origin. */
+  /** Renders the table. Consecutive keys with the same origin share one comment. */
   get lines(): readonly string[] {
     const words = this.#entries.map(({ origin }) => this.#wordsOf(origin));
     const isOne = words.length > 1 && words.every((each) => each === words[0]);
@@ -175,7 +191,7 @@ export class Table {
     ];
   }
 
-  /** The old lines, each with the changes that were made to it. */
+  /** Describes an origin by quoting the input statements and the changes made to them. */
   #wordsOf(origin: Origin): string {
     if (typeof origin === "string") return origin;
     return statementsOf(origin)
@@ -184,7 +200,7 @@ export class Table {
   }
 }
 
-/** Behind the line, or above it where there is no room. */
+/** Appends a comment to the line, or puts it above if the line would become too long. */
 function withComment(line: string, words: string): readonly string[] {
   if (words === "") return [line];
   const behind = `${line}  ${comment(words).join(" ")}`;
@@ -194,7 +210,11 @@ function withComment(line: string, words: string): readonly string[] {
 const statementsOf = (origin: Origin): readonly Statement[] =>
   typeof origin === "string" ? [] : [origin].flat();
 
-/** A comment in lines of limited width. @param indent of all lines but the first. */
+/**
+ * Wraps text into TOML comment lines.
+ *
+ * @param indent the prefix of all lines except the first.
+ */
 export function paragraph(text: string, indent = ""): readonly string[] {
   const lines: string[] = [];
   for (const word of text.split(" ")) {
@@ -206,6 +226,9 @@ export function paragraph(text: string, indent = ""): readonly string[] {
   return lines.flatMap(comment);
 }
 
-/** Comment lines. Text of an old file cannot end its comment. */
+/**
+ * Formats text as TOML comment lines. Control characters are escaped, so input text cannot break
+ * out of the comment.
+ */
 export const comment = (text: string): readonly string[] =>
   text.split("\n").map((line) => `# ${printable(line)}`.trimEnd());

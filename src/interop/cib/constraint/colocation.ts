@@ -1,4 +1,6 @@
-/** `rsc_colocation`. Sets are resolved to the pairs that they tie, in Pacemaker's order. */
+/**
+ * Reads `rsc_colocation` constraints. Resource sets are expanded into pairs, in Pacemaker's order.
+ */
 import type { ColocationConstraint, Role, Score } from "../../../model/mod.ts";
 import type { Element } from "../element.ts";
 import type { Reading } from "../reading.ts";
@@ -6,7 +8,7 @@ import { readBoolean, readScore } from "../value.ts";
 import type { Names } from "./names.ts";
 import { asSet, readMeant, readSets, roleFilter, type SetReading } from "./resource_set.ts";
 
-/** What all pairs of one constraint have in common. */
+/** The settings shared by all pairs that one constraint expands to. */
 interface Tie {
   readonly id: string;
   readonly score: Score;
@@ -55,7 +57,10 @@ function tieSets(tie: Tie, sets: readonly SetReading[]): readonly ColocationCons
   });
 }
 
-/** Each with the one before it; where they are to be apart, each with all before it. */
+/**
+ * Colocates the members of a sequential set: each with its predecessor or, if the score is
+ * negative, each with all earlier members.
+ */
 function within(tie: Tie, set: SetReading): readonly ColocationConstraint[] {
   if (!set.sequential) return [];
   const own = { ...tie, id: set.id, score: set.score ?? tie.score };
@@ -74,7 +79,10 @@ function within(tie: Tie, set: SetReading): readonly ColocationConstraint[] {
   });
 }
 
-/** Of sets in order the first of one with the last of the other; of others all. */
+/**
+ * Colocates two adjacent sets. A sequential `first` contributes only its first member, and a
+ * sequential `second` only its last. A non-sequential set contributes all members.
+ */
 function between(
   tie: Tie,
   first: SetReading,

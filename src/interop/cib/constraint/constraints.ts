@@ -1,4 +1,4 @@
-/** All constraints of a configuration, in its order. */
+/** Reads all constraints of a CIB, in document order. */
 import type {
   ColocationConstraint,
   LocationConstraint,

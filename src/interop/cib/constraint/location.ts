@@ -1,4 +1,4 @@
-/** `rsc_location`: one constraint for each resource, and each rule. */
+/** Reads `rsc_location` elements. Each yields one constraint per resource and rule. */
 import { own } from "../../../base/mod.ts";
 import type { LocationConstraint, Role } from "../../../model/mod.ts";
 import type { HealthScores } from "../../../engine/scheduler/mod.ts";
@@ -13,7 +13,7 @@ export interface LocationSpec {
   readonly reading: Reading;
   readonly names: Names;
   readonly health: HealthScores;
-  /** The nodes' names. */
+  /** The names of the configured nodes. */
   readonly nodes: ReadonlySet<string>;
 }
 
@@ -57,7 +57,10 @@ function forName(
   );
 }
 
-/** For every resource of the highest level whose id the pattern matches; after `!`: does not match. */
+/**
+ * Creates constraints for each top-level resource whose id matches the pattern. A leading `!`
+ * inverts the match.
+ */
 function forPattern(
   spec: LocationSpec,
   element: Element,
@@ -74,7 +77,10 @@ function forPattern(
   );
 }
 
-/** Which of `names` an `rsc-pattern` means, with what its groups matched; null: it is no pattern. */
+/**
+ * Returns the names that an `rsc-pattern` selects, each with its submatches. Null if the pattern is
+ * not a valid regular expression.
+ */
 export function matchesOf(
   pattern: string,
   names: readonly string[],
@@ -96,7 +102,7 @@ function compile(pattern: string): RegExp | null {
   }
 }
 
-/** Inside of brackets. */
+/** JavaScript equivalents of the POSIX character classes, for use inside a bracket expression. */
 const CLASSES: Readonly<Record<string, string>> = {
   alnum: "A-Za-z0-9",
   alpha: "A-Za-z",
@@ -110,7 +116,7 @@ const CLASSES: Readonly<Record<string, string>> = {
 
 interface Details {
   readonly role: string | undefined;
-  /** Of a set, before the constraint's. */
+  /** The score of the resource set, which overrides the score of the constraint. */
   readonly score: string | undefined;
   readonly matches: Matches | null;
 }
@@ -169,7 +175,10 @@ function scoreOf(rule: Element, health: HealthScores, matches: Matches | null) {
   return { attribute: expandMatches(attribute, matches) };
 }
 
-/** What is to run as unpromoted concerns the promoted too, since nothing is promoted at once. */
+/**
+ * Parses the role that limits a location; null means all roles. `Unpromoted` also applies to
+ * promoted instances, because every instance runs unpromoted first.
+ */
 function roleOf(text: string | undefined, startedIsAll = true): Role | null | "wrong" {
   if (text === undefined) return null;
   const role = readRole(text);

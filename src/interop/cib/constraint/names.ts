@@ -1,4 +1,7 @@
-/** What constraints may name: resources, and templates and tags that stand for several. */
+/**
+ * Resolves the ids that constraints refer to: resources, and templates and tags, which expand to
+ * several resources.
+ */
 import { stripNumber } from "../../../model/mod.ts";
 import { childOf, childrenOf, type Element } from "../element.ts";
 import type { ResourceInput } from "../../../engine/scheduler/mod.ts";
@@ -10,7 +13,7 @@ export class Names {
   readonly #several = new Map<string, readonly string[]>();
   readonly topLevel: readonly string[];
 
-  /** `recorded`: the names in resources' histories. */
+  /** @param recorded the resource ids that appear in the operation history. */
   constructor(
     configuration: Element,
     { inputs, primitives, derived }: ResourcesReading,
@@ -21,7 +24,8 @@ export class Names {
     for (const [id, { clone }] of primitives) {
       if (clone === null) continue;
       this.#cloned.add(id);
-      // Pacemaker knows what is cloned by its own name only once it has been seen on a node.
+      // Pacemaker resolves the id of a cloned primitive only after it has appeared in a node's
+      // history.
       if (!clone.unique && recorded.has(id)) this.#known.set(id, clone.id);
     }
     for (const id of recorded) {
@@ -56,7 +60,7 @@ export class Names {
     }
   }
 
-  /** The resource that is meant; null: there is none of that name. */
+  /** Returns the id of the resource that `name` refers to, or null if there is none. */
   resource(name: string | undefined): string | null {
     if (name === undefined) return null;
     const known = this.#known.get(name);
@@ -65,7 +69,7 @@ export class Names {
     return instance !== null && this.#cloned.has(instance[1] as string) ? name : null;
   }
 
-  /** What a template or tag stands for; null: it is neither. */
+  /** Returns the ids that a template or tag expands to, or null if `name` is neither. */
   several(name: string | undefined): readonly string[] | null {
     return name === undefined ? null : this.#several.get(name) ?? null;
   }

@@ -1,4 +1,4 @@
-/** `rsc_order`, between two resources or between sets. */
+/** Reads `rsc_order` constraints, between two resources or between resource sets. */
 import type { OrderConstraint, OrderSets } from "../../../model/mod.ts";
 import type { Element } from "../element.ts";
 import type { Reading } from "../reading.ts";
@@ -10,7 +10,7 @@ export type OrderReading =
   | { readonly kind: "simple"; readonly order: OrderConstraint }
   | { readonly kind: "sets"; readonly sets: OrderSets };
 
-/** null: it is ignored; why has been noted. */
+/** Returns null, after recording a warning, if the constraint is ignored. */
 export function readOrder(reading: Reading, names: Names, element: Element): OrderReading | null {
   const { id = "", first, then } = element.attributes;
   const kind = readKind(reading, element);
@@ -57,7 +57,7 @@ export function readOrder(reading: Reading, names: Names, element: Element): Ord
   };
 }
 
-/** Former configurations say by a score of 0 that an order is optional. */
+/** Legacy configurations mark an order as optional with a score of 0. */
 function readKind(reading: Reading, element: Element): OrderConstraint["kind"] {
   const { kind, score } = element.attributes;
   if (kind === undefined) {

@@ -1,4 +1,4 @@
-/** Sets of resources in constraints, with templates and tags replaced by what they stand for. */
+/** Reads the resource sets of constraints, and expands templates and tags to their resources. */
 import type { OrderedAction, ResourceSet } from "../../../model/mod.ts";
 import { childrenOf, type Element } from "../element.ts";
 import type { Reading } from "../reading.ts";
@@ -6,20 +6,21 @@ import { isTrue, readRole, readScore, readWord } from "../value.ts";
 import type { Names } from "./names.ts";
 
 export interface SetReading extends ResourceSet {
-  /** How members are tied to each other: `group`: each to the one before it. */
+  /** The `ordering` attribute. With `group`, each member is colocated with its predecessor. */
   readonly ordering: string;
-  /** False: `resources` are only those before one that does not exist. */
+  /** False if a member does not exist. `resources` then ends before that member. */
   readonly complete: boolean;
-  /** The last member; null: it does not exist. */
+  /** The last member, or null if that resource does not exist. */
   readonly last: string | null;
 }
 
-/** Each member that the set names; null: it does not exist. */
+/** The members of a set in order, with null for each resource that does not exist. */
 type Members = readonly (string | null)[];
 
 /**
- * null: a set refers to nothing. [] : there are no sets. Where one name is neither resource nor template or
- * tag, those of templates and tags are not understood either, as Pacemaker has it.
+ * Returns the resource sets of a constraint, or null if the `id-ref` of a set cannot be resolved.
+ * As in Pacemaker, one unknown id prevents the expansion of all templates and tags in the
+ * constraint.
  */
 export function readSets(
   reading: Reading,
@@ -80,7 +81,7 @@ function readSet(element: Element, members: Members): SetReading {
   };
 }
 
-/** The sets up to the first in which a member does not exist, with those before that. */
+/** Returns the sets up to and including the first one that has an unknown member. */
 export function untilGap(sets: readonly SetReading[]): readonly SetReading[] {
   const gap = sets.findIndex(({ complete }) => !complete);
   return gap < 0 ? sets : sets.slice(0, gap + 1);
@@ -90,7 +91,10 @@ export type Meant =
   | { readonly kind: "one"; readonly resource: string }
   | { readonly kind: "several"; readonly set: SetReading };
 
-/** What an attribute like `rsc` names; null: nothing. */
+/**
+ * Resolves an attribute such as `rsc` to a resource, or to a set for a template or tag. Null if the
+ * id is unknown.
+ */
 export function readMeant(
   names: Names,
   name: string | undefined,
@@ -107,7 +111,7 @@ export function readMeant(
   };
 }
 
-/** What is one becomes a set of one, where the other side of a constraint is a set. */
+/** Wraps a single resource in a set, for a constraint whose other side is a template or tag. */
 export const asSet = (
   meant: Meant,
   settings: Partial<Pick<ResourceSet, "role" | "action">>,
@@ -135,7 +139,10 @@ const newSet = (
 export const readAction = (text: string | undefined): OrderedAction | null =>
   readWord(text, ["start", "stop", "promote", "demote"]);
 
-/** Of a colocation or ticket. `Started` is any role. */
+/**
+ * Parses the role of a colocation or ticket constraint. Null means any role, which `Started` also
+ * selects.
+ */
 export function roleFilter(text: string | undefined) {
   const role = readRole(text);
   return role === "started" || role === "unknown" ? null : role;

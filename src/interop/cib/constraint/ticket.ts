@@ -1,4 +1,6 @@
-/** `rsc_ticket`: one constraint for each resource; and what is known of the tickets. */
+/**
+ * Reads `rsc_ticket` elements, each as one constraint per resource, and the state of the tickets.
+ */
 import type { Role, TicketConstraint } from "../../../model/mod.ts";
 import type { TicketInput } from "../../../engine/scheduler/mod.ts";
 import { childrenOf, descend, type Element } from "../element.ts";

@@ -1,6 +1,7 @@
 /**
- * Whether an operation was done with the parameters that are configured now. Pacemaker keeps MD5 sums
- * of them in the history: of all, and of those that cannot be changed without a restart.
+ * Detects whether an operation ran with the currently configured parameters. Pacemaker's history
+ * has two MD5 digests for this: one of all parameters, and one of those whose change requires a
+ * restart.
  */
 import { createHash } from "node:crypto";
 import { getOrInsertComputed } from "../../../base/mod.ts";
@@ -13,33 +14,42 @@ import type { Reading } from "../reading.ts";
 import { paramsOf, type PrimitiveReading } from "../primitive.ts";
 import type { LrmOperation } from "./entry.ts";
 
-/** `other`: what has changed can be reloaded, or is not known. */
+/**
+ * The result of comparing digests. `other` means that the change is reloadable, or that the entry
+ * has no digest.
+ */
 export type Definition = "same" | "other" | "restart";
 
-/** What an agent is given for an operation. */
+/** The parameters that an agent receives for an operation, and their digest. */
 interface DigestedParams {
   readonly params: Pairs;
   readonly sum: string;
 }
 
-/** One that histories have entries of. */
+/** The cached digests of one operation that appears in the history. */
 interface Recorded {
   readonly task: string;
   readonly interval: Millis;
-  /** By node, where rules may tell nodes apart; else the same for all, by "". */
+  /**
+   * The parameters by node name if rules can make them differ between nodes. Otherwise the only key
+   * is "".
+   */
   readonly given: Map<string, DigestedParams>;
-  /** By node: whether the first entry looked at knows what needs a restart. */
+  /** For each node, whether the first entry that was compared has a restart digest. */
   readonly fixed: Map<string, boolean>;
 }
 
 export class Digests {
-  /** So that the sums of an operation are made once. */
+  /** Caches the digests, so that each is computed once per operation. */
   readonly #recorded = new Map<PrimitiveReading, Recorded[]>();
   readonly #ruled = new Map<PrimitiveReading, boolean>();
 
   constructor(readonly reading: Reading) {}
 
-  /** `expired`: its failure is forgotten, so that it is to be begun again, as if that needed a restart. */
+  /**
+   * @param expired the entry's failure has expired. This counts as a changed restart digest, so
+   * that the operation is scheduled again.
+   */
   compare(
     primitive: PrimitiveReading,
     entry: LrmOperation,
@@ -53,7 +63,8 @@ export class Digests {
     if (all === undefined && restart === undefined) return "other";
     const operation = this.#operationOf(primitive, entry);
     const { params, sum } = this.#givenFor(primitive, operation, node);
-    // Pacemaker keeps an operation's sums, so that what its first entry leaves out is never compared.
+    // Pacemaker caches an operation's digests, so it never compares a restart digest if the first
+    // entry has none.
     const isKept = getOrInsertComputed(operation.fixed, node.name, () => restart !== undefined);
     if (isKept && restart !== undefined) {
       const fixed = attributes["op-force-restart"];
@@ -71,7 +82,10 @@ export class Digests {
     return operation;
   }
 
-  /** Reports have secrets masked, so there is a sum of the parameters that are no secrets too. */
+  /**
+   * True if the digest of the non-secret parameters matches. Pacemaker records that digest because
+   * crm_report masks secrets.
+   */
   onlySecretsDiffer(primitive: PrimitiveReading, entry: LrmOperation, node: NodeReading): boolean {
     const { attributes } = entry.element;
     const digest = attributes["op-secure-digest"];
@@ -86,7 +100,7 @@ export class Digests {
     return sumOf(new Map(open)) === digest;
   }
 
-  /** Has rules, so that they may differ from node to node. */
+  /** True if the resource's parameters have rules, so that they may differ between nodes. */
   #isRuled(primitive: PrimitiveReading): boolean {
     return getOrInsertComputed(this.#ruled, primitive, ({ element, parents, operations }) => {
       const defaults = descend(this.reading.configuration, "rsc_defaults");
@@ -108,7 +122,10 @@ export class Digests {
     });
   }
 
-  /** What the agent is given, without what Pacemaker tells it of itself; monitors know their timeout. */
+  /**
+   * Returns the parameters that enter the digest: the agent's own, without Pacemaker's internal
+   * ones, plus the timeout of a recurring operation.
+   */
   #collect(
     { element, parents, operations, input }: PrimitiveReading,
     { task, interval }: Recorded,
@@ -133,7 +150,7 @@ export class Digests {
   }
 }
 
-/** Names that do not count, since they are not the agent's. */
+/** Parameters that digests exclude because Pacemaker sets them itself. */
 const UNCOUNTED: ReadonlySet<string> = new Set([
   "id",
   "crm_feature_set",
@@ -145,14 +162,17 @@ const UNCOUNTED: ReadonlySet<string> = new Set([
 
 const counts = (name: string): boolean => !name.startsWith("CRM_meta_") && !UNCOUNTED.has(name);
 
-/** Parameters of every fence device, which its agent does not know. */
+/** Parameters of a fence device that Pacemaker interprets and the fence agent does not. */
 const OF_FENCING = /^(provides|stonith-timeout|pcmk_.*)$/;
 
-/** `names`: each between blanks. */
+/** Keeps the parameters listed in `names`, in which each name has a space on both sides. */
 const only = (params: Pairs, names: string): Pairs =>
   new Map([...params].filter(([name]) => names.includes(` ${name} `)));
 
-/** Of an element `parameters` with these as its attributes, in the order of their names. */
+/**
+ * Computes Pacemaker's digest: the MD5 of a `<parameters>` element with the parameters as
+ * attributes, sorted by name.
+ */
 function sumOf(params: Pairs): string {
   const attributes = [...params]
     .filter(([, value]) => value !== "")
@@ -178,6 +198,8 @@ const escape = (value: string): string =>
     (one) => [...new TextEncoder().encode(one)].map(octal).join(""),
   );
 
-/** As Pacemaker's C prints a byte that is no printable character. */
+/**
+ * Escapes a non-printable byte as Pacemaker's C code does, including the sign extension of `char`.
+ */
 const octal = (byte: number): string =>
   `\\${(byte > 127 ? 0x1_0000_0000 - 256 + byte : byte).toString(8).padStart(3, "0")}`;

@@ -1,10 +1,13 @@
-/** One operation in a resource's history (`lrm_rsc_op`), and which of two came later. */
+/**
+ * Reads the entries of a resource's operation history (`lrm_rsc_op`) and orders them
+ * chronologically.
+ */
 import type { Millis } from "../../../model/mod.ts";
 import { mergeSorted } from "../../../engine/scheduler/mod.ts";
 import type { Element } from "../element.ts";
 import { readInteger } from "../value.ts";
 
-/** How an operation ended, by Pacemaker's numbers. */
+/** Pacemaker's execution status codes (`op-status`). */
 export const EXECUTION = {
   pending: -1,
   done: 0,
@@ -42,18 +45,21 @@ export interface LrmOperation {
   readonly id: string;
   readonly task: string;
   readonly interval: Millis;
-  /** −1: pending. */
+  /** The call id, or −1 if the operation is pending. */
   readonly callId: number;
-  /** null: not to be read. */
+  /** The execution status (`op-status`). Null if it is missing or not a number. */
   readonly execution: number | null;
   readonly exit: number;
-  /** The exit status that was expected; −1: not known. */
+  /** The expected exit status, or −1 if it is unknown. */
   readonly expected: number;
-  /** Seconds since 1970. */
+  /** The time of `last-rc-change`, in seconds since 1970. */
   readonly changed: number | null;
   readonly key: string;
   readonly onNode: string | null;
-  /** Done with the parameters that are configured now, whatever its sums say. */
+  /**
+   * True for a simulated entry, which counts as run with the current parameters regardless of
+   * digests.
+   */
   readonly current?: boolean;
 }
 
@@ -74,22 +80,26 @@ export function readEntry(element: Element): LrmOperation {
   };
 }
 
-/** `ACTION:TRANSITION:EXPECTED:UUID`. */
+/** Extracts the expected exit status from a transition key, `ACTION:TRANSITION:EXPECTED:UUID`. */
 const expectedExit = (key: string | undefined): number =>
   Number(/^-?\d+:-?\d+:(-?\d+):/.exec(key ?? "")?.[1] ?? -1);
 
 export const isProbe = ({ task, interval }: LrmOperation): boolean =>
   task === "monitor" && interval === 0;
 
-/** A probe that only says that the agent cannot be there: as good as "not running". */
+/**
+ * True if a probe failed with "not installed" or "invalid parameter". Pacemaker treats that as "not
+ * running".
+ */
 export const isMaskedProbe = (entry: LrmOperation): boolean =>
   isProbe(entry) &&
   (entry.exit === EXIT.notInstalled || entry.exit === EXIT.invalidParameter ||
     entry.execution === EXECUTION.notInstalled);
 
 /**
- * Below 0: `one` came before `other`. Call ids count on one node, times between nodes; a pending
- * operation has no call id, and its place is that of the transition it belongs to.
+ * Returns a negative number if `one` ran before `other`. Entries are compared by call id on the
+ * same node, and by time across nodes. A pending operation has no call id, so its transition number
+ * decides.
  */
 export function compareEntries(one: LrmOperation, other: LrmOperation, sameNode = true): number {
   const together = one.onNode === null || other.onNode === null
@@ -127,13 +137,13 @@ function transitionOf({ element }: LrmOperation): { number: number; uuid: string
 }
 
 /**
- * Sorted as Pacemaker does: which of two came later cannot be told of all, so that the order depends on
- * which are compared.
+ * Sorts entries chronologically with Pacemaker's merge sort. The comparison is not a total order,
+ * so another algorithm could give another result.
  */
 export const sortEntries = (entries: readonly LrmOperation[]): readonly LrmOperation[] =>
   mergeSorted(entries, compareEntries);
 
-/** Which part of a sorted history is about what runs now: from the last start on. −1: there is none. */
+/** The indexes of the last start and the last stop in a sorted history, or −1 if there is none. */
 export interface Span {
   readonly start: number;
   readonly stop: number;

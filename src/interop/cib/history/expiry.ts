@@ -1,4 +1,7 @@
-/** Which failures are over: by `failure-timeout`, or since the resource has been redefined. */
+/**
+ * Decides whether a failure is cleared, either by `failure-timeout` or because the resource's
+ * parameters changed.
+ */
 import { stripNumber } from "../../../model/mod.ts";
 import type { PrimitiveReading } from "../primitive.ts";
 import { EXECUTION, EXIT, isProbe, type LrmOperation } from "./entry.ts";
@@ -7,7 +10,7 @@ import type { ResourceRecord } from "./records.ts";
 
 export interface Expiry {
   readonly expired: boolean;
-  /** Why the failcounts are to be forgotten; null: they are not. */
+  /** The reason to clear the fail counts, or null to keep them. */
   readonly clear: string | null;
 }
 
@@ -15,13 +18,13 @@ const VALID: Expiry = { expired: false, clear: null };
 
 export interface ExpirySpec {
   readonly entry: LrmOperation;
-  /** All that are counted of the resource on that node. */
+  /** The total fail count of the resource on the entry's node. */
   readonly failures: Failures;
-  /** Seconds since 1970. */
+  /** The current time, in seconds since 1970. */
   readonly now: number;
-  /** Seconds; 0: never. */
+  /** The `failure-timeout` in seconds. With 0, failures never expire. */
   readonly timeout: number;
-  /** Whether the operation was done with other parameters. */
+  /** Returns true if the operation ran with parameters other than the configured ones. */
   readonly redefined: () => boolean;
 }
 
@@ -43,7 +46,7 @@ export function expiryOf({ entry, failures, now, timeout, redefined }: ExpirySpe
   return { expired: expired && !isFinding(entry), clear };
 }
 
-/** All counted failures, by the time of the last. */
+/** The whole fail count expires together, once the latest failure is older than the timeout. */
 const isOver = (count: number, last: number, timeout: number, now: number): boolean =>
   count > 0 && last > 0 && now > last + timeout;
 
@@ -55,12 +58,13 @@ const FINDINGS: readonly number[] = [
   EXIT.degradedPromoted,
 ];
 
-/** What a probe has found does not grow old. */
+/** True if a probe determined the resource's state. Such a result never expires. */
 const isFinding = (entry: LrmOperation): boolean => isProbe(entry) && FINDINGS.includes(entry.exit);
 
 /**
- * Whether a failure here blocks its resource, so that it must never be forgotten by time. `entry`: only
- * if it is that one.
+ * True if the history has a failure of an operation with `on-fail=block`, which must never expire.
+ *
+ * @param entry the only entry to check, or null to check the whole history.
  */
 export function isBlocking(
   { blocking }: PrimitiveReading,

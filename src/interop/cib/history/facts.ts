@@ -1,4 +1,7 @@
-/** From all resources' histories to one fact for each resource and node, in Pacemaker's order. */
+/**
+ * Reduces the operation histories to one `ResourceFact` per resource and node, in Pacemaker's
+ * order.
+ */
 import { stripNumber } from "../../../model/mod.ts";
 import {
   type ClusterOptions,
@@ -28,7 +31,7 @@ export function readFacts(
   for (const element of states) {
     const node = nodeOf(nodes, element);
     if (node === null || done.has(node)) continue;
-    // Without fencing, what a node that is off has had is of no account.
+    // The history of an offline node matters only for fencing and shutdown locks.
     if (!node.online && !options.fencingEnabled && options.shutdownLock === null) continue;
     done.add(node);
     for (const record of records.of(element)) {
@@ -60,14 +63,17 @@ function readFact(
   noteUnreachable(state);
   if (state.reaction === "fence") condemn(node, `${record.id} failed there`);
   if (state.reaction === "block" && node.unclean === null) state.managed = false;
-  // What is active on a node in maintenance is left to itself, wherever else it may be.
+  // A resource that is active on a node in maintenance mode is unmanaged on all nodes.
   if (node.maintenance && rank(state.role) > rank("stopped")) state.managed = false;
   const isOne = primitive.clone === null || primitive.clone.unique;
   if (isOne) managed.set(record.id, state.managed);
   return toFact(state, entries);
 }
 
-/** Unique instances are known by their numbers only, others by any; null: what has no configuration. */
+/**
+ * Finds the configured primitive for an id in the history, or null for an orphan. An instance of a
+ * unique clone needs a number below `clone-max`; an anonymous instance may have any number.
+ */
 function primitiveOf(
   primitives: ReadonlyMap<string, PrimitiveReading>,
   recorded: string,
@@ -90,7 +96,10 @@ function isManaged(primitive: PrimitiveReading, options: ClusterOptions): boolea
   return managed === undefined || managed.toLowerCase() === "default" || isTrue(managed);
 }
 
-/** Only fencing can make sure that what a node that is out of reach had is stopped. */
+/**
+ * Marks an offline node as unclean if a resource may be active on it, because only fencing proves
+ * that it has stopped.
+ */
 function noteUnreachable({ role, node, managed, record, interpreter }: HistoryState) {
   if (rank(role) <= rank("stopped") || node.online || node.maintenance) return;
   if (managed && interpreter.options.fencingEnabled) {
@@ -123,7 +132,10 @@ function toFact(state: HistoryState, entries: readonly LrmOperation[]): Resource
   };
 }
 
-/** Of a resource that waits for its node it is recorded since when. */
+/**
+ * Reads the `shutdown-lock` timestamp, which locks a resource to a node that shut down, and checks
+ * whether the lock has expired.
+ */
 function shutdownLockOf(
   { record, interpreter: { options: { shutdownLock }, reading } }: HistoryState,
 ): Pick<ResourceFact, "shutdownLock"> {
@@ -133,7 +145,7 @@ function shutdownLockOf(
   return { shutdownLock: expired ? "expired" : "held" };
 }
 
-/** Recurring operations since the last start, or stop. */
+/** Returns the recurring operations recorded since the last start or stop. */
 function recurringOf(
   state: HistoryState,
   entries: readonly LrmOperation[],
@@ -161,7 +173,10 @@ function compareWith(state: HistoryState, entry: LrmOperation): Definition {
 
 const DEFINING: ReadonlySet<string> = new Set(["monitor", "start", "promote", "migrate_from"]);
 
-/** What those since the last start say together; a restart is more than a reload. */
+/**
+ * Compares the digests of the operations since the last start with the configuration. A required
+ * restart takes precedence over a reload.
+ */
 function definitionOf(
   { primitive, node, interpreter: { digests } }: HistoryState,
   entries: readonly LrmOperation[],

@@ -1,4 +1,4 @@
-/** Failures as they are counted in nodes' attributes: `fail-count-web#monitor_10000`. */
+/** Reads fail counts from node attributes such as `fail-count-web#monitor_10000`. */
 import { getOrInsertComputed } from "../../../base/mod.ts";
 import { addScores, type Millis, stripNumber } from "../../../model/mod.ts";
 import type { FailureInput } from "../../../engine/scheduler/mod.ts";
@@ -6,10 +6,10 @@ import type { NodeReading } from "../node.ts";
 import type { PrimitiveReading } from "../primitive.ts";
 import { readInteger, readScore } from "../value.ts";
 
-/** All failures of a resource on a node. */
+/** The total fail count of a resource on a node. */
 export interface Failures {
   readonly count: number;
-  /** When the last one was, in seconds since 1970; 0: it is not known. */
+  /** The time of the latest failure in seconds since 1970, or 0 if it is unknown. */
   readonly last: number;
 }
 
@@ -17,10 +17,13 @@ const NONE: Failures = { count: 0, last: 0 };
 
 export class Failcounts {
   readonly #counted: readonly FailureInput[];
-  /** By node and resource. */
+  /** The total fail counts by node, then by resource. */
   readonly #sums = new Map<string, Map<string, Failures>>();
 
-  /** `byResource`: of an old cluster, which counts the failures of all operations together. */
+  /**
+   * @param byResource true for an old cluster, which has one fail count per resource instead of one
+   * per operation.
+   */
   constructor(
     nodes: readonly NodeReading[],
     primitives: ReadonlyMap<string, PrimitiveReading>,
@@ -47,13 +50,16 @@ export class Failcounts {
     return this.#counted;
   }
 
-  /** `resource`: of an instance that is not unique without `:N`. */
+  /**
+   * Returns the total fail count on a node. For an anonymous clone, pass `resource` without the
+   * `:N` suffix.
+   */
   of(resource: string, node: NodeReading): Failures {
     return this.#sums.get(node.name)?.get(resource) ?? NONE;
   }
 }
 
-/** A number is part of the name only where instances are told apart. */
+/** Strips the instance number for an anonymous clone, whose instances share one fail count. */
 function countedName(
   resource: string,
   primitives: ReadonlyMap<string, PrimitiveReading>,

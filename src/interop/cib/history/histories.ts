@@ -1,6 +1,6 @@
 /**
- * The histories of a CIB, which can be added to: what is known once more has been done is told from
- * them anew, as crm_simulate does.
+ * The operation histories of a CIB. As in crm_simulate, simulated actions can be appended, and the
+ * resource state is then derived again.
  */
 import { INFINITY } from "../../../model/mod.ts";
 import type { Histories, HistoryStep, ResourceFact } from "../../../engine/scheduler/mod.ts";
@@ -11,7 +11,10 @@ import { EXECUTION, type LrmOperation } from "./entry.ts";
 import { readFacts } from "./facts.ts";
 import type { Interpreter } from "./state.ts";
 
-/** Its nodes are as their states say. */
+/**
+ * The input for interpreting the histories. Its nodes reflect only their `node_state`, and no
+ * history yet.
+ */
 export interface HistorySource extends Interpreter {
   readonly states: readonly Element[];
   readonly primitives: ReadonlyMap<string, PrimitiveReading>;
@@ -28,7 +31,7 @@ export class CibHistories implements Histories {
 
   #readFacts(): readonly ResourceFact[] {
     const { source } = this;
-    // What histories make of a node is for this time only.
+    // Interpreting a history can mark a node as unclean, so work on copies.
     const nodes = source.nodes.map((node) => ({ ...node }));
     return readFacts({ ...source, nodes }, source.states, source.primitives);
   }
@@ -64,7 +67,7 @@ const switchedOff = (node: NodeReading): NodeReading => ({
   attributes: new Map(node.permanent),
 });
 
-/** Done well just now: later than all that is recorded. */
+/** Creates the history entry of a simulated action that succeeded after all recorded operations. */
 function entryOf(
   { names, task, interval, expects, migration }: HistoryStep & { kind: "done" },
   known: readonly LrmOperation[],
@@ -96,5 +99,7 @@ function entryOf(
 
 const SIMULATED = "xxxxxxxx-xxxx-xxxx-xxxx-xxxxxxxxxxxx";
 
-/** Seconds since 1970. */
+/**
+ * The timestamp of simulated entries, in seconds since 1970. It is later than any recorded time.
+ */
 const LATER = 0x7fff_ffff;

@@ -1,4 +1,4 @@
-/** Goes through a resource's history on a node, entry by entry, to what it is doing there now. */
+/** Replays the operation history of a resource on a node to derive its current state. */
 import { type Millis, stripNumber } from "../../../model/mod.ts";
 import { rank, type Reaction } from "../../../engine/scheduler/mod.ts";
 import type { NodeReading } from "../node.ts";
@@ -9,7 +9,7 @@ import { judgeOutcome, type Outcome } from "./outcome.ts";
 import { isWorse, reactionTo } from "./reaction.ts";
 import type { HistoryState } from "./state.ts";
 
-/** Those that say nothing of whether it runs. */
+/** Actions whose results do not show whether the resource is running. */
 const SILENT: ReadonlySet<string> = new Set(["notify", "meta-data"]);
 
 export function interpretEntry(state: HistoryState, entry: LrmOperation): void {
@@ -45,7 +45,10 @@ export function interpretEntry(state: HistoryState, entry: LrmOperation): void {
   }
 }
 
-/** Old records do not say where they were made. */
+/**
+ * True if the entry's `on_node` names this node. Entries from old Pacemaker versions lack that
+ * attribute.
+ */
 const isOf = ({ onNode }: LrmOperation, { name }: NodeReading): boolean =>
   onNode === name.toLowerCase();
 
@@ -88,7 +91,9 @@ function timeoutOf(
   return timeout > 0 && failed && isBlocking(primitive, record, entry) ? 0 : timeout;
 }
 
-/** True: it needs no further look. Only failures expire. */
+/**
+ * Handles an expired entry, and returns true if the entry must be skipped. Only failures expire.
+ */
 function dropExpired(state: HistoryState, entry: LrmOperation, outcome: Outcome): boolean {
   if (isMaskedProbe(entry) && entry.exit !== entry.expected) {
     if (rank(state.role) <= rank("stopped")) state.role = "unknown";
@@ -97,7 +102,8 @@ function dropExpired(state: HistoryState, entry: LrmOperation, outcome: Outcome)
   if (outcome.exit === entry.expected) return false;
   if (entry.interval === 0) return true;
   if (!state.node.online || state.node.unclean !== null) return false;
-  // It goes on failing unseen, since only changes are reported: it is to begin anew.
+  // Only changed results are reported, so a monitor that still fails would go unnoticed. Reschedule
+  // it.
   state.stale.push(entry);
   return true;
 }
@@ -116,12 +122,12 @@ function applyPending(state: HistoryState, entry: LrmOperation): void {
   if (!isProbe(entry)) state.pending ??= task;
 }
 
-/** It went as expected, or is to be taken so. */
+/** Applies an operation that succeeded or is treated as successful. */
 function succeed(state: HistoryState, entry: LrmOperation, exit: number): void {
   if (applySuccess(state, entry, exit)) forgive(state);
 }
 
-/** True: what failed before is made good by it. */
+/** Updates the role after a success. Returns true if the success also clears earlier failures. */
 function applySuccess(state: HistoryState, entry: LrmOperation, exit: number): boolean {
   if (exit === EXIT.notInstalled || isMaskedProbe(entry)) {
     state.role = "stopped";
@@ -154,7 +160,10 @@ function applySuccess(state: HistoryState, entry: LrmOperation, exit: number): b
   }
 }
 
-/** Some reactions are not over because something has gone well since. */
+/**
+ * Cancels the pending recovery after a later success. The reactions stop, fence, ban and standby
+ * remain.
+ */
 function forgive(state: HistoryState): void {
   if (["stop", "fence", "ban", "standby"].includes(state.reaction)) return;
   state.reaction = "ignore";
@@ -189,7 +198,10 @@ function fail(state: HistoryState, entry: LrmOperation, { exit }: Outcome): void
   if (reaction === "stop") state.bans.push({ node: null, why: "on-fail=stop", whole: true });
 }
 
-/** It cannot stay promoted, or each plan would begin with the same demotion. */
+/**
+ * Sets the role after a failed demote. Unless it is blocked, the resource must not stay promoted,
+ * or every plan would repeat the demote.
+ */
 function failDemotion(state: HistoryState, exit: number, reaction: Reaction): void {
   if (reaction === "block") {
     state.role = "promoted";

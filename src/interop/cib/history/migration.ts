@@ -1,6 +1,7 @@
 /**
- * What a live migration in a history means, of whose three steps (migrate_to on the source, migrate_from
- * on the target, stop on the source) some may have failed, or be still to come.
+ * Interprets live migrations in the operation history. A migration has three steps: migrate_to on
+ * the source, migrate_from on the target, and stop on the source. Each step may have failed or may
+ * not have run yet.
  */
 import type { NodeReading } from "../node.ts";
 import { EXECUTION, EXIT, type LrmOperation } from "./entry.ts";
@@ -11,7 +12,7 @@ interface Ends {
   readonly target: string;
 }
 
-/** It has left the source well. */
+/** Applies a successful migrate_to. The migration may be complete, dangling, partial or failed. */
 export function applyMigrateTo(state: HistoryState, entry: LrmOperation): void {
   const { records } = state.interpreter;
   const ends = endsOf(entry, state.node, null);
@@ -30,7 +31,7 @@ export function applyMigrateTo(state: HistoryState, entry: LrmOperation): void {
   }
   state.role = "started";
   const there = onlineNode(state, target);
-  // Of a target that nothing is known of a probe will tell.
+  // If the state on the target is unknown, a probe will determine it.
   if (there !== null && records.isUnknown(id, target)) return;
   const onTarget = !targetMovedOn && there !== null;
   if (arrival !== null && arrival.execution !== EXECUTION.pending) {
@@ -46,7 +47,7 @@ export function applyMigrateTo(state: HistoryState, entry: LrmOperation): void {
   }
 }
 
-/** It failed to leave: it may be active on both. */
+/** Applies a failed migrate_to, after which the resource may be active on both nodes. */
 export function applyFailedMigrateTo(state: HistoryState, entry: LrmOperation): void {
   const ends = endsOf(entry, state.node, null);
   if (ends === null) return;
@@ -59,7 +60,7 @@ export function applyFailedMigrateTo(state: HistoryState, entry: LrmOperation): 
   }
 }
 
-/** It failed to arrive. */
+/** Applies a failed migrate_from, after which the resource may still be active on the source. */
 export function applyFailedMigrateFrom(state: HistoryState, entry: LrmOperation): void {
   const ends = endsOf(entry, null, state.node);
   if (ends === null) return;
@@ -69,7 +70,9 @@ export function applyFailedMigrateFrom(state: HistoryState, entry: LrmOperation)
   if (mayBeAt(state, source, ends, departure, entry)) noteAlsoOn(state, source);
 }
 
-/** Something is known of it at that end, and nothing newer than the migration. */
+/**
+ * True if the resource has a history on the node `end`, and nothing in it supersedes the migration.
+ */
 const mayBeAt = (
   state: HistoryState,
   end: string,
@@ -96,8 +99,9 @@ function findGood(
 }
 
 /**
- * The name by which other nodes' records are looked up. An instance that nobody can tell from the others is
- * looked up by a number that its records need not have: nothing is known of it elsewhere.
+ * Returns the id under which to look up the resource's history on other nodes. Pacemaker looks up
+ * an anonymous clone instance by a number that its history need not have, so such an instance gets
+ * an id that matches nothing.
  */
 const nameOf = ({ record, primitive }: HistoryState): string =>
   primitive.clone === null || primitive.clone.unique ? record.id : NOBODY;
@@ -107,7 +111,10 @@ const NOBODY = "";
 const isGood = ({ exit, execution }: LrmOperation): boolean =>
   exit === EXIT.ok && execution === EXECUTION.done;
 
-/** null: what is recorded makes no sense for these nodes. */
+/**
+ * Returns the source and target of a migration. Null if the entry lacks them or they differ from
+ * the given nodes.
+ */
 function endsOf(
   { element }: LrmOperation,
   isSource: NodeReading | null,
@@ -127,7 +134,7 @@ const isNamed = (node: NodeReading, name: string): boolean =>
 const onlineNode = ({ interpreter }: HistoryState, name: string): NodeReading | null =>
   interpreter.nodes.find((node) => node.online && isNamed(node, name)) ?? null;
 
-/** Something newer than the migration is known of it on that node. */
+/** True if the resource's history on `node` has a state that is newer than the migration. */
 function hasMovedOn(
   state: HistoryState,
   node: string,

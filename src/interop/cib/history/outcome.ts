@@ -1,4 +1,4 @@
-/** What an operation's statuses mean, given what was expected of it. */
+/** Remaps an operation's execution status and exit status according to the expected result. */
 import { EXECUTION, EXIT, isMaskedProbe, isProbe, type LrmOperation } from "./entry.ts";
 import type { HistoryState } from "./state.ts";
 
@@ -7,7 +7,10 @@ export interface Outcome {
   readonly exit: number;
 }
 
-/** Also notes in `state` what a finding says of itself: not running, promoted, beyond repair. */
+/**
+ * Returns the remapped statuses. Also updates `state` if the exit status shows that the resource is
+ * stopped or promoted, or must be blocked.
+ */
 export function judgeOutcome(state: HistoryState, entry: LrmOperation): Outcome {
   let execution = entry.execution ?? EXECUTION.error;
   let exit = entry.task === "monitor" ? healthy(entry.exit) : entry.exit;
@@ -23,7 +26,7 @@ export function judgeOutcome(state: HistoryState, entry: LrmOperation): Outcome 
   return { execution: refine(state, entry, exit, execution), exit };
 }
 
-/** What a monitor calls degraded is running all the same. */
+/** Maps a monitor's degraded exit statuses to their healthy equivalents. */
 const healthy = (exit: number): number =>
   exit === EXIT.degraded ? EXIT.ok : exit === EXIT.degradedPromoted ? EXIT.promoted : exit;
 
@@ -65,7 +68,10 @@ function refine(
   }
 }
 
-/** A stop that failed can be made good by fencing only. */
+/**
+ * Blocks the resource if a stop failed and the node cannot be fenced, because only fencing recovers
+ * from a failed stop.
+ */
 function blockIfBeyondRepair(state: HistoryState, { task }: LrmOperation): void {
   if (task === "stop" && !state.interpreter.canFence(state.node)) state.block();
 }

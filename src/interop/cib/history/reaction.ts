@@ -1,4 +1,7 @@
-/** What a failed operation asks for (`on-fail`). Source: Pacemaker Explained, "Operation Properties". */
+/**
+ * Determines the recovery for a failed operation (`on-fail`). Source: Pacemaker Explained,
+ * "Operation Properties".
+ */
 import { stripNumber } from "../../../model/mod.ts";
 import type { Reaction } from "../../../engine/scheduler/mod.ts";
 import { type Operation, readOnFail, settingsOf } from "../operation.ts";
@@ -37,8 +40,10 @@ export function reactionTo(
 }
 
 /**
- * Disabled ones too; `migrate` stands for both halves of a migration. `recorded`: the name that the history
- * knows the resource by.
+ * Finds the configured operation for an operation key, even if it is disabled. `migrate` matches
+ * both migrate_to and migrate_from.
+ *
+ * @param recorded the resource's id in the history.
  */
 function findOperation(
   { operations }: PrimitiveReading,
@@ -76,7 +81,7 @@ function askedFor(
   return asked;
 }
 
-/** A demotion is answered as a monitor of the promoted role is. */
+/** A failed demote uses the `on-fail` of a monitor for the promoted role. */
 function promotedReaction(primitive: PrimitiveReading): Reaction | null {
   for (const operation of primitive.operations) {
     const asked = readOnFail(operation.element.attributes["on-fail"]);

@@ -1,18 +1,24 @@
-/** All resources' histories, by node and resource: migrations look at two nodes at once. */
+/**
+ * Indexes the operation histories by node and resource, because interpreting a migration needs the
+ * histories of two nodes.
+ */
 import { getOrInsertComputed } from "../../../base/mod.ts";
 import type { AgentName } from "../../../engine/scheduler/mod.ts";
 import { childrenOf, descend, type Element } from "../element.ts";
 import { compareEntries, EXECUTION, EXIT, type LrmOperation, readEntry } from "./entry.ts";
 
-/** Of one resource on one node (`lrm_resource`). */
+/** The operation history of one resource on one node (`lrm_resource`). */
 export interface ResourceRecord {
   readonly id: string;
   readonly element: Element;
-  /** In the order of the document. */
+  /** The history entries, in document order. */
   readonly entries: readonly LrmOperation[];
 }
 
-/** Of one node, in the order of the document. Of several with one id the first is known by it. */
+/**
+ * The resource histories of one node, in document order. If an id is repeated, a lookup returns the
+ * first.
+ */
 class NodeRecords {
   readonly all: ResourceRecord[] = [];
   readonly #places = new Map<string, number>();
@@ -31,7 +37,7 @@ class NodeRecords {
     this.all.push(record);
   }
 
-  /** In the place of the one with its id, or else as the last. */
+  /** Replaces the history that has the same id, or appends a new one. */
   put(record: ResourceRecord): void {
     const place = this.#places.get(record.id);
     if (place === undefined) this.append(record);
@@ -40,7 +46,7 @@ class NodeRecords {
 }
 
 export class Records {
-  /** By the node's name. */
+  /** The histories of each node, by node name. */
   readonly #byNode: Map<string, NodeRecords>;
 
   private constructor(byNode: Map<string, NodeRecords>) {
@@ -77,8 +83,8 @@ export class Records {
   }
 
   /**
-   * To the history that has the first of the names that is known there; else to a new one with the
-   * last. An entry takes the place of one with its id.
+   * Adds an entry to the history of the first of `names` that has one on the node, or else to a new
+   * history under the last name. The entry replaces any entry with the same id.
    */
   add(
     node: string,
@@ -101,7 +107,9 @@ export class Records {
     return this.#byNode.get(node)?.get(resource)?.entries ?? [];
   }
 
-  /** The first of that name; of migrations with `peer` at their other end. */
+  /**
+   * Returns the first entry for `task`. For a migration, `peer` selects the node at the other end.
+   */
   find(resource: string, task: string, node: string, peer: string | null): LrmOperation | null {
     const other = task === "migrate_to" ? "migrate_target" : "migrate_source";
     return this.#on(node, resource).find((entry) =>
@@ -109,12 +117,12 @@ export class Records {
     ) ?? null;
   }
 
-  /** Nothing has been done with it there, or looked for, that has come to its end. */
+  /** True if no operation on the resource, not even a probe, has completed on the node. */
   isUnknown(resource: string, node: string): boolean {
     return this.#on(node, resource).every(({ exit }) => exit === UNFINISHED);
   }
 
-  /** Something other than a monitor was done with it there after `event`. */
+  /** True if a start, stop or migration of the resource ran on the node after `event`. */
   hasActionAfter(
     resource: string,
     node: string,
@@ -127,7 +135,7 @@ export class Records {
       );
   }
 
-  /** It was seen not to run there after `event`. */
+  /** True if a monitor found the resource stopped on the node after `event`. */
   isStoppedAfter(
     resource: string,
     node: string,
@@ -140,7 +148,7 @@ export class Records {
   }
 }
 
-/** The exit status that is recorded as long as there is none. */
+/** The exit status that Pacemaker records for a pending operation. */
 const UNFINISHED = 193;
 
 const ACTIONS: ReadonlySet<string> = new Set(["start", "stop", "migrate_to", "migrate_from"]);

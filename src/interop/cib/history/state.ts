@@ -1,4 +1,4 @@
-/** What is made of one resource's history on one node, while its entries are gone through. */
+/** The state that accumulates while the history of one resource on one node is replayed. */
 import type { Role } from "../../../model/mod.ts";
 import {
   type Ban,
@@ -15,7 +15,7 @@ import type { LrmOperation } from "./entry.ts";
 import type { Failcounts } from "./failcount.ts";
 import type { Records, ResourceRecord } from "./records.ts";
 
-/** What histories are judged by. */
+/** The cluster-wide data needed to interpret an operation history. */
 export interface Interpreter {
   readonly reading: Reading;
   readonly options: ClusterOptions;
@@ -23,7 +23,7 @@ export interface Interpreter {
   readonly records: Records;
   readonly failcounts: Failcounts;
   readonly digests: Digests;
-  /** Whether this partition can fence that node. */
+  /** Returns true if this partition can fence the node. */
   readonly canFence: (node: NodeReading) => boolean;
 }
 
@@ -32,7 +32,7 @@ export class HistoryState {
   reaction: Reaction = "ignore";
   lastFailure: LrmOperation | null = null;
   failureIgnored = false;
-  /** Why a probe could not look for it. */
+  /** The reason why a probe could not check the resource, or null. */
   probeFailure: string | null = null;
   blocked = false;
   nextRole: Role | null = null;
@@ -42,7 +42,7 @@ export class HistoryState {
   clearFailures: string | null = null;
   readonly bans: Ban[] = [];
   migrating: MigrationFact | null = null;
-  /** Recurring operations whose failures expired: they are to be set up again. */
+  /** Recurring operations whose failures have expired, and which must be rescheduled. */
   readonly stale: LrmOperation[] = [];
 
   constructor(
@@ -61,13 +61,13 @@ export class HistoryState {
     return rank(this.role) >= rank("started");
   }
 
-  /** No failure before counts for the role to come. */
+  /** Discards the next role that earlier failures have set. */
   clearNextRole(): void {
     this.nextRole = null;
     this.nextRoleCleared = true;
   }
 
-  /** Nothing lower than `role`. */
+  /** Sets the next role to `role`, unless it is already higher. */
   raiseNextRole(role: Role): void {
     if (this.nextRole === null || rank(this.nextRole) < rank(role)) this.nextRole = role;
   }

@@ -1,8 +1,8 @@
 /**
- * Applies changes in Pacemaker's terms to the text of cluster.toml.
+ * Applies changes expressed in Pacemaker's model to the text of cluster.toml.
  *
  * Each change is converted on its own by the rules of `hb convert`, and only the keys that differ
- * are edited. A setting that hb cannot represent refuses the whole list. A setting that has no
+ * are edited. If hb cannot represent a setting, the whole list is rejected. A setting that has no
  * effect in hb, or a different one, produces a note. The caller validates the resulting file.
  */
 import type { Element } from "../../cib/mod.ts";
@@ -53,7 +53,10 @@ export function applyCibChanges(
   return ok({ text: file.text, notes: [...file.notes] });
 }
 
-/** The same for the running cluster, without the notes. */
+/**
+ * Wraps `applyCibChanges` as an edit of the running cluster's configuration. The notes are
+ * discarded.
+ */
 export const cibEdit = (changes: readonly CibChange[]): ConfigEdit => (text) => {
   const applied = applyCibChanges(text, changes, true);
   return applied.ok ? ok(applied.value.text) : applied;
@@ -111,7 +114,10 @@ function remove(file: EditedFile, id: string): void {
   if (kind === "fence") removeOrphanedPlaceholders(file);
 }
 
-/** Proceeds from the outside in, so that no deletion removes another object of the list first. */
+/**
+ * Deletes clones first, then groups, then resources, so that no deletion implicitly removes another
+ * listed object.
+ */
 function removeOnly(file: EditedFile, ids: readonly string[]): void {
   const depth = (id: string): number =>
     ["clone", "group", "resource"].indexOf(file.find(id)?.kind ?? "");
@@ -165,7 +171,10 @@ const nativeKeys = (table: TomlTable): TomlTable =>
     ),
   );
 
-/** Returns the ids of the new and the referenced members. */
+/**
+ * Adds the members that a group or clone defines inline. Returns the ids of all members, including
+ * referenced ones.
+ */
 function addMembers(file: EditedFile, parent: Element, replace: boolean): readonly string[] {
   return parent.children.flatMap((child) => {
     const { name, attributes: { id = "" }, children } = child;

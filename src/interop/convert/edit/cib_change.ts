@@ -1,4 +1,7 @@
-/** A configuration change in Pacemaker's terms. `crm` and `pcs` parse their syntax into these. */
+/**
+ * A configuration change in Pacemaker's model. The `crm` and `pcs` commands parse their arguments
+ * into such changes.
+ */
 import type { Element } from "../../cib/mod.ts";
 
 /** Values by their Pacemaker names. Null removes a value. */
@@ -11,14 +14,20 @@ export type CibChange =
    * ones as `<resource_ref id>`. An existing id is an error unless `replace` is set.
    */
   | { readonly kind: "add"; readonly element: Element; readonly replace?: boolean }
-  /** Deletes a resource, fence device or constraint. A group or clone takes its members with it. */
+  /**
+   * Deletes a resource, fence device or constraint. Deleting a group or clone also deletes its
+   * members.
+   */
   | { readonly kind: "delete"; readonly id: string }
   /**
    * crm's delete: the members of a group or clone remain, and the first inherits its constraints.
    * The caller refuses to delete a running resource unless `force` is set.
    */
   | { readonly kind: "delete-only"; readonly ids: readonly string[]; readonly force: boolean }
-  /** `params` also applies to fence devices. */
+  /**
+   * Updates the parameters, meta attributes or utilization of a resource. `params` also applies to
+   * fence devices.
+   */
   | {
     readonly kind: "params" | "meta" | "utilization";
     readonly id: string;
@@ -36,9 +45,12 @@ export type CibChange =
     readonly before?: string;
     readonly after?: string;
   }
-  /** An empty list removes all members. A group without members is deleted. */
+  /**
+   * Removes members from a group, or all members if the list is empty. A group without members is
+   * deleted.
+   */
   | { readonly kind: "group-remove"; readonly id: string; readonly members: readonly string[] }
-  /** `id` names the clone or the cloned resource. */
+  /** Removes a clone and keeps its resource. `id` names either of them. */
   | { readonly kind: "unclone"; readonly id: string }
   /** Removes the fencing levels that match every given field. */
   | {

@@ -31,7 +31,7 @@ const SECTIONS: readonly string[] = [
 const idOf = ({ attributes }: Element): string => attributes["id"] ?? "";
 const labelOf = (element: Element): string => `<${element.name}> ${idOf(element)}`.trimEnd();
 
-/** Ignores the layout and the order of attributes. */
+/** Serializes an element for comparison, ignoring whitespace and the order of attributes. */
 export const canonicalXml = ({ name, attributes, children }: Element): string =>
   `<${name} ${JSON.stringify(Object.entries(attributes).toSorted())}${children.map(canonicalXml)}>`;
 
@@ -40,7 +40,10 @@ function onlyIn(these: readonly Element[], others: readonly Element[]): readonly
   return these.filter((one) => !known.has(canonicalXml(one)));
 }
 
-/** @param stored the names in cluster.toml. Other constraints are derived from keys or bans. */
+/**
+ * @param stored the names of the objects in cluster.toml. Other constraints are derived from keys
+ * or bans.
+ */
 export function cibDifference(before: Element, after: Element, stored: readonly string[]): Changes {
   refuseOtherChanges(before, after, SECTIONS);
   const both = (section: string): readonly [readonly Element[], readonly Element[]] =>
@@ -89,7 +92,7 @@ function byId(elements: readonly Element[]): Objects {
 const membersOf = (parent: Element | undefined): readonly Element[] =>
   parent?.children.filter(({ name }) => RESOURCES.includes(name)) ?? [];
 
-/** Members precede their group or clone. */
+/** Flattens a resource tree. Members precede their group or clone. */
 const resourcesIn = (elements: readonly Element[]): readonly Element[] =>
   elements.flatMap((one) => [...resourcesIn(membersOf(one)), one]);
 
@@ -143,7 +146,7 @@ function changesOfResource(before: Element | undefined, after: Element): Changes
   ];
 }
 
-/** Ids of operations have no meaning in hb. */
+/** Returns the `op` elements of a resource without their ids, which have no meaning in hb. */
 const operationsOf = (resource: Element): readonly Element[] =>
   childrenOf(childOf(resource, "operations"), "op")
     .map(({ attributes: { id: _, ...attributes }, children }) => xml("op", attributes, children));
@@ -166,7 +169,7 @@ function operationChanges(
   ];
 }
 
-/** As in Pacemaker, the first value of a name applies. */
+/** Merges the pairs of several sets. As in Pacemaker, the first value of a name applies. */
 function pairsIn(sets: readonly Element[]): ReadonlyMap<string, string> {
   const conditional = sets.find((set) =>
     "id-ref" in set.attributes || "score" in set.attributes ||

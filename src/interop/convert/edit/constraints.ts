@@ -35,7 +35,10 @@ function convertOne(file: EditedFile, element: Element): TomlTable {
   }, true);
 }
 
-/** Copies a location for each match. As in Pacemaker, only top-level resources can match. */
+/**
+ * Copies a location constraint for each resource that matches its pattern. As in Pacemaker, only
+ * top-level resources can match.
+ */
 function expandPattern(file: EditedFile, pattern: string, element: Element): readonly Element[] {
   const values = [...descendantsOf(element)].flatMap(({ attributes }) => Object.values(attributes));
   if (values.some((value) => /%\d/.test(value))) {

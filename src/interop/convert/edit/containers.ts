@@ -12,7 +12,7 @@ import { makeCloneable } from "./primitives.ts";
 import { Refusal } from "./refusal.ts";
 import { metaKeys } from "./settings.ts";
 
-/** `members` already exist in the file. */
+/** Returns the TOML keys of a group or clone. `members` must already exist in the file. */
 export function containerKeys(
   file: EditedFile,
   element: Element,

@@ -5,7 +5,10 @@ import { readCommand } from "../pacemaker/crm_commands.ts";
 import { commandsIn, type CrmCommand, CrmFault } from "../pacemaker/crm_tokens.ts";
 import type { Assignments, CibChange } from "./cib_change.ts";
 
-/** In the order in which `load update` applies them, so that a file may contain forward references. */
+/**
+ * The commands that define objects, in the order in which `load update` applies them. The order
+ * allows forward references in a file.
+ */
 const CRM_DEFINITIONS: readonly string[] = [
   "primitive",
   "group",
@@ -40,7 +43,7 @@ const EQUIVALENTS: Readonly<Record<string, string>> = {
 
 type Parsed = Result<readonly CibChange[], string>;
 
-/** The shell has already split and unquoted the words. */
+/** Parses one command from arguments that the shell has already split and unquoted. */
 export const readCrmArguments = (args: readonly string[]): Parsed =>
   attempt({ words: args.map((text) => ({ text, at: { line: 1, column: 1 } })), source: "" }, false);
 
@@ -72,7 +75,9 @@ export function readCrmScript({ file, text, replace, nodeLines }: Script): Parse
   return ok(changes);
 }
 
-/** A script is validated and committed once, at its end. */
+/**
+ * Session commands, which are skipped because a script is validated and committed once, at its end.
+ */
 const SESSION: readonly string[] = ["configure", "verify", "commit", "commit force", "end", "up"];
 
 const wordsOf = ({ words }: CrmCommand): readonly string[] => words.map(({ text }) => text);
@@ -116,7 +121,7 @@ function changesOf(command: CrmCommand, replace: boolean): readonly CibChange[] 
         return { kind: "add", element, replace };
     }
   });
-  // The command defines the whole topology.
+  // `fencing_topology` defines the whole topology, so remove the existing levels first.
   return name === "fencing_topology" ? [{ kind: "level-remove" }, ...changes] : changes;
 }
 

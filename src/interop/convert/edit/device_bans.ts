@@ -9,7 +9,8 @@ const usersOf = (file: EditedFile, id: string): readonly string[] =>
 export function banDevice(file: EditedFile, id: string, node: string, constraint: string): void {
   const device = readDevice(file, id);
   const from = usersOf(file, id).filter((name) => name !== node);
-  // A node never fences itself, so the only remaining user is no longer a target.
+  // A node never fences itself. If only one node may still use the device, that node is no longer a
+  // target.
   const [user = "", ...others] = from;
   const plugs = new Map(device.plugs);
   const isNarrowed = others.length === 0 && plugs.size > 1 && plugs.delete(user);
@@ -33,7 +34,7 @@ export function banDevice(file: EditedFile, id: string, node: string, constraint
   }
 }
 
-/** Returns false if no ban has this id. */
+/** Removes the ban of a fence device by its constraint id. Returns false if no ban has that id. */
 export function removeDeviceBan(file: EditedFile, constraint: string): boolean {
   const nodes = file.nodes.map(({ name }) => name);
   for (const id of file.ids("fence")) {

@@ -18,15 +18,16 @@ function configurationIn(xml: string): Result<Element, string> {
   return root.ok ? ok(childOf(root.value, "configuration") ?? root.value) : root;
 }
 
-/** Identifies the `<configuration>` of a CIB. Returns null if the XML is malformed. */
+/** Returns the digest of a CIB's `<configuration>`, or null if the XML is malformed. */
 export function viewDigest(xml: string): string | null {
   const configuration = configurationIn(xml);
   return configuration.ok ? batchDigest(canonicalXml(configuration.value)) : null;
 }
 
 /**
- * A substitution often matches in both parts. It must have the result that it had in hb 0.2.0,
- * whose files had no XML, so an edit of cluster.toml takes precedence.
+ * Returns cluster.toml with the edits of a batch file applied. A text substitution often matches in
+ * both the XML and the TOML. It must have the same result as in hb 0.2.0, whose files had no XML,
+ * so an edit of the TOML takes precedence.
  */
 export function applyBatchEdits(batch: XmlBatch<BatchStamp>): Result<Applied, string> {
   const { stamp, xml, source, appended } = batch;

@@ -1,4 +1,7 @@
-/** The text of cluster.toml during a list of changes. Only the final text must be valid. */
+/**
+ * Holds the text of cluster.toml while a list of changes is applied. Only the final text must be
+ * valid.
+ */
 import {
   addObject,
   type ConfigEdit,
@@ -37,7 +40,10 @@ export function valuesOf(text: string): TomlTable {
   return root;
 }
 
-/** An object that needs several tables is stored as ID, ID.part2, ID.part3 and so on. */
+/**
+ * Strips the `.partN` suffix. An object that needs several tables is stored as ID, ID.part2,
+ * ID.part3 and so on.
+ */
 const idOf = ({ name }: Entry): string => name.replace(/\.part\d+$/, "");
 
 export class EditedFile {
@@ -164,7 +170,7 @@ export class EditedFile {
     }));
   }
 
-  /** Refuses a name that is not exactly that of a node. */
+  /** Returns `name` if a node has exactly that name, and throws otherwise. */
   node(name: string): string {
     const names = this.nodes.map((node) => node.name);
     if (names.includes(name)) return name;
