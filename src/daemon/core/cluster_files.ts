@@ -21,11 +21,11 @@ export interface ClusterFiles {
   /** The text of cluster.toml. */
   readonly text: string;
   readonly keys: Keys;
-  /** This node. */
+  /** This node's name. */
   readonly self: NodeName;
-  /** Problems that do not stop the cluster, a line each, as compilers write them. */
+  /** Non-fatal problems, one per line, in the style of compiler diagnostics. */
   readonly warnings: readonly string[];
-  /** The state of both files before they were read. */
+  /** The metadata of both files from before they were read, for detecting later changes. */
   readonly marks: ClusterFileMarks;
   /** True if cluster.toml is unusable, and `text` is the saved configuration instead. */
   readonly isFallback: boolean;
@@ -37,11 +37,11 @@ export interface ClusterFileMarks {
 }
 
 /**
- * Reads both files, or returns all errors, a line each.
+ * Reads both files, or returns all errors, one per line.
  *
- * At the `start` of the daemon a problem with this host, such as a missing interface, is only a
- * warning: a node with a dead network card must start all the same. At a `reload` it is an error,
- * and the old configuration stays.
+ * At `start`, a problem with this host, such as a missing interface, is only a warning, because a
+ * node with a failed network interface must still start. At `reload` it is an error, and the old
+ * configuration stays active.
  */
 export async function readClusterFiles(
   path: string,
@@ -78,7 +78,10 @@ export async function readFilesForStart(
   return ok({ ...saved.value, warnings, isFallback: true });
 }
 
-/** As `readClusterFiles`, with this text in the place of cluster.toml's. @param mark of the file that has it. */
+/**
+ * Like `readClusterFiles`, but with `text` as the content of cluster.toml. `mark` identifies the
+ * file that the text came from.
+ */
 async function clusterFilesOf(
   text: string,
   mark: FileMark,
@@ -109,7 +112,7 @@ async function clusterFilesOf(
   });
 }
 
-/** Who is refused reads what stands in the way, and no warning. */
+/** Formats only the errors, so that warnings do not obscure why the file was rejected. */
 const errorsOf = (problems: readonly Problem[]): readonly string[] =>
   problems.filter(({ severity }) => severity === "error").map(formatProblem);
 
@@ -122,7 +125,10 @@ export async function validateText(
   return files.ok ? null : files.problem.join("; ");
 }
 
-/** The problems with which no node can run: it is not in the configuration, or has no keys. */
+/**
+ * Returns the problems that prevent a start: this node is not in the configuration, or has no
+ * usable keys.
+ */
 function strangerOrKeys(
   parsed: ParsedConfig,
   config: ClusterConfig,

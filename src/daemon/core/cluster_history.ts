@@ -11,7 +11,10 @@ import {
 } from "../../views/status/mod.ts";
 import { MAX_PEER_HISTORY, PeerEvents, type PeerEventsHost } from "./peer_events.ts";
 
-/** Bytes of all histories together, which the daemon parses for the page: about 500 events. */
+/**
+ * The total size in bytes of the histories that the daemon parses for the status page: about 500
+ * events.
+ */
 const PAGE_HISTORY = 128 * 1024;
 
 export interface ClusterHistoryHost extends PeerEventsHost {
@@ -45,7 +48,10 @@ export class ClusterHistory implements EventSource {
   }
 }
 
-/** Null if the peer can send its events. A relay is not used, because it may forward on a serial link. */
+/**
+ * Returns why the peer cannot send its events, or null if it can. Relays are not used, because they
+ * may forward over a serial link.
+ */
 export function whyNoTransfer(
   peer: NodeView | undefined,
   { links, heartbeat }: Pick<ClusterConfig, "links" | "heartbeat">,

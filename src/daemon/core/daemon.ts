@@ -1,11 +1,12 @@
 /**
- * The daemon: connects the engine to this host's clocks, links, agents, files and sockets.
+ * The daemon: connects the engine to this host's clocks, links, agents, files and sockets. It
+ * starts in this order:
  *
  *     cluster.toml, keys ─► state (lock, generation) ─► engine ─► links
  *       ─► control socket, status port ─► systemd: READY ─► agents' meta-data
  *
- * A problem at the start ends the daemon before it sends anything but its first word
- * (`early_heartbeat.ts`). After that only the engine ends it, or a bug.
+ * A startup error ends the daemon before it has sent anything except its early heartbeat
+ * (`early_heartbeat.ts`). After startup, it exits only when the engine decides to, or on a bug.
  */
 import type { Agents } from "../../engine/executor/mod.ts";
 import { type Guarantee, guaranteesOf } from "../../config/mod.ts";
@@ -72,7 +73,7 @@ import { RestartHintWriter } from "./restart_hint_writer.ts";
 import { DaemonServices } from "./services.ts";
 import { UnloadedFile } from "./unloaded_file.ts";
 
-/** EX_SOFTWARE of sysexits(3): the engine has a bug. */
+/** The exit status after an internal error: EX_SOFTWARE of sysexits(3). */
 export const BUG = 70;
 
 export class Daemon {
@@ -102,13 +103,16 @@ export class Daemon {
   readonly #texts = new ConfigTexts();
   readonly #end = Promise.withResolvers<number>();
   #config: ClusterConfig;
-  /** For `#config`. Computed once, because agents ask for the status a dozen times at once. */
+  /**
+   * The guarantees of `#config`. They are cached, because agents request the status a dozen times
+   * in a row.
+   */
   #promises: readonly Guarantee[];
   #logger: Logger;
   #control: ControlServer | null = null;
-  /** Why the engine refused the file that is being loaded; null: it did not. */
+  /** The reason why the engine rejected the file that is being loaded, or null if it did not. */
   #refusal: string | null = null;
-  /** Resolves when the status port follows the configuration in force. */
+  /** Resolves when the status port has applied the active configuration. */
   #configured: Promise<void> = Promise.resolve();
 
   constructor(
@@ -276,12 +280,12 @@ export class Daemon {
     });
   }
 
-  /** The exit status, once all is over. */
+  /** Resolves to the exit status when the shutdown is complete. */
   get ended(): Promise<number> {
     return this.#end.promise;
   }
 
-  /** Null: the daemon runs; else why it cannot. */
+  /** Starts the daemon. Returns null on success, or the reason why it cannot run. */
   async start(warnings: readonly string[]): Promise<string | null> {
     for (const warning of warnings) this.#logger.warning(warning);
     const app = controlApp(
@@ -333,8 +337,8 @@ export class Daemon {
   }
 
   /**
-   * Reads the agents' meta-data. After the first keepalive, because it takes long: a daemon that
-   * was killed must be back before its peers miss it.
+   * Reads the agents' meta-data. This is slow, so it runs after the first heartbeat: a restarted
+   * daemon must be back before its peers declare it dead.
    */
   async #learnAgents(): Promise<void> {
     const resources = [...this.#config.resources, ...this.files.config.resources];
@@ -400,7 +404,10 @@ export class Daemon {
     this.#driver.turn({ kind: "leave" });
   }
 
-  /** Null: the process may end without a handover. Writing the event also tests the disk. */
+  /**
+   * Flushes pending writes before a restart. Returns null if the process may exit without moving
+   * its resources, or else the reason. Writing the event also tests the disk.
+   */
   #prepareRestart(): Promise<string | null> {
     this.#events.flush();
     this.#report({ kind: "restarting" });
@@ -435,8 +442,8 @@ export class Daemon {
   }
 
   /**
-   * Takes the configuration that the engine has put in force. `working` has the links and arbiters
-   * of the next one, too.
+   * Applies the configuration that the engine has activated. During a change, `working` also
+   * contains the links and arbiters of the next configuration.
    */
   #takeOver(effect: Effect & { kind: "config" }): Promise<string | null> {
     const { working, inForce } = effect;
@@ -478,7 +485,7 @@ export class Daemon {
     );
   }
 
-  /** The links close last, after the good-bye was sent. */
+  /** Shuts down all components. The links close last, after the final heartbeat has been sent. */
   async #finish(code: ExitCode): Promise<void> {
     this.#external?.close();
     this.#failover?.close();
@@ -505,7 +512,10 @@ export class Daemon {
     this.#end.resolve(1);
   }
 
-  /** No clean-up: after a bug the engine cannot be trusted. The other nodes take over. */
+  /**
+   * Exits without cleanup, because the engine cannot be trusted after a bug. The other nodes take
+   * over.
+   */
   #crash(error: unknown): never {
     this.#logger.error(
       `Internal error: ${describeBug(error)}. hb is exiting without stopping its resources. ` +

@@ -1,16 +1,16 @@
 /**
- * The main loop: gives the engine one input after the other, and carries out its effects.
+ * The main loop: passes inputs to the engine one at a time, and executes the resulting effects.
  *
- *     inputs ─► queue ─► engine.step(input, now) ─► effects, in order ─► World
+ *     inputs ─► queue ─► engine.step(input, now) ─► effects, in order ─► DriverHost
  *                              deadline() ─► one timer ─► wake
  *
- * The clock is read before each input. If the engine's deadline has passed, it is woken first. So a
- * daemon that was stopped (SIGSTOP, a paused virtual machine) notices that before it reads waiting
- * datagrams, and before it sends anything. If it was stopped between a decision and its effects,
- * the engine is woken, and only those effects are carried out that it still agrees with.
+ * The clock is read before each input. If the engine's deadline has passed, the engine is woken
+ * first. So a daemon that was paused (SIGSTOP, a suspended virtual machine) notices the pause
+ * before it handles queued inputs or sends anything. If the pause fell between a step and its
+ * effects, the engine is woken, and only the effects that are still valid are executed.
  *
- * A late wake brings the datagrams that wait in the kernel. So the engine hears its peers before it
- * judges their silence, and its own.
+ * A late wake includes the datagrams that are queued in the kernel. So the engine sees its peers'
+ * heartbeats before it evaluates their timeouts and its own lease.
  */
 import type { Operation } from "../../engine/executor/mod.ts";
 import type { ArbiterRequest } from "../../engine/arbiter/mod.ts";
@@ -44,28 +44,31 @@ import type { Reply } from "../../views/status/mod.ts";
 import type { EventTransfer } from "../../engine/wire/mod.ts";
 import { workQueue } from "../../host/system/work_queue.ts";
 
-/** What a datagram says, where the engine tells it. */
+/** The kind of message in a datagram, if the engine specifies it. */
 type Says = (Effect & { kind: "send" })["says"];
 
-/** What runs in the loop: `Node`, or a member of a Heartbeat cluster. */
+/** The state machine that the loop drives: `Node`, or a member of a Heartbeat 3 cluster. */
 export interface Engine {
   step(input: Input, now: Instant): readonly Effect[];
   deadline(): Instant;
   snapshot(now: Instant): Snapshot;
-  /** Whether this node may restore or announce the virtual IPs of a resource at this instant. */
+  /**
+   * True if this node may restore a resource's virtual IPs or send gratuitous ARP for them at this
+   * instant.
+   */
   mayClaimAddress(id: ResourceId, now: Instant): boolean;
-  /** How many datagrams have come that were no junk. */
+  /** The number of received datagrams that were not rejected. */
   readonly accepted: number;
-  /** Null: there is none, for no plans are made here. */
+  /** Returns the cluster state, or null if this engine has no planner. */
   picture(now: Instant): ClusterState | null;
 }
 
-/** Carries out effects. None of these may throw. */
+/** Executes the engine's effects. No method may throw. */
 export interface World {
   now(): Instant;
   wall(): number;
   send(datagram: Uint8Array, to: NodeName | null, says: Says): void;
-  /** Datagrams that have arrived and were no input yet, in any order. */
+  /** Returns the received datagrams that the engine has not seen yet, in any order. */
   waiting(): readonly Datagram[];
   runAgent(operation: Operation): void;
   cancelAgent(operation: number): void;
@@ -76,38 +79,50 @@ export interface World {
   pingVirtualIps(resources: readonly ResourceConfig[]): void;
   verifyReadiness(resources: readonly ResourceConfig[]): void;
   transferReceived(from: NodeName, message: EventTransfer): void;
-  /** Ends this host. Returns only if that fails. */
+  /** Self-fences this host. Returns only if that fails. */
   panic(why: string): void;
-  /** Null once the state is on the disk, else the problem. */
+  /** Saves the state. Resolves to null once it is on disk, or to the error. */
   persist(state: SavedState): Promise<string | null>;
   /** True if the next daemon would trust the node entries on the disk. */
   keepsEntries(): boolean;
-  /** Takes a configuration in force. Null once it is on the disk, else the problem. */
+  /**
+   * Applies and saves the active configuration. Resolves to null once it is on disk, or to the
+   * error.
+   */
   config(effect: Effect & { kind: "config" }): Promise<string | null>;
   file(task: FileTask): Promise<FileResult>;
   /** Receives the loaded revision at the start and after each change. */
   revision(revision: Revision, text: string): void;
-  /** Keeps the lease for the next life of the daemon in this boot. */
+  /** Saves the lease, so that a daemon that restarts during this boot can inherit it. */
   lease(left: LeaseLeft | null): void;
   report(event: Event): void;
-  /** The engine has ended. */
+  /** Called when the engine has finished. */
   exit(code: ExitCode): void;
-  /** The engine has a bug, and is not called any more. */
+  /** Called when the engine throws. The engine is never called again. */
   crash(error: unknown): void;
 }
 
-/** How often the clock is read at least: timers do not notice that the host was suspended. */
+/**
+ * The maximum time between clock readings. It is needed because timers do not count time during
+ * which the host is suspended.
+ */
 const MAX_TIMER: Millis = 1000;
 
-/** A later wake is late. Timers and other inputs take a few milliseconds. */
+/**
+ * After a longer delay, the engine reads queued datagrams before it evaluates timeouts. Normal
+ * timer and input delays are a few milliseconds.
+ */
 const LATE_BY: Millis = 10;
 
 const STOOD_STILL = "this node stalled just before the call";
 
-/** After a longer time this process was stopped: no list of effects takes so long. */
+/**
+ * No list of effects takes this long, so a longer time since the last step means that the process
+ * was paused.
+ */
 const STALE_AFTER: Millis = 500;
 
-/** Limits the events and the report of one step. */
+/** The maximum number of inputs in one step. It bounds the step's events and report. */
 const MAX_BATCH = 250;
 
 const batchOf = (inputs: readonly Input[]): Input =>
@@ -120,11 +135,14 @@ export class Driver {
   readonly #queue: Input[] = [];
   readonly #waiting = new Map<number, (reply: Reply) => void>();
   #requests = 0;
-  /** True until `start`. */
+  /**
+   * True while inputs are being processed. It is also true before `start`, so that early inputs are
+   * only queued.
+   */
   #isTurning = true;
   #isOver = false;
   #timer: ReturnType<typeof setTimeout> | undefined;
-  /** When the timer rings; null: there is none. */
+  /** When the timer fires, or null if no timer is set. */
   #ringsAt: Instant | null = null;
   #turnedAt: Instant;
 
@@ -132,7 +150,7 @@ export class Driver {
     this.#turnedAt = world.now();
   }
 
-  /** Wakes the engine for the first time, then gives it the inputs that have waited. */
+  /** Wakes the engine for the first time, then passes it the queued inputs. */
   start(): void {
     this.#queue.unshift({ kind: "wake" });
     this.#isTurning = false;
@@ -145,7 +163,10 @@ export class Driver {
     this.#turnAll();
   }
 
-  /** Adds an input of which every resource may produce one at the same time. They share steps. */
+  /**
+   * Queues an input for batch processing. Use it for inputs that all resources may produce at once,
+   * so that they share a step.
+   */
   post(input: Input): void {
     this.#posted.push(input);
     workQueue.add("result", this.#deliver);
@@ -179,7 +200,10 @@ export class Driver {
     return this.engine.picture(this.world.now());
   }
 
-  /** An overdue engine is woken first, so that it decides with the queued heartbeats. */
+  /**
+   * Asks the engine whether this node may claim a virtual IP. An overdue engine is woken first, so
+   * that it sees the queued heartbeats.
+   */
   mayClaimAddress(id: ResourceId): boolean {
     if (this.#isTurning || this.#isOver) return false;
     this.wakeIfDue();
@@ -190,7 +214,7 @@ export class Driver {
     return this.engine.snapshot(this.world.now());
   }
 
-  /** For the handlers of effects. The snapshot is as old as the first call after the last step. */
+  /** Returns a snapshot that is cached until the next step, for use by effect handlers. */
   snapshotOfStep(): Snapshot {
     return this.#snapshot ??= this.snapshot();
   }
@@ -200,7 +224,7 @@ export class Driver {
     return since(this.#turnedAt, this.world.now());
   }
 
-  /** Nothing reaches the engine after this. */
+  /** Stops passing inputs to the engine, and fails all pending requests. */
   stop(): void {
     this.#isOver = true;
     this.#queue.length = 0;
@@ -305,8 +329,9 @@ export class Driver {
   }
 
   /**
-   * The effects that are left after a pause, and those of the woken engine. Old messages are
-   * dropped, as are agents that the engine cancels now, and fencing.
+   * Wakes the engine after a pause, and returns the pending effects that are still valid, followed
+   * by the new ones. It drops stale messages, watchdog feeds, fencing actions, and agent operations
+   * that the engine now cancels.
    */
   #reconsider(effects: readonly Effect[]): Effect[] {
     if (effects.some(({ kind }) => kind === "exit")) {
@@ -361,13 +386,16 @@ export class Driver {
     return { kind: "fenceFinished", operation: id, outcome, wall: this.world.wall(), took: 0 };
   }
 
-  /** Whether this process was stopped since the last step. Then the engine must be woken first. */
+  /**
+   * True if this process was paused since the last step, so that the engine must be woken before
+   * further effects.
+   */
   #isStale(): boolean {
     const now = this.world.now();
     return since(this.#turnedAt, now) > STALE_AFTER && now >= this.engine.deadline();
   }
 
-  /** Sets the timer, unless it rings early enough already. */
+  /** Sets the timer, unless it already fires early enough. */
   #arm(): void {
     if (this.#isOver) return;
     const now = this.world.now();

@@ -1,17 +1,18 @@
 /**
- * The first word of a new life: one keepalive, sent before hb's code, configuration and state are
- * read.
+ * The early heartbeat: a restarted daemon sends one heartbeat before it loads most of its code, its
+ * configuration and its state.
  *
- *     last life ─► next-life, lease (/run), generation (disk) ─► lock ─► checks ─► one datagram ─► the daemon
+ *     previous daemon ─► next-life, lease (/run), generation (disk) ─► lock ─► checks ─► heartbeat
  *
- * The peers miss a killed daemon after `deadtime`. To say that it is back, a new life needs little,
- * and the last life has left that on /run. The message promises nothing: the new life hears nobody
- * yet, follows nobody, and has no report. The daemon then goes on as this life.
+ * Peers declare a killed daemon dead after `deadtime`. A heartbeat needs little data, and the
+ * previous daemon left that data in /run as a restart hint. The heartbeat makes no commitment: it
+ * echoes no peer, follows no DC and has no report. The daemon then continues with the same
+ * generation.
  *
- * Nothing is sent if anything has changed since the last life:
- * - the state directory is locked, or was used by another life;
- * - the host was rebooted, the last life ended as planned, or a later one has begun;
- * - hb's version, the node's name, the configuration or the keys are others.
+ * Nothing is sent if anything has changed since the hint was written:
+ * - the state directory is locked, or another daemon has used it;
+ * - the host rebooted, the previous daemon shut down cleanly, or a later one has started;
+ * - hb's version, the node's name, the configuration or the keys differ.
  */
 import { firstKey, type Instant, type Key, nodeName } from "../../model/mod.ts";
 import { type Heartbeat, LEVELS, MessageCodec } from "../../engine/wire/mod.ts";
@@ -25,19 +26,19 @@ import { Links } from "../link/links.ts";
 import { type RestartHint, takeNextLife } from "../state/restart_hint.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 
-/** What the daemon takes over from the first word. */
+/** The state that the daemon takes over after the early heartbeat was sent. */
 export interface EarlyHeartbeat {
-  /** The generation of this life. It is on the disk. */
+  /** This daemon's generation, which is already reserved on disk. */
   readonly generation: number;
-  /** When it was sent. It was datagram 1 of this life. */
+  /** When the heartbeat was sent. It was datagram 1 of this generation. */
   readonly at: Instant;
-  /** The open links. They keep datagrams until the daemon listens. */
+  /** The open links. They buffer incoming datagrams until the daemon listens. */
   readonly links: Links;
   /** Unlocks the state directory. */
   readonly unlock: () => void;
 }
 
-/** Null: nothing was sent. */
+/** Returns null if there is no valid restart hint, in which case nothing was sent. */
 export function sendEarlyHeartbeat(
   options: DaemonOptions,
   paths: DaemonPaths,
@@ -49,7 +50,7 @@ export function sendEarlyHeartbeat(
   links.configure(left.links, left.self);
   const at = bootNow();
   const { cluster, self, generation } = left;
-  // The readers are unknown, so it is written in the lowest level.
+  // The peers' versions are unknown, so the heartbeat uses the lowest protocol level.
   const release = { version: left.version, ...LEVELS, highest: LEVELS.lowest };
   const codec = new MessageCodec(
     cluster,
@@ -65,14 +66,20 @@ export function sendEarlyHeartbeat(
   return { generation, at, links, unlock };
 }
 
-/** What the last life has left. No other life can use it now. */
+/**
+ * A valid restart hint, with the signing key and the lock on the state directory. No other daemon
+ * can use the hint any more.
+ */
 export interface LastLife {
   readonly left: RestartHint;
   readonly key: Key;
   readonly unlock: () => void;
 }
 
-/** Null: nothing was left, or something has changed. */
+/**
+ * Locks the state directory and consumes the restart hint. Returns null if there is no hint or it
+ * is out of date.
+ */
 export function takeOverLastLife(options: DaemonOptions, paths: DaemonPaths): LastLife | null {
   const unlock = lockDirectory(paths.state);
   if (!unlock.ok) return null;
@@ -117,7 +124,8 @@ const keepaliveOf = ({ configDigest, succeeds, version }: RestartHint): Heartbea
   listening: 0,
   succeeds,
   lent: null,
-  // Not counted yet: the terms of the last life hold until the next keepalive.
+  // Omitted, so that peers keep the previous generation's quorum configuration until the next
+  // heartbeat.
   terms: null,
   keys: null,
   isolated: false,

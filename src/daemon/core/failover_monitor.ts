@@ -8,7 +8,10 @@ import { workQueue } from "../../host/system/work_queue.ts";
 const POLL_INTERVAL: Millis = 1000;
 /** The pause after a stage, as a multiple of its duration. An assessment uses a fifth of a processor. */
 const PAUSE_FACTOR = 4;
-/** Resources times nodes. A smaller cluster is assessed in a few milliseconds. */
+/**
+ * The largest cluster that is assessed synchronously, as resources times nodes. Such an assessment
+ * takes a few milliseconds.
+ */
 const MAX_IMMEDIATE_SIZE = 100;
 
 export interface FailoverHost {

@@ -1,7 +1,8 @@
 /**
- * Before RHEL 8.7, systemd does not pass a unit its directories, so one hb@NAME instance of release
- * 0af3ec1 used /var/lib/hb and /run/hb. That instance keeps both. Nothing is moved, because running
- * agents have files there and a downgrade needs them. /var/lib/hb/instance records the owner.
+ * Lets one hb@NAME instance keep the directories of an older release. Before RHEL 8.7, systemd does
+ * not pass a unit its directories, so one instance of release 0af3ec1 used /var/lib/hb and /run/hb.
+ * Nothing is moved, because running agents have files there and a downgrade needs them.
+ * /var/lib/hb/instance records the owner.
  */
 import { writeTogether } from "../../host/file/durable_file.ts";
 import { statOf } from "../../host/file/stat.ts";

@@ -1,4 +1,4 @@
-/** Makes the engine: hb's own, or that of a member of a Heartbeat 3 cluster. */
+/** Creates the engine: hb's own, or a member of a Heartbeat 3 cluster. */
 import { HeartbeatMember } from "../../interop/heartbeat3/member/mod.ts";
 import { Random } from "../../base/mod.ts";
 import type { Instant, Keys, LeaseLeft, NodeName } from "../../model/mod.ts";
@@ -17,9 +17,9 @@ export interface EngineNeeds {
   readonly version: string;
   readonly saved: SavedState | null;
   readonly lease: LeaseLeft | null;
-  /** When the first word was sent; null: none was. */
+  /** When the early heartbeat was sent, or null if none was. */
   readonly spokenAt: Instant | null;
-  /** Null: this node is not a member of a Heartbeat cluster. */
+  /** Null unless this node is a member of a Heartbeat 3 cluster. */
   readonly heartbeat: HeartbeatLife | null;
 }
 

@@ -1,4 +1,6 @@
-/** What has happened on this node, as it is kept: events, who was active when, and the last status. */
+/**
+ * This node's saved history: its events, the record of active nodes over time, and the last status.
+ */
 import { baseOf } from "../../engine/executor/mod.ts";
 import { type ClusterConfig, type NodeName, type Part, partsOf } from "../../model/mod.ts";
 import type { Event, Snapshot } from "../../engine/node/mod.ts";
@@ -28,17 +30,17 @@ export class NodeHistory {
     this.#last = new LastStatus(runtime, document);
   }
 
-  /** Looks from now on who is active. */
+  /** Starts recording which nodes are active. */
   follow(snapshot: () => Snapshot): void {
     this.#activity.follow(snapshot);
   }
 
-  /** Another configuration is in force. */
+  /** Applies a new active configuration. */
   configure(config: ClusterConfig): void {
     this.#parts = partsOf(config);
   }
 
-  /** Keeps an event. @returns how it is told. */
+  /** Records an event, and returns its log level and text. */
   add(event: Event): Description {
     this.#last.note();
     return this.#events.add(event, wallNow(), this.#unitsIn(event));
@@ -49,7 +51,7 @@ export class NodeHistory {
     return this.#parts.get(baseOf(event.resource))?.around.map(({ name }) => name);
   }
 
-  /** For the status. */
+  /** The history fields of the status document. */
   get told(): Pick<StatusDocument, "events" | "activity"> {
     return { events: this.#events.list(), activity: this.#activity.list() };
   }
@@ -63,7 +65,7 @@ export class NodeHistory {
     return this.#events.idle();
   }
 
-  /** The daemon ends. */
+  /** Saves the last status at shutdown. */
   close(): void {
     this.#last.write();
   }

@@ -8,14 +8,17 @@ import { hostname } from "../../host/facts/host.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 import { type DaemonOptions, type DaemonPaths, mayHaveResources, NODE_NAME_FILE } from "./paths.ts";
 
-/** Fixes the node's name for the life of this process, unless --node has set it. */
+/** Fixes the node's name for the lifetime of this process, unless --node has set it. */
 export function withNodeName(options: DaemonOptions, paths: DaemonPaths): DaemonOptions {
   if (options.node !== undefined) return options;
   const kept = mayHaveResources(paths) ? readTextSync(`${paths.runtime}/${NODE_NAME_FILE}`) : null;
   return { ...options, node: (kept?.ok && kept.value) || hostname(), isNamedByHost: true };
 }
 
-/** Must be called only for a name that cluster.toml contains. Returns the warnings. */
+/**
+ * Saves the node's name in /run, and returns any warnings. Call it only for a name that
+ * cluster.toml contains.
+ */
 export function keepNodeName(
   { node, isNamedByHost }: DaemonOptions,
   { runtime }: DaemonPaths,

@@ -1,15 +1,18 @@
-/** The daemon's directories and sockets: by its options, else by systemd, else the usual ones. */
+/**
+ * The daemon's directories and sockets. Command-line options take precedence over systemd's
+ * variables, and those over the defaults.
+ */
 import type { AgentHost } from "../../engine/executor/mod.ts";
 import type { NodeName } from "../../model/mod.ts";
 import type { FenceHost } from "../fence/call.ts";
 import { statOf } from "../../host/file/stat.ts";
 
 export interface DaemonOptions {
-  /** cluster.toml. */
+  /** The path of cluster.toml. */
   readonly config: string;
-  /** Of hb, for the status. */
+  /** hb's version, as shown in the status. */
   readonly version: string;
-  /** This node's name; absent: this host's. */
+  /** This node's name. The default is the host name. */
   readonly node?: string;
   /** True if `node` was the host's name, rather than the value of --node. */
   readonly isNamedByHost?: true;
@@ -37,7 +40,7 @@ export interface DaemonPaths {
   readonly tools: string;
 }
 
-/** In the runtime directory; see `node_name.ts`. */
+/** The file in the runtime directory that holds the node's name; see `node_name.ts`. */
 export const NODE_NAME_FILE = "node-name";
 
 export function pathsOf(options: DaemonOptions): DaemonPaths {
@@ -58,15 +61,18 @@ export const mayHaveResources = ({ copies }: DaemonPaths): boolean => statOf(cop
 
 const directoryOf = (path: string): string => fromRoot(path).replace(/\/[^/]*$/, "");
 
-/** Agents are run there. */
+/** Makes a path absolute, because agents run with / as their working directory. */
 export const fromRoot = (path: string): string =>
   path.startsWith("/") ? path : `${Deno.cwd()}/${path}`;
 
-/** systemd gives several directories with colons between. */
+/** Returns the first directory in one of systemd's colon-separated variables. */
 const ofSystemd = (variable: string): string | undefined =>
   Deno.env.get(variable)?.split(":")[0] || undefined;
 
-/** Where agents are found, and how they find the daemon. @param paths null: there is no daemon. */
+/**
+ * Describes where agents are installed and how they reach the daemon. `paths` is null if there is
+ * no daemon.
+ */
 export const agentHost = (
   cluster: string,
   node: NodeName,
@@ -82,7 +88,7 @@ export const agentHost = (
   socket: paths === null ? null : fromRoot(paths.socket),
 });
 
-/** Where this host has its fence agents. */
+/** Describes where this host's fence agents are installed. */
 export const fenceHost = (cluster: string, node: NodeName): FenceHost => ({
   cluster,
   node,

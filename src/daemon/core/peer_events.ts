@@ -18,13 +18,16 @@ import {
 } from "../../engine/wire/mod.ts";
 import { within } from "../../host/system/time_limit.ts";
 
-/** About 1,000 events, which take about 25 datagrams. */
+/** The maximum bytes of history in one transfer: about 1,000 events, or 25 datagrams. */
 export const MAX_PEER_HISTORY = 256 * 1024;
 const PAUSE: Millis = 5;
 const RETRY_AFTER: Millis = 250;
-/** For each chunk. The attempts outlast the peer's wait for a hung disk. */
+/**
+ * The number of attempts for each chunk. Together they last longer than the peer waits for a hung
+ * disk.
+ */
 const ATTEMPTS = 8;
-/** A command waits 10 s for the daemon's response. */
+/** Shorter than the 10 s that a command waits for the daemon's response. */
 const TRANSFER_TIMEOUT: Millis = 7000;
 
 export interface PeerEventsHost {

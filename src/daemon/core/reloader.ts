@@ -62,7 +62,10 @@ export class Reloader {
     return this.#enqueue(() => this.#run({ mayUpgrade: false }));
   }
 
-  /** One node cannot refuse a file that the others load separately, so a reload tries no check. */
+  /**
+   * Warns that changed health checks were not tried. A reload runs no trial, because one node
+   * cannot reject a file that the others load separately.
+   */
   #warnOfUntriedChecks(before: ClusterConfig | null): void {
     const changed = before && this.#loaded ? changedChecks(before, this.#loaded) : [];
     if (changed.length === 0) return;

@@ -1,10 +1,11 @@
 /**
- * The daemon begins anew, and what runs here need not stop for it: it ends as if it were killed, and its next
- * life is back before the peers miss it.
+ * Decides whether the daemon can restart without stopping its resources. In such a restart it exits
+ * as if it had been killed, and the new daemon is back before the peers declare the node dead.
  *
- * - `systemctl reload hb` after an update: this very process becomes the new executable.
- * - `systemctl restart hb`: systemd ends this process and starts another one, which takes longer. It sends
- *   SIGTERM for a stop and for a restart alike; only its list of jobs tells which it is.
+ * - `systemctl reload hb` after an update: this process executes the new binary.
+ * - `systemctl restart hb`: systemd ends this process and starts another, which takes longer. It
+ *   sends SIGTERM for both a stop and a restart, so hb reads systemd's job list to distinguish
+ *   them.
  */
 import { problemOf } from "../../config/mod.ts";
 import {
@@ -27,25 +28,31 @@ const MIN_FOR_RESTART: Millis = 2000;
 /** A shorter deadtime implies a watchdog timeout of 1 s, which could expire during the restart. */
 const MIN_WITH_WATCHDOG: Millis = 3000;
 
-/** Measured: in the same process it is heard after 0.1 to 0.2 s. */
+/** Replacing the executable suspends heartbeats for 100 to 200 ms (measured). */
 const MIN_DEADTIME_FOR_REEXEC: Millis = 600;
 
 const PROGRAM = ownProgram();
-/** Before any update. */
+/** The executable's metadata at startup, for detecting an update. */
 const BEGAN_AS = JSON.stringify(markOf(PROGRAM));
 
-/** A systemd that does not answer is no reason to stay. */
+/** The timeout for querying systemd's jobs. An unresponsive systemd must not block the shutdown. */
 const ANSWER_WITHIN: Millis = 5000;
 
-/** `hb check` queries the agents. With the wait for writes, this fits systemd's 60 s for a reload. */
+/**
+ * The timeout of `hb check`, which queries the agents. Together with the wait for writes, it fits
+ * into systemd's 60 s for a reload.
+ */
 const CHECK_WITHIN: Millis = 40_000;
-/** The errors come first, and a longer output loses its beginning. */
+/**
+ * The output limit of `hb check`. It is generous because errors come first, and longer output loses
+ * its beginning.
+ */
 const CHECK_OUTPUT_BYTES = 16_384;
 const WRITES_WITHIN: Millis = 5000;
 
 /**
- * Null: systemd does not start this daemon again once it has ended. `why`: what keeps the next life from
- * going on where this one ends; null: nothing does.
+ * Returns null if systemd is not restarting this daemon. Otherwise `why` is the reason why the next
+ * daemon cannot resume with the resources running, or null if it can.
  */
 export async function restartOf(
   options: DaemonOptions,
@@ -58,7 +65,10 @@ export async function restartOf(
     : null;
 }
 
-/** As `restartOf`, for another executable that has come into the place of this one. Null: none has. */
+/**
+ * Like `checkRestart`, but for an in-place upgrade. Returns null if the executable has not been
+ * replaced.
+ */
 export async function updateOf(
   options: DaemonOptions,
   config: ClusterConfig,

@@ -1,4 +1,7 @@
-/** What this life leaves ready on /run, so that the next one can speak at once (`early_heartbeat.ts`). */
+/**
+ * Writes the restart hint to /run, so that the next daemon can send a heartbeat immediately
+ * (`early_heartbeat.ts`).
+ */
 import { Digests } from "../../config/mod.ts";
 import type { ClusterConfig } from "../../model/mod.ts";
 import { leaveNextLife } from "../state/restart_hint.ts";
@@ -6,14 +9,14 @@ import type { StateStore } from "../state/state.ts";
 import type { ClusterFiles } from "./cluster_files.ts";
 
 export class RestartHintWriter {
-  /** The generation that is reserved for the next life; null: none yet. */
+  /** The generation that is reserved for the next daemon, or null if none is reserved yet. */
   #generation: number | null = null;
 
   constructor(
     private readonly store: StateStore,
-    /** The directory on /run. */
+    /** The runtime directory in /run. */
     private readonly runtime: string,
-    /** Of hb. */
+    /** hb's version. */
     private readonly version: string,
   ) {}
 
@@ -23,7 +26,7 @@ export class RestartHintWriter {
     this.note(config, files);
   }
 
-  /** The configuration in force or the files have changed. */
+  /** Rewrites the hint. Call it whenever the active configuration or the files change. */
   note(config: ClusterConfig, { keys, self, marks }: ClusterFiles): void {
     const generation = this.#generation;
     if (generation === null || marks.config === null || marks.keys === null) return;

@@ -1,6 +1,6 @@
 /**
- * The daemon's first milliseconds: priority and first word. The rest of the program is loaded after
- * that (`start_daemon.ts`), because loading takes longer than both.
+ * The daemon's entry point. It raises the priority and sends the early heartbeat, and only then
+ * loads the rest of the program (`start_daemon.ts`), because loading takes longer than both.
  */
 import { type DaemonOptions, mayHaveResources, pathsOf } from "./paths.ts";
 import { sendEarlyHeartbeat } from "./early_heartbeat.ts";
@@ -15,7 +15,7 @@ const printLater = (text: string): void =>
 
 /** Runs the daemon. @returns its exit status. */
 export async function runDaemon(given: DaemonOptions): Promise<number> {
-  // First of all: a life that succeeds a killed one must be heard in time.
+  // This comes first, because a restarted daemon must send its heartbeat before `deadtime` expires.
   const refusal = becomeRealtime();
   const signals = new Signals();
   const isOldSystemd = Deno.env.has("HB_OLD_SYSTEMD");

@@ -1,4 +1,7 @@
-/** What the daemon keeps beside the engine, for as long as the configuration in force asks for it. */
+/**
+ * The services that run beside the engine, such as the watchdog, the arbiter client, pings and
+ * alerts. They follow the active configuration.
+ */
 import {
   type ClusterConfig,
   connectivityAttributes,
@@ -45,9 +48,9 @@ export class DaemonServices {
   readonly #addresses: AddressInterfaces;
 
   /**
-   * @param turn hands the engine an input.
+   * @param turn passes an input to the engine.
    * @param post does the same for inputs that may arrive for all resources together.
-   * @param say writes a sentence into the log.
+   * @param log writes a message to the log.
    * @param runtime a directory that survives the daemon, but not a reboot.
    */
   constructor(
@@ -106,7 +109,10 @@ export class DaemonServices {
     });
   }
 
-  /** Begins what the engine may already be told of. The watchdog is armed before that. */
+  /**
+   * Starts the services, once the engine can accept their inputs. The constructor has already armed
+   * the watchdog.
+   */
   start(): void {
     this.pings.configure(this.config.pings);
     this.#sbd.configure(this.config.fencing);
@@ -135,7 +141,10 @@ export class DaemonServices {
     return this.#programs.views;
   }
 
-  /** The arbiter is configured apart: while configurations change it is that of both. */
+  /**
+   * Applies a new configuration to all services except the arbiter client, which must cover both
+   * configurations during a change.
+   */
   configure(config: ClusterConfig): void {
     this.config = config;
     hostAddresses.configure(virtualIps(config.resources), config.links, this.self);
@@ -148,28 +157,34 @@ export class DaemonServices {
     this.#programs.configure(config.runs);
   }
 
-  /** @param snapshot is asked for only where somebody is to be told. */
+  /** Sends the alerts for an event. `snapshot` is called only if alerts are configured. */
   tell(event: Event, snapshot: () => Snapshot): void {
     const { alerts } = this.config;
     const alert = alerts.length === 0 ? null : alertOf(event, snapshot());
     if (alert !== null) this.#alerts.tell(alert, alerts);
   }
 
-  /** To be called when this host's interfaces may have changed. */
+  /** Call this whenever this host's interfaces may have changed. */
   review(interfaces: Interfaces): void {
     reviewAddresses(interfaces);
     this.readiness.noteInterfaceChange();
     this.#addresses.review(interfaces, this.config);
   }
 
-  /** What takes its time: the arbiter's vote is given back, and programs end. */
+  /**
+   * The slow part of the shutdown: waits until the arbiter's vote is released and the supervised
+   * programs have exited.
+   */
   async leave(): Promise<void> {
     this.readiness.close();
     this.#strays.close();
     await Promise.all([this.arbiter.close(), this.#programs.close()]);
   }
 
-  /** @param isIdle false: a resource could not be stopped, and nobody monitors it from now on. */
+  /**
+   * @param isIdle false if a resource could not be stopped. The watchdog then stays armed, because
+   * nothing monitors that resource any more.
+   */
   close(isIdle: boolean): void {
     this.pings.close();
     this.virtualIpPings.close();

@@ -10,7 +10,10 @@ import {
 import type { Result } from "../../../base/mod.ts";
 import type { CheckEndpoint, NodeName } from "../../../model/mod.ts";
 
-/** @param firewall the TCP rules; null if firewalld is not running. */
+/**
+ * Returns the likely cause and the command that fixes it. `firewall` holds the TCP rules, or is
+ * null if firewalld is not running.
+ */
 export function firewallAdvice(
   node: NodeName,
   { host, port }: CheckEndpoint,

@@ -34,7 +34,7 @@ export class Rounds {
     );
   }
 
-  /** An unchanged check keeps its results. */
+  /** Loads the checks of a new configuration. An unchanged check keeps its results. */
   configure(config: ClusterConfig): void {
     const known = new Map(this.#checks.map((check) => [JSON.stringify(check.target), check]));
     this.#checks = externalTargets(config, this.self).map((target) =>

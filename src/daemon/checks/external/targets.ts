@@ -17,7 +17,10 @@ export interface Target {
   readonly endpoint: CheckEndpoint;
 }
 
-/** A witness has no targets, because it may be outside the clients' network. */
+/**
+ * Returns the services that this node checks externally. A witness checks none, because it may be
+ * outside the clients' network.
+ */
 export function externalTargets(
   { nodes, resources }: ClusterConfig,
   self: NodeName,

@@ -1,6 +1,7 @@
 /**
- * Deno keeps the socket of a closed TLS connection until its handshake ends. A frozen server would
- * therefore cost one file descriptor for each attempt.
+ * Aborts a TLS handshake by shutting down its socket. Deno keeps the socket of a closed TLS
+ * connection until its handshake ends, so a frozen server would leak one file descriptor per
+ * attempt.
  */
 import { AF_INET, AF_INET6, libc } from "../../../host/system/libc.ts";
 import { ownSockets, socketOption } from "../../../host/net/socket.ts";

@@ -19,7 +19,10 @@ export interface TlsServer {
 
 type Reading = Result<CertificateValidity, string>;
 
-/** The warning ends within this time after a renewal. */
+/**
+ * How long a reading is cached. An expiry warning clears within this time after the certificate is
+ * renewed.
+ */
 const MAX_AGE: Millis = 5 * 60_000;
 const READ_TIMEOUT: Millis = 5000;
 const MAX_OUTPUT_BYTES = 64 * 1024;

@@ -2,10 +2,13 @@
 import { Buffer } from "node:buffer";
 import type { CheckRequest, CheckResult } from "../../../model/mod.ts";
 
-/** A longer list of accepted status codes would bury the result in every message. */
+/**
+ * The maximum number of accepted status codes that a failure message lists. A longer list would
+ * bury the result.
+ */
 const MAX_LISTED = 3;
 
-/** The limit covers the headers and the chunk framing too. */
+/** The maximum size of a response, including headers and chunk framing. */
 const MAX_BYTES = 64 * 1024;
 
 /** Reads only as much as the verdict needs. Throws if the response is not valid HTTP. */
@@ -125,7 +128,7 @@ class Input {
 
   async #fill(): Promise<boolean> {
     if (this.isAtLimit) return false;
-    // A read of buffered data completes without a turn of the event loop, which heartbeats need.
+    // Yield to the event loop. Reads of buffered data never do, and would delay heartbeats.
     if (this.#received >= this.#buffer.length) await new Promise((next) => setTimeout(next, 0));
     const count = await this.connection.read(this.#buffer);
     if (count === null) return false;

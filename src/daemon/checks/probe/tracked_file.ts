@@ -4,7 +4,7 @@ import { SharedCalls } from "../../../host/system/shared_calls.ts";
 
 export interface FileResult {
   readonly result: CheckResult;
-  /** Ten times the change of the VRRP priority. */
+  /** The node's score: ten times the change that keepalived would make to the VRRP priority. */
   readonly score: number;
 }
 

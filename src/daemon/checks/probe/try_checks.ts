@@ -5,7 +5,7 @@ import { bootNow } from "../../../host/system/clock.ts";
 import { workQueue } from "../../../host/system/work_queue.ts";
 import { runLocalCheck } from "./local_check.ts";
 
-/** Half of the time that the proposer waits for a vote. */
+/** The time limit for all trials: half of the time that the proposing node waits for a vote. */
 const TIME_LIMIT: Millis = 10_000;
 const MAX_CONCURRENT = 16;
 /** An active check tolerates `fall - 1` failures, so a trial tolerates some too. */

@@ -17,7 +17,7 @@ export interface DrbdResource {
   readonly conf: string;
 }
 
-/** Null for a resource of another agent. */
+/** Returns null if the resource does not use the DRBD agent. */
 export function drbdResourceOf({ agent, params }: ResourceConfig): DrbdResource | null {
   const { drbd_resource: name, drbdconf: conf = "/etc/drbd.conf" } = params;
   return agent.class === "ocf" && agent.type === "drbd" && name !== undefined
@@ -48,7 +48,10 @@ function optionsOf(name: string, dump: string): DrbdOptions | null {
   return new Map(lines.map(([, option = "", value = ""]) => [option, value]));
 }
 
-/** Null if the handlers find hb. Pacemaker's packages replace hb's links without a warning. */
+/**
+ * Returns null if the handlers find hb's tools, or else the problem. Pacemaker's packages replace
+ * hb's symlinks without a warning.
+ */
 export async function handlerToolsProblem(
   name: string,
   options: DrbdOptions,

@@ -11,7 +11,7 @@ type Host = Pick<HostFacts, "fileExists" | "commandPath">;
 
 const SYSTEMCTL_TIMEOUT: Millis = 10_000;
 const PROPERTIES = "--property=LoadState,RootDirectory,RootImage,ExecStartPre,ExecStart";
-/** The kernel's limit; see path_resolution(7). */
+/** The kernel's limit on nested symbolic links; see path_resolution(7). */
 const MAX_LINKS = 40;
 
 export async function verifyAgent(agent: AgentRef, host: Host): Promise<ReadinessProblem | null> {
@@ -44,7 +44,8 @@ async function verifyUnit(
       : `${unit} cannot be loaded (${state})`;
     return await fileProblem(`/etc/systemd/system/${unit}`, reason);
   }
-  // The programs of such a unit are in another file system tree.
+  // A unit with its own root has its programs in another file system tree, so they are not
+  // verified.
   if (/^Root(Directory|Image)=./m.test(output)) return null;
   for (
     const [, program = ""] of output.matchAll(/^Exec\w+=\{ path=(.+?) ; .* ignore_errors=no /gm)

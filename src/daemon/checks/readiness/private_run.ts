@@ -12,7 +12,10 @@ type Command = readonly [string, ...string[]];
 
 const MOUNTS_FAILED = "hb-preflight: cannot mount a private /run";
 
-/** The copy is assembled on /tmp, and then moved. An entry may vanish meanwhile. */
+/**
+ * Builds the copy of /run on /tmp, then moves it into place. It tolerates entries that vanish
+ * meanwhile.
+ */
 const SCRIPT = `set -e
 trap 'echo "${MOUNTS_FAILED}" >&2' EXIT
 label=$(stat -c %C /run 2>/dev/null) && label=",rootcontext=\\"$label\\"" || label=

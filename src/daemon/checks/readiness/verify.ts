@@ -88,7 +88,8 @@ export function verifyInterfaces(
   node: NodeName,
   interfaces: HostFacts["interfaces"],
 ): readonly ReadinessFinding[] {
-  // A virtual IP must not vouch for its own subnet.
+  // Virtual IPs are excluded, so that an interface does not match a subnet only because it has the
+  // virtual IP.
   const virtual = virtualIps(resources);
   const all = interfaces.map((one) => ({
     ...one,

@@ -10,7 +10,10 @@ interface Owner {
   readonly device: string | undefined;
 }
 
-/** By address. A link-local address ends with `%` and its interface. */
+/**
+ * The resource that owns each virtual IP, keyed by address. The key of a link-local address ends
+ * with `%` and its interface.
+ */
 export type AddressOwners = ReadonlyMap<string, Owner>;
 
 export const addressOwners = (resources: readonly ResourceConfig[]): AddressOwners =>

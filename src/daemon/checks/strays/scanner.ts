@@ -58,7 +58,7 @@ export class StrayScanner {
   }
 
   async #scan(): Promise<void> {
-    // Without systemd there is no such directory (sd_booted(3)).
+    // The directory exists only if the host runs systemd (sd_booted(3)).
     if (statOf("/run/systemd/system") !== null) await this.#scanUnits();
     if (this.#isClosed) return;
     const interfaces = readInterfaces();

@@ -52,7 +52,7 @@ export class UnitScanner {
   }
 }
 
-/** A single scan, for a command. */
+/** Scans the units once, for CLI commands. */
 export const scanUnits = (
   resources: readonly ResourceConfig[],
   runTool: RunTool,
