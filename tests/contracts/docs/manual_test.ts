@@ -9,7 +9,8 @@ const filesIn = (folder: string, name: RegExp): readonly string[] =>
     .filter((path) => name.test(path)).map((path) => `${folder}/${path}`);
 
 const DOCS = filesIn("docs", /\.md$/);
-const PAGES = ["README.md", "CONTRIBUTING.md", "src/README.md", ...DOCS];
+const INDEX = "docs/README.md";
+const PAGES = ["README.md", "CHANGELOG.md", "CONTRIBUTING.md", "src/README.md", ...DOCS];
 
 function isBroken(target: string, page: string): boolean {
   const url = new URL(target, new URL(page, ROOT));
@@ -26,9 +27,9 @@ Deno.test("relative links and anchors resolve", () => {
   assertEquals(broken, []);
 });
 
-Deno.test("the README links to every page in docs/", () => {
-  const linked = linkTargets(readPage("README.md"));
-  assertEquals(DOCS.filter((page) => !linked.includes(page)), []);
+Deno.test("the index links to every page in docs/", () => {
+  const linked = linkTargets(readPage(INDEX)).map((target) => `docs/${target}`);
+  assertEquals(DOCS.filter((page) => page !== INDEX && !linked.includes(page)), []);
 });
 
 Deno.test("complete TOML examples are valid configurations", () => {

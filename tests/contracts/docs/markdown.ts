@@ -29,9 +29,9 @@ export function anchors(page: string): readonly string[] {
   });
 }
 
-/** The text between `heading`, such as "## Timers", and the next heading of the same level. */
+/** The text between `heading`, such as "## Timers", and the next heading that is not deeper. */
 export function section(page: string, heading: string): string {
   const [, rest] = page.split(`\n${heading}\n`);
   if (rest === undefined) throw new Error(`Missing heading: ${heading}`);
-  return rest.split(`\n${heading.split(" ")[0]} `)[0] ?? "";
+  return rest.split(new RegExp(`\n#{2,${heading.indexOf(" ")}} `))[0] ?? "";
 }

@@ -4,9 +4,9 @@ import { statOf } from "../../../../src/host/file/stat.ts";
 import { AGENT_TOOLS, isRefusal } from "../../../../src/interop/tools/mod.ts";
 import { call } from "./desk.ts";
 import { extractCalls } from "./extract_calls.ts";
+import { readPage, section } from "../../../contracts/docs/markdown.ts";
 
 const ROOT: string = Deno.env.get("OCF_ROOT") ?? "/usr/lib/ocf";
-const MANUAL: URL = new URL("../../../../docs/operate/agent-tools.md", import.meta.url);
 
 interface AgentCall {
   readonly agent: string;
@@ -30,9 +30,9 @@ function sourceOf(path: string): string {
 
 /** The table under "Unsupported calls": the first column has calls, and the second has agents. */
 function documentedCalls(): readonly AgentCall[] {
-  const [, section = ""] = Deno.readTextFileSync(MANUAL).split("## Unsupported calls");
+  const table = section(readPage("docs/operate/resources.md"), "### Unsupported calls");
   const codeIn = (cell = ""): string[] => cell.split("`").filter((_, index) => index % 2 === 1);
-  return section.split("\n").map((row) => row.split("|")).flatMap(([, calls, agents]) =>
+  return table.split("\n").map((row) => row.split("|")).flatMap(([, calls, agents]) =>
     codeIn(calls).flatMap((one) =>
       codeIn(agents).map((agent) => ({ agent, words: one.split(" ") }))
     )
