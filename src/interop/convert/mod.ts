@@ -1,12 +1,15 @@
 /**
  * Converts Heartbeat, Pacemaker and keepalived configurations to cluster.toml and a keys file.
  *
- *     files ─ parser ─► Statement[] ─ rules ─► Draft ─► cluster.toml, annotated with source lines
- *                           └─► Account: carried · changed · needless · left · refused
+ *     files ─ parser ─► statements ─ rules ─► draft ─► cluster.toml, annotated with source lines
+ *                           └─► outcomes: carried · changed · needless · left · refused
+ *
+ * `heartbeat/`, `keepalived/` and `pacemaker/` convert one source format each. `pcs/` parses pcs
+ * commands, and `edit/` applies the changes of `crm` and `pcs` to an existing cluster.toml.
  *
  * Invariants
  * - Every source statement has at least one outcome. A statement that no rule handles is reported
- *   as `left`.
+ *   as `left` (not converted).
  * - A comment marks each value that is missing from the source or that the converter changed.
  * - The output passes `parseConfig`, unless the source has errors that cannot be corrected.
  *

@@ -23,7 +23,7 @@ export interface Device {
   readonly id: string;
   /** All keys except `nodes` and `level`. */
   readonly keys: TomlTable;
-  /** Both by target node. */
+  /** The plug of each target node. `levels` has each target's fencing level. */
   readonly plugs: ReadonlyMap<string, string>;
   readonly levels: ReadonlyMap<string, number>;
   /** The device has no host list, so it also covers nodes that are added later. */
@@ -77,8 +77,9 @@ export function writeDevice(file: EditedFile, device: Device): void {
 }
 
 /**
- * All devices on a level must succeed, whereas Pacemaker without a topology needs only one. A new
- * target therefore gets a level after those of the other devices. Existing targets keep theirs.
+ * Writes a device and assigns levels to its new targets. In hb, all devices on a level must
+ * succeed, whereas Pacemaker without a topology needs only one. A new target therefore gets a level
+ * after those of the other devices. Existing targets keep their levels.
  */
 function writeWithLevels(file: EditedFile, device: Device): void {
   const current = readDevices(file).find(({ id }) => id === device.id)?.levels;
@@ -96,7 +97,8 @@ function writeWithLevels(file: EditedFile, device: Device): void {
 function convertDevice(file: EditedFile, element: Element): Device {
   const pairs = childrenOf(element, "instance_attributes").flatMap(({ children }) => children);
   const lists = hostListParams(element.attributes["type"] ?? "");
-  // The converter skips unknown nodes, and a device without any known node would fence all.
+  // Validate node names first: the converter skips unknown nodes, and a device without any known
+  // node would target every node.
   for (const { attributes: { name = "", value = "" } } of pairs) {
     const isMap = name === "pcmk_host_map" || (name === "pcmk_delay_base" && value.includes(":"));
     if (lists.includes(name)) listedNodes(name, value).forEach((node) => file.node(node));
@@ -158,7 +160,10 @@ export function updateDevice(
   writeWithLevels(file, { ...changed, keys, plugs });
 }
 
-/** The current targets as a parameter, unless `values` names new targets. */
+/**
+ * Returns the current targets as `pcmk_host_list` or `pcmk_host_map`, unless `values` names new
+ * targets.
+ */
 function targetParams(
   file: EditedFile,
   { keys, plugs, fencesAll }: Device,

@@ -41,7 +41,8 @@ export function addLevel(file: EditedFile, element: Element): void {
     const before = topologyOf(file, node);
     for (const [other, devices] of before) {
       const moved = devices.filter((id) => ids.includes(id));
-      // The rest of that level would count as successful fencing, with one power supply still on.
+      // If a level were split, its remaining devices would report successful fencing with one power
+      // supply still on.
       if (moved.length > 0 && moved.length < devices.length) {
         throw new Refusal(
           `${moved[0]} is already part of level ${other} of ${node} (${devices.join(",")}); hb ` +
@@ -58,7 +59,10 @@ export function addLevel(file: EditedFile, element: Element): void {
   }
 }
 
-/** Without a topology any one device suffices, so each device gets its own level. */
+/**
+ * Removes the matching fencing levels. Without a topology any one device suffices, so each device
+ * then gets its own level.
+ */
 export function removeLevels(
   file: EditedFile,
   { index, target, devices }: Extract<CibChange, { kind: "level-remove" }>,

@@ -1,12 +1,16 @@
 /**
- * Guides create one fence device per node, in separate commands, but an active configuration needs a
- * device for every node. A manual device stands in until the node gets its own. As in Pacemaker, a
- * failover from that node waits for an administrator meanwhile.
+ * Adds and removes placeholder fence devices. Setup guides create one fence device per node in
+ * separate commands, but an active configuration needs a device for every node. A manual device is
+ * the placeholder until the node gets its own. Until then, as in Pacemaker, a failover from that
+ * node waits for an administrator.
  */
 import { addManualFencing, missingFenceDevice } from "../../../config/mod.ts";
 import { type EditedFile, isTable, namesIn, tableIn, tablesIn } from "./edited_file.ts";
 
-/** Recognizes the tables of `addManualFencing`, which `hb node add` also writes. */
+/**
+ * Returns the placeholder device of each node. It recognizes the tables of `addManualFencing`,
+ * which `hb node add` also writes.
+ */
 const placeholdersIn = (file: EditedFile): ReadonlyMap<string, string> =>
   new Map(
     file.entries("fence").flatMap(({ name, table: { agent, nodes, level } }) => {
@@ -43,7 +47,7 @@ export function removePlaceholders(file: EditedFile, nodes: readonly string[]): 
   }
 }
 
-/** Undoes `addPlaceholders` after the deletion of the device that caused it. */
+/** Removes the placeholders after the last real fence device has been deleted. */
 export function removeOrphanedPlaceholders(file: EditedFile): void {
   const placeholders = placeholdersIn(file);
   if (placeholders.size === file.entries("fence").length && uncoveredNodes(file).length > 0) {

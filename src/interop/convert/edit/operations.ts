@@ -21,7 +21,10 @@ const optionsOf = (op: Element): ReadonlyMap<string, string> =>
     ...Object.entries(op.attributes),
   ]);
 
-/** The converter skips an operation that has no known option, which would hide a typing error. */
+/**
+ * Rejects unknown operations and options. The converter would skip them, which would hide a typing
+ * error.
+ */
 function checkNames(op: Element): void {
   const { name = "" } = op.attributes;
   if (![...TIMED_ACTIONS, ...UNSCHEDULED].includes(name)) {
@@ -46,7 +49,10 @@ export function operationKeys(file: EditedFile, operations: readonly Element[]):
 const replacesDefaultMonitor = ({ interval, depth, role }: TomlTable): boolean =>
   interval !== undefined && !depth && role !== "promoted";
 
-/** Pacemaker runs only the monitors that a resource defines, whereas hb adds one by default. */
+/**
+ * Disables hb's default monitor unless the resource defines a monitor that replaces it. Pacemaker
+ * runs only the monitors that a resource defines.
+ */
 export function withoutImplicitMonitor(file: EditedFile, resource: TomlTable): TomlTable {
   if (operationsIn(resource).some(replacesDefaultMonitor)) return resource;
   if (operationsIn(resource).every(({ interval }) => interval === undefined)) {

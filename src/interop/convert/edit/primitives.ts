@@ -19,7 +19,8 @@ export function primitiveKeys(file: EditedFile, element: Element): TomlTable {
   if (template !== undefined) {
     throw new Refusal(`hb does not support @${template} in commands; use hb config edit`);
   }
-  // Replacing the agent of an existing resource would restart it.
+  // Keep an existing resource's agent instead of converting it to hb:vip, because a new agent would
+  // restart the resource.
   const current = file.find(id)?.table["agent"] ?? VIP;
   const sets = element.children.filter(({ name }) =>
     name !== "meta_attributes" && name !== "operations"
@@ -45,7 +46,7 @@ function agentKeys(file: EditedFile, element: Element, mayBeVip: boolean): TomlT
     const table = configuration.task.draft.table("[[resource]]");
     const params = configuration.pairsIn(copy, "instance_attributes");
     const { class: standard, type } = copy.attributes;
-    // `crm configure show` prints hb's built-in agents.
+    // Accept the class `hb`, because `crm configure show` prints it for hb's built-in agents.
     if (standard === "hb") configuration.set(table, "agent", `hb:${type}`, copy, "class", "type");
     if (standard === "hb" || standard === undefined) setParams(configuration, table, params);
     else {
@@ -78,13 +79,16 @@ export function updateValues(
   file.update(entry, isEmpty ? without(entry.table, [key]) : { ...entry.table, [key]: merged });
 }
 
-/** hb:vip cannot be cloned, but IPaddr2 can. */
+/** Converts an hb:vip resource to IPaddr2, because hb:vip cannot be cloned. */
 export function makeCloneable(file: EditedFile, id: string): void {
   const entry = file.primitive(id);
   if (entry.table["agent"] === VIP) updateVip(file, entry, new Map(), false);
 }
 
-/** Applies IPaddr2's parameters to an hb:vip, which becomes an IPaddr2 if it lacks one of them. */
+/**
+ * Applies IPaddr2 parameters to an hb:vip resource. Its agent changes to IPaddr2 if hb:vip lacks
+ * one of the parameters.
+ */
 function updateVip(file: EditedFile, entry: Entry, values: Assignments, mayBeVip: boolean): void {
   const current = tableIn(entry.table["params"]);
   const known = ipaddrParams(current);

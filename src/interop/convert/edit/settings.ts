@@ -53,7 +53,10 @@ export function updateMeta(file: EditedFile, id: string, values: Assignments): v
   file.update(entry, { ...kept, ...metaKeys(file, entry.kind, element, kept) });
 }
 
-/** hb's default is infinite stickiness, whereas Pacemaker's is none. */
+/**
+ * Warns that preferences do not move a running resource: hb's default stickiness is infinite,
+ * whereas Pacemaker's is 0.
+ */
 export function noteFailback(file: EditedFile): void {
   if (tableIn(file.root["cluster"])["auto_failback"] === true) return;
   file.note(
@@ -93,7 +96,7 @@ export function updateProperties(file: EditedFile, values: Assignments): void {
     for (const { element } of convertProperties(configuration)) {
       configuration.tell("left", element, "add a [watchdog] table with hb config edit");
     }
-    // Some former properties are defaults now.
+    // Some legacy properties convert to resource or operation defaults.
     convertDefaults(configuration);
   });
   merge(file, tables);

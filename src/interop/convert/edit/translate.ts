@@ -1,4 +1,7 @@
-/** Runs rules of `hb convert` on a fragment of a CIB, and refuses anything that they leave out. */
+/**
+ * Runs the rules of `hb convert` on a fragment of a CIB, and rejects any setting that they cannot
+ * convert.
+ */
 import { childOf, type Element, upgrade } from "../../cib/mod.ts";
 import type { TomlTable } from "../../../config/mod.ts";
 import { Draft } from "../draft.ts";
@@ -15,7 +18,7 @@ export const xml = (
   children: readonly Element[] = [],
 ): Element => ({ name, attributes, children });
 
-/** An attribute set with the values that are not null. */
+/** Builds a set of `nvpair` elements from the values that are not null. */
 export const attributeSet = (kind: string, values: Assignments): Element =>
   xml(
     kind,
@@ -23,7 +26,7 @@ export const attributeSet = (kind: string, values: Assignments): Element =>
     [...values].flatMap(([name, value]) => value === null ? [] : xml("nvpair", { name, value })),
   );
 
-/** The names whose values are null. */
+/** Returns the names to remove, which are those with a null value. */
 export const removedIn = (values: Assignments): readonly string[] =>
   [...values].flatMap(([name, value]) => value === null ? [name] : []);
 
@@ -41,7 +44,8 @@ export function translate(
   checkValues(element);
   const account = new Account();
   const draft = new Draft(account);
-  // The old schema version makes `upgrade` accept former names, as `hb convert` does for crm.
+  // Declaring an old schema version makes `upgradeCib` translate legacy names, as `hb convert` does
+  // for crm scripts.
   const cib = numbered(xml("cib", { "validate-with": "pacemaker-1.2" }, [
     xml("configuration", {}, [xml(section, {}, [element])]),
   ]));
@@ -75,7 +79,10 @@ function label({ name, attributes }: Element, attribute?: string): string {
     : `${attribute}=${attributes[attribute]} in ${owner}`;
 }
 
-/** The converter identifies elements by position. It cannot account for the id of an nvpair. */
+/**
+ * Gives each element a unique line number, because the converter identifies elements by position.
+ * Drops the ids of `nvpair` elements, which the converter does not track.
+ */
 function numbered(root: Element): Element {
   let line = 0;
   const copy = ({ name, attributes, children }: Element): Element => ({

@@ -1,24 +1,25 @@
 /**
- * authkeys → what the new keys file says of the old secrets. No text that is shown ever holds one.
- * Source: authkeys(5), and what Heartbeat 3.0.6 accepts.
+ * Converts authkeys to comments in the new keys file. Secrets never appear in remarks or messages.
+ * Sources: authkeys(5) and the behaviour of Heartbeat 3.0.6.
  */
 import { parseKeys, printKey } from "../../../config/mod.ts";
 import type { Statement } from "../statement.ts";
 import { fileNamed, type Task } from "../task.ts";
 
 interface Line {
-  /** `auth`, or a key's number. */
+  /** The first word of the line: `auth` or a key number. */
   readonly first: string;
-  /** The chosen number, or the key's method. */
+  /** The second word: the selected key number after `auth`, otherwise the key's method. */
   readonly second: string;
-  /** Heartbeat takes one word of it. */
+  /** The secret. Heartbeat reads only its first word. */
   readonly secret: string;
   readonly statement: Statement;
 }
 
 /**
- * hb's nodes have a key of their own, and use an old secret nowhere; who knows it shall not command
- * them either. So it is kept as a comment, for as long as there are nodes that still run Heartbeat.
+ * Returns the old secrets as commented-out lines for the keys file, for use while some nodes still
+ * run Heartbeat. hb uses a new key, so that knowing an old secret does not give control of the
+ * cluster.
  */
 export function keepOldSecrets(task: Task): string {
   const { account } = task;
@@ -69,7 +70,7 @@ function readLines(task: Task): readonly Line[] {
   });
 }
 
-/** Why Heartbeat does not start with it. */
+/** Returns the reason why Heartbeat would reject the key, or null if it is valid. */
 function explainKey({ first, second: method, secret }: Line): string | null {
   if (!/^\d+$/.test(first)) return "expected auth NUMBER or NUMBER METHOD KEY";
   if (Number(first) > 15) return "Heartbeat would not start: key numbers must be between 1 and 15";
@@ -82,7 +83,10 @@ function explainKey({ first, second: method, secret }: Line): string | null {
   return secret === "" ? `Heartbeat would not start: ${method} requires a key` : null;
 }
 
-/** As a line of hb's keys file; null where it could not be one: crc, too short, too long. */
+/**
+ * Formats a key for hb's keys file. Null if hb would reject it: a crc key, or a secret that is too
+ * short or too long.
+ */
 function printOld({ first, secret }: Line): string | null {
   const line = printKey({ id: `heartbeat-${first}`, secret: new TextEncoder().encode(secret) });
   return parseKeys(line, "keys").keys === null ? null : line;

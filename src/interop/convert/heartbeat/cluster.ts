@@ -1,9 +1,9 @@
-/** Directives for nodes, auto_failback and logs. */
+/** Converts the ha.cf directives for nodes, the cluster name, auto_failback and logging. */
 import { LOG_FACILITIES } from "../../../config/mod.ts";
 import type { Draft } from "../draft.ts";
 import { isCalled, readBoolean, readNumber, type Settings } from "./ha_cf.ts";
 
-/** @returns the nodes' names, as ha.cf writes them first. */
+/** @returns the node names, each spelled as in its first occurrence in ha.cf. */
 export function convertNodes(settings: Settings, draft: Draft): readonly string[] {
   const { account } = settings;
   const names: string[] = [];
@@ -27,10 +27,13 @@ export function convertName(settings: Settings, draft: Draft): void {
   draft.table("[cluster]").set("name", name, said.statement);
 }
 
-/** What says what runs. */
+/** The file that defines the resources of a Heartbeat cluster. */
 export type Decider = "haresources" | "CIB" | "CIB that is not there";
 
-/** Without Pacemaker resources go back where ha.cf says nothing; with it stickiness decides. */
+/**
+ * Converts `auto_failback`. With haresources, Heartbeat fails back by default. With Pacemaker,
+ * stickiness controls failback instead.
+ */
 export function convertFailback(settings: Settings, draft: Draft, decider: Decider): void {
   const { account } = settings;
   const cluster = draft.table("[cluster]");

@@ -1,11 +1,11 @@
-/** stonith, stonith_host, watchdog → [[fence]], [watchdog] */
+/** Converts `stonith`, `stonith_host` and `watchdog` to [[fence]] and [watchdog]. */
 import { own } from "../../../base/mod.ts";
 import type { Draft } from "../draft.ts";
 import { type Directive, isCalled, type Settings } from "./ha_cf.ts";
 
 /**
- * What cluster-glue's external plugins call their parameters, in the order in which ha.cf has them.
- * Source: `getconfignames` of each, cluster-glue 1.0.12.
+ * The parameter names of cluster-glue's external plugins, in the order of their values in ha.cf.
+ * Source: each plugin's `getconfignames` in cluster-glue 1.0.12.
  */
 const PLUGINS: Readonly<Record<string, string>> = {
   "external/drac5": "hostname ipaddr userid",
@@ -24,7 +24,7 @@ const PLUGINS: Readonly<Record<string, string>> = {
   "external/xen0-ha": "hostlist dom0_cluster_ip timeout",
 };
 
-/** Parameters with the names of the fenced nodes. */
+/** The parameters that name the nodes to fence. */
 const TARGETS = ["hostname", "hostlist", "nodename"];
 
 export function convertFencing(settings: Settings, nodes: readonly string[], draft: Draft): void {
@@ -40,7 +40,8 @@ export function convertFencing(settings: Settings, nodes: readonly string[], dra
         "order",
     );
   }
-  // A device for some of the nodes only: Heartbeat takes nothing over from the others either.
+  // Nodes without a device get manual fencing, because Heartbeat does not take over their resources
+  // automatically either.
   const bare = nodes.filter((node) => !fenced.includes(node));
   if (fenced.length > 0 && bare.length > 0) {
     draft.table("[[fence]]")
@@ -60,7 +61,7 @@ export function convertFencing(settings: Settings, nodes: readonly string[], dra
 const agentName = (type: string): string =>
   type.startsWith("external/") || type === "" ? type : `stonith:${type}`;
 
-/** `stonith_host FROM TYPE PARAMETERS…` @returns the nodes that it fences. */
+/** Converts `stonith_host FROM TYPE PARAMETERS…`. Returns the nodes that the device fences. */
 function convertHost(
   { values: [from = "", type = "", ...written], statement }: Directive,
   { account }: Settings,
@@ -76,7 +77,7 @@ function convertHost(
     );
     return [];
   }
-  // The last one takes the rest of the line.
+  // The last parameter takes the rest of the line.
   const values = [...written.slice(0, names.length - 1), written.slice(names.length - 1).join(" ")];
   const params = Object.fromEntries(
     names.flatMap((name, at) => values[at] ? [[name, values[at]]] : []),

@@ -1,6 +1,6 @@
 /**
- * ha.cf as Heartbeat reads it: a directive a line, its values behind it.
- * Sources: ha.cf(5) of Heartbeat 3.0.6, and what its daemon says of files that are a little wrong.
+ * Parses ha.cf as Heartbeat does: each line has a directive followed by its values. Sources:
+ * ha.cf(5) of Heartbeat 3.0.6, and the daemon's messages for slightly malformed files.
  */
 import { suggestion } from "../../../base/mod.ts";
 import type { Account, Statement } from "../statement.ts";
@@ -9,11 +9,11 @@ import type { OldFile } from "../task.ts";
 export interface Directive {
   readonly statement: Statement;
   readonly name: DirectiveName;
-  /** One at least. */
+  /** The words after the directive's name. Never empty. */
   readonly values: readonly string[];
 }
 
-/** All that Heartbeat knows. */
+/** All directives that Heartbeat accepts. */
 export const DIRECTIVES = [
   ...["apiauth", "auto_failback", "autojoin", "baud", "bcast", "cluster", "compression"],
   ...["compression_threshold", "conn_logd_time", "coredumps", "coreroot", "crm"],
@@ -30,7 +30,10 @@ export const DIRECTIVES = [
 
 export type DirectiveName = typeof DIRECTIVES[number];
 
-/** All directives that have a value, those too that Heartbeat would refuse for how they are written. */
+/**
+ * Returns all known directives that have a value, including those that Heartbeat would reject for
+ * their case or an `=`.
+ */
 export function readHaCf({ name: file, text }: OldFile, account: Account): readonly Directive[] {
   return text.replace(/^\uFEFF/, "").split(/\r?\n/).flatMap((whole, index) => {
     const content = whole.replace(/#.*/, "");
@@ -76,13 +79,16 @@ function nameOf(
   return { name, values: assigned.filter((word) => word !== "") };
 }
 
-/** Passwords of fence devices stand behind their type. */
+/** Hides the parameters of `stonith_host`, which may contain passwords. */
 const withoutSecrets = (name: string, values: readonly string[]): string =>
   /^stonith_host/i.test(name) && values.length > 2
     ? [name, ...values.slice(0, 2), "…"].join(" ")
     : [name, ...values].join(" ");
 
-/** What is set once for all: Heartbeat lets the last line win. */
+/**
+ * Looks up ha.cf directives. As in Heartbeat, the last line wins if a single-valued directive is
+ * repeated.
+ */
 export class Settings {
   constructor(readonly directives: readonly Directive[], readonly account: Account) {}
 
@@ -101,8 +107,12 @@ export class Settings {
   }
 
   /**
-   * The one value of the last line. Heartbeat takes each word behind the name for a value, so that a
-   * comment without its # is a mistake. @param read null: it is none. @param kind what it should be.
+   * Parses the single value on a directive's last line. Heartbeat treats every word after the name
+   * as a value, so a comment without `#` is an error.
+   *
+   * @param read parses a word, and returns null if it is invalid.
+   *
+   * @param kind describes a valid value in error messages.
    */
   value<Value>(
     name: DirectiveName,
@@ -136,11 +146,11 @@ export class Settings {
   }
 }
 
-/** To Heartbeat N1 is n1. */
+/** Compares node names case-insensitively, as Heartbeat does. */
 export const isCalled = (node: string, name: string): boolean =>
   node.toLowerCase() === name.toLowerCase();
 
-/** Words for yes and no, in any case. */
+/** Parses a Heartbeat boolean, ignoring case. Null if the word is invalid. */
 export function readBoolean(word: string): boolean | null {
   if (/^(true|on|yes|y|1)$/i.test(word)) return true;
   return /^(false|off|no|n|0)$/i.test(word) ? false : null;

@@ -1,16 +1,16 @@
 /**
- * haresources as Heartbeat reads it: a group a line, the preferred node first.
- * Source: ResourceManager of Heartbeat 3.0.6, which is a shell script.
+ * Parses haresources as Heartbeat does: each line is a resource group, and starts with the
+ * preferred node. Source: the ResourceManager shell script of Heartbeat 3.0.6.
  */
 import type { Account, Statement } from "../statement.ts";
 import type { OldFile } from "../task.ts";
 
 export interface ResourceLine {
-  /** In small letters or not: Heartbeat does not care. */
+  /** The preferred node. Heartbeat ignores its case. */
   readonly node: string;
-  /** Of the whole line. */
+  /** The statement for the whole line. */
   readonly statement: Statement;
-  /** Each word behind the node, `IPaddr::10.0.0.1/24`. */
+  /** One statement for each resource on the line, such as `IPaddr::10.0.0.1/24`. */
   readonly resources: readonly Statement[];
 }
 
@@ -35,7 +35,7 @@ export function readHaresources(file: OldFile, account: Account): readonly Resou
     });
 }
 
-/** Lines that end with `\` are joined with the next one; what Heartbeat misreads of it is told. */
+/** Joins lines that end with `\`, and reports continuations that Heartbeat would misread. */
 function wholeLines(
   text: string,
   refuse: (word: Word, why: string) => void,

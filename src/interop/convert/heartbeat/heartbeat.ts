@@ -1,8 +1,9 @@
 /**
- * `/etc/ha.d`: ha.cf and haresources. Each directive and each resource is a statement.
+ * Converts ha.cf and haresources from `/etc/ha.d`. Each directive and each resource is one
+ * statement.
  *
- *     haresources ─ readHaresources ─► groups, resources ─► addresses that move ─┐
- *     ha.cf ─ readHaCf ─► Settings ─► nodes, times, links ◄──────────────────────┘ pings, fencing, logs
+ *     haresources ─ readHaresources ─► groups, resources ─► virtual IPs ─┐
+ *     ha.cf ─ readHaCf ─► HaCfSettings ─► nodes, times, links ◄──────────┘ pings, fencing, logs
  */
 import type { Account } from "../statement.ts";
 import { fileNamed, type Host, type Task } from "../task.ts";
@@ -23,10 +24,10 @@ import { convertPings } from "./pings.ts";
 import { convertResources, type Place } from "./resources.ts";
 import { convertTimes } from "./times.ts";
 
-/** That of this host's own Heartbeat. */
+/** The path from which Heartbeat on this host reads its configuration. */
 const IN_FORCE = "/etc/ha.d/ha.cf";
 
-/** @param host null: nothing is known of it. */
+/** @param host facts about the local host, or null if they are unavailable. */
 export function convertHeartbeat(task: Task, host: Host | null): void {
   const { draft, account } = task;
   const [config, resources] = [fileNamed(task, "ha.cf"), fileNamed(task, "haresources")];
@@ -54,7 +55,7 @@ export function convertHeartbeat(task: Task, host: Host | null): void {
   convertTheRest(settings, draft);
 }
 
-/** haresources without ha.cf: the nodes are those that it names. */
+/** Converts haresources without ha.cf, taking the nodes from its lines. */
 function convertAlone(lines: readonly ResourceLine[], { draft, account }: Task): void {
   const nodes = new Map(lines.map((line) => [line.node.toLowerCase(), line]));
   for (const { node, statement } of nodes.values()) {
@@ -88,7 +89,10 @@ function deciderOf(settings: Settings, { files, account }: Task): Decider {
   return "CIB that is not there";
 }
 
-/** With Pacemaker Heartbeat does not read haresources, but it may be all there is. */
+/**
+ * Converts haresources unless a CIB was given. With `crm on` Heartbeat ignores the file, but it may
+ * be the only source of resources.
+ */
 function convertLines(
   lines: readonly ResourceLine[],
   decider: Decider,

@@ -1,4 +1,7 @@
-/** Media of ha.cf → [[link]]: one for each card, and one for each serial line. */
+/**
+ * Converts the media of ha.cf to [[link]] tables: one per network interface and one per serial
+ * line.
+ */
 import { isInNetwork, parseNetwork, tomlValue } from "../../../config/mod.ts";
 import type { Draft, Table } from "../draft.ts";
 import type { Statement } from "../statement.ts";
@@ -9,19 +12,19 @@ import type { MovingAddress } from "./moving_address.ts";
 
 export interface DaemonServices {
   readonly nodes: readonly string[];
-  /** Addresses that resources bring up. */
+  /** The virtual IPs defined in haresources. */
   readonly moving: readonly MovingAddress[];
-  /** Null: this host is none of the nodes. */
+  /** Facts about the local host, or null if it is not a cluster node. */
   readonly host: Host | null;
 }
 
-/** The known addresses of the nodes on one card. */
+/** The address of each node on one link, by node name. */
 type Addresses = Readonly<Record<string, string>>;
 
 export function convertLinks(settings: Settings, draft: Draft, around: DaemonServices): void {
   const { account } = settings;
   const { media, ports } = readMedia(settings);
-  // Multicast lines say their own.
+  // Skip mcast lines, which specify their own port.
   const first = media.find(({ kind }) => kind !== "mcast");
   const port = (first ?? ports.at(-1))?.port ?? PORT;
   convertPort(draft.table("[cluster]"), port, ports, first?.statement.line ?? Infinity);
@@ -49,7 +52,7 @@ export function convertLinks(settings: Settings, draft: Draft, around: DaemonSer
   convertSerial(settings, draft);
 }
 
-/** Source: ha.cf(5), `serial DEVICE…` and `baud RATE`. */
+/** Converts `serial DEVICE…` and `baud RATE`. Source: ha.cf(5). */
 function convertSerial(settings: Settings, draft: Draft): void {
   const lines = settings.all("serial");
   const baud = settings.last("baud");
@@ -69,7 +72,11 @@ function convertSerial(settings: Settings, draft: Draft): void {
   }
 }
 
-/** All links have one port, as long as nothing else is said. @param first the line of the first link. */
+/**
+ * Sets the cluster's default UDP port, and reports `udpport` lines that have no effect.
+ *
+ * @param first the line number of the first link.
+ */
 function convertPort(cluster: Table, port: number, ports: Media["ports"], first: number): void {
   const { account } = cluster;
   const last = ports.findLast(({ statement }) => statement.line < first);
@@ -98,11 +105,11 @@ function write(table: Table, kind: Medium["kind"], card: string, ...from: Statem
   table.set("kind", kind, from).set("interface", card, from);
 }
 
-/** The link that the ucast lines of one card become. */
+/** The link that replaces the ucast lines of one interface. */
 interface Choice {
   readonly kind: "ucast" | "bcast";
   readonly addresses?: Addresses;
-  /** What is to be said of it. */
+  /** The kind of remark to report for this choice, if any. */
   readonly fate?: "changed" | "left";
   readonly text?: string;
 }
@@ -127,8 +134,8 @@ function speakTo(
 }
 
 /**
- * ucast lines have the addresses of other nodes, or of all; hb needs each address with its node.
- * A guess always has a comment that says so.
+ * Chooses the link for the ucast lines of one interface. They list addresses without node names,
+ * whereas hb needs the address of each node. Every guess is marked with a remark.
  */
 function choose(
   card: string,
@@ -156,7 +163,7 @@ function choose(
       `the peer, set kind = "ucast" and ${wanted(nodes)}`;
     return { kind: "bcast", fate: "left", text };
   }
-  // With three nodes only this host's own address is known.
+  // With three or more nodes, running on a node would identify only that node's address.
   const finder = nodes.length > 2
     ? ""
     : ", or run hb convert on one of the nodes to detect the addresses";
@@ -169,7 +176,10 @@ const wanted = (nodes: readonly string[]): string =>
 
 const isAddress = (text: string): boolean => /^\d+\.\d+\.\d+\.\d+$/.test(text);
 
-/** On one of two nodes its own card has the one address, and the other one is in ha.cf. */
+/**
+ * Maps addresses to nodes if this host is one of two nodes: the local interface has one address,
+ * and ha.cf has the other.
+ */
 function addressesHere(
   card: string,
   peers: readonly string[],
@@ -189,10 +199,13 @@ function addressesHere(
   return mine === undefined ? null : { [self]: mine, [other]: peer };
 }
 
-/** Of an address whose network is not said. */
+/** The prefix length assumed for a virtual IP without a netmask. */
 const USUAL_PREFIX = 24;
 
-/** An address that moves is announced by broadcasts, so where it is both nodes are in one network. */
+/**
+ * True if the virtual IP is on this link's network. A virtual IP relies on gratuitous ARP, so
+ * broadcasts must reach both nodes there.
+ */
 function isBeside(
   { address, prefix, interface: at }: MovingAddress,
   card: string,

@@ -1,14 +1,14 @@
-/** The media of ha.cf that a network card has: ucast, bcast, mcast. */
+/** Parses the network media of ha.cf: ucast, bcast and mcast. */
 import type { Account, Statement } from "../statement.ts";
 import { type Directive, readNumber, type Settings } from "./ha_cf.ts";
 
 export interface Medium {
   readonly kind: "bcast" | "ucast" | "mcast";
   readonly interface: string;
-  /** Of ucast: the other node's name or address. */
+  /** The peer's name or address for ucast, otherwise null. */
   readonly peer: string | null;
   readonly port: number;
-  /** Of mcast. */
+  /** The multicast group, for mcast only. */
   readonly group?: string;
   readonly ttl?: number;
   readonly statement: Statement;
@@ -16,14 +16,14 @@ export interface Medium {
 
 export interface Media {
   readonly media: readonly Medium[];
-  /** Those of the lines with udpport. */
+  /** The ports of all `udpport` lines, in file order. */
   readonly ports: readonly { readonly port: number; readonly statement: Statement }[];
 }
 
-/** Heartbeat's where nothing is said (ha.cf(5)), and hb's as well. */
+/** The default UDP port of both Heartbeat (see ha.cf(5)) and hb. */
 export const PORT = 694;
 
-/** In the order of the file, which decides which port each has: udpport counts from its line on. */
+/** Reads the media in file order, because `udpport` applies only to the lines after it. */
 export function readMedia(settings: Settings): Media {
   const { account } = settings;
   const ports: Media["ports"][number][] = [];
@@ -70,10 +70,12 @@ export function readMedia(settings: Settings): Media {
 
 const NONE_HERE = ["ucast6", "tipc", "rds"] as const;
 
-/** An alias (`eth0:0`) is an address on the card, and no card. */
+/**
+ * Strips the suffix of an alias such as `eth0:0`, which labels an address and is not an interface.
+ */
 export const cardOf = (name: string): string => name.replace(/:.*/, "");
 
-/** Heartbeat keeps 16 bits of it, whatever it says. */
+/** Parses `udpport`. Heartbeat truncates a larger number to 16 bits. */
 function readPort({ values, statement }: Directive, account: Account): number | null {
   const said = readNumber(values.at(-1) ?? "");
   if (said === null || said === 0) {
@@ -104,7 +106,10 @@ function readUcast(
   return [{ kind: "ucast", interface: cardOf(card), peer, port, statement }];
 }
 
-/** Source: ha.cf(5), `mcast DEVICE GROUP PORT TTL LOOP`. With a ttl of 0 nobody else would hear it. */
+/**
+ * Parses `mcast DEVICE GROUP PORT TTL LOOP` (see ha.cf(5)). A TTL of 0 becomes 1, because packets
+ * would not leave the host.
+ */
 function readMcast(
   { values: [card = "", group = "", port, ttl = "1"], statement }: Directive,
   usual: number,

@@ -1,6 +1,7 @@
 /**
- * `IPaddr::ADDRESS[/NETMASK[/CARD[/BROADCAST]]]`, as Heartbeat's scripts IPaddr and IPaddr2 split it:
- * several `/` in a row are one, and what begins with a digit is no card.
+ * Parses `IPaddr::ADDRESS[/NETMASK[/INTERFACE[/BROADCAST]]]` as Heartbeat's IPaddr and IPaddr2
+ * scripts do. Consecutive slashes count as one, and a field that starts with a digit is not an
+ * interface.
  */
 import { parseNetwork } from "../../../config/mod.ts";
 import { ok, refuse, type Result } from "../../../base/mod.ts";
@@ -9,16 +10,19 @@ import { cardOf } from "./media.ts";
 
 export interface MovingAddress {
   readonly address: string;
-  /** Null: that of the network which the address is in. */
+  /** The prefix length. If null, that of the address's subnet applies. */
   readonly prefix: number | null;
   readonly interface: string | null;
-  /** Heartbeat's reading where it cannot have been meant. */
+  /**
+   * An error message if Heartbeat reads the fields in a way that the administrator cannot have
+   * intended.
+   */
   readonly mistake: string | null;
-  /** What hb does otherwise. */
+  /** A remark if hb behaves differently from Heartbeat. */
   readonly change: string | null;
 }
 
-/** The problem is why it is none. */
+/** Parses the argument of IPaddr, or returns the reason why it is invalid. */
 export function readMovingAddress(word: string): Result<MovingAddress, string> {
   const [address = "", ...fields] = word.split("/").filter((part) => part !== "");
   if (parseNetwork(address)?.width !== 32) {
@@ -41,7 +45,7 @@ export function readMovingAddress(word: string): Result<MovingAddress, string> {
   });
 }
 
-/** `24` or `255.255.255.0`; undefined where it is neither. */
+/** Parses a netmask such as `24` or `255.255.255.0`. Undefined if it is invalid. */
 function prefixOf(mask: string): number | undefined {
   if (/^\d+$/.test(mask)) return Number(mask) >= 1 && Number(mask) <= 32 ? Number(mask) : undefined;
   return widthOf(mask);

@@ -1,4 +1,4 @@
-/** Directives without a key in cluster.toml, each with the reason; and respawn. */
+/** Converts `respawn`, and explains each directive that has no key in cluster.toml. */
 import { type Draft, plainName } from "../draft.ts";
 import { reasonsFor } from "../reason.ts";
 import type { Directive, Settings } from "./ha_cf.ts";
@@ -47,7 +47,7 @@ export function convertTheRest(settings: Settings, draft: Draft): void {
   settings.all("respawn").forEach((directive) => convertRespawn(directive, settings, draft));
 }
 
-/** Programs that Heartbeat kept running, by the last part of their path. */
+/** The reasons why hb does not need programs that Heartbeat respawned, by file name. */
 const PROGRAMS: Readonly<Record<string, string>> = {
   attrd: "hb has built-in node attributes",
   ccm: "hb has built-in cluster membership",

@@ -1,11 +1,11 @@
-/** ping, ping_group, deadping → [[ping]] */
+/** Converts `ping`, `ping_group` and `deadping` to [[ping]] tables. */
 import { parseNetwork, pingTimes } from "../../../config/mod.ts";
 import { formatMillis, type Millis } from "../../../model/mod.ts";
 import type { Draft, Table } from "../draft.ts";
 import type { Settings } from "./ha_cf.ts";
 import { readTime } from "./times.ts";
 
-/** @param times those of the new cluster. */
+/** @param times the keepalive and deadtime of the converted cluster. */
 export function convertPings(
   settings: Settings,
   draft: Draft,

@@ -1,4 +1,4 @@
-/** Lines of haresources → [[group]] and [[resource]]. */
+/** Converts the lines of haresources to [[group]] and [[resource]] tables. */
 import type { Draft, Table } from "../draft.ts";
 import type { Account, Statement } from "../statement.ts";
 import type { Host } from "../task.ts";
@@ -11,20 +11,20 @@ interface Resource {
   readonly table: Table;
   readonly name: string;
   readonly address: MovingAddress | null;
-  /** Null: an address. */
+  /** The resource script, or null for a virtual IP. */
   readonly script: Script | null;
 }
 
-/** Where resources go to. */
+/** The nodes, host facts and output that the conversion of haresources needs. */
 export interface Place {
   readonly nodes: readonly string[];
-  /** Null: this host is none of the nodes. */
+  /** Facts about the local host, or null if it is not a cluster node. */
   readonly host: Host | null;
   readonly draft: Draft;
   readonly account: Account;
 }
 
-/** @returns the addresses that move. */
+/** @returns the virtual IPs among the converted resources. */
 export function convertResources(
   lines: readonly ResourceLine[],
   place: Place,
@@ -39,10 +39,10 @@ export function convertResources(
   return all.flatMap(({ address }) => address ?? []);
 }
 
-/** Addresses and scripts, with the line where each was first. */
+/** The first statement that used each address or script. */
 type Seen = Map<string, Statement>;
 
-/** @returns where it stood before. */
+/** Records a use of an address or script, and returns the statement that used it first, if any. */
 function noteIn(seen: Seen, what: string, statement: Statement): Statement | undefined {
   const before = seen.get(what);
   seen.set(what, before ?? statement);
@@ -53,7 +53,10 @@ const ON_HOST =
   "A heartbeat: agent is a script in /etc/ha.d/resource.d or /etc/init.d. hb checks its " +
   "status every 10 seconds. If the service is a systemd unit, use systemd:NAME instead.";
 
-/** A group has the name of its service, and where there is one resource only, it needs no group. */
+/**
+ * Writes a line's group, named after its main service, and the preferred node. A single resource
+ * needs no group.
+ */
 function group(
   { node, statement }: ResourceLine,
   members: readonly Resource[],

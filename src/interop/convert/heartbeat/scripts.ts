@@ -1,13 +1,15 @@
 /**
- * Scripts of /etc/ha.d/resource.d that only call an OCF agent, and how they name their arguments.
- * Source: the scripts of Heartbeat 3.0.6. All others are run as they are.
+ * Maps the scripts in /etc/ha.d/resource.d that only wrap an OCF agent to that agent and its
+ * parameters. All other scripts run unchanged. Source: the scripts of Heartbeat 3.0.6.
  */
 import { explainAgent } from "../../../config/mod.ts";
 import { ok, own, refuse, type Result } from "../../../base/mod.ts";
 import { formatAgentRef, parseAgentRef } from "../../../model/mod.ts";
 import type { Host } from "../task.ts";
 
-/** Arguments behind `?` may be left out. */
+/**
+ * The OCF parameter names for each wrapper's positional arguments. Those after `?` are optional.
+ */
 const WRAPPERS: Readonly<Record<string, string>> = {
   Delay: "? startdelay stopdelay",
   Filesystem: "device directory ? fstype options",
@@ -24,9 +26,12 @@ const WRAPPERS: Readonly<Record<string, string>> = {
 export interface Script {
   readonly agent: string;
   readonly params: Readonly<Record<string, string>>;
-  /** It is a script on the host, which need not be there on a new one. */
+  /** True if the agent is a script on the host, which may be missing on a new host. */
   readonly isOnHost: boolean;
-  /** A good name for the whole group: it is a service, and no disk, message or delay. */
+  /**
+   * True for a service, as opposed to a helper such as a file system, mail or delay. A group is
+   * named after its service.
+   */
   readonly isService: boolean;
 }
 
@@ -34,12 +39,15 @@ const IN_SERVICE =
   /^(Delay|Filesystem|IPsrcaddr|LVM|MailTo|Raid1|SendArp|Xinetd|drbd.*|portblock)$/;
 
 /**
- * `Filesystem::/dev/sda1::/srv::xfs`. The problem is why hb cannot run it.
- * @param host one of the nodes; there a script that has gone may have become a unit.
+ * Converts a resource such as `Filesystem::/dev/sda1::/srv::xfs`, or returns the reason why hb
+ * cannot run it.
+ *
+ * @param host facts about a cluster node. If the script is missing there, a systemd unit of the
+ * same name is used.
  */
 export function readScript(word: string, host: Host | null): Result<Script, string> {
   const [name = "", ...written] = word.split("::");
-  // The shell loses empty ones.
+  // Heartbeat's shell code drops empty arguments.
   const args = written.filter((each) => each !== "");
   const isService = !IN_SERVICE.test(name);
   const [needed = [], more = []] = (own(WRAPPERS, name) ?? "").split("?")

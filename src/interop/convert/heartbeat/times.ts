@@ -1,4 +1,7 @@
-/** keepalive, deadtime, warntime, initdead: what Heartbeat accepts, and hb as well. */
+/**
+ * Converts `keepalive`, `deadtime`, `warntime` and `initdead`, and checks them against the limits
+ * of Heartbeat and hb.
+ */
 import { CLUSTER_TIMES, KEEPALIVES, parseTime, timesOf } from "../../../config/mod.ts";
 import { formatMillis, type Millis } from "../../../model/mod.ts";
 import type { Table } from "../draft.ts";
@@ -9,18 +12,18 @@ type TimeName = keyof typeof CLUSTER_TIMES;
 
 interface Time {
   readonly value: Millis;
-  /** Null: nobody has said it, and it is Heartbeat's default. */
+  /** Null if ha.cf does not set the value, so that Heartbeat's default applies. */
   readonly statement: Statement | null;
 }
 
-/** `heartbeat -D` of 3.0.6. */
+/** Heartbeat's defaults, as printed by `heartbeat -D` in version 3.0.6. */
 const HEARTBEAT_KEEPALIVE: Time = { value: 1000, statement: null };
 const HEARTBEAT_DEADTIME: Time = { value: 30_000, statement: null };
-/** hb's own. */
+/** hb's defaults. */
 const KEEPALIVE: Millis = 1000;
 const DEADTIME: Millis = 10_000;
 
-/** @returns the times that hb will have. */
+/** @returns the keepalive and deadtime of the converted cluster. */
 export function convertTimes(settings: Settings, cluster: Table) {
   const { account } = settings;
   const read = (name: TimeName) => {
@@ -75,7 +78,10 @@ function setTime(
   }
 }
 
-/** Numbers with or without decimals are seconds; `ms` and `us` are all the units there are. */
+/**
+ * Reads a duration directive. A plain number is in seconds, and Heartbeat supports only the units
+ * `ms` and `us`.
+ */
 export function readTime(
   settings: Settings,
   name: DirectiveName,
@@ -92,7 +98,7 @@ export function readTime(
   return { value: millis, statement };
 }
 
-/** @returns `unit` where people know it and Heartbeat does not. */
+/** Parses a duration. `unit` is set if it has a common unit that Heartbeat does not support. */
 function readMillis(word: string): { readonly millis: Millis; unit: string | null } | null {
   const [, number, unit = ""] = /^(\d+\.?\d*|\.\d+)([a-z]*)$/i.exec(word) ?? [];
   if (number === undefined) return null;
@@ -119,7 +125,10 @@ function withinRange(
   return nearest;
 }
 
-/** deadtime says how long a failover takes, so it stays, and a node speaks more often. */
+/**
+ * Shortens keepalive if it is too long for deadtime. Deadtime stays unchanged because it determines
+ * the failover time.
+ */
 function shortEnough(keepalive: Time, deadtime: Time, account: Account): Time {
   const longest = deadtime.value / KEEPALIVES;
   if (keepalive.value <= longest) return keepalive;

@@ -11,7 +11,10 @@ export interface HostAddress {
   readonly address: VirtualAddress;
 }
 
-/** Null if the subnet selects the interface, which hb supports only for IPv4. */
+/**
+ * Returns the interface of a virtual IP. Null if the subnet selects the interface, which hb
+ * supports only for IPv4.
+ */
 export const interfaceOf = ({ address, instance }: HostAddress): string | null =>
   address.interface ?? instance.said.get("interface")?.args[0] ??
     (address.address.includes(":") ? gap("its interface") : null);
@@ -43,7 +46,7 @@ export function addressParams(
   }
   const garp = (keyword: string) =>
     common(keyword, ({ instance }) => garpTime(instance, keyword, judge));
-  // The routes start after all addresses of their instance.
+  // The last address of an instance gets the routes, so that they are added after all addresses.
   const isLast = definitions[0]?.address === definitions[0]?.instance.addresses.at(-1);
   const params = {
     address: common("prefix length", ({ address }) => address.address),

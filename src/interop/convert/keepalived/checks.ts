@@ -27,12 +27,18 @@ interface Use {
 type Uses = readonly [Use, ...Use[]];
 
 export class Checks {
-  /** Resource names by definition and hosts. */
+  /** The names of the check resources already written, keyed by definition and hosts. */
   readonly #names = new Map<string, string>();
 
   constructor(readonly judge: Judge) {}
 
-  /** @param tracked by all instances of one unit, which are on these hosts. */
+  /**
+   * Writes the check resources, and returns their effects on the placement of one unit.
+   *
+   * @param tracked the checks that the unit's instances track.
+   *
+   * @param hosts the hosts that define those instances.
+   */
   effectsOf(tracked: readonly Tracked[], hosts: ReadonlySet<Host>): readonly CheckEffect[] {
     const onlyOn = (uses: Uses): readonly Host[] | null => {
       const own = [...hosts].filter((host) => uses.some(({ tracked }) => tracked.host === host));
@@ -154,7 +160,10 @@ const grouped = (uses: readonly Use[], keyOf: (use: Use) => unknown): readonly U
   [...Map.groupBy(uses, (use) => JSON.stringify(keyOf(use))).values()]
     .flatMap(([first, ...rest]): readonly Uses[] => first ? [[first, ...rest]] : []);
 
-/** `ne` also matches a node that has no result. */
+/**
+ * Returns the location rules and scores for one use of a check. The operator `ne` also matches a
+ * node that has no result yet.
+ */
 function conditionsOf(
   check: string,
   { weight: { value, isReversed }, params }: Use,

@@ -1,11 +1,11 @@
-/** [cluster]: its name, and how soon a node is missed. */
+/** Writes the cluster name, keepalive and deadtime to [cluster]. */
 import { formatMillis } from "../../../model/mod.ts";
 import type { Table } from "../draft.ts";
 import type { Instance } from "./instance.ts";
 import type { Judge } from "./judge.ts";
 import { numberOf } from "./tracked.ts";
 
-/** @param instances of all hosts. */
+/** @param instances the VRRP instances of all hosts. */
 export function writeCluster(instances: readonly Instance[], judge: Judge): void {
   const table = judge.draft.table("[cluster]");
   const routers = instances.flatMap(({ said }) => said.get("virtual_router_id") ?? []);
@@ -24,13 +24,13 @@ export function writeCluster(instances: readonly Instance[], judge: Judge): void
   writeTimes(instances, table, judge);
 }
 
-/** Seconds between two messages, and how many of them may be missing, where nothing is said. */
+/** keepalived's defaults for `advert_int`, in seconds, and for `down_timer_adverts`. */
 const USUAL_ADVERT = 1;
 const USUAL_ADVERTS = 3;
 
 /**
- * A backup waits for `down_timer_adverts` of the master's messages and up to one more, by its
- * priority. Source: RFC 5798, 6.1, "Master_Down_Interval".
+ * Derives keepalive and deadtime. A VRRP backup waits for `down_timer_adverts` intervals, plus up
+ * to one more depending on its priority. Source: RFC 5798, section 6.1, "Master_Down_Interval".
  */
 function writeTimes(instances: readonly Instance[], table: Table, judge: Judge): void {
   const adverts = instances.map((instance) => ({
@@ -66,7 +66,7 @@ function writeTimes(instances: readonly Instance[], table: Table, judge: Judge):
   );
 }
 
-/** Of keepalive and deadtime in cluster.toml. */
+/** The upper limits of keepalive and deadtime in cluster.toml, in milliseconds. */
 const MAX_KEEPALIVE = 60_000;
 const LONGEST = 3_600_000;
 

@@ -11,10 +11,10 @@ type Directives = ReadonlyMap<string, Entry>;
 
 export interface Definition {
   readonly params: Params;
-  /** In seconds. */
+  /** The check interval, in seconds. */
   readonly interval: number;
   readonly weight: Weight;
-  /** The source lines; an interface has none. */
+  /** The lines of keepalived.conf that define the check. An interface check has none. */
   readonly lines: Readonly<Record<"block" | "params" | "interval" | "weight", readonly Entry[]>>;
 }
 
@@ -26,7 +26,10 @@ interface Kind {
   readonly paramsOf: (directives: Directives, judge: Judge) => Params | null;
 }
 
-/** Sources: keepalived.conf(5), "VRRP script(s)", "VRRP track processes", "Track files". */
+/**
+ * The block names, keywords and defaults of each kind of check. Sources: keepalived.conf(5), "VRRP
+ * script(s)", "VRRP track processes", "Track files".
+ */
 const KINDS: Readonly<Record<Exclude<Tracked["kind"], "track_interface">, Kind>> = {
   track_script: {
     blocks: ["vrrp_script"],
@@ -47,7 +50,7 @@ const KINDS: Readonly<Record<Exclude<Tracked["kind"], "track_interface">, Kind>>
       "terminate_delay",
       "full_command",
     ],
-    // The manual gives 1, but keepalived uses 0.
+    // The manual gives a default weight of 1, but keepalived uses 0.
     defaultWeight: 0,
     paramsOf: processParams,
   },
@@ -59,7 +62,10 @@ const KINDS: Readonly<Record<Exclude<Tracked["kind"], "track_interface">, Kind>>
   },
 };
 
-/** Reads the definition in the tracking host's file. Reports an unusable one and returns null. */
+/**
+ * Reads the definition of a tracked check from its host's file. Reports an error and returns null
+ * if it is missing or unusable.
+ */
 export function definitionOf(
   { host, kind, name, entry }: Tracked,
   judge: Judge,
@@ -141,7 +147,7 @@ function scriptParams(directives: Directives, judge: Judge): Params | null {
   };
 }
 
-/** hb polls every second, so a delay of N seconds spans N + 1 results. */
+/** Converts a process check. hb polls every second, so a delay of N seconds spans N + 1 results. */
 function processParams(directives: Directives, judge: Judge): Params | null {
   const command = processCommand(directives, judge);
   const delay = (param: string, word: string): Params => {

@@ -1,20 +1,28 @@
-/** keepalived.conf as a tree: each line a keyword with its words, some with a block. */
+/**
+ * Parses keepalived.conf into a tree. Each entry has a keyword, arguments and an optional block.
+ */
 import type { Account, Statement } from "../statement.ts";
 import type { OldFile } from "../task.ts";
 import { readSource, type SourceLine } from "./source_lines.ts";
 
 export interface Entry {
   readonly keyword: string;
-  /** Quotes taken off. */
+  /** The arguments, without quotes. */
   readonly args: readonly string[];
   readonly statement: Statement;
-  /** The text with its block, without comments and with definitions expanded. May hold secrets. */
+  /**
+   * The entry's text including its block, without comments and with definitions expanded. It may
+   * contain secrets.
+   */
   readonly source: string;
-  /** Null: it has none, or one that is judged as a whole. */
+  /**
+   * The entries in the block. Null if there is no block, or if the block is treated as one
+   * statement.
+   */
   readonly block: readonly Entry[] | null;
 }
 
-/** Blocks in which each line is judged for itself; of others the whole is one statement. */
+/** Blocks in which each line is a separate statement. Any other block is one statement. */
 const READ_BLOCKS: ReadonlySet<string> = new Set([
   "global_defs",
   "vrrp_instance",
@@ -35,7 +43,9 @@ const READ_BLOCKS: ReadonlySet<string> = new Set([
   "virtual_rules",
 ]);
 
-/** These stand in no other block, so one that does shows that the block before it was not closed. */
+/**
+ * Keywords that occur only at the top level. Inside a block, they reveal a missing closing brace.
+ */
 const OUTERMOST: ReadonlySet<string> = new Set([
   "global_defs",
   "vrrp_instance",
@@ -46,16 +56,16 @@ const OUTERMOST: ReadonlySet<string> = new Set([
   "virtual_server_group",
 ]);
 
-/** Their words are secrets. */
+/** Keywords whose arguments are secrets. */
 const SECRET: ReadonlySet<string> = new Set(["auth_pass", "password"]);
 
 /**
- * Reads one host's view of a file. Statements are entered in the account; the same line is one
- * statement for all hosts that are read by one `EntryReader`.
+ * Parses a file once for each host, and registers its statements in the account. A line that
+ * applies to several hosts is still one statement.
  */
 export class EntryReader {
   readonly #statements = new Map<string, Statement>();
-  /** Lines that no host has had so far, by their numbers. */
+  /** The lines whose `@host` condition excluded a host, by line number. */
   readonly #elsewhere = new Map<number, SourceLine>();
   readonly #read = new Set<number>();
   #words: readonly Word[] = [];
@@ -76,7 +86,7 @@ export class EntryReader {
     return open[0]?.entries ?? [];
   }
 
-  /** Tells of the lines that were for none of the hosts. */
+  /** Reports the conditional lines that applied to none of the hosts. */
   finish(): void {
     for (const [line, each] of this.#elsewhere) {
       if (this.#read.has(line)) continue;
@@ -89,7 +99,7 @@ export class EntryReader {
     }
   }
 
-  /** @returns where the next entry begins. */
+  /** Consumes one entry or brace, and returns the index of the next token. */
   #take(words: readonly Word[], at: number, open: Open[]): number {
     const first = words[at];
     if (first === undefined || first.kind === "end") return at + 1;
@@ -155,7 +165,8 @@ export class EntryReader {
     text: string,
     block: readonly Entry[] | null,
   ): Entry {
-    // A block's name alone says nothing that its lines do not say.
+    // A block header without arguments is not registered as a statement, because only the block's
+    // lines carry settings.
     const isSilent = block !== null && block.length > 0 && words.length === 1;
     const statement = isSilent
       ? { file: this.file.name, ...placeOf(first), text }
@@ -172,7 +183,7 @@ export class EntryReader {
   #refuse(word: Word, text: string, why: string): void {
     const known = this.#statements.size;
     const statement = this.#statement(word.at, word.index, text);
-    // Said once, for however many hosts the file is read.
+    // Report the error only once, even if the file is read for several hosts.
     if (this.#statements.size > known) this.account.refused(statement, why);
   }
 
@@ -196,7 +207,7 @@ interface Header {
 }
 
 interface Open {
-  /** Null: the file itself. */
+  /** The header of the block, or null for the top level of the file. */
   readonly header: Header | null;
   readonly entries: Entry[];
   readonly isWhole: boolean;
@@ -205,7 +216,7 @@ interface Open {
 interface Word {
   readonly kind: "word" | "{" | "}" | "end";
   readonly text: string;
-  /** As it is written. */
+  /** The token as written, including quotes. */
   readonly raw: string;
   readonly at: SourceLine;
   readonly index: number;
@@ -224,8 +235,9 @@ const textOf = ({ first, words }: Header): string =>
   SECRET.has(first.text) ? `${first.text} …` : words.map(({ raw }) => raw).join(" ");
 
 /**
- * A brace is one by itself, but for those of `${…}` and of what templates (Jinja, ERB) leave open,
- * which keepalived would stumble over and a person wants to be told of.
+ * Matches a token. A brace is a token of its own, except in `${…}` and in unrendered Jinja or ERB
+ * placeholders. These stay whole so that they can be reported, because keepalived would fail on
+ * them.
  */
 const WORDS =
   /(\{\{.*?\}\}|\{%.*?%\}|<%.*?%>|\$\{[^}]*\}|"(?:\\.|[^"\\])*"|'(?:\\.|[^'\\])*'|[^\s{}])+|[{}]/g;
@@ -238,7 +250,10 @@ function wordsOf(at: SourceLine): readonly Word[] {
   return [...words, { kind: "end", text: "", raw: "", at, index: at.text.length }];
 }
 
-/** Backslashes stay before what has no meaning of its own: scripts are handed to a shell. */
+/**
+ * Removes quotes. Backslashes remain unless they escape a quote or a backslash, because scripts are
+ * passed to a shell.
+ */
 const unquoted = (raw: string): string =>
   raw.replaceAll(
     /"((?:\\.|[^"\\])*)"|'((?:\\.|[^'\\])*)'/g,

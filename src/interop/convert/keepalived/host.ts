@@ -1,4 +1,7 @@
-/** Whose files they are: keepalived has one for each host, or one with lines marked `@host`. */
+/**
+ * Determines the hosts of a keepalived setup, which has either one file per host or one file with
+ * `@host` lines.
+ */
 import { isPrototypeKey } from "../../../base/mod.ts";
 import { plainName } from "../draft.ts";
 import type { Account } from "../statement.ts";
@@ -7,11 +10,11 @@ import { type Entry, EntryReader } from "./entry.ts";
 import { hostsNamedIn } from "./source_lines.ts";
 
 export interface Host {
-  /** As cluster.toml calls it; a gap where no file says it. */
+  /** The node name for cluster.toml, or a placeholder if it is unknown. */
   readonly name: string;
-  /** Where the name is from: a comment. */
+  /** A comment that explains where the name comes from. */
   readonly nameFrom: string;
-  /** Null: its file was not given. */
+  /** The host's parsed configuration, or null if its file was not given. */
   readonly entries: readonly Entry[] | null;
 }
 
@@ -20,9 +23,9 @@ const UNKNOWN =
   `(*) ${AS_UNAME} on that host; you can pass the files of all hosts to hb convert together`;
 
 /**
- * The hosts that the files speak of, in the order of the files.
+ * Returns the hosts that the files describe, in file order.
  *
- * @param here what is known of the host that this runs on; null: nothing.
+ * @param here facts about the local host, or null if they are unavailable.
  */
 export function hostsOf(
   files: readonly OldFile[],
@@ -56,14 +59,17 @@ export function hostsOf(
   });
 }
 
-/** Whether the file lies where keepalived takes it from, or speaks from an address that is here. */
+/**
+ * True if the file belongs to the local host: its source address is a local one or, if it has none,
+ * it is in /etc/keepalived.
+ */
 function isFileOf({ name, text }: OldFile, { interfaces }: HostFacts): boolean {
   const source = /^\s*(?:unicast|mcast)_src_ip\s+([\w.:]+)/m.exec(text)?.[1];
   const held = interfaces.flatMap(({ addresses }) => addresses.map((each) => each.split("/")[0]));
   return source === undefined ? name.startsWith("/etc/keepalived/") : held.includes(source);
 }
 
-/** One of which only others' files speak. */
+/** Creates a placeholder for a peer whose own file was not given. */
 export const unseenHost = (number: number, isOnly: boolean): Host => ({
   name: gap(isOnly ? "other host" : `other host ${number}`),
   nameFrom: UNKNOWN,
@@ -71,8 +77,8 @@ export const unseenHost = (number: number, isOnly: boolean): Host => ({
 });
 
 /**
- * What tells several paths apart, without what all of them say: `lb1/keepalived.conf`,
- * `keepalived-lb1.conf`, `keepalived.conf.lb1` are lb1's. Of a single path nothing can be known.
+ * Guesses host names from the part in which the paths differ. `lb1/keepalived.conf`,
+ * `keepalived-lb1.conf` and `keepalived.conf.lb1` all give lb1. A single path gives no name.
  */
 function namesByPath(paths: readonly string[]): readonly (string | null)[] {
   if (paths.length < 2) return paths.map(() => null);
@@ -92,7 +98,7 @@ const nameWithin = (part: string): string | null =>
       .replaceAll(/^[-_.\s]+|[-_.\s]+$/g, ""),
   );
 
-/** The blocks of this kind in its file. */
+/** Returns the top-level blocks with this keyword in the host's file. */
 export const blocksOf = ({ entries }: Host, keyword: string): readonly Entry[] =>
   (entries ?? []).filter((entry) => entry.keyword === keyword);
 
@@ -101,10 +107,16 @@ export const globalOf = (host: Host, keyword: string): Entry | undefined =>
   blocksOf(host, "global_defs").flatMap(({ block }) => block ?? [])
     .findLast((entry) => entry.keyword === keyword);
 
-/** What stands where the old files do not say it: no name, no address, so that `hb check` stops there. */
+/**
+ * Formats a placeholder for a value that the input lacks. It is not a valid name or address, so `hb
+ * check` rejects it.
+ */
 export const gap = (what: string): string => `<${what}>`;
 
-/** Null: nothing is left of it. Source: names in cluster.toml (`config/schema/cluster_values.ts`). */
+/**
+ * Converts text to a valid node name, or returns null if nothing usable remains. The rules for
+ * names are in `config/schema/cluster_values.ts`.
+ */
 export function nameOrNull(text: string): string | null {
   const plain = plainName(text, 64);
   return plain === "" || isPrototypeKey(plain) ? null : plain;

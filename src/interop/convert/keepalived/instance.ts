@@ -1,4 +1,4 @@
-/** A `vrrp_instance` of one host: what it says, each with the line that says it. */
+/** Reads one host's `vrrp_instance`, keeping the source line of each setting. */
 import type { Statement } from "../statement.ts";
 import type { Entry } from "./entry.ts";
 import { globalOf, type Host } from "./host.ts";
@@ -11,18 +11,18 @@ export interface Instance {
   readonly host: Host;
   readonly name: string;
   readonly statement: Statement;
-  /** The words with one value; of several lines the last counts, as with keepalived. */
+  /** The single-valued directives by keyword. As in keepalived, the last occurrence wins. */
   readonly said: ReadonlyMap<string, Entry>;
   readonly addresses: readonly VirtualAddress[];
   readonly routes: readonly Entry[];
   readonly peers: readonly Entry[];
   readonly tracked: readonly Tracked[];
   readonly notices: readonly Entry[];
-  /** Of VRRP: 2 has whole seconds only. */
+  /** The VRRP version. Version 2 supports only whole seconds. */
   readonly version: 2 | 3;
 }
 
-/** Those with a meaning in cluster.toml. */
+/** The single-valued directives that have an equivalent in cluster.toml. */
 const VALUES = [
   "interface",
   "virtual_router_id",
@@ -37,10 +37,13 @@ const VALUES = [
   "preempt_delay",
 ] as const;
 
-/** `global_defs` sets their defaults, with the prefix `vrrp_`. */
+/** Directives whose defaults can be set in `global_defs`, with the prefix `vrrp_`. */
 const INHERITED = ["garp_master_refresh", "garp_master_delay", "down_timer_adverts"];
 
-/** keepalived starts the script of a state before the generic one. */
+/**
+ * The notify directives in execution order: keepalived starts a state's own script before the
+ * generic one.
+ */
 export const NOTIFY_KEYWORDS: readonly string[] = [
   "notify_master",
   "notify_backup",

@@ -1,4 +1,4 @@
-/** What becomes of keepalived's lines: keys of the draft, or remarks. */
+/** Records the outcome of each line of keepalived.conf: a key in the draft, or a remark. */
 import { nearest } from "../../../base/mod.ts";
 import type { Draft } from "../draft.ts";
 import type { Statement } from "../statement.ts";
@@ -6,7 +6,7 @@ import type { Entry } from "./entry.ts";
 import type { Reason } from "../reason.ts";
 import { isDisabled } from "./omissions.ts";
 
-/** Tells each thing of a line once, for however many hosts it was read. */
+/** Reports each remark on a line only once, even if the line was read for several hosts. */
 export class Judge {
   readonly #told = new Set<string>();
 
@@ -25,8 +25,8 @@ export class Judge {
   }
 
   /**
-   * Where a key is from: all of these lines, of which those that say the same as another host's are
-   * not told again.
+   * Marks the entries as converted, and returns their statements as the origin of a key. Lines that
+   * are identical on several hosts are returned once.
    */
   cite(entries: readonly Pick<Entry, "statement">[]): readonly Statement[] {
     const statements = entries.map(({ statement }) => statement);
@@ -35,14 +35,16 @@ export class Judge {
     return statements.filter(({ text }, index) => texts.indexOf(text) === index);
   }
 
-  /** Of a block that has no name of its own, and is nothing without its lines. */
+  /** Validates a block that takes no arguments and must not be empty. */
   nameless(entry: Entry): void {
     const { keyword, args, block } = entry;
     if (args.length > 0) this.refused(entry, `${keyword} does not accept arguments before {`);
     else if (!block?.length) this.refused(entry, `the ${keyword} block is empty and has no effect`);
   }
 
-  /** Applies the table of the entry's block. An unlisted keyword is an error. */
+  /**
+   * Reports the remark that `table` has for the entry's keyword. An unlisted keyword is an error.
+   */
   byTable(entry: Entry, table: ReadonlyMap<string, Reason>, known: Iterable<string> = []): void {
     const verdict = table.get(entry.keyword);
     if (verdict !== undefined && isDisabled(entry)) {

@@ -1,11 +1,12 @@
 /**
- * keepalived.conf, one for each host → one cluster.
+ * Converts the keepalived.conf files of all hosts to one cluster.
  *
- *     text ─ source_lines (comments, definitions, lines of other hosts) ─ entry (blocks) ─► Host[]
- *     ─ instance, unit (what several hosts' files say of one virtual router) ─► cluster, links,
- *       services (addresses), place (priorities), checks (what is tracked)
+ *     text ─ source_lines (comments, definitions, @host lines) ─ entry (blocks) ─► hosts
+ *     ─ instance, unit (one virtual router across the hosts' files) ─► cluster, links,
+ *       services (virtual IPs), placement (priorities), checks (tracking)
  *
- * Every line ends as a key, or in `omissions.ts` with the reason why it is none.
+ * Every line becomes either a key or a remark. `omissions.ts` has the reasons for directives
+ * without a key.
  */
 import type { Account } from "../statement.ts";
 import type { Host as HostFacts, OldFile, Task } from "../task.ts";
@@ -23,9 +24,9 @@ import { GLOBAL, OUTSIDE } from "./omissions.ts";
 import { writeVirtualServers } from "./virtual_servers.ts";
 
 /**
- * Reads those of the files that are keepalived's; without any it does nothing.
+ * Converts the keepalived files among the input. Does nothing if there are none.
  *
- * @param here what is known of the host that this runs on; null: nothing.
+ * @param here facts about the local host, or null if they are unavailable.
  */
 export function convertKeepalived(
   { files, draft, account }: Task,
@@ -70,7 +71,10 @@ const isKeepalived = ({ name, text }: OldFile): boolean =>
 
 const NAMED = ["vrrp_instance", "vrrp_sync_group"];
 
-/** What stands beside instances and groups. */
+/**
+ * Reports all entries of a host that the conversion has not handled, such as `global_defs` and
+ * unused checks.
+ */
 function judgeOthers({ entries }: Host, account: Account, judge: Judge): void {
   const isOpen = ({ statement }: Entry) => account.fatesOf(statement).size === 0;
   for (const entry of entries ?? []) {
@@ -83,7 +87,8 @@ function judgeOthers({ entries }: Host, account: Account, judge: Judge): void {
       if (NAMED.includes(keyword)) judge.refused(entry, "the { … } block is missing");
       else judge.byTable(entry, OUTSIDE, [...NAMED, ...GLOBAL.keys()]);
     }
-    // Only the lines of a block without effect, such as an untracked check, may be dropped.
+    // A line is harmless to drop only if its block has no effect, such as a check that nothing
+    // tracks.
     const isUnused = OUTSIDE.get(keyword)?.fate === "needless";
     const title = [keyword, ...args].join(" ");
     for (const each of lines.flatMap(linesWithin).filter(isOpen)) {
@@ -93,7 +98,7 @@ function judgeOthers({ entries }: Host, account: Account, judge: Judge): void {
   }
 }
 
-/** All that are statements: a block's name alone is none. */
+/** Flattens an entry to its statements. A block header without arguments is not a statement. */
 const linesWithin = (entry: Entry): readonly Entry[] => {
   const lines = entry.block ?? [];
   return [

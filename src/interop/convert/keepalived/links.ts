@@ -1,10 +1,12 @@
-/** [[node]] and [[link]]: who there is, and how they hear each other. */
+/** Writes the [[node]] and [[link]] tables. */
 import type { Entry } from "./entry.ts";
 import { gap, type Host, unseenHost } from "./host.ts";
 import type { Judge } from "./judge.ts";
 import type { Router } from "./unit.ts";
 
-/** Writes the nodes and their links. @returns all hosts, with those that only others speak of. */
+/**
+ * Writes the nodes and their links. Returns all hosts, including peers whose files were not given.
+ */
 export function writeNodes(
   hosts: readonly Host[],
   routers: readonly Router[],
@@ -12,7 +14,7 @@ export function writeNodes(
 ): readonly Host[] {
   const unicasts = routers.map(unicastOf);
   const strangers = Math.max(...unicasts.map((unicast) => unicast?.strangers.length ?? 0));
-  // A single host is no cluster, so there is another one, whoever it is.
+  // A cluster needs two nodes, so a single host gets a placeholder peer.
   const unseen = Math.max(strangers, hosts.length === 1 ? 1 : 0);
   const all = [
     ...hosts,
@@ -32,15 +34,15 @@ export function writeNodes(
 const NO_QUORUM = "(*) As in VRRP, the last surviving node runs the virtual IPs, and a network " +
   "partition causes a split brain. Remove this key to require a majority of the nodes.";
 
-/** By which address each host speaks. */
+/** The unicast address of each host in one virtual router. */
 interface Unicast {
   readonly addresses: ReadonlyMap<Host, string>;
-  /** Peers whose own files were not given. */
+  /** The addresses of peers whose own files were not given. */
   readonly strangers: readonly string[];
   readonly entries: readonly Entry[];
 }
 
-/** Null: it speaks to all on its network. */
+/** Returns a virtual router's unicast addresses, or null if it uses multicast. */
 function unicastOf(router: Router): Unicast | null {
   const peers = router.flatMap((instance) => instance.peers);
   if (peers.length === 0) return null;
@@ -51,7 +53,8 @@ function unicastOf(router: Router): Unicast | null {
     const source = said.get("unicast_src_ip");
     if (source !== undefined) addresses.set(host, addressIn(source));
   }
-  // Who does not say its own is the one that the others speak to and it does not.
+  // A host without `unicast_src_ip` has the one address that the others list as a peer and it does
+  // not.
   for (const { host, peers } of router) {
     if (addresses.has(host)) continue;
     const others = new Set([...addresses.values(), ...peers.map(addressIn)]);
@@ -117,7 +120,10 @@ function writeLink(
 /** The TTL limits protect against forged advertisements. hb signs its messages instead. */
 const PEER_OPTIONS = /^((min|max)_ttl \d+ ?)*$/;
 
-/** keepalived ignores a prefix length. IPv6 is normalized, so that the hosts' files match. */
+/**
+ * Returns the address of a peer or source line. It drops a prefix length, as keepalived does, and
+ * normalizes IPv6 so that the hosts' files match.
+ */
 function addressIn({ keyword, args }: Entry): string {
   const address = (keyword.endsWith("_src_ip") ? args[0] ?? "" : keyword).replace(/\/\d+$/, "");
   return URL.parse(`http://[${address}]`)?.hostname.slice(1, -1) ?? address;

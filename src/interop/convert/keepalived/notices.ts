@@ -1,15 +1,18 @@
-/** `notify_master` and the like: services that they start and stop are hb's to start and stop. */
+/** Turns the services that `notify_master` and similar directives start and stop into resources. */
 import type { Entry } from "./entry.ts";
 import type { Instance } from "./instance.ts";
 
 export interface Service {
   readonly name: string;
-  /** `systemd:nginx` */
+  /** The resource agent, such as `systemd:nginx`. */
   readonly agent: string;
   readonly lines: readonly Entry[];
 }
 
-/** Services that run where the address is: started by the master, stopped elsewhere. */
+/**
+ * Returns the services that follow the virtual IP: `notify_master` starts them and `notify_backup`
+ * stops them.
+ */
 export function servicesOf(instances: readonly Instance[]): readonly Service[] {
   const orders = instances.flatMap(({ notices }) => notices).map((line) => ({
     line,
@@ -30,7 +33,7 @@ export function servicesOf(instances: readonly Instance[]): readonly Service[] {
   }));
 }
 
-/** Null: it is a script of somebody's own. */
+/** Recognizes a systemctl, service or init script command. Null for any other script. */
 function orderIn(command: string): { readonly agent: string; readonly isStart: boolean } | null {
   const words = command.trim().replace(/^(\/\S*\/)?sudo\s+/, "");
   const [, verb, unit] =

@@ -1,4 +1,4 @@
-/** Converts `notify`, `notify_master` and their siblings to [[notify]] tables. */
+/** Converts `notify`, `notify_master` and the other notify directives to [[notify]] tables. */
 import type { Entry } from "./entry.ts";
 import { globalOf, type Host } from "./host.ts";
 import { type Instance, NOTIFY_KEYWORDS } from "./instance.ts";
@@ -10,7 +10,7 @@ interface Script {
   readonly entry: Entry;
   readonly isGroup: boolean;
   readonly command: readonly string[];
-  /** The user and the group, as far as they are specified. */
+  /** The user and group that run the script. Either may be missing. */
   readonly owner: readonly string[];
 }
 
@@ -18,7 +18,7 @@ interface Target {
   readonly resource: string;
   /** Lines that start or stop a service which hb now manages. */
   readonly replaced: ReadonlySet<Entry>;
-  /** An instance's priority while no location rule matches. */
+  /** Returns an instance's base priority, which applies while no location rule matches. */
   readonly priorityOf: (instance: Instance) => number;
 }
 

@@ -98,7 +98,7 @@ export const GLOBAL = reasonsFor({
     "NetworkNamespacePath= in hb.service and hb-cleanup.service",
 });
 
-/** Of instances and sync groups. */
+/** The directives of instances and sync groups that have no key in cluster.toml. */
 export const INSTANCE = reasonsFor({
   authentication: "hb signs every message; hb convert -o DIR generates the keys " +
     "file, which you copy to all nodes",

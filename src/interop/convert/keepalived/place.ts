@@ -1,4 +1,4 @@
-/** Priorities, states and nopreempt: where a unit would rather be, and whether it goes back there. */
+/** Converts `priority`, `state` and `nopreempt` to node preferences and failback. */
 import type { Table } from "../draft.ts";
 import type { Entry } from "./entry.ts";
 import { gap, type Host } from "./host.ts";
@@ -7,18 +7,23 @@ import type { Judge } from "./judge.ts";
 import { numberOf } from "./tracked.ts";
 import type { Unit } from "./unit.ts";
 
-/** keepalived's own. */
+/** keepalived's default priority. */
 const USUAL_PRIORITY = 100;
 
-/** Between two nodes of the scheduler a difference of 1 moves nothing, and here it is to. */
+/**
+ * Priorities are multiplied by this factor, because a score difference of 1 would not make the
+ * scheduler move a resource.
+ */
 const SCALE = 10;
 
 export const scaled = (priority: number): number => priority * SCALE;
 
 export interface Place {
-  /** The best first; those whose files are not there are not among them. */
+  /** The hosts by descending priority. Hosts whose files were not given are omitted. */
   readonly ranks: readonly Rank[];
-  /** Null: it goes back to the best node. */
+  /**
+   * The `nopreempt` line that prevents failback, or null if the unit returns to its preferred node.
+   */
   readonly staysBy: Entry | null;
 }
 
@@ -64,9 +69,10 @@ const STATES = /^(MASTER|BACKUP)$/;
 export const stateOf = (said: Instance["said"]): string => said.get("state")?.args[0] ?? "BACKUP";
 
 /**
- * Says where `unit`, the table of a group or resource, would rather be.
+ * Writes the node preferences of a group or resource.
  *
- * @param isWeighted a check takes something off: then the priorities themselves are the scores.
+ * @param isWeighted true if a check has a weight. The priorities then become location scores
+ * instead of a `prefer` list.
  */
 export function writePlace(
   { ranks }: Place,
@@ -77,7 +83,7 @@ export function writePlace(
 ): void {
   const absent = hosts.filter((host) => host.entries === null);
   if (!isWeighted && absent.length > 0) return writeByState(ranks, unit, absent, judge);
-  // An order of preference cannot express that only some hosts have equal priorities.
+  // Use scores if only some hosts have equal priorities, which a `prefer` list cannot express.
   const distinct = new Set(ranks.map(({ priority }) => priority)).size;
   if (isWeighted || (distinct > 1 && distinct < ranks.length)) {
     writeScores(ranks, unit, absent, judge);
@@ -88,7 +94,10 @@ export function writePlace(
   }
 }
 
-/** What is said of a state beside priorities, and of all but the first instance of a sync group. */
+/**
+ * Reports invalid states, and the `state` and `priority` lines of all but the first instance in a
+ * sync group.
+ */
 function judgeRest({ routers }: Unit, ranks: readonly Rank[], judge: Judge): void {
   for (const instance of routers.flat()) {
     const state = instance.said.get("state");
@@ -138,7 +147,7 @@ function writeOrder(ranks: readonly Rank[], unit: Table, judge: Judge): void {
     for (const entry of priorities) judge.needless(entry, "the priority is the same on all hosts");
     return;
   }
-  // The last one follows from the others.
+  // The least preferred host need not be listed.
   const best = ranks.slice(0, Math.max(1, ranks.length - 1)).map(({ instance }) =>
     instance.host.name
   );
@@ -150,8 +159,8 @@ function writeOrder(ranks: readonly Rank[], unit: Table, judge: Judge): void {
 }
 
 /**
- * Of a single file only its state says which of the two the administrator meant to be better, and
- * beside nopreempt it does not, for then both are BACKUP.
+ * Derives the preferred node from `state` if the peer's file is missing. With `nopreempt` that is
+ * impossible, because both hosts are BACKUP.
  */
 function writeByState(
   ranks: readonly Rank[],
@@ -180,8 +189,10 @@ function writeByState(
 }
 
 /**
- * Whether units go back to where they would rather be: a key for the whole cluster, so those that do
- * not, beside others that do, are made to stick. @param tables of the units, in their order.
+ * Writes `auto_failback`, which applies to the whole cluster. If only some units have `nopreempt`,
+ * they get infinite stickiness instead.
+ *
+ * @param tables the table of each unit, in the same order as `places`.
  */
 export function writeFailback(
   places: readonly Place[],

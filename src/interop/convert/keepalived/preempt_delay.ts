@@ -29,14 +29,15 @@ export function writeFailbackDelay(
   for (const { entry } of delays) if (!longest.includes(entry)) judge.left(entry, reason);
   for (const { place: { staysBy, ranks: [preferred] } } of byUnit) {
     if (staysBy !== null || preferred === undefined) continue;
-    // Another host's delay applies only after a weight has changed the order.
+    // Only the preferred host's delay matters here. Another host's applies only after a weight has
+    // changed the ranking.
     const own = preferred.instance.said.get("preempt_delay");
     if (delays.some(({ entry }) => entry === own)) continue;
     judge.left(preferred.instance, `this instance fails back immediately, but ${reason}`);
   }
 }
 
-/** Null if keepalived applies no delay to the instance. */
+/** Returns an instance's `preempt_delay`, or null if keepalived applies none. */
 function delayOf({ said }: Instance, { staysBy }: Place, judge: Judge): Delay | null {
   const entry = said.get("preempt_delay");
   const seconds = numberOf(said, "preempt_delay", [0, 1000], judge);

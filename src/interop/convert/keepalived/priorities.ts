@@ -12,16 +12,19 @@ export interface CheckEffect {
   readonly rule: string;
   /** The negation of the rule, if the score is a number. */
   readonly otherwise?: string;
-  /** Null bans the node. "attribute" means that the check's attribute holds the score. */
+  /**
+   * The score to add, or null to ban the node. "attribute" means that the check's node attribute
+   * holds the score.
+   */
   readonly score: number | "attribute" | null;
-  /** Null means all hosts. */
+  /** The hosts that use the check, or null for all hosts. */
   readonly hosts: readonly Host[] | null;
   readonly tracked: readonly Tracked[];
   /** The weight lines of the check's definition. */
   readonly weighedBy: readonly Entry[];
 }
 
-/** A rule that matches these hosts, or with "ne" all others. */
+/** Returns a rule that matches these hosts or, with "ne", all other hosts. */
 export function hostRule(hosts: readonly Host[], operator: "eq" | "ne" = "eq"): string {
   const tests = hosts.map(({ name }) =>
     `#uname ${operator} ${nameOrNull(name) === name ? name : `"${name}"`}`
@@ -31,7 +34,10 @@ export function hostRule(hosts: readonly Host[], operator: "eq" | "ne" = "eq"): 
     : `(${tests.join(operator === "eq" ? " or " : " and ")})`;
 }
 
-/** The log and `hb explain` show the name as the reason for a move. */
+/**
+ * Adds a [[location]] with a unique name, which the log and `hb explain` show as the reason for a
+ * move.
+ */
 export function namedLocation(draft: Draft, wanted: string): Table {
   const taken = new Set(draft.tables("[[location]]").map((table) => table.get("name")));
   const base = draft.freeName(wanted);
@@ -66,7 +72,10 @@ function rangesOf(effects: readonly CheckEffect[], { ranks }: Place): readonly R
   });
 }
 
-/** The number of combinations doubles with each weight. */
+/**
+ * The maximum number of weights whose combinations are enumerated. Each weight doubles the number
+ * of combinations.
+ */
 const MAX_COMBINED = 4;
 
 /**
@@ -114,7 +123,10 @@ export function limitPriorities(
 const OFFSET =
   "(*) keeps totals positive; unlike keepalived, hb also ranks priorities outside 1 to 254";
 
-/** Such a script usually stops keepalived to cause a failover, which does not work with hb. */
+/**
+ * Reports weights that are too small to cause a failover. Such a script usually stops keepalived
+ * instead, which has no effect on hb.
+ */
 export function reportUselessWeights(
   effects: readonly CheckEffect[],
   place: Place,

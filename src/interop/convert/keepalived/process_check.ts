@@ -6,10 +6,10 @@ import { numberOf } from "./tracked.ts";
 
 type Directives = ReadonlyMap<string, Entry>;
 
-/** The kernel keeps 15 characters of a process's name. */
+/** The kernel truncates a process name to 15 characters. */
 const COMM = 15;
 
-/** Returns null if the block names no process. */
+/** Returns the shell command that checks for the process, or null if the block names no process. */
 export function processCommand(directives: Directives, judge: Judge): string | null {
   const words = directives.get("process")?.args ?? [];
   const [program = ""] = words;

@@ -1,4 +1,7 @@
-/** The addresses: each instance a resource, or a group where it has several; with what they follow. */
+/**
+ * Writes the virtual IPs. A unit with one address becomes a resource; a sync group, or a unit with
+ * more addresses or services, becomes a group.
+ */
 import { isLinkLocalIpv6 } from "../../../config/mod.ts";
 import type { Table } from "../draft.ts";
 import { addressParams, type HostAddress, interfaceOf } from "./address_params.ts";
@@ -17,11 +20,16 @@ export interface Scene {
   readonly hosts: readonly Host[];
   readonly checks: Checks;
   readonly judge: Judge;
-  /** By address: where it stands already. */
+  /** The line that first defined each address. */
   readonly taken: Map<string, Entry>;
 }
 
-/** @param cards of all instances and addresses. @returns the unit's table; null: nothing of it moves. */
+/**
+ * Writes a unit with its checks and notify scripts. Returns its table, or null if it has no address
+ * or service.
+ *
+ * @param interfaceNames the interfaces of all instances and addresses.
+ */
 export function writeUnit(
   unit: Unit,
   place: Place,
@@ -78,7 +86,7 @@ const SCRIPTS_ALONE =
 const STAYS = "with nopreempt, a weight never causes a failover, in keepalived or in hb; to " +
   "fail over when the check fails, set weight 0 and convert again";
 
-/** An address as all hosts have it. */
+/** One virtual IP with its definitions on all hosts. */
 interface Shared {
   readonly address: string;
   readonly lines: readonly Entry[];
@@ -97,7 +105,7 @@ function addressesOf(router: Router, { taken, judge }: Scene): readonly Shared[]
       judge.needless(address.entry, "this address is already listed");
     }
     const [card = null] = same.map(interfaceOf);
-    // A link-local address may be on every card.
+    // The same link-local address may be used on several interfaces.
     const key = isLinkLocalIpv6(alone) ? `${alone}%${card}` : alone;
     const owner = taken.get(key);
     if (owner !== undefined) {

@@ -1,36 +1,41 @@
 /**
- * keepalived.conf's text as keepalived reads it before it looks for any meaning: comments cut off,
- * lines of other hosts left out, definitions put in. Source: keepalived.conf(5), 2.2.7, "Advanced
- * configuration".
+ * Preprocesses keepalived.conf as keepalived does: strips comments, drops the lines for other hosts
+ * and expands definitions. Source: keepalived.conf(5), 2.2.7, "Advanced configuration".
  */
 
 export interface SourceLine {
-  /** From 1; of what a definition stands for, that of the line which names it. */
+  /**
+   * The line number, from 1. Text expanded from a definition has the number of the line that uses
+   * it.
+   */
   readonly line: number;
   readonly text: string;
-  /** Where a character of `text` stands in the file, from 1. */
+  /** Maps an index in `text` to its column in the file, counted from 1. */
   readonly columnOf: (index: number) => number;
 }
 
 export interface Source {
   readonly lines: readonly SourceLine[];
-  /** `@other …`: what is there for hosts other than the one that was asked for. */
+  /** The lines that an `@host` condition excludes for this host. */
   readonly elsewhere: readonly SourceLine[];
 }
 
-/** Nobody's own file comes near; a definition that names itself would go on for ever. */
+/** Limits that stop recursive definitions. No real file comes close to them. */
 const MAX_LINES = 50_000;
 const DEEPEST = 10;
 const LONGEST = 10_000;
 
-/** @param host the name that `@name` is compared with; null: lines for a single host are no one's. */
+/**
+ * @param host the name that `@name` conditions are compared with. If null, no `@name` line applies.
+ */
 export function readSource(text: string, host: string | null): Source {
   const reader = new SourceReader(host);
   const physical = text.split(/\r?\n/);
   for (let at = 0; at < physical.length; at += 1) {
     const first = at;
     let whole = withoutComment(physical[at] ?? "");
-    // keepalived itself knows this in definitions alone, and misreads it elsewhere.
+    // Join continued lines. keepalived supports continuation only in definitions, and misreads it
+    // elsewhere.
     while (/\\\s*$/.test(whole) && at + 1 < physical.length) {
       at += 1;
       whole = `${whole.replace(/\\\s*$/, "")}\n${withoutComment(physical[at] ?? "")}`;
@@ -40,7 +45,7 @@ export function readSource(text: string, host: string | null): Source {
   return reader;
 }
 
-/** The hosts that a file has lines for: `@name` and, since there it is not them, `@^name`. */
+/** Returns the host names that appear in `@name` and `@^name` conditions. */
 export function hostsNamedIn(text: string): readonly string[] {
   const names = text.split("\n").flatMap((line) =>
     /^\s*(?:\$\w+=\s*)?@\^?([^\s^]+)\s/.exec(withoutComment(line))?.[1] ?? []
@@ -82,7 +87,7 @@ class SourceReader implements Source {
     }
     const column = joined.search(/\S|$/) + shift + 1;
     const columnOf = () => column;
-    // What a definition stands for may begin with a condition, or define something itself.
+    // An expanded definition may itself start with a condition or another definition.
     for (const each of filled.split("\n")) {
       if (/^\s*[@$]/.test(each) && depth < DEEPEST) this.read(each, line, depth + 1);
       else this.#add({ line, text: each, columnOf });
@@ -93,7 +98,7 @@ class SourceReader implements Source {
     if (line.text.trim() !== "" && this.lines.length < MAX_LINES) this.lines.push(line);
   }
 
-  /** What is not defined stays as it is. */
+  /** Expands `$NAME` and `${NAME}`. Undefined names stay unchanged. */
   #fill(text: string): string {
     let filled = text;
     for (let round = 0; round < DEEPEST; round += 1) {
@@ -108,7 +113,7 @@ class SourceReader implements Source {
   }
 }
 
-/** `#` and `!` begin one anywhere but in quotes. */
+/** Strips a comment, which starts with `#` or `!` anywhere outside quotes. */
 function withoutComment(line: string): string {
   let quote = "";
   for (let at = 0; at < line.length; at += 1) {
@@ -118,6 +123,6 @@ function withoutComment(line: string): string {
     else if (character === '"' || character === "'") quote = character;
     else if (character === "#" || character === "!") return line.slice(0, at);
   }
-  // An apostrophe is no quote where nothing ends it.
+  // An unmatched quote, such as an apostrophe, does not hide a comment.
   return quote === "" ? line : line.replace(/[#!].*$/, "");
 }

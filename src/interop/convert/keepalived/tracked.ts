@@ -1,4 +1,4 @@
-/** What an instance tracks: the thing, and what its failure does to the priority. */
+/** Reads the checks that an instance tracks, and the weight of each. */
 import type { Entry } from "./entry.ts";
 import type { Host } from "./host.ts";
 import type { Judge } from "./judge.ts";
@@ -6,12 +6,12 @@ import type { Judge } from "./judge.ts";
 const KINDS = ["track_interface", "track_script", "track_process", "track_file"] as const;
 
 export interface Tracked {
-  /** Whose instance tracks it. */
+  /** The host whose instance tracks the check. */
   readonly host: Host;
   readonly kind: typeof KINDS[number];
-  /** An interface, or what a `vrrp_script` and the like is called. */
+  /** The name of the interface, or of the `vrrp_script` or similar block. */
   readonly name: string;
-  /** Null: what the script or process says for itself. */
+  /** The weight on the tracking line. If null, the weight in the check's definition applies. */
   readonly weight: Weight | null;
   /** The reason why keepalived does not apply a weight here. */
   readonly weightsDisabledBy?: "a sync group" | "priority 255";
@@ -19,9 +19,12 @@ export interface Tracked {
 }
 
 export interface Weight {
-  /** 0: a failure is a FAULT, and the instance leaves the host. */
+  /**
+   * The priority adjustment. With 0, a failure puts the instance into the FAULT state, so that it
+   * leaves the host.
+   */
   readonly value: number;
-  /** It is the success that counts against the host. */
+  /** True for `reverse`: a successful check counts against the host. */
   readonly isReversed: boolean;
 }
 
@@ -39,7 +42,9 @@ export const trackedIn = (
     })
   );
 
-/** Reads `-20`, `2 reverse`. Null where it is neither, which is told. */
+/**
+ * Parses a weight such as `-20` or `2 reverse`. Reports an error and returns null if it is invalid.
+ */
 export function readWeight(
   entry: Entry,
   [text = "", ...rest]: readonly string[],
@@ -52,7 +57,10 @@ export function readWeight(
   return null;
 }
 
-/** A number that keepalived would take; null where nothing is said, or none, which is told. */
+/**
+ * Returns the numeric value of a directive. Null if the directive is missing, or if it is invalid
+ * or out of range, which is reported.
+ */
 export function numberOf(
   said: ReadonlyMap<string, Entry>,
   word: string,

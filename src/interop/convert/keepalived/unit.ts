@@ -1,4 +1,7 @@
-/** What moves as one: a `vrrp_instance`, or all of a `vrrp_sync_group`, as all hosts' files have it. */
+/**
+ * Merges the hosts' files into units. A unit fails over as a whole: one `vrrp_instance`, or all
+ * instances of a `vrrp_sync_group`.
+ */
 import type { Statement } from "../statement.ts";
 import type { Entry } from "./entry.ts";
 import { blocksOf, type Host } from "./host.ts";
@@ -6,23 +9,23 @@ import { type Instance, readInstance } from "./instance.ts";
 import type { Judge } from "./judge.ts";
 
 export interface Unit {
-  /** As the first file calls it. */
+  /** The name of the instance or sync group in the first file. */
   readonly name: string;
   readonly statements: readonly Statement[];
   readonly routers: readonly Router[];
-  /** What sync groups say for all of their instances; none: it is an instance alone. */
+  /** The definition of the sync group on each host. Empty for a standalone instance. */
   readonly groups: readonly SyncGroup[];
 }
 
 export interface SyncGroup {
-  /** Its own words, which are an instance's. */
+  /** The group's own directives, parsed like those of an instance. */
   readonly shared: Instance;
-  /** The lines that name its instances. */
+  /** The lines that list the group's instances. */
   readonly lines: readonly Entry[];
   readonly members: readonly Router[];
 }
 
-/** One virtual router: the instances of several hosts that keep the same addresses; one at least. */
+/** One virtual router: the matching instances on all hosts. Never empty. */
 export type Router = readonly Instance[];
 
 export function unitsOf(hosts: readonly Host[], judge: Judge): readonly Unit[] {
@@ -46,7 +49,7 @@ export function unitsOf(hosts: readonly Host[], judge: Judge): readonly Unit[] {
   });
 }
 
-/** Hosts may call it differently; what makes it one is the number that they hear each other by. */
+/** Matches instances across hosts by `virtual_router_id`, because their names may differ. */
 function routersOf(hosts: readonly (readonly Instance[])[], judge: Judge): readonly Router[] {
   const routers: Instance[][] = [];
   for (const instances of hosts) {

@@ -8,7 +8,10 @@ import { namedLocation } from "./priorities.ts";
 import type { Tracked } from "./tracked.ts";
 import type { SyncGroup, Unit } from "./unit.ts";
 
-/** With a single interface, `requireCarrier` replaces the implicit interface checks. */
+/**
+ * Returns all checks of a unit. Implicit interface checks are included only if there are several
+ * interfaces; otherwise `requireCarrier` replaces them.
+ */
 export function trackedBy(
   { routers, groups }: Unit,
   interfaces: ReadonlySet<string>,
@@ -40,7 +43,10 @@ const tracksPrimary = ({ host, statement }: Instance): boolean =>
   !blocksOf(host, "vrrp_instance").find((entry) => entry.statement === statement)?.block
     ?.some(({ keyword }) => keyword === "dont_track_primary");
 
-/** Without this rule, an unplugged node would run the virtual IP because it has lost its peers. */
+/**
+ * Bans nodes that have no carrier. Otherwise an unplugged node would start the virtual IP, because
+ * it has lost its peers.
+ */
 export function requireCarrier({ routers }: Unit, table: Table, { draft }: Judge): void {
   if (!routers.flat().every(tracksPrimary)) return;
   const name = String(table.get("name"));

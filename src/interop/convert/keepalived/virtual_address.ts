@@ -1,16 +1,16 @@
-/** A line of `virtual_ipaddress`: an address with the words of `ip address add`. */
+/** Parses a line of `virtual_ipaddress`: an address followed by options of `ip address add`. */
 import { parseNetwork } from "../../../config/mod.ts";
 import type { Entry } from "./entry.ts";
 import type { Judge } from "./judge.ts";
 
 export interface VirtualAddress {
-  /** As `hb:vip` takes it: `10.0.0.5/24`, `fd00::5/64`. */
+  /** The address in the format of `hb:vip`, such as `10.0.0.5/24` or `fd00::5/64`. */
   readonly address: string;
-  /** Null: that of the instance. */
+  /** The `dev` option, or null to use the instance's interface. */
   readonly interface: string | null;
-  /** What stands behind the interface and a colon; null: there is none. */
+  /** The part of the `label` option after the colon, or null. */
   readonly label: string | null;
-  /** Seconds or "forever"; null selects the default of `hb:vip`. */
+  /** The `preferred_lft` option, in seconds or "forever". Null selects the default of `hb:vip`. */
   readonly preferredLifetime: string | null;
   readonly entry: Entry;
 }
@@ -19,12 +19,13 @@ const WITH_VALUE = ["dev", "label", "brd", "broadcast", "scope", "peer", "prefer
 
 const UNSUPPORTED_FLAGS = ["home", "-nodad", "autojoin", "noprefixroute", "mngtmpaddr"];
 
-/** Null: it is none. */
+/** Parses an address line. Reports an error and returns null if the address is invalid. */
 export function readAddress(entry: Entry, judge: Judge): VirtualAddress | null {
   const { keyword, args } = entry;
   const [plain = "", prefix] = keyword.split("/");
   const isAddress = parseNetwork(keyword) !== null;
-  // What does not even look like one stands for one: <VIP>, {{ vip }}, KEEPALIVED_VIP.
+  // Text that does not resemble an address is kept as a placeholder: <VIP>, {{ vip }},
+  // KEEPALIVED_VIP.
   if (!isAddress && /^[\da-fA-F.:/]*$/.test(keyword)) {
     judge.refused(entry, `${keyword} is not a valid address; keepalived ignores it`);
     return null;
@@ -46,7 +47,7 @@ export function readAddress(entry: Entry, judge: Judge): VirtualAddress | null {
   }
   const label = /^[^:]+:([\w.-]+)$/.exec(options.get("label") ?? "")?.[1] ?? null;
   judgeOptions(entry, options, label, judge);
-  // Without a mask keepalived takes the address alone.
+  // Without a prefix length, keepalived uses /32 or /128.
   const isIpv6 = plain.includes(":");
   const length = prefix ?? (isIpv6 ? "128" : "32");
   if (!isIpv6 && options.delete("preferred_lft")) {

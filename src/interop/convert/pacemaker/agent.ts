@@ -1,4 +1,4 @@
-/** Which agent a primitive has in cluster.toml, and with which parameters. */
+/** Converts the agent and parameters of a primitive. */
 import type { Element } from "../../cib/mod.ts";
 import {
   explainCorosyncAgent,
@@ -12,7 +12,10 @@ import { formatAgentRef, parseAgentRef, runsInProcess } from "../../../model/mod
 import { type Table, widthOf } from "../draft.ts";
 import type { Configuration, Pair } from "./configuration.ts";
 
-/** `class`, `provider`, `type`: what the agent is called, without its arguments. */
+/**
+ * Formats a primitive's `class`, `provider` and `type` as an agent name. Null if the name is
+ * invalid or denotes a built-in agent.
+ */
 export function agentText({ attributes }: Element): string | null {
   const { class: standard = "", provider = "", type = "" } = attributes;
   const text = standard === "ocf"
@@ -22,7 +25,7 @@ export function agentText({ attributes }: Element): string | null {
   return parsed.ok && !runsInProcess(parsed.value) ? formatAgentRef(parsed.value) : null;
 }
 
-/** Whose parameters hb:vip has as well, and what they are called there. */
+/** Maps the IPaddr2 parameters that hb:vip supports to their names in hb:vip. */
 const OF_VIP: Readonly<Record<string, string>> = {
   ip: "address",
   cidr_netmask: "address",
@@ -42,7 +45,12 @@ export function ipaddrParams(params: TomlTable): ReadonlyMap<string, string> | n
   );
 }
 
-/** Writes `agent` and `params`. @param alone it is no template's, no clone's, and has no deep monitors. */
+/**
+ * Writes `agent` and `params`.
+ *
+ * @param alone true if IPaddr2 may become hb:vip: the resource is not a template, is not cloned and
+ * has no deep monitors.
+ */
 export function setAgent(
   configuration: Configuration,
   table: Table,
@@ -53,7 +61,8 @@ export function setAgent(
   const agent = agentText(element);
   const said = ["class", "provider", "type"];
   if (agent === null) return;
-  // The resource stays in the file, so that its dependents cannot start without it.
+  // A resource with an unsupported agent stays in the file, so that its dependents cannot start
+  // without it.
   const unsupported = explainCorosyncAgent(agent);
   if (unsupported !== null) {
     configuration.task.account.gathered("left", configuration.of(element, "type"), unsupported);
@@ -105,7 +114,10 @@ export function setParams(
   }
 }
 
-/** `10.0.0.5/24`; null: hb:vip cannot say all of it. */
+/**
+ * Returns the hb:vip address, such as `10.0.0.5/24`. Null if hb:vip cannot express all the IPaddr2
+ * parameters.
+ */
 function addressOf(params: readonly Pair[]): string | null {
   const values = new Map(params.map(({ name, value }) => [name, value]));
   const card = values.get("nic");

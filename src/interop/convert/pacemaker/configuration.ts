@@ -1,4 +1,7 @@
-/** A `<configuration>` whose every attribute is a statement, and the ways in which rules speak of it. */
+/**
+ * Wraps a CIB's `<configuration>` for conversion. Each XML attribute is a statement, whose outcome
+ * the conversion rules record here.
+ */
 import {
   childOf,
   childrenOf,
@@ -15,17 +18,17 @@ import type { Table } from "../draft.ts";
 import type { Remark, Statement } from "../statement.ts";
 import type { Task } from "../task.ts";
 
-/** An `nvpair` that counts, among all sets that say its name. */
+/** The `nvpair` that takes precedence among all sets that define its name. */
 export interface Pair {
   readonly name: string;
   readonly value: string;
   readonly element: Element;
 }
 
-/** Statements by the attribute that they are, of one element. */
+/** The statements of one element, by attribute name. */
 type Attributes = ReadonlyMap<string, Statement>;
 
-/** A CIB as its file has it, and how each element is written there. */
+/** A CIB as read from a file, with a function that quotes an element as it is written there. */
 export interface Entry {
   readonly file: string;
   readonly cib: Element;
@@ -35,13 +38,16 @@ export interface Entry {
 export class Configuration {
   readonly #statements: ReadonlyMap<Place, Attributes>;
   readonly reading: Reading;
-  /** Those that only hold a CIB together. */
+  /** The statements of `id` and `id-ref` attributes, which only link the elements of a CIB. */
   readonly #ids = new Set<Statement>();
   readonly #needless = new Map<string, Statement[]>();
-  /** Those among them. */
+  /** All statements in `#needless`, whose remarks are deferred until the end. */
   readonly #waiting = new Set<Statement>();
 
-  /** @param root in the words of now; its elements keep the places of those in `entries`. */
+  /**
+   * @param root the configuration, upgraded to the current schema. Its elements keep their source
+   * positions from `entries`.
+   */
   constructor(
     readonly task: Pick<Task, "draft" | "account">,
     readonly root: Element,
@@ -62,7 +68,7 @@ export class Configuration {
       }
     }
     this.#statements = statements;
-    // Rules on dates are carried as they are, so the time does not matter.
+    // Date rules are converted without being evaluated, so the current time does not matter.
     this.reading = new Reading(root, 0);
   }
 
@@ -70,7 +76,10 @@ export class Configuration {
     return childOf(this.root, name);
   }
 
-  /** Those of these attributes; without any named, all of the element's own. */
+  /**
+   * Returns the statements of the named attributes of an element, or of all its attributes if none
+   * is named.
+   */
   of(element: Element, ...names: readonly string[]): readonly Statement[] {
     const all: Attributes = (element.at && this.#statements.get(element.at)) ?? new Map();
     const named = names.length === 0
@@ -79,7 +88,7 @@ export class Configuration {
     return [...new Set(named)];
   }
 
-  /** Sets a key to what attributes of an element say. */
+  /** Sets a key, with the named attributes of `element` as its origin. */
   set(
     table: Table,
     key: string,
@@ -90,7 +99,9 @@ export class Configuration {
     this.setBy(table, key, value, this.of(element, ...names));
   }
 
-  /** What stands in one place is quoted once. */
+  /**
+   * Sets a key from the given statements. Overlapping statements on one line are quoted only once.
+   */
   setBy(table: Table, key: string, value: TomlValue, said: readonly Statement[]): void {
     const places = said.filter((one, index) =>
       !said.some((other, at) =>
@@ -102,7 +113,10 @@ export class Configuration {
     for (const one of said) this.task.account.carried(one);
   }
 
-  /** What these attributes say, here and within, holds in the new file without being said. */
+  /**
+   * Marks the named attributes of an element and its descendants as converted, because the new file
+   * implies them.
+   */
   usual(element: Element, ...names: readonly string[]): void {
     for (const part of [element, ...descendantsOf(element)]) {
       const known = names.filter((name) => Object.hasOwn(part.attributes, name));
@@ -110,7 +124,10 @@ export class Configuration {
     }
   }
 
-  /** Tells of the element with all in it; what has a fate already keeps it. */
+  /**
+   * Adds a remark on an element and its descendants. Statements that already have an outcome keep
+   * it.
+   */
   tell(fate: Remark["fate"], element: Element, text: string): void {
     this.tellOf(fate, [element, ...descendantsOf(element)].flatMap((one) => this.of(one)), text);
   }
@@ -129,12 +146,15 @@ export class Configuration {
     }
   }
 
-  /** Whether nothing has been said of it yet. */
+  /** True if the statement has no outcome yet. */
   isOpen(statement: Statement): boolean {
     return this.task.account.fatesOf(statement).size === 0 && !this.#waiting.has(statement);
   }
 
-  /** What needs nobody's care is told in the end, by its reasons, so that it buries nothing. */
+  /**
+   * Reports the needless statements at the end, with one remark per reason, so that they do not
+   * bury the important remarks.
+   */
   tellNeedless(): void {
     const ids = [...this.#ids].filter((one) => this.isOpen(one));
     this.#needless.set("hb does not need the ids of CIB elements", ids);
@@ -145,7 +165,7 @@ export class Configuration {
     }
   }
 
-  /** Like `tellNeedless`, but names every statement except the ids. */
+  /** Like `reportNeedless`, but adds a remark for every statement except the ids. */
   listNeedless(): void {
     const { account } = this.task;
     for (const id of this.#ids) account.carried(id);
@@ -156,7 +176,9 @@ export class Configuration {
     }
   }
 
-  /** What an `id-ref` stands for. */
+  /**
+   * Follows an element's `id-ref`. Reports an error and returns null if the target does not exist.
+   */
   resolve(element: Element): Element | null {
     const found = this.reading.resolve(element);
     if (found === null) this.tell("refused", element, "the referenced element does not exist");
@@ -164,14 +186,14 @@ export class Configuration {
     return found;
   }
 
-  /** What these attributes say is in the new file in other words. */
+  /** Marks the named attributes as converted. */
   carried(element: Element, ...names: readonly string[]): void {
     for (const statement of this.of(element, ...names)) this.task.account.carried(statement);
   }
 
   /**
-   * What the sets of an element say in the end. Sets with rules are told as left: a value that changes
-   * with the time or the node has no word in cluster.toml.
+   * Returns the effective pairs of an element's sets. Sets with rules are reported as not
+   * converted, because cluster.toml cannot express a value that depends on the time or the node.
    */
   pairsIn(element: Element | null, sets: string): readonly Pair[] {
     for (const set of childrenOf(element, sets)) this.resolve(set);
@@ -199,11 +221,13 @@ export class Configuration {
   }
 }
 
-/** By their places; the order in which sets count is of no use to readers. */
+/**
+ * Orders elements by source position, which is more useful to readers than the order of precedence.
+ */
 const inFile = ({ at: one }: Element, { at: other }: Element): number =>
   one === undefined || other === undefined ? 0 : one.line - other.line || one.column - other.column;
 
-/** A pair is one thing; of other elements each attribute is. */
+/** Creates one statement per attribute, except that an `nvpair` is a single statement. */
 function attributesOf(
   element: Element,
   { file, textOf }: Entry,
@@ -214,6 +238,6 @@ function attributesOf(
   return new Map(Object.keys(element.attributes).map((name) => [name, whole ?? statement(name)]));
 }
 
-/** Without the secrets in them, which stay out of comments and messages. */
+/** Redacts the secrets in a value, so that it can appear in comments and messages. */
 export const safeText = (name: string, value: string): string =>
   redact(value, secretsAmong({ [name]: value }));
