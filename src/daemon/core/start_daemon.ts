@@ -1,4 +1,4 @@
-/** The start of the daemon: opens what it needs, or says why it cannot run. */
+/** Starts the daemon: opens its files and state, or reports why it cannot run. */
 import { describeBug, ok, refuse, type Result } from "../../base/mod.ts";
 import { makeAgentDirectories } from "../agent/tools.ts";
 import { wallNow } from "../../host/system/clock.ts";
@@ -24,9 +24,9 @@ export interface Begun {
   readonly paths: DaemonPaths;
   readonly lives: CrashLoopBackoff;
   readonly signals: Signals;
-  /** The first word of this life; null: none was sent. */
+  /** The early heartbeat of this daemon, or null if none was sent. */
   readonly word: EarlyHeartbeat | null;
-  /** What the host has refused, a sentence each. */
+  /** A warning for each request that the host refused, such as real-time priority. */
   readonly refusals: readonly string[];
 }
 
@@ -111,8 +111,8 @@ async function refuseStart(
   problems.forEach(printError);
   lives.note(problems[0] ?? "");
   await stopAbandoned(options, paths);
-  // systemd does not restart it then (RestartPreventExitStatus). The next start by hand is not
-  // delayed.
+  // systemd does not restart the daemon after this status (RestartPreventExitStatus), and the next
+  // manual start must not be delayed.
   if (status === BAD_CONFIGURATION) lives.forget();
   return status;
 }

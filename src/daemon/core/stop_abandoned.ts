@@ -17,7 +17,10 @@ import { lockDirectory } from "../state/own_directory.ts";
 import { readPreviousRun, StateStore } from "../state/state.ts";
 import { agentHost, type DaemonOptions, type DaemonPaths, mayHaveResources } from "./paths.ts";
 
-/** The peers are about to take over, so a slow agent stops with its saved timeouts. */
+/**
+ * The wait for meta-data is short, because the peers are about to take over. A slow agent is
+ * stopped with its saved timeouts.
+ */
 const METADATA_TIMING = { wait: 300, repeat: 60_000 } as const;
 
 /** Does nothing while another daemon runs. @returns false if managed resources may still be running. */

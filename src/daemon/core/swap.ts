@@ -1,7 +1,7 @@
 /** Detects a host that can swap out the daemon's heap: `MemorySwapMax=0` needs cgroup v2. */
 import { readTextSync } from "../../host/file/text_file.ts";
 
-/** Null: the host has no swap, or does not use the memory controller of cgroup v1. */
+/** Returns null unless the host has swap and uses the memory controller of cgroup v1. */
 export function swapWarning(
   cgroups: string = contentOf("/proc/self/cgroup"),
   swaps: string = contentOf("/proc/swaps"),

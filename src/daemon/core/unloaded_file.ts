@@ -2,7 +2,10 @@
 import type { Millis } from "../../model/mod.ts";
 import { readText } from "../../host/file/text_file.ts";
 
-/** A difference must last for two polls, so the pause between a copy and its reload is no warning. */
+/**
+ * A difference must last for two polls, so that the pause between copying a file and reloading it
+ * causes no warning.
+ */
 const POLL_INTERVAL: Millis = 3000;
 
 export class UnloadedFile {

@@ -1,9 +1,9 @@
 /**
- * How an agent of the fence-agents package is called, and what its meta-data says. It is called by
- * `name=value` lines on its standard input, where other users cannot read them.
+ * Calls the agents of the fence-agents package, and reads their meta-data. Options are passed as
+ * `name=value` lines on standard input, where other users cannot read them.
  *
- * Sources: FenceAgentAPI.md of ClusterLabs' fence-agents, and the meta-data of fence_* (4.12). If
- * an agent lacks an action, another one is used as in Pacemaker (fenced, "Remapping").
+ * If an agent lacks an action, another action replaces it, as in Pacemaker (fenced, "Remapping").
+ * Sources: FenceAgentAPI.md of ClusterLabs' fence-agents, and the meta-data of fence_* (4.12).
  */
 import { createHash } from "node:crypto";
 import type { FenceOperation } from "../../engine/fencing/mod.ts";
@@ -17,14 +17,18 @@ const MAX_BYTES = 1024 * 1024;
 
 /** The part of an agent's meta-data that hb uses. */
 interface FenceTraits {
-  /** The names of the parameter that chooses the target; empty: the device has only one. */
+  /**
+   * The names of the parameter that selects the target. Empty if the device has only one target.
+   */
   readonly plug: readonly string[];
-  /** The agent's actions; null: unknown, so none is refused beforehand. */
+  /** The agent's actions. Null if they are unknown, in which case every action is attempted. */
   readonly actions: readonly string[] | null;
   readonly canDisableTimeouts: boolean;
 }
 
-/** For an agent without meta-data. Unknown options do no harm. */
+/**
+ * The traits assumed for an agent without meta-data. Agents ignore options that they do not know.
+ */
 const UNKNOWN_TRAITS: FenceTraits = {
   plug: ["plug", "port"],
   actions: null,
@@ -37,7 +41,7 @@ export class FenceAgents {
 
   constructor(private readonly host: FenceHost) {}
 
-  /** An agent that does not answer within `bound` is asked again the next time. */
+  /** Returns the agent's traits. A query that fails or exceeds `bound` is not cached. */
   async traitsOf(name: string, bound: Millis, signal?: AbortSignal): Promise<FenceTraits> {
     const known = this.#known.get(name);
     if (known !== undefined) return known;
@@ -49,7 +53,7 @@ export class FenceAgents {
   }
 }
 
-/** The agent's meta-data. The problem is a clause, or a sentence of `parseMetadata`. */
+/** Queries and parses a fence agent's meta-data. */
 export async function askFenceAgent(
   name: string,
   host: FenceHost,
@@ -86,7 +90,7 @@ function traitsIn({ parameters, actions }: AgentMetadata): FenceTraits {
   };
 }
 
-/** The problem is why the agent cannot do the action. */
+/** Builds the call of a fence agent, or returns why the agent cannot perform the action. */
 export function fenceAgentCall(
   name: string,
   operation: FenceOperation,
@@ -138,8 +142,9 @@ const linesOf = (options: readonly (readonly [string, string])[]): string =>
   options.map(([name, value]) => `${name}=${value}\n`).join("");
 
 /**
- * An agent without `reboot` switches the target off, and not on again. With some agents `on` would
- * give the disk back to a node that has just lost it (fence_scsi, fence_brocade).
+ * Maps an action to one that the agent supports. `reboot` falls back to `off`, without a following
+ * `on`: with some agents (fence_scsi, fence_brocade), `on` would give the disk back to the fenced
+ * node.
  */
 function actionOf(
   name: string,

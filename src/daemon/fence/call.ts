@@ -1,23 +1,26 @@
-/** What the calls of all kinds of fence devices have in common. */
+/** Types and helpers that are shared by all kinds of fence devices. */
 import type { Invocation, Outcome } from "../../engine/executor/mod.ts";
 import type { FenceOperation, FenceOutcome } from "../../engine/fencing/mod.ts";
 import { withoutCodes } from "../../base/mod.ts";
 import { clip, type NodeName } from "../../model/mod.ts";
 
-/** Where the agents are found, and what they are told about this host. */
+/** Where fence agents are installed, and the names that hb passes to them. */
 export interface FenceHost {
   readonly cluster: string;
   readonly node: NodeName;
   /** The directories in which agents and commands are searched, in this order. */
   readonly path: readonly string[];
-  /** Where cluster-glue has its `external/` plugins, and the scripts that these call. */
+  /**
+   * The directories of cluster-glue's `external/` plugins. `pluginScripts` holds the scripts that
+   * they call.
+   */
   readonly plugins: readonly string[];
   readonly pluginScripts: string;
 }
 
 /** One program to run. */
 export interface FenceCall extends Invocation {
-  /** The standard input; absent: none. */
+  /** The text for standard input, if any. */
   readonly input?: string;
 }
 
@@ -42,9 +45,9 @@ export function programsOf(name: string, host: FenceHost): readonly [string, ...
 }
 
 /**
- * The result of a call. 0: success; after `status` the target is on. 2 after `status`: it is off.
- * All else is a failure. Source: FenceAgentAPI.md of fence-agents, "Agent return codes".
- * cluster-glue has no `status` of a target.
+ * Interprets an agent's exit status. 0 means success, or "on" after `status`. 2 after `status`
+ * means "off". Anything else is a failure. cluster-glue cannot report a target's status. Source:
+ * FenceAgentAPI.md of fence-agents, "Agent return codes".
  */
 export function fenceOutcomeOf({ action }: FenceOperation, outcome: Outcome): FenceOutcome {
   switch (outcome.kind) {
@@ -68,7 +71,7 @@ export const failed = (why: string): FenceOutcome => ({ kind: "failed", why });
 
 const LONGEST = 200;
 
-/** The line of an agent's output that people should see: the last one with a reason, clipped. */
+/** Returns the last line of an agent's output that gives a reason, shortened for display. */
 export function lineOf(output: string): string {
   const lines = output.split("\n").map(plain).filter((line) => line !== "");
   const line = lines.findLast((line) => !SAYS_NOTHING.test(line)) ?? lines.at(-1) ?? "";
@@ -81,7 +84,7 @@ export function lineOf(output: string): string {
  */
 const SAYS_NOTHING = /^Please use '-h' for usage$|^Parse error: Ignoring|:$/;
 
-/** The line without the time and level of fencing.py and ha_log.sh. */
+/** Strips the timestamp and log level that fencing.py and ha_log.sh add to a line. */
 const plain = (line: string): string =>
   withoutCodes(line)
     .replace(/^\d{4}-\d\d-\d\d [\d:,]+ (?=[A-Z]+: )/, "")

@@ -1,28 +1,30 @@
 /**
- * Ends this host at once, without a shutdown (Pacemaker: panic). For a node that must run nothing
- * any more, and has no other way to make sure.
+ * Self-fencing: resets or powers off this host immediately, without a shutdown (Pacemaker: panic).
+ * A node uses it if it must stop its resources and has no other way to be sure.
  *
- * First by /proc/sysrq-trigger, which waits for no disk and no process. Root may write there even
- * if kernel.sysrq forbids the keys. Then by reboot(2), for kernels and containers without it. Disks
- * are not synchronised, for one that hangs would delay all. Sources: the kernel's
- * admin-guide/sysrq.rst, reboot(2), Pacemaker's pcmk__panic.
+ * It first uses /proc/sysrq-trigger, which waits for no disk or process, and which root may write
+ * even if kernel.sysrq disables the keys. It then uses reboot(2), for kernels and containers
+ * without that file. Disks are not synced, because a hung disk would block the reset. Sources: the
+ * kernel's admin-guide/sysrq.rst, reboot(2), Pacemaker's pcmk__panic.
  */
 import type { Millis, PanicAction } from "../../model/mod.ts";
 import { lastRefusal, libc } from "../../host/system/libc.ts";
 import { runProgram } from "../../host/process/program.ts";
 import { commonEnv, type FenceHost, lineOf, programsOf } from "./call.ts";
 
-/** The calls that end a host. Each returns null, or why it has failed. */
+/** The calls that reset or power off a host. Each returns null, or the reason for its failure. */
 export interface HostPower {
   sysrq(key: SysrqKey): string | null;
   reboot(how: number): string | null;
   command(command: readonly string[]): Promise<string | null>;
 }
 
-/** b: reset. o: power off. */
+/** `b` resets the host, and `o` powers it off. */
 export type SysrqKey = "b" | "o";
 
-/** Returns only if the host is still alive. @param complain gets a sentence for each failure. */
+/**
+ * Self-fences this host, and returns only if it is still running. `complain` receives each failure.
+ */
 export function panic(
   action: PanicAction,
   power: HostPower,
@@ -30,13 +32,13 @@ export function panic(
 ): void {
   const tell = (problem: string | null) => problem === null || complain(problem);
   if (action !== "reboot" && action !== "off") return void power.command(action).then(tell);
-  // If the host is still alive the next way follows, whatever the result.
+  // If the host is still running, the next method is tried regardless of the result.
   const { key, how } = WAYS[action];
   tell(power.sysrq(key));
   tell(power.reboot(how));
 }
 
-/** `how`: RB_AUTOBOOT and RB_POWER_OFF of linux/reboot.h. */
+/** The methods for each action. `how` is RB_AUTOBOOT or RB_POWER_OFF from linux/reboot.h. */
 const WAYS = {
   reboot: { key: "b", how: 0x01234567 },
   off: { key: "o", how: 0x4321fedc },
@@ -44,10 +46,13 @@ const WAYS = {
 
 const TRIGGER = "/proc/sysrq-trigger";
 
-/** Time for the command. A longer one would not help the nodes that wait for this host's end. */
+/**
+ * The timeout of the self-fencing command. A longer one would not help the nodes that wait for this
+ * host to go down.
+ */
 const COMMAND_WITHIN: Millis = 300_000;
 
-/** The calls that really end this host. Only the daemon may use them; tests have their own. */
+/** The real calls, which do reset this host. Only the daemon may use them; tests use fakes. */
 export const hostPower = (host: FenceHost): HostPower => ({
   sysrq: (key) => {
     try {
@@ -64,7 +69,7 @@ export const hostPower = (host: FenceHost): HostPower => ({
   command: (command) => runPanicCommand(command, host),
 });
 
-/** Null: success. */
+/** Runs the configured self-fencing command. Returns null on success, or the error. */
 export async function runPanicCommand(
   [program = "", ...args]: readonly string[],
   host: FenceHost,

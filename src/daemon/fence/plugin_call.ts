@@ -1,10 +1,10 @@
 /**
- * How a STONITH plugin of cluster-glue is called, as Heartbeat did.
+ * Calls a STONITH plugin of cluster-glue, as Heartbeat did.
  *
- * An `external/` plugin is a program, with its parameters in its environment, where other users
- * cannot read them. All others are libraries, called by cluster-glue's `stonith`; -E tells it to
- * read the environment, too. Sources: README.external and external.c of cluster-glue 1.0.12,
- * fence_legacy of Pacemaker.
+ * An `external/` plugin is a program that takes its parameters from the environment, where other
+ * users cannot read them. All other plugins are libraries, which cluster-glue's `stonith` command
+ * loads; -E makes it read the environment too. Sources: README.external and external.c of
+ * cluster-glue 1.0.12, and Pacemaker's fence_legacy.
  */
 import type { FenceOperation } from "../../engine/fencing/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
@@ -12,7 +12,7 @@ import { commonEnv, type FenceCall, type FenceHost, plugOf, programsOf } from ".
 
 const EXTERNAL = "external/";
 
-/** The problem is why the plugin cannot do the action. */
+/** Builds the call of a STONITH plugin, or returns why the plugin cannot perform the action. */
 export function fencePluginCall(
   name: string,
   operation: FenceOperation,

@@ -1,9 +1,9 @@
 /**
- * Calls the agents of fence devices, and reports the results.
+ * Runs the agents of fence devices, and reports the results.
  *
- * The caller (`FenceExecutor`) lets a device do one thing at a time, with one exception: fencing
- * ends a monitor that is under way. A monitor that hangs must not delay a takeover, and many
- * devices allow one login only.
+ * The caller (`FenceExecutor`) runs one operation per device at a time, with one exception: a
+ * fencing action cancels a running monitor. A hung monitor must not delay a failover, and many
+ * devices allow only one login.
  */
 import type { FenceOperation, FenceOutcome } from "../../engine/fencing/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
@@ -74,7 +74,7 @@ export class FenceRunner {
   }
 }
 
-/** The part of an operation's time for the agent's meta-data. */
+/** The fraction of an operation's timeout that the meta-data query may use. */
 const METADATA_SHARE = 0.25;
 
 /** Runs one operation to its end. Never rejects. */
@@ -107,7 +107,7 @@ const secretsOf = ({ agent, params }: FenceDeviceConfig): readonly string[] =>
     agent.kind === "command" ? { ...params, command: agent.command.join(" ") } : params,
   );
 
-/** The problem is why nothing can be called. */
+/** Builds the call for the device's kind of agent, or returns why there is nothing to call. */
 async function callOf(
   operation: FenceOperation,
   host: FenceHost,
@@ -133,8 +133,8 @@ async function callOf(
 }
 
 /**
- * How a device that is a command is called: `COMMAND… off|on|reboot|status NODE`, with the device's
- * own name for the node; to monitor it: `COMMAND… monitor`. The environment has its parameters.
+ * Builds the call of a command device: `COMMAND… off|on|reboot|status NODE`, with the device's own
+ * name for the node, or `COMMAND… monitor`. The device's parameters are passed in the environment.
  */
 function commandCall(
   [program, ...args]: readonly string[],

@@ -25,7 +25,10 @@ export async function checkSbd(
   }
 }
 
-/** The sets must be equal, because the agent writes to a majority and sbd reads from a majority. */
+/**
+ * Checks that the agent and sbd use the same disks. The sets must be equal, because the agent
+ * writes to a majority and sbd reads from a majority.
+ */
 async function compareDisks(
   device: FenceDeviceConfig,
   { watchers }: SbdProcess,

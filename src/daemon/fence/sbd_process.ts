@@ -5,10 +5,10 @@
 import { ok, refuse, type Result } from "../../base/mod.ts";
 
 export interface SbdProcess {
-  /** The name in /sys/class/watchdog. */
+  /** The watchdog's name in /sys/class/watchdog. */
   readonly watchdog: string;
   readonly watchers: readonly { readonly disk: string; readonly slot: number }[];
-  /** Whether this same process still has the watchdog open. */
+  /** Returns true if this same process still has the watchdog open. */
   isArmed(): Promise<boolean>;
 }
 

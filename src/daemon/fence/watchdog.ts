@@ -1,8 +1,8 @@
 /**
- * The watchdog device. It resets this host if the engine does not feed it any more.
+ * Manages the watchdog device, which resets this host if the engine stops feeding it.
  *
- * It is opened at the first `feed`, and fed by nothing else. So a hung engine, a stopped process
- * and a dead one all end in a reset. Only `disarm` stops it.
+ * The first `feed` opens the device, and nothing else feeds it. So a hung engine, a stopped process
+ * and a crash all lead to a reset. Only `disarm` stops the device.
  */
 import {
   type Instant,
@@ -15,13 +15,16 @@ import { bootNow } from "../../host/system/clock.ts";
 import { openWatchdogDevice, type WatchdogDevice } from "./watchdog_device.ts";
 
 export interface WatchdogEvents {
-  /** Called after each change. */
+  /** Called whenever the watchdog's state changes. */
   onState(state: WatchdogReport): void;
-  /** A sentence about what the device cannot do, when it is armed or disarmed. */
+  /** Reports a limitation of the device when it is armed or disarmed. */
   onWarning(warning: string): void;
 }
 
-/** The pause after a device could not be used. Each try lets it run for a moment. */
+/**
+ * The delay before retrying a device that could not be armed. Each attempt briefly starts its
+ * timer.
+ */
 const RETRY_AFTER: Millis = 10_000;
 
 const stopsWithDaemon = (device: WatchdogDevice | null): boolean =>
@@ -33,10 +36,10 @@ const NO_MAGIC_CLOSE = "the driver lacks magic close, so the watchdog stops if h
 export class Watchdog {
   #config: WatchdogConfig | null = null;
   #device: WatchdogDevice | null = null;
-  /** The timeout that the device has taken. */
+  /** The timeout that the driver actually set. */
   #timeout: Millis = 0;
   #retryAt: Instant | null = null;
-  /** The state that was reported last. */
+  /** The last reported state, as JSON. */
   #told = "";
 
   constructor(
@@ -46,8 +49,7 @@ export class Watchdog {
   ) {}
 
   /**
-   * @param config null: no watchdog. A device that is armed, and is not wanted so any more, is
-   * disarmed.
+   * Disarms the device if its path or timeout has changed. A null `config` disables the watchdog.
    */
   configure(config: WatchdogConfig | null): void {
     const isSame = config?.device === this.#config?.device &&
@@ -59,7 +61,7 @@ export class Watchdog {
     this.#told = "";
   }
 
-  /** All is well: starts the device's time anew. Arms it at the first call. */
+  /** Restarts the device's timer. The first call arms the device. */
   feed(): void {
     if (this.#config === null) return;
     if (this.#device === null && !this.#arm(this.#config)) return;
@@ -74,7 +76,9 @@ export class Watchdog {
     return this.#device !== null;
   }
 
-  /** After a planned stop. After any other end the device is to reset the host. */
+  /**
+   * Call this only after a clean shutdown. After any other exit, the device must reset the host.
+   */
   disarm(): void {
     const device = this.#device;
     this.#device = null;
@@ -95,7 +99,10 @@ export class Watchdog {
     return true;
   }
 
-  /** Null: the device has the wanted timeout, or the nearest possible one. */
+  /**
+   * Sets the requested timeout, or the nearest one that the driver supports. Returns null on
+   * success, or the error.
+   */
   #set(device: WatchdogDevice, { timeout }: WatchdogConfig): string | null {
     const wanted = timeout / 1000;
     const set = device.setTimeout(wanted);

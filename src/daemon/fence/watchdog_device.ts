@@ -15,23 +15,26 @@ import {
 } from "../../host/system/libc.ts";
 
 export interface WatchdogDevice {
-  /** `Software Watchdog` */
+  /** The driver's name, such as `Software Watchdog`. */
   readonly identity: string;
-  /** Whether it goes on after its file is closed without the magic word, as when hb dies. */
+  /**
+   * True if the timer keeps running when the file is closed without the magic character, as when hb
+   * crashes.
+   */
   readonly survivesClose: boolean;
-  /** Whether it cannot be stopped, not even by the magic word. */
+  /** True if the device cannot be stopped, even by a magic close. */
   readonly nowayout: boolean;
-  /** The timeout in seconds. The device may have changed the wanted one. */
+  /** Sets the timeout, and returns the seconds that the driver actually chose. */
   setTimeout(seconds: number): Result<number, Refusal>;
-  /** Seconds. */
+  /** Returns the current timeout in seconds. */
   timeout(): Result<number, Refusal>;
-  /** Feeds the device. Null: success. */
+  /** Feeds the device. Returns null on success. */
   feed(): Refusal | null;
   /** Stops the device, if it can be stopped, and closes it. */
   disarm(): void;
 }
 
-/** Opens the device, which runs from now on. The problem follows a colon. */
+/** Opens the device, which starts its timer. An error is a clause for the caller's message. */
 export type OpenWatchdog = (path: string) => Result<WatchdogDevice, string>;
 
 const O_NONBLOCK = 0o4000;
@@ -46,7 +49,7 @@ const FOOD: Bytes = new Uint8Array(1);
 const MAGIC: Bytes = Uint8Array.of("V".charCodeAt(0));
 
 export const openWatchdogDevice: OpenWatchdog = (path) => {
-  // For a FIFO that was named by mistake: without O_NONBLOCK this would wait for a reader.
+  // Without O_NONBLOCK, opening a FIFO that was configured by mistake would wait for a reader.
   const fd = libc().open(cString(path), O_WRONLY | O_CLOEXEC | O_NONBLOCK, 0);
   if (fd < 0) return refuse(whyNotOpened(path, lastRefusal()));
   // struct watchdog_info
@@ -80,7 +83,7 @@ function whyNotOpened(path: string, { name, text }: Refusal): string {
     `see: fuser -v ${path}`;
 }
 
-/** An ioctl(2) that takes an int and gives one. */
+/** Performs an ioctl(2) that takes an int and returns one. */
 function exchange(fd: number, request: bigint, value: number): Result<number, Refusal> {
   const lent = cInt(value);
   const answer = libc().ioctl(fd, request, lent);
@@ -95,7 +98,10 @@ function write(fd: number, bytes: Bytes): Refusal | null {
   }
 }
 
-/** No ioctl tells the number. `/dev/watchdog` is another name of the first device. */
+/**
+ * Reads nowayout from sysfs, because no ioctl reports it. `/dev/watchdog` is an alias of the first
+ * device.
+ */
 function readNowayout(path: string): boolean {
   const name = path.replace(/^.*\//, "").replace(/^watchdog$/, "watchdog0");
   try {

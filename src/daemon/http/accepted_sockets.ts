@@ -1,7 +1,7 @@
 /**
- * The descriptors of accepted connections, which Deno does not tell. Each is found by three facts: only
- * accepted connections have the listener's name; each socket has a number that is never used again
- * (SO_COOKIE, socket(7)); and one connection is accepted at a time. So it is the one with a new number.
+ * Finds the file descriptor of an accepted connection, which Deno does not expose. Only accepted
+ * sockets share the listener's address, each socket has a unique cookie (SO_COOKIE, socket(7)), and
+ * connections are accepted one at a time. So the latest connection is the one with a new cookie.
  */
 import { type Bytes, libc, SO_ACCEPTCONN, SO_COOKIE } from "../../host/system/libc.ts";
 import { ownSockets, socketOption } from "../../host/net/socket.ts";
@@ -14,10 +14,13 @@ export interface AcceptedSocket {
 export class AcceptedSockets {
   #known: ReadonlySet<bigint> = new Set();
 
-  /** @param isNamed whether an address (struct sockaddr) is the listener's. */
+  /** @param isNamed returns true if an address (struct sockaddr) is the listener's. */
   constructor(private readonly isNamed: (address: Bytes) => boolean) {}
 
-  /** The last accepted connection, to be asked after each one. Null: unknown. */
+  /**
+   * Returns the socket that was just accepted, or null if it cannot be identified. Call it after
+   * every accept.
+   */
   latest(): AcceptedSocket | null {
     const all = ownSockets().filter(({ address }) => this.isNamed(address))
       .flatMap(({ fd }) => readAccepted(fd) ?? []);
@@ -27,7 +30,7 @@ export class AcceptedSockets {
   }
 }
 
-/** Null: this is the listener itself. */
+/** Returns null for the listener itself. */
 function readAccepted(fd: number): AcceptedSocket | null {
   if (socketOption(fd, SO_ACCEPTCONN, 4)?.getInt32(0, true) !== 0) return null;
   const cookie = cookieOf(fd);
@@ -39,7 +42,7 @@ const cookieOf = (fd: number): bigint | null =>
 
 const SHUT_RDWR = 2;
 
-/** Ends the connection, if it is still there: what waits for the other side waits no more. */
+/** Shuts down the connection if it still exists, which ends any pending read or write. */
 export function cut({ fd, cookie }: AcceptedSocket): void {
   if (cookieOf(fd) === cookie) libc().shutdown(fd, SHUT_RDWR);
 }

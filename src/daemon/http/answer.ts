@@ -1,7 +1,7 @@
-/** HTTP answers as bytes. Source: RFC 9112, 6. */
+/** Serializes HTTP responses. Source: RFC 9112, 6. */
 import type { Refused } from "./request.ts";
 
-/** The whole answer. `endless_answer.ts` sends the others. */
+/** Serializes a complete response. `event_stream.ts` sends streaming responses. */
 export async function answerBytes(
   response: Response,
   method: string,
@@ -19,7 +19,9 @@ export async function answerBytes(
   return all;
 }
 
-/** The status line and all fields. @param framing how long the body is. */
+/**
+ * Serializes the status line and headers. `framing` holds the headers that give the body's length.
+ */
 export function answerHead(
   { status, headers }: Response,
   framing: readonly string[],
@@ -46,7 +48,7 @@ export const refusalAnswer = ({ status, why }: Refused): Uint8Array => {
   return new Uint8Array([...head, ...text]);
 };
 
-/** An answer of the server itself. */
+/** Headers that the server sets itself. A handler's values for them are dropped. */
 const FRAMING: ReadonlySet<string> = new Set(["connection", "content-length", "transfer-encoding"]);
 
 const WORDS: Readonly<Record<number, string>> = {

@@ -1,15 +1,15 @@
 /**
- * The connections of a server. Their number is bounded, in all and for each peer, so that the
- * cluster always has descriptors for itself.
+ * Limits a server's connections, in total and per peer, so that the cluster always has file
+ * descriptors for itself.
  *
- * If there is no room, the connection is closed that has been without a request for the longest. So
- * a client that sends its request gets an answer, however many others are connected and silent.
+ * At a limit, the connection that has been idle longest is evicted. So a client that sends its
+ * request gets a response, however many idle clients are connected.
  */
 
 export interface OpenConnection {
-  /** Connections of the same peer share a bound. */
+  /** Connections from the same peer share a limit. */
   readonly peer: string;
-  /** Closes the connection at once. */
+  /** Closes the connection immediately. */
   disconnect(): void;
 }
 
@@ -27,12 +27,15 @@ export class Connections {
 
   constructor(private readonly bounds: Bounds) {}
 
-  /** How many connections were closed or refused for want of room. */
+  /** The number of connections that were evicted or refused at a limit. */
   get rejected(): number {
     return this.#rejected;
   }
 
-  /** @returns false: there is no room for it. */
+  /**
+   * Registers a connection. Returns false if a limit is reached and no idle connection can be
+   * evicted.
+   */
   accept(client: OpenConnection): boolean {
     const { most, mostOf } = this.bounds;
     const ofPeer = ({ peer }: OpenConnection) => peer === client.peer;
@@ -42,12 +45,12 @@ export class Connections {
     return room;
   }
 
-  /** A whole request has arrived. */
+  /** Marks the connection as busy, after a complete request has arrived. */
   serve(client: OpenConnection): void {
     if (this.#awaited.delete(client)) this.#served.add(client);
   }
 
-  /** The answer was sent. The next request may follow. */
+  /** Marks the connection as idle, after its response was sent. */
   await(client: OpenConnection): void {
     if (this.#served.delete(client)) this.#awaited.add(client);
   }

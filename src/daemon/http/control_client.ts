@@ -1,8 +1,8 @@
 /**
- * Sends a request to a daemon by its control socket.
+ * Sends a request to a daemon over its control socket.
  *
- * Without fetch, which takes 20 to 60 ms: a connection and some lines of HTTP/1.1 take 2 ms, and
- * `hb status` is run often.
+ * It does not use fetch, which takes 20 to 60 ms. Writing HTTP/1.1 directly takes 2 ms, and `hb
+ * status` is run often.
  */
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import type { Millis } from "../../model/mod.ts";
@@ -14,17 +14,20 @@ export interface Answer {
   readonly body: string;
 }
 
-/** noDaemon: nobody listens. refused: this user may not connect. broken: no valid answer. */
+/**
+ * A failed request. `noDaemon`: no process listens. `refused`: this user may not connect. `broken`:
+ * the response is missing or invalid.
+ */
 export interface NoAnswer {
   readonly kind: "noDaemon" | "refused" | "broken";
-  /** A sentence. */
+  /** The error message for the user. */
   readonly why: string;
 }
 
 const ANSWER_WITHIN: Millis = 10_000;
 const MAX_ANSWER = 64 * 1024 * 1024;
 
-/** Sends one request with `body` as JSON. @param limit the time for the whole answer. */
+/** Sends one request with `body` as JSON. `limit` is the timeout for the complete response. */
 export async function request(
   socket: string,
   method: "GET" | "POST",
@@ -83,12 +86,13 @@ async function exchange(
       (body === undefined ? "" : "content-type: application/json\r\n") +
       `content-length: ${bytes.length}\r\n\r\n`,
   );
-  // A server that refuses a large body answers, and closes, before it has read all of it.
+  // A server that rejects a large body responds and closes the connection before it has read the
+  // whole body.
   await writeAll(connection, joined([head, bytes])).catch(() => undefined);
   return await readToEnd(connection);
 }
 
-/** The request asks the daemon to close the connection after its answer. */
+/** Reads until EOF. The request asks the daemon to close the connection after its response. */
 async function readToEnd(connection: Deno.Conn): Promise<Uint8Array> {
   const parts: Uint8Array[] = [];
   let length = 0;
@@ -115,7 +119,10 @@ function joined(parts: readonly Uint8Array[]): Uint8Array {
   return all;
 }
 
-/** Null: no HTTP/1.1 answer, or not a whole one. Source: RFC 9112, 6.3 and 7.1. */
+/**
+ * Parses an HTTP/1.1 response. Returns null if it is invalid or truncated. Source: RFC 9112, 6.3
+ * and 7.1.
+ */
 export function readAnswer(bytes: Uint8Array): Answer | null {
   const end = indexOf(bytes, "\r\n\r\n", 0);
   if (end < 0) return null;

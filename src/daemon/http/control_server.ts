@@ -1,4 +1,7 @@
-/** The control socket. Whoever may open it may command the cluster, so its mode protects it. */
+/**
+ * The control socket. Any process that can open it can control the cluster, so its file mode is the
+ * access control.
+ */
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { makeDirectory } from "../../host/file/stat.ts";
 import { groupId, userWords } from "../../host/facts/host.ts";
@@ -10,7 +13,10 @@ const GROUP = "haclient";
 
 const MODE = 0o660;
 
-/** Agents run as root, and ask a dozen things at once. No other user can take their connections. */
+/**
+ * The limits are per user. Root's is higher, because agents run as root and make a dozen concurrent
+ * requests. No other user can exhaust root's connections.
+ */
 const BOUNDS = {
   most: 64,
   mostOf: (peer: string) => peer === ROOT ? 40 : 12,
@@ -19,15 +25,14 @@ const BOUNDS = {
 const ROOT = "0";
 
 export interface ControlServer {
-  /** Connections that were closed or refused. */
+  /** The number of connections that were evicted or refused. */
   readonly rejected: number;
   close(): Promise<void>;
 }
 
 /**
- * Listens on `path`. The socket has mode 0660 from the beginning, and the group haclient if there
- * is one. The socket of a dead daemon is replaced. That of a living one, or a file that is no
- * socket, stays.
+ * Listens on `path`. The socket gets mode 0660 and the group haclient, if that exists. A stale
+ * socket is replaced, but a running daemon's socket or any other file is left in place.
  */
 export async function openControl(
   path: string,
@@ -44,7 +49,7 @@ export async function openControl(
   }
 }
 
-/** Null: the path is free. */
+/** Removes a stale socket. Returns null if the path is now free, or else the obstacle. */
 async function clearWay(path: string): Promise<string | null> {
   const found = await Deno.lstat(path).catch((error) => {
     if (error instanceof Deno.errors.NotFound) return null;
@@ -64,7 +69,10 @@ async function clearWay(path: string): Promise<string | null> {
   }
 }
 
-/** With mode and group from its first moment, so that nobody else can open it in between. */
+/**
+ * Creates the socket under a strict umask, so that no other user can open it before its group and
+ * mode are set.
+ */
 function listen(path: string): Deno.UnixListener {
   const before = Deno.umask(0o177);
   let listener: Deno.UnixListener;
@@ -79,7 +87,10 @@ function listen(path: string): Deno.UnixListener {
   return listener;
 }
 
-/** Without the right to change the group (a demo, a test) the socket stays this user's own. */
+/**
+ * Sets the socket's group. Without the privilege to do so, as in a demo or test, the group stays
+ * unchanged.
+ */
 function giveTo(path: string, group: number): void {
   try {
     Deno.chownSync(path, null, group);
@@ -110,7 +121,7 @@ function serve(path: string, listener: Deno.UnixListener, handler: Handler): Con
 const admissionOf = (uid: number | null): Client =>
   uid === null ? { peer: "unknown", asker: NOBODY } : { peer: String(uid), asker: new User(uid) };
 
-/** The name is looked up only if it is needed. */
+/** A local caller. Its user name is looked up only on demand. */
 class User implements Asker {
   constructor(readonly uid: number) {}
 

@@ -1,14 +1,14 @@
-/** Sends an answer without an end, piece by piece: a stream of events. */
+/** Sends a streaming response of server-sent events. */
 import { answerHead } from "./answer.ts";
 import type { Line } from "./request.ts";
 
-/** Such an answer has no length, and its connection brings no other request. */
+/** True for an event stream. It has no length, and its connection carries no further request. */
 export const isEndless = ({ body, headers }: Response): boolean =>
   body !== null && headers.get("content-type") === "text/event-stream";
 
 /**
- * Resolves when the answer or the connection has ended.
- * @param send writes to the connection, or throws where the client does not read.
+ * Resolves when the stream or the connection has ended.
+ * @param send writes to the connection, and throws if the client does not read.
  */
 export async function sendEndless(
   line: Line,
@@ -17,7 +17,7 @@ export async function sendEndless(
 ): Promise<void> {
   const pieces = response.body!.getReader();
   const cancel = () => pieces.cancel().catch(() => {});
-  // The client has nothing more to say. So what can be read is the end of the connection.
+  // The client sends nothing more, so a completed read means that it closed the connection.
   line.read(new Uint8Array(1)).then(cancel, cancel);
   try {
     await send(answerHead(response, []));

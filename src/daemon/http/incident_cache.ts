@@ -11,7 +11,7 @@ import { within } from "../../host/system/time_limit.ts";
 const REFRESH_AFTER: Millis = 5000;
 /** An older result is not shown, because a later incident may have occurred. */
 const MAX_AGE: Millis = 30_000;
-/** A page waits no longer for a refresh. */
+/** The longest time that a page request waits for a refresh. */
 const MAX_WAIT: Millis = 500;
 
 export class IncidentCache {

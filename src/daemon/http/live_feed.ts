@@ -1,11 +1,12 @@
 /**
- * What an open status page is told: server-sent events, the same for all that listen.
+ * Sends server-sent events to open status pages. All clients share the same events.
  *
- *     document, at most once a second ─► changed? ─► `status`: all of it
+ *     document, at most once a second ─► changed? ─► `status`: the whole update
  *                                           └ no ─► `alive`, every five seconds
  *
- * A listener takes what is newest when it has read the last event. So a slow one has no queue, and
- * delays nobody. Nothing is made while nobody listens. Source: HTML Standard, 9.2.
+ * A client pulls the newest event after it has read the previous one, so a slow client has no queue
+ * and delays no other. Nothing is rendered while no client is connected. Source: HTML Standard,
+ * 9.2.
  */
 import type { Instant, Millis } from "../../model/mod.ts";
 import type { LiveUpdate } from "../../views/status/mod.ts";
@@ -13,16 +14,19 @@ import { bootNow } from "../../host/system/clock.ts";
 
 const LOOKS_EVERY: Millis = 1000;
 
-/** Open pages may take this part of the engine's thread: it serves the cluster first. */
+/** The fraction of the engine's thread that rendering may use. */
 const PART_OF_TIME = 0.02;
 
 const SIGN_EVERY: Millis = 5000;
 
-/** The browser connects again after so long. A stream ends, as all connections do. */
+/** The browser's reconnect delay. The server ends each stream after `MAX_STREAM_DURATION`. */
 const AGAIN_AFTER: Millis = 2000;
 const LASTS: Millis = 600_000;
 
-/** Lengths of time in warnings grow all the time. That alone can wait for the next sign of life. */
+/**
+ * Matches durations, which grow constantly in warnings. A change in only these waits until the next
+ * `alive` event is due.
+ */
 const AGES = /\b\d+(\.\d+)?(ms|s|m|h|d)\b/g;
 
 interface Told {
@@ -45,7 +49,10 @@ export class LiveFeed {
     private readonly signEvery: Millis = SIGN_EVERY,
   ) {}
 
-  /** A stream for one listener. Nothing is kept for it but the number of the last event it has. */
+  /**
+   * Opens a stream for one client. Its only state is the serial number of the last event that it
+   * received.
+   */
   open(): ReadableStream<Uint8Array> {
     let seen = 0;
     let isOpen = false;
@@ -88,7 +95,7 @@ export class LiveFeed {
     this.#listeners -= 1;
     if (this.#listeners > 0) return;
     clearTimeout(this.#timer);
-    // What is true by then is not known.
+    // The cached events would be stale when the next client connects.
     this.#status = null;
     this.#sign = null;
     this.#emit();
@@ -99,7 +106,7 @@ export class LiveFeed {
     try {
       this.#compare(start);
     } catch {
-      // Whoever asks for the page is told of the bug. Open pages hear nothing, and say so.
+      // A request for the page reports the bug. Open pages receive no events, and show that.
     }
     const took = bootNow() - start;
     this.#timer = setTimeout(

@@ -1,5 +1,5 @@
 /**
- * The user at the other end of a unix socket, as the kernel has noted it at the connection
+ * Identifies the user at the other end of a Unix socket, as the kernel recorded it at connect time
  * (SO_PEERCRED, unix(7)).
  */
 import { AF_UNIX, type Bytes, SO_PEERCRED } from "../../host/system/libc.ts";
@@ -15,7 +15,10 @@ export class PeerCredentials {
     this.#sockets = new AcceptedSockets((address) => isNamed(address, bytes));
   }
 
-  /** The user id behind the last accepted connection, to be asked after each one. Null: unknown. */
+  /**
+   * Returns the user ID of the connection that was just accepted, or null if it is unknown. Call it
+   * after every accept.
+   */
   uidOfLatest(): number | null {
     const latest = this.#sockets.latest();
     // struct ucred: pid, uid, gid.
@@ -23,7 +26,7 @@ export class PeerCredentials {
   }
 }
 
-/** Whether it is a unix socket of this name (struct sockaddr_un). */
+/** True if the address (struct sockaddr_un) is a Unix socket with this path. */
 const isNamed = (address: Bytes, path: Bytes): boolean =>
   address[0] === AF_UNIX && address[1] === 0 && address[2 + path.length] === 0 &&
   path.every((byte, at) => address[2 + at] === byte);

@@ -5,22 +5,22 @@
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { REQUEST_BYTES } from "../../model/mod.ts";
 
-/** The request line and all header fields; browsers with many cookies send a few KiB. */
+/** The size limit for the request line and headers. Browsers with many cookies send a few KiB. */
 const MAX_HEAD = 8 * 1024;
 
 export interface ReadRequest {
   readonly request: Request;
-  /** Whether the connection may bring another request. */
+  /** True if the connection may carry another request. */
   readonly keepAlive: boolean;
 }
 
-/** Why a request is refused. The connection is closed after that. */
+/** The reason why a request is rejected. The connection is closed afterwards. */
 export interface Refused {
   readonly status: 400 | 411 | 413 | 431 | 505;
   readonly why: string;
 }
 
-/** A connection: bytes come from it, answers go to it. */
+/** The reading and writing side of a connection. */
 export interface Line {
   read(into: Uint8Array): Promise<number | null>;
   write(bytes: Uint8Array): Promise<number>;
@@ -36,12 +36,15 @@ interface Head {
 export class RequestReader {
   /** Holds a head and its closing empty line. It grows only for a large body, which is rare. */
   #buffer = new Uint8Array(MAX_HEAD + 4);
-  /** Bytes that were not read yet: the next request may arrive before the answer is sent. */
+  /**
+   * The number of buffered bytes that are not parsed yet. The next request may arrive before the
+   * response is sent.
+   */
   #length = 0;
 
   constructor(private readonly line: Line) {}
 
-  /** The next request; null: the client has closed the connection without one. */
+  /** Returns the next request, or null if the client closed the connection without sending one. */
   async next(): Promise<Result<ReadRequest, Refused> | null> {
     const end = await this.#headEnd();
     if (end === null) return this.#length === 0 ? null : refused(400, "the request is truncated");
@@ -63,7 +66,10 @@ export class RequestReader {
     return requestOf(head.value, body);
   }
 
-  /** The end of the head; −1: it is too long; null: the client has closed the connection. */
+  /**
+   * Returns the offset of the end of the headers, -1 if they are too long, or null if the client
+   * closed the connection.
+   */
   async #headEnd(): Promise<number | null> {
     for (let sought = 0;;) {
       // Empty lines before a request are ignored (RFC 9112, 2.2).
@@ -124,7 +130,7 @@ function readHead(text: string): Result<Head, Refused> {
     if (name === undefined || UNPRINTABLE.test(value)) {
       return refused(400, "a header field is not of the form NAME: VALUE");
     }
-    // With two lengths, or two hosts, a proxy may have used the other one.
+    // A duplicate length or host is ambiguous, because a proxy may have used the other value.
     if (ONLY_ONCE.test(name) && headers.has(name)) return refused(400, `duplicate ${name} header`);
     headers.append(name, value.trim());
   }
@@ -136,13 +142,13 @@ function readHead(text: string): Result<Head, Refused> {
   return ok({ method, target, isOld, headers });
 }
 
-/** A token, and what follows the colon (RFC 9110, 5.1). */
+/** Matches a header's name and value (RFC 9110, 5.1). */
 const FIELD = /^([!#$%&'*+.^_`|~0-9A-Za-z-]+):(.*)$/s;
 
-/** All but visible characters, blanks and bytes beyond ASCII (RFC 9110, 5.5). */
+/** Matches a character that a header value must not contain (RFC 9110, 5.5). */
 const UNPRINTABLE = /[^\x20-\x7e\t\x80-\xff]/;
 
-/** Else a host could look like the beginning of a path. */
+/** The valid characters of a Host header. Others could be parsed as the beginning of a path. */
 const HOST = /^[A-Za-z0-9._:%[\]-]+$/;
 
 const ONLY_ONCE = /^(content-length|host|transfer-encoding)$/i;
@@ -176,7 +182,10 @@ function requestOf(
   }
 }
 
-/** A path, `*`, or a whole URL as proxies get it. The URL's host counts then (RFC 9112, 3.2). */
+/**
+ * Builds the URL from a path, `*`, or an absolute URL, whose host then overrides the Host header
+ * (RFC 9112, 3.2).
+ */
 function urlOf(target: string, host: string): string {
   if (/^http:\/\//i.test(target)) return target;
   if (target === "*") return `http://${host}/`;

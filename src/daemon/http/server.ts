@@ -1,9 +1,9 @@
 /**
- * An HTTP server on a listener of Deno's. Deno.serve has no bound for connections, and none for the
- * time in which a request must arrive.
+ * An HTTP server on a Deno listener. It replaces Deno.serve, which limits neither the number of
+ * connections nor the time that a request may take to arrive.
  *
- *     listener ─ accept ─► Connections: is there room? ─► request ─► handler ─► answer, each in time
- *         └ no descriptor left: pause                        └────────── again ◄─────┘
+ *     listener ─ accept ─► connection limits ─► request ─► handler ─► response, each with a timeout
+ *         └ out of descriptors: pause              └──────── keep-alive ◄─────┘
  */
 import { printable } from "../../base/mod.ts";
 import type { Millis } from "../../model/mod.ts";
@@ -18,7 +18,7 @@ import { workQueue } from "../../host/system/work_queue.ts";
 
 /** The sender of a request. */
 export interface Asker {
-  /** `alice (uid 1001)`; null: unknown. */
+  /** The caller's name, such as `alice (uid 1001)`, or null if it is unknown. */
   readonly by: string | null;
   readonly uid: number | null;
 }
@@ -28,19 +28,19 @@ export const NOBODY: Asker = { by: null, uid: null };
 /** Answers a request. */
 export type Handler = (request: Request, asker: Asker) => Response | Promise<Response>;
 
-/** The time for a whole request to arrive. A connection may be without one for as long. */
+/** The timeout for receiving a complete request. It is also the idle timeout. */
 const ARRIVES_WITHIN: Millis = 10_000;
 
-/** The time for the client to read an answer. */
+/** The timeout for the client to read a response. */
 const READ_WITHIN: Millis = 10_000;
 
-/** The pause if the host has no descriptors left. */
+/** The delay before accepting again if the host has no file descriptors left. */
 const ACCEPTS_AGAIN_AFTER: Millis = 200;
 
-/** Faster connections wait in the kernel. */
+/** The maximum rate of new connections. Further ones wait in the kernel's backlog. */
 const MAX_A_SECOND = 1000;
 
-/** How long `close` waits for clients that do not read their answers. */
+/** How long `close` waits for clients that do not read their responses. */
 const CLOSE_WITHIN: Millis = 1000;
 
 type Connection = Line & { close(): void };
@@ -51,7 +51,7 @@ interface Listener<Peer extends Connection> {
 }
 
 export interface Client {
-  /** The peer whose bound the connection counts for; null: it may not connect. */
+  /** The peer whose limit the connection counts against, or null if the client may not connect. */
   readonly peer: string | null;
   readonly asker: Asker;
 }
@@ -62,7 +62,7 @@ export interface ServerOptions<Peer extends Connection> {
   readonly bounds: Bounds;
   readonly clientOf: (connection: Peer) => Client;
   readonly arrivesWithin?: Millis;
-  /** Requests in a second; absent: as they come. */
+  /** Limits the request rate. Without it, requests are handled as they arrive. */
   readonly throttle?: Throttle;
 }
 
@@ -79,12 +79,15 @@ export class HttpServer<Peer extends Connection> {
     this.#accepting = this.#acceptAll();
   }
 
-  /** Connections that were closed or refused, because there were too many or they had no right. */
+  /**
+   * The number of connections that were evicted or refused, because of a limit or because the
+   * client is not allowed.
+   */
   get rejected(): number {
     return this.#connections.rejected + this.#forbidden;
   }
 
-  /** Sends the answers that are under way, then closes all connections. */
+  /** Finishes the responses in progress, then closes all connections. */
   async close(): Promise<void> {
     if (!this.#isOpen) return;
     this.#isOpen = false;
@@ -141,7 +144,7 @@ export class HttpServer<Peer extends Connection> {
         workQueue.add("result", () => resolve(answerOf(request, asker, handler)))
       );
       if (isEndless(answer)) {
-        // It makes room for whoever asks for something.
+        // An event stream counts as idle, so that a new client can evict it.
         this.#connections.await(client);
         return await sendEndless(connection, answer, (bytes) => send(connection, bytes));
       }
@@ -160,7 +163,7 @@ const answerOf = async (request: Request, asker: Asker, handler: Handler): Promi
   }
 };
 
-/** @throws if the client has gone, or does not read. */
+/** @throws if the client has disconnected or does not read. */
 async function send(connection: Connection, bytes: Uint8Array): Promise<void> {
   const sent = await within(READ_WITHIN, writeAll(connection, bytes).then(() => true));
   if (sent === null) throw new Error("the client is not reading the response");

@@ -1,4 +1,7 @@
-/** Who may read the status port: its certificate and its token, read from their files. */
+/**
+ * Access control for the status port: loads its certificate and token, and checks requests against
+ * the token.
+ */
 import { Buffer } from "node:buffer";
 import { createHash, timingSafeEqual } from "node:crypto";
 import { explainOpenSecret } from "../../config/mod.ts";
@@ -12,11 +15,11 @@ import { explainKeyPair, type TlsKeyPair } from "./tls_listener.ts";
 
 export interface Access {
   readonly tls: TlsKeyPair | null;
-  /** Null: whoever may connect may read. */
+  /** Null if every client that can connect may read the status. */
   readonly token: string | null;
 }
 
-/** The problem is a sentence's end: `Cannot serve the status: …`. */
+/** Reads the certificate and token files. An error is a clause for the caller's message. */
 export function readAccess({ tls, tokenFile }: StatusConfig): Result<Access, string> {
   const pair = tls === undefined ? ok(null) : readPair(tls);
   if (!pair.ok) return pair;
@@ -37,7 +40,7 @@ function readPair(
     : refuse(`cannot use certificate ${certificate} with key ${key}: ${why}`);
 }
 
-/** Characters. A shorter token could be guessed, at 50 requests a second. */
+/** The minimum token length. A shorter token could be guessed at 50 requests per second. */
 const SHORTEST = 16;
 
 function readToken(path: string): Result<string, string> {
@@ -55,10 +58,10 @@ function readToken(path: string): Result<string, string> {
 }
 
 /**
- * `handler` for those who have the token.
+ * Calls `handler` if the request has the token or none is required.
  *
- * Load balancers have none. So probes are answered to all that may connect, but with `ok` or `no` alone:
- * the status code is what they go by, and no name of the cluster is in it.
+ * Load balancers have no token, so the health endpoints also respond without one, but only with
+ * `ok` or `no`. Load balancers need only the status code, and this body reveals no names.
  */
 export async function answerWith(
   token: string | null,
@@ -84,7 +87,9 @@ export async function answerWith(
   });
 }
 
-/** As a bearer (RFC 6750), or as browsers send a password (RFC 7617). */
+/**
+ * Accepts the token as a bearer token (RFC 6750) or as a basic authentication password (RFC 7617).
+ */
 function hasToken(request: Request, token: string): boolean {
   const [, scheme = "", word = ""] = /^(Bearer|Basic) +(\S+)$/i.exec(
     request.headers.get("authorization") ?? "",
@@ -95,5 +100,5 @@ function hasToken(request: Request, token: string): boolean {
   return timingSafeEqual(digestOf(given), digestOf(token));
 }
 
-/** Of one length, so that the time of comparing tells nothing. */
+/** Hashing gives both values the same length, which a constant-time comparison needs. */
 const digestOf = (text: string): Uint8Array => createHash("sha256").update(text).digest();

@@ -1,4 +1,4 @@
-/** The status port: a read-only HTTP or HTTPS server. It is never fatal if it cannot be opened. */
+/** The status port: a read-only HTTP or HTTPS server. Failing to open it is never fatal. */
 import { isInNetwork, type Network, parseNetwork } from "../../config/mod.ts";
 import { printable } from "../../base/mod.ts";
 import type { Millis, StatusConfig } from "../../model/mod.ts";
@@ -10,20 +10,20 @@ import { TlsLine, TlsListener } from "./tls_listener.ts";
 
 const RETRY_EVERY: Millis = 5000;
 
-/** Browsers open six. This host and the others have separate bounds. */
+/** A browser opens six connections. This host and each remote peer have separate limits. */
 const BOUNDS = { most: 32, mostOf: () => 8 };
 
-/** Answers in a second. The engine's thread makes each of them. */
+/** The maximum rate of responses, because the engine's thread renders each one. */
 const MAX_A_SECOND = 50;
 
 type Port = TlsListener | Deno.TcpListener;
 
 export class StatusEndpoint {
-  /** What the port was opened, or is to be opened, with. */
+  /** The configuration with which the port is open, or is being opened. */
   #config: StatusConfig = {};
   #access: Access | null = null;
   #names: readonly string[] = [];
-  /** Null: all networks may ask. */
+  /** The networks that may connect, or null for all. */
   #allowed: readonly Network[] | null = null;
   #listener: Port | null = null;
   #server: HttpServer<Deno.TcpConn | TlsLine> | null = null;
@@ -31,16 +31,16 @@ export class StatusEndpoint {
   #retry: ReturnType<typeof setTimeout> | undefined;
   #said = "";
 
-  /** @param complain gets a sentence if the port cannot be opened, once for each reason. */
+  /** @param complain receives the error if the port cannot be opened, once for each reason. */
   constructor(
     private readonly handler: Handler,
     private readonly complain: (problem: string) => void,
   ) {}
 
   /**
-   * Listens on the configured address, and tries again while it cannot. Certificate and token are read
-   * anew; where the new ones cannot be used, those that are used stay.
-   * @param nodes names by which the server may be asked, besides the configured ones.
+   * Listens on the configured address, and retries until that succeeds. The certificate and token
+   * are read again; if the new ones are unusable, the old ones stay in use.
+   * @param nodes host names that the server accepts in addition to the configured ones.
    */
   async configure(config: StatusConfig, nodes: readonly string[] = []): Promise<void> {
     const { hosts = [], allow } = config;
@@ -62,12 +62,12 @@ export class StatusEndpoint {
     this.#open();
   }
 
-  /** The present address; null: it does not listen. */
+  /** Returns the listening address, or null if the port is not open. */
   address(): { readonly hostname: string; readonly port: number } | null {
     return this.#listener && this.#listener.addr as Deno.NetAddr;
   }
 
-  /** Connections that were closed or refused. */
+  /** The number of connections that were evicted or refused. */
   get rejected(): number {
     return this.#rejectedBefore + (this.#server?.rejected ?? 0);
   }
@@ -121,7 +121,9 @@ export class StatusEndpoint {
     this.#said = why;
   }
 
-  /** Null: the request has a name of this cluster as its host. */
+  /**
+   * Returns a 421 response unless the Host header names this cluster, which prevents DNS rebinding.
+   */
   #refusal(request: Request): Response | null {
     const host = request.headers.get("host");
     // Browsers always send a host. Load balancers with HTTP/1.0 do not.
@@ -139,10 +141,9 @@ const isEqual = (one: unknown, other: unknown): boolean =>
 const LOOPBACK = ["127.0.0.0/8", "::1"].flatMap((text) => parseNetwork(text) ?? []);
 
 /**
- * The peer whose bound a connection counts for. All addresses of this host are one peer. So is an
- * IPv6 network of 64 bits, because one host may have all of its addresses. Null: it may not
- * connect.
- * @param allowed the networks that may connect, besides this host; null: all.
+ * Returns the peer whose limit a connection counts against, or null if the client may not connect.
+ * All addresses of this host are one peer. So is an IPv6 /64, because one host may own all of it.
+ * @param allowed the networks that may connect besides this host, or null for all.
  */
 export function peerOf(
   remote: string,

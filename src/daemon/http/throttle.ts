@@ -1,20 +1,20 @@
-/** Limits how often something happens in a second. What is too early waits. */
+/** A rate limiter with a burst allowance. Callers that exceed the rate wait. */
 import { type Instant, later, type Millis, since } from "../../model/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
 
 export class Throttle {
   readonly #apart: Millis;
   readonly #burst: Millis;
-  /** When the next turn would be at an even pace. */
+  /** The time of the last reserved slot, if slots were evenly spaced. */
   #next: Instant | null = null;
 
-  /** @param burst how many may come at once after a pause. */
+  /** @param burst the number of calls that may pass without delay after an idle period. */
   constructor(perSecond: number, burst: number) {
     this.#apart = 1000 / perSecond;
     this.#burst = burst * this.#apart;
   }
 
-  /** Takes the next turn. @returns how long to wait for it. */
+  /** Reserves the next slot, and returns how long to wait for it. */
   take(now: Instant): Millis {
     const earliest = later(now, -this.#burst);
     const turn = later(
@@ -25,7 +25,7 @@ export class Throttle {
     return Math.max(0, since(now, turn));
   }
 
-  /** Takes the next turn, and resolves when it has come. */
+  /** Reserves the next slot, and resolves when it is due. */
   async turn(): Promise<void> {
     const wait = this.take(bootNow());
     if (wait > 0) await new Promise((resolve) => setTimeout(resolve, Math.ceil(wait)));

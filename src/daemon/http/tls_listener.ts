@@ -1,34 +1,35 @@
 /**
- * TLS for the server of `server.ts`, with the same bounds.
+ * A TLS listener for `server.ts`, which keeps that server's connection limits effective.
  *
- * A connection that Deno closes during its handshake keeps its descriptor until the client goes: Deno
- * first wants to say goodbye to it. So it is cut here, and nobody takes descriptors from the engine by
- * doing nothing. Measured with Deno 2.4.2 and 2.9.6.
+ * If Deno closes a connection during its handshake, it keeps the descriptor until the client
+ * disconnects, because it first wants to send a close notification. So this file also shuts down
+ * the socket. Otherwise idle clients could exhaust the engine's descriptors. Measured with Deno
+ * 2.4.2 and 2.9.6.
  */
 import type { Millis } from "../../model/mod.ts";
 import { AF_INET, AF_INET6, type Bytes } from "../../host/system/libc.ts";
 import { within } from "../../host/system/time_limit.ts";
 import { type AcceptedSocket, AcceptedSockets, cut } from "./accepted_sockets.ts";
 
-/** PEM. */
+/** A certificate and its private key, in PEM format. */
 export interface TlsKeyPair {
   readonly cert: string;
   readonly key: string;
 }
 
-/** The time for the last bytes of an answer to leave, and for the goodbye. */
+/** The timeout for flushing the last response and the TLS close notification. */
 const LEAVES_WITHIN: Millis = 1000;
 
 export class TlsListener {
   readonly #listener: Deno.TlsListener;
   readonly #sockets: AcceptedSockets;
 
-  /** @throws if the port is taken, or certificate and key cannot be used. */
+  /** @throws if the port is in use, or the certificate or key is unusable. */
   constructor(at: { readonly hostname: string; readonly port: number }, pair: TlsKeyPair) {
     this.#listener = Deno.listenTls({ ...at, ...pair });
     const { port } = this.addr;
     this.#sockets = new AcceptedSockets((address) => portOf(address) === port);
-    // Those of a listener that was here before.
+    // Marks the connections of a previous listener on this port as known.
     this.#sockets.latest();
   }
 
@@ -46,7 +47,7 @@ export class TlsListener {
   }
 }
 
-/** Of an internet socket (struct sockaddr_in, sockaddr_in6); null: it is another one. */
+/** Returns the port of a sockaddr_in or sockaddr_in6, or null for another address family. */
 function portOf(address: Bytes): number | null {
   const view = new DataView(address.buffer);
   const isInternet = [AF_INET, AF_INET6].includes(view.getUint16(0, true));
@@ -98,7 +99,7 @@ export class TlsLine {
   }
 }
 
-/** Why certificate and key cannot be used; null: they can. */
+/** Returns why the certificate and key are unusable, or null if they are usable. */
 export function explainKeyPair(pair: TlsKeyPair): string | null {
   try {
     Deno.listenTls({ hostname: "127.0.0.1", port: 0, ...pair }).close();

@@ -1,11 +1,11 @@
 /**
- * Runs Pacemaker's tools in the daemon, for requests by the control socket.
+ * Runs Pacemaker's tools inside the daemon, for requests on the control socket.
  *
  *     POST /tool   NAME \0 HB_NODE \0 OCF_RESOURCE_INSTANCE \0 ARGUMENT \0 …
- *     ◄─           exit status, then one line for each line of output: `1` before it for standard
- *                  output, `2` for standard error
+ *     ◄─           the exit status, then each line of output, prefixed with `1` for standard
+ *                  output or `2` for standard error
  *
- * The format is so simple that a few lines of perl can use it (`agent/tools.ts`).
+ * The format is simple enough for a few lines of Perl (`agent/tools.ts`).
  */
 import * as v from "valibot";
 import { REFUSED_CALL, type RefusedCall } from "../../engine/executor/mod.ts";
@@ -17,7 +17,7 @@ import { type Asker, type Handler, NOBODY } from "./server.ts";
 
 const PATH = "/tool";
 
-/** `handler`, which answers requests for tools as well. */
+/** Wraps `handler` so that it also serves the tool requests. */
 export const withTools = (
   handler: Handler,
   document: () => StatusDocument,
@@ -69,7 +69,8 @@ async function answerTool(
   if (instance !== "" && typeof outcome === "number" && isRefusal(outcome, errors)) {
     refused({ resource: resourceId(instance), command: [name, ...args], status: outcome, errors });
   }
-  // Tools that need a command of hb run where they were called: see `agent/tools.ts`.
+  // A tool that needs an hb command gets status 404, so its client runs hb itself; see
+  // `agent/tools.ts`.
   return typeof outcome === "number"
     ? new Response(`${outcome}\n${said.join("")}`)
     : new Response(`the daemon does not implement the command ${printable(name)}\n`, {
@@ -77,7 +78,7 @@ async function answerTool(
     });
 }
 
-/** Null: accepted; else why not. */
+/** Passes a tool's request to the handler. Returns null if it is accepted, or else the problem. */
 async function ask(
   path: string,
   body: unknown,

@@ -1,14 +1,14 @@
-/** What was sent and received on one link since it was first opened. */
+/** Traffic counters of one link, since it was first opened. */
 export class LinkCounters {
   sentPackets = 0;
   sentBytes = 0;
   receivedPackets = 0;
   receivedBytes = 0;
-  /** Lost by the kernel because this process did not fetch them in time. */
+  /** Datagrams that the kernel dropped because this process did not read them in time. */
   receiveDrops = 0;
-  /** Thrown away by the kernel while foreign datagrams flooded the link. */
+  /** Datagrams that the kernel discarded during a packet flood. */
   filteredPackets = 0;
-  /** By the error's name, e.g. ENETUNREACH. */
+  /** Send errors by name, such as ENETUNREACH. */
   readonly #sendErrors = new Map<string, number>();
 
   sent(bytes: number): void {
@@ -25,7 +25,10 @@ export class LinkCounters {
     this.#sendErrors.set(error, (this.#sendErrors.get(error) ?? 0) + 1);
   }
 
-  /** As `Links.counters` gives them: `sentPackets`, …, `sendErrors.ENETUNREACH`. */
+  /**
+   * Returns the counters with the names that `Links.counters` uses: `sentPackets`, …,
+   * `sendErrors.ENETUNREACH`.
+   */
   entries(): (readonly [string, number])[] {
     return [
       ["sentPackets", this.sentPackets],

@@ -1,20 +1,26 @@
 /**
- * Keeps a flood of foreign datagrams from drowning the peers'.
+ * Detects a flood of foreign datagrams, and tracks the hosts that must still get through.
  *
- * A process reads some ten thousand datagrams a second; a network carries a hundred times as many. Of what
- * comes too fast the kernel keeps a part at random, and a living peer would fall silent. So during a flood
- * the kernel lets through only hosts that have sent a peer's datagram before.
+ * A process reads some ten thousand datagrams per second, and a network carries a hundred times as
+ * many. The kernel drops the excess at random, so a live peer would be declared dead. During a
+ * flood, a socket filter therefore admits only hosts that have sent a valid datagram before.
  */
 import { type Instant, type Millis, since } from "../../model/mod.ts";
 
-/** So many foreign datagrams within a `PERIOD` are a flood. No misconfigured neighbour sends as many. */
+/**
+ * This many foreign datagrams within `PERIOD` are a flood. A merely misconfigured neighbour sends
+ * fewer.
+ */
 const FLOOD = 1000;
 const PERIOD: Millis = 1000;
 
-/** How often it is looked whether the flood is over. */
+/** The interval for checking whether a flood has ended. */
 export const FLOOD_LASTS: Millis = 5000;
 
-/** Addresses that are kept. Only who has the cluster's key is among them. */
+/**
+ * The maximum number of remembered senders. An address is learned only from a datagram signed with
+ * the cluster's key.
+ */
 const MAX_SENDERS = 200;
 
 export class FloodGuard {
@@ -22,17 +28,20 @@ export class FloodGuard {
   #foreign = 0;
   #countedFrom: Instant | null = null;
 
-  /** @param configured addresses of peers that are known beforehand. */
+  /** @param configured the peers' addresses from the configuration. */
   constructor(configured: Iterable<string>) {
     this.#senders = new Set(configured);
   }
 
-  /** The hosts that are let through during a flood. */
+  /** The hosts that are admitted during a flood. */
   get senders(): readonly string[] {
     return [...this.#senders];
   }
 
-  /** Takes note of a datagram. True: with it a flood has begun, and peers are known to be let through. */
+  /**
+   * Counts a datagram. Returns true if the flood threshold is reached and at least one peer's
+   * address is known.
+   */
   note(sender: string, isPeers: boolean, now: Instant): boolean {
     if (isPeers) {
       this.#senders.add(sender);
@@ -48,7 +57,10 @@ export class FloodGuard {
     return this.#foreign >= FLOOD && this.#senders.size > 0;
   }
 
-  /** @param dropped what the kernel threw away within `FLOOD_LASTS`. */
+  /**
+   * @param dropped the number of datagrams that the kernel discarded in the last
+   * `FLOOD_CHECK_INTERVAL`.
+   */
   isOver(dropped: number): boolean {
     this.#countedFrom = null;
     return dropped < FLOOD * FLOOD_LASTS / PERIOD;

@@ -1,9 +1,9 @@
 /**
- * All links of this node.
+ * Manages all links of this node.
  *
- * Interfaces may be missing at the start, vanish and return, lose their cable or their address.
- * After each change, and now and then, each link is compared with the kernel's state and
- * adapted. No problem is fatal, and no send throws: errors are counted.
+ * An interface may be missing at startup, disappear and return, or lose its carrier or address.
+ * After each change, and periodically, every link is reconciled with the kernel's state. No problem
+ * is fatal, and a send never throws: errors are counted.
  */
 import { isAtLink, type LinkConfig, type LinkName, type NodeName } from "../../model/mod.ts";
 import type { Datagram } from "../../engine/node/mod.ts";
@@ -13,13 +13,15 @@ import { NetworkLink } from "./network_link.ts";
 import { SerialLink } from "./serial_link.ts";
 import { LinkMonitor } from "./monitor.ts";
 
-/** How many datagrams are kept before `listen`, about as many as the kernel keeps. */
+/**
+ * The number of datagrams that are buffered before `listen`, about as many as the kernel buffers.
+ */
 const MAX_KEPT = 1000;
 
 export class Links {
   readonly #monitor: LinkMonitor;
   #events: LinkEvents | null = null;
-  /** Datagrams and states from before `listen`. */
+  /** Datagrams and state changes that arrived before `listen`. */
   readonly #untold: ((events: LinkEvents) => void)[] = [];
   #links: ReadonlyMap<LinkName, Medium> = new Map();
   #self: NodeName | null = null;
@@ -29,7 +31,7 @@ export class Links {
     this.#monitor = new LinkMonitor(() => this.#review());
   }
 
-  /** Delivers everything from now on, first what was kept. */
+  /** Starts delivering events, beginning with the buffered ones. */
   listen(events: LinkEvents): void {
     this.#events = events;
     for (const tell of this.#untold.splice(0)) tell(events);
@@ -61,7 +63,10 @@ export class Links {
     this.#review();
   }
 
-  /** Sends on all links: on ucast to `to`, or to all peers if it is null; on others to everyone. */
+  /**
+   * Sends on all links. A ucast link sends to `to`, or to all peers if it is null. Other links
+   * always reach every peer.
+   */
   send(bytes: Uint8Array, to: NodeName | null, says: MessageKind): void {
     for (const link of this.#links.values()) link.send(bytes, to, says);
   }
@@ -73,7 +78,10 @@ export class Links {
     );
   }
 
-  /** By link: `bcast:eth0.sentPackets`, `.receivedBytes`, `.sendErrors.ENETUNREACH`, … */
+  /**
+   * Returns the counters of all links, with names such as `bcast:eth0.sentPackets` and
+   * `bcast:eth0.sendErrors.ENETUNREACH`.
+   */
   counters(): Record<string, number> {
     const all = [...this.#links].flatMap(([name, link]) => {
       link.countDrops();
@@ -107,14 +115,14 @@ export class Links {
 
   #review(): void {
     const interfaces = readInterfaces();
-    // If the kernel does not answer, the last known interfaces count.
+    // If the query fails, the links keep their last known state.
     if (!interfaces.ok) return;
     for (const link of this.#links.values()) link.review(interfaces.value);
     this.#watch(interfaces.value);
   }
 }
 
-/** The same key for the same link, whatever the order of its fields. */
+/** Compares two link configurations, ignoring the order of their fields. */
 const isEqual = (one: LinkConfig, other: LinkConfig): boolean => textOf(one) === textOf(other);
 
 const textOf = (link: LinkConfig): string => JSON.stringify(Object.entries(link).toSorted());

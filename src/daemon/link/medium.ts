@@ -1,34 +1,34 @@
-/** What every kind of link can do, whatever it speaks over. */
+/** The interface that all kinds of link implement, and the events that they report. */
 import type { LinkConfig, LinkName, NodeName } from "../../model/mod.ts";
 import type { SentMessage } from "../../engine/wire/mod.ts";
 import type { Interfaces } from "../../host/net/interfaces.ts";
 import type { LinkCounters } from "./counters.ts";
 
 export interface LinkEvents {
-  /** True: a peer has signed it. */
+  /** Returns true if the datagram has a peer's valid signature. */
   onDatagram(link: LinkName, bytes: Uint8Array): boolean;
-  /** A flood of foreign datagrams has begun or ended; a sentence. */
+  /** Receives a log message when a flood of foreign datagrams begins or ends. */
   onFlood(says: string): void;
-  /** `why`: empty if the link is up. */
+  /** `why` is the reason why the link is down, and empty if it is up. */
   onState(link: LinkName, state: "up" | "down", why: string): void;
 }
 
-/** Undefined: it is another node's, and is handed on. */
+/** The kind of an outgoing message. Undefined for a datagram that is relayed for another node. */
 export type MessageKind = SentMessage["kind"] | undefined;
 
 export interface Medium {
   readonly config: LinkConfig;
   readonly counters: LinkCounters;
-  /** Adapts the link to the present state of this host, and tells its own. */
+  /** Reconciles the link with the host's interfaces, and reports a change of its state. */
   review(interfaces: Interfaces): void;
   /**
-   * Sends a datagram, or counts why it cannot. `to` null: to all peers. By what it says a slow link chooses
-   * what goes first.
+   * Sends a datagram to `to`, or to all peers if it is null. Errors are counted. A slow link
+   * prioritizes by the kind of message.
    */
   send(datagram: Uint8Array, to: NodeName | null, says: MessageKind): void;
   /** Datagrams that have arrived and were not delivered yet. */
   waiting(): readonly Uint8Array[];
-  /** Brings the counters up to date with the kernel's. */
+  /** Updates the drop counters from the kernel. */
   countDrops(): void;
   close(): void;
 }

@@ -1,6 +1,6 @@
 /**
- * Notices changes of the interfaces and their addresses: cables, new or deleted interfaces.
- * The listener reads the new state itself, so lost or doubled messages of the kernel do no harm.
+ * Detects changes of interfaces, their carriers and their addresses. The listener reads the new
+ * state itself, so lost or duplicate kernel notifications are harmless.
  */
 import { libc, POLLIN } from "../../host/system/libc.ts";
 import { workQueue } from "../../host/system/work_queue.ts";
@@ -8,9 +8,12 @@ import { interfaceCache } from "../../host/net/interfaces.ts";
 
 const EFD_CLOEXEC = 0o2000000;
 
-/** For changes that the kernel does not report. Each look costs a millisecond. */
+/**
+ * Interfaces are also polled this often, for changes that the kernel does not report. A poll costs
+ * a millisecond.
+ */
 const PERIOD_MS = 10_000;
-/** Where it reports none. */
+/** Interfaces are polled this often if the netlink socket is unavailable. */
 const ALONE_MS = 2000;
 /** The shortest time between two calls during a burst of changes. */
 const BATCH_MS = 25;
@@ -18,13 +21,13 @@ const MAX_BATCH_MS = 200;
 
 export class LinkMonitor {
   readonly #timer: ReturnType<typeof setInterval>;
-  /** An eventfd that ends the waiting. */
+  /** An eventfd that interrupts the poll when the monitor is closed. */
   #ending = -1;
   #isOpen = true;
   #pending: ReturnType<typeof setTimeout> | undefined;
   #quietUntil = 0;
 
-  /** Calls `changed` after each change, and now and then. */
+  /** Calls `changed` after each change, and periodically. */
   constructor(private readonly changed: () => void) {
     const { socket } = interfaceCache;
     this.#timer = setInterval(changed, socket === null ? ALONE_MS : PERIOD_MS);
@@ -52,7 +55,10 @@ export class LinkMonitor {
     libc().close(this.#ending);
   }
 
-  /** The call waits for a batch of addresses, which would otherwise pause for its own changes. */
+  /**
+   * Schedules a call through the work queue. It runs after any batch of address changes, so that
+   * its own notifications do not interrupt the batch.
+   */
   readonly #schedule = (): void => {
     this.#pending ??= setTimeout(
       () => workQueue.add("review", this.#review),

@@ -1,4 +1,4 @@
-/** A link over an interface, by UDP: its socket, its targets, its state. */
+/** A UDP link on one interface: its socket, its destinations and its state. */
 import { linkInterface, LOOPBACK, type NetworkLinkConfig, type NodeName } from "../../model/mod.ts";
 import type { Interface, Interfaces } from "../../host/net/interfaces.ts";
 import {
@@ -16,25 +16,30 @@ import { FLOOD_LASTS, FloodGuard } from "./flood_guard.ts";
 import type { LinkEvents, Medium } from "./medium.ts";
 import { LinkSocket } from "./socket.ts";
 
-/** More than any cluster sends in some seconds. The rest is delivered as usual. */
+/**
+ * The maximum number of queued datagrams that `waiting` reads, more than any cluster sends in
+ * several seconds. Any others are delivered as usual.
+ */
 const MAX_WAITING = 1000;
 
-/** 255.255.255.255: everyone on the network, whatever addresses they have. */
+/**
+ * The limited broadcast address 255.255.255.255, which reaches hosts in any subnet on the segment.
+ */
 const EVERYONE = 0xffffffff;
 
 export class NetworkLink implements Medium {
   readonly counters = new LinkCounters();
   #socket: LinkSocket | null = null;
   readonly #isIpv6: boolean;
-  /** Where all hear it: the broadcast address, or the group's. */
+  /** The broadcast address or the multicast group. */
   #everyone: SocketAddress | null = null;
   #peers: ReadonlyMap<NodeName, SocketAddress> = new Map();
   readonly #guard: FloodGuard;
-  /** Set while a flood is held off. */
+  /** The timer that checks for the end of a flood. It is set while the flood filter is active. */
   #flood: ReturnType<typeof setTimeout> | undefined;
-  /** The kernel's own count, as it was last seen. */
+  /** The kernel's drop counter at the last reading. */
   #dropped = 0;
-  /** Why the link is down; empty: it is up; null: not known yet. */
+  /** Why the link is down. Empty if it is up, and null before the first review. */
   #why: string | null = null;
 
   constructor(
@@ -57,7 +62,7 @@ export class NetworkLink implements Medium {
     this.events.onState(this.config.name, why === "" ? "up" : "down", why);
   }
 
-  /** On a link by broadcast or multicast everyone hears everything. */
+  /** A broadcast or multicast link ignores `to`, and reaches all peers. */
   send(bytes: Uint8Array, to: NodeName | null): void {
     for (const address of this.#targets(to)) {
       if (this.#socket === null) {
@@ -101,7 +106,7 @@ export class NetworkLink implements Medium {
     if (isFlood && this.#flood === undefined) this.#holdOff();
   }
 
-  /** Of a flood the kernel brings only what the peers send, until it is over. */
+  /** Installs a socket filter that admits only known peers, until the flood ends. */
   #holdOff(): void {
     const { senders } = this.#guard;
     if (this.#socket?.hearOnly(senders) !== null) return;
@@ -138,7 +143,7 @@ export class NetworkLink implements Medium {
     return this.config.kind === "ucast" ? this.config.addresses[this.self] : undefined;
   }
 
-  /** Null: the socket is open; else why it cannot be. */
+  /** Opens the socket if necessary. Returns null on success, or the error. */
   #open(at: Interface | undefined): string | null {
     if (this.#socket !== null && this.#socket.index === at?.index) return null;
     this.close();
@@ -152,14 +157,14 @@ export class NetworkLink implements Medium {
     );
     if (!opened.ok) return whyNotOwn(routedFrom ?? undefined, at) || opened.problem;
     this.#socket = opened.value;
-    // An address of a link's own network needs the interface with it.
+    // A link-local peer address needs the interface's index as its scope.
     this.#peers = peerAddresses(config, this.self, at);
     if (config.kind !== "mcast") return null;
     this.#everyone = socketAddress(config.group, config.port, at);
     return opened.value.join(config.group, config.ttl, at);
   }
 
-  /** Why no peer would hear this host on the interface; empty: peers can. */
+  /** Returns why peers could not receive from this interface, or an empty string if they can. */
   #whyUseless(at: Interface | undefined): string {
     if (!at?.up) return `interface ${linkInterface(this.config, this.self)} is down`;
     if (!at.carrier) return `no carrier on ${at.name}`;
@@ -181,7 +186,7 @@ export class NetworkLink implements Medium {
   }
 }
 
-/** Of a ucast link; never this node's own. */
+/** Returns the peers' addresses of a ucast link, without this node's own. */
 function peerAddresses(
   config: NetworkLinkConfig,
   self: NodeName,
@@ -195,7 +200,7 @@ function peerAddresses(
   }));
 }
 
-/** Null: the text is no address. */
+/** Returns null if the text is not an IP address. */
 function socketAddress(text: string, port: number, at: Interface): SocketAddress | null {
   const ipv4 = parseIpv4(text);
   if (ipv4 !== null) return ipv4SocketAddress(ipv4, port);

@@ -1,15 +1,15 @@
 /**
- * Datagrams on a line that carries bytes only (HDLC-like framing, RFC 1662, without its checksum, for every
- * datagram is signed):
+ * Frames datagrams for a serial line. The framing is HDLC-like (RFC 1662), without the checksum,
+ * because every datagram is signed:
  *
- *     0x7e | form and place | the datagram, packed, or a piece of that | 0x7e
+ *     0x7e | format and fragment position | compressed datagram or fragment | 0x7e
  *
- * 0x7e and 0x7d within it become 0x7d and the byte with its sixth bit turned. After noise, or where one
- * listens from the middle on, the next 0x7e begins anew: one datagram is lost.
+ * 0x7e and 0x7d inside a frame are escaped as 0x7d followed by the byte XOR 0x20. After noise, or
+ * if the receiver starts mid-frame, it resynchronizes at the next 0x7e and loses one datagram.
  *
- * A line is slow, so datagrams are packed against a text in which most words of them stand already: of 1100
- * bytes of a report 250 are left. A new text gets a form of its own. A long one goes in pieces, between which
- * others may go that are whole.
+ * A line is slow, so datagrams are deflated with a preset dictionary, which shrinks a report from
+ * 1100 to 250 bytes. A changed dictionary needs a new format number. A long datagram is sent in
+ * fragments, and unfragmented datagrams may be sent between them.
  */
 import { deflateSync, inflateSync } from "fflate";
 
@@ -17,7 +17,10 @@ const FLAG = 0x7e;
 const ESCAPE = 0x7d;
 const TURNED = 0x20;
 
-/** The form, and the text that belongs to it. The most frequent words are last, where they cost least. */
+/**
+ * The format number, which identifies the dictionary below. The most frequent strings are last in
+ * it, where references are cheapest.
+ */
 const FORM = 2;
 const WORDS = new TextEncoder().encode(
   '{"kind":"fence","epoch":,"orders":[{"serial":1,"target":"","targetGeneration":17,"device":"",' +
@@ -45,14 +48,20 @@ const WORDS = new TextEncoder().encode(
     '{"kind":"beat","as":1,"hears":[1],"listening":1,"lent":null,"level":3,"to":null,"at":1',
 );
 
-/** The places of pieces, in the two highest bits; 0: the datagram is whole. */
+/**
+ * A fragment's position, in the two highest bits of the first byte. 0 means that the datagram is
+ * not fragmented.
+ */
 const [BEGIN, MIDDLE, END] = [0x40, 0x80, 0xc0] as const;
 const PLACE = 0xc0;
 
-/** Longer ones are noise that has lost its end. */
+/** A longer frame is noise, or has lost its closing flag. */
 const LONGEST = 4096;
 
-/** @param piece bytes of a piece at most. @returns the frames, to be sent in this order. */
+/**
+ * Compresses and frames a datagram, in fragments of at most `piece` bytes. The frames must be sent
+ * in order.
+ */
 export function frame(datagram: Uint8Array, piece = Infinity): readonly Uint8Array[] {
   const packed = deflateSync(datagram, { level: 6, dictionary: WORDS });
   if (packed.length <= piece) return [framed(FORM, packed)];
@@ -72,14 +81,17 @@ function framed(mark: number, packed: Uint8Array): Uint8Array {
   return Uint8Array.of(...bytes, FLAG);
 }
 
-/** Finds the datagrams in what comes over a line. */
+/** Extracts datagrams from the bytes of a serial line. */
 export class FrameReader {
   #bytes: number[] = [];
   #isEscaped = false;
-  /** The pieces so far of a datagram that has begun; null: none has. */
+  /** The fragments received so far, or null if no fragmented datagram is in progress. */
   #pieces: readonly number[] | null = null;
 
-  /** @returns the datagrams that end here; noise gives none, or one whose signature is wrong. */
+  /**
+   * Returns the datagrams that this chunk completes. Noise yields nothing, or a datagram with an
+   * invalid signature.
+   */
   take(chunk: Uint8Array): readonly Uint8Array[] {
     const found: Uint8Array[] = [];
     for (const byte of chunk) {
@@ -98,7 +110,7 @@ export class FrameReader {
     return found;
   }
 
-  /** A frame has ended. Null: no datagram has. */
+  /** Handles a complete frame. Returns null unless it completes a datagram. */
   #end([mark = 0, ...packed]: readonly number[]): Uint8Array | null {
     if ((mark & ~PLACE) !== FORM) return null;
     const place = mark & PLACE;
@@ -111,11 +123,11 @@ export class FrameReader {
   }
 }
 
-/** Null: it is none. */
+/** Decompresses a datagram. Returns null if the data is invalid. */
 function unpack(packed: readonly number[]): Uint8Array | null {
   if (packed.length === 0 || packed.length > LONGEST) return null;
   try {
-    // With a place of this size nothing longer is unpacked.
+    // The fixed output buffer limits the decompressed size.
     return inflateSync(Uint8Array.from(packed), {
       dictionary: WORDS,
       out: new Uint8Array(LONGEST),

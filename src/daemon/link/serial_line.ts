@@ -1,4 +1,7 @@
-/** A serial line (termios(3)): raw bytes at a speed, without flow control, whatever the modem lines say. */
+/**
+ * A serial line in raw mode (termios(3)), without flow control. The modem control lines are
+ * ignored.
+ */
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import {
   cString,
@@ -17,7 +20,10 @@ const CLOCAL = 0o4000;
 const CREAD = 0o200;
 const CRTSCTS = 0o20000000000;
 const TCSANOW = 0;
-/** ioctl_tty(2): nobody else may open the line, a login program for example. */
+/**
+ * Opens the line exclusively, so that no other program, such as getty, can use it; see
+ * ioctl_tty(2).
+ */
 const TIOCEXCL = 0x540cn;
 
 /** Source: the kernel's asm-generic/termbits.h. */
@@ -43,8 +49,8 @@ export class SerialLine {
   private constructor(private readonly fd: number, private readonly ending: number) {}
 
   /**
-   * @param onEnd the device is gone, as a USB adapter that was pulled out.
-   * The problem is a sentence's end.
+   * Opens and configures the device. `onEnd` is called if it disappears, as when a USB adapter is
+   * unplugged.
    */
   static open(
     device: string,
@@ -65,7 +71,7 @@ export class SerialLine {
     return ok(line);
   }
 
-  /** @returns whether the kernel took all of it. */
+  /** Returns true if the kernel accepted all bytes. */
   write(bytes: Uint8Array): boolean {
     const lent = Uint8Array.from(bytes);
     return this.#isOpen && libc().write(this.fd, lent, BigInt(lent.length)) === BigInt(lent.length);
@@ -105,7 +111,7 @@ export class SerialLine {
   }
 }
 
-/** Null: the line is ready. */
+/** Sets raw mode and the baud rate. Returns null on success, or the error. */
 function setUp(fd: number, baud: number): string | null {
   const c = libc();
   const settings = new Uint8Array(TERMIOS.size);

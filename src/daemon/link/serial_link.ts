@@ -1,12 +1,14 @@
 /**
- * A link over a serial line. A line is slow (9600 baud are 960 bytes a second), so it is never given more
- * than it has sent: else keepalives would come later and later.
+ * A link over a serial line. The line is slow (9600 baud is 960 bytes per second), so frames are
+ * paced at line speed. Otherwise heartbeats would queue in the kernel and arrive later and later.
+ * Frames are sent in this priority:
  *
- *     keepalive ─► beat, each in the place of an older one ─► orders, questions ─┬► in turn
- *                                               reports, which are long, in pieces ─┘
+ * 1. the latest full heartbeat, then the latest short one; each replaces an unsent older one;
+ * 2. short messages, such as orders and requests, alternating with fragments of reports.
  *
- * Where reports wait for long already, all that come in one turn are left out together: a message in parts is
- * of no use without one of them, and whoever misses a report asks for it again.
+ * If the report queue is too long, all reports of one event loop turn are dropped together. A
+ * fragmented message is useless if one part is missing, and a node that misses a report requests it
+ * again.
  */
 import { type Millis, type NodeName, type SerialLinkConfig, timeOnLine } from "../../model/mod.ts";
 import { isEventTransfer } from "../../engine/wire/mod.ts";
@@ -16,13 +18,16 @@ import { frame, FrameReader } from "./serial_frames.ts";
 import { SerialLine } from "./serial_line.ts";
 
 /**
- * While those that wait take longer, none more is taken: orders would be old by then, and are repeated;
- * reports are asked for.
+ * A message is dropped if its queue would take longer than this to send. This is safe, because
+ * orders are repeated and missing reports are requested again.
  */
 const MAX_WAIT = { short: 300, reports: 1000 } as const;
 const RETRY_MS = 2000;
 
-/** A piece of a report takes so long, and a keepalive waits for no more; but a short one is mostly frame. */
+/**
+ * The transmission time of a report fragment, and thus the longest delay of a heartbeat.
+ * `MIN_PIECE` limits the framing overhead.
+ */
 const PIECE_MS = 30;
 const MIN_PIECE = 48;
 
@@ -32,14 +37,16 @@ export class SerialLink implements Medium {
   #reader = new FrameReader();
   #why: string | null = null;
   #keepalive: Uint8Array | null = null;
-  /** It refers to a keepalive that goes before it. */
+  /** The pending short heartbeat. It refers to a full heartbeat, which must be sent first. */
   #beat: Uint8Array | null = null;
   readonly #short: Uint8Array[] = [];
-  /** In pieces. */
+  /** The queued fragments of reports. */
   readonly #reports: Uint8Array[] = [];
-  /** The last frame but keepalives was a short one. */
+  /** True if the last frame, apart from heartbeats, came from the queue of short messages. */
   #wasShort = false;
-  /** Whether reports of this turn are left out; null: none has come in it. */
+  /**
+   * True if the reports of this event loop turn are dropped. Null before the turn's first report.
+   */
   #isLeftOut: boolean | null = null;
   #timer: ReturnType<typeof setTimeout> | null = null;
   #retry: ReturnType<typeof setTimeout> | undefined;
@@ -57,7 +64,7 @@ export class SerialLink implements Medium {
     this.events.onState(this.config.name, why === "" ? "up" : "down", why);
   }
 
-  /** Empty: the line is open. */
+  /** Opens the line if necessary. Returns the error, or an empty string on success. */
   #open(): string {
     clearTimeout(this.#retry);
     if (this.#line !== null) return "";
@@ -71,7 +78,7 @@ export class SerialLink implements Medium {
       this.review();
     });
     if (!opened.ok) {
-      // An adapter may be plugged in again, and no kernel tells that here.
+      // Poll for the device, because hb gets no notification when an adapter is plugged in again.
       this.#retry = setTimeout(() => this.review(), RETRY_MS);
       return opened.problem;
     }
@@ -79,7 +86,10 @@ export class SerialLink implements Medium {
     return "";
   }
 
-  /** There is one peer at the other end. An event transfer would delay its reports for seconds. */
+  /**
+   * Queues a datagram for the only peer. Event transfers are dropped, because they would delay
+   * reports for seconds.
+   */
   send(datagram: Uint8Array, _to: unknown, says: MessageKind): void {
     if (isEventTransfer(says)) return;
     if (this.#line === null) return this.counters.notSent("ENODEV");
@@ -106,7 +116,10 @@ export class SerialLink implements Medium {
     this.#timer = setTimeout(() => this.#write(), this.#timeFor(next));
   }
 
-  /** Orders are repeated until a report shows them done, so they must leave room for it. */
+  /**
+   * Alternates between short messages and reports. Orders are repeated until a report confirms
+   * them, so they must not starve the reports.
+   */
   #other(): Uint8Array | undefined {
     this.#wasShort = this.#short.length > 0 && (!this.#wasShort || this.#reports.length === 0);
     return (this.#wasShort ? this.#short : this.#reports).shift();
@@ -129,7 +142,10 @@ export class SerialLink implements Medium {
     return this.#isLeftOut;
   }
 
-  /** After a delay, a heartbeat that ignored these would look like a one-way link to the peer. */
+  /**
+   * Returns the datagrams queued in the kernel. After a delay, a heartbeat that ignored them would
+   * make the link look one-way to the peer.
+   */
   waiting(): readonly Uint8Array[] {
     return this.#line === null ? [] : this.#datagramsIn(this.#line.queued());
   }

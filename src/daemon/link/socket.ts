@@ -1,11 +1,12 @@
 /**
  * A UDP socket on one interface.
  *
- * Deno opens and reads it, because it waits without a thread. libc binds it to the interface and
- * sends. So several links can share a port, each receives from its own network only, and a failed
- * send has its error at once.
+ * Deno opens and reads the socket, because it can wait without a thread. libc binds it to the
+ * interface and sends. So several links can share a port, each receives only from its own network,
+ * and a failed send returns its error synchronously.
  *
- * The socket of a routed link is bound to an address instead, so the routing table selects the interface.
+ * The socket of a routed link is bound to an address instead, so the routing table selects the
+ * interface.
  */
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import type { Interface } from "../../host/net/interfaces.ts";
@@ -43,10 +44,13 @@ import {
 
 const RECEIVE_BUFFER = 1 << 20;
 
-/** TC_PRIO_INTERACTIVE: before bulk traffic in this host's own queue (socket(7)). */
+/**
+ * TC_PRIO_INTERACTIVE, which puts heartbeats ahead of bulk traffic in this host's send queue
+ * (socket(7)).
+ */
 const QUEUE_PRIORITY = 6;
 
-/** More than any UDP datagram has. */
+/** A buffer size that fits any UDP datagram. */
 const DATAGRAM = 65536;
 
 /** The pause after a failed receive. Only a closed or vanished interface is known to cause one. */
@@ -55,7 +59,7 @@ const RETRY_MS = 100;
 export interface Binding {
   readonly port: number;
   readonly isIpv6: boolean;
-  /** The local address of a routed link. Null: the socket uses all addresses of one interface. */
+  /** The local address of a routed link. Null if the socket uses all addresses of one interface. */
   readonly routedFrom: string | null;
 }
 
@@ -63,13 +67,13 @@ export class LinkSocket {
   #isOpen = true;
 
   private constructor(
-    /** The interface's index. If the interface is deleted and made again, it has another one. */
+    /** The interface's index. It changes if the interface is deleted and recreated. */
     readonly index: number,
     private readonly socket: Deno.DatagramConn,
     private readonly fd: number,
   ) {}
 
-  /** The problem is a sentence. */
+  /** Opens a socket on the interface, and starts receiving. */
   static open(
     at: Interface,
     { port, isIpv6, routedFrom }: Binding,
@@ -85,14 +89,14 @@ export class LinkSocket {
       return refuse(`Cannot bind UDP port ${port} to ${at.name}: ${why}; run as root`);
     }
     tune(fd);
-    // Datagrams of other interfaces, from before the socket was bound to its own.
+    // Discard datagrams that arrived from other interfaces before the socket was bound.
     takeArrived(fd, 1, 1000);
     const made = new LinkSocket(at.index, socket, fd);
     made.#receive(onDatagram);
     return ok(made);
   }
 
-  /** Takes part in a multicast group. Null: it does; else the problem, a sentence. */
+  /** Joins a multicast group. Returns null on success, or the error. */
   join(group: string, ttl: number, at: Interface): string | null {
     const ipv4 = parseIpv4(group);
     const options = ipv4 === null ? ipv6Group(group, ttl, at) : ipv4Group(ipv4, ttl, at);
@@ -103,17 +107,17 @@ export class LinkSocket {
     return null;
   }
 
-  /** Sends one datagram now. Null: it is on its way. */
+  /** Sends one datagram synchronously. Returns null on success. */
   send(bytes: Uint8Array, to: SocketAddress): Refusal | null {
     return sendOn(this.fd, bytes, to);
   }
 
-  /** Datagrams that the kernel threw away because the buffer was full (SK_MEMINFO_DROPS). */
+  /** Returns the number of datagrams that the kernel dropped (SK_MEMINFO_DROPS). */
   drops(): number {
     return socketOption(this.fd, SO_MEMINFO, 36)?.getUint32(32, true) ?? 0;
   }
 
-  /** Takes up to `most` datagrams that have arrived and were not delivered yet. */
+  /** Reads up to `limit` queued datagrams without blocking. */
   waiting(most: number): readonly Uint8Array[] {
     return takeArrived(this.fd, DATAGRAM, most);
   }
@@ -124,8 +128,8 @@ export class LinkSocket {
   }
 
   /**
-   * Has the kernel throw away all that others than these send; null: nothing.
-   * @param senders addresses of the socket's own kind, 200 at most.
+   * Makes the kernel discard datagrams from all other hosts.
+   * @param senders at most 200 addresses of the socket's family, or null to accept all hosts.
    */
   hearOnly(senders: readonly string[] | null): Refusal | null {
     return attachFilter(this.fd, senders === null ? [TAKE] : sentBy(senders));
@@ -144,7 +148,10 @@ export class LinkSocket {
   }
 }
 
-/** Of IPv6 addresses the last 32 bits are compared. A flood is held off, and nobody is proven by it. */
+/**
+ * Builds a BPF program that accepts only these senders. It compares only the last 32 bits of an
+ * IPv6 address, which is enough against a flood; the filter does not authenticate.
+ */
 function sentBy(senders: readonly string[]): readonly Instruction[] {
   const [SOURCE, SOURCE_IPV6] = [12, 8 + 12];
   const known = senders.map((sender) => {
@@ -168,7 +175,10 @@ function sentBy(senders: readonly string[]): readonly Instruction[] {
 
 type SocketOption = readonly [level: number, option: number, value: Bytes];
 
-/** ip(7). Own datagrams are not wanted back, nor those of groups that other programs have joined. */
+/**
+ * The options that join an IPv4 group (ip(7)). They exclude this host's own datagrams and the
+ * groups that other programs have joined.
+ */
 function ipv4Group(group: number, ttl: number, at: Interface): readonly SocketOption[] {
   // struct ip_mreqn
   const membership = new Uint8Array(12);
@@ -185,7 +195,7 @@ function ipv4Group(group: number, ttl: number, at: Interface): readonly SocketOp
   ];
 }
 
-/** ipv6(7) */
+/** The options that join an IPv6 group (ipv6(7)). */
 function ipv6Group(group: string, ttl: number, at: Interface): readonly SocketOption[] {
   // struct ipv6_mreq
   const membership = new Uint8Array(20);
@@ -210,7 +220,10 @@ interface Listening {
   readonly fd: number;
 }
 
-/** Deno does not tell a socket's descriptor. It is the one that was not there before. */
+/**
+ * Opens a UDP socket and finds its descriptor, which Deno does not expose, by comparing the sockets
+ * before and after.
+ */
 function listen(hostname: string, port: number): Result<Listening, string> {
   const before = new Set(udpDescriptors(port));
   let socket: Deno.DatagramConn;
@@ -244,7 +257,10 @@ const udpDescriptors = (port: number): readonly number[] =>
       socketOption(fd, SO_TYPE, 4)?.getInt32(0, true) === SOCK_DGRAM;
   }).map(({ fd }) => fd);
 
-/** Settings for a busy host. The link works without them, too. */
+/**
+ * Enlarges the receive buffer and raises the priority. Failures are ignored, because the link works
+ * without them.
+ */
 function tune(fd: number): void {
   const c = libc();
   const size = cInt(RECEIVE_BUFFER);
