@@ -16,8 +16,8 @@ const VAGUE = /(^|_)(utils?|helpers?|managers?|misc|common|stuff|things?)(_|\.|$
 const LONGEST_GOLDEN = 150;
 
 /**
- * Files that import each other in a circle, types included, since a reader has to follow those too. No
- * others do: what both need stands below both.
+ * The only import cycles that are allowed. Type imports count, because a reader has to follow them
+ * too. Elsewhere, code that two files share belongs in a third file.
  */
 const CIRCLES: readonly { readonly files: readonly string[]; readonly because: string }[] = [
   {
@@ -50,7 +50,7 @@ const files = await readSources();
 const typescript = files.filter(({ path }) => /\.tsx?$/.test(path));
 const sources = typescript.filter(({ path }) => path.startsWith("src/"));
 
-Deno.test("modules import only downwards, and each other only by mod.ts", () => {
+Deno.test("modules import only from lower modules, and only through mod.ts", () => {
   const wrong = sources.flatMap(({ path, imports }) => {
     const from = moduleOf(path);
     return imports.filter((target) => target.startsWith("src/")).flatMap((target) => {
@@ -71,7 +71,8 @@ Deno.test("the folders of host and daemon have no import cycle", () => {
     imports.map((to) => [folderOf(path), folderOf(to)])
   )
     .filter(([from, to]) => from !== undefined && to !== undefined && from !== to);
-  // A folder that imports none is in no circle, nor is what leads to it alone.
+  // Repeatedly remove the links to folders that import nothing. Only cycles, and links that lead to
+  // them, remain.
   for (let before = Infinity; links.length < before;) {
     before = links.length;
     links = links.filter(([, to]) => links.some(([from]) => from === to));
@@ -79,7 +80,7 @@ Deno.test("the folders of host and daemon have no import cycle", () => {
   assertEquals(links, []);
 });
 
-Deno.test("every module is in the table, has a mod.ts, and says in a header what it is for", () => {
+Deno.test("every module is listed in MODULES and has a mod.ts with a header comment", () => {
   const rooms = new Set(sources.map(({ path }) => moduleOf(path)));
   const wrong = [...rooms].flatMap((room) => {
     if (MODULES[room] === undefined) return [`src/${room} is not in the table`];
@@ -91,7 +92,7 @@ Deno.test("every module is in the table, has a mod.ts, and says in a header what
   assertEquals(wrong, []);
 });
 
-Deno.test("only io, the lab and the demo name Deno", () => {
+Deno.test("only host, daemon and the demo use Deno's API", () => {
   const naming = sources.filter(({ path, code }) => !WITH_IO.test(path) && /\bDeno\./.test(code));
   assertEquals(paths(naming), []);
 });
@@ -113,9 +114,9 @@ Deno.test("tests that use process-wide state run in their own process", () => {
   assertEquals(paths(unprotected), []);
 });
 
-Deno.test("words leave only over the borders that make them printable", () => {
+Deno.test("only the files that escape untrusted text write to the terminal, the log or HTTP responses", () => {
   const borders: readonly (readonly [RegExp, RegExp])[] = [
-    // The lab and the demo hand on what hb itself has said.
+    // The lab and the demo only forward output that hb has already escaped.
     [
       /\bconsole\.(log|info|warn|error|debug)\(|\bstd(out|err)\.(write|fd)|writeSync\(/,
       /^src\/(cli\/(real_world|demo\/(demo|screen|lab\/\w+))|daemon\/log\/log|host\/system\/libc|(host|daemon)\/\w+\/[a-z_]*file[a-z_]*)\.ts$/,
@@ -129,20 +130,20 @@ Deno.test("words leave only over the borders that make them printable", () => {
   assertEquals(wrong, []);
 });
 
-Deno.test("the engine's modules know no ambient clock, timer or chance, and never wait", () => {
+Deno.test("pure modules use no system clock, timer, Math.random or async code", () => {
   const impure = sources.filter(({ path, code }) =>
     PURE.test(path) && (AMBIENT.test(code) || /\b(await|async)\b/.test(code))
   );
   assertEquals(paths(impure), []);
 });
 
-Deno.test("files have names that say what they hold", () => {
+Deno.test("file names are lowercase and avoid vague terms such as utils", () => {
   const vague = files.filter(({ path }) => VAGUE.test(path.split("/").at(-1) ?? ""));
   const wild = typescript.filter(({ path }) => !/^[a-z0-9_./]+$/.test(path));
   assertEquals(paths([...vague, ...wild]), []);
 });
 
-Deno.test("nothing is left for later", () => {
+Deno.test("no file contains a marker for unfinished work", () => {
   const marks = new RegExp(
     ["TO" + "DO", "FIX" + "ME", "X" + "XX"].map((mark) => `\\b${mark}\\b`).join("|"),
   );
@@ -157,7 +158,7 @@ Deno.test("golden files are short enough to review", () => {
   assertEquals(goldens.map((file) => `${file.path}: ${lines(file)} lines`), []);
 });
 
-Deno.test("the daemon says its first word before most of hb is read", () => {
+Deno.test("hb run loads the early heartbeat without loading the large modules", () => {
   const early = ["base", "base/std", "model", "engine/wire", "cli", "host", "daemon"];
   const now = reach(["main.ts", "src/cli/run.ts"], ({ importsNow }) => importsNow);
   const heavy = [...now].filter((path) =>
@@ -172,16 +173,16 @@ Deno.test("every source file is reached from main.ts", () => {
   assertEquals(paths(dead), []);
 });
 
-Deno.test("files import each other in no circle but the known ones", () => {
+Deno.test("the only import cycles are the listed ones", () => {
   const known = CIRCLES.map(({ files }) => files.join(" "));
   assertEquals(circles().toSorted(), known.toSorted());
 });
 
-Deno.test("what is exported is imported by another file, or by a test", () => {
+Deno.test("every export is imported by another source file or by a test", () => {
   const used = usedExports();
   const dead = sources.flatMap((file) => {
     const found = exportsOf(file).filter(({ name }) => !used.has(`${file.path} ${name}`));
-    // A type may be exported because it stands in the signature of something that is.
+    // A type may be exported only because it appears in the signature of another export.
     return found.filter(({ name, isType }) =>
       !isType || file.code.split(new RegExp(`\\b${name}\\b`)).length < 3
     ).map(({ name }) => `${file.path}: ${name}`);
@@ -200,13 +201,13 @@ Deno.test("every file of the tests and tools is used by a test or a task", () =>
   const run = typescript.filter(({ path }) => live.has(path)).map(({ code }) => code).join();
   const dead = typescript.filter(({ path }) =>
     /^(tests|tools)\//.test(path) && !live.has(path) &&
-    // A test may run it as a process of its own.
+    // A test may run the file as a separate process instead of importing it.
     !run.includes(`/${path.split("/").at(-1)}"`)
   );
   assertEquals(paths(dead), []);
 });
 
-Deno.test("no file knows the machine that it was written on", () => {
+Deno.test("no file contains a path or registry of the development machine", () => {
   const own = new RegExp(
     ["/wo" + "rk/", "/ro" + "ot/\\.", "regis" + "try\\.", "jsr\\.i" + "o"].join("|"),
   );
@@ -228,7 +229,9 @@ Deno.test("importing fast-check applies the shared seed", () => {
 
 const paths = (found: readonly SourceFile[]): readonly string[] => found.map(({ path }) => path);
 
-/** Of a file's own declarations, and of what it hands on by name. */
+/**
+ * Returns the names that a file declares and exports, and the values that it re-exports by name.
+ */
 function exportsOf({ path, code, links }: SourceFile): readonly Name[] {
   const declared = code.matchAll(
     /^export (?:async |abstract )*(function|const|class|type|interface) (\w+)/gm,
@@ -243,7 +246,10 @@ function exportsOf({ path, code, links }: SourceFile): readonly Name[] {
   ];
 }
 
-/** Each as `FILE NAME`; what a file hands on is used where that is. */
+/**
+ * Returns every imported name as `FILE NAME`. Importing a re-export also counts as a use of the
+ * original.
+ */
 function usedExports(): ReadonlySet<string> {
   const linksOf = new Map(typescript.map(({ path, links }) => [path, links]));
   const used = new Set<string>();
@@ -282,7 +288,7 @@ function reach(
   return live;
 }
 
-/** Each set of source files that reach each other, as one text. */
+/** Returns each import cycle (strongly connected component) as a space-separated list of files. */
 function circles(): readonly string[] {
   const reached = new Map(sources.map(({ path, imports }) => [path, reach(imports)]));
   const found = sources.map(({ path }) =>

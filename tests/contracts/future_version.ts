@@ -1,7 +1,7 @@
 /**
- * The next hb, made of a patched copy of this one's sources: it says a field more in every message,
- * report, saved state and lease, has a kind of message and of event that this one does not know, and
- * reads a level more. What it does is the same.
+ * Builds a simulated future version of hb from a patched copy of the sources, for compatibility
+ * tests. It adds a field to every message, report, saved state and lease, has a new kind of message
+ * and of event, and supports one more protocol level. Its behaviour is otherwise the same.
  */
 import { makeExecutable } from "../../tools/executable.ts";
 import { isNewer, ROOT } from "../../tools/suite.ts";
@@ -15,7 +15,7 @@ const OWN = ["tests/contracts/future_version.ts", "tests/support/with_more.ts"].
 
 export interface Patch {
   readonly file: string;
-  /** Found once. */
+  /** The text to replace. It must occur exactly once in the file. */
   readonly find: string;
   readonly put: string;
 }
@@ -73,13 +73,13 @@ export const PATCHES: readonly Patch[] = [
   },
 ];
 
-/** Null: the text has not exactly one place for the patch. */
+/** Returns the patched text, or null unless the text to replace occurs exactly once. */
 export function apply({ find, put }: Patch, text: string): string | null {
   const [before, after, ...more] = text.split(find);
   return after === undefined || more.length > 0 ? null : `${before}${put}${after}`;
 }
 
-/** Makes dist/hb-tomorrow, unless it is newer than all that it is made of. @returns its path. */
+/** Builds dist/hb-tomorrow, unless it is newer than all its sources. @returns its path. */
 export async function makeTomorrow(): Promise<string> {
   const path = `${ROOT}/dist/${NAME}`;
   if (await isNewer(path, OWN)) return path;

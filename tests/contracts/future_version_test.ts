@@ -1,8 +1,8 @@
-/** That the next hb can be made of these sources, found out before it is built. */
+/** Checks that the patches for the future version still apply, without building it. */
 import { assertEquals } from "@std/assert";
 import { apply, PATCHES } from "./future_version.ts";
 
-Deno.test("each change of tomorrow has its one place in the sources of today", () => {
+Deno.test("every future-version patch matches the current sources exactly once", () => {
   const texts = new Map<string, string>();
   const homeless = PATCHES.filter((patch) => {
     const { file } = patch;
@@ -15,7 +15,7 @@ Deno.test("each change of tomorrow has its one place in the sources of today", (
   assertEquals(homeless, []);
 });
 
-Deno.test("what the changes import is where they look for it", () => {
+Deno.test("the imports that the patches add resolve to src/model/with_more.ts", () => {
   const found = PATCHES.flatMap(({ file, put }) =>
     [...put.matchAll(/from "(\.[^"]+)"/g)].map(([, path = ""]) =>
       new URL(path, `file:///${file}`).pathname
@@ -24,7 +24,7 @@ Deno.test("what the changes import is where they look for it", () => {
   assertEquals([...new Set(found)], ["/src/model/with_more.ts"]);
 });
 
-Deno.test("a change that has no place, or two, is none", () => {
+Deno.test("applyPatch returns null if the text to replace is missing or occurs twice", () => {
   const patch = { file: "f", find: "b", put: "c" };
   assertEquals(["abd", "ad", "abbd"].map((text) => apply(patch, text)), ["acd", null, null]);
 });

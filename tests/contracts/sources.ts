@@ -1,7 +1,7 @@
-/** hb's own files as text, with what each imports; types' files included. */
+/** Reads the repository's files and finds their imports, including type declaration files. */
 const ROOT = new URL("../..", import.meta.url).pathname;
 
-/** An import, or an `export … from`, and what it names. */
+/** Matches an import, an `export … from`, a dynamic import or a `@ts-types` directive. */
 const LINKS = new RegExp(
   [
     /^(import|export)\b\s*(type\b)?\s*(?:\{([^}]*)\}\s*from|[^"';{}]*?from)?\s*"([^"]+)"/,
@@ -14,23 +14,23 @@ const LINKS = new RegExp(
 export interface SourceFile {
   readonly path: string;
   readonly text: string;
-  /** Without comments. */
+  /** The text without comments. */
   readonly code: string;
   readonly links: readonly Link[];
   readonly imports: readonly string[];
-  /** Those of them that are run before the file itself. */
+  /** The imports that are loaded before the file runs, which excludes type and dynamic imports. */
   readonly importsNow: readonly string[];
 }
 
 export interface Name {
-  /** Before `as`: the name in the file that it comes from. */
+  /** The name in the exporting file, before any `as`. */
   readonly original: string;
-  /** After `as`, if there is one. */
+  /** The local name, after `as`. It equals `original` if there is no `as`. */
   readonly name: string;
   readonly isType: boolean;
 }
 
-/** All of them but pictures and what is built, by path. */
+/** Reads all files of the repository except PNG images and build output, sorted by path. */
 export async function readSources(): Promise<readonly SourceFile[]> {
   const map = JSON.parse(await Deno.readTextFile(`${ROOT}deno.json`)).imports;
   const found: SourceFile[] = [];
@@ -41,7 +41,7 @@ export async function readSources(): Promise<readonly SourceFile[]> {
       if (isDirectory && ![".git", ".cache", "dist", "coverage"].includes(name)) {
         rooms.push(`${path}/`);
       }
-      // Of another working tree `.git` is a file.
+      // In a linked git worktree, `.git` is a file.
       if (!isFile || name === ".git" || name.endsWith(".png")) continue;
       const text = await Deno.readTextFile(`${ROOT}${path}`);
       const now = text.replaceAll(/^(import|export) type\b[^;]*;|\bimport\(/gm, "");
@@ -65,13 +65,16 @@ function codeOf(text: string): string {
 
 interface Link {
   readonly target: string;
-  /** `export … from`: whoever imports it from here uses it there. */
+  /** True for a re-export (`export … from`). */
   readonly isHandedOn: boolean;
-  /** Null: all that the target exports. */
+  /** The imported names. Null if the statement lists none, as in `import *`. */
   readonly names: readonly Name[] | null;
 }
 
-/** What `text` imports of the project's own files, types' files included. */
+/**
+ * Returns the imports in `text` that refer to the project's own files, including type declaration
+ * files.
+ */
 function linksOf(
   path: string,
   text: string,

@@ -4,7 +4,7 @@ import type { AgentAction } from "../../../src/model/mod.ts";
 import { type Case, hbPlan, pacemakerPlan, type Step } from "./agent_results.ts";
 import { HAS_CRM_SIMULATE } from "./installed.ts";
 
-/** All of OCF 1.1, and one that it does not define. */
+/** All exit statuses of OCF 1.1, and one status (99) that it does not define. */
 const STATUSES: readonly number[] = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 99, 190, 191];
 
 const UNKNOWN: readonly Step[] = [["n2", "probe", 7]];
@@ -42,7 +42,7 @@ interface Difference {
 
 const isCheck = (action: AgentAction): boolean => action === "probe" || action === "monitor";
 
-/** The first entry that applies counts. */
+/** The intended differences from Pacemaker. The first matching entry applies. */
 const DIFFERENCES: readonly Difference[] = [
   {
     reason: "'not configured' bans one node, not all: agents also return it for local problems",

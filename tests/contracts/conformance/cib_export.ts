@@ -242,7 +242,7 @@ export function runnable(config: ClusterConfig): ClusterConfig {
     ...config,
     // With a placement strategy, ties can depend on node ids, which hb does not have.
     options: { ...DEFAULT_OPTIONS, symmetric: config.options.symmetric },
-    // Pacemaker breaks ties by node name, and the export says so.
+    // Pacemaker breaks ties by node name, which the exported CIB documents.
     nodes: config.nodes.toSorted((one, other) => compareNames(one.name, other.name)),
     // Pacemaker counts a device as a resource when it breaks ties.
     fencing: NO_FENCING,

@@ -1,4 +1,7 @@
-/** The exported CIB of every example and of generated configurations, judged by three oracles. */
+/**
+ * Checks the CIB exported from every example and from generated configurations against crm_verify,
+ * crm_simulate and `hb convert`.
+ */
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { runs } from "../../support/fuzz.ts";
@@ -77,7 +80,7 @@ withPacemaker("crm_verify reads a batch file without a message", async () => {
   assertEquals([code, errors], [0, ""]);
 });
 
-withPacemaker("crm_simulate plans for the exported CIB what hb plans", async () => {
+withPacemaker("crm_simulate produces the same plan as hb for the exported CIB", async () => {
   for (const [name, config] of EXAMPLES) {
     assert(plannedByHb(config).length > 0, name);
     // hb's forecast assumes that its own check agent succeeds and sets the attribute for this rule.

@@ -1,16 +1,19 @@
 /**
- * Programs that say what a cluster would do: hb's modules, hb's executable, Pacemaker's
+ * Three interchangeable ways to simulate a CIB: hb's modules, hb's executable and Pacemaker's
  * crm_simulate.
  */
 import { readCib, readTime } from "../../../src/interop/cib/mod.ts";
 import { simulate, simulationLines } from "../../../src/views/simulation/mod.ts";
 
-/** The text of a simulation, or why there is none. */
+/** The output of a simulation, or the reason why it produced none. */
 export type Answer =
   | { readonly kind: "text"; readonly text: string }
   | { readonly kind: "none"; readonly why: string };
 
-/** `now`: the moment to look from, in seconds since 1970; null: as the CIB says. */
+/**
+ * Simulates the CIB in `file`. `now` overrides the time of the simulation; if it is null, the CIB
+ * determines the time.
+ */
 export type Contender = (file: string, now: string | null) => Promise<Answer>;
 
 export const modules: Contender = async (file, now) => {
@@ -26,7 +29,10 @@ export const modules: Contender = async (file, now) => {
   }
 };
 
-/** `command`: the call of hb, e.g. the path of its executable. */
+/**
+ * Returns a simulator that runs hb as a process. `command` starts hb, for example the path of its
+ * executable.
+ */
 export const program = (command: readonly [string, ...string[]]): Contender => async (file, now) =>
   await ask([...command, "simulate", "--cib", file, ...(now === null ? [] : ["--at", now])]);
 
@@ -34,8 +40,8 @@ export const oracle: Contender = async (file, now) =>
   await ask(["crm_simulate", "-x", file, "-S", ...(now === null ? [] : ["-t", now])]);
 
 /**
- * If a plan goes round in circles, crm_simulate fails and prints half of it: nothing to compare
- * with.
+ * Runs a simulator process. If the plan has a cycle, crm_simulate fails and prints only part of it,
+ * so that output is discarded.
  */
 async function ask([program, ...args]: readonly [string, ...string[]]): Promise<Answer> {
   const command = new Deno.Command(program, { args, stdin: "null", env: { LC_ALL: "C" } });

@@ -1,5 +1,6 @@
 /**
- * Asks hb and crm_simulate about random clusters, and makes clusters small in which they differ.
+ * Differential fuzzing: compares hb with crm_simulate on random CIBs, and shrinks the CIBs on which
+ * they differ.
  */
 import { type Contender, modules, oracle } from "./contenders.ts";
 import { randomCib } from "./random_cib.ts";
@@ -10,13 +11,13 @@ import { type Tree, walk, writeTree } from "./tree.ts";
 export interface Odd {
   readonly seed: number;
   readonly cib: Tree;
-  /** Lines that only one of the two has. */
+  /** The output lines that only one of the two simulators printed. */
   readonly lines: readonly string[];
 }
 
 export interface FuzzReport {
   readonly compared: number;
-  /** crm_simulate had no plan to compare with. */
+  /** The number of CIBs for which crm_simulate produced no plan. */
   readonly skipped: number;
   readonly odd: readonly Odd[];
 }
@@ -49,7 +50,7 @@ export async function fuzz(
 const smallest = (seed: number, file: string): Promise<Tree> =>
   shrink(randomCib(seed), async (cib) => ((await difference(cib, file, oracle)) ?? []).length > 0);
 
-/** null: there is nothing to compare with. */
+/** Returns the lines in which the two simulations differ, or null if `other` produced no plan. */
 async function difference(
   cib: Tree,
   file: string,
@@ -64,7 +65,10 @@ async function difference(
   return agrees(compare(...sections)) ? [] : differences(...sections);
 }
 
-/** The features of a cluster, in words of its configuration: to see which kind differs most. */
+/**
+ * Lists the configuration features that a CIB uses, to find out which features cause most
+ * mismatches.
+ */
 export function featuresOf(cib: Tree): readonly string[] {
   const features = new Set<string>();
   for (const { name, attributes } of walk(cib)) {
@@ -84,7 +88,7 @@ export function featuresOf(cib: Tree): readonly string[] {
   return [...features].sort();
 }
 
-/** How often each feature is in a cluster that differs, the most frequent first. */
+/** Counts the mismatching CIBs that use each feature, the most frequent feature first. */
 export function frequencies(odd: readonly Odd[]): readonly (readonly [string, number])[] {
   const counts = new Map<string, number>();
   for (const { cib } of odd) {

@@ -1,4 +1,7 @@
-/** hb must decide on random clusters as crm_simulate does, if that is installed. */
+/**
+ * hb must plan random clusters as crm_simulate does. The test is skipped if crm_simulate is not
+ * installed.
+ */
 import { assertEquals } from "@std/assert";
 import { fuzz } from "./fuzz.ts";
 import { HAS_CRM_SIMULATE } from "./installed.ts";
@@ -6,7 +9,7 @@ import { HAS_CRM_SIMULATE } from "./installed.ts";
 const SEEDS = Array.from({ length: 150 }, (_, at) => at + 1);
 
 Deno.test({
-  name: `${SEEDS.length} random clusters, as crm_simulate 2.1.5 (pacemaker-cli-utils) has them`,
+  name: `hb matches crm_simulate 2.1.5 (pacemaker-cli-utils) on ${SEEDS.length} random clusters`,
   ignore: !HAS_CRM_SIMULATE,
   fn: async () => {
     const told: string[] = [];

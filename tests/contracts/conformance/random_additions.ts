@@ -1,6 +1,6 @@
 /**
- * Further settings of random clusters. They have a seed of their own, so that each seed's cluster
- * stays what it was.
+ * Adds shutdown locks, restart types, node health and containers to a random CIB. They use a
+ * separate random stream, so the rest of each seed's CIB is unaffected.
  */
 import { Random } from "../../../src/base/mod.ts";
 import { maybe, NOW } from "./random_cib.ts";
@@ -64,7 +64,9 @@ export function withAdditions(cib: Tree, seed: number): Tree {
   return change(cib);
 }
 
-/** By id of a lone primitive: another one before it, in which it runs. */
+/**
+ * Maps the ids of some top-level primitives to an earlier primitive that acts as their container.
+ */
 function containersIn(random: Random, cib: Tree): Map<string, string> {
   const resources = [...walk(cib)].find(({ name }) => name === "resources")?.children ?? [];
   const ids = resources.flatMap(({ name, attributes: { id = "" } }) =>

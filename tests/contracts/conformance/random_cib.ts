@@ -1,4 +1,7 @@
-/** Small random clusters as CIBs, from a seed: every kind of resource, constraint, option and history. */
+/**
+ * Generates small random CIBs from a seed, with every kind of resource, constraint, option and
+ * history.
+ */
 import { Random } from "../../../src/base/mod.ts";
 import { withAdditions } from "./random_additions.ts";
 import { randomConstraints } from "./random_constraints.ts";
@@ -8,7 +11,7 @@ import { nvpairs, type Tree, tree } from "./tree.ts";
 
 export const ODDS = { rare: 0.06, seldom: 0.15, often: 0.4 } as const;
 
-/** The time at which every random cluster is looked at. */
+/** The execution date of every random CIB, in seconds since 1970. */
 export const NOW = 1_600_000_000;
 
 export const randomCib = (seed: number): Tree => withAdditions(basicCib(seed), seed);
@@ -68,7 +71,7 @@ function basicCib(seed: number): Tree {
   );
 }
 
-/** Undefined but with the given probability. */
+/** Returns the result of `make` with probability `odds`, and otherwise undefined. */
 export const maybe = <Value>(
   random: Random,
   odds: number,

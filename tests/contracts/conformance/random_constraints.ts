@@ -1,4 +1,4 @@
-/** Constraints of every kind between random resources. */
+/** Generates random constraints of every kind between the resources of a CIB. */
 import type { Random } from "../../../src/base/mod.ts";
 import { maybe, ODDS, shuffled } from "./random_cib.ts";
 import { nvpairs, type Tree, tree } from "./tree.ts";
@@ -74,7 +74,7 @@ const role = (random: Random, resource: Tree): string | undefined =>
     ? maybe(random, 0.5, () => random.pick(["Promoted", "Promoted", "Unpromoted"]))
     : maybe(random, 0.05, () => "Started");
 
-/** Two different resources; there are at least two. */
+/** Picks two different resources. The list must have at least two. */
 function twoOf(random: Random, resources: readonly Tree[]): readonly [Tree, Tree] {
   const one = random.pick(resources);
   return [one, random.pick(resources.filter((resource) => resource !== one))];
@@ -213,7 +213,7 @@ function setOf(
   );
 }
 
-/** The state of a ticket that constraints may name. */
+/** Generates the status entry of the ticket that ticket constraints refer to, or no entry. */
 export const ticketState = (random: Random): readonly Tree[] =>
   random.chance(0.5)
     ? [tree("ticket_state", { id: "ticketA", granted: String(random.chance(0.5)) })]

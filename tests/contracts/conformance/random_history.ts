@@ -1,11 +1,11 @@
-/** The state of random nodes, and histories of random resources on them. */
+/** Generates the status section of a random CIB: node states and resource histories. */
 import type { Random } from "../../../src/base/mod.ts";
 import { NOW, ODDS, shuffled } from "./random_cib.ts";
 import { ticketState } from "./random_constraints.ts";
 import { failcounts, history, type Instance, type Story } from "./random_story.ts";
 import { nvpairs, type Tree, tree, walk } from "./tree.ts";
 
-/** By instance: what has happened to it on one node. */
+/** The kind of history that each instance has on one node, by instance name. */
 type Stories = Map<string, Story>;
 
 export function randomStatus(
@@ -27,7 +27,10 @@ export function randomStatus(
   return tickets.length === 0 ? states : [...states, tree("tickets", {}, tickets)];
 }
 
-/** Instances that stand together on one node, list by list. */
+/**
+ * Returns the instances of a resource. Each inner list holds the instances that run together on one
+ * node.
+ */
 function instancesOf(
   random: Random,
   resource: Tree,
@@ -48,13 +51,13 @@ function instancesOf(
     }));
   if (resource.name !== "clone") return [named("")];
   const count = Math.min(Number(options.get("clone-max") ?? nodes), nodes);
-  // Histories of old versions number all instances; those versions did not migrate clones.
+  // Old Pacemaker versions numbered all instances in the history, and did not migrate clones.
   const old = random.chance(0.05) && options.get("allow-migrate") !== "true";
   const numbered = old || options.get("globally-unique") === "true";
   return Array.from({ length: count }, (_, at) => named(numbered ? `:${at}` : ""));
 }
 
-/** It has a history, and is configured no more. */
+/** A resource that has a history but is no longer configured. */
 const ORPHAN: Instance = {
   name: "ghost",
   primitive: tree("primitive", { id: "ghost" }),

@@ -29,7 +29,7 @@ export function randomResources(random: Random, choices: ResourceChoices): reado
 
 const TEMPLATE = "template1";
 
-/** Primitives may take everything but their names from it. */
+/** Generates a resource template, from which primitives may inherit everything except their id. */
 function randomTemplate(random: Random, choices: ResourceChoices): Tree {
   const { attributes, children } = randomPrimitive(random, TEMPLATE, choices, false);
   return { name: "template", attributes, children };

@@ -1,17 +1,17 @@
-/** The history of one random resource on one node. */
+/** Generates the operation history of one resource instance on one node. */
 import type { Random } from "../../../src/base/mod.ts";
 import { maybe, NOW } from "./random_cib.ts";
 import { type Tree, tree, walk } from "./tree.ts";
 
 export interface Instance {
-  /** Its name in histories. */
+  /** The instance's id in the status section, such as `a` or `a:0`. */
   readonly name: string;
   readonly primitive: Tree;
   readonly promotable: boolean;
   readonly cloned: boolean;
 }
 
-/** What has happened to an instance. */
+/** The kinds of operation history that can be generated for an instance. */
 export type Story =
   | "stopped"
   | "stoppedAfterAll"
@@ -54,7 +54,7 @@ const FAILED_OPERATIONS: Readonly<Partial<Record<Story, string>>> = {
   departureFailed: "migrate_to_0",
 };
 
-/** Transient attributes with its failures. */
+/** Returns the fail-count and last-failure node attributes that match an instance's history. */
 export function failcounts(
   random: Random,
   name: string,
@@ -72,14 +72,20 @@ export function failcounts(
   ];
 }
 
-/** Pacemaker's digests: of no parameters, and of a recurring operation's timeout of 20 s. */
+/**
+ * Pacemaker's digests for an operation without parameters, for a recurring operation with a 20 s
+ * timeout, and one that matches neither.
+ */
 const DIGESTS = {
   once: "f2317cad3d54cec5d7d7aa7d0bf35cf8",
   recurring: "4811cef7f7f94e3a35a70be7916cb2fd",
   other: "00000000000000000000000000000000",
 } as const;
 
-/** How the configuration differs from the one that it was started with. */
+/**
+ * Returns the digest attributes of an operation. They sometimes indicate a parameter change that
+ * requires a restart or a reload.
+ */
 function definition(random: Random): Readonly<Record<string, string>> {
   if (random.chance(0.97)) return { "op-digest": DIGESTS.once };
   if (random.chance(0.5)) return { "op-digest": DIGESTS.other };
@@ -93,7 +99,10 @@ function definition(random: Random): Readonly<Record<string, string>> {
 const PENDING = -1;
 const TIMED_OUT = 2;
 
-/** `elsewhere`: the other node of a live migration. */
+/**
+ * Builds the `lrm_resource` element of an instance. `elsewhere` is the other node of a live
+ * migration.
+ */
 export function history(
   random: Random,
   { name, primitive, promotable }: Instance,
@@ -144,7 +153,7 @@ export function history(
   const begun = (operation: string) => [
     last(operation),
     ...monitors(operation === "promote"),
-    // An operation that is configured no more.
+    // A monitor that is no longer configured.
     ...(random.chance(0.02) ? [entry("monitor_30000", "monitor", 30_000, 0, 0)] : []),
   ];
   const failure = (operation: string, interval: number, rc: number, expected: number) =>

@@ -1,14 +1,17 @@
-/** The sections of a simulation's text, and how two texts differ. */
+/** Splits the output of crm_simulate or `hb simulate` into sections, and compares two outputs. */
 
 export interface Sections {
-  /** Everything before the transition's summary. */
+  /** The lines before "Transition Summary". */
   readonly current: readonly string[];
   readonly summary: readonly string[];
   readonly executed: readonly string[];
   readonly revised: readonly string[];
 }
 
-/** White space at the ends of lines does not count: some cases were kept without it. */
+/**
+ * Splits a simulation's output into sections. White space is normalized, because some regression
+ * cases were saved without trailing spaces.
+ */
 export function parseSections(text: string): Sections {
   const sections = {
     current: [] as string[],
@@ -27,13 +30,13 @@ export function parseSections(text: string): Sections {
   return sections;
 }
 
-/** Lines of crm_simulate about the clock, and not about the cluster. */
+/** Matches the lines in which crm_simulate prints the date. They are not compared. */
 const DATED = /^(Using the original execution date of|Setting effective cluster time): /;
 
-/** Which parts are the same in both. */
+/** For each section, true if it is equal in both outputs. */
 export interface Verdict {
   readonly current: boolean;
-  /** The summary, and the set of executed actions. */
+  /** True if the transition summaries and the sets of executed actions are equal. */
   readonly plan: boolean;
   readonly revised: boolean;
 }
@@ -50,7 +53,10 @@ export const agrees = ({ current, plan, revised }: Verdict): boolean => current 
 const same = (one: readonly string[], other: readonly string[]): boolean =>
   one.length === other.length && one.every((line, at) => line === other[at]);
 
-/** Lines that only one text has, by section: `-` is expected, `+` is hb's. */
+/**
+ * Lists the differing lines by section. `-` marks a line only in the expected output, and `+` a
+ * line only in hb's.
+ */
 export function differences(ours: Sections, theirs: Sections): readonly string[] {
   const lines: string[] = [];
   for (const section of ["current", "summary", "executed", "revised"] as const) {

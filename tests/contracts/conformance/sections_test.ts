@@ -20,14 +20,14 @@ const text = (actions: readonly string[], state: string) =>
 const MONITOR = "  * Resource action: a               monitor on node1";
 const START = "  * Resource action: a               start on node1";
 
-Deno.test("the order of actions, white space and dates do not tell two simulations apart", () => {
+Deno.test("the comparison ignores the order of actions, white space and dates", () => {
   const one = parseSections(text([MONITOR, START], "Started node1"));
   const other = parseSections(text([START, MONITOR.replace(/ +/g, " ")], "Started node1 "));
   assertEquals(compare(one, other), { current: true, plan: true, revised: true });
   assertEquals(differences(one, other), []);
 });
 
-Deno.test("what differs is told by section", () => {
+Deno.test("diffSections lists the differing lines under their section", () => {
   const ours = parseSections(text([MONITOR], "Stopped"));
   const theirs = parseSections(text([MONITOR, START], "Started node1"));
   assertEquals(compare(ours, theirs), { current: true, plan: false, revised: false });

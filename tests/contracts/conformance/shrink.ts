@@ -1,7 +1,7 @@
-/** Makes a CIB smaller as long as it stays odd. */
+/** Shrinks a CIB to a minimal one that still reproduces a mismatch. */
 import { type Tree, walk } from "./tree.ts";
 
-/** @returns a CIB that is no longer odd if anything more is taken away. */
+/** @returns a CIB for which `isFailing` is true, and false after any further simplification. */
 export async function shrink(
   cib: Tree,
   isOdd: (cib: Tree) => Promise<boolean>,
@@ -41,7 +41,10 @@ const REMOVABLE = new Set([
   "transient_attributes",
 ]);
 
-/** CIBs with one part less, the largest parts first. */
+/**
+ * Yields simplified CIBs: first without one element, the largest first, then without one attribute
+ * or group.
+ */
 function* smaller(cib: Tree): Iterable<Tree> {
   const parts = [...walk(cib)].filter(({ name }) => REMOVABLE.has(name))
     .map((part) => ({ part, size: [...walk(part)].length }))
@@ -64,7 +67,7 @@ function* smaller(cib: Tree): Iterable<Tree> {
   for (const part of walk(cib)) {
     const optional = Object.keys(part.attributes).filter((name) => LOOSE.has(name));
     for (const name of optional) yield replace(cib, part, withoutAttribute(part, name));
-    // The content of a group or clone may be enough.
+    // Try replacing a group with its first member.
     if (part.name !== "group" && part.name !== "clone") continue;
     const inner = part.children.find(({ name }) => isResource(name));
     if (inner !== undefined && part.name === "group") {
@@ -104,7 +107,7 @@ const refersTo = ({ name, attributes }: Tree, names: ReadonlySet<string>): boole
   ((name === "resource_ref" || name === "lrm_resource") &&
     names.has((attributes["id"] ?? "").replace(/:\d+$/, "")));
 
-/** Elements that become empty, and then mean nothing, go too. */
+/** Removes the elements that match `isGone`, and the container elements that this leaves empty. */
 function prune(root: Tree, isGone: (one: Tree) => boolean): Tree {
   const children = root.children.filter((child) => !isGone(child))
     .map((child) => prune(child, isGone))

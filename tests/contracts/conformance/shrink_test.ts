@@ -3,11 +3,11 @@ import { randomCib } from "./random_cib.ts";
 import { shrink } from "./shrink.ts";
 import { walk, writeTree } from "./tree.ts";
 
-Deno.test("the same seed makes the same cluster", () => {
+Deno.test("randomCib returns the same CIB for the same seed", () => {
   assertEquals(writeTree(randomCib(7)), writeTree(randomCib(7)));
 });
 
-Deno.test("what is odd stays, all else goes", async () => {
+Deno.test("shrinkCib keeps the element that causes the failure and removes the others", async () => {
   const isOdd = (cib: ReturnType<typeof randomCib>) =>
     Promise.resolve([...walk(cib)].some(({ name }) => name === "primitive"));
   const small = await shrink(randomCib(3), isOdd);

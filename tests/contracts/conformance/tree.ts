@@ -1,4 +1,4 @@
-/** XML as a tree that can be built, pruned and written. */
+/** A minimal XML tree for building, pruning and printing CIBs. */
 
 export interface Tree {
   readonly name: string;
@@ -30,7 +30,10 @@ export function writeTree({ name, attributes, children }: Tree, indent = ""): st
 const escape = (text: string): string =>
   text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll('"', "&quot;");
 
-/** `set` elements with one `nvpair` for each entry. Nothing without entries. */
+/**
+ * Returns one element named `set` with an `nvpair` for each defined value, or no element if no
+ * value is defined.
+ */
 export function nvpairs(
   set: string,
   id: string,
@@ -44,7 +47,7 @@ export function nvpairs(
   return pairs.length === 0 ? [] : [tree(set, { id }, pairs)];
 }
 
-/** The element and all that are in it. */
+/** Yields the element and all its descendants, depth first. */
 export function* walk(root: Tree): Iterable<Tree> {
   yield root;
   for (const child of root.children) yield* walk(child);
