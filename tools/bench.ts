@@ -1,4 +1,7 @@
-/** `deno task bench`: measures the built binary and prints a table; it never fails on a figure. */
+/**
+ * `deno task bench`: measures the built executable and prints a table. A slow result does not fail
+ * the task.
+ */
 import { run } from "./command.ts";
 import { needBinary, ROOT } from "./suite.ts";
 

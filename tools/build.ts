@@ -1,4 +1,7 @@
-/** `deno task build [--target=ARCHITECTURE]`: makes `dist/hb`, or `dist/hb-ARCHITECTURE` for another host. */
+/**
+ * `deno task build [--target=ARCHITECTURE]`: builds `dist/hb`, or `dist/hb-ARCHITECTURE` for
+ * another architecture.
+ */
 import { parseArgs } from "@std/cli";
 import type { BuildInfo } from "../src/cli/build_info.ts";
 import { giveUp, run } from "./command.ts";

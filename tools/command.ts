@@ -1,4 +1,4 @@
-/** Running other programs from the project's own tasks. */
+/** Runs external programs for the project's tasks. */
 
 export interface Ended {
   readonly code: number;
@@ -8,13 +8,13 @@ export interface Ended {
 export interface CommandOptions {
   readonly env?: Record<string, string>;
   readonly cwd?: string;
-  /** Milliseconds after which the program and all that it started are killed. */
+  /** The timeout in milliseconds, after which the program is killed with SIGKILL. */
   readonly bound?: number;
-  /** True: what it prints is shown at once and not returned. */
+  /** If true, the output goes to the terminal instead of being returned. */
   readonly shown?: boolean;
 }
 
-/** Runs `argv` to its end. A program that is not there ends with code 127. */
+/** Runs `argv` and waits for it to exit. The exit code is 127 if the program cannot be started. */
 export async function run(
   argv: readonly [string, ...string[]],
   options: CommandOptions = {},
@@ -47,7 +47,7 @@ export async function run(
   return ended;
 }
 
-/** Ends the task with a sentence and no stack: the reader is at a terminal. */
+/** Prints an error message without a stack trace, and exits with status 1. */
 export function giveUp(sentence: string): never {
   console.error(sentence);
   Deno.exit(1);

@@ -1,16 +1,18 @@
 /**
- * `deno task conformance DIR`: asks hb what the clusters of a directory of Pacemaker's regression cases
- * would do, and counts by tier how often it says the same.
+ * `deno task conformance DIR`: simulates a directory of Pacemaker's regression cases with hb, and
+ * counts by tier how many results match.
  *
- *     DIR/INDEX.csv      case,tier,what it tests,arguments of crm_simulate; absent: all one tier
+ *     DIR/INDEX.csv      case,tier,description,crm_simulate arguments (optional; default: one tier)
  *     DIR/NAME.xml       a CIB
- *     DIR/NAME.summary   what crm_simulate -S says of it
+ *     DIR/NAME.summary   the expected output of crm_simulate -S
  *
- * --binary PATH   hb as a program in place of its modules: dist/hb, or main.ts
- * --oracle        crm_simulate, asked now, in place of the .summary files
- * --diff NAME     what differs in one case
- * --fuzz SEEDS    random clusters in place of a directory: `100` or `500-600`; --keep DIR keeps what differs
- * --pcs [SCRIPT]  the scripts of tests/contracts/conformance/pcs, compared with the real pcs and crm_simulate
+ *     --binary PATH   runs hb as a process (dist/hb or main.ts) instead of calling its modules
+ *     --oracle        runs crm_simulate instead of reading the .summary files
+ *     --diff NAME     prints the differences in one case
+ *     --fuzz SEEDS    uses random CIBs instead of a directory: `100` or `500-600`
+ *     --keep DIR      with --fuzz, saves the CIBs that differ
+ *     --pcs [SCRIPT]  compares the scripts in tests/contracts/conformance/pcs with the real pcs
+ *                     and crm_simulate
  */
 import { parseArgs } from "node:util";
 import {
@@ -97,7 +99,7 @@ async function compareAll(directory: string, cases: readonly Case[]): Promise<nu
   return wrong.length === 0 ? 0 : 1;
 }
 
-/** What hb says and what it should; or why hb says nothing. */
+/** Returns hb's output and the expected output, or the reason why one of them is missing. */
 async function compareOne(
   directory: string,
   { name, now }: Case,
@@ -133,7 +135,7 @@ async function readIndex(directory: string): Promise<readonly Case[]> {
   }));
 }
 
-/** `-t "2005-020"` */
+/** Extracts the date from crm_simulate's arguments, such as `-t "2005-020"`. */
 function dateOf(options: string): string | null {
   return /(?:-t|--set-datetime)[ =]"*([^"]+)/.exec(options)?.[1]?.trim() ?? null;
 }

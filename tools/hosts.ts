@@ -1,4 +1,7 @@
-/** `deno task hosts [--debian-13] [FILE…]`: the built binary on hosts that boot a real systemd. */
+/**
+ * `deno task hosts [--debian-13] [FILE…]`: tests the built executable on hosts that boot a real
+ * systemd.
+ */
 import { prepareDebian13 } from "../tests/support/lab/debian_13.ts";
 import { close, HOSTS, needBinary, runSuite } from "./suite.ts";
 

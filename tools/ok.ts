@@ -1,4 +1,7 @@
-/** `deno task ok`: all that must hold before a commit, in some minutes and without namespaces. */
+/**
+ * `deno task ok`: the checks to run before a commit. They take a few minutes and need no
+ * namespaces.
+ */
 import { giveUp, run } from "./command.ts";
 import { close, ROOT, runSuite, UNIT } from "./suite.ts";
 

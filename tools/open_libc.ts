@@ -9,7 +9,7 @@ libc();
 
 type TestBody = Deno.TestDefinition["fn"];
 
-// tests/support/pure.ts replaces the global.
+// Captured here because tests/support/pure.ts replaces the global `setTimeout`.
 const startTimer = setTimeout;
 
 const withTimerWait = (fn: TestBody): TestBody => async (context) => {

@@ -1,4 +1,4 @@
-/** Running a part of the tests and counting what came of it. */
+/** Runs test suites and counts their results. */
 import { giveUp, run } from "./command.ts";
 
 export const ROOT: string = new URL("..", import.meta.url).pathname.replace(/\/$/, "");
@@ -7,22 +7,25 @@ export interface Tally {
   readonly passed: number;
   readonly failed: number;
   readonly failedFiles: readonly string[];
-  /** Names of the tests that did not run; each says why in its own name or a line of its own. */
+  /** The names of the skipped tests. Each test gives the reason in its name or in its output. */
   readonly leftOut: readonly string[];
 }
 
-/** What needs only the runtime itself. File by file on all processors: none needs the host for itself. */
+/**
+ * The arguments for the tests that need only Deno. None needs the host exclusively, so the files
+ * run in parallel.
+ */
 export const UNIT = [
   "--parallel",
   "tests",
   "--ignore=tests/system,tests/bench",
 ] as const;
-/** What needs chromium. */
+/** The arguments for the tests that need chromium. */
 export const BROWSER = ["tests/system/browser"] as const;
-/** What needs root and systemd-nspawn besides. */
+/** The arguments for the tests that need root and systemd-nspawn. */
 export const HOSTS = ["--parallel", "tests/system/hosts"] as const;
 
-/** Its five real-time daemons would starve a parallel test. */
+/** This test runs alone, because its five real-time daemons would starve a parallel test. */
 const EXCLUSIVE = "tests/system/e2e/many_test.ts";
 
 /** Runs the tests that need namespaces and `dist/hb`. */
@@ -58,7 +61,7 @@ export async function runSuite(
   return code !== 0 && tally.failed === 0 ? { ...tally, failed: 1 } : tally;
 }
 
-/** Counts a JUnit report's cases: steps count as tests, ignored tests as left out. */
+/** Counts the results in a JUnit report. Steps count as tests, and ignored tests as skipped. */
 export function tallyOf(xml: string): Tally {
   const cases = [...xml.matchAll(/<testcase name="([^"]*)"[^>]*>([\s\S]*?)<\/testcase>/g)];
   const leftOut = cases.filter(([, , body]) => body?.includes("<skipped"));
@@ -80,7 +83,7 @@ const unescape = (text: string): string =>
     (_, name) => ({ gt: ">", lt: "<", quot: '"', apos: "'", amp: "&" })[name as string] ?? "",
   );
 
-/** Prints the closing line that people and CI read, and ends with the status that it deserves. */
+/** Prints the summary line that CI reads, and exits with status 1 if any test failed, or else 0. */
 export function close(tallies: readonly Tally[]): never {
   const passed = tallies.reduce((sum, tally) => sum + tally.passed, 0);
   const failed = tallies.reduce((sum, tally) => sum + tally.failed, 0);
@@ -92,7 +95,10 @@ export function close(tallies: readonly Tally[]): never {
   Deno.exit(failed === 0 ? 0 : 1);
 }
 
-/** Builds `dist/hb` unless it is newer than all that it is made of. Null, or why it cannot be. */
+/**
+ * Builds `dist/hb` unless it is newer than its sources. Returns null on success, or an error
+ * message.
+ */
 export async function freshBinary(): Promise<string | null> {
   if (await isNewer(`${ROOT}/dist/hb`)) return null;
   console.log("Building dist/hb …");
@@ -103,13 +109,13 @@ export async function freshBinary(): Promise<string | null> {
   return code === 0 ? null : "the build of dist/hb failed (see above)";
 }
 
-/** The same, for a task that is nothing without it. */
+/** Builds `dist/hb` if it is outdated, and exits if the build fails. */
 export async function needBinary(): Promise<void> {
   const problem = await freshBinary();
   if (problem !== null) giveUp(problem);
 }
 
-/** Whether an executable is newer than the sources, and than `besides`. */
+/** Returns true if an executable is newer than the sources and the files in `besides`. */
 export async function isNewer(path: string, besides: readonly string[] = []): Promise<boolean> {
   const times = await Promise.all([newestSource(), ...besides.map(modified)]);
   return await modified(path) > Math.max(...times);

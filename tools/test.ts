@@ -1,8 +1,9 @@
 /**
- * `deno task test`: everything that can be tested on this machine. The unit tests and the simulator
- * need nothing but Deno, the tests of the status page chromium. The end-to-end tests need namespaces
- * and `dist/hb`, those on booted hosts root and systemd-nspawn besides. They say so where they are left
- * out.
+ * `deno task test`: runs every test that this machine supports, and reports the skipped ones.
+ *
+ * The unit tests and the simulator need only Deno. The status page tests need chromium. The
+ * end-to-end tests need namespaces and `dist/hb`, and the tests on booted hosts also need root and
+ * systemd-nspawn.
  */
 import { BROWSER, close, freshBinary, HOSTS, runEndToEnd, runSuite, UNIT } from "./suite.ts";
 

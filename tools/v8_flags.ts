@@ -5,9 +5,10 @@
  * conversion needs a large heap.
  */
 const FLAGS: readonly string[] = [
-  // At real-time priority the main thread would otherwise wait for V8's own threads, which have
-  // ordinary priority: for marking 0.95 s, until the kernel throttles it; for a compiler's thread to
-  // reach a safepoint 100 to 150 ms, at each scavenge beside 20 busy processes.
+  // At real-time priority, the main thread would otherwise wait for V8's background threads, which
+  // have normal priority. It waited 0.95 s for marking, until the kernel throttled it. With 20 busy
+  // processes, each scavenge waited 100 to 150 ms for a compiler thread to reach a safepoint.
+  //
   // `--single-threaded` implies these flags, but with it Deno 2.9.6 never runs V8's marking tasks.
   // Garbage then accumulates during marking, and each major collection pauses for about 45 ms.
   "--single-threaded-gc",

@@ -9,9 +9,12 @@ import functions from "./scripts.sh" with { type: "text" };
 export interface PackageOptions {
   readonly executable: string;
   readonly version: string;
-  /** Orders the packages of one version. */
+  /** The package release number, which orders packages of the same version. */
   readonly release: number;
-  /** From 0 to 9. Both formats use gzip, which every supported rpm and dpkg can read. */
+  /**
+   * The compression level, from 0 to 9. Both formats use gzip, which every supported rpm and dpkg
+   * can read.
+   */
   readonly gzipLevel: number;
   /** The output directory. */
   readonly directory: string;
