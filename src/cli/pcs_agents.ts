@@ -16,6 +16,7 @@ export async function listAgents(world: World): Promise<readonly string[]> {
     UNIT_LISTING_BYTES,
   );
   return [
+    "hb:vip",
     ...await installedAgents(world),
     ...units.output.match(/^\S+(?=\.service\s)/gm)?.map((unit) => `systemd:${unit}`) ?? [],
     ...programs.filter((name) => /^fence_(?!ack_manual$|legacy$)/.test(name))

@@ -129,7 +129,7 @@ export const trialResource = (
 });
 
 async function list(world: World): Promise<ExitCode> {
-  world.print(await installedAgents(world));
+  world.print(["hb:vip", "ocf:hb:check", ...await installedAgents(world)]);
   return ExitCode.done;
 }
 
@@ -141,7 +141,7 @@ export async function installedAgents(world: World): Promise<readonly string[]> 
     return names.ok ? names.value.filter((name) => /^\w[\w-]*$/.test(name)).toSorted() : [];
   };
   const ocf = `${ocfRoot}/resource.d`;
-  const agents = ["hb:vip"];
+  const agents: string[] = [];
   for (const provider of await namesIn(ocf)) {
     const names = await namesIn(`${ocf}/${provider}`);
     agents.push(...names.map((name) => `ocf:${provider}:${name}`));

@@ -127,6 +127,7 @@ Deno.test("list names the agents of this host as cluster.toml does, and no helpe
   assertEquals(await main(["agent", "list"], world), 0);
   assertEquals(world.printed.join("\n").split("\n"), [
     "hb:vip",
+    "ocf:hb:check",
     "ocf:heartbeat:IPaddr2",
     "lsb:nginx",
     "heartbeat:IPaddr",
