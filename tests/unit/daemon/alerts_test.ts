@@ -3,7 +3,7 @@ import { assertEquals, assertMatch } from "@std/assert";
 import { Alerts } from "../../../src/daemon/alert/alerts.ts";
 import type { AlertConfig } from "../../../src/model/mod.ts";
 import { withCertificate } from "./certificate.ts";
-import { eventually } from "./etcd_members.ts";
+import { eventually } from "../../support/eventually.ts";
 
 const alert = (command: string | null, changes: Partial<AlertConfig> = {}): AlertConfig => ({
   name: "mail",
@@ -39,7 +39,7 @@ Deno.test("each recipient gets all events in their order, in Pacemaker's variabl
     for (const node of ["n1", "n2"]) alerts.tell(lost(node), configs);
     for (const recipient of ["a", "b"]) {
       const read = () => Deno.readTextFile(`${file}.${recipient}`).catch(() => "");
-      await eventually("both", async () => (await read()).split("\n").length === 3);
+      await eventually(async () => (await read()).split("\n").length === 3, "both");
       assertEquals(await read(), "node n1 lost\nnode n2 lost\n");
     }
     assertEquals(said, []);
@@ -56,14 +56,14 @@ Deno.test("one that fails, hangs or is not there is complained of once, until it
     alert("/nowhere", { name: "gone" }),
     alert("/usr/bin/yes", { name: "slow", timeout: 300 }),
   ]);
-  await eventually("three complaints", () => said.length === 3);
+  await eventually(() => said.length === 3, "three complaints");
   assertMatch(
     said.toSorted().join("\n"),
     /gone: \/nowhere does not exist.*\n.*mail: exit status 1\n.*slow: timed out/,
   );
   alerts.tell(lost("n2"), [alert("/bin/false")]);
   alerts.tell(lost("n2"), [alert("/bin/false", { name: "other" })]);
-  await eventually("the other", () => said.length === 4);
+  await eventually(() => said.length === 4, "the other");
   assertMatch(said[3]!, /other: exit status 1/);
 });
 
@@ -77,7 +77,7 @@ Deno.test("sendmail gets a whole mail, for all addresses at once", async () => {
     const alerts = new Alerts((text) => said.push(text), { sendmail });
     alerts.tell(lost("n1"), [alert(null, { mail: ["a@example.org", "b@example.org"] })]);
     const read = () => Deno.readTextFile(file).catch(() => "");
-    await eventually("the mail", async () => await read() !== "" || said.length > 0);
+    await eventually(async () => await read() !== "" || said.length > 0, "the mail");
     assertMatch(
       await read(),
       /^-t -i\nTo: a@example.org, b@example.org\nSubject: node n1 is dead\n[^]*\n\nnode n1 is dead\n/,
@@ -108,12 +108,12 @@ Deno.test("a webhook gets all news in their order, again where it was not there,
     const webhook = `https://127.0.0.1:${server.addr.port}/hooks/secret`;
     const chat = alert(null, { name: "chat", webhook, headers: { "X-Token": "secret" } });
     for (const node of ["n1", "n2"]) alerts.tell(lost(node), [chat]);
-    await eventually("both", () => got.length === 2 || said.length > 0);
+    await eventually(() => got.length === 2 || said.length > 0, "both");
     assertEquals(said, []);
     assertEquals(got, ["secret|node n1 is dead|n1|node", "secret|node n2 is dead|n2|node"]);
     await server.shutdown();
     for (const node of ["n3", "n4"]) alerts.tell(lost(node), [chat]);
-    await eventually("a complaint", () => said.length > 0);
+    await eventually(() => said.length > 0, "a complaint");
     await alerts.close();
     assertMatch(said.join("\n"), /^Cannot deliver alert chat: [^\n]*refused[^\n]*$/i);
     assertEquals(said.join().includes("secret"), false);
@@ -137,7 +137,7 @@ Deno.test("a webhook that does not answer is not waited for, nor is one asked ag
     alert(null, { name: "gone", webhook: at("gone") }),
     alert(null, { name: "deaf", webhook: at("deaf"), timeout: 200 }),
   ]);
-  await eventually("two complaints", () => said.length === 2);
+  await eventually(() => said.length === 2, "two complaints");
   assertMatch(
     said.join("\n"),
     /gone: the server returned HTTP status 404\n.*deaf: no response within 0.2 s/,
@@ -162,7 +162,7 @@ Deno.test("a flood of resource alerts does not displace a node alert", async () 
     }
     alerts.tell(lost("n1"), configs);
     const read = () => Deno.readTextFile(file).catch(() => "");
-    await eventually("the node alert", async () => (await read()).endsWith("node\n"));
+    await eventually(async () => (await read()).endsWith("node\n"), "the node alert");
     assertEquals(await read(), `${"resource\n".repeat(100)}node\n`);
     assertEquals(warnings, ["Cannot deliver alert mail: its queue is full (100 resource events)"]);
   } finally {

@@ -3,7 +3,7 @@ import { workQueue } from "../../../src/host/system/work_queue.ts";
 import type { Interface } from "../../../src/host/net/interfaces.ts";
 import type { VipAddress } from "../../../src/daemon/vip/address.ts";
 import { GratuitousArpSender } from "../../../src/daemon/vip/announcer.ts";
-import { eventually } from "./namespaces.ts";
+import { eventually } from "../../support/eventually.ts";
 
 const MAC = new Uint8Array([2, 0, 0, 0, 0, 1]);
 const CARD: Interface = {

@@ -2,6 +2,7 @@
 import { assert } from "@std/assert";
 import { request } from "../../../src/daemon/mod.ts";
 import type { StatusDocument } from "../../../src/views/status/mod.ts";
+import { until } from "../../../src/cli/demo/lab/until.ts";
 
 const ROOM_NEEDS = Deno.uid() === 0 &&
   await Deno.stat("/usr/lib/ocf/resource.d/heartbeat/Dummy").then(() => true, () => false);
@@ -78,13 +79,11 @@ export class Room {
   }
 
   /** Waits, thirty seconds at most, for a status that fits. */
-  async until(what: string, fits: (status: StatusDocument) => boolean): Promise<StatusDocument> {
-    for (let round = 0; round < 600; round++) {
+  until(what: string, fits: (status: StatusDocument) => boolean): Promise<StatusDocument> {
+    return until(what, 30_000, async () => {
       const status = await this.status();
-      if (status !== null && fits(status)) return status;
-      await new Promise((resolve) => setTimeout(resolve, 50));
-    }
-    throw new Error(`not within 30 s: ${what}`);
+      return status !== null && fits(status) && status;
+    });
   }
 
   get isDummyThere(): boolean {

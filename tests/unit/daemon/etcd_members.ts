@@ -1,6 +1,7 @@
 /** Real etcd on this host's loopback for a test: one member or more, each a process of its own. */
-import type { ArbiterConfig, Millis } from "../../../src/model/mod.ts";
+import type { ArbiterConfig } from "../../../src/model/mod.ts";
 import { freePort } from "./free_port.ts";
+import { eventually } from "../../support/eventually.ts";
 
 export const HAS_ETCD = await Deno.stat("/usr/bin/etcd").then(() => true, () => false);
 if (!HAS_ETCD) console.log("skipped: tests of etcd, because the package etcd-server is missing");
@@ -49,7 +50,7 @@ export class EtcdMembers implements AsyncDisposable {
     }));
     const all = new EtcdMembers(room, members, tls, flags);
     members.forEach((_, index) => all.revive(index));
-    await eventually("etcd answers", () => all.isHealthy());
+    await eventually(() => all.isHealthy(), "etcd answers");
     return all;
   }
 
@@ -104,12 +105,12 @@ export class EtcdMembers implements AsyncDisposable {
     if (process === null) return;
     process.kill("SIGSTOP");
     const threads = `/proc/${process.pid}/task`;
-    await eventually("it stands still", () =>
+    await eventually(() =>
       Promise.resolve(
         [...Deno.readDirSync(threads)].every(({ name }) =>
           /^State:\tT/m.test(Deno.readTextFileSync(`${threads}/${name}/status`))
         ),
-      ));
+      ), "it stands still");
   }
 
   resume(index: number): void {
@@ -119,12 +120,12 @@ export class EtcdMembers implements AsyncDisposable {
   /** Which of them leads now. */
   async leader(): Promise<number> {
     let found = -1;
-    await eventually("a leader", async () => {
+    await eventually(async () => {
       const output = await this.ctl(["endpoint", "status", "--write-out=fields"]);
       const ids = [...output.matchAll(/"MemberID" : (\d+)\n[\s\S]*?"Leader" : (\d+)\n/g)];
       found = ids.findIndex(([, id, leader]) => id === leader);
       return found >= 0;
-    });
+    }, "a leader");
     return found;
   }
 
@@ -167,16 +168,3 @@ export const arbiterConfig = (
   keyFile: null,
   ...more,
 });
-
-/** Waits for a condition, half a minute at most. */
-export async function eventually(
-  what: string,
-  holds: () => boolean | Promise<boolean>,
-  within: Millis = 30_000,
-): Promise<void> {
-  const end = performance.now() + within;
-  while (!await holds()) {
-    if (performance.now() > end) throw new Error(`not within ${within} ms: ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 20));
-  }
-}

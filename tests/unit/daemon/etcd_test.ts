@@ -4,7 +4,8 @@ import type { ArbiterAnswer, ArbiterRequest } from "../../../src/engine/arbiter/
 import { EtcdStore } from "../../../src/daemon/arbiter/etcd.ts";
 import { WriteChecker } from "../../../src/daemon/arbiter/write_check.ts";
 import { type ArbiterConfig, nodeName } from "../../../src/model/mod.ts";
-import { arbiterConfig, EtcdMembers, eventually, HAS_ETCD, type Tls } from "./etcd_members.ts";
+import { arbiterConfig, EtcdMembers, HAS_ETCD, type Tls } from "./etcd_members.ts";
+import { eventually } from "../../support/eventually.ts";
 
 const n1 = nodeName("n1");
 const n2 = nodeName("n2");
@@ -36,10 +37,10 @@ async function withStore(
 /** Asks until there is an answer: members that have just come back need their time. */
 async function answered(store: EtcdStore, request: ArbiterRequest): Promise<ArbiterAnswer> {
   let answer: ArbiterAnswer = { kind: "failed", why: "" };
-  await eventually("an answer", async () => {
+  await eventually(async () => {
     answer = await store.ask(request);
     return answer.kind !== "failed";
-  });
+  }, "an answer");
   return answer;
 }
 
@@ -100,19 +101,19 @@ etcdTest(
     withStore(async (store) => {
       const held = heldOf(await store.ask(acquire()));
       const end = performance.now() + 3500;
-      await eventually("3.5 s of renewals", async () => {
+      await eventually(async () => {
         const { lease, revision } = held;
         heldOf(await store.ask({ id: 3, kind: "renew", lease, revision }));
         return performance.now() > end;
-      });
-      await eventually("the lease's end", async () => {
+      }, "3.5 s of renewals");
+      await eventually(async () => {
         const answer = await store.ask(LOOK);
         assert(answer.kind === "found");
         if (answer.record.kind === "held") return false;
         const { revision } = held;
         assertEquals(answer.record, { kind: "none", last: { by: "n1", ttl: 4000 }, revision });
         return true;
-      });
+      }, "the lease's end");
     }),
 );
 
@@ -298,14 +299,14 @@ etcdTest("a full etcd is reported as not writable until its alarm is cleared", a
   const checker = new WriteChecker((level, text) => lines.push(`${level}: ${text}`), 50);
   try {
     checker.configure(arbiterConfig(etcd.endpoints, PATIENT));
-    await eventually("the first check", () => checker.result?.problem === null);
+    await eventually(() => checker.result?.problem === null, "the first check");
     await administer(etcd, `put /large ${"x".repeat(125_000)}`);
-    await eventually("the warning", () => lines.length === 1);
+    await eventually(() => lines.length === 1, "the warning");
     assertMatch(lines.join(), /^warning: Arbiter not writable: .*database space exceeded/);
     await administer(etcd, "alarm disarm");
-    await eventually("the recovery", () => checker.result?.problem === null);
+    await eventually(() => checker.result?.problem === null, "the recovery");
     await etcd.kill(0);
-    await eventually("an unknown result", () => checker.result === null);
+    await eventually(() => checker.result === null, "an unknown result");
     assertEquals(lines.slice(1), ["info: Arbiter writable again"]);
   } finally {
     await checker.close();

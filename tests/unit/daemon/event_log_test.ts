@@ -1,7 +1,7 @@
 import { assert, assertEquals } from "@std/assert";
 import { EventLog } from "../../../src/daemon/log/event_log.ts";
 import { nodeName } from "../../../src/model/mod.ts";
-import { eventually } from "./etcd_members.ts";
+import { eventually } from "../../support/eventually.ts";
 
 const linesIn = async (path: string): Promise<readonly string[]> =>
   (await Deno.readTextFile(path).catch(() => "")).split("\n").filter((line) => line !== "");
@@ -18,13 +18,13 @@ Deno.test(
     try {
       const first = new EventLog(directory, nodeName("n1"), () => {});
       assertEquals(first.add({ kind: "left" }, 1).level, "info");
-      await eventually("it is written", async () => (await linesIn(path)).length === 1);
+      await eventually(async () => (await linesIn(path)).length === 1, "it is written");
       assertEquals(JSON.parse((await linesIn(path))[0]!).event, { kind: "left" });
 
       await Deno.truncate(path, 5_000_000);
       const next = new EventLog(directory, nodeName("n1"), () => {});
       next.add({ kind: "left" }, 2);
-      await eventually("a new file", async () => (await linesIn(path)).length === 1);
+      await eventually(async () => (await linesIn(path)).length === 1, "a new file");
       assert((await Deno.stat(old)).size >= 5_000_000);
       assertEquals(next.list().length, 1);
     } finally {
@@ -38,7 +38,7 @@ Deno.test("where it cannot be written that is said once, and the status has the 
   const log = new EventLog("/nowhere", nodeName("n1"), (text) => said.push(text));
   log.add({ kind: "left" }, 1);
   log.add({ kind: "left" }, 2);
-  await eventually("the warning", () => said.length > 0);
+  await eventually(() => said.length > 0, "the warning");
   assertEquals([said.length, log.list().length], [1, 2]);
 });
 

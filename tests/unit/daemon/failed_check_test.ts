@@ -6,7 +6,7 @@ import { alertOf, renderText } from "../../../src/views/status/mod.ts";
 import { dummy, ExecutorRig, OK } from "../engine/executor/executor_rig.ts";
 import { clusterConfig } from "../../support/cluster_config.ts";
 import { documentOf, n1, on, resource, snapshotOf, unit } from "../views/status/documents.ts";
-import { eventually } from "./namespaces.ts";
+import { eventually } from "../../support/eventually.ts";
 
 /** The resource's monitor has an interval of 10 s. */
 async function failed(): Promise<ExecutorRig> {

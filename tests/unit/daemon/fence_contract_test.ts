@@ -1,5 +1,5 @@
 /** The same cases against every kind of fence device, with real agents. */
-import { assert, assertEquals, assertLess, assertMatch } from "@std/assert";
+import { assertEquals, assertLess, assertMatch } from "@std/assert";
 import type { FenceOutcome } from "../../../src/engine/fencing/mod.ts";
 import type { FenceHost } from "../../../src/daemon/fence/call.ts";
 import { runFence } from "../../../src/daemon/fence/run_fence.ts";
@@ -12,6 +12,7 @@ import {
   PLUGIN,
   stateFile,
 } from "./fence_devices.ts";
+import { until } from "../../../src/cli/demo/lab/until.ts";
 
 type Case = (kind: Kind, host: FenceHost, dir: string) => Promise<void>;
 
@@ -97,13 +98,9 @@ const power = async (dir: string): Promise<string> =>
 const whyOf = (outcome: FenceOutcome): string =>
   outcome.kind === "failed" ? outcome.why : `it was ${outcome.kind}`;
 
-/** SIGKILL has been sent; the kernel may take a moment. Five seconds at most. */
-async function untilDead(pid: number): Promise<void> {
-  for (let round = 0; round < 250 && isAlive(pid); round++) {
-    await new Promise((resolve) => setTimeout(resolve, 20));
-  }
-  assert(!isAlive(pid), "its child lives on");
-}
+/** The kernel may take a moment to deliver SIGKILL. */
+const untilDead = (pid: number): Promise<unknown> =>
+  until("the child is dead", 5000, () => !isAlive(pid));
 
 function isAlive(pid: number): boolean {
   try {

@@ -6,6 +6,7 @@ import { startTimeOf } from "../../../src/host/process/start_time.ts";
 import { LeftoverAgents } from "../../../src/daemon/agent/leftovers.ts";
 import { later, resourceId } from "../../../src/model/mod.ts";
 import { HOST, operation } from "../engine/executor/agents.ts";
+import { eventually } from "../../support/eventually.ts";
 
 const WEB = resourceId("web");
 
@@ -37,9 +38,7 @@ for (const action of ["start", "migrate_from"] as const) {
       const first = new AgentRunner(host, () => firstDone.resolve());
       first.run(operation("lsb:slow", action));
       const name = operation("lsb:slow", "start").resource.id;
-      while (!await Deno.stat(`${dir}/${name}.agent`).then(() => true, () => false)) {
-        await new Promise((resolve) => setTimeout(resolve, 5));
-      }
+      await eventually(() => Deno.stat(`${dir}/${name}.agent`).then(() => true, () => false));
       const second = new AgentRunner(host, () => {
         order.push(`probed, start ended: ${exists(ended)}`);
         done.resolve();

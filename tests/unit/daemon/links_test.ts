@@ -3,7 +3,8 @@ import { type LinkConfig, linkName, type NodeName, nodeName } from "../../../src
 import { libc } from "../../../src/host/system/libc.ts";
 import { Links } from "../../../src/daemon/link/links.ts";
 import { Child, type Said } from "./child.ts";
-import { eventually, Namespaces, namespaceTest } from "./namespaces.ts";
+import { Namespaces, namespaceTest } from "./namespaces.ts";
+import { eventually } from "../../support/eventually.ts";
 
 /** Two hosts with two cables between them. */
 const CABLES = `

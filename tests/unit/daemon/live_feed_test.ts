@@ -2,7 +2,7 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { LiveFeed } from "../../../src/daemon/http/live_feed.ts";
 import { HttpServer, NOBODY } from "../../../src/daemon/http/server.ts";
-import { eventually } from "./etcd_members.ts";
+import { eventually } from "../../support/eventually.ts";
 
 const UPDATE = { version: "1", time: "now", state: "ok", title: "t", icon: "i", main: "web on n1" };
 
@@ -78,14 +78,14 @@ class Listener {
 Deno.test("changes are told once, and between them only that the server lives", () =>
   playing(async (play) => {
     const listener = await Listener.open(play.port);
-    await eventually("signs of life", () => listener.count("alive") >= 2);
+    await eventually(() => listener.count("alive") >= 2, "signs of life");
     assertEquals(listener.count("status"), 1);
     assertMatch(
       listener.text,
       /^HTTP\/1\.1 200 OK\r\n[^]*connection: close\r\n\r\nevent: status\n/,
     );
     play.main = "web on n2";
-    await eventually("the change", () => listener.text.includes("web on n2"));
+    await eventually(() => listener.text.includes("web on n2"), "the change");
     assertEquals(listener.count("status"), 2);
     listener.close();
   }));
@@ -93,9 +93,9 @@ Deno.test("changes are told once, and between them only that the server lives", 
 Deno.test("ages that grow wait for the next sign of life", () =>
   playing(async (play) => {
     const listener = await Listener.open(play.port);
-    await eventually("the status", () => listener.count("status") === 1);
+    await eventually(() => listener.count("status") === 1, "the status");
     const growing = setInterval(() => play.main = `silent for 1m ${play.made}s`, 5);
-    await eventually("some looks", () => play.made > 60);
+    await eventually(() => play.made > 60, "some looks");
     clearInterval(growing);
     assert(listener.count("status") < play.made / 3, listener.text);
     listener.close();
@@ -104,26 +104,26 @@ Deno.test("ages that grow wait for the next sign of life", () =>
 Deno.test("all listeners share one rendering, and without any none is made", () =>
   playing(async (play) => {
     const listeners = await Promise.all([1, 2, 3].map(() => Listener.open(play.port)));
-    await eventually("all have it", () => listeners.every(({ text }) => text.includes("event")));
+    await eventually(() => listeners.every(({ text }) => text.includes("event")), "all have it");
     const times = listeners.map(({ text }) => /"time":"(\d+)"/.exec(text)?.[1]);
     assertEquals(new Set(times).size, 1);
     for (const listener of listeners) listener.close();
     let before = -1;
-    await eventually("nothing is made any more", async () => {
+    await eventually(async () => {
       before = play.made;
       await new Promise((resolve) => setTimeout(resolve, 200));
       return play.made === before;
-    });
+    }, "nothing is made any more");
   }));
 
 Deno.test("a stream makes room for whoever asks, and ends with the server", () =>
   playing(async (play) => {
     const listeners = [await Listener.open(play.port), await Listener.open(play.port)];
-    await eventually("both listen", () => listeners.every(({ text }) => text.includes("event")));
+    await eventually(() => listeners.every(({ text }) => text.includes("event")), "both listen");
     assertEquals(await (await fetch(`http://127.0.0.1:${play.port}/`)).text(), "well");
-    await eventually("the first has gone", () => listeners[0]!.isOver);
+    await eventually(() => listeners[0]!.isOver, "the first has gone");
     assertEquals(listeners[1]!.isOver, false);
     await play.close();
-    await eventually("the other, too", () => listeners[1]!.isOver);
+    await eventually(() => listeners[1]!.isOver, "the other, too");
     for (const listener of listeners) listener.close();
   }, 2));

@@ -1,7 +1,7 @@
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { LineWriter } from "../../../src/daemon/log/line_writer.ts";
 import type { LogConfig } from "../../../src/model/mod.ts";
-import { eventually } from "./namespaces.ts";
+import { eventually } from "../../support/eventually.ts";
 
 Deno.test("the last words are written though their file is not open yet", async () => {
   const written: string[] = [];

@@ -24,18 +24,6 @@ export function namespaceTest(name: string, run: () => Promise<void>): void {
   Deno.test({ name, ignore: whyNoNamespaces !== null, fn: run });
 }
 
-/** Something that does not hold within this time will not hold. */
-const PATIENCE_MS = 20_000;
-
-/** Waits until `holds`. */
-export async function eventually(holds: () => boolean | Promise<boolean>): Promise<void> {
-  const deadline = Date.now() + PATIENCE_MS;
-  while (!await holds()) {
-    if (Date.now() > deadline) throw new Error(`does not hold after ${PATIENCE_MS} ms: ${holds}`);
-    await new Promise((resolve) => setTimeout(resolve, 5));
-  }
-}
-
 export class Namespaces implements AsyncDisposable {
   readonly #holder: Deno.ChildProcess;
 

@@ -2,7 +2,8 @@ import { assertEquals, assertMatch } from "@std/assert";
 import { echoRequest, readEchoReply } from "../../../src/daemon/ping/icmp_echo.ts";
 import { type PingConfig, pingName } from "../../../src/model/mod.ts";
 import { Child } from "./child.ts";
-import { eventually, Namespaces, namespaceTest } from "./namespaces.ts";
+import { Namespaces, namespaceTest } from "./namespaces.ts";
+import { eventually } from "../../support/eventually.ts";
 
 Deno.test("a request is laid out as RFC 792 has it, and only replies are read", () => {
   const echo = { sequence: 0x0203, token: Uint8Array.of(0xab, 0xcd, 0xef) };

@@ -12,6 +12,7 @@ import { AgentCatalog } from "../../../src/daemon/agent/metadata.ts";
 import { runProgram } from "../../../src/host/process/program.ts";
 import { HOST, operation, resource } from "../engine/executor/agents.ts";
 import { testInOwnProcess } from "../../support/own_process.ts";
+import { eventually } from "../../support/eventually.ts";
 
 const HAS_AGENTS = await Deno.stat("/usr/lib/ocf/resource.d/heartbeat/Dummy")
   .then(() => true, () => false);
@@ -44,15 +45,6 @@ async function run(operation: Operation, host: AgentHost): Promise<string> {
     outcome,
   );
   return `${verdict} (${text}) ${reason}`.trim();
-}
-
-/** Waits for a condition for ten seconds at most. */
-async function eventually(what: string, holds: () => boolean | Promise<boolean>): Promise<void> {
-  for (let round = 0; round < 500; round++) {
-    if (await holds()) return;
-    await new Promise((resolve) => setTimeout(resolve, 20));
-  }
-  throw new Error(`not within 10 s: ${what}`);
 }
 
 /** As systemd's OOMScoreAdjust does; without the right to, nothing changes. */
@@ -200,9 +192,9 @@ Deno.test("a daemon that an agent leaves behind goes on running and keeps nothin
     assertEquals(await run(operation("lsb:svc", "start"), host), "done (ok)");
     const pid = Number(await Deno.readTextFile(`${dir}/pid`));
     try {
-      await eventually("what it writes is refused", async () => {
+      await eventually(async () => {
         return await Deno.stat(`${dir}/refused`).then(() => true, () => false);
-      });
+      }, "what it writes is refused");
       assert(alive(pid));
       assertEquals(Deno.statSync(`/proc/${pid}/fd/1`).size, 0);
     } finally {
@@ -217,7 +209,7 @@ Deno.test("when its time is up an agent and all its children are killed", () =>
     assert(outcome.kind === "timedOut");
     assertEquals(outcome.output, "waiting\n");
     const pid = Number(await Deno.readTextFile(`${dir}/pid`));
-    await eventually("the child is gone", () => !alive(pid));
+    await eventually(() => !alive(pid), "the child is gone");
   }));
 
 Deno.test("an operation can be cancelled, is reported once, and twice does no harm", () =>
@@ -355,7 +347,7 @@ Deno.test("a child that has left the agent's session is ended when the agent's t
     const outcome = await runOperation(operation("lsb:strayer", "monitor", { timeout: 500 }), host);
     assertEquals(outcome.kind, "timedOut");
     assert(strayOf(dir) > 0, "there was no stray");
-    await eventually("it is dead", () => !alive(strayOf(dir)));
+    await eventually(() => !alive(strayOf(dir)), "it is dead");
   }));
 
 Deno.test("what a start that hung has left may be the service: it is ended after the stop", () =>
@@ -364,10 +356,10 @@ Deno.test("what a start that hung has left may be the service: it is ended after
     const ended: Outcome[] = [];
     const runner = new AgentRunner(host, (_, outcome) => ended.push(outcome));
     runner.run(operation("lsb:strayer", "start", { id: 1, timeout: 500 }));
-    await eventually("the start has ended", () => ended.length === 1);
+    await eventually(() => ended.length === 1, "the start has ended");
     assert(alive(strayOf(dir)), "it did not live until the stop");
     runner.run(operation("lsb:strayer", "stop", { id: 2 }));
-    await eventually("the stop has ended", () => ended.length === 2);
-    await eventually("it is dead", () => !alive(strayOf(dir)));
+    await eventually(() => ended.length === 2, "the stop has ended");
+    await eventually(() => !alive(strayOf(dir)), "it is dead");
     assertEquals(ended.map(({ kind }) => kind), ["timedOut", "exited"]);
   }));

@@ -7,7 +7,8 @@ import { within } from "../../../src/host/system/time_limit.ts";
 import type { CheckRequest } from "../../../src/model/mod.ts";
 import { dummy } from "../engine/executor/executor_rig.ts";
 import { withCertificate } from "./certificate.ts";
-import { eventually, Namespaces, namespaceTest } from "./namespaces.ts";
+import { Namespaces, namespaceTest } from "./namespaces.ts";
+import { eventually } from "../../support/eventually.ts";
 
 const timeout = 30_000;
 const LOOPBACK = { hostname: "127.0.0.1", port: 0 };

@@ -6,6 +6,7 @@ import type { FenceHost } from "../../../src/daemon/fence/call.ts";
 import { FenceRunner, runFence } from "../../../src/daemon/fence/run_fence.ts";
 import type { FenceDeviceConfig } from "../../../src/model/mod.ts";
 import { deviceOf, hostIn, operationOf } from "./fence_devices.ts";
+import { eventually } from "../../support/eventually.ts";
 
 const DONE: FenceOutcome = { kind: "done" };
 
@@ -179,7 +180,7 @@ esac
     const device = deviceOf({ kind: "command", command: ["switch"] });
     const { runner, next } = watched(host);
     runner.run({ ...operationOf(device, "monitor", 60_000), id: 1 });
-    await until(() => Deno.stat(`${dir}/monitor`).then(({ size }) => size > 0, () => false));
+    await eventually(() => Deno.stat(`${dir}/monitor`).then(({ size }) => size > 0, () => false));
     const began = performance.now();
     runner.run({ ...operationOf(device, "off"), id: 2 });
     const why = "monitor cancelled because the device is needed to fence a node";
@@ -213,19 +214,10 @@ function watched(host: FenceHost) {
     took.push(length);
   });
   const next = async (): Promise<Ended> => {
-    await until(() => ended.length > 0);
+    await eventually(() => ended.length > 0);
     return ended.shift()!;
   };
   return { runner, next, took };
-}
-
-/** Waits for ten seconds at most. */
-async function until(holds: () => boolean | Promise<boolean>): Promise<void> {
-  for (let round = 0; round < 500; round++) {
-    if (await holds()) return;
-    await new Promise((resolve) => setTimeout(resolve, 20));
-  }
-  throw new Error("not within 10 s");
 }
 
 Deno.test("an agent's own timeouts are disabled unless the parameters set one", () =>

@@ -4,7 +4,7 @@ import { pauseAfter } from "../../../src/daemon/programs/kept_program.ts";
 import { KeptPrograms } from "../../../src/daemon/programs/kept_programs.ts";
 import { startTimeOf } from "../../../src/host/process/start_time.ts";
 import type { RunConfig } from "../../../src/model/mod.ts";
-import { eventually } from "./etcd_members.ts";
+import { eventually } from "../../support/eventually.ts";
 
 const SELF = new TextDecoder().decode(new Deno.Command("id", { args: ["-un"] }).outputSync().stdout)
   .trim();
@@ -61,7 +61,7 @@ inRoom("what it says is in the log, and it ends with all that it has started", a
   // Its child takes no notice of SIGTERM.
   const script = `sh -c 'trap "" TERM; echo $$ >${file}; sleep 1000; sleep 1000' & echo up; wait`;
   programs.start([run("watch", script)]);
-  await eventually("both run", () => said.includes("watch: up") && read().length === 1);
+  await eventually(() => said.includes("watch: up") && read().length === 1, "both run");
   assertEquals(programs.views.map(({ name, state, ends }) => [name, state, ends]), [[
     "watch",
     "runs",
@@ -78,8 +78,8 @@ inRoom(
   async ({ said, life }) => {
     life().start([run("loud", "seq 20000; printf 'the end'; exit 100")]);
     await eventually(
-      "its last words",
       () => said.some((text) => text.includes("will not be restarted")),
+      "its last words",
     );
     assertEquals(said.slice(-3, -1), ["loud: 20000", "loud: the end"]);
     assertEquals(said[0], "loud: 1");
@@ -93,7 +93,7 @@ inRoom("one that ends is started again, unless it says that it is not wanted", a
   const { said, life, file, read } = room;
   const programs = life();
   programs.start([run("watch", `echo x >>${file}; [ $(wc -l <${file}) = 1 ] && exit 3; exit 100`)]);
-  await eventually("the second end", () => programs.views[0]?.state === "over");
+  await eventually(() => programs.views[0]?.state === "over", "the second end");
   assertEquals(read(), ["x", "x"]);
   assertMatch(
     said.join("\n"),
@@ -116,7 +116,7 @@ inRoom("a program that exits leaves no abort listener", async ({ life }) => {
   try {
     const programs = life();
     programs.start([run("once", "exit 100")]);
-    await eventually("the program exits", () => programs.views[0]?.state === "over");
+    await eventually(() => programs.views[0]?.state === "over", "the program exits");
     assertEquals(listeners.size, 0);
   } finally {
     Object.assign(prototype, { addEventListener, removeEventListener });
@@ -127,13 +127,13 @@ inRoom("a change replaces it, and what is as before goes on", async ({ life, fil
   const programs = life();
   const tell = (what: string) => `echo ${what} $$ >>${file}; exec sleep 1000`;
   programs.start([run("one", tell("one")), run("two", tell("two"))]);
-  await eventually("both", () => read().length === 2);
+  await eventually(() => read().length === 2, "both");
   const before = new Map(read().map((line) => line.split(" ") as [string, string]));
   programs.configure([run("one", tell("new")), run("two", tell("two"))]);
-  await eventually("the new one", () => read().length === 3);
+  await eventually(() => read().length === 3, "the new one");
   assertEquals([isAlive(before.get("one")), isAlive(before.get("two"))], [false, true]);
   programs.configure([]);
-  await eventually("none", () => !isAlive(before.get("two")));
+  await eventually(() => !isAlive(before.get("two")), "none");
 });
 
 inRoom("the next life ends what the last one has left, before it starts its own", async (room) => {
@@ -142,10 +142,10 @@ inRoom("the next life ends what the last one has left, before it starts its own"
     while :; do sleep 0.1; done`;
   // The first life is not told that it is over.
   life().start([run("watch", script), run("gone", "exec sleep 1000")]);
-  await eventually("it runs", () => read().length === 1);
+  await eventually(() => read().length === 1, "it runs");
   const second = life();
   second.start([run("watch", script)]);
-  await eventually("the new one runs", () => read().length >= 3);
+  await eventually(() => read().length >= 3, "the new one runs");
   const words = read().map((line) => line.split(" ")[0]);
   assertEquals(words.slice(0, 3), ["begin", "end", "begin"]);
 });
@@ -154,7 +154,7 @@ inRoom("it runs as its user, with its groups and home", async ({ life, said }) =
   const program = run("watch", 'id; echo "$HOME $USER"; exec sleep 1000', "daemon");
   const nobody = run("typo", "exec sleep 1000", "no-such-user");
   life().start([program, nobody]);
-  await eventually("it says who it is", () => said.length >= 4);
+  await eventually(() => said.length >= 4, "it says who it is");
   const text = said.join("\n");
   assertMatch(text, /uid=\d+\(daemon\) gid=\d+\(daemon\) groups=\d+\(daemon\)\n/);
   assertMatch(text, /watch: \/usr\/sbin daemon/);

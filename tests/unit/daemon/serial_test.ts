@@ -8,7 +8,7 @@ import { libc } from "../../../src/host/system/libc.ts";
 import { NullModem } from "./null_modem.ts";
 import { linkName, nodeName } from "../../../src/model/mod.ts";
 import { randomBytes, seededRandom } from "../../support/seed.ts";
-import { eventually } from "./namespaces.ts";
+import { eventually } from "../../support/eventually.ts";
 
 /** It stays open until the process ends; opened within a test, it would be taken for a leak. */
 libc();

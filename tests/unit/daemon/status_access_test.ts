@@ -5,9 +5,9 @@ import type { StatusConfig } from "../../../src/model/mod.ts";
 import { statusApp } from "../../../src/views/status/mod.ts";
 import { documentOf } from "../views/status/documents.ts";
 import { type Certificate, withCertificate } from "./certificate.ts";
-import { eventually } from "./etcd_members.ts";
 import { freePort } from "./free_port.ts";
 import { testInOwnProcess } from "../../support/own_process.ts";
+import { eventually } from "../../support/eventually.ts";
 
 const TOKEN = "0123456789abcdef";
 
@@ -118,7 +118,7 @@ testInOwnProcess(
       }
       assertEquals((await ask(port, "/livez"))[0], 200);
       // Eight of this host may stay; the other ends are this process's own.
-      await eventually("the others are gone", () => sockets() <= before + idle.length + 8);
+      await eventually(() => sockets() <= before + idle.length + 8, "the others are gone");
       assert(port.endpoint.rejected >= 32);
       for (const connection of idle) connection.close();
     }),

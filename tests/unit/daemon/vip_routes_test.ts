@@ -6,8 +6,9 @@ import { interfaceCache } from "../../../src/host/net/interfaces.ts";
 import { removeRoutes } from "../../../src/daemon/vip/vip_routes.ts";
 import { refuse } from "../../../src/base/mod.ts";
 import { Child } from "./child.ts";
-import { eventually, Namespaces, namespaceTest } from "./namespaces.ts";
+import { Namespaces, namespaceTest } from "./namespaces.ts";
 import { replaced } from "./replaced.ts";
+import { eventually } from "../../support/eventually.ts";
 
 const LAN = `
   ip link add port type veth peer name eth0 netns host && ip link set port up

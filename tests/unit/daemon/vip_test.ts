@@ -1,7 +1,8 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import type { AgentAction } from "../../../src/model/mod.ts";
 import { Child } from "./child.ts";
-import { eventually, Namespaces, namespaceTest } from "./namespaces.ts";
+import { Namespaces, namespaceTest } from "./namespaces.ts";
+import { eventually } from "../../support/eventually.ts";
 
 /** Three hosts on one bridge, whose neighbours' locktime is the kernel's own. */
 const LAN = `
