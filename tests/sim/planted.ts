@@ -254,6 +254,7 @@ const HUNTER = "tests/sim/hunt.ts";
 const COPIED = [
   "src",
   "tests/sim",
+  "tests/unit/engine/arbiter/simulated_store.ts",
   "tests/unit/engine/scheduler/verify.ts",
   "tests/support/cluster_config.ts",
   "tests/support/lab/change_ledger.ts",

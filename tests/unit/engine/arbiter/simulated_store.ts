@@ -26,6 +26,10 @@ export class SimulatedStore {
 
   constructor(private readonly fault: StoreFault | null) {}
 
+  get holder(): string | null {
+    return this.#held?.by ?? null;
+  }
+
   /**
    * Runs the first of a request's two phases: the lease, then the record (`endWith`). Returns the
    * granted lease's ID. If `isDeposed` is set, a former etcd leader handles the renewal, so it has
