@@ -1,4 +1,4 @@
-/** Agents at work on the hosts: how long they take, what they leave behind when they are killed. */
+/** Simulates resource agents: their duration, their results, and the effect of killing one. */
 import type { Operation, Outcome } from "../../src/engine/executor/mod.ts";
 import { later, type NodeName } from "../../src/model/mod.ts";
 import type { Cluster, Daemon } from "./cluster.ts";
@@ -21,7 +21,7 @@ export class AgentRuns {
     }
     const { id } = operation.resource;
     const hangs = host.mishapOf(operation.action, id) === "hangs";
-    // An agent left by an earlier life of the daemon is waited for.
+    // Wait for an agent that an earlier generation of the daemon left running.
     const begins = Math.max(cluster.now, host.busyUntil.get(id) ?? 0);
     const took = begins - cluster.now + (hangs ? operation.timeout : host.duration(operation));
     host.busyUntil.set(id, later(cluster.now, took));
@@ -52,7 +52,7 @@ export class AgentRuns {
     this.#finish(name, daemon, id, { kind: "timedOut", after: 0, output: "" }, 0);
   }
 
-  /** What the agent says of its node while it works. */
+  /** Sets the promotion score, as the agent of a promotable clone does after a start. */
   #score(name: NodeName, daemon: Daemon, operation: Operation, outcome: Outcome): void {
     const { cluster } = this;
     const value = cluster.host(name).scoreAfter(operation, outcome);

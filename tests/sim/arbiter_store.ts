@@ -5,12 +5,12 @@ import { SimulatedStore } from "../unit/engine/arbiter/simulated_store.ts";
 
 export class ArbiterStore {
   readonly unreachedBy = new Set<NodeName>();
-  /** Whatever is mended. */
+  /** Nodes that cannot reach the store even after `repair`. */
   readonly neverReachedBy = new Set<NodeName>();
   isUp = true;
   readonly #votes = new Map<string, SimulatedStore>();
 
-  /** `rate`: the store's milliseconds in one of the simulation. */
+  /** @param rate the speed of the store's clock relative to simulation time. */
   constructor(private readonly rate: number = 1) {}
 
   mend(): void {
@@ -18,7 +18,7 @@ export class ArbiterStore {
     this.unreachedBy.clear();
   }
 
-  /** Who has the vote of the first key that is held; null: nobody. */
+  /** The node that holds the vote of the first held key. Null if no key is held. */
   get holder(): string | null {
     return [...this.#votes.values()].find(({ holder }) => holder !== null)?.holder ?? null;
   }
@@ -27,12 +27,12 @@ export class ArbiterStore {
     return this.isUp && !this.unreachedBy.has(name) && !this.neverReachedBy.has(name);
   }
 
-  /** Ends the lease before its time, as a store that was set back would. */
+  /** Expires all leases early, as a rollback of the store would. */
   forget(): void {
     for (const vote of this.#votes.values()) vote.endLeaseTooEarly();
   }
 
-  /** At the moment at which the store takes the request. */
+  /** Executes a request. `now` is the time at which it arrives at the store. */
   answer(key: string, request: ArbiterRequest, now: Instant): ArbiterAnswer {
     const vote = this.#votes.get(key) ?? new SimulatedStore(null);
     this.#votes.set(key, vote);

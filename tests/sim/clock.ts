@@ -1,35 +1,37 @@
-/** A host's boot clock: it begins anywhere, runs a little fast or slow, and may stand or jump. */
+/** A host's boot clock. It starts at an arbitrary value, drifts, and can pause or jump forward. */
 import { type Instant, instant, type Millis } from "../../src/model/mod.ts";
 
 export class HostClock {
-  /** It read `#reading` at `#since`, a moment of the simulation. */
+  /** The clock's value at the simulation time `#since`. */
   #reading = 0;
   #since = 0;
 
-  /** `rate`: its milliseconds in one of the simulation. */
+  /** @param rate the speed of this clock relative to simulation time. */
   constructor(readonly rate: number = 1) {}
 
   at(moment: Instant): Instant {
     return instant(this.#reading + (moment - this.#since) * this.rate);
   }
 
-  /** When it will read `reading`, if it goes on as it does. */
+  /**
+   * Returns the simulation time at which the clock will show `reading`, unless it pauses or jumps.
+   */
   momentOf(reading: Instant): Instant {
     return instant(this.#since + (reading - this.#reading) / this.rate);
   }
 
-  /** A new boot: its readings mean nothing to those before. */
+  /** Sets the clock for a new boot. Its values are unrelated to those of the previous boot. */
   restart(reading: number, moment: Instant): void {
     this.#reading = reading;
     this.#since = moment;
   }
 
-  /** It stood still for so long: a virtual machine was paused. */
+  /** Accounts for a pause of the virtual machine, during which the clock did not advance. */
   stand(length: Millis): void {
     this.#since += length;
   }
 
-  /** Forward only: a boot clock never goes back. */
+  /** Moves the clock forward. A boot clock never goes back. */
   jump(by: Millis): void {
     this.#reading += by;
   }

@@ -1,4 +1,7 @@
-/** N real nodes over a simulated world: one queue of events, one seed, a clock for each host. */
+/**
+ * A deterministic discrete-event simulation of a cluster. Each host runs the real engine with
+ * simulated I/O and its own clock. All hosts share one event queue and one seed.
+ */
 import type { Random } from "../../src/base/mod.ts";
 import {
   type ClusterConfig,
@@ -29,11 +32,17 @@ import { type AgentTemper, Host, write } from "./world.ts";
 export { type Daemon, KEYS, LINK, type Make, PLAIN, randomOf } from "./daemon.ts";
 export { RELEASE } from "./versions.ts";
 
-/** More at one moment is an engine that goes round in a circle. */
+/** More events than this at a single instant indicate a livelock in the engine. */
 const BUSIEST = 2000;
-/** In a second, for each two nodes and for each resource; ten times what they usually say. */
+/**
+ * The event rate that counts as a message storm, per second and per node pair or resource. It is
+ * ten times the usual rate.
+ */
 const STORM = 100;
-/** In seconds. Several configuration changes on five nodes exceed the rate for about a second. */
+/**
+ * The rate is averaged over this many seconds, because several configuration changes on five nodes
+ * exceed it for about a second.
+ */
 const STORM_WINDOW = 3;
 
 export class Cluster {
@@ -42,21 +51,21 @@ export class Cluster {
   readonly hosts = new Map<NodeName, Host>();
   readonly daemons = new Map<NodeName, Daemon>();
   readonly names: readonly NodeName[];
-  /** Further hosts that run as a node there is already, by their own names. */
+  /** Maps the name of each cloned host to the node whose identity it duplicates. */
   readonly clones = new Map<NodeName, NodeName>();
   readonly network: Network;
   readonly mail: Mail;
   readonly outside: Outside;
   readonly admin: ConfigAdmin = new ConfigAdmin(this);
   readonly readiness: SimulatedReadiness = new SimulatedReadiness(this);
-  /** What happened; only as long as `telling`. */
+  /** The trace of the run. Entries are added only while `logging` is true. */
   readonly log: Told[] = [];
   telling = true;
-  /** Whether lives are recorded, so that a host can be put back to what it was. */
+  /** If true, each daemon records its inputs, so that a snapshot rollback can replay them. */
   recording = false;
   readonly #agents = new AgentRuns(this);
   readonly #queue = new Queue();
-  /** How many events there were when this second of the simulation began. */
+  /** The end of the current storm detection window, and the event count at its start. */
   #window = { until: instant(0), events: 0 };
   readonly #random: Random;
   /** Called after every step of a node. */
@@ -67,7 +76,7 @@ export class Cluster {
   onLoss: (name: NodeName, id: ResourceId) => void = () => {};
   /** Called before a watchdog resets its host. */
   onWatchdog: (name: NodeName) => void = () => {};
-  /** Called with all that a node wants done, before it is. */
+  /** Called with each effect of a node, before the effect is executed. */
   onEffect: (name: NodeName, effect: Effect) => void = () => {};
 
   constructor(
@@ -76,7 +85,10 @@ export class Cluster {
     weather: Weather,
     temper: AgentTemper,
     private readonly make: Make = PLAIN,
-    /** What cluster.toml may come to be on a host; the first: what it is everywhere. None: as `config`. */
+    /**
+     * The versions of cluster.toml that hosts can have. All hosts start with the first, or with
+     * `config` if the list is empty.
+     */
     readonly files: readonly ClusterConfig[] = [],
   ) {
     this.names = config.nodes.map(({ name }) => name);
@@ -93,7 +105,9 @@ export class Cluster {
     for (const host of this.hosts.values()) this.#setClock(host);
   }
 
-  /** As which node a host runs. */
+  /**
+   * Returns the node name that a host uses. It differs from the host's name only for a cloned host.
+   */
   selfOf(host: NodeName): NodeName {
     return this.clones.get(host) ?? host;
   }
@@ -102,12 +116,12 @@ export class Cluster {
     return this.hosts.get(name) as Host;
   }
 
-  /** Each boot begins at another reading. */
+  /** Gives a drifting clock a new random value for each boot. */
   #setClock({ clock }: Host): void {
     if (clock.rate !== 1) clock.restart(this.#random.between(1000, 100_000), this.now);
   }
 
-  /** Starts the daemon: a new life, with what the last one saved. */
+  /** Starts a new generation of the daemon from the state that the previous one saved. */
   start(name: NodeName): void {
     const host = this.host(name);
     if (this.daemons.has(name) || !host.powered || host.isLost || host.frozen !== null) return;
@@ -125,13 +139,16 @@ export class Cluster {
     this.readiness.start(name, daemon);
   }
 
-  /** By the host's own cluster.toml: else hb refuses to start. */
+  /** Returns true if the host's own cluster.toml lists it. Otherwise hb refuses to start. */
   #isNode(name: NodeName): boolean {
     const { nodes } = this.host(name).file ?? this.config;
     return nodes.some((node) => node.name === this.selfOf(name));
   }
 
-  /** A life of the daemon goes on here, with what it had asked for and not been told of yet. */
+  /**
+   * Resumes a daemon after a snapshot rollback, and executes again the effects whose results it had
+   * not received.
+   */
   goOn(name: NodeName, daemon: Daemon, asked: readonly Effect[]): void {
     this.daemons.set(name, daemon);
     this.outside.start(name, daemon);
@@ -139,7 +156,7 @@ export class Cluster {
     this.give(name, daemon, { kind: "wake" });
   }
 
-  /** kill -9 of the daemon alone: what it runs goes on. */
+  /** Kills the daemon with SIGKILL. Its resources keep running. */
   kill(name: NodeName): void {
     if (this.daemons.delete(name)) this.note(name, "daemon killed");
   }
@@ -149,7 +166,7 @@ export class Cluster {
     this.#end(name);
   }
 
-  /** It ends, and never comes back. */
+  /** Crashes the host permanently. */
   lose(name: NodeName): void {
     this.note(name, "host is lost");
     this.#end(name);
@@ -162,7 +179,7 @@ export class Cluster {
     this.#setClock(this.host(name));
   }
 
-  /** Off and on again. */
+  /** Power-cycles the host. `by` names the cause in the log. */
   reset(name: NodeName, by: string): void {
     this.note("power", `${name} is reset by ${by}`);
     this.#end(name);
@@ -203,7 +220,10 @@ export class Cluster {
     if (inputs.length > 0) this.give(name, daemon, { kind: "batch", inputs });
   }
 
-  /** A virtual machine is paused (its clock stands), or the host is suspended (its clock goes on). */
+  /**
+   * Freezes a host. The clock of a paused virtual machine stops, and that of a suspended host keeps
+   * running.
+   */
   freeze(name: NodeName, clock: "stands" | "goes on"): void {
     const host = this.host(name);
     if (host.frozen !== null || !host.powered) return;
@@ -211,7 +231,10 @@ export class Cluster {
     this.note(name, `host stands still, its clock ${clock}`);
   }
 
-  /** Wakes the engine before anything that waited, as io does. */
+  /**
+   * Resumes a frozen host. As in the real daemon, an overdue engine wakes before it receives the
+   * queued inputs.
+   */
   thaw(name: NodeName): void {
     const host = this.host(name);
     if (host.frozen === null) return;
@@ -274,7 +297,8 @@ export class Cluster {
         return;
       }
       const now = host.clock.at(this.now);
-      // The clock has stood meanwhile; less is what reckoning there and back loses.
+      // The deadline is still ahead if the clock has paused meanwhile. A smaller difference is a
+      // rounding error.
       if (deadline - now > 0.001) return this.#queueWake(name, daemon, deadline);
       daemon.wakeAt = instant(-1);
       this.#step(name, daemon, { kind: "wake" }, Math.max(now, deadline) as Instant);
@@ -325,7 +349,9 @@ export class Cluster {
     }
   }
 
-  /** As the configuration says; a command of the administrator's own does nothing here. */
+  /**
+   * Executes the configured panic action. A custom panic command has no effect in the simulator.
+   */
   #panic(name: NodeName, why: string): void {
     this.note(name, `panics: ${why}`);
     const { panic } = this.config.fencing;
@@ -333,7 +359,10 @@ export class Cluster {
     if (panic === "off") this.cutPower(name, "itself");
   }
 
-  /** Written whole when the disk is done with it; who dies before that leaves the old state. */
+  /**
+   * Saves the state atomically after the disk's delay. If the daemon dies earlier, the old state
+   * remains on disk.
+   */
   #persist(name: NodeName, daemon: Daemon, { state }: Effect & { kind: "persist" }): void {
     const { disk, runtime } = this.host(name);
     const { slowestWrite } = this.make;
@@ -365,7 +394,10 @@ export class Cluster {
     });
   }
 
-  /** cluster.toml is changed on the host, and read by hb where that runs; where hb is new it is started. */
+  /**
+   * Replaces the host's cluster.toml and reloads the daemon. Starts the daemon if the previous file
+   * did not list the host.
+   */
   reload(name: NodeName, file: ClusterConfig): void {
     const isNew = !this.#isNode(name);
     this.host(name).file = file;
@@ -376,10 +408,13 @@ export class Cluster {
     this.give(name, daemon, { kind: "reconfigure", ...read });
   }
 
-  /** On a host: later, if it stands still by then; never, if it has lost power. */
+  /**
+   * Schedules work on a host. The work is postponed while the host is frozen, and dropped if the
+   * host crashes first.
+   */
   onHost(name: NodeName, delay: Millis, run: () => void): void {
     const host = this.hosts.get(name);
-    // A clone that is gone does nothing any more.
+    // The host was a clone that has been removed.
     if (host === undefined) return;
     const { boots } = host;
     this.at(later(this.now, delay), () => {
@@ -393,7 +428,7 @@ export class Cluster {
     this.#queue.add(moment, run);
   }
 
-  /** Lets `millis` pass. */
+  /** Runs the simulation for `millis` of simulated time. */
   run(millis: number): void {
     const end = later(this.now, millis);
     let busy = 0;
@@ -408,7 +443,7 @@ export class Cluster {
     this.now = end;
   }
 
-  /** Nodes that answer each other again and again without an end. */
+  /** Throws if the event rate indicates that nodes are answering each other in an endless loop. */
   #noStorm(at: Instant): void {
     const most = STORM_WINDOW * STORM * ((2 + this.hosts.size) ** 2 + this.config.resources.length);
     if (at >= this.#window.until) {

@@ -1,4 +1,4 @@
-/** One life of hb on a host, and how it begins. */
+/** One generation of the hb daemon on a simulated host, and the function that starts it. */
 import type { Operation } from "../../src/engine/executor/mod.ts";
 import { Random } from "../../src/base/mod.ts";
 import {
@@ -17,19 +17,24 @@ import type { Host } from "./world.ts";
 
 export interface Daemon {
   readonly node: Node;
-  /** Stopped by a signal: inputs wait. */
+  /** True while the daemon is stopped by SIGSTOP. Inputs then queue in `waiting`. */
   paused: boolean;
   readonly waiting: Input[];
   readonly cancelled: Set<number>;
-  /** What runs, by its number. */
+  /** The agent operations that the daemon has started, by operation id. */
   readonly agents: Map<number, Operation>;
-  /** What its io goes by. */
+  /** The configuration that the daemon's I/O layer uses. */
   working: ClusterConfig;
   /** The deadline for which a wake is queued. */
   wakeAt: Instant;
-  /** All that it was told, where lives are recorded. */
+  /**
+   * Every input that the daemon has received, for a snapshot rollback. Null if inputs are not
+   * recorded.
+   */
   readonly life: Told[] | null;
-  /** The same life at its beginning. */
+  /**
+   * Creates a new engine in this generation's initial state, on which the inputs can be replayed.
+   */
   readonly again: () => Node;
 }
 
@@ -38,27 +43,33 @@ interface Told {
   readonly now: Instant;
 }
 
-/** How the hosts are made. */
+/** The clock rates, latencies and hb versions of the simulated hosts. */
 export interface Make extends Pace {
-  /** How fast each host's clock runs; absent: as the simulation's. */
+  /** The speed of each host's clock relative to simulation time. The default is 1. */
   readonly rates: Readonly<Record<NodeName, number>>;
-  /** The longest that a write to a disk, and a boot, takes. */
+  /** The maximum duration of a disk write. */
   readonly slowestWrite: Millis;
   readonly boot: Millis;
-  /** Each life draws its version of hb by this seed; absent: all are the same. */
+  /**
+   * The seed that selects the hb version of each daemon generation. If absent, all run the same
+   * version.
+   */
   readonly versions?: number;
 }
 
 export const PLAIN: Make = { ...PROMPT, rates: {}, slowestWrite: 0, boot: 0 };
 
 export const KEYS: Keys = [{ id: "sim", secret: new Uint8Array(32).fill(7) }];
-/** What a life of a node draws from: no other draws are changed by it. */
+/**
+ * Returns a separate random stream for one daemon generation, so that it does not shift the
+ * simulator's other random values.
+ */
 export const randomOf = (name: NodeName, generation: number): Random =>
   new Random(generation * 1009 + Number(name.slice(1)));
 
 export const LINK = linkName("bcast:eth0");
 
-/** A new life, with what the last one saved. */
+/** Creates a new daemon generation from the state that the previous one saved. */
 export function begin(
   config: ClusterConfig,
   self: NodeName,
@@ -67,7 +78,7 @@ export function begin(
   { recorded, versions }: Pick<Make, "versions"> & { readonly recorded: boolean },
 ): Daemon {
   const now = clock.at(moment);
-  // What the last life has left, and not what this one writes meanwhile.
+  // Capture the saved state now, because `recreate` must not see this generation's own writes.
   const [left, lease] = [runtime.saved ?? saved, runtime.lease];
   const again = () =>
     new Node({

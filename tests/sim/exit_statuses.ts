@@ -5,7 +5,10 @@ import type { AgentAction } from "../../src/model/mod.ts";
 /** All failures of OCF 1.1, and one status that it does not define. */
 const STATUSES: readonly number[] = [1, 2, 3, 4, 5, 6, 7, 8, 9, 99, 190, 191];
 
-/** Draws any status that does not misreport the resource; the mishap `lies` covers false reports. */
+/**
+ * Picks a failure status that does not misreport the resource's state. The agent fault `lies`
+ * covers false reports.
+ */
 export function drawFailureStatus(random: Random, action: AgentAction, isRunning: boolean): number {
   const misleading = misleadingStatuses(action, isRunning);
   return random.pick(STATUSES.filter((status) => !misleading.includes(status)));

@@ -1,4 +1,7 @@
-/** `hb apply` in the simulator: an operator gives a file to all nodes, and hosts look at it and take it. */
+/**
+ * Simulates `hb apply`: the command that distributes a file, and the hosts' I/O that checks and
+ * installs it.
+ */
 import { hashOfText, parseConfig, printConfig } from "../../src/config/mod.ts";
 import { type ClusterConfig, later, type Millis, type NodeName } from "../../src/model/mod.ts";
 import type { Effect } from "../../src/engine/node/mod.ts";
@@ -13,7 +16,7 @@ export function textOf(file: ClusterConfig): string {
   return text;
 }
 
-/** The operator's command asks so often, and gives up after so long. */
+/** The interval at which the command polls for the nodes' verdicts. */
 const POLL: Millis = 200;
 const PATIENCE: Millis = 10_000;
 
@@ -45,7 +48,7 @@ export function apply(cluster: Cluster, name: NodeName, file: ClusterConfig): vo
 
 const WRITE: Millis = 10;
 
-/** The `io` of a `file` effect. */
+/** Executes a `file` effect as the daemon does: stages, installs or discards a new cluster.toml. */
 export function lookAtFile(
   cluster: Cluster,
   name: NodeName,

@@ -1,10 +1,16 @@
-/** The way of datagrams between hosts: over every link, and what happens to chosen ones on it. */
+/**
+ * Delivers datagrams between hosts over every link. It can also drop, delay or replay selected
+ * datagrams.
+ */
 import { Random } from "../../src/base/mod.ts";
 import { later, type LinkName, type Millis, type NodeName } from "../../src/model/mod.ts";
 import type { Cluster } from "./cluster.ts";
 import { LINK } from "./daemon.ts";
 
-/** farewell: a keepalive that is the last one of a life. rest: a later part of a long message. */
+/**
+ * The kinds of datagram that a fault can select. `farewell` is a daemon's final heartbeat, and
+ * `rest` is a later fragment of a long message.
+ */
 export const MAIL_KINDS = [
   "keepalive",
   "report",
@@ -17,35 +23,39 @@ export const MAIL_KINDS = [
 ] as const;
 export type MailKind = typeof MAIL_KINDS[number];
 
-/** A datagram on its way. */
 export interface Letter {
   readonly from: NodeName;
   readonly to: NodeName;
   readonly link: LinkName;
   readonly bytes: Uint8Array;
   readonly kind: MailKind;
-  /** Counts what its sender has said. */
+  /** The position of the datagram in the order of sending, counted over all hosts. */
   readonly nth: number;
 }
 
-/** What happens to the next `count` datagrams of a kind from one host to another. */
+/** Drops or delays the next `count` datagrams of one kind from one host to another. */
 export interface Mishandling {
   readonly from: NodeName;
   readonly to: NodeName;
   readonly kind: MailKind;
-  /** Null: they are lost. */
+  /** The added delay. Null if the datagrams are dropped. */
   readonly late: Millis | null;
   count: number;
 }
 
-/** Of each kind to each host so many are kept; of more, any. */
+/**
+ * The number of datagrams that are saved for replay, per kind and recipient. A further datagram
+ * replaces a random one.
+ */
 const KEPT = 60;
 
 const ascii = new TextDecoder("latin1");
-/** Names and signature come first. */
+/**
+ * The number of bytes to search for the message kind, which follows the names and the signature.
+ */
 const HEAD = 600;
 
-/** Read from the body, which is JSON; whatever stands before it. */
+/** Finds the message kind in a datagram's JSON body, without parsing the envelope. */
 export function kindOf(bytes: Uint8Array): MailKind {
   const head = ascii.decode(bytes.subarray(0, HEAD));
   const named = /\{"kind":"([a-z]+)"(?:,"phase":"(left)")?/.exec(head);
@@ -54,11 +64,13 @@ export function kindOf(bytes: Uint8Array): MailKind {
 }
 
 export class Mail {
-  /** Called with each datagram that reaches a daemon, if `watched`. */
+  /** If set, called with each datagram that reaches a daemon. */
   onArrival: ((addressed: Letter) => void) | null = null;
   readonly mishandlings = new Set<Mishandling>();
   readonly #links: readonly LinkName[];
-  /** What was sent to each host, by kind; null: nothing is kept. */
+  /**
+   * The datagrams saved for replay, by kind and recipient. Null until `startRecording` is called.
+   */
   #bag: Map<string, Letter[]> | null = null;
   readonly #random = new Random(1);
   #sent = 0;
@@ -68,12 +80,15 @@ export class Mail {
     this.#links = links.length === 0 ? [LINK] : links;
   }
 
-  /** From now on what is sent can be sent again. */
+  /** Saves sent datagrams from now on, so that `replay` can deliver them again. */
   keep(): void {
     this.#bag ??= new Map();
   }
 
-  /** `to` null: to all. A clone hears what the node hears as which it runs. */
+  /**
+   * Sends a datagram, to all hosts if `to` is null. A cloned host also receives the datagrams for
+   * the node that it duplicates.
+   */
   send(from: NodeName, to: NodeName | null, bytes: Uint8Array): void {
     const { hosts } = this.cluster;
     const isRead = this.#bag !== null || this.onArrival !== null || this.mishandlings.size > 0;
@@ -87,7 +102,9 @@ export class Mail {
     }
   }
 
-  /** The `nth` of those of this kind that are kept for a host is brought to it once more. */
+  /**
+   * Delivers the `nth` saved datagram of this kind to a host again. Returns null if none is saved.
+   */
   replay(to: NodeName, kind: MailKind, nth: number): Letter | null {
     const kept = this.#bag?.get(`${kind} ${to}`) ?? [];
     const addressed = kept[nth % Math.max(1, kept.length)];
@@ -117,7 +134,9 @@ export class Mail {
     else kept[this.#random.between(0, KEPT - 1)] = addressed;
   }
 
-  /** By how much it comes later; null: never. */
+  /**
+   * Applies a matching datagram fault. Returns the added delay, or null if the datagram is dropped.
+   */
   #mishandle({ from, to, kind }: Letter): Millis | null {
     for (const one of this.mishandlings) {
       if (one.from !== from || one.to !== to || one.kind !== kind || one.count === 0) continue;
@@ -127,7 +146,10 @@ export class Mail {
     return 0;
   }
 
-  /** A suspended host hears nothing; what is sent to a paused machine waits for it. */
+  /**
+   * Delivers a datagram. A suspended host loses it, and a paused virtual machine receives it after
+   * resuming.
+   */
   #bring(addressed: Letter): void {
     const frozen = this.cluster.hosts.get(addressed.to)?.frozen ?? null;
     if (frozen === null) return this.#arrive(addressed);

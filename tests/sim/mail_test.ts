@@ -1,4 +1,7 @@
-/** The simulator's own ways: kinds of datagrams, links, what is broken, what is put back. */
+/**
+ * Tests of the simulator itself: datagram replay, link failures, rollbacks, cloned hosts and
+ * `quorateCoreOf`.
+ */
 import { assert, assertEquals } from "@std/assert";
 import { Random } from "../../src/base/mod.ts";
 import { linkName } from "../../src/model/mod.ts";
@@ -29,7 +32,7 @@ const [N1, N2, N3] = settled().names as [
   Cluster["names"][number],
 ];
 
-Deno.test("simulator: what a datagram is can be read from it, and it comes once more", () => {
+Deno.test("simulator: the transport classifies datagrams and can replay a final heartbeat", () => {
   const cluster = settled();
   const kinds = new Set<string>();
   cluster.mail.onArrival = ({ kind }) => kinds.add(kind);
@@ -41,7 +44,7 @@ Deno.test("simulator: what a datagram is can be read from it, and it comes once 
   assertEquals(cluster.mail.replay(N2, "farewell", 0)?.from, N1);
 });
 
-Deno.test("simulator: one of two links fails, and nobody is called dead", () => {
+Deno.test("simulator: no node is declared dead if one of two links fails", () => {
   const cluster = settled({ interfaces: ["eth0", "eth1"] });
   cluster.network.cut(N1, N2, linkName("bcast:eth1"));
   cluster.run(10_000);
@@ -50,7 +53,7 @@ Deno.test("simulator: one of two links fails, and nobody is called dead", () => 
   assert(told.includes("link"));
 });
 
-Deno.test("simulator: a machine that is put back runs what it ran, in the same life", () => {
+Deno.test("simulator: a snapshot rollback restores the host's resources and daemon generation", () => {
   const cluster = settled();
   assertEquals(holders(cluster), [N1]);
   const before = cluster.daemons.get(N1)?.node.snapshot(cluster.now).generation;
@@ -62,7 +65,7 @@ Deno.test("simulator: a machine that is put back runs what it ran, in the same l
   assertEquals(cluster.daemons.get(N1)?.node.snapshot(cluster.now).generation, before);
 });
 
-Deno.test("simulator: a second host of a name is there, and gone again", () => {
+Deno.test("simulator: a cloned host is added, and removed when its time ends", () => {
   const cluster = settled();
   twin(cluster, N2, 1000);
   assertEquals(cluster.hosts.size, 4);
@@ -70,7 +73,7 @@ Deno.test("simulator: a second host of a name is there, and gone again", () => {
   assertEquals([...cluster.hosts.keys()], [N1, N2, N3]);
 });
 
-Deno.test("simulator: what is left whole has a majority that hears each other", () => {
+Deno.test("simulator: quorateCoreOf returns a fully connected majority, or null if there is none", () => {
   const { config } = settled();
   const none = { ways: [], dead: [], withoutArbiter: [] };
   assertEquals(coreOf(config, none), [N1, N2, N3]);

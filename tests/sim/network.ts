@@ -1,4 +1,7 @@
-/** Datagrams between hosts: delayed, lost, doubled, overtaken, cut off in one direction or both. */
+/**
+ * A simulated network that delays, drops, duplicates and reorders datagrams, and can be partitioned
+ * in one or both directions.
+ */
 import type { Random } from "../../src/base/mod.ts";
 import type { LinkName } from "../../src/model/mod.ts";
 
@@ -6,12 +9,12 @@ export interface Weather {
   readonly loss: number;
   readonly doubling: number;
   readonly slowest: number;
-  /** How often one is held up somewhere on its way, and for how long at most. */
+  /** The probability that a datagram is delayed by up to `latest` instead of `slowest`. */
   readonly late?: number;
   readonly latest?: number;
 }
 
-/** More is trouble, which is over when all is mended. */
+/** A higher loss rate counts as a fault, and ends when the faults are repaired. */
 const USUAL_LOSS = 0.05;
 
 /** Every simulated path is an IPv6 tunnel with the smallest MTU that hb supports. */
@@ -19,16 +22,19 @@ const MTU = 1280;
 const IPV6_AND_UDP_HEADERS = 48;
 
 export class Network {
-  /** Each way that is cut, and by how many cuts. */
+  /** The number of active link failures on each path. */
   readonly #cut = new Map<string, number>();
-  /** Ways that nothing mends. */
+  /** Paths that have failed permanently. */
   readonly #broken = new Set<string>();
   /** Paths with an MTU below `MTU`. */
   readonly #mtus = new Map<string, number>();
 
   constructor(private readonly random: Random, private weather: Weather) {}
 
-  /** On one link, or (null) on all. Returns what mends this cut, and no other. */
+  /**
+   * Blocks one direction on one link, or on all links if `link` is null. Returns a function that
+   * undoes only this failure.
+   */
   cut(from: string, to: string, link: LinkName | null = null): () => void {
     const way = link === null ? `${from}>${to}` : `${from}>${to} ${link}`;
     this.#cut.set(way, (this.#cut.get(way) ?? 0) + 1);
@@ -53,13 +59,13 @@ export class Network {
     this.#broken.add(`${from}>${to}`);
   }
 
-  /** All but what is broken. */
+  /** Repairs all link failures and MTU limits, except the permanent failures. */
   heal(): void {
     this.#cut.clear();
     this.#mtus.clear();
   }
 
-  /** Bad weather ends; what is usual goes on. */
+  /** Reduces the rates of lost and late datagrams to the usual level. */
   clearUp(): void {
     const { loss, late = 0 } = this.weather;
     // A datagram that arrives after deadtime is as good as lost.
@@ -70,7 +76,9 @@ export class Network {
     };
   }
 
-  /** When copies of one datagram arrive, as delays; none where it is lost. */
+  /**
+   * Returns the delay of each copy of a datagram: none if it is lost, and two if it is duplicated.
+   */
   carry(from: string, to: string, link: LinkName): readonly number[] {
     if (this.#cut.size + this.#broken.size > 0 && this.#isCut(`${from}>${to}`, link)) return [];
     const { loss, doubling, slowest, late = 0, latest = 0 } = this.weather;

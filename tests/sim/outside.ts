@@ -1,4 +1,7 @@
-/** What hosts reach besides each other: fence devices, the arbiter's store, watchdogs, ping nodes. */
+/**
+ * Simulates the devices outside the cluster's hosts: fence devices, the arbiter's store, watchdogs
+ * and ping nodes.
+ */
 import type { ArbiterAnswer, ArbiterRequest } from "../../src/engine/arbiter/mod.ts";
 import type { FenceOperation, FenceOutcome } from "../../src/engine/fencing/mod.ts";
 import type { Random } from "../../src/base/mod.ts";
@@ -9,9 +12,9 @@ import type { Cluster, Daemon } from "./cluster.ts";
 import { Devices } from "./power.ts";
 import { SharedDisk } from "./shared_disk.ts";
 
-/** How quick it all is. */
+/** The latencies of the external devices, and the speed of the arbiter's clock. */
 export interface Pace {
-  /** The longest that a fence device, and the way to the arbiter and back, takes. */
+  /** The maximum duration of a successful call to a fence device. */
   readonly slowestDevice: number;
   readonly slowestArbiter: number;
   readonly arbiterRate: number;
@@ -33,7 +36,7 @@ export class Outside {
   readonly devices: Devices;
   readonly disk = new SharedDisk();
   readonly arbiter: ArbiterStore;
-  /** Ping nodes that do not answer a host: `10.0.0.1<n1`. */
+  /** The ping nodes that a host cannot reach, as keys such as `10.0.0.1<n1`. */
   readonly silentPings = new Set<string>();
   /** Off by default, because the guarantees must hold if a firewall drops the pings. */
   virtualIpsAnswer = false;
@@ -53,7 +56,7 @@ export class Outside {
     this.silentPings.clear();
   }
 
-  /** The daemon has just started: what it opens then. */
+  /** Reports the watchdog's state to a daemon that has just started, and starts its pings. */
   start(name: NodeName, daemon: Daemon): void {
     const { watchdog, pings } = this.cluster.config;
     if (watchdog !== null) {
@@ -103,7 +106,10 @@ export class Outside {
     this.cluster.give(name, daemon, { kind: "watchdog", state: { armed, timeout, problem } });
   }
 
-  /** The device is armed by its first feeding, and resets a host that does not feed it in time. */
+  /**
+   * Feeds the watchdog. The first call arms it, and it then resets a host that does not feed it in
+   * time.
+   */
   feed(name: NodeName, daemon: Daemon): void {
     const { watchdog } = this.cluster.config;
     if (watchdog === null) return;
@@ -115,7 +121,10 @@ export class Outside {
     this.cluster.onHost(name, 0, () => this.#tellWatchdog(name, daemon, true));
   }
 
-  /** On the host's own time: a virtual machine's watchdog stands still with it. */
+  /**
+   * Checks the watchdog with a host timer, because a virtual machine's watchdog pauses with the
+   * machine.
+   */
   #watch(name: NodeName, wait: number): void {
     this.cluster.onHost(name, wait, () => {
       const { resetAt } = this.cluster.host(name);
@@ -168,7 +177,10 @@ export class Outside {
     }
   }
 
-  /** Done as soon as the request arrives; whether an answer does, and in time, is another matter. */
+  /**
+   * Sends a request to the arbiter. The store executes it on arrival, even if the response is then
+   * lost or late.
+   */
   askArbiter(name: NodeName, daemon: Daemon, request: ArbiterRequest): void {
     const { timeout = 0, key = "" } = daemon.working.arbiter ?? {};
     const [there, back] = [this.#delay(), this.#delay()];
@@ -185,7 +197,7 @@ export class Outside {
     });
   }
 
-  /** Now and then much longer than its time. */
+  /** Returns a one-way delay to the arbiter, which is occasionally 20 times longer than usual. */
   #delay(): number {
     const { slowestArbiter } = this.pace;
     if (slowestArbiter === 0) return 0;

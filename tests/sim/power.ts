@@ -1,31 +1,35 @@
-/** Fence devices: what comes of a call of one, and when. What they do to hosts, they really do. */
+/** Simulates the timing and the result of each call to a fence device. */
 import type { FenceOperation, FenceOutcome } from "../../src/engine/fencing/mod.ts";
 import type { Random } from "../../src/base/mod.ts";
 import type { FenceDeviceName, Millis, NodeName } from "../../src/model/mod.ts";
 
 /**
- * works. fails: at once, and does nothing. dead: does not answer. late: acts, and answers after its
- * time is up. mute: acts at once, and its answer is lost.
+ * The ways in which a fence device can respond:
+ * - `works`: it acts and reports success.
+ * - `fails`: it reports an error without acting.
+ * - `dead`: it neither acts nor responds.
+ * - `late`: it acts around the timeout, and the call times out.
+ * - `mute`: it acts promptly, but its response is lost.
  */
 export const BEHAVIOURS = ["works", "fails", "dead", "late", "mute"] as const;
 export type Behaviour = typeof BEHAVIOURS[number];
 
-/** When the device acts (null: never), and when its agent ends and says what. */
+/** The timing and result of one fence call. `actsAfter` is null if the device never acts. */
 export interface Course {
   readonly actsAfter: Millis | null;
   readonly endsAfter: Millis;
-  /** Null: as the device has acted. */
+  /** The agent's result. Null if the result follows from the device's action. */
   readonly answer: FenceOutcome | null;
 }
 
 export class Devices {
   readonly behaviours = new Map<FenceDeviceName, Behaviour>();
-  /** `ipmi<n1`: n1 does not reach the device. */
+  /** The devices that a node cannot reach, as keys such as `ipmi<n1`. */
   readonly unreached = new Set<string>();
 
   constructor(
     private readonly random: Random,
-    /** How long a device takes at most. */
+    /** The maximum duration of a successful call. */
     private readonly slowest: Millis,
   ) {}
 
@@ -34,7 +38,7 @@ export class Devices {
     this.unreached.clear();
   }
 
-  /** How long a call that succeeds takes. */
+  /** Returns a random duration for a successful call. */
   duration(): Millis {
     return this.slowest * this.random.next();
   }

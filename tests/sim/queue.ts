@@ -1,4 +1,4 @@
-/** What is to happen, by time, then in the order in which it was asked for: a binary heap. */
+/** The simulator's event queue: a binary heap ordered by time, and then by insertion order. */
 import { type Instant, NEVER } from "../../src/model/mod.ts";
 
 export interface Queued {
@@ -25,12 +25,12 @@ export class Queue {
     this.#heap[hole] = queued;
   }
 
-  /** When the next one is to happen. */
+  /** The time of the next event, or `NEVER` if the queue is empty. */
   get nextAt(): Instant {
     return this.#heap[0]?.at ?? NEVER;
   }
 
-  /** Takes the next one out; there is one. */
+  /** Removes and returns the next event. The queue must not be empty. */
   take(): Queued {
     const first = this.#heap[0] as Queued;
     const last = this.#heap.pop() as Queued;

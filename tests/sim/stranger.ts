@@ -1,4 +1,7 @@
-/** A stranger's ear: reads what nodes say, to whomever they say it, and believes every life of theirs. */
+/**
+ * Decodes the datagrams of all nodes for tests, whatever their recipient and without replay
+ * protection.
+ */
 import type { Keys, NodeName } from "../../src/model/mod.ts";
 import { keepaliveOf, type Whole } from "../../src/engine/wire/beat.ts";
 import { decodeMessage, LEVELS, type Message, openEnvelope } from "../../src/engine/wire/mod.ts";
@@ -7,18 +10,24 @@ import { KEYS } from "./cluster.ts";
 
 export interface Overheard {
   readonly from: NodeName;
-  /** Null: it is a part of what is not whole yet, or refers to what was not heard. */
+  /**
+   * Null if the message still lacks fragments, or is a short heartbeat whose full heartbeat was not
+   * seen.
+   */
   readonly message: Message | null;
 }
 
 export class Stranger {
   readonly #parts = new Map<string, Uint8Array[]>();
-  /** Keepalives to which others may refer, by sender, life and first datagram. */
+  /**
+   * The full heartbeats that short ones may refer to, by sender, generation and first sequence
+   * number.
+   */
   readonly #wholes = new Map<string, Whole>();
 
   constructor(private readonly keys: Keys = KEYS) {}
 
-  /** Null: it is nothing that a node has said. */
+  /** Decodes a datagram. Returns null if it is not a valid message of a node. */
   read(datagram: Uint8Array): Overheard | null {
     const opened = openEnvelope(readRelayed(datagram).datagram, "test", this.keys);
     if (!opened.ok) return null;

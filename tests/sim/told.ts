@@ -1,14 +1,17 @@
-/** What happened, one aligned line an event, so that two runs can be compared line by line. */
+/**
+ * The trace of a run. Each event is one aligned line, so that two runs can be compared with diff.
+ */
 import type { Instant } from "../../src/model/mod.ts";
 import type { Event } from "../../src/engine/node/mod.ts";
 import { describe } from "../../src/views/status/mod.ts";
 
-/** One line of a log. */
 export interface Told {
   readonly at: Instant;
-  /** A node, or what else of the world this is about. */
+  /**
+   * The source of the entry: a node's name, or a part of the simulator such as `fault` or `power`.
+   */
   readonly who: string;
-  /** What a node reports, or a sentence. */
+  /** An event that a node reported, or a message from the simulator. */
   readonly what: Event | string;
 }
 

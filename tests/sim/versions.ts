@@ -1,7 +1,7 @@
 /**
- * A fleet of two versions of hb: each life of each node draws which it is, so crashes and restarts change
- * it. The newer reads a level more, says a field more everywhere, and now and then says something of
- * a kind that the older does not know.
+ * Simulates a cluster with two versions of hb. Each daemon generation gets a random version, so
+ * crashes and restarts can change it. The newer version supports one more protocol level, adds
+ * fields to its messages, and sometimes sends a kind of message that the older one does not know.
  */
 import type { ClusterConfig, Keys, NodeName, Release } from "../../src/model/mod.ts";
 import { bodyCapacity, LEVELS, openEnvelope, sealEnvelope } from "../../src/engine/wire/mod.ts";
@@ -11,12 +11,15 @@ import { withMore } from "../support/with_more.ts";
 export const RELEASE: Release = { version: "0.1.0", ...LEVELS };
 export const NEWER: Release = { version: "0.2.0", ...LEVELS, highest: LEVELS.highest + 1 };
 
-/** One datagram of so many is of a kind that is not known. */
+/** The newer version gives one in this many datagrams an unknown message kind. */
 const STRANGE = 50;
 
 const text = { encode: new TextEncoder(), decode: new TextDecoder() };
 
-/** Which hb a life is. @param seed of the fleet; absent: all are the same. */
+/**
+ * Returns the hb version of one daemon generation. All have the same version if `seed` is
+ * undefined.
+ */
 export function releaseOf(seed: number | undefined, name: NodeName, generation: number): Release {
   if (seed === undefined) return RELEASE;
   const mixed = Math.imul(seed ^ Math.imul(generation, 0x9e3779b1), 0x85ebca6b) ^
@@ -25,8 +28,9 @@ export function releaseOf(seed: number | undefined, name: NodeName, generation: 
 }
 
 /**
- * What the sender's life says in its version's words. What is too long for one datagram stays as it is.
- * @param seed undefined: all nodes have the same version.
+ * Rewrites a datagram as the sender's version would send it. A message that would not fit into one
+ * datagram is left unchanged.
+ * @param seed undefined if all nodes have the same version.
  */
 export function reworded(
   seed: number | undefined,

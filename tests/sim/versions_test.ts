@@ -1,4 +1,7 @@
-/** That the load of two versions shows what it is for; `spread_test` plays more of it. */
+/**
+ * Checks that the load `versions` really mixes two versions. `spread_test.ts` runs more seeds of
+ * it.
+ */
 import { assert, assertEquals } from "@std/assert";
 import { Random } from "../../src/base/mod.ts";
 import { nodeName } from "../../src/model/mod.ts";
@@ -9,7 +12,7 @@ import { NEWER, releaseOf } from "./versions.ts";
 const WEATHER = { loss: 0, doubling: 0, slowest: 1 };
 const TEMPER = { slowestStart: 50, slowestStop: 50, startFails: 0 };
 
-Deno.test("lives of all nodes are drawn of both versions, each for good", () => {
+Deno.test("releaseOf assigns both versions, and always the same one to a given generation", () => {
   const lives = Array.from(
     { length: 200 },
     (_, at) => releaseOf(7, nodeName(`n${1 + at % 5}`), 1 + Math.floor(at / 5)),
@@ -19,7 +22,7 @@ Deno.test("lives of all nodes are drawn of both versions, each for good", () => 
   assertEquals(releaseOf(7, nodeName("n1"), 1), releaseOf(7, nodeName("n1"), 1));
 });
 
-Deno.test("in a fleet of two versions levels rise and fall, and what is not known is passed over", () => {
+Deno.test("a mixed-version cluster uses the highest common protocol level and ignores unknown messages", () => {
   const config = clusterConfig({ nodes: 3, groups: ["web: vip nginx prefer n1"] });
   const cluster = new Cluster(config, new Random(1), WEATHER, TEMPER, { ...PLAIN, versions: 3 });
   const levels = new Set<number>();
@@ -31,7 +34,7 @@ Deno.test("in a fleet of two versions levels rise and fall, and what is not know
     const releases = cluster.names.map((name) =>
       releaseOf(3, name, cluster.host(name).disk.generation)
     );
-    // All that are there read it, and all know it of each other.
+    // Every node must use the highest level that all running daemons support.
     const expected = (releases.includes(RELEASE) ? RELEASE : NEWER).highest;
     assertEquals(views.map(({ level }) => level), [expected, expected, expected]);
     levels.add(expected);

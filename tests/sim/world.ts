@@ -1,4 +1,7 @@
-/** What is really so on a host, whatever the daemon on it believes: processes, disk, power, clock. */
+/**
+ * The true state of a simulated host, independent of its daemon's view: resources, disk, power and
+ * clock.
+ */
 import type { Operation, Outcome } from "../../src/engine/executor/mod.ts";
 import { Random } from "../../src/base/mod.ts";
 import type {
@@ -18,13 +21,13 @@ import { ServiceFaults } from "./service_faults.ts";
 export interface Disk {
   generation: number;
   saved: SavedState | null;
-  /** The configuration in force, as it was kept last. */
+  /** The last saved active configuration. */
   config: KeptConfig | null;
-  /** What it had saved before that. */
+  /** The previous saved state, which a fault can restore. */
   before: SavedState | null;
-  /** Why it takes nothing any more; null: it does. */
+  /** The error with which writes fail. Null if the disk accepts writes. */
   refuses: string | null;
-  /** When it is done with what is being written. */
+  /** When the pending writes will have finished. */
   busyUntil: Instant;
   /** Operations on cluster.toml wait until then. */
   stalledUntil: Instant;
@@ -36,44 +39,55 @@ export function write(disk: Disk, state: SavedState): void {
   else if (disk.saved !== null) disk.saved = { ...disk.saved, nodes: {} };
 }
 
-/** What outlives a daemon but not a boot. */
+/** The contents of /run, which survive a daemon restart but not a reboot. */
 interface Runtime {
   lease: LeaseLeft | null;
-  /** It is here before it is on the disk. */
+  /** The latest saved state. It is written here before it reaches the disk. */
   saved: SavedState | null;
 }
 
 /** How the agents of one run behave. */
 export interface AgentTemper {
-  /** The longest that a start, and that a stop, takes. */
+  /** The maximum duration of a start, promotion or migration. */
   readonly slowestStart: number;
   readonly slowestStop: number;
   readonly startFails: number;
-  /** What agents of promotable clones give their nodes when they have started; absent: nothing. */
+  /**
+   * The promotion scores from which agents of promotable clones pick after a start. If absent, they
+   * set none.
+   */
   readonly scores?: readonly number[];
-  /** How often an agent that is killed has done its work by then. */
+  /** The probability that a killed agent has already performed its operation. */
   readonly halfDone?: number;
   /** By resource: the resources that make its stop or demotion fail while they run on the same host. */
   readonly dependents?: Readonly<Record<string, readonly string[]>>;
 }
 
-/** hangs: until it is killed. lies: says that it is done, and has done nothing. */
+/**
+ * A fault of a resource agent. With `hangs`, it runs until it is killed. With `lies`, it reports
+ * success without acting.
+ */
 export type Mishap = "fails" | "hangs" | "lies";
 
-/** Nothing happens on the host: a virtual machine is paused, or the host is suspended. */
+/** The state of a paused virtual machine or a suspended host. */
 export interface Frozen {
   readonly since: Instant;
   readonly clock: "stands" | "goes on";
-  /** What was to happen meanwhile: its work, by how much later than the beginning; its mail. */
+  /**
+   * The work that became due during the freeze, each with its delay from the start of the freeze.
+   */
   readonly work: { readonly after: Millis; readonly run: () => void }[];
   readonly mail: (() => void)[];
 }
 
 export class Host {
   readonly running = new Set<ResourceId>();
-  /** Of what is running. */
+  /** The running resources that are promoted. */
   readonly promoted = new Set<ResourceId>();
-  /** What still runs although an agent has said that it does not. */
+  /**
+   * Resources that are still running or promoted although their agent reported a successful stop or
+   * demotion.
+   */
   readonly ghosts = new Set<ResourceId>();
   /** Services that fail their health check until they are started again. */
   readonly frozenServices = new Set<ResourceId>();
@@ -89,34 +103,37 @@ export class Host {
     busyUntil: 0 as Instant,
     stalledUntil: 0 as Instant,
   };
-  /** When the agent that runs for a resource, be it for a daemon long dead, is done. */
+  /** When each resource's current agent will exit, even if the daemon that started it has died. */
   readonly busyUntil = new Map<ResourceId, Instant>();
-  /** What cluster.toml has here; null: what the cluster began with. */
+  /** The host's cluster.toml. Null means the cluster's initial configuration. */
   file: ClusterConfig | null = null;
-  /** The installed version of hb; null: the run decides. */
+  /** The installed version of hb. If null, `releaseOf` chooses one for each generation. */
   release: Release | null = null;
   isConfigReadOnly = false;
   hasStagedFile = false;
   readonly runtime: Runtime = { lease: null, saved: null };
-  /** What goes wrong here at present: `stop r1`. */
+  /** The active agent faults, by action and resource, such as `stop r1`. */
   readonly mishaps = new Map<string, Mishap>();
-  /** By how much longer than usual agents take. */
+  /** The factor by which agents take longer than usual. */
   slowness = 1;
   boots = 0;
-  /** Whether there is power: only then can it be started. */
+  /** False while the host is switched off. Its daemon cannot start then. */
   powered = true;
-  /** There was a second host of its name. */
+  /** True if a clone of this host has run under the same node name. */
   hadTwin = false;
-  /** Nothing brings it back. */
+  /** True if the host has failed permanently. */
   isLost = false;
   frozen: Frozen | null = null;
-  /** Null: it boots as it ought to. */
+  /** The boot ID that a snapshot rollback or cloning has imposed. Null after a normal boot. */
   putBackTo: string | null = null;
-  /** When its watchdog device resets it, if it is not fed; null: it is not armed. */
+  /** When the watchdog will reset the host unless it is fed. Null if the watchdog is not armed. */
   resetAt: Instant | null = null;
-  /** From now on nothing fails any more. */
+  /** If true, agent faults and random start failures are disabled. */
   reliable = false;
-  /** Mixed from the drawn durations, so that drawing a status does not shift other draws. */
+  /**
+   * The seed for failure statuses. It is derived from the agents' durations, so that picking a
+   * status does not shift other random values.
+   */
   #statusSeed = 0;
 
   constructor(
@@ -125,12 +142,12 @@ export class Host {
     readonly clock: HostClock,
   ) {}
 
-  /** A machine that was put back is in the boot that it was in. */
+  /** The boot ID. After a snapshot rollback, it is the ID from the time of the snapshot. */
   get boot(): string {
     return this.putBackTo ?? `boot ${this.boots}`;
   }
 
-  /** Nothing runs any more. */
+  /** Discards all state that a reboot loses, including the running resources. */
   crash(): void {
     this.running.clear();
     this.promoted.clear();
@@ -185,7 +202,9 @@ export class Host {
     return this.random.chance(this.temper.startFails) && !this.reliable;
   }
 
-  /** The promotion score that the agent sets at the end of the operation; null: it says nothing of it. */
+  /**
+   * Returns the promotion score that the agent sets after the operation, or null if it sets none.
+   */
   scoreAfter({ action, meta }: Operation, outcome: Outcome): string | null {
     const { scores } = this.temper;
     if (scores === undefined || action !== "start" || meta["promotable"] !== "true") return null;
@@ -194,7 +213,7 @@ export class Host {
       : null;
   }
 
-  /** The agent is killed; it may have done its work by then. */
+  /** Kills the agent, which may already have performed the operation. */
   interrupt(operation: Operation): void {
     const { halfDone = 0 } = this.temper;
     if (halfDone > 0 && this.random.chance(halfDone)) this.#carryOut(operation);
@@ -207,7 +226,7 @@ export class Host {
       null;
   }
 
-  /** Carries the operation out; its end is what the agent would report. */
+  /** Performs the operation, subject to the active faults, and returns the agent's result. */
   perform(operation: Operation, now: Instant): Outcome {
     const { action, resource: { id } } = operation;
     if (this.faults.find("agentMissing", id)) return { kind: "notSpawned", why: "no such file" };
@@ -252,7 +271,7 @@ export class Host {
         this.promoted.delete(resource.id);
         this.ghosts.delete(resource.id);
         return exited(this.running.has(resource.id) ? 0 : 7);
-      // Whoever is told to take it over has it when the source has let it go.
+      // The resource leaves the source here, and appears on the target with `migrate_from`.
       case "migrate_to":
         if (!this.running.has(resource.id)) return exited(1);
         this.running.delete(resource.id);
