@@ -1,4 +1,7 @@
-/** Another program removes virtual IPs, and the daemon restores them if its engine agrees. */
+/**
+ * Simulates another program that removes virtual IPs. The daemon restores an address if its engine
+ * approves.
+ */
 import { Random } from "../../src/base/mod.ts";
 import type { NodeName } from "../../src/model/mod.ts";
 import type { Cluster } from "./cluster.ts";
@@ -6,7 +9,10 @@ import type { Struck } from "./fault.ts";
 import { drawFocused } from "./focus.ts";
 import type { Story } from "./story.ts";
 
-/** Removes addresses during network partitions, moves, pauses and daemon restarts. */
+/**
+ * Generates a run that removes addresses during network partitions, moves, pauses and daemon
+ * restarts.
+ */
 export function drawRemovals(seed: number): Story {
   const random = new Random(seed).fork();
   const story = drawFocused(seed, random.pick(["cuts", "late", "busy", "fencing"] as const));
@@ -27,7 +33,10 @@ export function drawRemovals(seed: number): Story {
   return { ...story, load: "removals", faults };
 }
 
-/** Any resource stands for a virtual IP. Unlike in the daemon, a stop does not cancel the repair. */
+/**
+ * Removes a running resource, which stands in for a virtual IP, and attempts a repair after
+ * `delay`. Unlike in the daemon, a stop does not cancel the repair.
+ */
 export function removeAddress(cluster: Cluster, node: NodeName, nth: number, delay: number): void {
   const { running, clock } = cluster.host(node);
   const resource = [...running][nth % Math.max(1, running.size)];

@@ -26,9 +26,12 @@ export class ConfigAdmin {
   readonly #edits = new Map<number, string>();
   /** Each host's text after its last manual edit. */
   readonly #edited = new Map<NodeName, string>();
-  /** A manual edit may have made the files differ in a way that hb must not resolve. */
+  /** True if a manual edit may have made the files differ in a way that hb must not resolve. */
   #mayConflict = false;
-  /** A daemon started with an installed file that its saved state lacked, and took it for an edit. */
+  /**
+   * True if a daemon started with an installed file that its saved state lacked, and treated it as
+   * a manual edit.
+   */
   #hasUnsavedInstall = false;
   /** Each host's text after its last installation by hb. */
   readonly #installed = new Map<NodeName, string>();

@@ -10,7 +10,7 @@ import { Violation } from "./violation.ts";
 
 const DEADTIME = 1000;
 const EPISODE = 25 * DEADTIME;
-/** Long enough for a reboot, initdead and a takeover. */
+/** The duration of a long fault: enough for a reboot, initdead and a takeover. */
 const LASTING = 15 * DEADTIME;
 const NAMES = [nodeName("n1"), nodeName("n2")] as const;
 
@@ -50,7 +50,7 @@ function drawEpisode(random: Random, hasPing: boolean, at: number): readonly Str
   const pingsFor = hasPing ? random.pick([0, random.between(1, length), length, length]) : 0;
   const deaf: Struck = { at, fault: { kind: "deaf", node, pingsFor, for: length } };
   if (length < LASTING || random.chance(0.3)) return [deaf];
-  // A reboot is safe only if the deaf node does not gain quorum after it.
+  // A reboot is safe only if the node that receives nothing does not gain quorum after it.
   const mayReboot = pingsFor === length ? NAMES : pingsFor === 0 ? [peerOf(node)] : [];
   const fault = random.pick<Fault>([
     { kind: "kill", node: random.pick(NAMES), for: 50 },

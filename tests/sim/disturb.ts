@@ -1,4 +1,4 @@
-/** One fault after another, drawn from the scene's seed. */
+/** Injects random faults one at a time, for the loads `groups` and `mixture`. */
 import type { Random } from "../../src/base/mod.ts";
 import { type ClusterConfig, later, type NodeName, unitsOf } from "../../src/model/mod.ts";
 import type { Request } from "../../src/engine/node/mod.ts";
@@ -6,7 +6,9 @@ import type { Cluster } from "./cluster.ts";
 import { SITES } from "./draw_mixture.ts";
 import type { Scene } from "./scene.ts";
 
-/** One fault, drawn and done now. Things that are down come back by the same hand. */
+/**
+ * Picks and injects one fault. Faults do not end by themselves, but a later call may repair one.
+ */
 export function disturb({ cluster, random, profile, config, load }: Scene): void {
   const name = random.pick(cluster.names);
   const roll = random.next();
@@ -58,7 +60,7 @@ function ask(cluster: Cluster, name: NodeName, request: Request): void {
   cluster.give(name, daemon, { kind: "request", id: 0, request, wall: cluster.now });
 }
 
-/** What holds until it is taken back: operators' wishes, and what is known of a node. */
+/** Changes a random runtime setting or node attribute, or restarts a resource. */
 function change(cluster: Cluster, random: Random, config: ClusterConfig): void {
   const asked = random.pick(cluster.names);
   const node = random.pick(cluster.names);
@@ -87,7 +89,10 @@ function leave(cluster: Cluster, name: NodeName): void {
   cluster.give(name, daemon, { kind: "leave" });
 }
 
-/** The daemon alone dies and is back at once, as systemd sees to: what it runs is adopted. */
+/**
+ * Kills the daemon and restarts it promptly, as systemd does. The new daemon adopts the running
+ * resources.
+ */
 function restart(
   cluster: Cluster,
   name: NodeName,
@@ -120,7 +125,7 @@ function cut(cluster: Cluster, random: Random): void {
   }
 }
 
-/** Single directions of single links, all over the place. */
+/** Blocks random one-way paths throughout the cluster. */
 function flicker(cluster: Cluster, random: Random): void {
   cluster.note("net", "flickers");
   for (const from of cluster.names) {

@@ -1,6 +1,7 @@
 /**
- * Draws ordinary administration: a running service is added to cluster.toml, daemons are stopped
- * during start-up, and maintenance and bans begin and end across partitions and shutdowns.
+ * Generates runs with routine administration: a running service is added to cluster.toml, daemons
+ * are stopped during start-up, and maintenance and bans begin and end during partitions and
+ * shutdowns.
  */
 import { Random } from "../../src/base/mod.ts";
 import { type NodeName, nodeName, resourceId } from "../../src/model/mod.ts";

@@ -1,6 +1,6 @@
 /**
- * Draws changes of the configuration while a cluster runs: files that come to one host after the other, to
- * some never, are taken back, or changed again while that is under way; with trouble in between.
+ * Generates runs in which the configuration changes during faults. A new file reaches the hosts one
+ * by one or misses some, and may be reverted or changed again during the rollout.
  */
 import { votesOf } from "../../src/engine/membership/mod.ts";
 import { type Fault as PromisedFault, guaranteesOf } from "../../src/config/mod.ts";
@@ -16,7 +16,10 @@ const DEADTIME = 1000;
 
 const ARBITER = '[arbiter]\nkind = "etcd"\nendpoints = ["http://10.0.0.9:2379"]\nttl = "2s"';
 
-/** Hosts, how many are nodes from the beginning, and what guards them. */
+/**
+ * The cluster layouts: the number of hosts, the number of initial nodes, and the arbiter or fencing
+ * tables.
+ */
 const SHAPES: readonly (readonly [hosts: number, nodes: number, lines: readonly string[]])[] = [
   [3, 3, []],
   [3, 3, []],
@@ -42,7 +45,8 @@ export function drawChanges(seed: number): Story {
   const files = drawFiles(random, ground, names.slice(nodes));
   const longest = (key: "deadtime" | "initdead") => Math.max(...files.map((file) => file[key]));
   const shortest = Math.min(...files.map(({ deadtime }) => deadtime));
-  // A lease of three keepalives ends where two in a row are lost, as it should.
+  // A lease of only three keepalives correctly expires after two lost heartbeats, so such runs get
+  // no packet loss.
   const isTight = files.some(({ keepalive, deadtime }) => keepalive * 8 > deadtime);
   const loss = random.pick([0, 0, 0.02]);
   const story: Story = {
@@ -51,7 +55,8 @@ export function drawChanges(seed: number): Story {
     config: { ...ground, deadtime: longest("deadtime"), initdead: longest("initdead") },
     files,
     weather: { loss: isTight ? 0 : loss, doubling: 0.02, slowest: random.pick([1, 25]) },
-    // Three stops, each four times as long on a busy host, fit into the quarter of the shortest deadtime.
+    // Three stops, each four times slower on a busy host, must fit into a quarter of the shortest
+    // deadtime.
     temper: { slowestStart: 50, slowestStop: shortest / 100, startFails: 0 },
     make: {
       rates: {},
@@ -82,7 +87,10 @@ function drawFiles(
   return [...files, files.find(isReached) ?? { ...first, nodes: ground.nodes }];
 }
 
-/** Once hb is stopped on those that are taken out, the others must be a majority yet. */
+/**
+ * Returns true if `last` has the right cluster name, and the nodes that it keeps have a majority in
+ * `file`.
+ */
 function isStepFrom(file: ClusterConfig, last: ClusterConfig): boolean {
   const votes = file.nodes.filter(({ name }) => has(last, name))
     .reduce((sum, node) => sum + node.votes, 0);
@@ -120,7 +128,8 @@ class Rollout {
       if (random.chance(0.3)) struck.push(...this.#roll(nth - 1, at + pace / 2, pace));
       const read = Math.max(at, ...struck.map((each) => each.at));
       for (let count = random.pick([1, 1, 2, 3]); count > 0; count -= 1) {
-        // Most can go wrong where all have read it, and not all are joint.
+        // The riskiest time is after all nodes have read the file, but before all have entered
+        // joint consensus.
         const when = random.chance(0.5)
           ? read + 300 * random.next()
           : at + (pace + DEADTIME) * (1.2 * random.next() - 0.2);
@@ -132,11 +141,14 @@ class Rollout {
     return struck.toSorted((one, other) => one.at - other.at);
   }
 
-  /** To one host after the other; hosts that are taken out are not touched but for hb to be stopped there. */
+  /**
+   * Returns the steps that roll out file `nth`. On a host that the file removes, hb is only
+   * stopped.
+   */
   #roll(nth: number, at: number, pace: number): readonly Struck[] {
     const { random, files } = this;
     const file = files[nth];
-    // By one command on one node, or by hand on each.
+    // Use `hb apply` on one node, or else edit the file on each host.
     if (file !== undefined && random.chance(0.3)) {
       return [{ at, fault: { kind: "apply", node: random.pick(this.#names), file: nth } }];
     }
@@ -145,7 +157,7 @@ class Rollout {
       const when = at + pace * random.next();
       if (file === undefined || !random.chance(reached)) return [];
       if (has(file, node)) return [{ at: when, fault: { kind: "reload", node, file: nth } }];
-      // Not always in time.
+      // The administrator sometimes stops the removed node late.
       const late = random.pick([0, 0, 3, 6]) * DEADTIME;
       return [{ at: when + late, fault: { kind: "leave", node, for: this.#span(20) } }];
     });
@@ -183,7 +195,7 @@ class Rollout {
     return Math.round(DEADTIME * (0.3 + this.random.next() * most));
   }
 
-  /** `oneWay`: it hears the others, and nobody hears it. */
+  /** Isolates a node. With `oneWay`, the node still receives, but cannot send. */
   #cut(one: NodeName, oneWay: boolean): Fault {
     const ways = this.#names.filter((name) => name !== one).flatMap((name) => [
       { from: one, to: name },

@@ -1,4 +1,4 @@
-/** Draws what a cluster is to run: groups alone, or all that the scheduler knows. */
+/** Lists the simulator's loads (fault profiles), and generates configurations for them. */
 import { parseConfig } from "../../src/config/mod.ts";
 import type { Random } from "../../src/base/mod.ts";
 import type { ClusterConfig } from "../../src/model/mod.ts";
@@ -6,31 +6,34 @@ import { drawMixture } from "./draw_mixture.ts";
 import { clusterTable, LINK, type Shape } from "./shape.ts";
 
 /**
- * groups: of plain resources. mixture: clones, constraints, attributes, options of all kinds besides.
- * The others are stories, each drawn whole (`stories.ts`).
+ * The loads that choose each fault during the run. `groups` has only groups of plain resources.
+ * `mixture` adds clones, constraints, attributes and options.
  */
 export type OldLoad = "groups" | "mixture";
 export type Load = OldLoad | StoryLoad;
 
 /**
- * world: with fencing, votes, arbiters and all that can go wrong with hosts (`story.ts`).
- * cuts, late, busy, fencing, arbiter: small clusters, one kind of trouble (`focus.ts`).
- * deaf: one of two nodes receives nothing (`deaf_node.ts`).
- * lasting: links that stay broken (`draw_lasting.ts`).
- * replays, astray, wipes, reverts, twins, sleeps: trouble across lives (`draw_lives.ts`).
- * harsh, many: worse weather and clocks; up to 32 nodes (`draw_harsh.ts`).
- * versions: any of these, in a fleet of two versions of hb (`versions.ts`).
- * changes: other configurations while a cluster runs (`draw_changes.ts`).
- * orders: stops that fail while a dependent resource runs (`draw_orders.ts`).
- * administration: maintenance, quick restarts and adopted services (`draw_administration.ts`).
- * transactions: concurrent changes, manual edits and reinstalled nodes (`draw_transactions.ts`).
- * removals: another program removes virtual IPs (`address_removals.ts`).
- * mtu: paths that drop large packets (`draw_mtu.ts`).
- * unready: failing readiness verifications (`draw_unready.ts`).
- * recoveries: short network partitions and cleanups (`draw_recoveries.ts`).
- * outages, restarts: incidents in a cluster like that of `hb setup` (`draw_outages.ts`).
- * unexpiring: a world in which no failure expires (`stories.ts`).
- * overlaps: resources that may run on two nodes while they move (`stories.ts`).
+ * The loads whose faults are scheduled before the run:
+ * - world: fencing, votes, arbiters and all host faults (`run_spec.ts`).
+ * - cuts, late, busy, fencing, arbiter: small clusters with one kind of fault (`focused.ts`).
+ * - deaf: one of two nodes receives nothing (`receive_loss.ts`).
+ * - lasting: permanent link failures (`permanent_failures.ts`).
+ * - replays, astray, wipes, reverts, twins, sleeps: faults that span daemon generations
+ *   (`generation_faults.ts`).
+ * - harsh, many: more packet loss and clock drift; up to 32 nodes (`stress.ts`).
+ * - versions: one of several other loads, with two versions of hb (`versions.ts`).
+ * - changes: configuration changes in a running cluster (`config_changes.ts`).
+ * - orders: stops that fail while a dependent resource runs (`orders.ts`).
+ * - administration: maintenance, quick restarts and adopted services (`administration.ts`).
+ * - transactions: concurrent changes, manual edits and reinstalled nodes (`transactions.ts`).
+ * - removals: another program removes virtual IPs (`address_removals.ts`).
+ * - frozen: services that fail only their health check (`frozen_services.ts`).
+ * - mtu: paths that drop large packets (`mtu.ts`).
+ * - unready: failing readiness verifications (`unready.ts`).
+ * - recoveries: short network partitions and cleanups (`recoveries.ts`).
+ * - outages, restarts: incidents in a cluster like that of `hb setup` (`outages.ts`).
+ * - unexpiring: like `world`, but no failure expires (`by_load.ts`).
+ * - overlaps: resources that may run on two nodes while they move (`by_load.ts`).
  */
 export const STORY_LOADS = [
   "world",

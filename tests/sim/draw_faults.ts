@@ -1,4 +1,7 @@
-/** Draws the faults of a run: a few kinds that go together, at times close upon each other. */
+/**
+ * Generates the fault schedule of a run: a random subset of the fault categories, at closely spaced
+ * times.
+ */
 import { type Fault as PromisedFault, guaranteesOf } from "../../src/config/mod.ts";
 import type { Random } from "../../src/base/mod.ts";
 import { type ClusterConfig, type Millis, type NodeName, unitsOf } from "../../src/model/mod.ts";
@@ -7,11 +10,11 @@ import { SITES } from "./draw_mixture.ts";
 import type { Fault, Struck, Way } from "./fault.ts";
 import { BEHAVIOURS } from "./power.ts";
 
-/** The kinds of trouble that a run has, each or not. */
+/** The fault categories. Each run enables a random subset (swarm testing). */
 const TROUBLES = ["crashes", "cuts", "stalls", "kills", "agents", "stops", "wishes"] as const;
 type Trouble = typeof TROUBLES[number];
 
-/** How likely each is in a run. */
+/** The probability that a run enables each category. */
 const LIKELY: Readonly<Record<Trouble, number>> = {
   crashes: 0.7,
   cuts: 0.6,
@@ -22,7 +25,10 @@ const LIKELY: Readonly<Record<Trouble, number>> = {
   wishes: 0.5,
 };
 
-/** What must be promised for it, where a run is to keep to what is promised. */
+/**
+ * The guarantees that each category needs, if a run is restricted to the faults that its
+ * configuration covers.
+ */
 const NEEDED: Readonly<Record<Trouble, readonly PromisedFault[]>> = {
   crashes: ["crash"],
   cuts: ["cut", "powerUp"],
@@ -52,7 +58,7 @@ export function drawFaults(random: Random, config: ClusterConfig, most: number):
     const fault = draw.besides(trouble);
     if (fault !== null) struck.push({ at, fault });
   }
-  // Drawn last, so that the others stay as each known seed has them.
+  // Generated last, so that the other faults of each known seed stay the same.
   if (!random.chance(0.1)) return struck;
   const [asked, node] = [random.pick(config.nodes).name, random.pick(config.nodes).name];
   const lasts = Math.round(pace * random.between(1, 5));
@@ -71,7 +77,10 @@ class Draw {
     private readonly isFair: (fault: PromisedFault) => boolean,
   ) {}
 
-  /** Null: something that harms no promise. */
+  /**
+   * Returns a fault of this category. For null, returns a device, host or service fault that cannot
+   * cause a split brain.
+   */
   besides(trouble: Trouble | null): Fault | null {
     switch (trouble) {
       case null:
@@ -97,7 +106,7 @@ class Draw {
     return this.random.pick(this.config.nodes).name;
   }
 
-  /** A while, often around deadtime. */
+  /** Returns a random duration, often close to deadtime. */
   #span(most: number): Millis {
     const { random, config: { deadtime } } = this;
     return Math.round(deadtime * (0.3 + random.next()) * random.pick([0.2, 1, 2, most]));
@@ -140,7 +149,7 @@ class Draw {
     return { kind: "freeze", node, clock: random.pick(["stands", "goes on"]), for: length };
   }
 
-  /** Mostly back at once, as systemd sees to. */
+  /** Kills a daemon. It usually restarts promptly, as under systemd. */
   #kill(): Fault {
     const { random, config: { deadtime } } = this;
     const short = Math.round(random.next() * deadtime / 4);

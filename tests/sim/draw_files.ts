@@ -1,14 +1,14 @@
-/** Draws what cluster.toml is changed to, while a cluster runs. */
+/** Generates random edits of cluster.toml for a running cluster. */
 import { ETCD } from "../support/cluster_config.ts";
 import type { Random } from "../../src/base/mod.ts";
 import type { ClusterConfig, Millis, NodeName } from "../../src/model/mod.ts";
 
 type Change = (file: ClusterConfig) => ClusterConfig;
 
-/** What no running cluster takes: another name of its own. */
+/** A different cluster name, which a running cluster must refuse. */
 const WRONG = "another";
 
-/** With one thing or two other than in `file`. `ground`: all nodes that there may be. */
+/** Returns `file` with one or two random changes. `base` lists all nodes that may be added. */
 export function drawFile(
   random: Random,
   file: ClusterConfig,
@@ -31,7 +31,7 @@ export function drawFile(
   return random.chance(0.3) ? random.pick(changes)(first) : first;
 }
 
-/** Safe by itself: other times that fit together. */
+/** Picks new timers that are consistent with each other. */
 function withTimes(random: Random, file: ClusterConfig): ClusterConfig {
   const deadtime = random.pick<Millis>([500, 1000, 2000, 4000]);
   const keepalive = Math.min(random.pick<Millis>([50, 100, 200, 400]), deadtime / 4);
@@ -60,7 +60,10 @@ const withNode = (
   nodes: file.nodes.map((node) => node.name === name ? { ...node, ...change } : node),
 });
 
-/** Never to a pair, for that cannot tell a cut from a crash. */
+/**
+ * Removes a node. It seldom leaves two nodes without an arbiter, because they cannot distinguish a
+ * partition from a crash.
+ */
 function withoutOne(random: Random, file: ClusterConfig): ClusterConfig {
   const fewest = file.arbiter === null && random.chance(0.8) ? 3 : 2;
   return file.nodes.length <= fewest ? file : withoutNode(file, random.pick(file.nodes).name);
@@ -88,7 +91,7 @@ function withArbiter(random: Random, file: ClusterConfig): ClusterConfig {
   return { ...file, arbiter: { ...arbiter, ...random.chance(0.6) ? { key } : { ttl: 3000 } } };
 }
 
-/** Not one of those that all nodes must change together. */
+/** Changes a resource parameter, which is not part of the quorum configuration. */
 function withParameter(random: Random, file: ClusterConfig): ClusterConfig {
   const { id } = random.pick(file.resources);
   const params = { level: String(random.between(1, 9)) };
@@ -98,7 +101,7 @@ function withParameter(random: Random, file: ClusterConfig): ClusterConfig {
   };
 }
 
-/** Whoever is not there any more is preferred by nothing, and is no business of fencing. */
+/** Removes a node, and all references to it in preferences, locations and fence devices. */
 export function withoutNode(config: ClusterConfig, name: NodeName): ClusterConfig {
   const { fencing, groups } = config;
   return {

@@ -1,6 +1,6 @@
 /**
- * harsh: a story of `world` in worse weather, on clocks wrong by a twentieth, with two links that fail each
- * for itself. many: clusters of up to 32 nodes, with little that goes wrong.
+ * Two stress loads. `harsh` is `world` with more packet loss, up to 5% clock drift, and two links
+ * that fail independently. `many` has up to 32 nodes and few faults.
  */
 import { Random } from "../../src/base/mod.ts";
 import { linkName, type Millis, nodeName } from "../../src/model/mod.ts";
@@ -8,7 +8,7 @@ import { drawGroups, readConfig } from "./draw_config.ts";
 import type { Fault, Struck } from "./fault.ts";
 import { drawStory, type Story } from "./story.ts";
 
-/** As wrong as a clock may be. */
+/** The largest clock drift that hb tolerates. */
 const SKEW = 0.05;
 
 export function drawHarsh(seed: number): Story {
@@ -30,7 +30,8 @@ export function drawHarsh(seed: number): Story {
     load: "harsh",
     config: { ...config, links },
     weather: { ...weather, loss: random.pick([0, 0.1, 0.2, 0.3]) },
-    // Three stops fit into what such clocks leave for releasing.
+    // Three stops must fit into the shorter time that this clock drift leaves after a loss of
+    // quorum.
     temper: { ...temper, slowestStop: Math.floor(temper.slowestStop * 4 / 5) },
     make: {
       ...make,
@@ -79,7 +80,7 @@ export function drawMany(seed: number): Story {
   };
 }
 
-/** The same faults again and again, until the story is so long. */
+/** Repeats the fault schedule until the run lasts about `length`. */
 export function prolonged(story: Story, length: Millis): Story {
   const { faults, config: { deadtime } } = story;
   const round = (faults.at(-1)?.at ?? 0) + deadtime * 20;

@@ -1,4 +1,7 @@
-/** Draws clusters of which a majority hears each other for good, while links besides are broken. */
+/**
+ * Generates runs in which some links fail permanently, while a majority of the nodes stays
+ * connected.
+ */
 import { Random } from "../../src/base/mod.ts";
 import {
   type ClusterConfig,
@@ -14,7 +17,7 @@ import type { Story } from "./story.ts";
 
 const DEADTIME = 1000;
 
-/** What guards, by how many nodes there are. */
+/** The configuration lines for each safeguard against split brain. */
 const GUARDS = {
   none: [],
   witness: ["witness = true"],
@@ -43,7 +46,7 @@ export function drawLasting(seed: number): Story {
     seed,
     config,
     weather: { loss: random.pick([0, 0, 0.02]), doubling: 0.02, slowest: random.pick([1, 25]) },
-    // Three stops fit into what clocks that are wrong by a twentieth leave for releasing.
+    // Three stops must fit into the time that 5% clock drift leaves after a loss of quorum.
     temper: { slowestStart: 50, slowestStop: 40, startFails: 0 },
     make: {
       rates: Object.fromEntries(names.map((name) => [name, 1 + skew * (random.next() * 2 - 1)])),
@@ -69,7 +72,7 @@ function drawCluster(random: Random, count: number, guard: Guard): ClusterConfig
   return readConfig([...runners, `[[node]]\n${last}\n${GUARDS.witness}`]);
 }
 
-/** Whatever it is, a core stays whole. */
+/** Picks permanent faults that leave a connected majority. */
 function drawBroken(random: Random, config: ClusterConfig): Lasting {
   const names = config.nodes.map(({ name }) => name);
   const at = random.pick([0, DEADTIME * 6]);
@@ -92,7 +95,7 @@ const others = (one: NodeName, names: readonly NodeName[]): readonly NodeName[] 
   names.filter((name) => name !== one);
 
 const PATTERNS: readonly Pattern[] = [
-  // A single way; a single link.
+  // One direction of one link fails, or both directions do.
   (random, names) => {
     const from = random.pick(names);
     return [{ from, to: random.pick(others(from, names)) }];
@@ -102,7 +105,7 @@ const PATTERNS: readonly Pattern[] = [
     const to = random.pick(others(from, names));
     return [{ from, to }, { from: to, to: from }];
   },
-  // A node that is deaf, that is mute, that is both.
+  // One node cannot receive, cannot send, or can do neither.
   (random, names) => {
     const to = random.pick(names);
     return others(to, names).map((from) => ({ from, to }));
@@ -115,7 +118,7 @@ const PATTERNS: readonly Pattern[] = [
     const one = random.pick(names);
     return others(one, names).flatMap((two) => [{ from: one, to: two }, { from: two, to: one }]);
   },
-  // Single ways all over the place; links, each both ways.
+  // Random one-way paths fail, or random links fail in both directions.
   (random, names) => {
     const likely = random.pick([0.15, 0.3, 0.5]);
     return names.flatMap((from) =>
@@ -131,7 +134,7 @@ const PATTERNS: readonly Pattern[] = [
     ),
 ];
 
-/** What comes and goes meanwhile. */
+/** Generates the temporary faults that occur in addition to the permanent ones. */
 function drawPassing(random: Random, config: ClusterConfig): readonly Struck[] {
   const count = random.pick([0, 1, 3, 6]);
   let at = DEADTIME * 4;

@@ -1,7 +1,11 @@
 /**
- * Draws trouble across lives. replays: what was said before comes once more, to later lives
- * too. astray: single messages are lost or late as links are mended. wipes: memory is lost. reverts:
- * machines are put back. twins: a host is there twice. sleeps: a witness sleeps for about a lease.
+ * Generates runs with faults that span daemon generations:
+ * - replays: old datagrams are delivered again, also to later generations.
+ * - astray: single messages are lost or delayed while a partition heals.
+ * - wipes: saved state is lost.
+ * - reverts: virtual machines are rolled back to a snapshot.
+ * - twins: a host is cloned.
+ * - sleeps: a witness is suspended for about the length of a lease.
  */
 import { Random } from "../../src/base/mod.ts";
 import { type ClusterConfig, type NodeName, nodeName, unitsOf } from "../../src/model/mod.ts";
@@ -28,7 +32,7 @@ const GUARDS: readonly (readonly [nodes: number, lines: readonly string[]])[] = 
   [4, []],
 ];
 
-/** Of two there is nobody between. */
+/** The three-node layouts, for loads that need a third node between two others. */
 const THREE = GUARDS.slice(0, 2);
 
 export function drawLives(seed: number, load: LivesLoad): Story {
@@ -60,7 +64,7 @@ export function drawLives(seed: number, load: LivesLoad): Story {
       doubling: 0.02,
       slowest: random.pick([1, 25]),
     },
-    // Three stops fit into what clocks that are wrong by a twentieth leave for releasing.
+    // Three stops must fit into the time that 5% clock drift leaves after a loss of quorum.
     temper: { slowestStart: 50, slowestStop: 40, startFails: 0 },
     make: {
       rates: Object.fromEntries(names.map((name) => [name, rate()])),
@@ -75,7 +79,7 @@ export function drawLives(seed: number, load: LivesLoad): Story {
   };
 }
 
-/** Rounds of things that come close upon each other. */
+/** Generates bursts of related faults. */
 class Trouble {
   readonly #names: readonly NodeName[];
 
@@ -112,7 +116,10 @@ class Trouble {
     return Math.round(DEADTIME * part * this.random.next());
   }
 
-  /** One leaves and is back; another one starts anew, and is told of the leaving while cut off from it. */
+  /**
+   * One node shuts down and returns. Another node restarts while partitioned from it, and receives
+   * a replay of its final heartbeat.
+   */
   #farewell(at: number): readonly Struck[] {
     const gone = this.#node;
     const told = this.#other(gone);
@@ -127,7 +134,7 @@ class Trouble {
     ];
   }
 
-  /** Something of any kind, while lives and coordinators change. */
+  /** Replays messages of any kind around a restart or a partition. */
   #again(at: number): readonly Struck[] {
     const node = this.#node;
     const others = this.random.chance(0.5) ? [{ at, fault: this.#wish(this.#node) }] : [];
@@ -140,8 +147,8 @@ class Trouble {
   }
 
   /**
-   * One is cut off for a while, from another one for longer; as it is back among some, single messages are
-   * lost or late, most often those of one that hears both to the one that still does not.
+   * A node is isolated, and regains one peer earlier than the other. As it returns, single messages
+   * are lost or delayed, usually those from the peer that reaches it to the peer that does not.
    */
   #astray(at: number): readonly Struck[] {
     const { random } = this;
@@ -177,7 +184,7 @@ class Trouble {
     ];
   }
 
-  /** What the machine was a while ago, maybe before others took over from it. */
+  /** Rolls a host back to a snapshot, which may predate a takeover by the other nodes. */
   #putBack(at: number): readonly Struck[] {
     const length = this.random.pick([0.5, 3, 10, 60]) * DEADTIME;
     return [{ at, fault: { kind: "revert", node: this.#node, for: Math.round(length) } }];
@@ -188,7 +195,10 @@ class Trouble {
     return [{ at, fault: { kind: "twin", node: this.#node, for: length } }];
   }
 
-  /** Two do not hear each other; the witness, who hears both, sleeps, and then hears one of them. */
+  /**
+   * Two nodes are partitioned from each other. The witness, which reaches both, is suspended and
+   * then reaches only one of them.
+   */
   #asleep(at: number): readonly Struck[] {
     const { random } = this;
     const witness = this.config.nodes.find((node) => node.witness)?.name ?? this.#node;

@@ -1,4 +1,7 @@
-/** Draws clusters with a bit of all that the scheduler knows, as lines of cluster.toml. */
+/**
+ * Generates cluster.toml files that mix many scheduler features: groups, clones, constraints and
+ * options.
+ */
 import type { Random } from "../../src/base/mod.ts";
 import type { ClusterConfig } from "../../src/model/mod.ts";
 import { clusterTable, LINK, type Shape } from "./shape.ts";
@@ -22,11 +25,17 @@ const KINDS: readonly Kind[] = [
   "cloned group",
 ];
 
-/** How it is told apart from the oldest mixtures, whose seeds are to keep their meaning. */
+/**
+ * Optional additions to a generated file. The defaults keep the results of the load `mixture`
+ * stable for known seeds.
+ */
 export interface Spice {
   readonly policies: readonly string[];
   readonly onFail: readonly string[];
-  /** More lines of [cluster], of each node, and after all. */
+  /**
+   * Extra lines for `[cluster]`. `nodes` adds lines to each node, and `more` to the end of the
+   * file.
+   */
   readonly cluster: readonly string[];
   readonly nodes: Readonly<Record<string, readonly string[]>>;
   readonly more: readonly string[];
@@ -40,7 +49,10 @@ const PLAIN: Spice = {
   more: [],
 };
 
-/** `runners`: the nodes that locations may name. */
+/**
+ * Returns the lines of a random cluster.toml. Location constraints name only the nodes in
+ * `runners`.
+ */
 export function drawMixture(
   random: Random,
   shape: Shape,
@@ -159,7 +171,8 @@ function resourceTable(
     `stickiness = ${random.pick([0, 1, 100, 2000])}`,
     ...lone ? drawMeta(random) : [],
     ...lone && random.chance(0.5) ? ["allow_migrate = true"] : [],
-    // Where a group fits in part, its instances change places for ever, with Pacemaker too.
+    // Groups get no utilization: if one fits only partly, its instances swap nodes forever, in
+    // Pacemaker too.
     ...scarce && members.length === 1 ? [`utilization = { cpu = ${random.between(0, 2)} }`] : [],
     ...kind === "promotable" ? ['monitor = "off"'] : [],
     ...kind === "promotable" ? [...monitor("promoted", 2), ...monitor("unpromoted", 3)] : [],

@@ -1,4 +1,7 @@
-/** Draws MTU black holes, which pass keepalives and drop reports, around network partitions. */
+/**
+ * Generates runs with MTU black holes around network partitions. They pass heartbeats but drop
+ * reports.
+ */
 import { Random } from "../../src/base/mod.ts";
 import type { Struck } from "./fault.ts";
 import { drawFocused } from "./focus.ts";

@@ -1,4 +1,7 @@
-/** Draws resources that really depend on each other, on nodes that repeatedly lose quorum. */
+/**
+ * Generates runs whose resources fail to stop in the wrong order, on nodes that repeatedly lose
+ * quorum.
+ */
 import { Random } from "../../src/base/mod.ts";
 import { readConfig } from "./draw_config.ts";
 import { drawFocused } from "./focus.ts";

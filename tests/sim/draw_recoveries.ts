@@ -1,4 +1,7 @@
-/** Stories in which groups stop halfway and must start again: short network partitions and cleanups. */
+/**
+ * Generates runs in which groups stop halfway and must start again: short network partitions and
+ * cleanups.
+ */
 import { Random } from "../../src/base/mod.ts";
 import { type ClusterConfig, type Millis, unitsOf } from "../../src/model/mod.ts";
 import type { Struck } from "./fault.ts";

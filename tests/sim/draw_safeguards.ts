@@ -1,9 +1,15 @@
-/** Draws what guards against two holders: votes, witness, fencing, watchdog, arbiter, ping nodes. */
+/**
+ * Generates the safeguards against split brain: votes, witness, fencing, watchdog, arbiter and ping
+ * nodes.
+ */
 import type { Random } from "../../src/base/mod.ts";
 import type { Spice } from "./draw_mixture.ts";
 import type { Shape } from "./shape.ts";
 
-/** What of the rest is drawn after it: witnesses take no locations. */
+/**
+ * The safeguards' configuration lines, and the nodes that location constraints may name, which
+ * excludes a witness.
+ */
 export interface Safeguards {
   readonly spice: Spice;
   readonly runners: readonly string[];

@@ -1,4 +1,6 @@
-/** Draws concurrent configuration changes, and the faults and manual edits that interrupt them. */
+/**
+ * Generates concurrent configuration changes, and the faults and manual edits that interrupt them.
+ */
 import { Random } from "../../src/base/mod.ts";
 import { type Millis, type NodeName, nodeName } from "../../src/model/mod.ts";
 import { PLAIN } from "./cluster.ts";
@@ -29,7 +31,7 @@ interface Draw {
   readonly random: Random;
   readonly names: readonly NodeName[];
   readonly episode: number;
-  /** Draws a moment within the transactions that begin the episode. */
+  /** Picks a time during the transactions that begin the episode. */
   readonly midChange: () => Millis;
 }
 
@@ -82,7 +84,10 @@ function drawFault({ random, names }: Draw, node: NodeName): Fault {
   ]);
 }
 
-/** Two nodes get one fault: if each runs alone in turn, their revisions may fork. */
+/**
+ * Interrupts the commands with faults. A two-node cluster gets only one, because its revisions may
+ * fork if each node runs alone in turn.
+ */
 function interruption(draw: Draw): Struck[] {
   const { random, names, midChange } = draw;
   const at = midChange();
@@ -119,7 +124,10 @@ function rollout(draw: Draw): Struck[] {
   return [...edits, ...random.chance(0.5) ? commands(draw) : []];
 }
 
-/** The only fault of its episode, because the lost disk may be one of a bare majority's. */
+/**
+ * Reinstalls a host. The episode has no other fault, because a change may be saved on a bare
+ * majority that includes the lost disk.
+ */
 function reinstallation(draw: Draw): Struck[] {
   const { random, names, midChange } = draw;
   const [node, stale] = [random.pick(names), random.chance(0.5)];

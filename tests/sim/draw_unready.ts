@@ -1,4 +1,4 @@
-/** Adds failing readiness verifications around the faults of another story. */
+/** Adds failing readiness verifications around the faults of another run. */
 import { Random } from "../../src/base/mod.ts";
 import type { Struck } from "./fault.ts";
 import type { Story } from "./story.ts";

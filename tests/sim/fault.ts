@@ -1,4 +1,7 @@
-/** What can go wrong in a run, and what operators do: each with its own end, so that any can be left out. */
+/**
+ * The faults and administrator commands that a run can contain. Each includes its own duration, so
+ * the shrinker can remove any one of them.
+ */
 import type { Fault as PromisedFault } from "../../src/config/mod.ts";
 import type {
   AgentAction,
@@ -43,18 +46,18 @@ export type Fault =
   | { readonly kind: "readOnlyConfig"; readonly node: NodeName; readonly for: Millis }
   /** No write completes during this time. */
   | { readonly kind: "slowDisk"; readonly node: NodeName; readonly for: Millis }
-  /** The host stops at once, and is started again. */
+  /** The host crashes, and boots again after `for`. */
   | { readonly kind: "crash"; readonly node: NodeName; readonly for: Millis }
-  /** kill -9 of the daemon; what it runs goes on. */
+  /** The daemon is killed with SIGKILL, and its resources keep running. */
   | { readonly kind: "kill"; readonly node: NodeName; readonly for: Millis }
-  /** The daemon alone stands still (SIGSTOP). */
+  /** The daemon is stopped with SIGSTOP. */
   | { readonly kind: "stop"; readonly node: NodeName; readonly for: Millis }
   /**
-   * The host is busy: hb stands still for `stall`, and once more for each agent that is at work, then
-   * goes on for as long as `stall`, again and again; agents take longer.
+   * The host is overloaded, and its agents are slower. The daemon alternates between stalling, for
+   * `stall` plus another `stall` per running agent, and running for `stall`.
    */
   | { readonly kind: "busy"; readonly node: NodeName; readonly stall: Millis; readonly for: Millis }
-  /** The whole host stands still. */
+  /** The whole host is paused or suspended. */
   | {
     readonly kind: "freeze";
     readonly node: NodeName;
@@ -62,7 +65,7 @@ export type Fault =
     readonly for: Millis;
   }
   | { readonly kind: "jump"; readonly node: NodeName; readonly by: Millis }
-  /** Of single ways between hosts, each `from>to`; on one link, or (absent) on all. */
+  /** The listed one-way paths fail on `link`, or on all links if it is absent. */
   | {
     readonly kind: "cut";
     readonly ways: readonly Way[];
@@ -85,14 +88,16 @@ export type Fault =
     readonly pingsFor: Millis;
     readonly for: Millis;
   }
-  /** Something that was sent to the node before, be it to or by an earlier life, comes once more. */
+  /**
+   * An old datagram is delivered to the node again. It may be from or for an earlier generation.
+   */
   | {
     readonly kind: "replay";
     readonly node: NodeName;
     readonly what: MailKind;
     readonly nth: number;
   }
-  /** The next few of a kind are lost (`by` null), or late by so much. */
+  /** The next `count` datagrams of one kind are delayed by `by`, or dropped if `by` is null. */
   | {
     readonly kind: "mail";
     readonly way: Way;
@@ -102,8 +107,9 @@ export type Fault =
     readonly for: Millis;
   }
   /**
-   * hb is killed and loses what it has kept: on /run, or the last things on its disk, or all of both; or the
-   * host loses its power, and has a new disk. (What the disk alone has lost is on /run, too.)
+   * The daemon is killed and loses saved data: /run (`run`), its latest saved state (`last state`),
+   * or both /run and the disk (`all`). With `disk`, the host crashes and gets an empty disk,
+   * because /run would otherwise still hold the state.
    */
   | {
     readonly kind: "wipe";
@@ -111,22 +117,27 @@ export type Fault =
     readonly what: Wiped;
     readonly for: Millis;
   }
-  /** A virtual machine is put back, after so long, to what it was. */
+  /**
+   * A snapshot of the virtual machine is taken now, and the machine is rolled back to it after
+   * `for`.
+   */
   | { readonly kind: "revert"; readonly node: NodeName; readonly for: Millis }
-  /** A second host is started as a node there is already. */
+  /** A clone of the host starts under the same node name. */
   | { readonly kind: "twin"; readonly node: NodeName; readonly for: Millis }
   /** An administrator starts a service that cluster.toml does not define yet. */
   | { readonly kind: "manualStart"; readonly node: NodeName; readonly resource: ResourceId }
   /** The service stops responding until it is restarted. */
   | { readonly kind: "freezeService"; readonly node: NodeName; readonly resource: ResourceId }
-  /** Something that runs there dies. `nth`: of what runs by then, unless `resource` is set. */
+  /**
+   * A running resource dies: `resource` if it is set, or else the `nth` one that runs on the node.
+   */
   | {
     readonly kind: "die";
     readonly node: NodeName;
     readonly nth: number;
     readonly resource?: ResourceId;
   }
-  /** The daemon attempts a repair after `delay`. */
+  /** Another program removes a virtual IP, and the daemon attempts a repair after `delay`. */
   | {
     readonly kind: "removeAddress";
     readonly node: NodeName;
@@ -137,17 +148,20 @@ export type Fault =
     readonly kind: "mishap";
     readonly node: NodeName;
     readonly action: AgentAction;
-    /** As nodes know it, without the number of an instance. */
+    /** The resource's id without an instance number. */
     readonly resource: string;
     readonly how: Mishap;
     readonly for: Millis;
   }
   | { readonly kind: "disk"; readonly node: NodeName; readonly for: Millis }
-  /** cluster.toml becomes another one of the story's (`Story.files`), and hb reads it or is set up there. */
+  /**
+   * The host's cluster.toml is replaced with an entry of `RunSpec.files`. The daemon reloads it, or
+   * starts if the node is new.
+   */
   | { readonly kind: "reload"; readonly node: NodeName; readonly file: number }
-  /** An operator gives that file to all nodes, on this one (`hb apply`). */
+  /** An administrator runs `hb apply` on this node with an entry of `RunSpec.files`. */
   | { readonly kind: "apply"; readonly node: NodeName; readonly file: number }
-  /** Told to hand over and end, and started again. */
+  /** The daemon shuts down cleanly, and starts again after `for`. */
   | { readonly kind: "leave"; readonly node: NodeName; readonly for: Millis }
   | { readonly kind: "ask"; readonly node: NodeName; readonly request: Request }
   | {
@@ -164,7 +178,7 @@ export type Fault =
   }
   | { readonly kind: "arbiterDown"; readonly for: Millis }
   | { readonly kind: "arbiterCut"; readonly node: NodeName; readonly for: Millis }
-  /** The store ends the lease before its time. */
+  /** The arbiter's store expires the lease early. */
   | { readonly kind: "arbiterForgets" }
   | {
     readonly kind: "pingLost";
@@ -172,7 +186,7 @@ export type Fault =
     readonly nodes: readonly NodeName[];
     readonly for: Millis;
   }
-  /** An operator looks whether the host is really off, and says so if it is. */
+  /** An administrator runs `hb fence confirm`, but only if nothing runs on the host. */
   | { readonly kind: "confirm"; readonly node: NodeName };
 
 export const WIPED = ["run", "disk", "all", "last state"] as const;
@@ -183,13 +197,16 @@ export interface Way {
   readonly to: NodeName;
 }
 
-/** A fault, and when it comes. */
+/** A fault and its time, relative to the start of the run. */
 export interface Struck {
   readonly at: Millis;
   readonly fault: Fault;
 }
 
-/** The faults that a configuration promises something about; `deadtime`: what is longer may be noticed. */
+/**
+ * Returns the rows of the guarantee table that must cover this fault. A stall of up to a quarter of
+ * `deadtime` does not count as a hang.
+ */
 export function promisedFaults(
   fault: Fault,
   deadtime: Millis,
@@ -206,7 +223,7 @@ export function promisedFaults(
       return fault.stall * MOST_AT_WORK <= deadtime / 4 ? [] : ["hang"];
     case "freeze":
       return ["vmPause"];
-    // What was begun anew elsewhere comes back with it, whatever proof there was of its end.
+    // A rollback revives resources that now run elsewhere, even if the node was fenced.
     case "revert":
       return ["unpromised"];
     case "cut":
@@ -252,7 +269,10 @@ export function promisedFaults(
   }
 }
 
-/** Agents that a node runs at a time, and itself. */
+/**
+ * The largest multiple of `stall` for which a busy daemon stalls: one for itself and one for each
+ * of four agents.
+ */
 const MOST_AT_WORK = 5;
 
 export const isBothWays = (ways: readonly Way[]): boolean =>
@@ -354,7 +374,9 @@ export function describeFault(fault: Fault): string {
 export const listWays = (ways: readonly Way[]): string =>
   ways.map(({ from, to }) => `${from}>${to}`).join(" ");
 
-/** The nodes without which the fault means nothing. */
+/**
+ * Returns the nodes that a fault refers to. The shrinker drops the fault if it removes one of them.
+ */
 export function nodesOf(fault: Fault): readonly NodeName[] {
   if ("way" in fault) return [fault.way.from, fault.way.to];
   const own = "node" in fault ? [fault.node] : "nodes" in fault ? fault.nodes : [];

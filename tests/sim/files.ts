@@ -1,4 +1,4 @@
-/** What a story's configurations are to each other. */
+/** Compares the configuration files that one run uses. */
 import { isPair, votesOf } from "../../src/engine/membership/mod.ts";
 import { type ClusterConfig, type NodeName, sharedTerms } from "../../src/model/mod.ts";
 import type { Struck } from "./fault.ts";
@@ -10,9 +10,11 @@ interface Changing {
 }
 
 /**
- * Whether no node can begin a cluster of its own beside the one that runs. hb cannot know of that one where
- * it has lost /var, was set up a moment ago, was to be stopped for good, or is of another cluster now: it
- * goes by its own file, and if it hears nobody it is only kept from all by having too few votes.
+ * Returns true if no node can form a second cluster beside the running one.
+ *
+ * A node cannot know of the running cluster if it has lost /var, was just installed, is being
+ * removed, or has another cluster's file. It then follows its own file, and only a lack of votes
+ * keeps it from starting resources while it is isolated.
  */
 export function isKept({ config, files, faults }: Changing): boolean {
   if (files === undefined) return true;
@@ -34,7 +36,10 @@ export function isKept({ config, files, faults }: Changing): boolean {
 export const has = ({ nodes }: ClusterConfig, name: NodeName): boolean =>
   nodes.some((node) => node.name === name);
 
-/** What it says of what all nodes must change together; only what is other than in `than`. */
+/**
+ * Describes the quorum configuration of `file`. If `than` is given, lists only the keys that differ
+ * from it.
+ */
 export function describeFile(file: ClusterConfig, than: ClusterConfig | null = null): string {
   const before = than === null ? {} : sharedTerms(than);
   const changed = Object.entries(sharedTerms(file)).filter(([key, value]) =>

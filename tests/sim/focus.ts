@@ -1,4 +1,4 @@
-/** Stories about one thing: small clusters on which one kind of trouble comes again and again. */
+/** Generates focused runs: small clusters that repeatedly suffer one kind of fault. */
 import { Random } from "../../src/base/mod.ts";
 import { type ClusterConfig, type NodeName, nodeName, unitsOf } from "../../src/model/mod.ts";
 import { drawGroups, readConfig } from "./draw_config.ts";
@@ -6,10 +6,12 @@ import type { Fault, Struck } from "./fault.ts";
 import type { Story } from "./story.ts";
 
 /**
- * cuts: of three nodes one is cut off, or is not heard. late: things are moved, datagrams are late, nodes
- * are cut off and daemons start anew meanwhile.
- * busy: hosts are too busy for hb, while things are moved and daemons killed.
- * fencing: of two nodes that fence. arbiter: of two nodes one loses the other, and then the arbiter.
+ * The focused loads:
+ * - cuts: one of three nodes is isolated, or cannot send.
+ * - late: resources move while datagrams are delayed, nodes are isolated and daemons restart.
+ * - busy: hosts are overloaded while resources move and daemons are killed.
+ * - fencing: two nodes with fencing are partitioned, or one daemon hangs.
+ * - arbiter: one of two nodes loses its peer, and then the arbiter.
  */
 export const FOCUSES = ["cuts", "late", "busy", "fencing", "arbiter"] as const;
 export type Focus = typeof FOCUSES[number];
@@ -46,7 +48,7 @@ export function drawFocused(seed: number, focus: Focus): Story {
       late: focus === "late" ? 0.4 : 0,
       latest: DEADTIME * 2,
     },
-    // Three stops take most of the quarter of deadtime that there is for releasing.
+    // Three stops use most of the quarter of deadtime that a node has after a loss of quorum.
     temper: { slowestStart: 20, slowestStop: 70, startFails: 0 },
     make: {
       rates: {},
@@ -62,7 +64,7 @@ export function drawFocused(seed: number, focus: Focus): Story {
   };
 }
 
-/** What comes at one time, or shortly after. */
+/** Returns one burst of faults that begins at `at`. */
 function drawFaults(
   random: Random,
   focus: Focus,
@@ -114,10 +116,14 @@ function drawFaults(
   }
 }
 
-/** With four agents at work hb stands still for five times as long, a quarter of deadtime. */
+/**
+ * With four agents running, the daemon stalls five times as long, which is a quarter of deadtime.
+ */
 const BUSIEST_STALL = 50;
 
-/** `oneWay`: it hears the others, and nobody hears it. */
+/**
+ * Returns a fault that isolates a node. With `oneWay`, the node still receives, but cannot send.
+ */
 export const cutOff = (
   one: NodeName,
   names: readonly NodeName[],

@@ -1,4 +1,4 @@
-/** Network faults that stay broken: what of a cluster is left whole, and can go on. */
+/** Permanent network faults, and the part of the cluster that must keep running despite them. */
 import { isPair } from "../../src/engine/membership/mod.ts";
 import type { ClusterConfig, Millis, NodeName } from "../../src/model/mod.ts";
 import { guaranteesOf } from "../../src/config/mod.ts";
@@ -6,10 +6,10 @@ import type { Cluster } from "./cluster.ts";
 import { isBothWays, listWays, type Way } from "./fault.ts";
 
 export interface Lasting {
-  /** When it begins, after the start of the run. */
+  /** When the faults begin, relative to the start of the run. */
   readonly at: Millis;
   readonly ways: readonly Way[];
-  /** Hosts that end then, and never come back. */
+  /** Hosts that crash at that time and never return. */
   readonly dead: readonly NodeName[];
   /** Nodes that do not reach the arbiter. */
   readonly withoutArbiter: readonly NodeName[];
@@ -22,9 +22,12 @@ export function breakFor(cluster: Cluster, { ways, dead, withoutArbiter }: Lasti
 }
 
 /**
- * The nodes of the most votes that all hear each other, have a majority, and among them one that may
- * run something and is not in `unfit`; null: there are none, and nobody need run anything. Of two
- * nodes without an arbiter: both, or the one that does not hear the other.
+ * Returns the fully connected set of nodes with the most votes, among those that have a majority
+ * and contain a node that may run resources and is not in `unfit`. Returns null if there is no such
+ * set, in which case no resource has to run.
+ *
+ * In a two-node cluster without an arbiter, the result is both nodes, or the node that receives no
+ * heartbeats from its peer.
  */
 export function coreOf(
   config: ClusterConfig,
@@ -41,7 +44,8 @@ export function coreOf(
     const names = part.map(({ name }) => name);
     if (names.some((one) => names.some((other) => broken.has(`${one}>${other}`)))) continue;
     if (!part.some(({ name, witness }) => !witness && !unfit.includes(name))) continue;
-    // One that may run nothing keeps the arbiter's vote all the same, if nobody tells it better.
+    // A node that may run nothing can still keep the arbiter's vote, unless it is connected to this
+    // set.
     const isFree = unfit.every((name) => names.includes(name) || lasting.dead.includes(name));
     const reached = names.some((name) => !lasting.withoutArbiter.includes(name));
     const lent = isFree && reached ? arbiter : 0;
@@ -52,7 +56,7 @@ export function coreOf(
   return best?.names ?? null;
 }
 
-/** Of a pair: the other one is gone, or not heard. */
+/** Returns true if the node's only peer is dead or cannot send to it. */
 function isLeft(
   one: NodeName | undefined,
   { nodes }: ClusterConfig,
@@ -63,7 +67,10 @@ function isLeft(
   return dead.includes(other) || broken.has(`${other}>${one}`);
 }
 
-/** What is promised while this lasts: one holder at most, and one at least. `boots`: hosts do. */
+/**
+ * Returns the guarantees that hold under these faults: that a resource runs on at most one node,
+ * and on at least one. `boots` is true if hosts may also reboot.
+ */
 export function promisedUnder(
   config: ClusterConfig,
   { ways }: Pick<Lasting, "ways">,

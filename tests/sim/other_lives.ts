@@ -1,4 +1,7 @@
-/** Lives that ought not to be: memory lost, a machine put back to a snapshot, a second host of a name. */
+/**
+ * Faults that break a node's identity or history: loss of saved state, snapshot rollback and host
+ * cloning.
+ */
 import { Random } from "../../src/base/mod.ts";
 import { type Millis, type NodeName, nodeName } from "../../src/model/mod.ts";
 import type { Effect } from "../../src/engine/node/mod.ts";
@@ -8,7 +11,7 @@ import { type Daemon, daemonOf } from "./daemon.ts";
 import type { Wiped } from "./fault.ts";
 import { Host } from "./world.ts";
 
-/** The daemon is killed, and what its host has kept of it is gone, or older than it was. */
+/** Kills the daemon, and deletes its saved state or reverts it to an older one. */
 export function wipe(cluster: Cluster, name: NodeName, what: Wiped): void {
   if (what === "disk") cluster.crash(name);
   else cluster.kill(name);
@@ -20,12 +23,13 @@ export function wipe(cluster: Cluster, name: NodeName, what: Wiped): void {
   if (what === "disk" || what === "all") {
     disk.saved = null;
     disk.config = null;
-    // It comes from the wall clock then, and so is higher than any before.
+    // Without a saved generation, hb derives one from the wall clock, which is higher than all
+    // earlier ones.
     disk.generation += 1000;
   }
 }
 
-/** What the machine is now; after `wait` it crashes, and is this again. */
+/** Takes a snapshot of the host now. After `wait`, crashes the host and restores the snapshot. */
 export function revert(cluster: Cluster, name: NodeName, wait: Millis): void {
   const host = cluster.host(name);
   const daemon = cluster.daemons.get(name);
@@ -39,7 +43,8 @@ export function revert(cluster: Cluster, name: NodeName, wait: Millis): void {
     host.powered = true;
     host.putBackTo = boot;
     host.runtime.lease = lease;
-    // The next life's generation comes from the wall clock, which nobody puts back.
+    // The generation counter is not restored, because the next generation comes from the wall
+    // clock.
     host.runtime.saved = runtimeSaved;
     host.disk.saved = saved;
     host.disk.config = config;
@@ -52,7 +57,10 @@ export function revert(cluster: Cluster, name: NodeName, wait: Millis): void {
   });
 }
 
-/** The same life up to a moment, and what it had asked for by then and not been told of. */
+/**
+ * Rebuilds a daemon by replaying its first inputs. Also returns the effects whose results it had
+ * not yet received.
+ */
 function relive(
   { again, life, working }: Daemon,
   told: number,
@@ -82,7 +90,10 @@ function relive(
 
 const CLONES_TEMPER = { slowestStart: 20, slowestStop: 20, startFails: 0 };
 
-/** A copy of the host was not renamed: it boots with nothing that runs, and what the disk says. */
+/**
+ * Starts a clone of the host under the same node name, and removes it after `wait`. The clone has a
+ * copy of the disk and no running resources.
+ */
 export function twin(cluster: Cluster, name: NodeName, wait: Millis): void {
   const clone = nodeName(`${name}-clone`);
   if (cluster.clones.has(clone)) return;
@@ -91,7 +102,7 @@ export function twin(cluster: Cluster, name: NodeName, wait: Millis): void {
   cluster.host(name).hadTwin = true;
   Object.assign(host.disk, disk);
   host.file = cluster.host(name).file;
-  // By the wall clock each later life of either is later than this.
+  // Generations follow the wall clock, so the original's next one must be higher than the clone's.
   disk.generation += 1;
   host.putBackTo = "boot of the clone";
   cluster.clones.set(clone, name);

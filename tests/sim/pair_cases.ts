@@ -1,6 +1,6 @@
 /**
- * Each lasting fault of the network with each further event, for each column of the table of promises
- * (docs/operate/split-brain.md): not drawn, but all there are.
+ * Enumerates every pair of a permanent network fault and one further event, for each column of the
+ * guarantee table (docs/operate/split-brain.md).
  */
 import type { ClusterConfig, NodeName } from "../../src/model/mod.ts";
 import { readConfig } from "./draw_config.ts";
@@ -21,7 +21,10 @@ export const COLUMNS = [
 ] as const;
 export type Column = typeof COLUMNS[number];
 
-/** back: after three deadtimes. The holder: who has the resource; the lead: who coordinates. */
+/**
+ * The further events. "holder" is the active node, "lead" is the DC, and "back" means that the node
+ * returns after three deadtimes.
+ */
 export const EVENTS = [
   "nothing",
   "holder crashes, back",
@@ -37,7 +40,10 @@ export const EVENTS = [
 ] as const;
 export type PairEvent = typeof EVENTS[number];
 
-/** When the event comes: as the fault is noticed, or when all that follows from it is over. */
+/**
+ * The times of the event, in deadtimes after the fault: as the fault is detected, and after the
+ * cluster has settled.
+ */
 export const MOMENTS = [0.9, 6] as const;
 
 export interface PairCase {
@@ -46,7 +52,7 @@ export interface PairCase {
   readonly holder: NodeName;
   readonly fault: Broken;
   readonly event: PairEvent;
-  /** In deadtimes after the fault. */
+  /** The time of the event, in deadtimes after the fault. */
   readonly moment: typeof MOMENTS[number];
 }
 
@@ -62,7 +68,7 @@ const FENCING = [
 const ARBITER = [
   '[arbiter]\nkind = "etcd"\nendpoints = ["http://10.0.0.9:2379"]\nttl = "2s"\ntimeout = "400ms"',
 ];
-/** In time only with a longer deadtime: it is of whole seconds. */
+/** The watchdog's timeout is in whole seconds, so its column needs a longer deadtime. */
 const WATCHDOG = ['[watchdog]\ntimeout = "1s"'];
 
 export function configOf(column: Column): ClusterConfig {
@@ -83,12 +89,12 @@ export function configOf(column: Column): ClusterConfig {
   ]);
 }
 
-/** All of a column, in an order that does not change. */
+/** Returns all cases of a column, in a stable order. */
 export function casesOf(column: Column): readonly PairCase[] {
   const { nodes } = configOf(column);
   const names = nodes.map(({ name }) => name);
   const holders = nodes.filter(({ witness }) => !witness).map(({ name }) => name);
-  // Of five alike the others are as these.
+  // By symmetry, two of five nodes are enough as the DC and as the active node.
   const few = <What>(all: readonly What[]) => column === "five" ? all.slice(0, 2) : all;
   return few(names).flatMap((lead) =>
     few(holders).flatMap((holder) =>
@@ -131,7 +137,10 @@ export const describeCase = ({ column, lead, holder, fault, event, moment }: Pai
   `${column}: ${holder} holds, ${lead} leads; ${fault.what}; ${event}` +
   (event === "nothing" ? "" : ` ${moment} deadtimes later`);
 
-/** So many of a column at least, spread over all of it: the step shares no factor with its parts. */
+/**
+ * Returns at least `count` cases, spread evenly over a column. The stride is prime, so that it does
+ * not keep selecting the same event or fault.
+ */
 export function sampleOf(column: Column, count: number): readonly PairCase[] {
   const all = casesOf(column);
   const most = Math.max(1, Math.floor(all.length / count));

@@ -1,4 +1,7 @@
-/** Draws a cluster and its weather from a seed; its faults come as it goes (`disturb`). */
+/**
+ * Generates the cluster and network for the loads `groups` and `mixture`. `injectRandomFault`
+ * chooses their faults during the run.
+ */
 import { Random } from "../../src/base/mod.ts";
 import type { ClusterConfig } from "../../src/model/mod.ts";
 import { Cluster } from "./cluster.ts";
@@ -6,19 +9,22 @@ import { drawConfig, type Load, type OldLoad } from "./draw_config.ts";
 import { slowestStopFor } from "./stop_time.ts";
 
 /**
- * crashes: hosts lose power and come back, operators command. cuts: links fail too, in one or both
- * directions. stalls: daemons are killed or stopped, for however long.
+ * The faults of an unscheduled run. Every mix has host crashes and commands. `cuts` adds one-way
+ * and two-way link failures. `stalls` adds daemons that are killed or stopped for any length of
+ * time.
  */
 export type Profile = "crashes" | "cuts" | "stalls";
 
-/** What is watched. */
+/** The cluster under test, and the expectations that the checks need. */
 export interface Stage {
   readonly load: Load;
   readonly config: ClusterConfig;
-  /** What must be in force on all nodes in the end; null: whatever there is. */
+  /**
+   * The configuration that must be active on all nodes at the end. Null if the run has only one.
+   */
   readonly last: ClusterConfig | null;
   readonly cluster: Cluster;
-  /** Whether a resource may never be active on two nodes in this run. */
+  /** True if a split brain counts as a violation in this run. */
   readonly strict: boolean;
 }
 
@@ -41,7 +47,7 @@ export function drawScene(seed: number, load: OldLoad): Scene {
   const slowest = random.pick([1, 5, keepalive / 4]);
   const loss = random.pick([0, 0.01, 0.05]);
   const weather = { loss, doubling: 0.02, slowest };
-  // All that a node runs is stopped within the quarter of deadtime that it has for releasing.
+  // A node must stop all its resources within a quarter of deadtime after a loss of quorum.
   const temper = {
     slowestStart: random.pick([20, 300]),
     slowestStop: slowestStopFor(config, deadtime / 20),
@@ -49,7 +55,7 @@ export function drawScene(seed: number, load: OldLoad): Scene {
     ...load === "groups" ? {} : { scores: [5, 10, 100] },
   };
   const cluster = new Cluster(config, random.fork(), weather, temper);
-  // Without a majority only the policies "stop" and "demote" promise one holder.
+  // After a loss of quorum, only the policies "stop" and "demote" prevent a split brain.
   const promised = config.noQuorum === "stop" || config.noQuorum === "demote";
   const strict = profile === "crashes" || (profile === "cuts" && nodes > 2 && promised);
   const summary =

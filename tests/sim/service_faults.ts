@@ -1,4 +1,4 @@
-/** Faults of a service's surroundings: its backend, its start-up and its installation. */
+/** Faults in a service's backend, start-up or installation. */
 import { baseOf } from "../../src/engine/executor/mod.ts";
 import type { Millis, NodeName, ResourceId } from "../../src/model/mod.ts";
 

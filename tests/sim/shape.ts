@@ -1,4 +1,4 @@
-/** How large and how quick a drawn cluster is, and the lines that say so. */
+/** The size and timers of a generated cluster, and the TOML lines that set them. */
 export interface Shape {
   readonly nodes: number;
   readonly units: number;
@@ -7,7 +7,7 @@ export interface Shape {
   readonly failback: boolean;
 }
 
-/** `[cluster]` up to where more keys may follow. */
+/** Returns the first lines of `[cluster]`. The caller may append more keys. */
 export const clusterTable = ({ keepalive, deadtime, failback }: Shape): readonly string[] => [
   `[cluster]\nname = "sim"\nkeepalive = "${keepalive}ms"\nwarntime = "${deadtime / 2}ms"`,
   `deadtime = "${deadtime}ms"\ninitdead = "${deadtime * 3}ms"`,

@@ -1,4 +1,4 @@
-/** All that draws a story from a seed, by name. */
+/** Selects the generator for each load. */
 import { drawRemovals } from "./address_removals.ts";
 import { Random } from "../../src/base/mod.ts";
 import { drawDeaf } from "./deaf_node.ts";
@@ -19,7 +19,7 @@ import { drawFocused } from "./focus.ts";
 import { drawFrozen } from "./frozen_services.ts";
 import { drawStory, type Story } from "./story.ts";
 
-/** Throws where hb refuses the drawn configuration. */
+/** Generates the run for a load and a seed. Throws if hb rejects the generated configuration. */
 export function drawStoryOf(load: StoryLoad, seed: number): Story {
   switch (load) {
     case "world":
@@ -76,7 +76,7 @@ export function drawStoryOf(load: StoryLoad, seed: number): Story {
   }
 }
 
-/** Those in which lives end and links break. */
+/** The loads that `versions` builds on, chosen because they restart daemons and break links. */
 const BETWEEN_VERSIONS = ["world", "lasting", "replays", "astray", "wipes", "harsh"] as const;
 
 function inTwoVersions(seed: number): Story {
@@ -85,7 +85,10 @@ function inTwoVersions(seed: number): Story {
   return { ...story, load: "versions", make: { ...story.make, versions: seed } };
 }
 
-/** A world in which most groups and lone resources may run on two nodes while they move. */
+/**
+ * Generates a `world` run in which most groups and ungrouped resources may run on two nodes while
+ * they move.
+ */
 function withOverlapping(seed: number): Story {
   const story = drawStory(seed);
   const { config } = story;

@@ -1,4 +1,7 @@
-/** A run as it is drawn from a seed: a cluster, its weather, its hosts, and each fault with its time. */
+/**
+ * The full description of a run, generated from a seed: the cluster, the network, the hosts and the
+ * fault schedule.
+ */
 import { guaranteesOf } from "../../src/config/mod.ts";
 import { Random } from "../../src/base/mod.ts";
 import type { ClusterConfig, Millis, NodeName } from "../../src/model/mod.ts";
@@ -17,27 +20,33 @@ import { slowestStopFor } from "./stop_time.ts";
 import type { AgentTemper } from "./world.ts";
 
 export interface Story {
-  /** What drew it. */
+  /** The load that generated this run. */
   readonly load: StoryLoad;
   readonly seed: number;
-  /** With `files`: all hosts that there may be, and the longest times. */
+  /**
+   * The configuration. If `files` is set, it lists every host that any file has, and the longest
+   * timers.
+   */
   readonly config: ClusterConfig;
-  /** What cluster.toml may be: the first to begin with, the last in the end. Absent: `config` alone. */
+  /**
+   * The versions of cluster.toml, from the initial to the final one. If absent, the run uses only
+   * `config`.
+   */
   readonly files?: readonly ClusterConfig[];
   readonly weather: Weather;
   readonly temper: AgentTemper;
   readonly make: Make;
   /** When each host is switched on, after the start of the run. */
   readonly starts: Readonly<Record<NodeName, Millis>>;
-  /** By their times. */
+  /** The faults, sorted by time. */
   readonly faults: readonly Struck[];
-  /** What is broken, and is not mended at the end; absent: nothing. */
+  /** The faults that are not repaired at the end of the run, if any. */
   readonly lasting?: Lasting;
   /** If set, availability is also judged during the faults. */
   readonly clients?: Clients;
 }
 
-/** Throws where hb refuses the drawn configuration. */
+/** Generates a run of the load `world`. Throws if hb rejects the generated configuration. */
 export function drawStory(seed: number): Story {
   const random = new Random(seed);
   const config = drawCluster(random.fork());
@@ -49,14 +58,14 @@ export function drawStory(seed: number): Story {
     doubling: 0.02,
     slowest: random.pick([1, 5, keepalive / 4]),
   };
-  const story = {
+  const story: Story = {
     load: "world" as const,
     seed,
     config,
     weather,
     temper: {
       slowestStart: random.pick([20, 300]),
-      // All that a node runs is stopped within the quarter of deadtime that it has for releasing.
+      // A node must stop all its resources within a quarter of deadtime after a loss of quorum.
       slowestStop: slowestStopFor(config, deadtime / 20),
       startFails: random.pick([0, 0, 0.1]),
       scores: [5, 10, 100],
@@ -87,7 +96,7 @@ function drawCluster(random: Random): ClusterConfig {
   const { spice, runners } = drawSafeguards(random.fork(), shape, names);
   const lines = drawMixture(random.fork(), shape, names, spice, runners);
   const read = readConfig(lines);
-  // No drawn agent is worth waiting for longer than a few deadtimes.
+  // Short timeouts keep a hanging agent from blocking the run for more than a few deadtimes.
   const patience = { start: deadtime * 2, stop: deadtime * 2, promote: deadtime * 2 };
   const timeouts = { ...patience, demote: deadtime * 2, monitor: deadtime };
   return {
@@ -97,8 +106,9 @@ function drawCluster(random: Random): ClusterConfig {
 }
 
 /**
- * Whether one holder is promised under all that goes wrong in this story. While configurations change each
- * of them may be in force, or both of two: what one of them does not promise is not promised.
+ * Returns true if the guarantee table rules out a split brain for every fault of this run. Any of
+ * the run's files can be active, or two during joint consensus, so each file must give the
+ * guarantee.
  */
 export function isPromised(story: Story): boolean {
   const { config, files = [config] } = story;
@@ -112,7 +122,7 @@ function isPromisedBy(config: ClusterConfig, { faults, lasting }: Story): boolea
   );
   const idle = new Set(config.nodes.filter(({ witness }) => witness).map(({ name }) => name));
   return faults.every(({ fault }) =>
-    // Whoever runs nothing has nothing to hold on to.
+    // A witness runs no resources, so pausing it cannot cause a split brain.
     ((fault.kind === "stop" || fault.kind === "freeze") && idle.has(fault.node)) ||
     promisedFaults(fault, config.deadtime).every((kind) => kept.has(kind))
   );

@@ -1,4 +1,4 @@
-/** Lets a fault happen to a cluster, and end by itself. */
+/** Injects a fault into the cluster, and schedules its end. */
 import { removeAddress } from "./address_removals.ts";
 import {
   type ClusterConfig,
@@ -163,7 +163,7 @@ function fileOf({ files, config }: Cluster, nth: number): ClusterConfig {
   return files[nth] ?? config;
 }
 
-/** By how much longer agents take on a busy host. */
+/** The factor by which agents take longer on a busy host. */
 const SLOWNESS = 4;
 
 function labour(cluster: Cluster, name: NodeName, stall: Millis, until: Instant): void {
@@ -178,7 +178,7 @@ function labour(cluster: Cluster, name: NodeName, stall: Millis, until: Instant)
   });
 }
 
-/** Asks the daemon of a host for something, as an operator there would. */
+/** Submits a request to a host's daemon, as an administrator's command does. */
 export function ask(cluster: Cluster, name: NodeName, request: Request): void {
   const daemon = cluster.daemons.get(name);
   if (daemon === undefined || cluster.host(name).frozen !== null) return;
@@ -206,12 +206,12 @@ function die(cluster: Cluster, { node: name, nth, resource }: Fault & { kind: "d
   cluster.onLoss(name, victim);
   promoted.delete(victim);
   cluster.note(name, `${victim} dies`);
-  // Of some resources it is seen at once, of the others by their next monitor.
+  // The daemon detects half of the deaths immediately, and the others with the next monitor.
   if (nth % 2 === 1) return;
   notice(cluster, name, { kind: "processEnded", resource: victim });
 }
 
-/** The daemon sees at once what has changed on its host. */
+/** Notifies the daemon of a change on its host, 1 ms later. */
 function notice(cluster: Cluster, name: NodeName, input: Input): void {
   const daemon = cluster.daemons.get(name);
   if (daemon !== undefined) cluster.onHost(name, 1, () => cluster.give(name, daemon, input));
@@ -226,7 +226,7 @@ function misbehave(
   mishaps.set(key, how);
   after(cluster, wait, () => {
     mishaps.delete(key);
-    // Of some addresses it is seen that nothing stands in the way any more.
+    // After half of the start faults, notify the daemon that the address's interface is up again.
     if (action !== "start" || Math.trunc(wait) % 2 === 1) return;
     notice(cluster, node, {
       kind: "addressInterface",
@@ -236,7 +236,7 @@ function misbehave(
   });
 }
 
-/** Honest: nothing runs there, nor is about to. */
+/** Runs `hb fence confirm`, but only if the target has no daemon, resource or running agent. */
 function confirm(cluster: Cluster, target: NodeName): void {
   const { running, busyUntil } = cluster.host(target);
   const busy = [...busyUntil.values()].some((until) => until > cluster.now);
