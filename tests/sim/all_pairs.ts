@@ -1,4 +1,7 @@
-/** Plays all pairs of a lasting fault and an event, and prints those that are not as promised. */
+/**
+ * Runs every pair of a permanent fault and a further event, and prints the pairs that violate a
+ * guarantee.
+ */
 import {
   casesOf,
   type Column,
@@ -9,7 +12,10 @@ import {
 } from "./pair_cases.ts";
 import { playPair } from "./play_pair.ts";
 
-/** `named`: a column, `COLUMN:N` for one case with all that happens in it, or all. */
+/**
+ * Returns the exit status. `named` is a column, `all`, or `COLUMN:N` to print the trace of one
+ * case.
+ */
 export function playAllPairs(named: string, sampled: number | null): number {
   const [column, number] = named.split(":");
   if (number !== undefined) return tellCase(casesOf(column as Column)[Number(number)]);

@@ -1,4 +1,4 @@
-/** Draws bans, submits them as the control socket does, and checks their guarantees. */
+/** Generates bans, submits them as the control socket does, and checks their guarantees. */
 import type { Random } from "../../src/base/mod.ts";
 import {
   bansNode,

@@ -1,10 +1,10 @@
-/** Busy hosts: while hb stands still for less than its lease covers, nobody is called dead. */
+/** No node may be declared dead while the stalls of a busy host are shorter than its lease. */
 import { assertEquals } from "@std/assert";
 import { drawFocused } from "./focus.ts";
 import { playStory } from "./play_story.ts";
 
 for (let seed = 1; seed <= 8; seed += 1) {
-  Deno.test(`simulator: busy hosts ${seed} call nobody dead and let nothing go`, () => {
+  Deno.test(`simulator: busy hosts cause no false node death and no resource stop (seed ${seed})`, () => {
     const { summary, violation, log } = playStory(drawFocused(seed, "busy"), { telling: true });
     assertEquals(violation, null, summary);
     assertEquals(

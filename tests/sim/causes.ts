@@ -10,11 +10,17 @@ export interface Cause {
   readonly unreliable?: readonly NodeName[];
   /** The resources of these nodes may move away. */
   readonly evacuated?: readonly NodeName[];
-  /** These resources, groups or clones may stop anywhere, with all that constraints tie to them. */
+  /**
+   * These resources, groups or clones may stop on any node, as may the resources that constraints
+   * link to them.
+   */
   readonly resources?: readonly string[];
   /** The arbiter's vote may be unavailable. */
   readonly arbiter?: true;
-  /** Zero if absent. Infinite if the fault or command postpones other actions without a bound. */
+  /**
+   * The duration of the cause, zero if absent. Infinite if the fault or command postpones other
+   * actions indefinitely.
+   */
   readonly for?: Millis;
 }
 
@@ -28,7 +34,7 @@ export function causeOf(fault: Fault, cluster: Cluster): Cause | null {
   switch (fault.kind) {
     case "kill":
       return fault.for <= longestRestart(cluster) ? null : { unreliable: [fault.node], ...lasts };
-    // The watch observes absent daemons, failed agents and dead services on the hosts.
+    // `HarmChecker` observes absent daemons, failed agents and dead services directly on the hosts.
     case "crash":
     case "mishap":
     case "startsFail":

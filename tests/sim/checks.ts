@@ -1,4 +1,4 @@
-/** What must be so after every event, and what must come to be once the faults are over. */
+/** Checks the safety invariants after every event, and convergence after the faults have ended. */
 import type { Operation, Outcome } from "../../src/engine/executor/mod.ts";
 import {
   compareEpochs,
@@ -18,7 +18,7 @@ import { Violation } from "./violation.ts";
 
 export { Violation };
 
-/** Watches a cluster from outside. */
+/** Observes a cluster from outside, and throws a `Violation` if an invariant fails. */
 export class Watch {
   readonly operator: Operator;
   readonly #epochs = new WeakMap<Daemon, Epoch>();
@@ -36,14 +36,14 @@ export class Watch {
   }
 
   afterStep(name: NodeName, daemon: Daemon): void {
-    // A snapshot costs more than a step does.
+    // Check the epoch only every 20 events, because a snapshot costs more than a step.
     if (this.scene.cluster.events % 20 === 0) this.#epochsNeverGoBack(name, daemon);
     this.#plansAreSound(name, daemon);
     this.#sequence.afterStep();
     if (this.scene.strict) this.#promises.check();
   }
 
-  /** An agent begins its work (no outcome yet), or has ended it. */
+  /** Called when an agent starts, with a null outcome, and again when it exits. */
   onAgent(name: NodeName, operation: Operation, outcome: Outcome | null): void {
     const { id } = operation.resource;
     if (operation.action === "start" && outcome === null && this.scene.strict) {
@@ -84,18 +84,18 @@ export class Watch {
     }
   }
 
-  /** The faults are over. */
+  /** Marks the end of the faults. Agents no longer fail from now on. */
   calm(): void {
     for (const host of this.scene.cluster.hosts.values()) host.reliable = true;
     this.#calmSince = this.scene.cluster.now;
   }
 
-  /** From now on nothing is to be done. */
+  /** Makes any further planned action a violation. */
   nothingMore(): void {
     this.#still = true;
   }
 
-  /** Why not all that can run runs, as it is to, and nothing is left to do. null: so it is. */
+  /** Returns the reason why the cluster has not converged, or null if it has. */
   settled(): string | null {
     const problem = unsettled(this.scene);
     if (problem !== null || this.#calmSince === null) return problem;
@@ -107,7 +107,7 @@ export class Watch {
   }
 }
 
-/** Everything mended: power, daemons, network. */
+/** Repairs all temporary faults, powers the hosts on and starts their daemons. */
 export function mend({ cluster }: Stage): void {
   cluster.network.heal();
   cluster.network.clearUp();
@@ -116,7 +116,7 @@ export function mend({ cluster }: Stage): void {
   cluster.readiness.repairAll();
   for (const name of cluster.names) {
     const host = cluster.host(name);
-    // One whose name another host had is shut out, as an earlier life: hb there is started anew.
+    // Peers reject a daemon whose generation is older than its clone's, so restart it.
     if (host.hadTwin) cluster.kill(name);
     host.hadTwin = false;
     host.powered = true;

@@ -20,7 +20,7 @@ import type { Host } from "./world.ts";
 export interface Clients {
   /** The service that the clients use. Its whole group must run. */
   readonly resource: ResourceId;
-  /** The end of the observation, after the start of the run. */
+  /** When the observation ends, relative to the start of the run. */
   readonly until: Millis;
 }
 

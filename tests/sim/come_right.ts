@@ -1,4 +1,7 @@
-/** When the faults are over: all is mended, and within a bound all that can run runs, and goes on so. */
+/**
+ * The liveness check. After all faults are repaired, every resource that can run must start within
+ * a time limit, and the cluster must then stay idle.
+ */
 import { mend, Violation, type Watch } from "./checks.ts";
 import type { ClusterConfig } from "../../src/model/mod.ts";
 import type { Cluster } from "./cluster.ts";
@@ -7,14 +10,19 @@ import type { Stage } from "./scene.ts";
 import { checkStaleFailures } from "./stale_failures.ts";
 import { ask } from "./strike.ts";
 
-/** So long nothing may happen once all is where it belongs. */
+/** A converged cluster must plan no action for this long. */
 const CALM = 10_000;
 
-/** In deadtimes; fencing that has failed again and again waits longer before it tries anew. */
+/**
+ * The time limit for convergence, in deadtimes. It is longer with fencing, which backs off after
+ * repeated failures.
+ */
 const PATIENCE = 40;
 const PATIENCE_WITH_FENCING = 150;
 
-/** All nodes of it get the file; also those that were given one of another cluster, and so begin anew. */
+/**
+ * Installs the file on all its nodes. A node that has another cluster's configuration is restarted.
+ */
 function handOut(cluster: Cluster, file: ClusterConfig): void {
   for (const name of cluster.names.filter((each) => has(file, each))) {
     const host = cluster.host(name);
@@ -26,9 +34,12 @@ function handOut(cluster: Cluster, file: ClusterConfig): void {
 }
 
 /**
- * No node hands a configuration to another. Where one that was away is needed by what the others have in
- * force, or are about to have, it is given those files first; what is to be a witness releases all, and hb
- * rests on nodes that such a file does not have.
+ * Updates nodes that missed a configuration change, as an administrator must, because a reload does
+ * not distribute files.
+ *
+ * An outdated node first gets the others' active file, and then their pending one. For each file,
+ * nodes that become witnesses are put in standby, and nodes that it does not list are stopped
+ * temporarily.
  */
 function catchUp(cluster: Cluster, last: ClusterConfig): void {
   const kept = cluster.names.flatMap((name) => cluster.host(name).disk.config ?? []);
@@ -61,10 +72,13 @@ function catchUp(cluster: Cluster, last: ClusterConfig): void {
   cluster.run(SOON);
 }
 
-/** Until a file has been read, and said to the others. */
+/** The time that nodes need to load a file and advertise it to their peers. */
 const SOON = 2000;
 
-/** hb is stopped on hosts that are not in it, and is not started there any more. */
+/**
+ * Stops hb on the hosts that `file` does not list. They get the file too, so hb cannot start there
+ * again.
+ */
 function takeOut(cluster: Cluster, file: ClusterConfig): void {
   for (const name of cluster.names.filter((each) => !has(file, each))) {
     const daemon = cluster.daemons.get(name);
@@ -78,7 +92,7 @@ export function comeRight(stage: Stage, watch: Watch): void {
   if (stage.last !== null) handOut(cluster, stage.last);
   mend(stage);
   if (stage.last !== null) takeOut(cluster, stage.last);
-  // Those still leaving go, and are started again.
+  // Let the shutdowns in progress finish, then start those daemons again.
   cluster.run(config.deadtime);
   mend(stage);
   cluster.run(config.initdead + config.deadtime);

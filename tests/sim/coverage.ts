@@ -1,4 +1,7 @@
-/** Counts how often what is hard to come by was seen from outside: what was never seen was not tried. */
+/**
+ * Counts how often the runs reach rare situations. A count of zero shows that a situation was not
+ * tested.
+ */
 import type { Operation } from "../../src/engine/executor/mod.ts";
 import { digestOfTerms } from "../../src/config/mod.ts";
 import { compareEpochs, type Event, type NodeName } from "../../src/model/mod.ts";
@@ -53,20 +56,20 @@ export class Coverage {
     return this.#counts.get(sight) ?? 0;
   }
 
-  /** The rarest first. */
+  /** Returns one line per situation, the rarest first. */
   lines(): readonly string[] {
     return [...this.#counts].sort(([, one], [, other]) => one - other)
       .map(([sight, count]) => `${String(count).padStart(9)}  ${sight}`);
   }
 }
 
-/** How often a node is looked at closely: a snapshot costs more than a step does. */
+/** Nodes are sampled once in this many events, because a snapshot costs more than a step. */
 const LOOKED_AT = 20;
 
-/** Watches one run. */
+/** Observes one run and adds the situations that it reaches to the coverage counts. */
 export class Lookout {
   readonly #atWork = new Map<string, number>();
-  /** What came last from one host to another, of each kind. */
+  /** The highest datagram number that has arrived, by path and kind. */
   readonly #last = new Map<string, number>();
   readonly #epochs = new Map<NodeName, NonNullable<Snapshot["epoch"]>>();
   #voteOf: string | null = null;
@@ -77,7 +80,7 @@ export class Lookout {
     cluster.onEffect = (name, effect) => this.#onEffect(name, effect);
   }
 
-  /** An agent begins, or has ended. */
+  /** Called when an agent starts or exits. */
   onAgent(name: NodeName, { action, resource }: Operation, begins: boolean): void {
     const isOutrun = action === "start" && begins && resource.overlap === true &&
       [...this.cluster.hosts].some(([other, { running }]) =>
@@ -204,7 +207,10 @@ export class Lookout {
     }
   }
 
-  /** A life that began with what the last one has kept. */
+  /**
+   * Counts daemons that start during joint consensus, or with a file that differs from their saved
+   * configuration.
+   */
   #onStart(name: NodeName): void {
     const { disk: { config: kept }, file } = this.cluster.host(name);
     if (kept === null || file === null || kept.number === 0) return;
@@ -230,10 +236,13 @@ type Order = {
 
 const ascii = new TextDecoder("latin1");
 
-/** Whose order it is, and for which life; null: that stands in another part of the message. */
+/**
+ * Extracts an order's epoch and target generation from a datagram. Returns null if they are in
+ * another fragment.
+ */
 export function orderOf(bytes: Uint8Array): Order | null {
   const head = ascii.decode(bytes);
-  // A later hb may say more of each behind what this one knows.
+  // The patterns allow further fields, which a later version of hb may append.
   const epoch = /"epoch":\{"counter":(\d+),"node":"([^"]+)","generation":(\d+)/.exec(head);
   const life = /"to":\{"node":"[^"]+","generation":(\d+)/.exec(head);
   if (epoch === null || life === null) return null;

@@ -1,10 +1,13 @@
-/** What counts has to see: a counter that cannot rise says that nothing was tried. */
+/**
+ * The coverage counters parse datagrams. If the format changed unnoticed, they would wrongly report
+ * untested situations.
+ */
 import { assertEquals } from "@std/assert";
 import { nodeName } from "../../src/model/mod.ts";
 import { encodeMessage } from "../../src/engine/wire/addressed_message.ts";
 import { orderOf } from "./coverage.ts";
 
-Deno.test("an order is told by its epoch and by the life that it is for, as it stands on the wire", () => {
+Deno.test("parseOrderHeader reads the epoch and target generation from an encoded order", () => {
   const epoch = { counter: 7, node: nodeName("n1"), generation: 3 };
   const bytes = encodeMessage({
     to: { node: nodeName("n2"), generation: 5 },

@@ -1,4 +1,4 @@
-/** A fixed slice of the enumeration. `deno task sim enumerate` runs the whole. */
+/** Runs a fixed part of the enumeration. `deno task sim enumerate` runs all of it. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { allSequences, replay, type Result, sampled } from "./enumeration/explore.ts";
 import { SHAPES } from "./enumeration/shapes.ts";
@@ -68,7 +68,7 @@ const PLANTED: readonly (Mutation & { readonly sequence: string; readonly finds:
 ];
 
 for (const { sequence, finds, ...mutation } of PLANTED) {
-  Deno.test(`enumeration: finds that ${mutation.bug}`, async () => {
+  Deno.test(`enumeration: detects the planted bug that ${mutation.bug}`, async () => {
     assertMatch(await runMutated(mutation, ["tests/sim/main.ts", "enumerate", sequence]), finds);
     assertEquals(replay(sequence).violation, null);
   });

@@ -1,4 +1,7 @@
-/** A drawn stop failure seldom coincides with a stop. Here failing monitors force the stops. */
+/**
+ * A random stop failure seldom coincides with a stop, so this test forces the stops with failing
+ * monitors.
+ */
 import { assert, assertEquals } from "@std/assert";
 import { playStory } from "./play_story.ts";
 import { drawStory, type Story } from "./story.ts";

@@ -17,10 +17,16 @@ import type { Story } from "./story.ts";
 import { type Ties, tiesOf } from "./ties.ts";
 import { Violation } from "./violation.ts";
 
-/** In deadtimes, beyond `initdead` and `failure_timeout`. */
+/**
+ * The time that the cluster may take to react to a cause, in deadtimes, in addition to `initdead`
+ * and `failure_timeout`.
+ */
 const REACTION = 6;
 
-/** With more lost and late datagrams, a lease can expire at any time. */
+/**
+ * The check is disabled above this rate of lost and late datagrams, because a lease can then expire
+ * at any time.
+ */
 const MAX_LOSS = 0.055;
 
 export class HarmWatch {
@@ -71,7 +77,7 @@ export class HarmWatch {
     this.#expiresAt = -Infinity;
   }
 
-  /** Must be called before the fault strikes. */
+  /** Must be called before the fault is injected. */
   onFault(fault: Fault): void {
     const cause = causeOf(fault, this.cluster);
     if (cause !== null) this.#add(cause);

@@ -1,4 +1,7 @@
-/** Looks for the first seed that violates safety or availability: `hunt.ts LOAD FROM SEEDS` prints it, or nothing. */
+/**
+ * `hunt.ts LOAD FROM SEEDS` prints the first seed that violates safety or availability, or nothing
+ * if none does.
+ */
 import { STORY_LOADS } from "./draw_config.ts";
 import { playStory } from "./play_story.ts";
 import { drawStoryOf } from "./stories.ts";

@@ -1,17 +1,20 @@
-/** Lasting faults of the network with one further event: who has the resource then. */
+/** Checks where the resource runs after a permanent network fault and one further event. */
 import { assert, assertEquals } from "@std/assert";
 import { COLUMNS, describeCase, sampleOf } from "./pair_cases.ts";
 import { playPair } from "./play_pair.ts";
 
-/** `deno task sim pairs` has them all. */
+/** The number of cases per column. `deno task sim pairs` runs all of them. */
 const SAMPLED = 35;
 
 for (const column of COLUMNS) {
-  Deno.test(`simulator: lasting faults and one more, ${column}`, () => {
+  Deno.test(`simulator: the guarantees hold after a permanent fault and one further event (${column})`, () => {
     const cases = sampleOf(column, SAMPLED);
     const runs = cases.map((one) => ({ ...playPair(one), what: describeCase(one) }));
     const wrong = runs.filter(({ violation }) => violation !== null);
     assertEquals(wrong.map(({ what, violation }) => `${what}: ${violation}`), []);
-    assert(runs.filter(({ placed }) => placed).length > cases.length / 2, "too few could be had");
+    assert(
+      runs.filter(({ placed }) => placed).length > cases.length / 2,
+      "too few cases could be set up",
+    );
   });
 }

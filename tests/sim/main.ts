@@ -1,14 +1,16 @@
 /**
- * `deno task sim` runs random seeds for a minute; what fails is shrunk before it is shown.
+ * The simulator's command line. By default, `deno task sim` runs random seeds for a minute and
+ * shrinks each failure before printing it.
  *
  *     deno task sim --for SECONDS [LOAD] [--from SEED] [--hours H]
- *                                                        LOAD: see draw_config.ts; each story so long
- *     deno task sim SEED [LOAD]                          every event of one seed, a line each
- *     deno task sim SEED LOAD --shrunk                   the same of the smallest that fails alike
- *     deno task sim pairs [COLUMN | all] [N]             lasting faults with one more event (of each
- *                                                        column N); COLUMN:M tells one of them
- *     deno task sim enumerate [...]                      every short sequence of steps; see enumeration/
- *     deno task sim --planted [SEEDS]                    planted bugs, each looked for in so many seeds
+ *                                               runs many seeds, each for H simulated hours;
+ *                                               generate/config.ts lists the loads
+ *     deno task sim SEED [LOAD]                 prints the trace of one seed
+ *     deno task sim SEED LOAD --shrunk          prints the smallest run with the same violation
+ *     deno task sim pairs [COLUMN | all] [N]    runs permanent faults with one further event, N per
+ *                                               column; COLUMN:M prints the trace of one case
+ *     deno task sim enumerate [...]             runs every short sequence; see enumeration/
+ *     deno task sim --planted [SEEDS]           searches SEEDS seeds for each planted bug
  */
 import { printConfig } from "../../src/config/mod.ts";
 import { playAllPairs } from "./all_pairs.ts";
@@ -22,7 +24,7 @@ import { simulate } from "./simulate.ts";
 import { drawStoryOf } from "./stories.ts";
 import { listFaults, type Story } from "./story.ts";
 
-/** Most of the time goes where most can go wrong. */
+/** The loads that successive seeds use. The loads that can find the most bugs appear twice. */
 const LOADS: readonly Load[] = [
   "world",
   "harsh",
@@ -55,10 +57,10 @@ const LOADS: readonly Load[] = [
   "unexpiring",
 ];
 
-/** A smaller failure is worth so many seconds. */
+/** The time limit for shrinking a failure, in seconds. */
 const PATIENCE = 60;
 
-/** So many lines before a violation tell how it came about. */
+/** The number of trace lines that are printed before a violation. */
 const TAIL = 60;
 
 const [first = "--for", second, third] = Deno.args;
@@ -110,13 +112,16 @@ function loadOf(word: string): Load {
   Deno.exit(2);
 }
 
-/** The number after `name`; null: it is not there. */
+/** Returns the number after the option `name`, or null if the option is absent. */
 function option(name: string): number | null {
   const at = Deno.args.indexOf(name);
   return at === -1 ? null : Number(Deno.args[at + 1]);
 }
 
-/** From any seed on, so that more than the known ones are found over time. */
+/**
+ * Searches for each planted bug from a random seed, so that repeated runs go beyond the known
+ * seeds.
+ */
 async function huntAll(seeds: number): Promise<number> {
   let missed = 0;
   for (const planted of PLANTED) {

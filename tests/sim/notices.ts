@@ -1,4 +1,7 @@
-/** What clones' instances are told around operations (notify = true), as their agents see it. */
+/**
+ * Checks the notifications that the agents of a clone with `notify = true` receive before and after
+ * operations.
+ */
 import type { Operation, Outcome } from "../../src/engine/executor/mod.ts";
 import type { Instant, NodeName, ResourceId } from "../../src/model/mod.ts";
 import { Violation } from "./violation.ts";
@@ -6,9 +9,11 @@ import { Violation } from "./violation.ts";
 const TOLD = ["start", "stop", "promote", "demote"] as const;
 
 export class NoticeWatch {
-  /** Notices before an operation, by host, resource and operation, since the last one of its kind. */
+  /**
+   * The pre-notifications whose operation has not finished yet, by operation, resource and host.
+   */
   readonly #pre = new Set<string>();
-  /** What has ended, and has not been told of afterwards. */
+  /** The finished operations whose post-notification is still missing. */
   readonly #owed = new Map<string, Owed>();
 
   onAgent(
@@ -26,7 +31,7 @@ export class NoticeWatch {
       return;
     }
     if (!TOLD.some((one) => one === action)) return;
-    // By its own decision, or after its coordinator's death, a node tells nobody.
+    // A node sends no notifications for an operation that it starts without a DC's order.
     const ordered = Object.keys(meta).some((each) => each.startsWith("notify_"));
     if (outcome === null) {
       if (ordered && action !== "start" && !this.#pre.has(key(action))) {
@@ -37,11 +42,14 @@ export class NoticeWatch {
     this.#pre.delete(key(action));
     if (action === "stop") { for (const one of TOLD) this.#owed.delete(key(one)); }
     if (!ordered || outcome.kind !== "exited" || outcome.status !== 0) return;
-    // After a stop nobody is left there to be told.
+    // A stopped instance cannot receive a post-notification.
     if (action !== "stop") this.#owed.set(key(action), { name, id: resource.id, at: now });
   }
 
-  /** What was done after `since` and never told of; where all of its unit is: a part is not told of. */
+  /**
+   * Lists the operations after `since` that lack a post-notification. A partly started group gets
+   * none, so it is skipped.
+   */
   missing(since: Instant, isWhole: (id: ResourceId, name: NodeName) => boolean): readonly string[] {
     return [...this.#owed].filter(([, { name, id, at }]) => at > since && isWhole(id, name))
       .map(([what]) => what);

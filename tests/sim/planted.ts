@@ -18,12 +18,12 @@ import type { StoryLoad } from "./draw_config.ts";
 export interface Mutation {
   readonly bug: string;
   readonly file: string;
-  /** Each guard as it stands there, once; and what it becomes. */
+  /** Pairs of a source snippet, which must occur exactly once in the file, and its replacement. */
   readonly guards: readonly (readonly [string, string])[];
 }
 
 export interface Planted extends Mutation {
-  /** Where it shows, and a seed that is known to show it. */
+  /** The load that exposes the bug. `seed` is a seed that is known to expose it. */
   readonly focus: StoryLoad;
   readonly seed: number;
 }
@@ -40,7 +40,7 @@ export const PLANTED: readonly Planted[] = [
     seed: 1,
   },
   {
-    bug: "a node holds on for longer than deadtime",
+    bug: "a node's lease lasts longer than deadtime",
     file: "src/engine/membership/majority.ts",
     guards: [[
       "until: endOf(name, peer),",
@@ -50,7 +50,7 @@ export const PLANTED: readonly Planted[] = [
     seed: 1,
   },
   {
-    bug: "a node never releases all",
+    bug: "a node keeps its resources after losing quorum",
     file: "src/engine/node/lifecycle.ts",
     guards: [[
       "if (this.#releasing !== null || this.mayRun(config, now)) return [];",
@@ -60,7 +60,7 @@ export const PLANTED: readonly Planted[] = [
     seed: 1,
   },
   {
-    bug: "a silent node counts as off before it is fenced",
+    bug: "an unreachable node counts as off before it is fenced",
     file: "src/engine/node/node_states.ts",
     guards: [[
       "if (!fencesNodes(config.fencing)) return timedOut(name, sources);",
@@ -70,7 +70,7 @@ export const PLANTED: readonly Planted[] = [
     seed: 1,
   },
   {
-    bug: "a fencing counts for every later generation",
+    bug: "a fence confirmation also applies to later generations",
     file: "src/engine/node/node_entries.ts",
     guards: [
       [
@@ -84,7 +84,7 @@ export const PLANTED: readonly Planted[] = [
     seed: 1,
   },
   {
-    bug: "the arbiter's vote counts long after the others may have it",
+    bug: "a node counts the arbiter's vote after its lease has expired",
     file: "src/engine/arbiter/arbiter_lease.ts",
     guards: [[
       "this.#until = later(sentAt, ttl * COUNTED_PART);",
@@ -94,7 +94,7 @@ export const PLANTED: readonly Planted[] = [
     seed: 1,
   },
   {
-    bug: "what is not known of a node counts as nothing there",
+    bug: "a node without a report is assumed to run nothing",
     file: "src/model/state/stop_evidence.ts",
     guards: [[
       'if (standing === "unclean") return null;',
@@ -104,7 +104,7 @@ export const PLANTED: readonly Planted[] = [
     seed: 1,
   },
   {
-    bug: "a release ignores order constraints",
+    bug: "stops after a loss of quorum ignore order constraints",
     file: "src/engine/executor/stop_order.ts",
     guards: [["if (!predecessors.has(first)) first.after.push(last);", ""]],
     focus: "orders",
@@ -118,7 +118,7 @@ export const PLANTED: readonly Planted[] = [
     seed: 2,
   },
   {
-    bug: "a node takes its new file at once",
+    bug: "a node activates a new configuration without waiting for its peers",
     file: "src/engine/reconfiguration/config_change.ts",
     guards: [[
       "if (this.#number === 0 || this.#isInForce",
@@ -128,7 +128,7 @@ export const PLANTED: readonly Planted[] = [
     seed: 1044,
   },
   {
-    bug: "the next configuration is in force without the joint stage",
+    bug: "a new configuration becomes active without joint consensus",
     file: "src/engine/reconfiguration/config_change.ts",
     guards: [[
       'if (isDue || joint.some(({ next }) => this.#isNext(next))) this.#enter("keeping");',
@@ -139,7 +139,7 @@ export const PLANTED: readonly Planted[] = [
   },
   {
     bug:
-      "in the joint stage leases are of the longer deadtime, and silence is judged by the shorter",
+      "joint consensus uses the longer deadtime for leases and the shorter for failure detection",
     file: "src/engine/reconfiguration/active_config.ts",
     guards: [
       [
@@ -155,7 +155,7 @@ export const PLANTED: readonly Planted[] = [
     seed: 803,
   },
   {
-    bug: "a node that runs something becomes a witness",
+    bug: "a node becomes a witness while it runs resources",
     file: "src/engine/reconfiguration/config_agreement.ts",
     guards: [[
       "(node === self ? null : obstacleOf(node, agreement)) ??\n      obstacleToWitness(node, agreement);",
@@ -263,7 +263,10 @@ const COPIED = [
   "deno.lock",
 ];
 
-/** The first seed from `from` on in which the simulator detects the bug; null: none of so many. */
+/**
+ * Tries `seeds` seeds from `from` on. Returns the first with which the simulator detects the bug,
+ * or null.
+ */
 export async function hunt(
   planted: Planted,
   from: number,
@@ -299,7 +302,7 @@ async function plant({ bug, file, guards }: Mutation, path: string): Promise<voi
         `Cannot plant "${bug}": ${file} has ${
           parts.length - 1
         } times: ${guard}; if the guard has ` +
-          "moved, say in tests/sim/planted.ts where it is now",
+          "moved, update tests/sim/planted.ts",
       );
     }
     text = parts.join(becomes);

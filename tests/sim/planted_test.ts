@@ -4,11 +4,14 @@ import { hunt, PLANTED } from "./planted.ts";
 import { playStory } from "./play_story.ts";
 import { drawStoryOf } from "./stories.ts";
 
-/** Mostly the known seed is enough; a bound in seconds would fail on a busy machine. */
+/**
+ * The known seed usually suffices. The search is limited by count, because a time limit would fail
+ * on a busy machine.
+ */
 const SEEDS = 60;
 
 for (const planted of PLANTED) {
-  Deno.test(`simulator: finds that ${planted.bug}`, async () => {
+  Deno.test(`simulator: detects the planted bug that ${planted.bug}`, async () => {
     const seed = await hunt(planted, planted.seed, SEEDS);
     assert(seed !== null, `not found by ${SEEDS} seeds; look for one: deno task sim --planted`);
     const { summary, violation } = playStory(drawStoryOf(planted.focus, seed), { short: true });

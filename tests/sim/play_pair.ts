@@ -1,4 +1,6 @@
-/** Plays a lasting fault and one further event, and counts who has the resource. */
+/**
+ * Runs one permanent fault and one further event, and checks on how many nodes the resource runs.
+ */
 import { isPair } from "../../src/engine/membership/mod.ts";
 import { Random } from "../../src/base/mod.ts";
 import {
@@ -19,23 +21,26 @@ import { Violation } from "./violation.ts";
 const CALM = { loss: 0, doubling: 0, slowest: 1 };
 const TEMPER = { slowestStart: 50, slowestStop: 50, startFails: 0 };
 
-/** In deadtimes: what follows from the event is over; the bound; so long it must hold. */
+/**
+ * The wait after the event, in deadtimes. The resource must then run within `BOUND` deadtimes, for
+ * `STEADY` deadtimes in a row.
+ */
 const OVER = 5;
 const BOUND = 40;
 const STEADY = 3;
-/** A daemon that is soon back takes nothing with it. */
+/** Events that must not interrupt the resource, such as a quick restart of a daemon. */
 const GOES_ON: readonly PairEvent[] = ["nothing", "holder's hb killed", "lead's hb killed"];
 
-/** A host or a daemon is back. */
+/** A host or daemon returns after this many deadtimes. */
 const BACK = 3;
 
-/** So often who is not to coordinate is started anew. */
+/** The maximum number of elections that are forced to make the intended node the DC. */
 const ELECTIONS = 4;
 
 export interface PairRun {
-  /** False: the case could not be had, and nothing was looked at. */
+  /** False if the initial state could not be set up, so nothing was checked. */
   readonly placed: boolean;
-  /** Null: all is as promised. */
+  /** Null if all guarantees held. */
   readonly violation: string | null;
   readonly events: number;
   readonly log: readonly string[];
@@ -68,7 +73,7 @@ class Pair {
     this.cluster.telling = telling;
   }
 
-  /** Whether the cluster could be brought to where the case begins. */
+  /** Runs the case. Returns false if its initial state could not be set up. */
   play(): boolean {
     if (!this.#place()) return false;
     const { fault: { ways, what }, moment } = this.one;
@@ -90,7 +95,7 @@ class Pair {
     this.cluster.run(this.#config.deadtime * deadtimes);
   }
 
-  /** Whether it could be had so. */
+  /** Sets up the case's DC and active node. Returns true on success. */
   #place(): boolean {
     const { lead, holder } = this.one;
     this.cluster.start(lead);
@@ -103,7 +108,7 @@ class Pair {
     return this.#leads.join() === lead && this.#holders.join() === holder;
   }
 
-  /** Whoever coordinates starts anew until it is the one that is to. */
+  /** Reboots the current DC until `lead` is elected. */
   #elect(lead: NodeName): void {
     for (let elections = 0; elections < ELECTIONS; elections += 1) {
       const others = this.#leads.filter((name) => name !== lead);
@@ -179,11 +184,12 @@ class Pair {
     throw new Violation(`vip runs on ${holders.join(" and ")}`);
   }
 
-  /** Whether nothing of all this is a reason to stop what the holder runs. */
+  /** Returns true if neither the fault nor the event justifies stopping the resource. */
   #goesOn(): boolean {
     const { fault: { ways }, event, holder } = this.one;
     const core = coreOf(this.#config, { ways, dead: [], withoutArbiter: [] });
-    // The next life of what is left of a pair has nobody's word that it may go on.
+    // In a partitioned two-node cluster, a restarted daemon has no peer that could grant it a
+    // lease.
     const isAlone = isPair(this.#config) && core?.length === 1;
     if (isAlone && event === "holder's hb killed") return false;
     return GOES_ON.includes(event) && this.#promised.atLeastOne && core?.includes(holder) === true;
@@ -197,7 +203,8 @@ class Pair {
     const { fault: { ways } } = this.one;
     const core = coreOf(this.#config, { ways, dead: this.#dead, withoutArbiter: [] }, this.#unfit);
     if (core === null || !this.#promised.atLeastOne) return;
-    // Two that fence each other for as long as they do not hear each other take turns.
+    // Two partitioned nodes with fencing keep fencing each other, so the resource alternates
+    // between them.
     const turns = this.#config.nodes.length === 2 && this.#config.fencing.devices.length > 0;
     const enough = turns ? 1 : STEADY;
     let steady = 0;
@@ -208,7 +215,10 @@ class Pair {
     if (steady < enough) throw new Violation(`vip runs on none, core ${core.join(" ")}`);
   }
 
-  /** Where it may not stay it must have gone. */
+  /**
+   * Returns true if the resource runs. If split brain is ruled out, it must run on exactly one
+   * node, which is not in standby.
+   */
   #isHeld(): boolean {
     const [holder, second] = this.#holders;
     if (holder === undefined) return false;

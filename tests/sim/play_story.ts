@@ -1,4 +1,4 @@
-/** Plays a story to its end: its faults, then the mending of all, then whether all comes right. */
+/** Executes a `RunSpec`: injects its faults, repairs them, and checks that the cluster recovers. */
 import { Random } from "../../src/base/mod.ts";
 import { later, type NodeName } from "../../src/model/mod.ts";
 import { BanWatch } from "./bans.ts";
@@ -18,11 +18,11 @@ import { strike } from "./strike.ts";
 import { printTold } from "./told.ts";
 
 export interface Playing {
-  /** Keeps a log. */
+  /** If true, the run records a trace. */
   readonly telling?: boolean;
-  /** Ends with the faults. */
+  /** If true, the run ends after the faults, without the recovery check. */
   readonly short?: boolean;
-  /** Where what was seen is counted. */
+  /** Receives the coverage counts of the run. */
   readonly coverage?: Coverage;
 }
 
@@ -84,7 +84,8 @@ export function playStory(
       mend(stage);
       cluster.admin.verify();
     }
-    // Where there may be two clusters, nobody but their operators makes them one again.
+    // If the cluster may have split into two, only an administrator can merge them, so recovery is
+    // not checked.
     if (short || !isKept(story)) return;
     if (lasting === undefined) comeRight(stage, watch);
     else stayRight(stage, watch, lasting, new Random(seed));
@@ -99,7 +100,10 @@ export function playStory(
   };
 }
 
-/** When the last of them has struck; of machines that are put back, twins and deaf nodes: when that is over. */
+/**
+ * Returns the time of the last fault. For rollbacks, cloned hosts and receive loss, the end of the
+ * fault counts.
+ */
 const endOf = (faults: Story["faults"]): number =>
   Math.max(
     0,

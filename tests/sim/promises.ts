@@ -1,4 +1,7 @@
-/** What may never be so on the hosts together, whatever the daemons believe. */
+/**
+ * Checks mutual exclusion and start order against the hosts' true state, regardless of the daemons'
+ * view.
+ */
 import { baseOf, instancesOf } from "../../src/engine/executor/mod.ts";
 import type { NodeName, OrderConstraint, ResourceId, Unit } from "../../src/model/mod.ts";
 import { overlappingIn, unitsOf } from "../../src/model/mod.ts";
@@ -7,7 +10,7 @@ import { Violation } from "./violation.ts";
 
 interface Limit {
   readonly id: ResourceId;
-  /** Hosts that may have it at once, in any role; promoted. */
+  /** The maximum number of hosts that may run the resource at the same time, in any role. */
   readonly hosts: number;
   readonly promoted: number;
 }
@@ -51,7 +54,10 @@ export class Promises {
     }
   }
 
-  /** Nothing is begun while another host has it; a live migration has it released first. */
+  /**
+   * Throws if the resource starts while it already runs on as many hosts as allowed. In a live
+   * migration, it leaves the source first.
+   */
   atStart(id: ResourceId, at: NodeName): void {
     const limit = this.#limits.find((each) => each.id === id)?.hosts ?? Infinity;
     const others = this.#where((name) => name !== at && this.#holds(name, id));
@@ -59,7 +65,10 @@ export class Promises {
     throw new Violation(`${id} is started on ${at} and still runs on ${others.join(" and ")}`);
   }
 
-  /** What an agent has lied about is not held against anyone. */
+  /**
+   * Returns true if the resource runs on the host. A resource whose agent falsely reported a stop
+   * does not count.
+   */
   #holds(name: NodeName, id: ResourceId): boolean {
     const { running, ghosts } = this.#host(name);
     return running.has(id) && !ghosts.has(id);
@@ -74,7 +83,7 @@ export class Promises {
   }
 }
 
-/** Orders between starts, seen by what really runs. */
+/** Checks mandatory order constraints between starts against the resources that really run. */
 export class Sequence {
   readonly #orders: readonly Watched[];
 
@@ -98,7 +107,10 @@ export class Sequence {
     }
   }
 
-  /** What operators have left alone is taken for being as it should. */
+  /**
+   * Returns true if the unit is unmanaged or the cluster is in maintenance mode. The unit then
+   * counts as started.
+   */
   #isLeftAlone({ name, clone, members }: Unit): boolean {
     const names = [name, clone?.of, ...members.map(({ id }) => id)];
     return [...this.scene.cluster.daemons.values()].some(({ node }) => {
@@ -108,7 +120,10 @@ export class Sequence {
     });
   }
 
-  /** What comes first may have gone since the order was given, as far as nobody could know. */
+  /**
+   * Throws if a prerequisite of the resource has been down for over three deadtimes. The DC may not
+   * yet know of a more recent failure.
+   */
   atStart(id: ResourceId, name: NodeName): void {
     const { cluster, config } = this.scene;
     this.afterStep();

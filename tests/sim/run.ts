@@ -1,17 +1,20 @@
-/** What came of one run. */
+/** The result of one simulator run. */
 import { Violation } from "./violation.ts";
 
 export interface Run {
   readonly summary: string;
   readonly events: number;
-  /** Of the simulation. */
+  /** The simulated duration, in seconds. */
   readonly seconds: number;
-  /** What went wrong; null: nothing. */
+  /** The violated rule or the engine's error. Null if the run passed. */
   readonly violation: string | null;
   readonly log: readonly string[];
 }
 
-/** What went wrong, be it a rule that was broken or the engine itself. */
+/**
+ * Runs `work`. Returns the message of a `Violation`, the stack of any other error, or null on
+ * success.
+ */
 export function attempt(work: () => void): string | null {
   try {
     work();

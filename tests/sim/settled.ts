@@ -1,4 +1,4 @@
-/** What must have come to be once the faults are over. */
+/** Decides whether a cluster has converged after the faults. */
 import { baseOf } from "../../src/engine/executor/mod.ts";
 import {
   type Millis,
@@ -13,7 +13,10 @@ import { stillFrozen } from "./frozen_services.ts";
 import type { Stage } from "./scene.ts";
 import type { Host } from "./world.ts";
 
-/** Why not all that can run runs, as it is to, and nothing is left to do. null: so it is. */
+/**
+ * Returns null if there is one DC, its plan is empty, and every resource runs as planned. Otherwise
+ * returns the reason.
+ */
 export function unsettled(scene: Stage): string | null {
   const { cluster, load } = scene;
   const leads = [...cluster.daemons.values()].filter(({ node }) => node.lastPlan !== null);
@@ -36,7 +39,7 @@ export function unsettled(scene: Stage): string | null {
   return null;
 }
 
-/** A write that failed must be repeated once the disk has room again. */
+/** Reports a node that has not repeated a failed write although its disk has free space again. */
 function unsavedState({ cluster }: Stage): string | null {
   const outdated = [...cluster.daemons.keys()].find((name) => {
     const { disk, runtime } = cluster.host(name);
@@ -45,10 +48,13 @@ function unsavedState({ cluster }: Stage): string | null {
   return outdated === undefined ? null : `the saved state of ${outdated} is outdated`;
 }
 
-/** A failure that ends within so long lets something start again. */
+/** The convergence check waits for failures whose `failure_timeout` is at most this long. */
 const SOON: Millis = 10_000;
 
-/** What has failed somewhere and may soon run there again; null: nothing. */
+/**
+ * Reports a failure that will expire soon and may then allow a start. Returns null if there is
+ * none.
+ */
 function soonForgotten({ config, nodes }: Plan["input"]): string | null {
   const brief = new Set<string>(
     config.resources.filter(({ failureTimeout }) => failureTimeout > 0 && failureTimeout <= SOON)
@@ -63,7 +69,10 @@ function soonForgotten({ config, nodes }: Plan["input"]): string | null {
   return null;
 }
 
-/** Which node goes by another configuration than the last file's; null: none. */
+/**
+ * Reports a node on which the run's final configuration is not active. Returns null if there is
+ * none.
+ */
 function notInForce({ cluster, last }: Stage): string | null {
   if (last === null) return null;
   const terms = describeFile(last);
@@ -74,7 +83,9 @@ function notInForce({ cluster, last }: Stage): string | null {
   return behind === undefined ? null : `${behind.name} has not the last file in force`;
 }
 
-/** Which group does not run as a whole on one host; null: all do. */
+/**
+ * Reports a group that does not run completely on exactly one host. Returns null if there is none.
+ */
 export function unheld(scene: Stage): string | null {
   for (const unit of unitsOf(scene.config)) {
     const problem = notWhole(unit, placesOf(unit, scene));
@@ -83,7 +94,7 @@ export function unheld(scene: Stage): string | null {
   return null;
 }
 
-/** All of the unit that the resource is part of runs there. */
+/** Returns true if all members of the resource's unit run on the node. */
 export function isWholeOn(id: ResourceId, name: NodeName, scene: Stage): boolean {
   const unit = unitsOf(scene.config).find(({ members }) =>
     members.some((member) => member.id === baseOf(id))
@@ -117,7 +128,10 @@ const notWhole = (unit: Unit, { any, whole }: Places): string | null =>
 
 type Plan = NonNullable<Node["lastPlan"]>;
 
-/** What a plan gives a place runs there; what it gives none is nowhere, and said to be blocked or stopped. */
+/**
+ * Reports a unit that does not run where the plan places it, unless the plan lists it as blocked or
+ * a stopped target role explains it.
+ */
 function notAsPlanned(
   unit: Unit,
   { any, whole, promoted }: Places,
@@ -126,7 +140,7 @@ function notAsPlanned(
   const { name, clone } = unit;
   const at = placements.find((each) => each.unit === name)?.node ?? null;
   const told = blocked.some((each) => each.unit === name);
-  // What needs something that is to be stopped is as it should be, too.
+  // A unit may also be down because it depends on a resource whose target role is stopped.
   if (told || (anyStopped(input) && any.length === 0)) return null;
   if (at === null) return `${name} has no place, runs on ${any.join(" ")}, and nobody says why`;
   if (clone === null && !whole.includes(at)) {
@@ -140,7 +154,7 @@ function notAsPlanned(
     : null;
 }
 
-/** What other scores may keep from being promoted. */
+/** Returns true if a constraint refers to the unit, and so may prevent its promotion. */
 const isTied = ({ name }: Unit, { config }: Plan["input"]): boolean =>
   [...config.locations, ...config.colocations].some(({ resource }) => resource === name) ||
   config.colocations.some((one) => one.with === name) ||

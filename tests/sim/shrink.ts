@@ -1,4 +1,4 @@
-/** Makes a story that fails smaller, as long as it fails by the same rule: what is left is the cause. */
+/** Shrinks a failing run to a minimal one that still violates the same rule. */
 import { type ClusterConfig, type NodeName, unitsOf } from "../../src/model/mod.ts";
 import { withoutNode } from "./draw_files.ts";
 import { nodesOf, type Way } from "./fault.ts";
@@ -7,7 +7,9 @@ import type { Lasting } from "./lasting.ts";
 import type { Story } from "./story.ts";
 import { ruleOf } from "./violation.ts";
 
-/** `mayGoOn`: asked before every trial. */
+/**
+ * Returns the smallest failing run that it finds. The search ends when `hasTimeLeft` returns false.
+ */
 export function shrink(story: Story, violation: string, mayGoOn: () => boolean): Story {
   const rule = ruleOf(violation);
   const fails = (smaller: Story): boolean => {
@@ -26,7 +28,9 @@ export function shrink(story: Story, violation: string, mayGoOn: () => boolean):
   return best;
 }
 
-/** Leaves out halves, quarters, and at last single faults. */
+/**
+ * Delta debugging: tries to remove halves of the faults, then quarters, and finally single faults.
+ */
 function withFewerFaults(
   story: Story,
   fails: (smaller: Story) => boolean,
@@ -44,7 +48,10 @@ function withFewerFaults(
   return best;
 }
 
-/** One thing less, each: a unit, a node, a file, a broken way, bad weather, wrong clocks. */
+/**
+ * Returns the simplifications to try. Each removes a failed path, a unit, a node, a file, packet
+ * loss, clock drift or random agent failures.
+ */
 function simplifications({ config, lasting, files }: Story): readonly ((story: Story) => Story)[] {
   return [
     ...(lasting?.ways ?? []).map((way) => (story: Story) => withoutWay(story, way)),
@@ -65,7 +72,7 @@ const withFiles = (story: Story, change: (file: ClusterConfig) => ClusterConfig)
   ...story.files === undefined ? {} : { files: story.files.map(change) },
 });
 
-/** The one before it is read instead. */
+/** Replaces one configuration file with its predecessor. */
 function withoutFile(story: Story, gone: ClusterConfig): Story {
   const files = story.files ?? [];
   return {

@@ -1,4 +1,4 @@
-/** One run: a safety phase with faults, then a liveness phase without. */
+/** Runs one seed: a safety phase with faults, then a liveness phase without. */
 import { Watch } from "./checks.ts";
 import { comeRight } from "./come_right.ts";
 import type { Millis } from "../../src/model/mod.ts";
@@ -16,9 +16,9 @@ const FAULTS = 30;
 
 export interface Simulating {
   readonly telling?: boolean;
-  /** Stories go on for so long at least. */
+  /** If set, a scheduled load repeats its faults for about this long. */
   readonly length?: Millis;
-  /** Where what stories have shown is counted. */
+  /** Receives the coverage counts of a scheduled load. */
   readonly coverage?: Coverage;
 }
 
@@ -37,7 +37,7 @@ export function simulate(
   });
 }
 
-/** Null: the drawn configuration is one that hb refuses, as it should. */
+/** Returns the generator's result, or null if hb rejects the generated configuration as invalid. */
 export function unlessRefused<What>(draw: () => What): What | null {
   try {
     return draw();

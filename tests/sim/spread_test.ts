@@ -1,4 +1,7 @@
-/** Fixed seeds, spread over the loads. Beside `seeds_test` in a file of its own: files run in parallel. */
+/**
+ * Runs fixed seeds of most loads. They are separate from `seeds_test.ts`, so that the two files run
+ * in parallel.
+ */
 import { assertEquals } from "@std/assert";
 import { simulate } from "./simulate.ts";
 
@@ -34,7 +37,7 @@ Deno.test("simulator: health checks recover frozen services", () => {
 
 for (const [load, first] of SPREAD) {
   for (let seed = first; seed < first + 4; seed += 1) {
-    Deno.test(`simulator: ${load} ${seed} keeps one holder and settles`, () => {
+    Deno.test(`simulator: ${load} seed ${seed} has no split brain and converges`, () => {
       const { summary, violation } = simulate(seed, load);
       assertEquals(violation, null, summary);
     });

@@ -35,7 +35,7 @@ export function checkStaleFailures(stage: Stage, watch: Watch, settle: () => voi
   throw new Violation(`unavailable: ${started.join(", ")} needed a cleanup`);
 }
 
-/** Only avoids needless experiments. */
+/** Returns true if any fail count is set. Without one, the experiment can be skipped. */
 const hasFailures = ({ daemons }: Cluster): boolean =>
   daemons.values().some(({ node }) =>
     node.lastPlan?.input.nodes.some(({ resources }) =>

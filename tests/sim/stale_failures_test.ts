@@ -27,6 +27,6 @@ Deno.test("simulator: a resource whose starts failed everywhere recovers without
   assertEquals(violationAfterFailedStarts(true), null);
 });
 
-Deno.test("simulator: without retries, that resource violates the availability rule", () => {
+Deno.test("simulator: without retries, a resource whose starts failed everywhere is reported as unavailable", () => {
   assertEquals(violationAfterFailedStarts(false)?.endsWith("needed a cleanup"), true);
 });

@@ -1,4 +1,7 @@
-/** While some faults last: what is left whole runs, within a bound, all that it can, each on one host. */
+/**
+ * The liveness check under permanent faults. Within a time limit, the connected majority must run
+ * every group on exactly one host.
+ */
 import type { Random } from "../../src/base/mod.ts";
 import { type NodeName, unitsOf } from "../../src/model/mod.ts";
 import { mend, Violation, type Watch } from "./checks.ts";
@@ -6,20 +9,22 @@ import { coreOf, type Lasting, promisedUnder } from "./lasting.ts";
 import type { Stage } from "./scene.ts";
 import { unheld } from "./settled.ts";
 
-/** In deadtimes; fencing that has failed again and again waits longer before it tries anew. */
+/**
+ * The time limit, in deadtimes. It is longer with fencing, which backs off after repeated failures.
+ */
 const PATIENCE = 40;
 const PATIENCE_WITH_FENCING = 150;
 
-/** So many deadtimes nothing may change; a takeover takes fewer. */
+/** All groups must run for this many deadtimes in a row, which is longer than a takeover. */
 const STEADY = 4;
 
-/** So often something that runs dies then, and must run again. */
+/** The number of times that a resource is then killed and must recover. */
 const DEATHS = 2;
 
 export function stayRight(stage: Stage, watch: Watch, lasting: Lasting, random: Random): void {
   const { cluster, config } = stage;
   mend(stage);
-  // Those still leaving go, and are started again.
+  // Let the shutdowns in progress finish, then start those daemons again.
   cluster.run(config.deadtime);
   mend(stage);
   cluster.run(config.initdead + config.deadtime);

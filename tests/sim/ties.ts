@@ -1,10 +1,15 @@
-/** The resources whose placement or order depends on each other, derived without the scheduler. */
+/**
+ * Finds the resources whose placement or order depends on each other, without using the scheduler.
+ */
 import { type ClusterConfig, unitsOf } from "../../src/model/mod.ts";
 
 export interface Tied {
   /** The resource, and every resource, group and clone that a chain of constraints links to it. */
   readonly tied: ReadonlySet<string>;
-  /** Only stickiness places it, so no change of scores or nodes can require a move. */
+  /**
+   * True if only stickiness places the resource, so no change of scores or nodes can require a
+   * move.
+   */
   readonly isPinned: boolean;
 }
 

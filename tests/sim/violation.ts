@@ -1,9 +1,12 @@
-/** Something happened that never may, or did not happen that must. */
+/** The error that the simulator throws if a safety or liveness rule is broken. */
 export class Violation extends Error {
   override name = "Violation";
 }
 
-/** What rule was broken, whoever broke it with what: two runs fail alike if these are the same. */
+/**
+ * Reduces a violation's message to its rule by removing names and numbers, so that the failures of
+ * two runs can be compared.
+ */
 export function ruleOf(violation: string): string {
   const [first = ""] = violation.split("\n");
   const named = first.replaceAll(/\b[nrug]\d+(?:_\d+)?(?::\d+)?\b/g, "·").replaceAll(/\d+/g, "·");

@@ -121,7 +121,7 @@ export class Administrator {
     this.onOverridden(node);
   }
 
-  /** The file of the command's node, with a change. */
+  /** Returns the configuration of node `at`, with a change applied. */
   edited(change: Partial<Contents>, at: NodeName = this.node): Contents {
     return { ...contentsOf(this.site.fileOn(at)), ...change };
   }
@@ -148,7 +148,10 @@ export class Administrator {
     return true;
   }
 
-  /** Copies a file to the connected nodes and reloads. It counts if all load it and have quorum. */
+  /**
+   * Copies a file to the connected nodes and reloads them. The change counts as acknowledged if all
+   * load it and have quorum.
+   */
   copy(contents: Contents): void {
     const { site } = this;
     const file = site.write(contents);

@@ -1,5 +1,6 @@
 /**
- * Judges one sequence by the hosts' true state and by the replies to its commands.
+ * Checks one sequence against the hosts' true state and the replies to its commands. The violations
+ * are:
  *
  * - `split brain`: the database runs on two hosts, although the guarantee table covers every fault.
  * - `lost`: hb acts against an acknowledged change, or no longer has it after the repair.
@@ -35,7 +36,7 @@ export class Judge {
   readonly #waiting = new Set<NodeName>();
   /** Nodes that have had no chance to receive the last acknowledged change. */
   readonly #uninformed = new Set<NodeName>();
-  /** A fault has occurred for which the guarantee table allows a split brain. */
+  /** True after a fault for which the guarantee table allows a split brain. */
   #isOutsideTable = false;
   /**
    * The two-node window: one of two nodes has run alone while only its peer had an acknowledged
@@ -171,7 +172,10 @@ export class Judge {
     if (![name, ...connected].some((each) => isolated.has(each))) this.#noteOff(name);
   }
 
-  /** Another node fails or shuts down. The absent node could regain quorum without being seen. */
+  /**
+   * Called when another node fails or shuts down, because an absent node could then regain quorum
+   * unnoticed.
+   */
   forgetOffNodes(): void {
     this.#knownOff.clear();
   }

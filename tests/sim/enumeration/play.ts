@@ -9,7 +9,10 @@ import { type Contents, DEADTIME, INITDEAD } from "./shapes.ts";
 import { Site } from "./site.ts";
 import { type Step, stepsFor } from "./steps.ts";
 
-/** The waits after a command, after another step, and if only timeouts can reveal an absent node. */
+/**
+ * The wait after a command. Other steps use `SHORT_WAIT`, or `LONG_WAIT` if only a timeout can
+ * reveal an absent node.
+ */
 const COMMAND_WAIT: Millis = 1000;
 const SHORT_WAIT: Millis = DEADTIME / 2;
 const LONG_WAIT: Millis = INITDEAD + DEADTIME / 2;
@@ -82,7 +85,10 @@ class Sequence {
     this.take({ name, kind, node: null, run });
   }
 
-  /** The other nodes return before the lost one, so that their knowledge decides the takeover. */
+  /**
+   * Fails the active node and repairs the site. The other nodes return before the lost one, so that
+   * their knowledge decides the takeover.
+   */
   finish(): void {
     const { site, admin } = this;
     const [lost] = site.active;

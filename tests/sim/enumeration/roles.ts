@@ -33,7 +33,10 @@ const TARGETS: Readonly<Record<string, readonly Role[]>> = {
   "power-loss": [],
 };
 
-/** @param last the name of the previous step. */
+/**
+ * Keeps only the steps whose node has one of the step's roles. `last` is the name of the previous
+ * step.
+ */
 export function byRole(
   site: Site,
   steps: readonly Step[],

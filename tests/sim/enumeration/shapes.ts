@@ -15,12 +15,15 @@ export const INITDEAD: Millis = 6000;
 export const DB = resourceId("db");
 export const HOSTS: readonly NodeName[] = ["n1", "n2", "n3"].map(nodeName);
 
-/** All that differs between two configurations. */
+/** The settings in which the enumeration's configurations differ. */
 export interface Contents {
   readonly nodes: readonly NodeName[];
   readonly witness: NodeName | null;
   readonly fencing: boolean;
-  /** Counts the edits. The start timeout carries it, so each start shows which file it follows. */
+  /**
+   * The number of edits so far. It is encoded in the start timeout, so each start reveals which
+   * file it follows.
+   */
   readonly edit: number;
 }
 

@@ -29,7 +29,9 @@ export class Site {
   onFault: (fault: Fault) => void = () => {};
   /** Called when a daemon starts without a lease, or resumes. */
   onColdStart: (name: NodeName) => void = () => {};
-  /** Spares the hosts from parsing the files that they receive. */
+  /**
+   * The parsed configuration files, which spare the hosts from parsing the files that they receive.
+   */
   readonly #files: ClusterConfig[];
 
   constructor(readonly shape: Contents) {

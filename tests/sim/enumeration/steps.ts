@@ -8,9 +8,9 @@ import type { Site } from "./site.ts";
 export interface Step {
   /** For example `stop:n1`. */
   readonly name: string;
-  /** The node that the step singles out. */
+  /** The node that the step applies to. Null if it applies to the whole cluster. */
   readonly node: NodeName | null;
-  /** loss: a node leaves or fails. return: a node or a daemon comes back. */
+  /** `loss` if a node leaves or fails, and `return` if a node or a daemon comes back. */
   readonly kind: "loss" | "return" | "command";
   readonly run: () => void;
 }

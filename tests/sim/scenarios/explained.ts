@@ -1,11 +1,17 @@
-/** `hb explain` and `hb simulate` judge as the coordinator does: by the picture that it plans from. */
+/**
+ * Checks that `hb explain` and `hb simulate` compute the same scores as the DC, from the same
+ * cluster state.
+ */
 import { assertEquals } from "@std/assert";
 import type { ClusterState, Instant } from "../../../src/model/mod.ts";
 import type { Node } from "../../../src/engine/node/mod.ts";
 import { firstInput, forecast } from "../../../src/engine/scheduler/mod.ts";
 import { placementsOf } from "../../../src/engine/scheduler/planner/output/placements.ts";
 
-/** Each unit's score for each node, as text and back as it comes over the control socket. */
+/**
+ * Returns each unit's score on each node, after a JSON round trip of the state as on the control
+ * socket.
+ */
 function explained(picture: ClusterState): readonly string[] {
   const known = firstInput(JSON.parse(JSON.stringify(picture)));
   return scoresOf(placementsOf(forecast(known).graph, known));

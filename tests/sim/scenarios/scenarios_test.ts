@@ -1,4 +1,4 @@
-/** Whole clusters: tests/sim/scenarios/cases, one file a story. */
+/** Runs the cluster scenarios in tests/sim/scenarios/cases, one per file. */
 import { replay } from "../../support/replay.ts";
 import { play } from "./script.ts";
 

@@ -1,27 +1,29 @@
 /**
- * Whole clusters as scripts, played on the simulator's cluster with real nodes. A start takes
- * 100 ms, a stop 50 ms, a look 10 ms, a fence device 500 ms, a boot 5 s, a datagram no time; so every
- * line of the answer is exact.
+ * Runs scenario scripts on a simulated cluster with real engines. All durations are fixed, so the
+ * output is exact: a start takes 100 ms, a stop 50 ms, a monitor 10 ms, a fence device 500 ms, a
+ * boot 5 s, and a datagram no time.
+ *
+ * The commands, separated here by `·`:
  *
  *     nodes 2 · cluster auto_failback = true · defaults migration_threshold = 3
  *     node n3 witness = true
- *     group web vip nginx prefer n1 · alone db · toml [[clone]] (a line of the file, as it is)
- *     start all · start n1 · run 2s · wait web on n2       (says how long that took)
+ *     group web vip nginx prefer n1 · alone db · toml [[clone]] (a literal line of cluster.toml)
+ *     start all · start n1 · run 2s · wait web on n2 (prints how long that took)
  *     cut n1 | n2 n3 · cut n1 > n2 · unplug n1 · heal
- *     crash n1 · kill n1 (the daemon alone) · pause n1 · resume n1 · leave n1
- *     die nginx on n1 · break nginx on n1 (does not start there) · stick nginx on n1 (does not
- *     stop there) · mend nginx on n1
+ *     crash n1 · kill n1 (only the daemon) · pause n1 · resume n1 · leave n1
+ *     die nginx on n1 · break nginx on n1 (starts fail) · stick nginx on n1 (stops fail)
+ *     mend nginx on n1 (undoes break and stick)
  *     standby n1 · online n1 · move web n2 · move web · cleanup
  *     stop web · start web · restart web · unmanage web · manage web
  *     maintenance on · maintenance off n1
- *     hang stop nginx on n1 (until its time is up)
- *     sleep n1 · wake n1 (a machine that is paused: its clock stands) · clock n1 5s (jumps ahead)
- *     power n1 off · power n1 on · device ipmi fails (works dead late mute) · device ipmi cut n1
- *     fence n1 · fence n1 off · confirm n1
+ *     hang stop nginx on n1 (until the timeout)
+ *     sleep n1 · wake n1 (pauses the machine and its clock) · clock n1 5s (jumps ahead)
+ *     power n1 off · power n1 on · device ipmi fails (or works, dead, late, mute)
+ *     device ipmi cut n1 · fence n1 · fence n1 off · confirm n1
  *     arbiter down · arbiter up · arbiter cut n1 · ping 10.0.0.1 lost n1 n2 · ping 10.0.0.1 back
- *     attribute n1 master-db 10 (as an agent there would set it)
- *     status · events (since the last time) · forget (all events until now)
- *     why n2 (the last story, as n2 knows it)
+ *     attribute n1 master-db 10 (as an agent on n1 would set it)
+ *     status · events (prints the new events) · forget (discards them)
+ *     why n2 (prints the latest timeline from n2's events)
  */
 import { Random } from "../../../src/base/mod.ts";
 import {
@@ -64,7 +66,7 @@ export function play(lines: readonly string[]): string {
 class Script {
   readonly told: string[] = [];
   readonly #cluster: Cluster;
-  /** What fails where: `start nginx on n1`. */
+  /** The operations that fail, as keys such as `start nginx on n1`. */
   readonly #failing = new Set<string>();
   /** Resources that run on several hosts at this moment. */
   readonly #doubled = new Map<string, string>();
@@ -253,7 +255,7 @@ class Script {
     this.#give(name, { kind: "linkState", link: LINK, state, why });
   }
 
-  /** Asked of the first daemon there is. */
+  /** Submits a request to the first running daemon. */
   #ask(request: Request): void {
     const [name] = this.#cluster.daemons.keys();
     if (name !== undefined) {
@@ -307,7 +309,7 @@ class Script {
     this.told.push("> status", ...lines, ...blocked, "");
   }
 
-  /** By what the node's own log keeps. */
+  /** Prints the latest timeline of `hb why`, built from the node's own log. */
   #tellStory(self: NodeName): void {
     const events = this.#cluster.log.flatMap(({ at: wall, who, what }) =>
       who === self && typeof what !== "string" && describe(what).level !== "debug"
@@ -319,7 +321,7 @@ class Script {
     this.told.push(`> why ${self}`, ...steps, "");
   }
 
-  /** Notes at once where a resource begins, and ends, to run on several hosts. */
+  /** Adds an event as soon as a resource begins or ceases to run on several hosts. */
   #watch(): void {
     const { names, config } = this.#cluster;
     const many = new Set(
@@ -329,7 +331,7 @@ class Script {
       const { id } = resource;
       const on = names.filter((name) => {
         const { running, promoted } = this.#cluster.host(name);
-        // Of what runs everywhere there is one that is promoted.
+        // A clone may run on several hosts, so only its promoted instances count.
         return (many.has(resource) ? promoted : running).has(id);
       });
       const hosts = on.length > 1 ? on.join(" and ") : "";
@@ -341,7 +343,7 @@ class Script {
     }
   }
 
-  /** What the nodes have told since, as their log would say it. */
+  /** Collects the events since the last call, formatted as in the nodes' logs. */
   #takeEvents(): void {
     const news = this.#cluster.log.slice(this.#read);
     this.#read = this.#cluster.log.length;
@@ -354,7 +356,7 @@ class Script {
   }
 }
 
-/** Lines that shape the cluster before anything happens. */
+/** The commands that define the cluster's configuration before the scenario runs. */
 const SHAPING: readonly string[] = [
   "nodes",
   "node",
@@ -384,7 +386,7 @@ function shapeOf(lines: readonly string[]): Shape {
   };
 }
 
-/** Since the start of the story, in seconds. */
+/** Formats a time as seconds since the start of the scenario. */
 const stamp = (now: number): string => ((now - 1000) / 1000).toFixed(3).padStart(7);
 
 const millis = (text: string): number =>
