@@ -1,14 +1,14 @@
 /** The reason why a statement has no key in the new file. */
 export interface Reason {
   readonly fate: "needless" | "left";
-  /** As in a `Remark`. */
+  /** The explanation for the administrator, in the format of `ConversionRemark.text`. */
   readonly text: string;
 }
 
 export const needless = (text: string): Reason => ({ fate: "needless", text });
 export const left = (text: string): Reason => ({ fate: "left", text });
 
-/** Reasons by the words of an old file. Words that share one stand in one key, with blanks between. */
+/** Builds a map from keywords to reasons. A key may list several keywords, separated by spaces. */
 export const reasonsFor = (
   ofNeedless: Readonly<Record<string, string>>,
   ofLeft: Readonly<Record<string, string>>,

@@ -1,42 +1,44 @@
-/** The statements of the old files, and the fate of each. */
+/** Tracks the outcome of every statement in the input files. */
 
-/** The smallest part of an old file with a meaning of its own: a directive, a word, an attribute. */
+/** The smallest meaningful part of an input file: a directive, a word or an XML attribute. */
 export interface Statement {
   readonly file: string;
-  /** Both count from 1. */
+  /** The line and column, both counted from 1. */
   readonly line: number;
   readonly column: number;
-  /** As it stands there, without its comment: `deadtime 30`. Secrets are left out by the reader. */
+  /**
+   * The source text without its comment, such as `deadtime 30`. The parser removes secrets from it.
+   */
   readonly text: string;
 }
 
 export type Fate =
-  /** It is in the new file, as the keys that name it. */
+  /** The statement was converted to keys in the new file. */
   | "carried"
-  /** The same, but with another value or another effect. */
+  /** The statement was converted, but with a different value or effect. */
   | "changed"
-  /** hb does the same by default, or does not need it. Nothing is lost. */
+  /** hb behaves the same by default, or does not need the setting. */
   | "needless"
-  /** hb cannot do it, or not in the same way: the administrator has to decide. */
+  /** hb has no exact equivalent, so the administrator must review the statement. */
   | "left"
-  /** A mistake that the old system refuses or misreads as well. */
+  /** The statement has an error that the original software also rejects or misreads. */
   | "refused";
 
 export interface Remark {
   readonly statement: Statement;
   readonly fate: Exclude<Fate, "carried">;
-  /** Why, and what to do instead: a sentence without its full stop. */
+  /** The reason and the advice, as a sentence without a final full stop. */
   readonly text: string;
 }
 
-/** Keeps count of all statements, so that none is lost on the way. */
+/** Records the outcomes of all statements, so that no setting is dropped silently. */
 export class Account {
   readonly #fates = new Map<Statement, Set<Fate>>();
   readonly #remarks: Remark[] = [];
   readonly #changes = new Map<Statement, readonly string[]>();
   readonly #files = new Set<string>();
 
-  /** Every reader enters what it has read. */
+  /** Registers statements. Every parser must call this for all statements that it reads. */
   enter(...statements: readonly Statement[]): void {
     for (const statement of statements) {
       this.#fates.set(statement, new Set());
@@ -44,12 +46,15 @@ export class Account {
     }
   }
 
-  /** `Table.set` says so by itself. */
+  /** Marks a statement as converted. `DraftTable.set` does this automatically. */
   carried(statement: Statement): void {
     this.#add(statement, "carried");
   }
 
-  /** `text` stands beside its keys as well. */
+  /**
+   * Marks a statement as converted with a difference. `text` also appears in a comment beside its
+   * keys.
+   */
   changed(statement: Statement, text: string): void {
     this.#changes.set(statement, [...this.changesOf(statement), text]);
     this.#remark(statement, "changed", text);
@@ -67,7 +72,7 @@ export class Account {
     this.#remark(statement, "refused", text);
   }
 
-  /** One remark for several statements of one fate. It names the first. */
+  /** Gives several statements the same outcome, with a single remark on the first. */
   gathered(fate: Remark["fate"], statements: readonly Statement[], text: string): void {
     const [first, ...others] = statements;
     if (first === undefined) return;
@@ -83,7 +88,7 @@ export class Account {
     return [...this.#fates.keys()];
   }
 
-  /** In the order in which they were made. */
+  /** All remarks, in the order in which they were added. */
   get remarks(): readonly Remark[] {
     return this.#remarks;
   }
@@ -92,17 +97,19 @@ export class Account {
     return this.#changes.get(statement) ?? [];
   }
 
-  /** Statements without a fate. A complete set of rules leaves none. */
+  /** The statements that have no outcome because no rule handled them. */
   get forgotten(): readonly Statement[] {
     return [...this.#fates].flatMap(([statement, fates]) => fates.size === 0 ? [statement] : []);
   }
 
-  /** `ha.cf:12: deadtime 30` */
+  /** Formats a statement with its location, such as `ha.cf:12: deadtime 30`. */
   quote({ file, line, text }: Statement): string {
     return `${this.nameOf(file)}:${line}: ${text}`;
   }
 
-  /** `ha.cf`; for two files of that name as much of their paths as differs. */
+  /**
+   * Returns a file's base name, with as many parent directories as are needed to make it unique.
+   */
   nameOf(file: string): string {
     const parts = file.split("/");
     const others = [...this.#files].filter((other) => other !== file);
@@ -124,5 +131,5 @@ export class Account {
   }
 }
 
-/** `ha.cf` of `/etc/ha.d/ha.cf`. */
+/** Returns the last component of a path. */
 export const lastName = (path: string): string => path.split("/").at(-1) ?? path;

@@ -1,4 +1,7 @@
-/** `rsc_colocation`, `rsc_order` and the rest → [[colocation]], [[order]]. */
+/**
+ * Converts constraints. `rsc_colocation` and `rsc_order` become [[colocation]] and [[order]]
+ * tables.
+ */
 import {
   childOf,
   type Element,
@@ -46,7 +49,10 @@ interface Two {
   readonly second: Named;
 }
 
-/** The two that a constraint without sets names, or why one of them cannot be named. */
+/**
+ * Resolves the two resources of a constraint without sets, or returns the reason why one cannot be
+ * resolved.
+ */
 function pairOf(tying: Tying, element: Element, one: string, other: string): Two | Reason {
   const first = meantBy(tying, element.attributes[one]);
   const second = meantBy(tying, element.attributes[other]);
@@ -138,7 +144,7 @@ function convertOrder(tying: Tying, element: Element): Reason | null {
       configuration.set(table, "require_all", isTrue(all), element, "require-all");
     }
   }
-  // Former configurations say by a score of 0 that an order is optional.
+  // Legacy configurations mark an order as optional with a score of 0.
   const isOptional = score !== undefined && readScore(score) === 0;
   const word = kind?.toLowerCase() ?? (isOptional ? "optional" : null);
   if (word === "optional" || word === "serialize") {
@@ -156,7 +162,7 @@ const OF_SETS = ["sequential", "require-all", "role", "action", "ordering"];
 
 const isAlone = (sets: Sets): boolean => sets.flatMap(({ members }) => members).length < 2;
 
-/** Only what can be promoted has roles that matter. */
+/** Returns the role to write. Promoted and Unpromoted matter only for a promotable resource. */
 function roleOf(text: string | undefined, { promotable }: Named): string | null {
   const role = roleFilter(text);
   return promotable || role === "stopped" ? role : null;
@@ -167,7 +173,10 @@ function actionOf(text: string | undefined, { promotable }: Named): string | nul
   return promotable || action === "start" || action === "stop" ? action : null;
 }
 
-/** Of an order that waits for a promotion, or holds one up, the one that cannot be promoted; null: both can. */
+/**
+ * Returns the resource that an order would promote or demote although it is not promotable, or
+ * null.
+ */
 function neverDone({ first, second }: Two, { attributes }: Element): Named | null {
   const firstAction = readAction(attributes["first-action"]) ?? "start";
   const thenAction = readAction(attributes["then-action"]) ?? firstAction;
@@ -176,7 +185,12 @@ function neverDone({ first, second }: Two, { attributes }: Element): Named | nul
   return isOfRoles(thenAction) && !second.promotable ? second : null;
 }
 
-/** @param isListed the members of a colocation stand in the order that groups do not have. */
+/**
+ * Writes the `sets` key of a constraint.
+ *
+ * @param isListed true for `ordering="listed"`, whose members are colocated in the reverse order of
+ * a group's.
+ */
 function setSets(
   { configuration }: Tying,
   table: Table,
@@ -206,7 +220,7 @@ function setSets(
     ...configuration.of(element, "sequential", "require-all", "role", "action", "score"),
     ...element.children.flatMap((reference) => configuration.of(reference)),
   ]);
-  // The first says where they are; each member with its line would bury the rest.
+  // Quote only the first statement, because a line for each member would bury the other comments.
   configuration.setBy(table, "sets", value, said.slice(0, 1));
   for (const statement of said) configuration.task.account.carried(statement);
 }

@@ -3,7 +3,7 @@ import type { OldFile, Task } from "../task.ts";
 import type { Statement } from "../statement.ts";
 import type { OldNode } from "./nodes.ts";
 
-/** `key: value`, or `name { … }`. */
+/** A `name { … }` section, with its `key: value` settings and nested sections. */
 interface Section {
   readonly name: string;
   readonly values: ReadonlyMap<string, Setting>;
@@ -62,7 +62,7 @@ export function readCorosync({ account }: Task, { name: file, text }: OldFile): 
 
 const MAX_DEPTH = 16;
 
-/** The last value of a key in a top-level section. */
+/** Returns the last value of a key in a top-level section. */
 export const settingOf = ({ root }: Corosync, section: string, key: string): Setting | undefined =>
   sectionsOf(root, section).flatMap(({ values }) => values.get(key) ?? []).at(-1);
 
@@ -72,7 +72,7 @@ export function* settingsIn(section: Section, prefix = ""): Generator<readonly [
   for (const inner of section.inner) yield* settingsIn(inner, `${prefix}${inner.name}.`);
 }
 
-/** A node's entry in the nodelist. A matching name takes precedence over a matching ID. */
+/** Returns a node's entry in the nodelist. A matching name takes precedence over a matching ID. */
 export function memberOf({ root }: Corosync, { name, id }: OldNode): Section["values"] | undefined {
   const members = sectionsOf(root, "nodelist", "node").map(({ values }) => values);
   const find = (key: string, value: string) =>

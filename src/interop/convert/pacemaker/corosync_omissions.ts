@@ -1,12 +1,15 @@
 /**
  * Reports the corosync.conf settings that have no key in cluster.toml. A setting is harmless only
- * if a rule here declares it so; `convert` reports every setting without a rule as unrecognized.
+ * if a rule here declares it so; `hb convert` reports every setting without a rule as unrecognized.
  */
 import { left, needless, type Reason } from "../reason.ts";
 import type { Task } from "../task.ts";
 import { type Corosync, settingsIn } from "./corosync.ts";
 
-/** A section, patterns for its `key` or `key=value` separated by spaces, and the reason. */
+/**
+ * A rule has a section, space-separated patterns that match `key` or `key=value`, and the reason to
+ * report.
+ */
 type Rule = readonly [section: string, keys: string, reason: Reason];
 
 const INTERNAL = needless("this setting only tunes Corosync's own protocol or process");

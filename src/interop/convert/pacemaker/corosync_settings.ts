@@ -1,4 +1,7 @@
-/** Corosync's timers, encryption and quorum. Sources: corosync.conf(5) and votequorum(5). */
+/**
+ * Converts Corosync's timers, encryption and quorum settings. Sources: corosync.conf(5) and
+ * votequorum(5).
+ */
 import { formatMillis } from "../../../model/mod.ts";
 import type { Task } from "../task.ts";
 import { type Corosync, memberOf, sectionsOf, type Setting, settingOf } from "./corosync.ts";

@@ -1,4 +1,7 @@
-/** Each command of `crm configure` → the element that it stands for. Source: crmsh 4.4, crm(8). */
+/**
+ * Parses each `crm configure` command into the CIB elements that it creates. Source: crmsh 4.4,
+ * crm(8).
+ */
 import { type Element, parseXml } from "../../cib/mod.ts";
 import { own } from "../../../base/mod.ts";
 import {
@@ -14,14 +17,15 @@ import { type CrmCommand, CrmFault, element, type Word, Words } from "./crm_toke
 const SETTINGS = { params: "instance_attributes", meta: "meta_attributes" };
 const OF_PRIMITIVES = { ...SETTINGS, utilization: "utilization" };
 
-/** Null: it is no word of crm's. */
+/** Returns the CIB elements for a command, or null if the command is unknown. */
 export function readCommand({ words: all, source }: CrmCommand): readonly Element[] | null {
   const words = new Words(all);
   const { at } = words;
   const name = words.take("a command").toLowerCase();
   const read = name === "xml" ? [xml(source, at.line)] : readRest(name, words);
   const [only, ...others] = read ?? [];
-  // Each begins with its command, but those that one command makes several of.
+  // A single element takes the position of the command. XML and fencing levels keep their own
+  // positions.
   return only === undefined || others.length > 0 || name === "xml" || name.startsWith("fencing")
     ? read
     : [{ ...only, at }];
@@ -39,7 +43,7 @@ function readRest(name: string, words: Words): readonly Element[] | null {
 
 type Reader = (words: Words, name: string) => Element;
 
-/** Commands with an end of their own: words that are left over are a mistake. */
+/** Commands whose parser must consume all words. Leftover words are a syntax error. */
 const WHOLE: Readonly<Record<string, Reader>> = {
   node,
   primitive,
@@ -82,7 +86,10 @@ function node(words: Words): Element {
   return element("node", at, { id: id?.[1] ?? id?.[2], uname, type, description }, sets);
 }
 
-/** Its id may stand before it: `property cib-bootstrap-options: …`. */
+/**
+ * Parses the pairs of `property` or of a defaults command. An id may precede them: `property
+ * cib-bootstrap-options: …`.
+ */
 function globalSet(words: Words, name: string): Element {
   const { at } = words;
   const id = words.match(/^([^:=]+):$/)?.[1];
@@ -116,7 +123,7 @@ function primitive(words: Words, kind: string): Element {
   return element(kind, at, { id, ...agent, template, description }, children);
 }
 
-/** Without a class it is `ocf:heartbeat`. */
+/** Splits an agent name into class, provider and type. The default is `ocf:heartbeat`. */
 function agentOf(text: string): Readonly<Record<string, string | undefined>> {
   const [one = "", two, ...more] = text.split(":");
   if (two === undefined) return { class: "ocf", provider: "heartbeat", type: one };
@@ -145,7 +152,10 @@ function operation(words: Words): Element {
   ]);
 }
 
-/** `monitor RESOURCE[:ROLE] INTERVAL[:TIMEOUT]`: an operation of a resource that is defined elsewhere. */
+/**
+ * Parses `monitor RESOURCE[:ROLE] INTERVAL[:TIMEOUT]`, which adds an operation to a resource
+ * defined elsewhere.
+ */
 function monitor(words: Words): Element {
   const { at } = words;
   const [rsc, role] = words.take("a resource").split(":");
@@ -155,7 +165,7 @@ function monitor(words: Words): Element {
   ]);
 }
 
-/** What stands for a resource that is defined by a command of its own. */
+/** The name of the placeholder element for a member that a separate crm command defines. */
 export const MEMBER = "crm-member";
 
 function collective(words: Words, kind: string): Element {
@@ -216,7 +226,10 @@ function colocation(before: Words): Element {
   });
 }
 
-/** crm writes `_rsc_set_` before a set that would look like two resources. */
+/**
+ * True if a constraint uses resource sets. crm writes `_rsc_set_` before a set that would look like
+ * two plain resources.
+ */
 const areSets = (rest: readonly Word[]): boolean =>
   rest.length > 2 || rest[0]?.text === "_rsc_set_";
 
@@ -264,7 +277,10 @@ function tag(words: Words): Element {
   );
 }
 
-/** `[NODE:] DEVICE[,DEVICE] …`, the devices of one word together, one word after the other. */
+/**
+ * Parses `[NODE:] DEVICE[,DEVICE] …`. Each word is one fencing level, and commas separate the
+ * devices of a level.
+ */
 function levels(words: Words): readonly Element[] {
   const found: Element[] = [];
   let target: Readonly<Record<string, string | undefined>> = { "target-pattern": "." };
@@ -287,19 +303,22 @@ function levels(words: Words): readonly Element[] {
   return found;
 }
 
-/** XML may stand for any command; its lines are those of the file. */
+/**
+ * Parses the `xml` command, which can define any element. Leading newlines keep the line numbers of
+ * the file.
+ */
 function xml(source: string, line: number): Element {
   const read = parseXml("\n".repeat(line - 1) + source.slice(source.indexOf("<")));
   if (!read.ok) throw new CrmFault(read.problem);
   return read.value;
 }
 
-/** What hb has no equivalent for need not be understood, only told of. */
+/** Loosely parses a command that hb does not support, just enough to report it. */
 function other(words: Words, name: string): Element {
   const { at } = words;
   const id = words.take("a name");
   const parts = words.rest.map(({ text, at }, index, all) => {
-    // What runs in a bundle is defined by itself.
+    // The primitive of a bundle is defined by a separate command.
     if (name === "bundle" && all[index - 1]?.text === "primitive") {
       return element(MEMBER, at, { id: text });
     }

@@ -1,11 +1,14 @@
-/** What crmsh's commands are made of: sets of names and values, rules, sets of resources. */
+/** Parses the parts that crmsh commands share: attribute sets, rules and resource sets. */
 import type { Element, Place } from "../../cib/mod.ts";
 import { CrmFault, element, type Word, Words } from "./crm_tokens.ts";
 
-/** The words with which a set of names and values begins, and what it is in a CIB. */
+/** Maps the keyword that starts an attribute set, such as `params`, to its CIB element name. */
 export type SetNames = Readonly<Record<string, string>>;
 
-/** `[params] name=value … meta …`; the first set needs no word where `first` says what it is. */
+/**
+ * Parses `[params] name=value … meta …`. If `first` gives an element name, the first set may omit
+ * its keyword.
+ */
 export function attributeSets(
   words: Words,
   names: SetNames,
@@ -27,7 +30,7 @@ export function attributeSets(
   return sets;
 }
 
-/** `[$id=… | $id-ref=…] [SCORE:] [rule …] name=value …` */
+/** Parses one attribute set: `[$id=… | $id-ref=…] [SCORE:] [rule …] name=value …`. */
 export function attributeSet(
   words: Words,
   name: string,
@@ -43,7 +46,10 @@ export function attributeSet(
   return element(name, at, attributes, [...rules, ...pairs]);
 }
 
-/** `name=value`, `$id:name=value`, `@id` or `@id:name` for one that stands elsewhere. */
+/**
+ * Parses `name=value` or `$id:name=value`, or a reference to a pair defined elsewhere: `@id` or
+ * `@id:name`.
+ */
 function pair(words: Words): Element {
   const { at } = words;
   const text = words.take("NAME=VALUE");
@@ -56,7 +62,7 @@ function pair(words: Words): Element {
 export const scoreText = (score: string | undefined): string | undefined =>
   score?.replace(/^([+-]?)inf(inity)?$/i, "$1INFINITY");
 
-/** Any number of `name=value`, also with a `$` before them. */
+/** Parses consecutive `name=value` words. A name may start with `$`. */
 export function settings(words: Words): Readonly<Record<string, string>> {
   const found: (readonly [string, string])[] = [];
   for (let one = words.match(SETTING); one; one = words.match(SETTING)) {
@@ -69,7 +75,7 @@ const SETTING = /^\$?([\w-]+)=(.*)$/s;
 
 const COMPARISON = /^(?:(string|version|number|integer):)?(lt|gt|lte|gte|eq|ne)$/i;
 
-/** `rule [$id=…] [$role=…] [SCORE:] EXPRESSION { and|or EXPRESSION }`, any number of them. */
+/** Parses any number of `rule [$id=…] [$role=…] [SCORE:] EXPRESSION { and|or EXPRESSION }`. */
 export function rulesIn(words: Words): readonly Element[] {
   const rules: Element[] = [];
   while (words.peek() === "rule") {
@@ -134,7 +140,10 @@ function dateExpression(words: Words, at: Place): Element {
   return element("date_expression", at, { operation: "in_range", start, end }, children);
 }
 
-/** Two names of a constraint, or `a b ( c d ) [ e f ] g:Master` as sets; of each kind its attribute. */
+/**
+ * Parses resource sets such as `a b ( c d ) [ e f ] g:Master`. `kind` is the attribute that a
+ * suffix after `:` sets.
+ */
 export function resourceSets(rest: readonly Word[], kind: "role" | "action"): readonly Element[] {
   const sets: Element[] = [];
   let members: Element[] = [];

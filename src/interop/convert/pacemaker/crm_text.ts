@@ -1,4 +1,4 @@
-/** The text of `crm configure show`, and commands as they were typed → the CIB that they make. */
+/** Builds a CIB from the output of `crm configure show` or from typed crm commands. */
 import type { Element } from "../../cib/mod.ts";
 import { own } from "../../../base/mod.ts";
 import type { OldFile, Task } from "../task.ts";
@@ -6,11 +6,11 @@ import { MEMBER, readCommand } from "./crm_commands.ts";
 import { safeText } from "./configuration.ts";
 import { beginOf, commandsIn, type CrmCommand, CrmFault } from "./crm_tokens.ts";
 
-/** Words with which no other system's lines begin. */
+/** Matches commands that cannot start a line in any other supported format. */
 const SURE =
   /^(?:primitive|rsc_defaults|op_defaults|property|rsc_template|location|colocation|fencing_topology|clone|ms)\s+\S/;
 
-/** Whether a file that is nobody else's holds crm's commands. */
+/** True if the file contains crm commands. */
 export const isCrmText = ({ text }: OldFile): boolean =>
   text.split("\n").some((line) => SURE.test(line.slice(beginOf(line))));
 
@@ -33,10 +33,13 @@ export function readCrmText({ account }: Task, { name: file, text }: OldFile): E
   return cibOf(elements);
 }
 
-/** More of a line says no more. */
+/** The maximum length of a quoted source line. */
 const LONGEST = 120;
 
-/** How an element is written there: a pair; of anything else the line from where it begins. */
+/**
+ * Returns a function that quotes an element: `name=value` for a pair, otherwise the rest of its
+ * source line.
+ */
 export function crmTextOf({ text }: OldFile): (element: Element) => string {
   const lines = text.split(/\r?\n/);
   return ({ name, attributes, at }) => {
@@ -48,7 +51,7 @@ export function crmTextOf({ text }: OldFile): (element: Element) => string {
   };
 }
 
-/** Commands of a session that configure nothing. */
+/** Interactive commands that do not change the configuration. */
 const SESSION = new Set(["commit", "verify", "show", "quit", "exit", "bye", "end", "up", "crm"]);
 
 function attempt(command: CrmCommand): readonly [readonly Element[] | null, string] {
@@ -61,7 +64,7 @@ function attempt(command: CrmCommand): readonly [readonly Element[] | null, stri
   }
 }
 
-/** The section of a CIB in which an element stands; of others their names say it. */
+/** The CIB section of each element. `sectionOf` derives the others from their names. */
 const SECTIONS: Readonly<Record<string, string>> = {
   node: "nodes",
   cluster_property_set: "crm_config",
@@ -88,13 +91,16 @@ function cibOf(elements: readonly Element[]): Element {
   const children = [...elements.filter(isSection), ...sections];
   return {
     name: "cib",
-    // crm takes the words of every schema.
+    // crm accepts the names of every schema version, so declare an old one to have them upgraded.
     attributes: { "validate-with": "pacemaker-1.2" },
     children: [{ name: "configuration", attributes: {}, children }],
   };
 }
 
-/** Members put into what holds them, and monitors to what they watch. */
+/**
+ * Nests members in their groups, clones and bundles, and attaches `monitor` commands to their
+ * resources.
+ */
 function assembled(elements: readonly Element[]): readonly Element[] {
   const byId = new Map(elements.map((element) => [element.attributes["id"], element]));
   const holders = new Map<Element, Element>();

@@ -1,29 +1,31 @@
-/** crmsh's language: commands, one a line, as words with their places. */
+/** Tokenizes crmsh input into commands, one per line. Each word keeps its source position. */
 import type { Element, Place } from "../../cib/mod.ts";
 
 export interface Word {
   readonly text: string;
   readonly at: Place;
-  /** The line ends before the closing quote. */
+  /** True if the line ends before the closing quote. */
   readonly isUnclosed?: boolean;
 }
 
 export interface CrmCommand {
   readonly words: readonly Word[];
-  /** As it stands there, with its line ends: XML is read from that. */
+  /** The command's source text, including line breaks. The `xml` command is parsed from it. */
   readonly source: string;
 }
 
-/** Before a command, where it was typed into a shell or crm's own prompt. */
+/** Matches a shell or crm prompt, and `crm configure`, before a command. */
 const PROMPT = /^\s*(?:[#$]\s+)?(?:crm(?:\([^)]*\)\S*#)?\s+)?(?:configure\s+)?/;
 
-/** Where in a line its command begins; a comment has none. */
+/** Returns the offset of the command in a line, or the line's length for a comment. */
 export const beginOf = (line: string): number =>
   /^\s*#/.test(line) && !/^\s*#\s+crm\s/.test(line)
     ? line.length
     : PROMPT.exec(line)?.[0].length ?? 0;
 
-/** A line that ends with `\` goes on in the next; after `#` at the beginning of a line is a comment. */
+/**
+ * Splits text into commands. A trailing `\` continues a line, and a leading `#` starts a comment.
+ */
 export function commandsIn(text: string): readonly CrmCommand[] {
   const commands: CrmCommand[] = [];
   const lines = text.split(/\r?\n/);
@@ -39,7 +41,7 @@ export function commandsIn(text: string): readonly CrmCommand[] {
   return commands;
 }
 
-/** As a POSIX shell does it. */
+/** Splits a command into words by the quoting rules of a POSIX shell. */
 function splitWords(source: string, begun: number, firstLine: number): readonly Word[] {
   const words: Word[] = [];
   let [line, lineStart] = [firstLine, 0];
@@ -66,7 +68,7 @@ function splitWords(source: string, begun: number, firstLine: number): readonly 
 const escapes = (next: string | undefined, quote: string | null): boolean =>
   next !== undefined && (quote === null || next === '"' || next === "\\");
 
-/** The words of a command, one after the other. */
+/** A cursor over the words of a command. */
 export class Words {
   #next = 0;
 
@@ -85,20 +87,27 @@ export class Words {
     return this.words[this.#next]?.text ?? "";
   }
 
-  /** The next word. @param expected what is missing where there is none. */
+  /**
+   * Consumes the next word.
+   *
+   * @param expected describes the word for the error that is thrown if it is missing.
+   */
   take(expected: string): string {
     if (this.isEnd) throw new CrmFault(`incomplete command: expected ${expected}`);
     return this.words[this.#next++]?.text ?? "";
   }
 
-  /** What `pattern` finds in the next word, which is taken then. */
+  /** Consumes the next word if it matches `pattern`, and returns the match. */
   match(pattern: RegExp): RegExpExecArray | null {
     const found = this.isEnd ? null : pattern.exec(this.peek());
     if (found !== null) this.#next++;
     return found;
   }
 
-  /** What `pattern` finds in the last word, which is taken away then. */
+  /**
+   * Matches `pattern` against the last word. Returns the match and a cursor over the remaining
+   * words, which omit that word if it matched.
+   */
   withoutLast(pattern: RegExp): readonly [RegExpExecArray | null, Words] {
     const rest = this.words.slice(this.#next);
     const found = pattern.exec(rest.at(-1)?.text ?? "");
@@ -110,10 +119,12 @@ export class Words {
   }
 }
 
-/** Why a command cannot be read; leaves the parser, and is caught where commands are. */
+/**
+ * A syntax error in a crm command. The parser throws it, and the loop over the commands catches it.
+ */
 export class CrmFault extends Error {}
 
-/** Without the attributes that are undefined. */
+/** Creates an element with a source position, omitting undefined attributes. */
 export const element = (
   name: string,
   at: Place,
@@ -121,7 +132,7 @@ export const element = (
   children: readonly Element[] = [],
 ): Element => ({
   name,
-  // Each its own, by which elements are told apart.
+  // Copy the position, because the converter identifies elements by this object.
   at: { ...at },
   attributes: Object.fromEntries(
     Object.entries(attributes).flatMap(([key, value]) => value === undefined ? [] : [[key, value]]),

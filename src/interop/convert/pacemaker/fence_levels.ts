@@ -1,26 +1,26 @@
-/** The order in which devices are tried for each node. */
+/** Computes the fencing levels: the order in which devices are tried for each node. */
 import { childrenOf, type Element, matchesOf, readInteger } from "../../cib/mod.ts";
 import type { Statement } from "../statement.ts";
 import type { Configuration, Pair } from "./configuration.ts";
 import type { OldNode } from "./nodes.ts";
 
-/** The greatest level in cluster.toml. */
+/** The highest fencing level that cluster.toml allows. */
 const HIGHEST = 9;
 
-/** What of a device says when it is tried. */
+/** The properties of a fence device that determine its levels. */
 export interface TriedDevice {
   readonly id: string;
   readonly pairs: readonly Pair[];
-  /** By node what the device calls it; of all nodes where it does not say whom it fences. */
+  /** The plug of each target node. It has all nodes if the device has no host list. */
   readonly plugs: ReadonlyMap<string, string>;
 }
 
 export interface Levels {
-  /** By level the nodes for which it is tried then. */
+  /** Returns the target nodes of a device, by level. */
   readonly of: (device: TriedDevice) => ReadonlyMap<number, readonly string[]>;
-  /** The statements that it comes from; empty: it is the default. */
+  /** Returns the statements that assign a device to a level. Empty if no topology does. */
   readonly said: (device: TriedDevice, level: number) => readonly Statement[];
-  /** 0: there are no devices. */
+  /** The highest level in use, or 0 if there are no devices. */
   readonly last: number;
 }
 
@@ -32,8 +32,9 @@ interface Place {
 }
 
 /**
- * All devices of a level must succeed, in Pacemaker as here. Where a node has no levels Pacemaker is
- * content with any one device, by priority, so each gets a level of its own.
+ * Assigns devices to levels. In both Pacemaker and hb, all devices of a level must succeed. For a
+ * node without a topology, Pacemaker tries the devices by priority until one succeeds, so each gets
+ * its own level.
  */
 export function levelsOf(
   configuration: Configuration,

@@ -1,4 +1,4 @@
-/** Primitives of class stonith, and the order in which they are tried → [[fence]]. */
+/** Converts primitives of class stonith and the fencing topology to [[fence]] tables. */
 import {
   childrenOf,
   descendantsOf,
@@ -25,7 +25,7 @@ import { timeOf } from "./toml_values.ts";
 
 interface Device extends TriedDevice {
   readonly element: Element;
-  /** Who may use it, where constraints keep it from nodes; null: whoever is there. */
+  /** The nodes that may use the device, or null if no constraint restricts it. */
   readonly users: Users | null;
 }
 
@@ -35,8 +35,10 @@ interface Users {
 }
 
 /**
+ * Writes the fence devices. Returns their ids and those of their groups and clones, because devices
+ * are not resources in hb.
+ *
  * @param action the cluster's fencing action.
- * @returns the ids of the devices, which are no resources here.
  */
 export function convertFences(
   configuration: Configuration,
@@ -64,7 +66,7 @@ export function convertFences(
     tellRest(configuration, device);
   }
   for (const element of childrenOf(configuration.section("fencing-topology"), "fencing-level")) {
-    // Level 1 is each device's without being said.
+    // Level 1 is the default, so its statements are converted without a key.
     configuration.carried(element);
   }
   const sbd = devices.filter(({ element }) => isSbdAgent(fenceAgentOf(element)));
@@ -77,7 +79,10 @@ export function convertFences(
   return new Set(ids);
 }
 
-/** Pacemaker would start nothing before it has a device. */
+/**
+ * Reports that fencing is disabled for lack of devices. Pacemaker would start no resource in that
+ * state.
+ */
 function tellUnfenced(configuration: Configuration): void {
   const pairs = configuration.pairsIn(configuration.section("crm_config"), "cluster_property_set");
   for (const { name, value, element } of pairs) {
@@ -106,7 +111,8 @@ function devicesIn(configuration: Configuration, nodes: readonly OldNode[]): rea
     const { id = "" } = element.attributes;
     const users = usersOf(configuration, id, nodes);
     const plugs = [...plugsOf(fenceAgentOf(whole), values, nodes)].filter(([node]) =>
-      // A node never fences itself.
+      // Drop a target that is the only node allowed to use the device, because a node never fences
+      // itself.
       users === null || users.names.some((name) => name !== node)
     );
     const isOnlyItself = users !== null && plugs.length === 1 &&
@@ -121,7 +127,7 @@ function devicesIn(configuration: Configuration, nodes: readonly OldNode[]): rea
   });
 }
 
-/** Of what a device says as a resource only little has an effect here. */
+/** Reports the remaining resource settings of a device, most of which have no effect in hb. */
 function tellRest(configuration: Configuration, { element }: Device): void {
   for (const { name, value, element: pair } of configuration.pairsIn(element, "meta_attributes")) {
     if (name === "target-role" && value.toLowerCase() === "stopped") {
@@ -136,7 +142,10 @@ function tellRest(configuration: Configuration, { element }: Device): void {
   configuration.tell("needless", element, "fence devices in hb do not need this setting");
 }
 
-/** The group and the clone that a device is in; they may hold more. */
+/**
+ * Returns the ids of the groups and clones that directly contain a device. They may contain other
+ * resources too.
+ */
 function around({ root }: Configuration, { attributes: { id } }: Element): readonly string[] {
   return [...descendantsOf(root)].flatMap(({ name, attributes, children }) =>
     ["group", "clone", "master"].includes(name) &&
@@ -146,7 +155,10 @@ function around({ root }: Configuration, { attributes: { id } }: Element): reado
   );
 }
 
-/** The parameters that fix the plug. For a cluster-glue plugin, `port` is an ordinary parameter. */
+/**
+ * Returns the parameters that set a fixed plug. For a cluster-glue plugin, `port` is an ordinary
+ * parameter.
+ */
 export const plugParams = (agent: string): readonly string[] =>
   agent.startsWith("fence_") ? ["port", "plug", "nodename"] : [];
 
@@ -163,7 +175,10 @@ export const listedNodes = (param: string, list: string): readonly string[] =>
   list.split(/[\s,;]+/).filter(Boolean)
     .map((word) => param === "hostlist" ? word.replace(/:.*/s, "") : word);
 
-/** Pacemaker passes this plug for every target, even if pcmk_host_map has another. */
+/**
+ * Returns the plug that a parameter fixes, if any. Pacemaker passes it for every target, even if
+ * pcmk_host_map has another.
+ */
 export const fixedPlug = (
   agent: string,
   values: ReadonlyMap<string, string | null>,
@@ -171,7 +186,10 @@ export const fixedPlug = (
   plugParams(agent).flatMap((name) => values.get(name) || [])
     .find((value) => value.toLowerCase() !== "dynamic");
 
-/** Without a host list, a device whose fixed plug is named after a node fences only that node. */
+/**
+ * Returns the plug of each target node. Without a host list, a device whose fixed plug is named
+ * after a node fences only that node.
+ */
 function plugsOf(
   agent: string,
   values: ReadonlyMap<string, string>,
@@ -193,13 +211,13 @@ function plugsOf(
   return new Map(fenced.map((name) => [name, plug ?? map.get(name.toLowerCase()) ?? name]));
 }
 
-/** As cluster.toml calls it. */
+/** Returns the name of a fence agent in cluster.toml. */
 function fenceAgentOf({ attributes: { type = "" } }: Element): string {
   if (type === "meatware") return "manual";
   return type.startsWith("fence_") || type.startsWith("external/") ? type : `stonith:${type}`;
 }
 
-/** Of a device's parameters those that are keys of [[fence]]. */
+/** The device parameters that become keys of [[fence]], each with its key and parser. */
 const KEYS: Readonly<
   Record<string, readonly [key: string, read: (value: string) => TomlValue | null]>
 > = {
@@ -214,7 +232,7 @@ const KEYS: Readonly<
 
 export const fenceKeyOf = (param: string): string | undefined => own(KEYS, param)?.[0];
 
-/** One for all, or `node1:5s;node2:0`. */
+/** Parses `pcmk_delay_base`: one delay for all nodes, or a list such as `node1:5s;node2:0`. */
 function delayOf(value: string): TomlValue | null {
   if (!value.includes(":")) return timeOf(value);
   const each = value.split(/[;\s]+/).flatMap((part) => {
@@ -229,7 +247,7 @@ function actionOf(value: string): string | null {
   return value === "off" || value === "reboot" ? value : null;
 }
 
-/** What hb finds out, or says to the agent, by itself. */
+/** Parameters whose values hb determines or passes to the agent itself. */
 const NEEDLESS =
   /^(action|pcmk_host_(check|argument)|pcmk_(monitor|list|status|on)_.*|priority|pcmk_action_limit|stonith-timeout)$/;
 
@@ -279,7 +297,7 @@ function writeDevice(
   setParams(configuration, table, params);
 }
 
-/** Of what is said by node only what is said of these; null: nothing is left. */
+/** Restricts a per-node value to the given targets. Null if no entry remains. */
 function ofTargets(value: TomlValue | null, targets: readonly string[]): TomlValue | null {
   if (value === null || typeof value !== "object") return value;
   const its = Object.entries(value).filter(([node]) => targets.includes(node));
@@ -311,7 +329,10 @@ function writeNodes(
   }
 }
 
-/** What constraints leave of the nodes; null: all of them, or nothing that could be used. */
+/**
+ * Returns the nodes that no location constraint bans from using the device. Null if none or all are
+ * banned.
+ */
 function usersOf(
   configuration: Configuration,
   id: string,

@@ -1,17 +1,17 @@
-/** Links between the nodes. A CIB has none; corosync.conf has some of them. */
+/** Creates [[link]] tables from corosync.conf. A CIB does not describe the cluster network. */
 import { parseNetwork } from "../../../config/mod.ts";
 import type { Statement } from "../statement.ts";
 import type { Task } from "../task.ts";
 import { type Corosync, memberOf, sectionsOf } from "./corosync.ts";
 import type { OldNode } from "./nodes.ts";
 
-/** Corosync has eight at most. */
+/** Corosync supports at most eight links. */
 const RINGS = [0, 1, 2, 3, 4, 5, 6, 7];
 
 const UNNAMED = "corosync.conf does not specify the network interface; set interface in [[link]]";
 const UNKNOWN = "a CIB does not describe the cluster network; edit the [[link]]";
 
-/** @param named where the old files name a node, for the remark that nothing names its links. */
+/** @param named a statement that names a node. The remark about missing links is attached to it. */
 export function convertLinks(
   task: Task,
   corosync: Corosync | null,
@@ -29,7 +29,7 @@ export function convertLinks(
   if (named !== undefined) account.left(named, UNKNOWN);
 }
 
-/** Where there is no CIB, corosync names the nodes. */
+/** Writes the nodes from Corosync's nodelist, for input without a CIB. */
 export function nodesOf({ draft }: Task, { root }: Corosync): readonly OldNode[] {
   return sectionsOf(root, "nodelist", "node").flatMap(({ values }): readonly OldNode[] => {
     const named = values.get("name") ?? values.get("ring0_addr");
@@ -41,7 +41,7 @@ export function nodesOf({ draft }: Task, { root }: Corosync): readonly OldNode[]
   });
 }
 
-/** A ring in which each node has an address is a link. */
+/** Writes a link for each ring in which every node has an address. */
 function writeRings({ draft, account }: Task, corosync: Corosync, nodes: readonly OldNode[]): void {
   for (const ring of RINGS) {
     const found = nodes.flatMap((node) => {

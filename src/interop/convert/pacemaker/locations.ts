@@ -1,4 +1,4 @@
-/** `rsc_location` → one [[location]] for each resource, and each rule. */
+/** Converts `rsc_location` to one [[location]] per resource and rule. */
 import { childrenOf, type Element, matchesOf, readRole } from "../../cib/mod.ts";
 import { scoreOf } from "./toml_values.ts";
 import type { Named } from "./names.ts";
@@ -6,7 +6,9 @@ import { left, needless, type Reason } from "../reason.ts";
 import { type Where, whereOf } from "./rules.ts";
 import { isReason, meantBy, newTable, setsOf, type Tying } from "./tying.ts";
 
-/** A resource, and the element with its role and score. */
+/**
+ * A resource of the constraint, and the element (constraint or set) that has its role and score.
+ */
 interface Target {
   readonly named: Named;
   readonly by: Element;
@@ -33,7 +35,8 @@ export function convertLocation(tying: Tying, element: Element): Reason | null {
     for (const target of targets) write(tying, element, target, place, rule);
     return null;
   });
-  // Where nothing of it is left the whole is told of, else each rule by itself.
+  // If all rules fail for the same reason, report the whole constraint. Otherwise report each
+  // failed rule.
   const [first] = reasons;
   if (first && reasons.every((reason) => reason?.text === first.text)) return first;
   rules.forEach((rule, index) => {
@@ -62,14 +65,14 @@ function targetsOf(tying: Tying, element: Element): readonly Target[] | Reason {
     .flatMap(({ name, attributes: { id } }) => name === "template" || id === undefined ? [] : id);
   const found = [...matchesOf(pattern, ids ?? [])?.keys() ?? []]
     .flatMap((id) => tying.names.find(id) ?? []);
-  // Parts of the name that the pattern matched can stand in its rules.
+  // Rules can refer to submatches of the pattern, which hb does not support.
   if (childrenOf(element, "rule").length > 0 && pattern.includes("(")) return left(UNSAID);
   return found.length === 0
     ? needless("the pattern matches no resource")
     : found.map((named) => ({ named, by: element }));
 }
 
-/** Null: there is no such node. */
+/** Resolves a node name, ignoring case. Null if the node does not exist. */
 function placeOf({ nodes }: Tying, where: Where): Where | null {
   if (where.kind === "rule") return where;
   const known = nodes.find(({ name }) => name.toLowerCase() === where.node.toLowerCase());
@@ -106,7 +109,8 @@ function write(
     configuration.set(table, "score_attribute", attribute, scored, "score-attribute");
   } else configuration.set(table, "score", scoreOf(score), scored, "score");
   const ruled = rule ?? (by.attributes["role"] === undefined ? element : by);
-  // What is to run as unpromoted concerns the promoted too, since nothing is promoted at once.
+  // Write only the promoted role. An Unpromoted location applies to all instances, because each
+  // runs unpromoted first.
   if (named.promotable && readRole(ruled.attributes["role"]) === "promoted") {
     configuration.set(table, "role", "promoted", ruled, "role");
   }
@@ -116,7 +120,7 @@ function write(
   configuration.usual(element, "role", "resource-discovery", "sequential", "require-all");
 }
 
-/** What a rule says besides its conditions. */
+/** The attributes of a rule that are not part of its condition. */
 const OF_RULES: ReadonlySet<string> = new Set([
   "id",
   "score",

@@ -1,4 +1,4 @@
-/** Meta attributes → keys of resources, groups, clones and [defaults]. */
+/** Converts meta attributes to keys of resources, groups, clones and [defaults]. */
 import { readMeta, readOnFail } from "../../cib/mod.ts";
 import { isOfClones, writeMeta } from "../../../config/mod.ts";
 import { own } from "../../../base/mod.ts";
@@ -13,7 +13,7 @@ export interface MetaSpec {
   readonly promotable: boolean;
 }
 
-/** rsc_defaults and op_defaults → [defaults]. */
+/** Converts `rsc_defaults` and `op_defaults` to [defaults]. */
 export function convertDefaults(configuration: Configuration): void {
   const table = configuration.task.draft.table("[defaults]");
   const section = configuration.section("rsc_defaults");
@@ -57,12 +57,12 @@ export function setMeta(
       configuration.tell(reason.fate, element, reason.text);
       continue;
     }
-    // A clone without any instance is one that is stopped.
+    // `clone-max=0` is equivalent to stopping the clone.
     const said: ResourceMeta = meta.cloneMax === 0
       ? { targetRole: "stopped" }
       : meta.migrationThreshold === 0
       ? { migrationThreshold: INFINITY }
-      : meta.requires === "unfencing" // Every resource waits for unfencing.
+      : meta.requires === "unfencing" // In hb, every resource waits for unfencing.
       ? { requires: "fencing" }
       : meta;
     for (const [key, value] of Object.entries(writeMeta(said))) {
@@ -71,7 +71,10 @@ export function setMeta(
   }
 }
 
-/** Heartbeat's own CRM wrote `target_role`, and a CIB of that time may still say so. */
+/**
+ * Parses one meta attribute. Also accepts underscores, as in `target_role`, which CIBs from
+ * Heartbeat's own CRM may contain.
+ */
 function readOne(name: string, value: string): ResourceMeta {
   const meta = readMeta(new Map([[name, value]]), NO_HEALTH);
   return Object.keys(meta).length > 0
@@ -79,7 +82,10 @@ function readOne(name: string, value: string): ResourceMeta {
     : readMeta(new Map([[name.replaceAll("_", "-"), value]]), NO_HEALTH);
 }
 
-/** Every meta attribute accepts one of these values. */
+/**
+ * Finds the field that an attribute name sets by parsing sample values. Every meta attribute
+ * accepts one of them.
+ */
 const readSample = (name: string): ResourceMeta =>
   Object.assign({}, ...["quorum", "stopped", "1"].map((value) => readOne(name, value)));
 
@@ -92,7 +98,7 @@ export const metaKeyOf = (name: string): string | undefined =>
 
 const NO_HEALTH = { red: 0, yellow: 0, green: 0 };
 
-/** Why it gets no key. */
+/** Returns the reason why a meta attribute gets no key, or null if it gets one. */
 function explain(name: string, meta: ResourceMeta, { kind, promotable }: MetaSpec): Reason | null {
   const [field] = Object.keys(meta);
   if (field === undefined) {
@@ -131,7 +137,7 @@ const GUEST = left(
     "from the host, or install hb in the guest",
 );
 
-/** Those that Pacemaker obeys, and `readMeta` has no field for. */
+/** Meta attributes that Pacemaker supports but `readResourceMeta` does not parse. */
 const KNOWN: Readonly<Record<string, Reason>> = {
   "remote-node": GUEST,
   "remote-addr": GUEST,

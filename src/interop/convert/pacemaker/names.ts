@@ -1,16 +1,16 @@
-/** The names in cluster.toml of the ids in a CIB. */
+/** Maps the ids in a CIB to names in cluster.toml. */
 import { isPrototypeKey } from "../../../base/mod.ts";
 import { plainName } from "../draft.ts";
 
-/** What a constraint can name. */
+/** The kinds of object that a constraint can refer to. */
 export type NamedKind = "resource" | "group" | "clone" | "template" | "tag";
 
 export interface Named {
   readonly name: string;
   readonly kind: NamedKind;
-  /** Whether it is a clone that can be promoted, or in one. */
+  /** True for a promotable clone, or a resource inside one. */
   readonly promotable: boolean;
-  /** A template that no resource is made from. */
+  /** True for a template that no resource uses. */
   readonly isUnused?: boolean;
 }
 
@@ -18,7 +18,7 @@ export class Names {
   readonly #named = new Map<string, Named>();
   readonly #taken = new Set<string>();
 
-  /** A free name of cluster.toml for an id. */
+  /** Returns a valid, unused name for an id, and reserves it. */
   make(id: string, longest = 64): string {
     const plain = plainName(id, longest);
     const usable = plain === "" || isPrototypeKey(plain) ? `x-${plain}`.replace(/-$/, "") : plain;
@@ -31,12 +31,12 @@ export class Names {
     }
   }
 
-  /** From now on `id` means this, and what is within a clone the clone. */
+  /** Maps an id to its converted object. The resources inside a clone map to the clone. */
   add(id: string, named: Named): void {
     this.#named.set(id, named);
   }
 
-  /** Null: it is not in the new file. */
+  /** Returns the converted object for an id, or null if it is not in the new file. */
   find(id: string | undefined): Named | null {
     return id === undefined ? null : this.#named.get(id) ?? null;
   }

@@ -1,4 +1,4 @@
-/** Nodes and what they have → [[node]]. */
+/** Converts nodes, with their attributes and utilization, to [[node]] tables. */
 import { childrenOf, type Element, isTrue } from "../../cib/mod.ts";
 import { explainAttributeName, tomlKey } from "../../../config/mod.ts";
 import { own } from "../../../base/mod.ts";
@@ -14,7 +14,7 @@ export interface OldNode {
   readonly attributes: ReadonlyMap<string, string>;
 }
 
-/** In the order in which Pacemaker has them, which breaks ties between them. */
+/** Writes the nodes sorted by name, because Pacemaker breaks ties in that order. */
 export function convertNodes(configuration: Configuration): readonly OldNode[] {
   const elements = childrenOf(configuration.section("nodes"), "node");
   const nodes = elements.flatMap((element): readonly OldNode[] => {
@@ -71,13 +71,16 @@ function convertNode(configuration: Configuration, { name, element, attributes }
   setUtilization(configuration, table, element);
 }
 
-/** What operators say of nodes is no part of the file. */
+/**
+ * Standby and maintenance are runtime settings in hb, so these attributes become advice to run a
+ * command.
+ */
 const STATES: Readonly<Record<string, (name: string) => string>> = {
   standby: (name: string) => `after starting hb, run: hb standby ${name}`,
   maintenance: (name: string) => `after starting hb, run: hb maintenance on ${name}`,
 };
 
-/** ha.cf may have named it before. */
+/** Returns the node's table, which the conversion of ha.cf may already have created. */
 function tableOf({ task: { draft } }: Configuration, name: string): Table {
   const there = draft.tables("[[node]]").find((table) => table.get("name") === name);
   return there ?? draft.table("[[node]]");

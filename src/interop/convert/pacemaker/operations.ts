@@ -1,4 +1,4 @@
-/** `op` elements → `monitor` and `[[resource.operation]]`. */
+/** Converts `op` elements to the `monitor` key and `[[resource.operation]]` tables. */
 import {
   childrenOf,
   type Element,
@@ -16,7 +16,7 @@ import type { Configuration } from "./configuration.ts";
 import { left, needless, type Reason } from "../reason.ts";
 import { timeOf } from "./toml_values.ts";
 
-/** What an operation says by attributes of its own, and in sets within it. */
+/** A setting of an operation, from an XML attribute or a nested set, with its source statements. */
 interface Setting {
   readonly value: string;
   readonly said: readonly Statement[];
@@ -40,8 +40,10 @@ export class Operations {
   ) {}
 
   /**
-   * @param sets the `operations` elements that hold for the resource.
-   * @returns whether it is watched while it runs, by a monitor that is not of the promoted role alone.
+   * Writes the operations of a resource. Returns true if it has a recurring monitor of depth 0 for
+   * a role other than Promoted or Stopped.
+   *
+   * @param sets the `operations` elements that apply to the resource.
    */
   convert(sets: readonly Element[]): boolean {
     const { configuration } = this;
@@ -49,7 +51,8 @@ export class Operations {
       .flatMap((set) => childrenOf(set, "op"))
       .flatMap((op) => configuration.resolve(op) ?? [])
       .map((element) => readOperation(configuration, element));
-    // The one without an interval only says how long the first look may take.
+    // Write recurring operations first. A monitor without an interval only sets the timeout of the
+    // probe.
     const recurring = all.filter(({ interval }) => interval > 0);
     for (const one of [...recurring, ...all.filter(({ interval }) => interval === 0)]) {
       const reason = this.#write(one);
@@ -107,7 +110,7 @@ export class Operations {
     this.#tellRest(operation);
   }
 
-  /** What it says besides, if that is more than what hb does without being told. */
+  /** Reports the settings of an operation that have no key and differ from hb's defaults. */
   #tellRest({ name, settings }: Operation): void {
     const { configuration } = this;
     for (const [key, { said, value }] of settings) {
@@ -155,7 +158,10 @@ export class Operations {
     return keys;
   }
 
-  /** Of two monitors with one interval Pacemaker runs one. */
+  /**
+   * Lengthens an interval until it is unique. Pacemaker would run only one of two monitors with the
+   * same interval.
+   */
   #freeInterval(interval: Millis): Millis {
     let free = interval;
     while (this.#intervals.has(free)) free += 1000;
@@ -172,7 +178,7 @@ interface Key {
   readonly said: readonly Statement[];
 }
 
-/** Whether it asks for nothing special. */
+/** True if a setting has its default value or no effect. */
 function isUsual(key: string, value: string): boolean {
   switch (key) {
     case "interval":

@@ -1,10 +1,10 @@
 /**
- * Pacemaker's cib.xml, the text of `crm configure show`, and corosync.conf.
+ * Converts Pacemaker's cib.xml, the output of `crm configure show`, and corosync.conf.
  *
- *     cib.xml ─ parseXml ───────┐
- *     crm's text ─ readCrmText ─┴─► elements, in the words of now ─► Configuration ─► rules by section
+ *     cib.xml ─ parseXml ─────┐
+ *     crm text ─ readCrmText ─┴─► elements, upgraded ─► TrackedCib ─► rules for each section
  *
- * Both are the same elements, so there is one set of rules.
+ * Both inputs produce the same elements, so they share one set of rules.
  */
 import { childOf, descendantsOf, type Element, parseXml, upgrade } from "../../cib/mod.ts";
 import type { OldFile, Task } from "../task.ts";
@@ -54,7 +54,7 @@ export function convertPacemaker(task: Task): void {
   reportOmissions(task, corosync);
 }
 
-/** What constraints may name. */
+/** The elements that a constraint can refer to. */
 const RESOURCES: ReadonlySet<string> = new Set([
   "primitive",
   "template",
@@ -65,7 +65,10 @@ const RESOURCES: ReadonlySet<string> = new Set([
   "tag",
 ]);
 
-/** A CIB's property of that name counts before corosync's. */
+/**
+ * Sets the cluster name from corosync.conf, and enables failback. The CIB's `cluster-name` property
+ * overrides that name later.
+ */
 function nameCluster({ draft }: Task, corosync: Corosync | null): void {
   const cluster = draft.table("[cluster]");
   const said = corosync && settingOf(corosync, "totem", "cluster_name");
@@ -77,7 +80,7 @@ function nameCluster({ draft }: Task, corosync: Corosync | null): void {
   );
 }
 
-/** Sections without rules, and what only holds a CIB together. */
+/** Reports the sections that hb cannot convert, and then the needless statements. */
 function leaveRest(configuration: Configuration): void {
   for (const [section, text] of Object.entries(LEFT)) {
     for (const element of configuration.section(section)?.children ?? []) {
@@ -93,16 +96,19 @@ const LEFT = {
   acls: "only root and members of the haclient group can control hb",
 } as const;
 
-/** Files of other systems, in which words of crm may stand. */
+/** Files of other systems, whose lines may resemble crm commands. */
 const OTHERS = /(^|\/)(ha\.cf|haresources|authkeys|keepalived\.conf)$/;
 
-/** By its first element. */
+/** True if the file's first element is `<cib>` or `<configuration>`. */
 function isCib({ text }: OldFile): boolean {
   const start = text.slice(0, MAX_HEAD).replaceAll(/<!--.*?-->/gs, "");
   return /^\s*(?:<\?xml[^>]*>\s*)?<(?:cib|configuration)[\s>]/.test(start);
 }
 
-/** What may stand before it: a licence, remarks. */
+/**
+ * The number of characters searched for the first element. A licence or other comments may precede
+ * it.
+ */
 const MAX_HEAD = 10_000;
 
 function readFile(task: Task, file: OldFile): Entry | null {
@@ -126,7 +132,7 @@ function readFile(task: Task, file: OldFile): Entry | null {
   return { file: name, cib, textOf: xmlTextOf };
 }
 
-/** A pair without what is around it; of any other element its first tag. */
+/** Quotes an element: `name="value"` for a pair, otherwise its start tag. */
 function xmlTextOf({ name, attributes }: Element): string {
   const { name: key = "", value } = attributes;
   if (name === "nvpair" && value !== undefined) return `${key}="${safeText(key, value)}"`;
@@ -134,7 +140,7 @@ function xmlTextOf({ name, attributes }: Element): string {
   return `<${name}${said.join("")}>`;
 }
 
-/** One configuration of all files, in the words of now. */
+/** Upgrades the CIBs of all files and merges them into one configuration. */
 function together(entries: readonly Entry[]): Element {
   const sections = entries.flatMap(({ cib }) =>
     childOf(upgrade(cib), "configuration")?.children ?? []

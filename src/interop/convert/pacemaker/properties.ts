@@ -1,4 +1,7 @@
-/** Cluster properties → [cluster] and [fencing]. Names and defaults: Pacemaker 1.0 to 3.0. */
+/**
+ * Converts cluster properties to [cluster] and [fencing]. Names and defaults cover Pacemaker 1.0 to
+ * 3.0.
+ */
 import { isTrue, readBoolean, readInteger } from "../../cib/mod.ts";
 import { keyHere, readValue, type TomlValue } from "../../../config/mod.ts";
 import { own } from "../../../base/mod.ts";
@@ -6,7 +9,7 @@ import type { Configuration, Pair } from "./configuration.ts";
 import { scoreOf, timeOf } from "./toml_values.ts";
 import { Names } from "./names.ts";
 
-/** null: the property has no such value. */
+/** Parses the value of a property. Returns null if it is invalid. */
 type Reader = (value: string) => TomlValue | null;
 
 const word = (words: Readonly<Record<string, string>>) => (value: string) =>
@@ -24,7 +27,7 @@ const score = (value: string): TomlValue => scoreOf(value);
 
 const ACTION = word({ ...same("reboot", "off"), poweroff: "off" });
 
-/** Which keys these are: `keyOf`. */
+/** The parsers of the properties that have a key in cluster.toml. `keyOf` returns that key. */
 const CARRIED: Readonly<Record<string, Reader>> = {
   "no-quorum-policy": word({
     ...same("stop", "freeze", "ignore", "demote", "fence"),
@@ -92,7 +95,10 @@ const NEEDLESS: ReadonlySet<string> = new Set(
     .split(" "),
 );
 
-/** Properties for which hb has one behaviour: its value, and the advice for others. */
+/**
+ * Properties whose behaviour is fixed in hb: the equivalent value, and the advice for any other
+ * value.
+ */
 const FIXED: Readonly<Record<string, readonly [value: boolean, text: string]>> = {
   "stop-orphan-resources": [
     true,
@@ -124,13 +130,16 @@ const FIXED: Readonly<Record<string, readonly [value: boolean, text: string]>> =
   "enable-acl": [false, "only root and members of the haclient group can control hb"],
 };
 
-/** Fencing by watchdog belongs to devices: `fences.ts`. */
+/** The watchdog fencing properties, which `fences.ts` converts. */
 const OF_DEVICES: ReadonlySet<string> = new Set([
   "stonith-watchdog-timeout",
   "fencing-watchdog-timeout",
 ]);
 
-/** @returns the pairs that belong to fence devices. */
+/**
+ * Converts the cluster properties. Returns the watchdog properties, which are converted with the
+ * fence devices.
+ */
 export function convertProperties(configuration: Configuration): readonly Pair[] {
   const { task: { draft } } = configuration;
   const pairs = configuration.pairsIn(configuration.section("crm_config"), "cluster_property_set");

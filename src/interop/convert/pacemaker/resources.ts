@@ -1,4 +1,4 @@
-/** Primitives, groups, clones, templates and tags → the tables of those names. */
+/** Converts primitives, groups, clones, templates and tags to the corresponding tables. */
 import {
   childrenOf,
   descendantsOf,
@@ -17,9 +17,12 @@ import { Operations } from "./operations.ts";
 
 export class Resources {
   readonly #all: Element | null;
-  /** Templates whose operations stand with each resource, since some of them have others. */
+  /**
+   * Templates whose operations are copied into each resource, because some resource overrides one
+   * of them.
+   */
   readonly #opened = new Set<string>();
-  /** Templates with a monitor. */
+  /** Templates that define a monitor. */
   readonly #watching = new Set<string>();
   #isAllWatched = true;
 
@@ -101,7 +104,7 @@ export class Resources {
     return table;
   }
 
-  /** @returns its name; null: it is not in the new file. */
+  /** Converts a primitive. Returns its new name, or null if it is not in the new file. */
   #primitive(original: Element, around: readonly Element[]): string | null {
     const element = expandTemplate(this.configuration.reading, original, this.#all);
     if (element === null) {
@@ -178,7 +181,7 @@ export class Resources {
     );
     setMeta(this.configuration, table, pairs, { kind: "clone", promotable });
     const clone = this.names.find(element.attributes["id"]);
-    // Constraints on what is cloned are about the clone.
+    // A constraint on a cloned resource applies to its clone.
     for (const { name, attributes: { id = "" } } of [child, ...child.children]) {
       if (clone !== null && (name === "group" || name === "primitive")) this.names.add(id, clone);
     }
@@ -191,7 +194,10 @@ export class Resources {
           .some(({ name, value }) => name === "promotable" && isTrue(value)));
   }
 
-  /** Devices are no resources here, so what held them is not needed. */
+  /**
+   * Reports a group or clone without converted members. If it contained fence devices, it is not
+   * needed.
+   */
   #leaveEmpty(element: Element): null {
     const isOfFences = [...descendantsOf(element)].some(isFence);
     if (!isOfFences) {
@@ -233,12 +239,14 @@ export function whyUnsupported(element: Element): string | null {
   return agentText(element) === null ? noAgent(element) : null;
 }
 
-/** Fence devices are no resources in cluster.toml. */
+/** True for a primitive of class stonith, which becomes a fence device instead of a resource. */
 export const isFence = ({ attributes }: Element): boolean => attributes["class"] === "stonith";
 
 const isClone = ({ name }: Element): boolean => name === "clone" || name === "master";
 
-/** Without numbers of copies that cannot be: Pacemaker takes as many as there may be. */
+/**
+ * Drops the instance limits that cannot apply to a clone, which Pacemaker silently caps or ignores.
+ */
 export function fittingPairs(
   configuration: Configuration,
   pairs: readonly Pair[],
@@ -274,7 +282,7 @@ function withInherited(own: readonly Pair[], inherited: readonly Pair[]): readon
   return [...own, ...inherited.filter((pair) => all.get(pair.name) === pair)];
 }
 
-/** What nodes have and resources need. */
+/** Converts the utilization of a node or resource. */
 export function setUtilization(
   configuration: Configuration,
   table: Table,

@@ -1,4 +1,4 @@
-/** `rule` elements → the text that cluster.toml has for them. */
+/** Converts `rule` elements to the rule syntax of cluster.toml. */
 import { type Element, type Reading, readRule } from "../../cib/mod.ts";
 import { parseRule, printRule } from "../../../config/mod.ts";
 import type { Rule } from "../../../model/mod.ts";
@@ -8,7 +8,10 @@ export type Where =
   | { readonly kind: "node"; readonly node: string }
   | { readonly kind: "rule"; readonly text: string };
 
-/** Null: cluster.toml cannot say it. */
+/**
+ * Converts a rule to a node name if it only tests `#uname eq NODE`, otherwise to rule text. Null if
+ * cluster.toml cannot express it.
+ */
 export function whereOf(
   reading: Reading,
   element: Element,
@@ -24,14 +27,17 @@ export function whereOf(
   return parseRule(text).ok ? { kind: "rule", text } : null;
 }
 
-/** Without brackets around one, and with ranges of time that have two ends; null: it has no words. */
+/**
+ * Simplifies a rule: unwraps single-child rules, and turns open date ranges into `lt` or `gt`. Null
+ * if cluster.toml cannot express it.
+ */
 function plain(rule: Rule, nodes: readonly OldNode[]): Rule | null {
   switch (rule.kind) {
     case "agent":
     case "operation":
       return null;
     case "attribute":
-      // A node's id is its name here.
+      // hb identifies nodes by name, so `#id` becomes `#uname`.
       if (rule.attribute === "#id") {
         const name = nodes.find(({ id }) => id === rule.value)?.name ?? rule.value;
         return plain({
@@ -40,7 +46,7 @@ function plain(rule: Rule, nodes: readonly OldNode[]): Rule | null {
           ...(name === undefined ? {} : { value: name }),
         }, []);
       }
-      // What has no value to be compared with never holds.
+      // A comparison without a value can never match.
       return rule.value === undefined && !rule.operation.endsWith("defined") ? null : rule;
     case "date": {
       const { operation, start, end } = rule;

@@ -1,9 +1,12 @@
-/** Values of a CIB as cluster.toml writes them. */
+/** Converts CIB values to their cluster.toml format. */
 import { readMillis, readScore } from "../../cib/mod.ts";
 import { writeScore } from "../../../config/mod.ts";
 import { formatMillis, type Millis } from "../../../model/mod.ts";
 
-/** `20`, `20s`, `5min` → `"20s"`; null: it is no time, or less than `least`. */
+/**
+ * Converts a duration such as `20`, `20s` or `5min` to hb's format. Null if it is invalid or less
+ * than `min`.
+ */
 export function timeOf(text: string | undefined, least: Millis = 1): string | null {
   const millis = readMillis(text);
   return millis === null || millis < least ? null : formatMillis(millis);

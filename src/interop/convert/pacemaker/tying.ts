@@ -1,4 +1,7 @@
-/** Parts that all constraints share: the resources that they may name, and their table. */
+/**
+ * Helpers shared by the converters of all constraints: resolving resources and sets, and creating
+ * the table.
+ */
 import { childrenOf, type Element } from "../../cib/mod.ts";
 import type { Table } from "../draft.ts";
 import type { Configuration } from "./configuration.ts";
@@ -8,14 +11,14 @@ import { left, needless, type Reason } from "../reason.ts";
 
 export interface Tying {
   readonly configuration: Configuration;
-  /** Of resources and the like. */
+  /** The converted resources, groups, clones, templates and tags. */
   readonly names: Names;
-  /** Constraints have names of their own. */
+  /** The names of constraints, which have a separate namespace. */
   readonly constraintNames: Names;
   readonly nodes: readonly OldNode[];
   /** Ids of all resources, templates and tags of the CIB. */
   readonly ids: ReadonlySet<string>;
-  /** Of devices, and of groups and clones that hold one. */
+  /** The ids of fence devices, and of the groups and clones that contain one. */
   readonly fences: ReadonlySet<string>;
 }
 
@@ -30,7 +33,7 @@ export function newTable(
   return table;
 }
 
-/** The resource that an attribute names, or why a constraint cannot name it. */
+/** Resolves a resource id, or returns the reason why a constraint on it cannot be converted. */
 export function meantBy({ names, ids, fences }: Tying, id = ""): Named | Reason {
   const found = names.find(id);
   if (found?.isUnused) return needless(`no resource uses template ${id}`);
@@ -43,7 +46,10 @@ export function meantBy({ names, ids, fences }: Tying, id = ""): Named | Reason 
 
 export const isReason = (found: Named | Reason): found is Reason => "fate" in found;
 
-/** The sets of a constraint, as cluster.toml has them; null: it has none. */
+/**
+ * Resolves the resource sets of a constraint. Returns null if it has none, or a reason if a member
+ * cannot be resolved.
+ */
 export function setsOf(
   tying: Tying,
   constraint: Element,

@@ -1,4 +1,4 @@
-/** What pcs derives from an agent's meta-data: valid parameters and default operations. */
+/** Derives valid parameters and default operations from an agent's meta-data, as pcs does. */
 import type { AdvisedAction, AgentMetadata } from "../../../engine/executor/mod.ts";
 import type { Result } from "../../../base/mod.ts";
 import { reject } from "./command_line.ts";
@@ -6,11 +6,13 @@ import { reject } from "./command_line.ts";
 export interface PcsAgent {
   /** The full name, for example ocf:heartbeat:IPaddr2 or stonith:fence_ipmilan. */
   readonly name: string;
-  /** Null if agents of this class have no meta-data. */
+  /**
+   * The agent's meta-data, or the error from reading it. Null if agents of this class have none.
+   */
   readonly metadata: Result<AgentMetadata, string> | null;
 }
 
-/** The agents on this host that match each name as it was typed. */
+/** Maps each agent name, as it was typed, to the matching agents on this host. */
 export type PcsAgents = ReadonlyMap<string, readonly PcsAgent[]>;
 
 export function findAgent(typed: string, agents: PcsAgents, force: boolean): PcsAgent {
@@ -65,7 +67,10 @@ const BUILT_IN: Readonly<Record<string, { timeout: string; interval: string }>> 
   lsb: { timeout: "15s", interval: "15s" },
 };
 
-/** pcs always adds a monitor, even if the agent advises none. */
+/**
+ * Returns the operations that pcs adds by default. They always include a monitor, even if the agent
+ * advises none.
+ */
 export function defaultOperations(
   { name, metadata }: PcsAgent,
   isPromotable: boolean,
@@ -76,7 +81,8 @@ export function defaultOperations(
     return [{ name: "monitor", ...builtIn }, { name: "start", timeout }, { name: "stop", timeout }];
   }
   const all = metadata?.ok ? metadata.value.actions.map(operationOf) : [];
-  // An agent whose monitors all have roles is about to become promotable.
+  // If all monitors of an agent have roles, keep the roles, because the resource will presumably be
+  // made promotable.
   const keepsRoles = isPromotable || all.every(({ name, role }) => name !== "monitor" || role);
   const advised = all.filter(({ name, role }) =>
     name === "promote" || name === "demote" ? isPromotable : keepsRoles || !role

@@ -19,7 +19,7 @@ export function attempt<Value>(read: () => Value): Result<Value, string> {
 
 export interface CommandLine {
   readonly words: readonly string[];
-  /** By name, with dashes. A flag has an empty value. */
+  /** The options by name, including the leading dashes. A flag has an empty value. */
   readonly options: ReadonlyMap<string, string>;
 }
 
@@ -53,7 +53,7 @@ export interface Syntax {
 }
 
 export interface Subcommand<Entry> extends CommandLine {
-  /** For example "resource group add". `words` are the operands after it. */
+  /** The subcommand's name, such as "resource group add". `words` has the operands after it. */
   readonly name: string;
   readonly entry: Entry;
 }
@@ -101,7 +101,7 @@ export function readPairs(
   for (const word of words) {
     const [, name, value = ""] = /^([^=]+)=(.*)$/s.exec(word) ?? [];
     if (name === undefined) {
-      // The word may be the second half of an unquoted password.
+      // Do not print the word after a pair: it may be the second half of an unquoted password.
       const last = [...pairs.keys()].at(-1);
       reject(`expected NAME=VALUE ${last ? `after the value of ${last}` : `instead of '${word}'`}`);
     }
@@ -115,7 +115,7 @@ export function readPairs(
 }
 
 export interface Clause {
-  /** Empty for the words before the first keyword. */
+  /** The keyword that starts the clause. Empty for the words before the first keyword. */
   readonly keyword: string;
   readonly words: readonly string[];
 }

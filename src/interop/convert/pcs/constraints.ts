@@ -57,7 +57,10 @@ const VALUES: Readonly<Record<string, (word: string) => string>> = {
 const readOptions = (words: readonly string[], allowed: string): Attributes =>
   Object.fromEntries(readPairs(words.map(normalized), allowed.split(" ")));
 
-/** Two spellings of one value, such as master and Promoted, must not conflict. */
+/**
+ * Normalizes the value in NAME=VALUE, so that two spellings such as master and Promoted do not
+ * conflict.
+ */
 const normalized = (word: string): string =>
   word.replace(
     /^([^=]+)=(.*)$/s,
@@ -73,7 +76,10 @@ function readSubject(word: string): readonly [name: string, attributes: Attribut
   return [name, { [word.startsWith("regexp%") ? "rsc-pattern" : "rsc"]: name }];
 }
 
-/** Replaces the constraints with the same id, or with the same resource and node. */
+/**
+ * Adds a location for one node. It replaces constraints with the same id, or with the same resource
+ * and node.
+ */
 function nodeLocation(attributes: Attributes, { locations }: ClusterConfig): readonly CibChange[] {
   const { id, rsc, node } = attributes;
   const replaced = locations.filter((old) =>
@@ -258,7 +264,10 @@ export const removeOrders: Reader = ({ words }, { config }) => {
   );
 };
 
-/** Without a cluster, a ban or move is the location constraint that crm_resource would create. */
+/**
+ * Reads a ban or move without a running cluster. It becomes the location constraint that
+ * crm_resource would create.
+ */
 export const banOrMove: Reader = ({ name, words: [rsc = "", node = ""], options }) => {
   const [id, score] = name === "resource ban"
     ? [`cli-ban-${rsc}-on-${node}`, "-INFINITY"]

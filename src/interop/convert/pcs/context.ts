@@ -1,4 +1,4 @@
-/** The state that a pcs command is read against, and the CIB elements that it produces. */
+/** The context in which a pcs command is parsed, and helpers that build its CIB elements. */
 import type { Element } from "../../cib/mod.ts";
 import { type ClusterConfig, deviceBans } from "../../../model/mod.ts";
 import type { CibChange } from "../edit/cib_change.ts";

@@ -13,7 +13,9 @@ import type { ClusterConfig } from "../../../model/mod.ts";
 import { reject } from "./command_line.ts";
 
 export interface Intermediate {
-  /** For looking up and listing objects. It must never become active. */
+  /**
+   * The parsed configuration, for looking up and listing objects only. It must never become active.
+   */
   readonly config: ClusterConfig;
   /** The errors that later commands must resolve, or null if the configuration is valid. */
   readonly incomplete: string | null;

@@ -31,7 +31,7 @@ import {
   validId,
 } from "./context.ts";
 
-/** `NAME=` removes a value. */
+/** Parses NAME=VALUE words. An empty value (`NAME=`) removes the setting. */
 export const readAssignments = (words: readonly string[]): Assignments =>
   new Map([...readPairs(words)].map(([name, value]) => [name, value || null]));
 
@@ -50,7 +50,7 @@ function readOperation(name: string, words: readonly string[]): Operation {
   return { name, ...Object.fromEntries(readPairs(words, OPERATION_OPTIONS)) };
 }
 
-/** One `op` keyword may introduce several operations. */
+/** Parses the `op` clauses. One `op` keyword may introduce several operations. */
 const readOperations = (clauses: readonly Clause[]): readonly Operation[] =>
   clauses.filter(({ keyword }) => keyword === "op")
     .flatMap(({ words }) => splitClauses(words, (word) => !word.includes("=")))
@@ -85,7 +85,10 @@ export function agentOf(
   return resource && formatAgentRef(resource.agent);
 }
 
-/** hb warns about a notify operation that never runs, so that default is added only if needed. */
+/**
+ * True if the clone uses notifications. Only then is the default notify operation added, because hb
+ * warns about one that never runs.
+ */
 const notifies = (words: readonly string[]): boolean => words.includes("notify=true");
 
 export const createResource: Reader = (command, { config, agents }) => {
@@ -188,7 +191,7 @@ export const cloneResource: Reader = (command, context) => {
   const { name, words: [id = "", ...words] } = command;
   const { config } = context;
   const group = config.groups.find(({ members }) => members.some((member) => member === id));
-  // Ansible's pacemaker_resource module searches for the words of pcs.
+  // Keep the wording of pcs, because Ansible's pacemaker_resource module searches for it.
   if (config.clones.some(({ of }) => of === (group?.name ?? id))) {
     reject(`${id} is already a clone resource`);
   }
@@ -260,7 +263,10 @@ export const removeOperation: Reader = ({ words: [first = "", action, ...rest] }
   return [{ kind: "op-remove", id, op: element("op", { name, interval }) }];
 };
 
-/** Like pcs, also clears the attribute on the members, and on the clone of the resource. */
+/**
+ * Removes a meta attribute from a resource and, like pcs, from its clone. `is-managed` is also
+ * removed from group members.
+ */
 export const clearMeta = (attribute: string): Reader => ({ words }, { config }) =>
   words.flatMap((id) => {
     const clone = config.clones.find(({ name, of }) => name === id || of === id);

@@ -24,13 +24,13 @@ import {
   rejectUnsupported,
 } from "./subcommands.ts";
 
-/** A comment in another system's file may mention a pcs command. */
+/** Files of other formats, which are never scripts even if a comment mentions a pcs command. */
 const OTHER_FILES = /(?:^|\/)(?:ha\.cf|haresources|authkeys)$|\.(?:conf|xml|crm)$/;
 
 export const isPcsScript = ({ name, text }: OldFile): boolean =>
   !OTHER_FILES.test(name) && hasPcsCommands(text);
 
-/** The output of `pcs config` or of `pcs resource config`. */
+/** True if the file is the output of `pcs config` or `pcs resource config`. */
 export const isPcsListing = ({ text }: OldFile): boolean =>
   /^(?:Corosync Nodes:|Pacemaker Nodes:|[ \t]*Resource: \S+ \(class=)/m.test(text);
 
@@ -69,7 +69,7 @@ function readSteps({ name: file, text }: OldFile, report: Report): readonly Step
   return steps;
 }
 
-/** The start of a command, without any value that could be a secret. */
+/** Returns the first words of a command, without any value that could be a secret. */
 export function summaryOf(words: readonly string[]): string {
   const end = [...words.slice(0, 6), "="].findIndex((word) => !/^[\w:.@%-]+$/.test(word));
   return ["pcs", ...words.slice(0, end)].join(" ");
@@ -170,7 +170,8 @@ class ScriptRun {
       );
     }
     checkUsage(command).forEach((warning) => this.account.needless(statement, warning));
-    // The conversion may run on a host without the agents, which must not lose the resource.
+    // The converting host may lack the agent. Apply --force so that the resource is still
+    // converted.
     const [agent] = this.agents.get(agentOf(command, null) ?? "") ?? [];
     const isMissing = agent?.metadata?.ok === false;
     if (isMissing) {
@@ -188,7 +189,7 @@ class ScriptRun {
   }
 
   finish(): string {
-    // A script that only builds one file describes that file.
+    // If a script only edits one `-f` file and never pushes it, convert that file.
     if (!this.#usesCluster && this.#files.size === 1) this.#apply([...this.#pending]);
     for (const { statement } of this.#pending) {
       this.account.left(

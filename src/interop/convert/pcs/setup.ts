@@ -1,4 +1,4 @@
-/** Converts `pcs cluster setup` by way of the corosync settings that it stands for. */
+/** Converts `pcs cluster setup` by translating it to the equivalent corosync settings. */
 import { compareNames } from "../../../model/mod.ts";
 import type { Corosync } from "../pacemaker/corosync.ts";
 import { convertSettings } from "../pacemaker/corosync_settings.ts";
@@ -37,13 +37,16 @@ export function readNodes(words: readonly string[]): readonly PcsNode[] {
 
 interface Setup {
   readonly name: string;
-  /** Sorted, because Pacemaker breaks ties by name, and hb by the order in the file. */
+  /**
+   * The nodes sorted by name, because Pacemaker breaks ties by name and hb by the order in the
+   * file.
+   */
   readonly nodes: readonly PcsNode[];
   /** The transport, totem and quorum options. */
   readonly clauses: readonly Clause[];
 }
 
-/** @param line without the words "cluster setup". */
+/** @param line the command line after "cluster setup". */
 export function readSetup(line: CommandLine): Setup {
   const words = [line.options.get("--name") ?? [], line.words].flat();
   checkUsage({ ...line, words, name: "cluster setup", entry: { usage: SETUP_USAGE } });
@@ -53,7 +56,7 @@ export function readSetup(line: CommandLine): Setup {
   return { name, nodes, clauses: clauses.slice(1) };
 }
 
-/** @param line without the words "cluster setup". */
+/** @param line the command line after "cluster setup". */
 export function convertSetup(task: Task, line: CommandLine, statement: Statement): void {
   const { name, nodes, clauses } = readSetup(line);
   const section = (

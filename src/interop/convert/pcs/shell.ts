@@ -18,7 +18,7 @@ export class ShellError extends Error {
   }
 }
 
-/** `[root@n1 ~]# `, `root@n1:~# `, `n1# ` or `$ `. */
+/** Matches a shell prompt: `[root@n1 ~]# `, `root@n1:~# `, `n1# ` or `$ `. */
 const PROMPT = String.raw`(?:\[[^\]\n]{1,200}\] ?[#$]|[\w@.:~/-]{1,200}[#$]|\$)[ \t]+`;
 const PCS = String.raw`(?:sudo[ \t]+(?:-\w+[ \t]+)*)?(?:/[\w/]*/)?pcs[ \t]`;
 
@@ -28,7 +28,10 @@ const hasPcsAfter = (prefix: string, text: string): boolean =>
 export const hasPcsCommands = (text: string): boolean =>
   hasPcsAfter(`(?:${PROMPT}|# |.*(?:;|&&|\\bdo|\\bthen) )?`, text);
 
-/** `# pcs …` is a root prompt only if the file has no other pcs commands; else it is a comment. */
+/**
+ * Returns the prompt pattern of a transcript, or null for a script. `# pcs …` counts as a root
+ * prompt only if the file has no other pcs commands; otherwise it is a comment.
+ */
 function promptOf(text: string): RegExp | null {
   if (text.startsWith("#!")) return null;
   if (hasPcsAfter(PROMPT, text)) return new RegExp(`[ \\t]*(?:${PROMPT}|(?=${PCS}))`, "y");
@@ -92,7 +95,10 @@ class Scanner {
     return this.#take(this.#prompt === null ? /\\\n/y : /\\\n(?:> )?/y) !== null;
   }
 
-  /** Returns several words, or none, if `splits` and the word contains an unquoted variable. */
+  /**
+   * Reads one word. If `splits` is set, an unquoted variable can expand it to several words or
+   * none.
+   */
   #word(splits: boolean): readonly string[] {
     const words: (string | null)[] = [null];
     const append = (text: string): void => void words.push((words.pop() ?? "") + text);

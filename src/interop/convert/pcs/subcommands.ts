@@ -142,7 +142,10 @@ export const PCS_LISTINGS = [
 
 export type PcsListing = typeof PCS_LISTINGS[number];
 
-/** `words` of the result select objects by name. */
+/**
+ * Finds a subcommand that prints part of the configuration. The `words` of the result select
+ * objects by name.
+ */
 export function findListing(line: CommandLine): Subcommand<PcsListing> | null {
   const found = findSubcommand(
     Object.fromEntries(

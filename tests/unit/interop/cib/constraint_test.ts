@@ -1,4 +1,4 @@
-/** Constraints: templates, tags, patterns and sets are resolved to resources. */
+/** Tests how constraints resolve templates, tags, patterns and sets to resources. */
 import { assertEquals } from "@std/assert";
 import { dummy, history, meta, online, read } from "./small_cib.ts";
 
@@ -10,7 +10,7 @@ const TAGS = '<tags><tag id="tag"><obj_ref id="b"/><obj_ref id="c"/></tag></tags
 const constraintsOf = (constraints: string, status = "") =>
   read({ resources: RESOURCES, sections: TAGS, constraints, status }).constraints;
 
-Deno.test("templates and tags stand for several", () => {
+Deno.test("a location on a template or tag applies to each of its resources", () => {
   const { locations } = constraintsOf(
     '<rsc_location id="l" rsc="T" node="node1" score="5"/>' +
       '<rsc_location id="m" rsc="tag" node="node2" score="-INFINITY"/>',
@@ -23,7 +23,7 @@ Deno.test("templates and tags stand for several", () => {
   ]);
 });
 
-Deno.test("a pattern's groups are named in its rules", () => {
+Deno.test("submatches of rsc-pattern replace %1 in the attribute names of a rule", () => {
   const { locations } = constraintsOf(`<rsc_location id="l" rsc-pattern="^c(l)$"><rule id="r"
     score-attribute="score-%1"><expression id="e" attribute="at-%1" operation="defined"/></rule>
     </rsc_location>`);
@@ -43,7 +43,7 @@ Deno.test("a pattern's groups are named in its rules", () => {
   }]);
 });
 
-Deno.test("sets of colocations become pairs: each with the one before, the first with the last", () => {
+Deno.test("colocation sets and tags expand to pairs, depending on whether a set is sequential", () => {
   const pairs = (constraints: string) =>
     constraintsOf(constraints).colocations.map((one) => `${one.resource} with ${one.with}`);
   const sets = (score: string, more = "") =>
@@ -63,7 +63,7 @@ Deno.test("sets of colocations become pairs: each with the one before, the first
   ]);
 });
 
-Deno.test("orders: former words, defaults, and sets for templates", () => {
+Deno.test("an order with score 0 is optional, and an order on a template becomes a set order", () => {
   const { orders, orderSets } = constraintsOf(
     '<rsc_order id="o" first="a" first-action="stop" then="b" score="0"/>' +
       '<rsc_order id="s" first="T" then="c" kind="Serialize"/>',
@@ -86,7 +86,7 @@ Deno.test("orders: former words, defaults, and sets for templates", () => {
   );
 });
 
-Deno.test("what is cloned is known by its own name once it has been seen somewhere", () => {
+Deno.test("the id of a cloned primitive resolves to its clone only if it appears in a history", () => {
   const location = '<rsc_location id="l" rsc="i" node="node1" score="5"/>';
   const named = (status: string) =>
     constraintsOf(location, status).locations.map(({ resource }) => resource);

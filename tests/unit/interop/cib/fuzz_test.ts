@@ -1,4 +1,4 @@
-/** Whatever stands in a CIB: it is refused with reasons, or it can be simulated. */
+/** Fuzzes the CIB reader: any input is either rejected with reasons or can be simulated. */
 import "../../../support/pure.ts";
 import { assert } from "@std/assert";
 import fc from "fast-check";
@@ -60,7 +60,7 @@ const CIBS: readonly string[] = [
   }),
 ];
 
-Deno.test("any CIB is refused with reasons, or can be simulated", () => {
+Deno.test("readCib either rejects a mutated CIB with reasons or returns input that can be simulated", () => {
   let good = 0;
   const texts = fc.oneof(
     ...CIBS.map(mutated),
@@ -82,6 +82,6 @@ Deno.test("any CIB is refused with reasons, or can be simulated", () => {
   assert(good > 0);
 });
 
-Deno.test("each of the CIBs that are changed here is good as it stands", () => {
+Deno.test("readCib accepts the unmodified seed CIBs of the fuzz test", () => {
   for (const xml of CIBS) assert(readCib(xml, { now: 1_700_000_000 }).ok);
 });

@@ -1,10 +1,10 @@
-/** What is known once more has been done is told from the histories with it. */
+/** Tests how resource facts change when simulated actions are appended to the history. */
 import { assertEquals } from "@std/assert";
 import { dummy, history, online, read } from "./small_cib.ts";
 
 const agent = { class: "ocf", provider: "pacemaker", type: "Dummy" };
 
-Deno.test("an operation done well makes an earlier failure good, or does not", () => {
+Deno.test("a simulated successful start or stop clears an earlier start failure", () => {
   const failed = history("a", { task: "start", exit: 1, id: "a_last_failure_0" });
   const { histories } = read({ resources: dummy("a"), status: online(1, failed) });
   const done = (task: string) =>
@@ -21,7 +21,7 @@ Deno.test("an operation done well makes an earlier failure good, or does not", (
   assertEquals(done("start"), [["started", null]]);
 });
 
-Deno.test("of a node that has been fenced nothing is left", () => {
+Deno.test("simulated fencing removes a node's facts without changing the original history", () => {
   const { histories } = read({
     resources: dummy("a"),
     status: online(1, history("a", { task: "start" })),

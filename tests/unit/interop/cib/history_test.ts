@@ -1,4 +1,4 @@
-/** From a resource's history on a node to what it is doing there. */
+/** Tests how a resource's state on a node is derived from its operation history. */
 import { assertEquals } from "@std/assert";
 import { dummy, EMPTY_DIGEST, factOf, meta, type Operation } from "./small_cib.ts";
 
@@ -9,7 +9,7 @@ const FAILED: Operation = { task: "monitor", interval: 10_000, exit: 7 };
 
 const roleAfter = (...operations: readonly Operation[]) => factOf(dummy("a"), operations).role;
 
-Deno.test("the last operation says where it is active", () => {
+Deno.test("the last operation in the history determines the resource's role", () => {
   assertEquals(roleAfter(START), "started");
   assertEquals(roleAfter(START, { task: "stop" }), "stopped");
   assertEquals(roleAfter({ task: "monitor", exit: 7 }), "stopped");
@@ -17,19 +17,19 @@ Deno.test("the last operation says where it is active", () => {
   assertEquals(roleAfter(START, { task: "promote" }), "promoted");
 });
 
-Deno.test("a failed monitor asks for what its on-fail says", () => {
+Deno.test("a failed monitor causes the recovery that its on-fail specifies", () => {
   const reaction = (onFail: string) =>
     factOf(dummy("a", monitor(onFail)), [START, FAILED]).reaction;
   assertEquals(reaction(""), "restart");
   assertEquals(reaction('on-fail="block"'), "block");
   assertEquals(reaction('on-fail="standby"'), "standby");
-  // Without fencing there is none.
+  // With fencing disabled, on-fail=fence falls back to stop.
   assertEquals(reaction('on-fail="fence"'), "stop");
   const ignored = factOf(dummy("a", monitor('on-fail="ignore"')), [START, FAILED]);
   assertEquals([ignored.reaction, ignored.failureIgnored, ignored.role], [null, true, "started"]);
 });
 
-Deno.test("op_defaults hold by rule for operations of a name", () => {
+Deno.test("an op_defaults rule with op_expression sets on-fail for the matching operation", () => {
   const sections = `<op_defaults><meta_attributes id="d"><rule id="r"><op_expression id="e"
     name="monitor" interval="10s"/></rule><nvpair id="n" name="on-fail" value="block"/>
     </meta_attributes></op_defaults>`;
@@ -38,12 +38,12 @@ Deno.test("op_defaults hold by rule for operations of a name", () => {
   assertEquals(factOf(dummy("a"), [START, stop], { sections }).reaction, "block");
 });
 
-Deno.test("a later success makes a failure good", () => {
+Deno.test("a successful stop cancels the recovery from an earlier start failure", () => {
   const failure: Operation = { task: "start", exit: 1, id: "a_last_failure_0" };
   assertEquals(factOf(dummy("a"), [failure, { task: "stop" }]).reaction, null);
 });
 
-Deno.test("what the agent cannot do here, or nowhere, is a ban", () => {
+Deno.test("a hard error bans a resource from its node, and a fatal error from all nodes", () => {
   const bans = (exit: number, execution = 0) =>
     factOf(dummy("a"), [{ task: "start", exit, execution }]).bans;
   assertEquals(bans(5), [{ node: "node1", why: "hard-error" }]);
@@ -51,7 +51,7 @@ Deno.test("what the agent cannot do here, or nowhere, is a ban", () => {
   assertEquals(bans(1), []);
 });
 
-Deno.test("failures that are too old do not count, and are forgotten", () => {
+Deno.test("a failure older than failure-timeout is ignored and its fail count is cleared", () => {
   const resources = dummy("a", meta("failure-timeout=60s") + monitor(""));
   const old: Operation = { task: "start", exit: 1, ago: 100, id: "a_last_failure_0" };
   const transient = "fail-count-a#start_0=1 last-failure-a#start_0=1699999900";
@@ -63,7 +63,7 @@ Deno.test("failures that are too old do not count, and are forgotten", () => {
   assertEquals([fresh.reaction, fresh.clearFailures], ["restart", null]);
 });
 
-Deno.test("an operation under way, and a recurring one that goes on", () => {
+Deno.test("the facts include a pending start and an active recurring monitor", () => {
   const pending = factOf(dummy("a"), [{ task: "start", execution: -1, id: "a_last_0" }]);
   assertEquals([pending.pending, pending.role], ["start", "started"]);
   const running = factOf(dummy("a", monitor("")), [
@@ -73,7 +73,7 @@ Deno.test("an operation under way, and a recurring one that goes on", () => {
   assertEquals(running.recurring, [{ name: "monitor", interval: 10_000, same: true, expects: 0 }]);
 });
 
-Deno.test("other parameters than at the start: restart, or reload where that is enough", () => {
+Deno.test("changed parameters require a restart, or a reload if the restart digest is unchanged", () => {
   const resources = dummy(
     "a",
     '<instance_attributes id="p"><nvpair id="n" name="x" value="1"/>' +

@@ -1,10 +1,10 @@
-/** CIBs of former schemas, in the words of now. */
+/** Tests the upgrade of CIBs with older schemas. */
 import { assertEquals } from "@std/assert";
 import { dummy, meta, read } from "./small_cib.ts";
 
 const SCHEMA = { schema: "pacemaker-1.2" };
 
-Deno.test("properties that became defaults, and their underscores", () => {
+Deno.test("legacy properties become resource defaults, and underscores in their names are accepted", () => {
   const { options, resources } = read({
     ...SCHEMA,
     properties: "stonith_enabled=false no_quorum_policy=freeze default-resource-stickiness=100",
@@ -14,7 +14,7 @@ Deno.test("properties that became defaults, and their underscores", () => {
   assertEquals(resources[0]?.defaults, { stickiness: 100 });
 });
 
-Deno.test("the stickiness of failures, and what operations required", () => {
+Deno.test("legacy failure stickiness and an operation's requires become meta attributes", () => {
   const operation =
     '<operations><op id="o" name="start" interval="0" requires="nothing"/></operations>';
   const [a] = read({
@@ -24,7 +24,7 @@ Deno.test("the stickiness of failures, and what operations required", () => {
   assertEquals(a?.meta, { migrationThreshold: 1, requires: "nothing" });
 });
 
-Deno.test("a master is a promotable clone, with what its numbers were called", () => {
+Deno.test("a master element is read as a promotable clone, and master-max as promoted-max", () => {
   const [clone] = read({
     resources: `<master id="ms">${meta("master-max=2 clone-max=3")}${dummy("a")}</master>`,
   }).resources;
@@ -35,7 +35,7 @@ Deno.test("a master is a promotable clone, with what its numbers were called", (
   }]);
 });
 
-Deno.test("later schemas have no such words any more", () => {
+Deno.test("legacy properties are ignored in a CIB with a current schema", () => {
   const { resources } = read({
     properties: "stonith-enabled=false default-resource-stickiness=100",
     resources: dummy("a"),
@@ -43,7 +43,7 @@ Deno.test("later schemas have no such words any more", () => {
   assertEquals(resources[0]?.defaults, {});
 });
 
-Deno.test("names that every object of JavaScript has are no words of any schema", () => {
+Deno.test("names of Object.prototype members, such as toString, are not treated as settings", () => {
   const words = "toString=default __proto__=default constructor=default";
   const cib = {
     properties: words,

@@ -1,4 +1,4 @@
-/** Live migrations that did not come to their end. */
+/** Tests the interpretation of incomplete live migrations. */
 import { assertEquals } from "@std/assert";
 import { dummy, history, meta, online, type Operation, read } from "./small_cib.ts";
 
@@ -12,26 +12,26 @@ function migrating(there: readonly Operation[], afterwards: readonly Operation[]
   return [fact?.role, fact?.migrating];
 }
 
-Deno.test("it has left and is still to arrive: both nodes may have it", () => {
+Deno.test("a migration is partial if migrate_to succeeded and migrate_from has not run", () => {
   assertEquals(migrating([{ task: "monitor", exit: 7, ago: 900 }]), ["started", {
     alsoOn: "node2",
     partial: { source: "node1", target: "node2" },
   }]);
-  // Nothing at all is known there: a probe will tell.
+  // The target has no history, so a probe will determine its state.
   assertEquals(migrating([]), ["started", undefined]);
 });
 
-Deno.test("it has arrived, and is still to be stopped where it came from", () => {
+Deno.test("a migration is dangling if migrate_from succeeded and the source has not stopped", () => {
   assertEquals(migrating([{ task: "migrate_from", more: ENDS }]), ["stopped", { dangling: true }]);
 });
 
-Deno.test("it has failed to arrive", () => {
+Deno.test("a resource may be active on both nodes if migrate_from failed", () => {
   assertEquals(migrating([{ task: "migrate_from", exit: 1, more: ENDS }]), ["started", {
     alsoOn: "node2",
   }]);
 });
 
-Deno.test("once it has been stopped where it came from, its arrival alone counts", () => {
+Deno.test("a migration is complete once the source has stopped the resource", () => {
   const arrived: Operation = { task: "migrate_from", more: ENDS };
   assertEquals(migrating([arrived], [{ task: "stop" }]), ["stopped", undefined]);
 });
