@@ -1,4 +1,4 @@
-/** The simulated cluster's arbiter: one store for each key, and the faults that hide it from nodes. */
+/** The simulated arbiter: one store for each key, and the faults that make it unreachable. */
 import type { ArbiterAnswer, ArbiterRequest } from "../../src/engine/arbiter/mod.ts";
 import type { Instant, NodeName } from "../../src/model/mod.ts";
 import { SimulatedStore } from "../unit/engine/arbiter/simulated_store.ts";
