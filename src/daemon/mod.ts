@@ -7,7 +7,7 @@
  *     ping/, arbiter/  reply ───┤  (core/)         effects, in order    ├─► arbiter/   request
  *     http/      request ───────┘  └ one timer ─► wake                  └─► state/, log/  save, log
  *
- * Inputs enter through `Driver.turn`, and effects leave through the driver's `World`.
+ * Inputs enter through `Driver.turn`, and effects leave through the driver's `DriverHost`.
  * `core/daemon.ts` connects both to these directories, which have no import cycles:
  *
  *     log/       standard error, log file, syslog, systemd

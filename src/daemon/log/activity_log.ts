@@ -1,4 +1,7 @@
-/** Remembers who was active when, over restarts of the daemon: `/var/lib/hb/activity.json`. */
+/**
+ * Records which nodes were active over time, and keeps that record across daemon restarts in
+ * `/var/lib/hb/activity.json`.
+ */
 import * as v from "valibot";
 import type { Millis } from "../../model/mod.ts";
 import type { Snapshot } from "../../engine/node/mod.ts";
@@ -8,12 +11,12 @@ import { readTextSync } from "../../host/file/text_file.ts";
 import { wallNow } from "../../host/system/clock.ts";
 
 const LOOKS_EVERY: Millis = 10_000;
-/** After a longer time without a look hb did not run, or its host slept. */
+/** A longer gap between two samples means that hb was not running or the host was suspended. */
 const PATIENCE: Millis = 35_000;
-/** A crash loses so much of it, which then counts as not known. */
+/** A crash loses at most this much of the record. That period then counts as unknown. */
 const SAVES_EVERY: Millis = 300_000;
 
-/** In MiB. */
+/** The size limit of the file. */
 const LARGEST = 16;
 
 const NAME = "activity.json";
@@ -31,18 +34,19 @@ export class ActivityLog {
     return this.#activity;
   }
 
-  /** Looks from now on, until the process ends. */
+  /** Samples the snapshot periodically until the process exits. */
   follow(snapshot: () => Snapshot): void {
     setInterval(() => this.#look(snapshot), LOOKS_EVERY);
   }
 
-  /** Asynchronous, so that a bug in it is told and ends nothing. */
+  /** This is async, so that a bug in it is logged as a rejection and does not end the daemon. */
   async #look(snapshot: () => Snapshot): Promise<void> {
     const now = wallNow();
     this.#activity = withLook(this.#activity, snapshot(), now, PATIENCE);
     if (Math.abs(now - this.#savedAt) < SAVES_EVERY) return;
     this.#savedAt = now;
-    // Nothing depends on it. Who cannot save the state is told so already.
+    // A failure is ignored. Nothing depends on this file, and a failed state write is already
+    // reported.
     await writeDurably(this.directory, NAME, JSON.stringify(this.#activity)).catch(() => {});
   }
 
@@ -55,7 +59,7 @@ export class ActivityLog {
   }
 }
 
-/** What cannot be read is not known. */
+/** Returns an empty record if the file is missing or invalid. */
 function read(path: string): Activity {
   const text = readTextSync(path, LARGEST);
   try {

@@ -1,8 +1,9 @@
 /**
- * The events that this node has told: the last ones for the status, and a file that outlives the daemon.
+ * This node's event history: the most recent events in memory for the status, and a file that
+ * outlives the daemon.
  *
- *     /var/lib/hb/history.jsonl     {"at":1798036362205,"node":"n1","level":"info",…}, one a line
- *     …/history.jsonl.old           the file before it, so that both together stay small
+ *     /var/lib/hb/history.jsonl     {"at":1798036362205,"node":"n1","level":"info",…}, one per line
+ *     …/history.jsonl.old           the previous file, after rotation
  */
 import type { Millis, NodeName, WallTime } from "../../model/mod.ts";
 import type { Event } from "../../engine/node/mod.ts";
@@ -18,13 +19,13 @@ import { limitTail, readTail } from "./history_tail.ts";
 import { appendTo } from "./line_file.ts";
 import type { LineWriter } from "./line_writer.ts";
 
-/** So many are kept in memory. */
+/** The number of events that are kept in memory. */
 const KEPT = 500;
 
-/** Bytes after which a new file is begun: some ten thousand events. */
+/** The file is rotated at this size, which holds roughly ten thousand events. */
 const LARGEST = 4 * 1024 * 1024;
 
-/** The most that `tail` returns: about 2,000 events. More would delay the engine. */
+/** The maximum bytes that `tail` returns: about 2,000 events. More would delay the engine. */
 const MAX_TAIL = 512 * 1024;
 
 /** After this time the disk counts as hung, and `tail` uses only the lines in memory. */
@@ -40,7 +41,7 @@ export class EventLog {
   readonly #file: LineWriter;
   #size: number;
 
-  /** @param warn is told where the file cannot be written, which stops nothing. */
+  /** @param warn receives write errors, which are not fatal. */
   constructor(
     directory: string,
     private readonly self: NodeName,
@@ -53,8 +54,8 @@ export class EventLog {
   }
 
   /**
-   * @param units the groups and clones of the resource in it; absent: it has none.
-   * @returns the event in words.
+   * Records an event, and returns its log level and text.
+   * @param units the groups and clones that contain the event's resource, if it has one.
    */
   add(event: Event, wall: WallTime, units?: readonly string[]): ReturnType<typeof describe> {
     this.#events.push({ wall, event });
@@ -72,7 +73,7 @@ export class EventLog {
     return this.#file.idle();
   }
 
-  /** Oldest first. */
+  /** Returns the events in memory, oldest first. */
   list(): readonly RecordedEvent[] {
     return [...this.#events];
   }
@@ -88,7 +89,8 @@ export class EventLog {
     this.#lines.push(line);
     if (this.#lines.length > KEPT) this.#lines.shift();
     if (this.#size > LARGEST) {
-      // Not on this thread: a busy disk may take long. What cannot be moved grows on.
+      // The rename runs in the background, because a busy disk may be slow. If it fails, the file
+      // keeps growing.
       this.#file.reopen(() => Deno.rename(this.#path, `${this.#path}.old`));
       this.#size = 0;
     }

@@ -1,4 +1,4 @@
-/** One event as one line of a log. */
+/** Formats an event as one log line. */
 import { printable } from "../../base/mod.ts";
 import { formatLocalTime, type NodeName, type WallTime } from "../../model/mod.ts";
 
@@ -12,7 +12,7 @@ export const SEVERITIES: Readonly<Record<LogLevel, number>> = {
   debug: 7,
 };
 
-/** `2026-03-05T12:00:00.123+01:00 node1 warning: text` */
+/** Returns a line such as `2026-03-05T12:00:00.123+01:00 node1 warning: text`. */
 export function formatLogLine(
   wall: WallTime,
   node: NodeName,

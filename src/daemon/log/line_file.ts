@@ -1,11 +1,14 @@
-/** Files that grow by lines. */
+/** Opens append-only log files. */
 import { made } from "../../host/file/new_file.ts";
 import { LineWriter } from "./line_writer.ts";
 
 /** Readable by the administrators' group only: agents may print secrets. */
 const FILE_MODE = 0o640;
 
-/** @param what the file is, for the warning that lines are lost: `log`. */
+/**
+ * Returns a writer that appends lines to the file. `what` names the file in warnings, for example
+ * `log`.
+ */
 export function appendTo(path: string, what: string, warn: (text: string) => void): LineWriter {
   const options = { append: true, create: true, mode: FILE_MODE };
   return new LineWriter({

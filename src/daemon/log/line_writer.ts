@@ -1,6 +1,6 @@
 /**
- * Writes lines on another thread. A disk that hangs, or a journal that is not read, can delay and
- * lose lines, but never the engine.
+ * Writes lines on another thread. A hung disk or a stalled journal can delay or lose lines, but
+ * never blocks the engine.
  */
 import { writeAll } from "../../host/file/durable_file.ts";
 
@@ -12,27 +12,28 @@ export interface Destination {
 export interface LineTarget {
   /** Called at the first line, and again after an error or `reopen`. */
   open(): Promise<Destination>;
-  /** Writes the last lines before the process ends, on this thread. May throw. */
+  /** Writes the last lines synchronously before the process exits. May throw. */
   writeNow(bytes: Uint8Array): void;
-  /** Called once when lines begin to be lost, and with null when none are lost any more. */
+  /** Called once when lines start being dropped, and with null when writing works again. */
   onProblem(why: string | null): void;
 }
 
 /**
- * How long the last lines wait for those before them. This thread cannot see their end without
- * going on. A disk that takes longer hangs, and its lines are lost.
+ * How long the final flush waits for a write in progress. It sleeps for this fixed time, because it
+ * cannot observe the write's completion without the event loop. A slower disk counts as hung, and
+ * its lines are lost.
  */
 export const LAST_WRITE_MS = 250;
 
-/** Further lines are dropped. */
+/** The maximum number of queued lines. Further lines are dropped. */
 const MAX_WAITING = 10_000;
 
 export class LineWriter {
   #destination: Destination | null = null;
   #waiting: string[] = [];
-  /** Null: no line is waiting or being written. */
+  /** Null if no line is queued or being written. */
   #draining: Promise<void> | null = null;
-  /** The other thread may still be writing. */
+  /** True while the other thread may be writing. */
   #isUnderWay = false;
   #isStale = false;
   #beforeOpening: (() => Promise<unknown>) | null = null;
@@ -43,7 +44,7 @@ export class LineWriter {
   write(line: string): void {
     if (this.#waiting.length >= MAX_WAITING) return this.#emit("the write queue is full");
     this.#waiting.push(`${line}\n`);
-    // After this turn of the event loop, so that its lines are written in one piece.
+    // Deferred to a microtask, so that consecutive lines are written together.
     this.#draining ??= Promise.resolve().then(() => this.#drain());
   }
 
@@ -52,13 +53,16 @@ export class LineWriter {
     await this.#draining;
   }
 
-  /** Closes the destination after the waiting lines. */
+  /** Writes the queued lines, then closes the destination. */
   async close(): Promise<void> {
     await this.idle();
     this.#close();
   }
 
-  /** Opens it anew before the next line. @param first is done before, and may fail. */
+  /**
+   * Reopens the destination before the next line. `first` runs before that, and its failure is
+   * ignored.
+   */
   reopen(first: (() => Promise<unknown>) | null = null): void {
     this.#isStale = true;
     this.#beforeOpening = first;
@@ -79,7 +83,8 @@ export class LineWriter {
   async #drain(): Promise<void> {
     while (this.#waiting.length > 0) {
       const destination = await this.#open();
-      // Not before it is open: until then `flushAtExit` can write them. Without it they are lost.
+      // The lines stay queued during the open, so that `flushAtExit` can write them. If the open
+      // failed, they are dropped.
       const bytes = this.#take();
       if (destination === null) continue;
       try {
@@ -96,7 +101,7 @@ export class LineWriter {
     this.#draining = null;
   }
 
-  /** Null: it cannot be opened, which is told. */
+  /** Returns null, and reports the problem, if the destination cannot be opened. */
   async #open(): Promise<Destination | null> {
     try {
       if (this.#isStale) {

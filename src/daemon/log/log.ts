@@ -1,6 +1,7 @@
 /**
- * The daemon's log: standard error, and a file and syslog if [log] asks for them. One event is one
- * line. A failure of one of them is told once on standard error, and stops nothing.
+ * The daemon's log. It writes to standard error, and to a file and syslog if [log] enables them.
+ * Each event is one line. A failing destination is reported once on standard error, and is not
+ * fatal.
  */
 import { configureSync, getLogger, type LogRecord, type Sink } from "@logtape/logtape";
 import { printable } from "../../base/mod.ts";
@@ -17,7 +18,7 @@ export interface Logger {
   info(message: string): void;
   warning(message: string): void;
   error(message: string): void;
-  /** After logrotate has moved the file away. */
+  /** Reopens the log file, for use after logrotate has moved it. */
   reopen(): void;
   /** Resolves when no write to the log file is in progress. */
   idle(): Promise<void>;
@@ -25,7 +26,7 @@ export interface Logger {
   close(): void;
 }
 
-/** Only one logger at a time: close the old one before. */
+/** Only one logger may be open at a time, so close the previous one first. */
 export function openLogger(config: LogConfig, node: NodeName): Logger {
   const say = sayOn(STANDARD_ERROR, node);
   const warn = (text: string) => say(wallNow(), "warning", text);
@@ -66,7 +67,9 @@ globalThis.addEventListener("unload", () => {
 
 type Say = (wall: WallTime, level: LogLevel, text: string) => void;
 
-/** Without logtape's place-holders: a message may hold braces of its own. */
+/**
+ * Uses the raw message and bypasses logtape's placeholders, because a message may contain braces.
+ */
 function toSink(say: Say): Sink {
   return ({ timestamp, level, rawMessage }: LogRecord) => {
     const text = typeof rawMessage === "string" ? rawMessage : rawMessage.join("");
@@ -100,7 +103,7 @@ const PIPE_BUF = 4096;
 const STANDARD_ERROR = new LineWriter({
   open: () =>
     Promise.resolve({ write: (bytes: Uint8Array) => Deno.stderr.write(bytes), close: () => {} }),
-  // Not by Deno's function, which refuses while another write is under way.
+  // Uses libc, because Deno's write fails while another write is in progress.
   writeNow: (bytes: Uint8Array) => {
     const pollfd = new Uint8Array(new Int32Array([2, POLLOUT]).buffer);
     for (let at = 0; at < bytes.length; at += PIPE_BUF) {

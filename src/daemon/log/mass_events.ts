@@ -8,7 +8,7 @@ export interface Subject {
   readonly resource: string;
 }
 
-/** The first resources keep their own lines, which state the reason. */
+/** The number of resources in a burst that keep their own lines, which state the reason. */
 const IN_FULL = 10;
 const WINDOW: Millis = 2000;
 const NAMED = 3;

@@ -1,10 +1,10 @@
-/** Sends lines to the host's syslog (syslog(3)), and never waits for it. */
+/** Sends lines to the host's syslog (syslog(3)) without blocking. */
 import { own } from "../../base/mod.ts";
 import type { WallTime } from "../../model/mod.ts";
 import { type LogLevel, oneLine, SEVERITIES } from "./line.ts";
 import { sendToUnixSocket } from "../../host/net/socket.ts";
 
-/** Source: RFC 5424, 6.2.1; the gaps are not for programs. */
+/** The facility codes of RFC 5424, 6.2.1. The omitted codes are not meant for applications. */
 const FACILITIES: Readonly<Record<string, number>> = {
   kern: 0,
   user: 1,
@@ -28,14 +28,14 @@ const FACILITIES: Readonly<Record<string, number>> = {
   local7: 23,
 };
 
-/** What rsyslog takes by default. */
+/** The longest message that rsyslog accepts by default. */
 const MAX_TEXT = 8000;
 
 const MONTHS = "Jan Feb Mar Apr May Jun Jul Aug Sep Oct Nov Dec".split(" ");
 
 /**
- * Null: sent; else why not.
- * @param facility one of syslog's names; an unknown one counts as `daemon`.
+ * Sends one line. Returns null on success, or the error. An unknown `facility` is treated as
+ * `daemon`.
  */
 export function sendToSyslog(
   facility: string,
@@ -49,7 +49,7 @@ export function sendToSyslog(
   return sendToUnixSocket(socket, line.slice(0, MAX_TEXT))?.text ?? null;
 }
 
-/** `Mar  5 12:00:00`, which is what a local syslog expects (RFC 3164, 4.1.2). */
+/** Formats a time as `Mar  5 12:00:00`, which a local syslog expects (RFC 3164, 4.1.2). */
 function formatSyslogTime(wall: WallTime): string {
   const date = new Date(wall);
   const two = (value: number) => String(value).padStart(2, "0");

@@ -25,7 +25,7 @@ import { readTextSync } from "../../host/file/text_file.ts";
 import { wallNow } from "../../host/system/clock.ts";
 import { type Log, ScriptQueue } from "./script_queue.ts";
 
-/** Node attributes change without an event. */
+/** The states are also polled, because node attributes change without an event. */
 const POLL_INTERVAL: Millis = 1000;
 /** A burst of events shares one snapshot. */
 const EVENT_DELAY: Millis = 20;

@@ -1,10 +1,10 @@
-/** ICMP echo requests and replies, as they stand in a datagram (RFC 792, RFC 4443). */
+/** Encodes ICMP echo requests and decodes the replies (RFC 792, RFC 4443). */
 import { internetChecksum } from "../../host/net/ip.ts";
 import type { Bytes } from "../../host/system/libc.ts";
 
 export type IpVersion = 4 | 6;
 
-/** Two pings may have the same identifier by chance, but never the same token. */
+/** The payload of an echo. The random token distinguishes pings whose identifiers collide. */
 export interface Echo {
   readonly sequence: number;
   readonly token: Bytes;
@@ -26,7 +26,7 @@ export function echoRequest(version: IpVersion, identifier: number, echo: Echo):
   return bytes;
 }
 
-/** Null: it is something else. `bytes` begin with the ICMP header. */
+/** Parses bytes that begin with an ICMP header. Returns null unless they are an echo reply. */
 export function readEchoReply(version: IpVersion, bytes: Bytes): Echo | null {
   if (bytes.length < HEADER || bytes[0] !== ECHO_REPLY[version] || bytes[1] !== 0) return null;
   const sequence = new DataView(bytes.buffer, bytes.byteOffset).getUint16(6);

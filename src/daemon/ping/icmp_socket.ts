@@ -1,9 +1,9 @@
 /**
- * A socket for ICMP echo. Nothing waits for it: replies stay in its buffer until they are read.
+ * A non-blocking socket for ICMP echo. Replies stay in its buffer until they are polled.
  *
- * A raw socket if permitted (root, CAP_NET_RAW). Raw sockets receive the replies to all pings of
- * this host, so a filter in the kernel lets in only those with its own identifier. Else a ping
- * socket (icmp(7), net.ipv4.ping_group_range), for which the kernel chooses the identifier.
+ * It is a raw socket if permitted (root or CAP_NET_RAW). A raw socket receives the replies to all
+ * pings of this host, so a kernel filter admits only those with its identifier. The fallback is a
+ * ping socket (icmp(7), net.ipv4.ping_group_range), whose identifier the kernel chooses.
  */
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { type Echo, ECHO_REPLY, echoRequest, type IpVersion, readEchoReply } from "./icmp_echo.ts";
@@ -41,11 +41,11 @@ const FAMILY: Readonly<Record<IpVersion, number>> = { 4: AF_INET, 6: AF_INET6 };
 /** IPPROTO_ICMP, IPPROTO_ICMPV6 */
 const PROTOCOL: Readonly<Record<IpVersion, number>> = { 4: 1, 6: 58 };
 
-/** More than an IP header with all its options and a reply. */
+/** A buffer size that fits a reply and an IP header with all options. */
 const REPLY = 256;
 
 export class IcmpSocket {
-  /** Whether what is received begins with the IPv4 header. */
+  /** True if received packets begin with the IPv4 header. */
   readonly #hasHeader: boolean;
 
   private constructor(
@@ -70,12 +70,12 @@ export class IcmpSocket {
     return refuse(refusal);
   }
 
-  /** Null: it is on its way. */
+  /** Sends an echo request. Returns null on success. */
   send(echo: Echo, to: SocketAddress): Refusal | null {
     return sendOn(this.fd, echoRequest(this.version, this.identifier, echo), to);
   }
 
-  /** The replies that have come since the last look. */
+  /** Returns the replies that have arrived since the last call. */
   receive(): readonly Echo[] {
     return takeArrived(this.fd, REPLY).flatMap((bytes) => {
       const begin = this.#hasHeader ? 4 * ((bytes[0] ?? 0) & 15) : 0;
@@ -88,7 +88,10 @@ export class IcmpSocket {
   }
 }
 
-/** A raw socket's filter sees the IPv4 header, but not that of IPv6. */
+/**
+ * Builds a BPF program that accepts the echo replies with this identifier. On a raw socket it sees
+ * the IPv4 header, but not the IPv6 header.
+ */
 function repliesTo(version: IpVersion, identifier: number): readonly Instruction[] {
   const [first, byte, half]: [Instruction[], number, number] = version === 4
     ? [[[X_IS_IPV4_HEADER_LENGTH, 0, 0, 0]], LOAD_BYTE_AT_X, LOAD_HALF_AT_X]
@@ -110,7 +113,10 @@ export interface PingAddress {
   readonly to: SocketAddress;
 }
 
-/** Null: `text` is no address. `fe80::1%eth0` is one if there is an interface `eth0`. */
+/**
+ * Parses an IP address, which may have a zone as in `fe80::1%eth0`. Returns null if it is invalid
+ * or the interface does not exist.
+ */
 export function pingAddress(text: string): PingAddress | null {
   const ipv4 = parseIpv4(text);
   if (ipv4 !== null) return { version: 4, to: ipv4SocketAddress(ipv4, 0) };

@@ -1,8 +1,8 @@
 /**
- * Pings all addresses of the ping nodes once an interval, and reports those that answer.
+ * Pings all addresses of the ping nodes once per interval, and reports those that reply.
  *
- * The replies are read a moment after the requests, and again before the next ones. Seconds are
- * precise enough for the engine, and an idle host wakes only twice an interval.
+ * Replies are read shortly after the requests, and again before the next ones. That is precise
+ * enough for the engine, and an idle host wakes only twice per interval.
  */
 import {
   type Instant,
@@ -17,18 +17,18 @@ import { IcmpSocket, pingAddress } from "./icmp_socket.ts";
 import type { Bytes, Refusal } from "../../host/system/libc.ts";
 
 export interface PingEvents {
-  /** An address of it has answered just now. */
+  /** Called when one of the ping node's addresses has replied. */
   onAnswer(ping: PingName): void;
-  /** A sentence, once for each reason why an address cannot be pinged. */
+  /** Called once for each reason why an address cannot be pinged. */
   onProblem(problem: string): void;
 }
 
-/** The time for a reply. On a local network it takes less. */
+/** The delay before replies are read. A reply on a local network is faster. */
 const LOOK_AFTER: Millis = 50;
 
 type Target = Omit<PingConfig, "deadping">;
 
-/** One request. */
+/** An echo request that awaits its reply. */
 interface Asked {
   readonly config: Target;
   readonly at: Instant;
@@ -40,25 +40,25 @@ export class Pings {
   readonly #token: Bytes = crypto.getRandomValues(new Uint8Array(16));
   readonly #identifier = crypto.getRandomValues(new Uint16Array(1))[0] ?? 0;
   readonly #sockets = new Map<IpVersion, IcmpSocket>();
-  /** By sequence number. */
+  /** Pending requests, by sequence number. */
   readonly #asked = new Map<number, Asked>();
   #timers: ReturnType<typeof setInterval>[] = [];
   #look: ReturnType<typeof setTimeout> | undefined;
   #configs: readonly PingConfig[] = [];
   #sequence = 0;
-  /** Why an address cannot be asked, as told. */
+  /** The last reported problem for each address. */
   readonly #problems = new Map<string, string>();
 
   constructor(private readonly events: PingEvents) {}
 
-  /** Asks these, and no others, from now on. */
+  /** Replaces the set of ping nodes. */
   configure(configs: readonly PingConfig[]): void {
     if (JSON.stringify(configs) === JSON.stringify(this.#configs)) return;
     this.close();
     this.#configs = configs;
     this.#timers = configs.map((config) =>
       setInterval(() => {
-        // In Deno 2.4 a timer that is due rings once more after it was cleared.
+        // In Deno 2.4, a timer that is already due fires once more after it was cleared.
         if (this.#configs.includes(config)) this.ask(config);
       }, config.interval)
     );
@@ -93,7 +93,7 @@ export class Pings {
     }, Math.min(LOOK_AFTER, config.interval / 2));
   }
 
-  /** Null: asked; else why not. */
+  /** Sends one echo request. Returns null on success, or the error. */
   #send(config: Target, text: string): string | null {
     const address = pingAddress(text);
     if (address === null) return "invalid IP address or unknown interface";
@@ -147,7 +147,7 @@ export class Pings {
 }
 
 /**
- * A reply proves only that the ping node was alive when it answered. If this process was stopped
- * meanwhile, or the way is so slow, that says nothing about now.
+ * A reply to an old request is ignored. If this process was paused or the path is that slow, the
+ * reply does not prove that the ping node is reachable now.
  */
 const isFresh = ({ config, at }: Asked): boolean => since(at, bootNow()) <= 2 * config.interval;

@@ -6,7 +6,10 @@ import { type Interfaces, readInterfaces } from "../../host/net/interfaces.ts";
 import { findPlace, heldOn, nameOf, readVipParams, type VipParams } from "../vip/params.ts";
 import { Pings } from "./pings.ts";
 
-/** One reply is enough, and each request for an unused address causes broadcasts. */
+/**
+ * The maximum number of addresses to ping. One reply is enough, and each request for an unused
+ * address causes broadcasts.
+ */
 const MAX_ADDRESSES = 16;
 
 export class VirtualIpPings {

@@ -1,11 +1,11 @@
 /**
- * One program of [[run]], from when it is wanted until it is not.
+ * Supervises one [[run]] program for as long as it is configured.
  *
- *     start ─► runs ─► has ended ─► pause, longer each time ─► start …
- *       └── stop: SIGTERM to its process group, after a while SIGKILL to all that it has started
+ *     start ─► running ─► exit ─► exponential back-off ─► start …
+ *       └── stop: SIGTERM to its process group, later SIGKILL to all its descendants
  *
- * What runs is noted on /run, so that the next life of the daemon ends it before it starts its own. So
- * there are never two.
+ * The process is recorded in /run, so that a restarted daemon kills it before starting a new one.
+ * So two copies never run together.
  */
 import {
   type Instant,
@@ -27,22 +27,25 @@ import { runTool } from "../../host/process/run_tool.ts";
 import { startTimeOf } from "../../host/process/start_time.ts";
 import { LinePipe } from "./line_pipe.ts";
 
-/** A program that has run for so long is well: its next end counts as the first one. */
+/** A program that has run this long counts as healthy, and its back-off is reset. */
 const STEADY_AFTER: Millis = 60_000;
 const MAX_PAUSE: Millis = 300_000;
 
-/** Before the next start, after so many ends in a row: 1 s, 2 s, 4 s … 5 min. */
+/** Returns the restart delay after this many consecutive exits: 1 s, 2 s, 4 s … 5 min. */
 export const pauseAfter = (ends: number): Millis => Math.min(1000 * 2 ** (ends - 1), MAX_PAUSE);
 
-/** Between SIGTERM and SIGKILL. */
+/** The grace period between SIGTERM and SIGKILL. */
 const ENDS_WITHIN: Millis = 5000;
 const LOOK_EVERY: Millis = 50;
 const READ_EVERY: Millis = 250;
 
-/** By this a program says that it is not to be started again. Source: ha.cf(5), respawn. */
+/** The exit status with which a program asks not to be restarted. Source: ha.cf(5), respawn. */
 const NOT_WANTED = 100;
 
-/** As the user with all its groups; not protected from the OOM killer as the daemon is. */
+/**
+ * Runs the program as its user, with all of that user's groups, and without the daemon's protection
+ * from the OOM killer.
+ */
 const AS_USER = `umask 022
 cd /
 read -r score </proc/self/oom_score_adj
@@ -61,8 +64,8 @@ export class SupervisedProgram {
   #why: string | null = null;
 
   /**
-   * @param note the path of the file that tells the next life of it.
-   * @param free resolves when nothing of this name runs any more.
+   * @param note the path of the PID file for the next daemon.
+   * @param free resolves when any previous program of this name has exited.
    */
   constructor(
     readonly config: RunConfig,
@@ -81,7 +84,7 @@ export class SupervisedProgram {
     return { name, user, state: this.#state, for: age, ends, why: this.#why };
   }
 
-  /** Resolves when nothing of it runs any more. */
+  /** Resolves when the program and its descendants have exited. */
   stop(): Promise<void> {
     this.#end.abort();
     return this.#over;
@@ -144,7 +147,7 @@ export class SupervisedProgram {
     }
   }
 
-  /** The exit status, once all that it has started is gone, too. */
+  /** Returns the exit status, after the program's descendants have been killed too. */
   async #ending({ pid, ended }: Child): Promise<number> {
     const { signal } = this.#end;
     const { promise: unwanted, resolve } = Promise.withResolvers<null>();
@@ -166,7 +169,7 @@ export class SupervisedProgram {
 
 interface Ending {
   readonly text: string;
-  /** It is not to be started again. */
+  /** True if the program must not be restarted. */
   readonly isFinal: boolean;
 }
 
@@ -184,7 +187,10 @@ async function explain(
   return { text: known?.why ?? text, isFinal: false };
 }
 
-/** `PID STARTED`. Without it the next life finds the program by its mark alone. */
+/**
+ * Writes the PID and start time. If that fails, the next daemon finds the program only by its
+ * environment mark.
+ */
 function writeNote(path: string, { pid, startedAt }: Child): void {
   try {
     Deno.writeTextFileSync(path, `${pid} ${startedAt}`);
@@ -201,7 +207,7 @@ function removeNote(path: string): void {
   }
 }
 
-/** Ends what an earlier life of the daemon has left running. */
+/** Terminates a program that an earlier daemon left running. */
 export async function endLeftover(note: string): Promise<void> {
   const [pid = "", startedAt] = (await Deno.readTextFile(note).catch(() => "")).split(" ");
   const runs = () => pid !== "" && startTimeOf(Number(pid)) === startedAt;

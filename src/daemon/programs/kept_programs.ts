@@ -1,27 +1,29 @@
-/** The programs of [[run]]: those that the configuration in force has run, and no others. */
+/** Runs exactly the [[run]] programs of the active configuration. */
 import type { Millis, RunConfig } from "../../model/mod.ts";
 import type { ProgramView } from "../../views/status/mod.ts";
 import { makeDirectory } from "../../host/file/stat.ts";
 import { within } from "../../host/system/time_limit.ts";
 import { endLeftover, type Say, SupervisedProgram } from "./kept_program.ts";
 
-/** SIGTERM has its time before SIGKILL. */
+/** The timeout of `close`. It exceeds the grace period between SIGTERM and SIGKILL. */
 const CLOSES_WITHIN: Millis = 10_000;
 
 export class KeptPrograms {
   #running: readonly SupervisedProgram[] = [];
-  /** By name: resolves when nothing that was called so runs any more. */
+  /** For each name, a promise that resolves when the previous program of that name has exited. */
   readonly #free = new Map<string, Promise<void>>();
   #isOver = false;
 
-  /** @param directory on /run, for notes to the next life of the daemon. */
+  /** @param directory a directory in /run for the programs' PID files. */
   constructor(private readonly directory: string, private readonly say: Say) {}
 
   get views(): readonly ProgramView[] {
     return this.#running.map(({ view }) => view);
   }
 
-  /** Ends what the last life has left, whether it is still wanted or not; then starts anew. */
+  /**
+   * Starts the programs, after killing all that an earlier daemon left running, configured or not.
+   */
   start(runs: readonly RunConfig[]): void {
     try {
       makeDirectory(this.directory, 0o700, true);
@@ -36,7 +38,7 @@ export class KeptPrograms {
     this.configure(runs);
   }
 
-  /** What is as before goes on. */
+  /** Stops removed or changed programs and starts new ones. Unchanged programs keep running. */
   configure(runs: readonly RunConfig[]): void {
     if (this.#isOver) return;
     const kept = this.#running.filter(({ config }) => runs.some((run) => isSame(run, config)));
@@ -48,7 +50,7 @@ export class KeptPrograms {
     );
   }
 
-  /** Resolves when none runs any more, or the kernel does not let one end. */
+  /** Stops all programs. Gives up after a timeout, because a process may be unkillable. */
   async close(): Promise<void> {
     this.#isOver = true;
     const all = [...this.#running.map((program) => program.stop()), ...this.#free.values()];

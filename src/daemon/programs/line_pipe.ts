@@ -1,24 +1,28 @@
 /**
- * What a program says, line by line, while it runs.
+ * Reads a running program's output line by line.
  *
- * A pipe that is read now and then, without waiting. Who writes more than that has to wait, so a talkative
- * program fills neither the memory nor the log. A file in memory, as agents have, would grow for ever.
+ * The pipe is polled without blocking. A program that writes faster is blocked by the pipe, so it
+ * can fill neither the memory nor the log. An in-memory file, as agents use, would grow without
+ * limit.
  */
 import { type Bytes, libc, O_CLOEXEC, O_NONBLOCK } from "../../host/system/libc.ts";
 
-/** In one reading. */
+/** The limits for one call of `read`. */
 const MAX_BYTES = 16 * 1024;
 const MAX_LINES = 40;
 
-/** Characters. A longer line is told in parts. */
+/** The maximum characters in a line. A longer line is split. */
 const MAX_LINE = 1000;
 
 export class LinePipe {
-  /** A program can open it for writing by this path; `/dev/null`: the host has no descriptor left. */
+  /**
+   * The path at which a program opens the pipe for writing. It is `/dev/null` if the host ran out
+   * of descriptors.
+   */
   readonly path: string;
   readonly #ends: readonly [read: number, write: number] | null;
   readonly #decoder = new TextDecoder();
-  /** The beginning of a line whose end was not written yet. */
+  /** The incomplete last line. */
   #begun = "";
 
   constructor() {
@@ -28,7 +32,10 @@ export class LinePipe {
     this.path = made ? `/proc/${Deno.pid}/fd/${ends[1]}` : "/dev/null";
   }
 
-  /** Lines that were written since the last time. @param isLast all that is left, of which the end counts. */
+  /**
+   * Returns the lines written since the last call. With `isLast`, it drains the pipe and keeps the
+   * last lines instead of the first.
+   */
   read(isLast = false): readonly string[] {
     const lines = (this.#begun + this.#take(isLast)).split("\n").flatMap(inParts);
     this.#begun = isLast ? "" : lines.pop() ?? "";

@@ -117,7 +117,7 @@ export class ConfigHistory implements HistorySource {
     }
   }
 
-  /** Oldest first. */
+  /** Returns the IDs of the saved revisions, oldest first. */
   async #savedIds(): Promise<Result<readonly number[], string>> {
     const names = await namesIn(this.#directory);
     if (!names.ok) {

@@ -1,32 +1,36 @@
 /**
- * Keeps a daemon that cannot run from being started again several times a second for ever.
+ * Crash loop back-off: prevents a daemon that cannot run from restarting several times a second
+ * forever.
  *
- * systemd starts it again at once, because a daemon that was killed must be back before deadtime. So
- * the daemon itself counts its lives that ended soon after they began, beside the control socket, on
- * /run; after some of them it waits before it begins, longer each time, and says why.
+ * systemd restarts the daemon immediately, because a killed daemon must be back before `deadtime`.
+ * So the daemon counts its own consecutive early exits in a file in /run. After several, it delays
+ * its start exponentially and logs the reason.
  */
 import * as v from "valibot";
 import { type Instant, type Millis, type Read, since, typed } from "../../model/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import { notify } from "../log/systemd.ts";
 
-/** Of a life that told why it ended, and of one that did not, which may have been killed by hand. */
+/**
+ * A shorter run counts as an early exit. The limit is lower for a run that recorded no reason,
+ * because an administrator may have killed it.
+ */
 const SHORT: Millis = 10_000;
 const SHORT_UNTOLD: Millis = 2000;
 
-/** After so many the next one still begins at once. */
+/** The number of early exits that are tolerated without a delay. */
 const AT_ONCE = 5;
 
-/** Less than systemd waits for the start (TimeoutStartSec). */
+/** The longest delay. It must be shorter than systemd's TimeoutStartSec. */
 const MAX_WAIT: Millis = 30_000;
 
-/** The file that a life leaves for the next one. */
+/** The record that each run of the daemon leaves for the next one. */
 const LAST_LIFE = v.object({
-  /** When it began, after its wait. */
+  /** When the run began, after any delay. */
   begun: typed<Instant>(v.pipe(v.number(), v.finite())),
-  /** Short lives in a row before it. */
+  /** The number of consecutive early exits before this run. */
   count: v.pipe(v.number(), v.integer()),
-  /** Why it ended; null: it did not tell. */
+  /** Why the run ended, or null if it recorded no reason. */
   why: v.nullable(v.string()),
 });
 export interface LastLife extends Read<typeof LAST_LIFE> {}
@@ -36,11 +40,15 @@ export interface Turn {
   readonly wait: Millis;
 }
 
-/** How a life that comes `now`, after `last`, begins. */
+/**
+ * Returns the count of early exits and the delay for a daemon that starts `now`, after the run
+ * `last`.
+ */
 export function turnAfter(last: LastLife | null, now: Instant): Turn {
   if (last === null) return { count: 0, wait: 0 };
   const lasted = since(last.begun, now);
-  // Of another boot, whose clock was ahead; else it may have ended while it still waited.
+  // A start this far in the future belongs to another boot. A nearer one means that the daemon
+  // exited during its delay.
   if (lasted < -MAX_WAIT) return { count: 0, wait: 0 };
   if (lasted >= (last.why === null ? SHORT_UNTOLD : SHORT)) return { count: 0, wait: 0 };
   const count = last.count + 1;
@@ -56,7 +64,7 @@ export interface BackOff {
 
 export class CrashLoopBackoff {
   readonly #path: string;
-  /** Only systemd starts a daemon again. */
+  /** Exits are counted only under systemd, because nothing else restarts the daemon. */
   readonly #isCounting = Deno.env.get("NOTIFY_SOCKET") !== undefined;
   #own: LastLife | null = null;
 
@@ -64,7 +72,7 @@ export class CrashLoopBackoff {
     this.#path = `${directory}/last-life`;
   }
 
-  /** Records this start. @returns the delay that it must observe; null: none. */
+  /** Records this start. Returns the delay that it must observe, or null if there is none. */
   begin(): BackOff | null {
     if (!this.#isCounting) return null;
     const last = this.#read();
@@ -81,20 +89,23 @@ export class CrashLoopBackoff {
     return { wait, text };
   }
 
-  /** For the next life, and for `systemctl status`. */
+  /** Records the reason for the exit, for the next daemon and for `systemctl status`. */
   note(why: string): void {
     if (this.#own === null) return;
     this.#write({ ...this.#own, why });
     notify("STATUS", why);
   }
 
-  /** It ends as it should, or is not started again by itself: the next life begins at once. */
+  /**
+   * Resets the count, so that the next start is not delayed. Call it on a clean exit, or if systemd
+   * will not restart the daemon.
+   */
   forget(): void {
     if (this.#own === null) return;
     try {
       Deno.removeSync(this.#path);
     } catch {
-      // It could not be written either.
+      // The file was probably never written.
     }
   }
 
@@ -107,7 +118,7 @@ export class CrashLoopBackoff {
     }
   }
 
-  /** What cannot be written is not counted. */
+  /** A failed write is ignored, so that run is not counted. */
   #write(life: LastLife): void {
     this.#own = life;
     try {

@@ -1,4 +1,4 @@
-/** What a member of a Heartbeat 3 cluster needs from files: the keys, and which of its lives this is. */
+/** Reads the keys and allocates the generation for a member of a Heartbeat 3 cluster. */
 import { type AuthKeys, parseAuthkeys } from "../../interop/heartbeat3/protocol/mod.ts";
 import type { HeartbeatConfig, WallTime } from "../../model/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
@@ -7,15 +7,18 @@ import { readText } from "../../host/file/text_file.ts";
 
 export interface HeartbeatLife {
   readonly authkeys: AuthKeys;
-  /** In seconds since 1970 at first, then one more with each start. */
+  /** Rises with each start, and is at least the time in seconds since 1970. */
   readonly heartbeatGeneration: number;
 }
 
-/** Heartbeat's own directory, so that both ways of a roll go on from the same number. */
+/**
+ * Heartbeat's own directory. Sharing its counter keeps the generation rising when a node switches
+ * between Heartbeat and hb.
+ */
 const HEARTBEAT = "/var/lib/heartbeat";
 const GENERATION = "hb_generation";
 
-/** @param state hb's own directory. The problem is a sentence. */
+/** Reads authkeys and increments the generation. `state` is hb's state directory. */
 export async function beginHeartbeatLife(
   { authkeys: path }: HeartbeatConfig,
   state: string,
@@ -27,7 +30,7 @@ export async function beginHeartbeatLife(
   const directories = [state, HEARTBEAT];
   const last = await Promise.all(directories.map(readGeneration));
   const heartbeatGeneration = Math.max(Math.floor(wall / 1000), ...last.map((one) => one + 1));
-  // What cannot be written is done without: the clock makes the next one greater, too.
+  // A failed write is ignored, because the clock also makes the next generation greater.
   await Promise.all(
     directories.map((directory) =>
       writeDurably(directory, GENERATION, `${heartbeatGeneration}\n`).catch(() => {})

@@ -1,7 +1,7 @@
 /**
- * The configuration in force, kept beside the saved state. So the terms that nodes have agreed on go on
- * after a restart, though cluster.toml has been changed meanwhile. It is kept as cluster.toml's text, for
- * every version reads that.
+ * Saves the active configuration next to the saved state, so that the agreed quorum configuration
+ * survives a restart even if cluster.toml has changed meanwhile. It is saved as TOML text, which
+ * every version can read.
  *
  *     {"format":1,"number":3,"inForce":"[cluster]\n…","next":null}
  */
@@ -22,7 +22,7 @@ export const NOT_RESUMED =
   "Cannot restore the saved configuration: this version of hb cannot parse it, or it does " +
   "not list this node. Using cluster.toml instead";
 
-/** Texts of cluster.toml. */
+/** The TOML text of the active configuration (`inForce`), and of the next one during a change. */
 export type SavedConfigTexts = Read<typeof KEPT>;
 
 export function readKeptTexts(text: string): Result<SavedConfigTexts, string> {
@@ -34,7 +34,7 @@ export function readKeptTexts(text: string): Result<SavedConfigTexts, string> {
   }
 }
 
-/** The text that each configuration was read from. */
+/** Maps each parsed configuration to its source text. */
 export class ConfigTexts {
   readonly #texts = new WeakMap<ClusterConfig, string>();
 
@@ -42,12 +42,12 @@ export class ConfigTexts {
     this.#texts.set(config, text);
   }
 
-  /** Empty: it was read from none. */
+  /** Returns the source text, or an empty string if it is unknown. */
   of(config: ClusterConfig): string {
     return this.#texts.get(config) ?? "";
   }
 
-  /** Null: this hb does not understand what was in force, or `self` is not in it. */
+  /** Returns null if this version cannot parse a saved configuration, or `self` is not in it. */
   parse({ inForce, number, next }: SavedConfigTexts, self: NodeName): KeptConfig | null {
     const [first, second] = [
       this.#parse(inForce, self),

@@ -1,6 +1,6 @@
 /**
- * The last status, for `hb status` where no daemon runs any more: beside the control socket, on /run. It is
- * written some seconds after something has happened, so that many events cost one write.
+ * Saves the last status in /run, so that `hb status` can show it when no daemon is running. The
+ * write is delayed by a few seconds, so that a burst of events costs one write.
  */
 import { printableJson } from "../../base/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
@@ -8,7 +8,7 @@ import { replaceSync } from "../../host/file/durable_file.ts";
 
 const AFTER = 5000;
 
-/** A status of more resources takes so long to write that the engine would notice. */
+/** With more resources the status is not saved, because writing it would delay the engine. */
 const MAX_RESOURCES = 1000;
 
 export class LastStatus {
@@ -19,7 +19,7 @@ export class LastStatus {
     this.#path = `${directory}/status.json`;
   }
 
-  /** Something has happened. */
+  /** Schedules a write, unless one is already pending. */
   note(): void {
     if (this.#timer !== null) return;
     const timer = setTimeout(() => this.write(), AFTER);
@@ -36,7 +36,7 @@ export class LastStatus {
     try {
       replaceSync(this.#path, printableJson(document), 0o644);
     } catch {
-      // The one before stays, and says how old it is.
+      // The previous file remains, and its timestamp shows its age.
     }
   }
 }

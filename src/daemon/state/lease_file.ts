@@ -1,12 +1,12 @@
 /**
- * The lease file: until when this node may go on unheard, and by whose word, for the daemon's next life in
- * this boot. It is beside the control socket, on /run, and written in place, without waiting for any disk,
- * for that happens with every keepalive.
+ * The lease file lets a daemon that restarts during the same boot inherit its predecessor's lease:
+ * how long the node may run resources without new heartbeats, and which peers granted that. It
+ * changes with every heartbeat, so it is in /run and is overwritten in place.
  *
  *     BOOT {"generation":7,"peers":{"n2":1234.5},"arbiter":null,"lent":null,"heard":{"n2":{"generation":5,"seq":9}}}
  *
- * One line: the kernel's boot id, then JSON with moments of its boot clock (`"never"`: without end), or
- * `none`. A file of another version of hb that this one does not understand is as good as none.
+ * The only line holds the kernel's boot ID, then either `none` or JSON with times on the boot clock
+ * (`"never"` means no expiry). A file that this version cannot parse is ignored.
  */
 import * as v from "valibot";
 import { LEASE_LEFT, type LeaseLeft, neverAsWord } from "../../model/mod.ts";
@@ -21,7 +21,7 @@ export class LeaseFile {
     this.#path = `${directory}/lease`;
   }
 
-  /** Null: no life of this boot is known, or it has left nothing. */
+  /** Returns null if no daemon has left a lease during this boot. */
   read(): LeaseLeft | null {
     const text = readTextSync(this.#path);
     const [line = ""] = text.ok ? text.value.split("\n") : [];
@@ -29,21 +29,24 @@ export class LeaseFile {
     return space > 0 && line.slice(0, space) === this.boot ? parse(line.slice(space)) : null;
   }
 
-  /** If it cannot be written it is lost. Written in place it needs room on /run the first time only. */
+  /**
+   * A failed write is ignored. Only the first write needs free space in /run, because later ones
+   * overwrite it.
+   */
   write(left: LeaseLeft | null): void {
     const line = `${this.boot} ${left === null ? NONE : JSON.stringify(left, neverAsWord)}`;
     const isFirst = this.#file === null;
-    // A shorter line leaves nothing of a longer one behind.
+    // Padding overwrites the remainder of a longer previous line.
     this.#length = Math.max(this.#length, line.length);
     const bytes = TEXT.encode(`${line.padEnd(this.#length)}\n`);
     try {
       this.#file ??= Deno.openSync(this.#path, { write: true, create: true });
       this.#file.seekSync(0, Deno.SeekMode.Start);
       this.#file.writeSync(bytes);
-      // Whatever another hb, or damage, had left after it.
+      // Remove any trailing data from another daemon or from corruption.
       if (isFirst) this.#file.truncateSync(bytes.length);
     } catch {
-      // The next life reads the lease that was written before, which ends earlier.
+      // The next daemon then reads the previous lease, which is safe because it expires earlier.
     }
   }
 

@@ -1,14 +1,20 @@
-/** What even the first word needs of the state directory: its lock, and this node's generation. */
+/**
+ * The parts of the state directory that the early heartbeat needs: its lock and the generation
+ * file.
+ */
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { MAX_GENERATION } from "../../model/mod.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 import { O_DIRECTORY } from "../../host/system/architecture.ts";
 import { cString, lastRefusal, libc, O_CLOEXEC } from "../../host/system/libc.ts";
 
-/** The file with the generation: no life of this node has had a greater one. */
+/**
+ * The name of the generation file. No daemon on this node has used a greater generation than it
+ * holds.
+ */
 export const GENERATION = "generation";
 
-/** The problem is the rest of a sentence about the file. */
+/** Parses the generation file. An error is a clause for the caller's message. */
 export function readGeneration(text: string): Result<number, string> {
   const word = text.trim();
   if (!/^\d+$/.test(word)) {
@@ -19,7 +25,10 @@ export function readGeneration(text: string): Result<number, string> {
     : refuse(`${word.slice(0, 40)} is too large: a generation must be below ${MAX_GENERATION}`);
 }
 
-/** Whether `generation` is the number that the last life has kept free (`StateStore.keepFree`). */
+/**
+ * True if `generation` is the number that the previous daemon reserved
+ * (`StateStore.reserveNextGeneration`).
+ */
 export function isKeptFree(directory: string, generation: number): boolean {
   const text = readTextSync(`${directory}/${GENERATION}`);
   const stored = text.ok ? readGeneration(text.value) : text;
@@ -32,10 +41,10 @@ const LOCK_NB = 4;
 const LOCK_UN = 8;
 
 /**
- * Locks the directory for this daemon alone. The lock is on the directory itself: there is no file
- * to make on a full disk. The kernel releases it when the process ends, however it ends, so nothing
- * stale is left. The value gives it back. That takes LOCK_UN: a child that has not called exec yet
- * shares the descriptor, and would keep the lock after a mere close.
+ * Locks the directory exclusively, and returns the function that unlocks it. The lock is on the
+ * directory itself, so a full disk cannot prevent it, and the kernel releases it however the
+ * process ends. Unlocking needs LOCK_UN: a child that has not called exec yet shares the
+ * descriptor, and would keep the lock after a mere close.
  */
 export function lockDirectory(path: string): Result<() => void, string> {
   const fd = libc().open(cString(path), O_DIRECTORY | O_CLOEXEC, 0);

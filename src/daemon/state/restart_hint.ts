@@ -1,9 +1,10 @@
 /**
- * The file that a daemon leaves to its next life in this boot, beside the control socket, on /run. With it
- * the next life can say its first word before it has read anything else (`first_word.ts`).
+ * The restart hint: a file in /run with which the next daemon in this boot can send a heartbeat
+ * before it reads anything else (`core/early_heartbeat.ts`).
  *
- * It holds no secret. A life that takes it removes it, so that no two lives say the same word. A damaged
- * file, or one of another version of hb, is as good as none: the first word waits then.
+ * It holds no secret. The daemon that reads it also removes it, so that no two daemons send the
+ * same heartbeat. A damaged file, or one from another version, is ignored, which only delays the
+ * first heartbeat.
  */
 import * as v from "valibot";
 import { GENERATION, LINK_CONFIG, NAME, named, type NodeName, type Read } from "../../model/mod.ts";
@@ -12,33 +13,39 @@ import { FILE_MARK } from "../../host/file/stat.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 
 const NEXT_LIFE = v.object({
-  /** Of hb; another version may understand the files in another way. */
+  /**
+   * The hb version that wrote the hint. Another version may interpret the configuration
+   * differently.
+   */
   version: v.string(),
-  /** The next life's number, which the state directory keeps free for it. */
+  /** The next daemon's generation, which is reserved in the state directory. */
   generation: GENERATION,
-  /** The life that leaves this. */
+  /** The generation of the daemon that wrote the hint. */
   succeeds: GENERATION,
   cluster: NAME,
   self: named<NodeName>(),
   configDigest: NAME,
   links: v.array(LINK_CONFIG),
   encrypt: v.optional(v.boolean(), false),
-  /** The files that all this is from. */
+  /** The files from which the hint was derived. */
   config: FILE_MARK,
   keys: FILE_MARK,
 });
 export interface RestartHint extends Read<typeof NEXT_LIFE> {}
 
-/** If it cannot be written the next life does without. */
+/** Writes the hint. A failure is ignored. */
 export function leaveNextLife(directory: string, left: RestartHint): void {
   try {
     replaceSync(pathIn(directory), `${JSON.stringify(left)}\n`, 0o600);
   } catch {
-    // The next life says its first word a little later.
+    // The next daemon then sends its first heartbeat a little later.
   }
 }
 
-/** Null: there is none that this hb can use, or it cannot be taken away. */
+/**
+ * Reads and removes the hint. Returns null if it is missing, invalid, from another version, or
+ * cannot be removed.
+ */
 export function takeNextLife(directory: string, version: string): RestartHint | null {
   const path = pathIn(directory);
   const text = readTextSync(path);

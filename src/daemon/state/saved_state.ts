@@ -1,17 +1,18 @@
 /**
- * The saved state as a file's text, and back; what has another form is refused, never trusted.
+ * Serializes and validates the saved state.
  *
  *     { "format": 1, "boot": …, "epoch": …, … }
  *
- * How versions of hb read each other's files:
+ * Compatibility between versions:
  *
- * - `format` stands first, so that it is found even in a file that is damaged further on.
- * - It rises only where an older hb could misread the file, e.g. for a new word in a list of words.
- * - A new field raises nothing: it has a default for older files, and an older hb passes it over.
- * - `readableFrom`, in formats above 1, is the oldest format whose readers may read the file. They
- *   take what they know. Where it is missing they are those of `format` itself.
- * - A newer hb's file is kept beside (`state.json.format2`), for what this hb saves takes its place.
- * - Each format stays readable for ever; `tests/unit/daemon/saved/` has a file of each.
+ * - `format` comes first, so that it can be found even if the rest of the file is damaged.
+ * - It rises only if an older hb could misread the file, for example after a new enum value.
+ * - A new field needs no new format: it has a default for older files, and an older hb ignores it.
+ * - In formats above 1, `readableFrom` is the oldest format whose readers may use the fields that
+ *   they know. It defaults to `format`.
+ * - A newer hb's file is preserved (`state.json.format2`), because this version overwrites the
+ *   original.
+ * - Every format stays readable forever; `tests/unit/daemon/saved/` has a file of each.
  */
 import * as v from "valibot";
 import { ok, printableJson, refuse, type Result } from "../../base/mod.ts";
@@ -20,7 +21,10 @@ import { SAVED_STATE, type SavedState } from "../../engine/node/mod.ts";
 
 export const FORMAT = 1;
 
-/** Nothing that `readSavedState` would refuse, however far the cluster has counted meanwhile. */
+/**
+ * Serializes the state. Counters beyond the limits are clamped or dropped, so that `readSavedState`
+ * always accepts the result.
+ */
 export function printSavedState(state: SavedState): string {
   const believable: SavedState = {
     ...state,
@@ -38,13 +42,13 @@ const entriesUpTo = <Value>(
 ): Readonly<Record<string, Value>> =>
   Object.fromEntries(Object.entries(entries).filter(([, value]) => counterOf(value) <= most));
 
-/** The format of a text that a newer hb wrote; null: none did. */
+/** Returns the file's format if it is newer than this version's, or else null. */
 export function newerFormat(text: string): number | null {
   const format = Number(/^\s*\{\s*"format"\s*:\s*(\d{1,6})\s*[,}]/.exec(text)?.[1] ?? 0);
   return format > FORMAT ? format : null;
 }
 
-/** The problem is the rest of a sentence about the file. */
+/** Parses and validates the state. An error is a clause for the caller's message. */
 export function readSavedState(text: string): Result<SavedState, string> {
   let json: unknown;
   try {

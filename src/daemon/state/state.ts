@@ -1,19 +1,20 @@
 /**
- * The state directory: this node's generation, and the engine's saved state.
+ * The state directory, which holds this node's generation and the engine's saved state.
  *
- *     /var/lib/hb/generation    one number: that of the life that runs, on the disk before it speaks;
- *                               soon the one after it, kept free for the next life
- *     /var/lib/hb/state.json    what the engine last saved, replaced as a whole
+ *     /var/lib/hb/generation    the running daemon's generation, saved before it sends a message;
+ *                               soon replaced by the next one, reserved for its successor
+ *     /var/lib/hb/state.json    the engine's last saved state, replaced atomically
  *     /var/lib/hb/entries-valid see `entries_marker.ts`
  *
- *     …/state.json.bad          a damaged one, which could not be used
- *     …/state.json.format2      a newer hb's, for the day it is back: see `saved_state.ts`
+ *     …/state.json.bad          a damaged state file
+ *     …/state.json.format2      a newer hb's state file; see `saved_state.ts`
  *
- * The generation has its own file, because it must outlive whatever happens to the other.
+ * The generation has its own file, because it must survive any damage to the state.
  *
- * Of the others there is a copy on /run, for the next life in this boot. That of the state is written first:
- * a busy disk may take long, and a daemon that is killed meanwhile would leave an older state. And where the
- * directory was lost or damaged, the next life would not know what still runs here.
+ * The state and the configuration are also copied to /run, for a daemon that restarts in this boot.
+ * The state's copy is written first, because a daemon that is killed during a slow disk write would
+ * otherwise leave an old state. The copy also shows which resources still run here if the directory
+ * is lost or damaged.
  */
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import type { Millis, WallTime } from "../../model/mod.ts";
@@ -30,37 +31,40 @@ import { within } from "../../host/system/time_limit.ts";
 
 const STATE = "state.json";
 const CONFIG = "config.json";
-/** Only on /run: the text of the last configuration file that the daemon accepted. */
+/** The file that holds the last cluster.toml that the daemon accepted. It exists only in /run. */
 const ACCEPTED = "cluster.toml";
-/** After an unclean exit the peers are counting down deadtime, so a start waits no longer for the disk. */
+/**
+ * The longest wait for the generation write after an unclean exit, when the peers are already
+ * counting down `deadtime`.
+ */
 const RESTART_WRITE_LIMIT: Millis = 100;
-/** In MiB: the state of ten thousand resources has about 20. */
+/** The size limit of a state file. The state of ten thousand resources has about 20 MiB. */
 const LARGEST = 64;
 
 export interface StateOpened {
   readonly store: StateStore;
-  /** Above that of every earlier life of this node. */
+  /** This daemon's generation, which is greater than all earlier ones of this node. */
   readonly generation: number;
-  /** Null: there is none, or it could not be read. */
+  /** Null if there is no saved state, or it is unreadable. */
   readonly saved: SavedState | null;
-  /** The configuration that was in force; null: as `saved`. */
+  /** The previously active configuration. Null if none was saved, or it is unreadable. */
   readonly config: SavedConfigTexts | null;
-  /** For the administrator, in sentences; none of them keeps the daemon from running. */
+  /** Warnings for the log. None of them prevents the daemon from running. */
   readonly problems: readonly string[];
 }
 
 /**
- * Opens the directory for this process alone. Refused only where it cannot be made or locked. A damaged
- * file is set aside as `*.bad`, a newer hb's as `*.format2`. A full disk is no reason not to start, for the
- * service matters more.
+ * Locks the state directory and reads it. This fails only if the directory cannot be created or
+ * locked. A damaged file is renamed to `*.bad`, and a newer hb's to `*.format2`. A full disk does
+ * not prevent the start, because availability matters more.
  *
- * The generation is one above the stored one, and not below the wall clock in milliseconds. So it rises
- * even if nothing can be written, or the directory was lost, unless the clock was set back at the same
- * time. (Peers take a node of a lower generation for a replay.)
+ * The generation is greater than the stored one, and at least the wall clock in milliseconds. So it
+ * rises even if nothing can be written or the directory was lost, unless the clock was also set
+ * back. Peers treat a lower generation as a replay.
  *
- * @param word the first word, if this process has said it: it has locked the directory, and has the
- * generation that the last life kept free.
- * @param copies a directory on /run; null: no copies are kept.
+ * @param earlyHeartbeat set if this process has sent one, and so already has the lock and the
+ * reserved generation.
+ * @param copies a directory in /run for the copies, or null to keep none.
  */
 export async function openState(
   directory: string,
@@ -107,11 +111,11 @@ export async function openState(
 /** The state that the previous daemon left behind. */
 export interface PreviousRun {
   readonly saved: SavedState | null;
-  /** The text of its configuration; null: none was saved. */
+  /** The text of that daemon's configuration, or null if none was saved. */
   readonly configText: string | null;
 }
 
-/** Needs neither the lock nor a writable disk. */
+/** Reads the previous daemon's state without locking the directory or writing to it. */
 export async function readPreviousRun(directory: string, copies: string): Promise<PreviousRun> {
   const newest = async <Value>(name: string, parse: (text: string) => Result<Value, string>) =>
     await readCopy(copies, name, parse, []) ?? await readCopy(directory, name, parse, []);
@@ -126,17 +130,17 @@ export async function readPreviousRun(directory: string, copies: string): Promis
 export class StateStore {
   readonly marker: EntriesMarker;
   #generationSaved: boolean;
-  /** The text on the disk, as far as is known. */
+  /** The text that was last written to disk, or null if that is unknown. */
   #written: string | null = null;
-  /** Settles when the write under way, and the one waiting for it, have ended. */
+  /** Resolves when all queued disk writes have finished. */
   #last: Promise<string | null> = Promise.resolve(null);
   #waiting: { state: SavedState; readonly done: Promise<string | null> } | null = null;
-  /** The same for the copy on /run, which waits for no disk. */
+  /** Resolves when all queued writes to /run have finished. They never wait for the disk. */
   #lastCopy: Promise<void> = Promise.resolve();
   #toCopy: SavedState | null = null;
   #printed: { readonly state: SavedState; readonly text: string } | null = null;
 
-  /** @param isSaved the generation, or a greater one, is on the disk. */
+  /** @param isSaved true if this generation, or a greater one, is already on disk. */
   constructor(
     private readonly directory: string,
     private readonly generation: number,
@@ -149,8 +153,8 @@ export class StateStore {
   }
 
   /**
-   * Writes the state in the background. Null once it is on the disk, else the problem in a sentence.
-   * Of the states that come while one is being written only the last is written.
+   * Saves the state in the background. Resolves to null once it is on disk, or to the error. States
+   * that arrive during a write are coalesced, so only the last one is written.
    */
   save(state: SavedState): Promise<string | null> {
     if (this.#toCopy === null) this.#lastCopy = this.#lastCopy.then(() => this.#copyState());
@@ -164,7 +168,7 @@ export class StateStore {
     return this.#last = done;
   }
 
-  /** As `save`, for the configuration in force; each by itself. */
+  /** Like `save`, but for the active configuration, and without coalescing. */
   saveConfig(text: string): Promise<string | null> {
     return this.#last = this.#last.then(() => this.#keep(CONFIG, text));
   }
@@ -186,8 +190,9 @@ export class StateStore {
   }
 
   /**
-   * Puts the next generation on the disk, so that the next life need not write before it speaks. A life that
-   * does not know of it takes a greater one. Null: it cannot be written.
+   * Reserves the next generation on disk, so that the next daemon can send a heartbeat without
+   * writing first. A daemon that does not know of the reservation takes a greater number. Returns
+   * null if the write fails.
    */
   async keepFree(): Promise<number | null> {
     const next = this.generation + 1;
@@ -231,14 +236,14 @@ export class StateStore {
     if (state !== null) await this.#copy(STATE, this.#textOf(state));
   }
 
-  /** It is long where there are many resources, and wanted twice. */
+  /** Caches the serialized state, which is large with many resources and is written twice. */
   #textOf(state: SavedState): string {
     if (this.#printed?.state !== state) this.#printed = { state, text: printSavedState(state) };
     return this.#printed.text;
   }
 
   async #write(): Promise<string | null> {
-    // The copy is never older than what is on the disk.
+    // The copy in /run must never be older than the file on disk.
     await this.#lastCopy;
     const waiting = this.#waiting;
     if (waiting === null) return null;
@@ -252,14 +257,17 @@ export class StateStore {
     return problem;
   }
 
-  /** On the disk, then on /run. */
+  /** Writes a file to disk, and then its copy to /run. */
   async #keep(name: string, text: string): Promise<string | null> {
     const problem = await this.#replace(name, text);
     if (problem === null) await this.#copy(name, text);
     return problem;
   }
 
-  /** An older copy would be worse than none. */
+  /**
+   * Writes a copy to /run. On failure it removes the old copy, because a stale copy is worse than
+   * none.
+   */
   async #copy(name: string, text: string): Promise<void> {
     if (this.copies === null) return;
     try {
@@ -280,7 +288,10 @@ export class StateStore {
   }
 }
 
-/** A file's value. Null: there is no file, or it cannot be used, which is added to `problems`. */
+/**
+ * Reads and parses a file. Returns null if it is missing or unusable. An unusable file is renamed
+ * and reported in `problems`.
+ */
 async function read<Value>(
   directory: string,
   name: string,
@@ -309,7 +320,10 @@ async function read<Value>(
   return null;
 }
 
-/** What the last life in this boot had kept; null: nothing that can be used. */
+/**
+ * Reads the copy that an earlier daemon left in this boot. Returns null if it is missing or
+ * unusable.
+ */
 async function readCopy<Value>(
   copies: string | null,
   name: string,
@@ -326,7 +340,10 @@ async function readCopy<Value>(
 
 const besides = (path: string, format: number): string => `${path}.format${format}`;
 
-/** By a second name (link): it takes no room on the disk, and stays when the first is replaced. */
+/**
+ * Preserves a newer hb's file with a hard link, which needs no disk space and survives the
+ * replacement of the original.
+ */
 async function keepNewer(path: string, format: number): Promise<string> {
   const aside = besides(path, format);
   const said =

@@ -1,9 +1,9 @@
 /**
- * An address of `hb:vip` on its interface. IPv4 addresses are asked for and announced by ARP, IPv6
- * addresses by Neighbour Discovery.
+ * One address of `hb:vip` on its interface. IPv4 addresses are probed and announced with ARP, and
+ * IPv6 addresses with Neighbour Discovery.
  *
- * hb itself asks whether another host has an IPv6 address (duplicate address detection, RFC 4862).
- * The kernel would take a second or two for that, and has no time limit for a takeover.
+ * hb performs IPv6 duplicate address detection (RFC 4862) itself. The kernel's would delay a
+ * failover by a second or two.
  */
 import { ok, type Result } from "../../base/mod.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
@@ -22,20 +22,23 @@ import { askWhoHas, formatMac, type Patience, sendFrames } from "./packet_socket
 import { heldOn, nameOf, newAddress, type VipParams } from "./params.ts";
 
 export interface VipAddress {
-  /** As text: `10.0.0.5`. */
+  /** The address as text, such as `10.0.0.5`. */
   readonly name: string;
   readonly place: Interface;
-  /** The address as the kernel has it now, once for each prefix length. */
+  /** The kernel's current entries for this address, one for each prefix length. */
   readonly held: readonly Held[];
   /** Adds the address. */
   readonly adding: AddressChange;
-  /** The MAC of another host that has the address; null: no answer, or nobody to ask. */
+  /**
+   * Probes for a duplicate. Returns the MAC of another host that has the address, or null if none
+   * replies or the interface has no MAC.
+   */
   askWhoHas(patience: Patience, signal: AbortSignal): Promise<Result<string | null, Refusal>>;
   /**
-   * Announces the address to the network. Only if the kernel has it on that interface: anything
-   * else would draw traffic away. `lo` has no such announcement.
+   * Sends gratuitous ARP or an unsolicited neighbour advertisement. It does so only if the address
+   * is on the interface, because it would otherwise divert traffic. Nothing is sent on `lo`.
    *
-   * @param isThere the kernel has just said that it has it, and is not asked again.
+   * @param isPresent true skips the check, because the kernel has just confirmed the address.
    */
   tellEveryone(isThere?: boolean): Telling;
 }
@@ -49,7 +52,9 @@ export interface AddressChange {
 }
 
 export interface Held extends AddressChange {
-  /** The kernel has found another host with the address, and does not use it. */
+  /**
+   * True if the kernel's duplicate address detection failed, so that it does not use the address.
+   */
   readonly refused: boolean;
 }
 
@@ -90,7 +95,7 @@ export function vipAddress(vip: VipParams, place: Interface, interfaces: Interfa
   };
 }
 
-/** The interface may have changed meanwhile, or lost the address. */
+/** Rereads the interface first, because it may have changed or lost the address. */
 function announceIfHeld(address: IpAddress, at: string): Telling {
   const interfaces = readInterfaces();
   if (!interfaces.ok) return interfaces.problem;
@@ -113,7 +118,10 @@ function announce(address: IpAddress, { index, name, mac, isInfiniBand }: Interf
   return sendFrames(index, protocol, frames) ?? "sent";
 }
 
-/** The kernel's own advertisements follow the same setting. */
+/**
+ * True if the interface forwards IPv6. The kernel sets the Router flag in its own advertisements by
+ * the same setting.
+ */
 function isForwarding(name: string): boolean {
   const setting = readTextSync(`/proc/sys/net/ipv6/conf/${name}/forwarding`);
   return setting.ok && Number(setting.value) !== 0;

@@ -26,7 +26,7 @@ import { findPlace, heldOn, newAddress, type VipParams } from "./params.ts";
 import type { Repairs } from "./repairs.ts";
 import { removeRoutes } from "./vip_routes.ts";
 
-/** The kernel needs about 5 ms for these. */
+/** The batch size. The kernel needs about 5 ms for this many addresses. */
 const ADDRESSES_PER_CALL = 100;
 
 type Change = "add" | "remove";

@@ -30,9 +30,9 @@ import { heldOn, readVipParams, type VipParams } from "./params.ts";
 import type { Repairs } from "./repairs.ts";
 
 export interface InterfaceEvents {
-  /** The interface was enabled or disabled. */
+  /** Called when the resource's interface is enabled or disabled. */
   onSwitch(id: ResourceId, isOn: boolean): void;
-  /** Also called for the initial state. */
+  /** Called with the initial connectivity, and after each change. */
   onConnectivity(id: ResourceId, connectivity: Connectivity): void;
 }
 
@@ -120,8 +120,10 @@ export class AddressInterfaces {
   }
 
   /**
-   * If all links have lost their carrier too, only this node would see the report. As the DC, it
-   * would stop the resource for a peer that it cannot reach. A location rule may require that stop.
+   * True if a loss must be reported only after `deadtime`, because all links have lost their
+   * carrier too. Only this node would see an earlier report, and as the DC it would stop the
+   * resource for a peer that it cannot reach. The exception is a location rule on the carrier,
+   * which may require that stop.
    */
   #awaitsDeadtime(id: ResourceId, placed: readonly Placed[], config: ClusterConfig): boolean {
     const dead = placed.flatMap(({ place }) => place.carrier ? [] : [place.name]);

@@ -1,10 +1,10 @@
 /**
- * Announces an address several times.
+ * Sends and repeats gratuitous ARP and unsolicited neighbour advertisements.
  *
- * Once is not enough. A kernel that has just learned an address ignores further announcements for
- * about a second (locktime in arp(7)), and a switch may lose a frame while it learns the port. After that it
- * is announced every `garp_refresh`: whoever has learnt another holder, from a host that was restored or cut off,
- * finds this one again though nothing happens here.
+ * One packet is not enough: a kernel that has just learned an address ignores updates for about a
+ * second (locktime in arp(7)), and a switch may lose a frame while it learns the port. Afterwards
+ * the address is announced every `garp_refresh`, which corrects neighbours that learned another MAC
+ * from a restored or partitioned host.
  */
 import type { AgentNote } from "../../engine/executor/mod.ts";
 import type { Instant, Millis } from "../../model/mod.ts";
@@ -24,14 +24,14 @@ const repeatsWith = (delay: Millis): readonly Millis[] =>
     : [...REPEATS, ...REPEATS.map((after) => delay + after)].sort((one, other) => one - other);
 
 /**
- * A later repeat needs the engine's approval, because this process may have stalled and another node
- * may have the address by now.
+ * A repeat that is later than this needs the engine's approval, because this process may have
+ * stalled and another node may have the address by now.
  */
 const LATEST: Millis = 250;
 
 /** The periodic announcements of an address. */
 export interface Refresh {
-  /** Infinity disables them. */
+  /** The time between periodic announcements. Infinity disables them. */
   readonly interval: Millis;
   /** After this time, the first announcements are repeated once. Infinity disables that. */
   readonly delay: Millis;
@@ -43,24 +43,25 @@ interface Known {
   readonly refresh: Refresh;
   readonly address: VipAddress;
   readonly mac: string;
-  /** Whether its interface was up and had a carrier. */
+  /** True if the interface was up and had a carrier. */
   readonly isConnected: boolean;
 }
 
 export class GratuitousArpSender {
-  /** The timer of the next repeat. The key is interface and address. */
+  /** The timer of each address's next announcement, keyed by interface and address. */
   readonly #timers = new Map<string, ReturnType<typeof setTimeout>>();
-  /** The addresses that are held here, with the MAC that the neighbours know. */
+  /** The addresses on this host, each with the MAC that was last announced. */
   readonly #held = new Map<string, Known>();
-  /** Other hosts that answer for an address that is held here. */
+  /** The MAC of another host that also replies for one of these addresses. */
   readonly #rivals = new Map<string, string>();
-  /** What of them is still to be told. */
+  /** Changes of those conflicts that have not been reported yet. */
   readonly #notes = new Map<string, AgentNote>();
 
   /**
-   * Announces the address now, and again later. Null: the first announcement was sent.
+   * Announces the address now, and schedules the repeats. Returns the error of the first
+   * announcement, or null.
    *
-   * @param isThere see `VipAddress.tellEveryone`.
+   * @param isPresent see `VipAddress.advertise`.
    */
   announce(address: VipAddress, refresh: Refresh, isThere = false): Refusal | null {
     this.#silence(address);
@@ -70,7 +71,10 @@ export class GratuitousArpSender {
     return typeof said === "string" ? null : said;
   }
 
-  /** The address was found here. `review` takes care of it from now on. */
+  /**
+   * Tracks an address that was found on this host, so that it is refreshed and reviewed from now
+   * on.
+   */
   found(address: VipAddress, refresh: Refresh): void {
     const key = keyOf(address);
     if (!this.#held.has(key)) this.#held.set(key, knownOf(address, refresh));
@@ -78,9 +82,9 @@ export class GratuitousArpSender {
   }
 
   /**
-   * Announces addresses again whose interface has a new MAC, such as a bond that has lost its first
-   * card, or is connected again, perhaps to another port of the switch. Neighbours and switches would go on
-   * with what they remember.
+   * Announces an address again if its interface has a new MAC, as when a bond loses its first port,
+   * or has regained its carrier, perhaps on another switch port. Neighbours and switches would
+   * otherwise keep stale entries.
    */
   review(interfaces: Interfaces): void {
     for (const [key, before] of this.#held) {
@@ -95,7 +99,10 @@ export class GratuitousArpSender {
     }
   }
 
-  /** Others were asked for an address that is held here. @param mac null: none has answered. */
+  /**
+   * Records the result of a duplicate probe for an address on this host. `mac` is null if no other
+   * host replied.
+   */
   noteAnswer(address: VipAddress, mac: string | null): void {
     const key = keyOf(address);
     if (!this.#held.has(key) || (this.#rivals.get(key) ?? null) === mac) return;
@@ -108,7 +115,7 @@ export class GratuitousArpSender {
     return this.#rivals.has(keyOf(address));
   }
 
-  /** If there is one still it is to be told of anew. */
+  /** Clears a known conflict, so that it is reported again if it persists. */
   forgetRival(address: VipAddress): void {
     this.#rivals.delete(keyOf(address));
   }
@@ -133,7 +140,7 @@ export class GratuitousArpSender {
     this.#timers.delete(key);
   }
 
-  /** @param start of the rounds. */
+  /** Schedules the repeat with index `round`. `start` is the time of the first announcement. */
   #repeat(address: VipAddress, refresh: Refresh, round: number, start: Instant): void {
     const after = repeatsWith(refresh.delay)[round];
     if (after === undefined) return this.#refresh(address, refresh);
@@ -179,5 +186,5 @@ const knownOf = (address: VipAddress, refresh: Refresh): Known => ({
   isConnected: address.place.up && address.place.carrier,
 });
 
-/** Empty where it has none. */
+/** Returns an empty string if the interface has no MAC. */
 const macOf = ({ mac }: Interface): string => mac === null ? "" : formatMac(mac);

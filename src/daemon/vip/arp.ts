@@ -1,4 +1,4 @@
-/** ARP: asks who has an IPv4 address, and announces one. */
+/** Builds and parses ARP probes and gratuitous ARP. */
 import { ipv4Bytes, ipv4FromBytes } from "../../host/net/ip.ts";
 import type { Bytes } from "../../host/system/libc.ts";
 import { formatMac, type Question } from "./packet_socket.ts";
@@ -11,8 +11,8 @@ const EVERYONE = Uint8Array.of(255, 255, 255, 255, 255, 255);
 const NOBODY = new Uint8Array(6);
 
 /**
- * A question for the interface with this index and MAC. A probe has the sender address 0, so that
- * it changes nobody's table (RFC 5227, 2.1.1).
+ * Builds an ARP probe for the interface with this index and MAC. Its sender address is 0, so that
+ * it changes no ARP cache (RFC 5227, 2.1.1).
  */
 export const arpQuestion = (address: number, index: number, mac: Bytes): Question => ({
   index,
@@ -24,13 +24,15 @@ export const arpQuestion = (address: number, index: number, mac: Bytes): Questio
   holderIn: (frame) => holderIn(frame, address),
 });
 
-/** Sent as a request and as a reply, because some hosts learn from one of them only. */
+/**
+ * Builds gratuitous ARP as both a request and a reply, because some hosts accept only one of them.
+ */
 export const arpAnnouncement = (address: number, mac: Bytes): readonly Bytes[] => [
   arpFrame(REQUEST, mac, address, NOBODY, address),
   arpFrame(REPLY, mac, address, EVERYONE, address),
 ];
 
-/** An Ethernet frame to everyone. Source: RFC 826. */
+/** Builds a broadcast Ethernet frame with an ARP packet. Source: RFC 826. */
 export function arpFrame(
   operation: typeof REQUEST | typeof REPLY,
   mac: Bytes,
@@ -49,7 +51,7 @@ export function arpFrame(
   return frame;
 }
 
-/** The MAC that has `address` by this frame; null: the frame does not say. */
+/** Returns the sender's MAC if this is an ARP frame from `address`, or else null. */
 export function holderIn(frame: Bytes, address: number): string | null {
   if (frame.length < FRAME || frame[12] !== 8 || frame[13] !== 6) return null;
   if (ipv4FromBytes(frame.subarray(28, 32)) !== address) return null;

@@ -29,7 +29,10 @@ import {
 } from "../../host/net/ip.ts";
 import { findPlace, heldOn, type VipParams } from "./params.ts";
 
-/** "settling": the carrier has just returned, and the interface may be about to get an address. */
+/**
+ * Why an interface is not ready. "settling" means that the carrier has just returned, and the
+ * interface may be about to get an address.
+ */
 export type Obstacle = "noCarrier" | "noHostAddress" | "settling";
 
 export const OBSTACLE_TEXTS: Readonly<Record<Obstacle, string>> = {
@@ -38,7 +41,10 @@ export const OBSTACLE_TEXTS: Readonly<Record<Obstacle, string>> = {
   settling: "has only just regained its carrier",
 };
 
-/** An interface without a known host address gets this long for one after its carrier returns. */
+/**
+ * How long to wait for a host address after the carrier returns, if the interface is not known to
+ * have one.
+ */
 const SETTLING_TIME: Millis = 2000;
 
 type HostAddress = Pick<Address<IpAddress>, "address" | "prefix">;
@@ -48,11 +54,14 @@ interface LinkAddress extends HostAddress {
 }
 
 export class HostAddresses {
-  /** Never shrinks, because a virtual IP outlives its removal from the configuration. */
+  /**
+   * All virtual IPs ever configured. The set never shrinks, because an address can outlive its
+   * removal from the configuration.
+   */
   readonly #virtual = new Set<number | string>();
   /** One host address for each subnet that an interface has had, by interface name. */
   readonly #seen = new Map<string, HostAddress[]>();
-  /** By interface name. Null: the interface has no carrier. */
+  /** When each interface regained its carrier, by name. Null while it has none. */
   readonly #carrierSince = new Map<string, Instant | null>();
   #current = new WeakMap<Interface, readonly Address<IpAddress>[]>();
   #links: readonly LinkAddress[] = [];
@@ -149,8 +158,9 @@ export class HostAddresses {
 }
 
 /**
- * 2: an IPv4 virtual IP has a host address in its subnet, which is then the primary address.
- * 1: another address shows that the interface is configured. 0: no address does.
+ * Rates how well the addresses show that an interface is configured. 2: an IPv4 virtual IP has a
+ * host address in its subnet, which is then the primary address. 1: there is another host address.
+ * 0: there is none.
  */
 function relevance(vip: VipParams, addresses: readonly HostAddress[]): number {
   if (vip.version === 6) return Math.min(1, addresses.length);
@@ -164,7 +174,7 @@ const sharesSubnet = ({ address, prefix }: VipParams, own: HostAddress): boolean
 const contains = (subnet: HostAddress, address: IpAddress): boolean =>
   typeof address === typeof subnet.address && isInNetwork(address, subnet.address, subnet.prefix);
 
-/** 169.254.0.0/16 or fe80::/10. */
+/** True for an address in 169.254.0.0/16 or fe80::/10. */
 const isLinkLocal = ({ address }: HostAddress): boolean =>
   typeof address === "number"
     ? address >>> 16 === 0xa9fe

@@ -28,7 +28,7 @@ export function precedesHost(vip: VipParams, place: Interface, host: HostAddress
 export const masksIsolation = (vip: VipParams, place: Interface, host: HostAddresses): boolean =>
   host.hasLostAllLinks(place) && host.obstacle(vip, place) === "noHostAddress";
 
-/** Returns false if the kernel refuses. */
+/** Removes the virtual IP from the interface. Returns false if the kernel refuses. */
 export const withdraw = (vip: VipParams, place: Interface): boolean =>
   heldOn(place, vip.address).every((held) => removeAddress(place, held).ok);
 

@@ -1,4 +1,4 @@
-/** Neighbour Discovery, which is for IPv6 what ARP is for IPv4 (RFC 4861). */
+/** Builds and parses Neighbour Discovery packets, IPv6's equivalent of ARP (RFC 4861). */
 import { internetChecksum } from "../../host/net/ip.ts";
 import type { Bytes } from "../../host/system/libc.ts";
 import { formatMac, type Question } from "./packet_socket.ts";
@@ -9,9 +9,12 @@ const ICMPV6 = 58;
 const SOLICITATION = 135;
 const ADVERTISEMENT = 136;
 const TARGET_LINK_LAYER_ADDRESS = 2;
-/** The flag Override: replaces the MAC that neighbours know (RFC 4861, 4.4). */
+/** The Override flag, which replaces the MAC in the neighbours' caches (RFC 4861, 4.4). */
 const OVERRIDE = 0x20;
-/** The flag Router. A client deletes its default route through a router that omits it (7.2.5). */
+/**
+ * The Router flag. A client deletes its default route through a router that omits it (RFC 4861,
+ * 7.2.5).
+ */
 const ROUTER = 0x80;
 
 const ETHERNET = 14;
@@ -19,12 +22,12 @@ const IP = 40;
 const ICMP = ETHERNET + IP;
 
 const UNSPECIFIED = new Uint8Array(16);
-/** ff02::1 */
+/** The all-nodes multicast group ff02::1. */
 const ALL_NODES = Uint8Array.of(0xff, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1);
 
 /**
- * A question for the interface with this index and MAC. It has no sender address, so that it
- * changes nobody's table (RFC 4862, 5.4.2).
+ * Builds a duplicate address probe for the interface with this index and MAC. It has no source
+ * address, so that it changes no neighbour cache (RFC 4862, 5.4.2).
  */
 export const neighbourQuestion = (address: Bytes, index: number, mac: Bytes): Question => ({
   index,
@@ -45,7 +48,7 @@ export const neighbourQuestion = (address: Bytes, index: number, mac: Bytes): Qu
   holderIn: (received) => advertiserIn(received, address),
 });
 
-/** Unsolicited, to all nodes. Source: RFC 4861, 7.2.6. */
+/** Builds an unsolicited neighbour advertisement to all nodes. Source: RFC 4861, 7.2.6. */
 export function neighbourAnnouncement(
   address: Bytes,
   mac: Bytes,
@@ -56,7 +59,7 @@ export function neighbourAnnouncement(
   return [frame(mac, address, ALL_NODES, message(ADVERTISEMENT, flags, address, option))];
 }
 
-/** The MAC that has `address` by this frame; null: the frame does not say. */
+/** Returns the sender's MAC if this is a neighbour advertisement for `address`, or else null. */
 export function advertiserIn(received: Bytes, address: Bytes): string | null {
   if (received.length < ICMP + 24 || received[ETHERNET + 6] !== ICMPV6) return null;
   if (received[ICMP] !== ADVERTISEMENT) return null;
@@ -64,14 +67,17 @@ export function advertiserIn(received: Bytes, address: Bytes): string | null {
   return String(target) === String(address) ? formatMac(received.subarray(6, 12)) : null;
 }
 
-/** ff02::1:ff00:0 and the last three bytes (RFC 4291, 2.7.1). */
+/**
+ * Returns the solicited-node multicast group: ff02::1:ff00:0 plus the address's last three bytes
+ * (RFC 4291, 2.7.1).
+ */
 function solicitedNode(address: Bytes): Bytes {
   const group = Uint8Array.of(0xff, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0xff, 0, 0, 0);
   group.set(address.subarray(13), 13);
   return group;
 }
 
-/** RFC 4861, 4.3 and 4.4; without its checksum. */
+/** Builds a solicitation or advertisement without its checksum (RFC 4861, 4.3 and 4.4). */
 function message(type: number, flags: number, target: Bytes, option = new Uint8Array()): Bytes {
   const bytes = new Uint8Array(24 + option.length);
   bytes[0] = type;
@@ -89,7 +95,7 @@ function frame(mac: Bytes, from: Bytes, group: Bytes, icmp: Bytes): Bytes {
   view.setUint16(12, ETH_P_IPV6);
   view.setUint8(ETHERNET, 0x60);
   view.setUint16(ETHERNET + 4, icmp.length);
-  // With 255 the receivers know that no router has passed it on.
+  // A hop limit of 255 proves to receivers that no router forwarded the packet.
   bytes.set([ICMPV6, 255, ...from, ...group], ETHERNET + 6);
   bytes.set(icmp, ICMP);
   const pseudo = Uint8Array.of(...from, ...group, 0, 0, 0, icmp.length, 0, 0, 0, ICMPV6);
