@@ -132,7 +132,7 @@ export function readInstance(host: Host, entry: Entry, judge: Judge): Instance {
 
 function versionOf(host: Host, entry: Entry, addresses: readonly VirtualAddress[]): 2 | 3 {
   if (addresses[0]?.address.includes(":")) return 3;
-  const said = entry.block?.findLast(({ keyword }) => keyword === "version") ??
+  const version = entry.block?.findLast(({ keyword }) => keyword === "version") ??
     globalOf(host, "vrrp_version");
-  return said?.args[0] === "3" ? 3 : 2;
+  return version?.args[0] === "3" ? 3 : 2;
 }

@@ -1,4 +1,4 @@
-/** How a node stands, by what its node_state says. */
+/** Tests how a node's status is derived from its `node_state`. */
 import { assertEquals } from "@std/assert";
 import { nodeState, online, read } from "./small_cib.ts";
 
@@ -12,12 +12,12 @@ const UP = { online: true, unclean: null, pending: false, standby: false, shutdo
 const OFF = { ...UP, online: false };
 const MEMBER = 'in_ccm="true" crmd="online" join="member" expected="member"';
 
-Deno.test("a member is online, one that has left as it should is off", () => {
+Deno.test("a member is online, and a node that shut down cleanly is offline", () => {
   assertEquals(node1(MEMBER), UP);
   assertEquals(node1('in_ccm="false" crmd="offline" join="down" expected="down"'), OFF);
 });
 
-Deno.test("one that has gone without a word must be fenced, if there is fencing", () => {
+Deno.test("a node that left unexpectedly is unclean if fencing is enabled", () => {
   const gone = 'in_ccm="false" crmd="offline" join="down" expected="member"';
   assertEquals(node1(gone), { ...OFF, unclean: "peer is no longer part of the cluster" });
   assertEquals(node1(gone, "stonith-enabled=false"), OFF);
@@ -25,12 +25,12 @@ Deno.test("one that has gone without a word must be fenced, if there is fencing"
   assertEquals(node1(dead), { ...UP, unclean: "peer process is no longer available" });
 });
 
-Deno.test("one that joins is pending", () => {
+Deno.test("a joining node is pending and in standby", () => {
   const joining = 'in_ccm="true" crmd="online" join="pending" expected="member"';
   assertEquals(node1(joining), { ...UP, pending: true, standby: true });
 });
 
-Deno.test("one that leaves, is to be terminated, or stands by says so in its attributes", () => {
+Deno.test("transient attributes put a node into shutdown or standby, or request its fencing", () => {
   assertEquals(node1(MEMBER, undefined, "shutdown=1700000000"), { ...UP, shutdown: true });
   assertEquals(node1(MEMBER, undefined, "standby=on"), { ...UP, standby: true });
   assertEquals(node1(MEMBER, undefined, "terminate=true"), {
@@ -39,14 +39,14 @@ Deno.test("one that leaves, is to be terminated, or stands by says so in its att
   });
 });
 
-Deno.test("a node without a state was never seen, and is fenced at start where that is wanted", () => {
+Deno.test("a node without node_state is unclean unless startup-fencing is false", () => {
   const unclean = (properties: string) =>
     read({ properties, status: online(1) }).nodes.map((node) => node.unclean);
   assertEquals(unclean("stonith-enabled=true"), [null, "node is unclean"]);
   assertEquals(unclean("stonith-enabled=true startup-fencing=false"), [null, null]);
 });
 
-Deno.test("nodes stand in the order of their names, numbers counted", () => {
+Deno.test("nodes are sorted by name, ignoring case and comparing numbers numerically", () => {
   const nodes = ["n10", "n2", "N1"].map((name) => `<node id="${name}" uname="${name}"/>`).join("");
   assertEquals(read({ nodes }).nodes.map(({ name }) => name), ["N1", "n2", "n10"]);
 });

@@ -1,4 +1,4 @@
-/** Which of several values of a name counts. */
+/** Tests the precedence of name-value pairs in attribute sets. */
 import { assertEquals } from "@std/assert";
 import { dummy, read } from "./small_cib.ts";
 
@@ -11,12 +11,12 @@ function paramOf(content: string): string | undefined {
   return a?.kind === "primitive" ? a.params.get("x") : undefined;
 }
 
-Deno.test("the set with the higher score counts, of the same score the later one", () => {
+Deno.test("the attribute set with the higher score wins, or the later set if the scores are equal", () => {
   assertEquals(paramOf(set(pair("one"), 'score="2"') + set(pair("three"), 'score="1"')), "one");
   assertEquals(paramOf(set(pair("one")) + set(pair("three"))), "three");
 });
 
-Deno.test("a set counts only while its rule holds", () => {
+Deno.test("an attribute set applies only if its rule is true", () => {
   const rule = (operation: string) =>
     `<rule id="r"><date_expression id="d" operation="${operation}"
       start="2023-01-01" end="2023-01-01"/></rule>`;
@@ -24,12 +24,12 @@ Deno.test("a set counts only while its rule holds", () => {
   assertEquals(paramOf(set(rule("lt") + pair("early"), 'score="9"') + set(pair("else"))), "else");
 });
 
-Deno.test("#default takes a value back, id-ref borrows one", () => {
+Deno.test("#default removes a value, and id-ref copies the value of another nvpair", () => {
   assertEquals(paramOf(set(pair("one")) + set(pair("#default"), 'score="-1"')), undefined);
   assertEquals(paramOf(set(pair("one")) + set('<nvpair id-ref="n-one"/>', 'score="1"')), "one");
 });
 
-Deno.test("members of a group have what the group sets, and their own defaults by agent", () => {
+Deno.test("a group member inherits the group's meta attributes and the defaults for its own agent", () => {
   const [group] = read({
     resources: `<group id="g"><meta_attributes id="gm"><nvpair id="gp" name="priority" value="5"/>
       </meta_attributes>${dummy("a")}</group>`,

@@ -1,10 +1,10 @@
-/** What is refused, and where; what is ignored with a warning. */
+/** Tests which CIBs are rejected, and which elements are ignored with a warning. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { type CibParts, document, dummy, meta, online, problemsOf, read } from "./small_cib.ts";
 
 const texts = (xml: string) => problemsOf(xml).map(({ text }) => text);
 
-Deno.test("text that is no XML is refused with line and column", () => {
+Deno.test("malformed XML is rejected with line and column", () => {
   assertEquals(texts("<cib>\n  <nodes></node>\n</cib>"), [
     "Cannot read the CIB: line 2:17: unexpected close tag",
   ]);
@@ -15,7 +15,7 @@ Deno.test("text that is no XML is refused with line and column", () => {
   assertEquals(texts(""), ["Cannot read the CIB: line 1:1: document must contain a root element"]);
 });
 
-Deno.test("entities of XML are read, others are refused", () => {
+Deno.test("predefined and numeric XML entities are decoded, and undefined entities are rejected", () => {
   const resources = dummy(
     "a",
     '<instance_attributes id="p"><nvpair id="n" name="x" ' +
@@ -28,14 +28,14 @@ Deno.test("entities of XML are read, others are refused", () => {
   ]);
 });
 
-Deno.test("a document without a configuration is refused", () => {
+Deno.test("a document without <cib> or <configuration> is rejected", () => {
   assertEquals(texts("<nodes/>"), [
     "Cannot read the CIB: the root element is <nodes>, not <cib>",
   ]);
   assertEquals(texts("<cib/>"), ["Cannot read the CIB: it has no <configuration>"]);
 });
 
-Deno.test("what Pacemaker ignores is ignored, and said", () => {
+Deno.test("elements with unknown references are ignored with a warning, as in Pacemaker", () => {
   const { resources, warnings } = read({
     resources: '<primitive id="t" template="none"/>' + dummy("a"),
     constraints: '<rsc_location id="l" rsc="ghost" node="node1" score="1"/>',
@@ -55,12 +55,12 @@ Deno.test("what Pacemaker ignores is ignored, and said", () => {
   ]);
 });
 
-Deno.test("the order of sections does not matter, comments do not either", () => {
+Deno.test("markup inside an XML comment is ignored", () => {
   const xml = document({ resources: dummy("a"), status: online(1) });
   assertEquals(problemsOf(xml.replace("<status>", "<!-- <nodes> --><status>")), []);
 });
 
-Deno.test("elements within elements without end are refused, and so are instances without end", () => {
+Deno.test("a CIB is rejected if it exceeds the limit on nesting depth or clone instances", () => {
   const groups = '<group id="g">'.repeat(20_000) + "</group>".repeat(20_000);
   assertMatch(
     texts(document({ resources: groups })).join(),
@@ -76,7 +76,7 @@ Deno.test("elements within elements without end are refused, and so are instance
   assertEquals(problemsOf(document({ resources: clone(6_000) + clone(6_000, "d") })).length, 1);
 });
 
-Deno.test("what would be misread is refused, all at once", () => {
+Deno.test("bundles, remote and guest nodes, duplicate nodes and promotable LSB agents are rejected", () => {
   const told = (parts: CibParts) => problemsOf(document(parts)).map(({ text }) => text);
   const set = (pairs: string) => dummy("a", meta(pairs));
   assertEquals(told({ resources: '<bundle id="b"/>' + set("remote-node=r") }), [
@@ -96,7 +96,7 @@ Deno.test("what would be misread is refused, all at once", () => {
   assertEquals(told({ resources: `<clone id="c">${init}</clone>` }), []);
 });
 
-Deno.test("what no schema of Pacemaker's has is refused where there is one to keep to", () => {
+Deno.test("schema violations are rejected, but only duplicate ids if validate-with is none", () => {
   const parts = {
     resources: dummy("a") + dummy("a") + '<gizmo id="g"/><primitive id="b" colour="red"/>',
     constraints: '<rsc_location id="l" rsc="a" node="node1" score="lots"/>',

@@ -1,4 +1,4 @@
-/** Rules on attributes and dates. */
+/** Tests the evaluation of attribute and date rules. */
 import { assert, assertEquals } from "@std/assert";
 import { readTime } from "../../../../src/interop/cib/mod.ts";
 import type { AttributeRule, DateRule } from "../../../../src/model/mod.ts";
@@ -19,7 +19,7 @@ const attribute = (text: string, type?: AttributeRule["type"]): boolean => {
   return holds(rule, { now: NOW, attributes });
 };
 
-Deno.test("numbers are compared as numbers where an order is asked for", () => {
+Deno.test("gt compares numerically and eq as text, unless the expression has a type", () => {
   assert(attribute("n gt 9"));
   assert(!attribute("n gt 9", "string"));
   assert(!attribute("n eq 10.0"));
@@ -27,30 +27,30 @@ Deno.test("numbers are compared as numbers where an order is asked for", () => {
   assert(attribute("n eq 10.9", "integer"));
 });
 
-Deno.test("versions, texts, and what is not there", () => {
+Deno.test("attribute rules compare versions, ignore case and handle undefined attributes", () => {
   assert(attribute("v gt 1.9", "version"));
   assert(attribute("s eq tEXT"));
   assert(attribute("none not_defined") && !attribute("none defined"));
   assert(attribute("none ne x") && !attribute("none eq x") && !attribute("none lt x"));
 });
 
-Deno.test("without a node no rule on its attributes holds", () => {
+Deno.test("an attribute rule is false if there is no node to evaluate it on", () => {
   const rule: AttributeRule = { kind: "attribute", attribute: "x", operation: "not_defined" };
   assert(!holds(rule, { now: NOW, attributes: null }));
 });
 
-Deno.test("dates: before, after, within, and by the calendar", () => {
+Deno.test("date rules evaluate gt, in_range and date_spec against the current time", () => {
   const date = (rule: Omit<DateRule, "kind">) =>
     holds({ kind: "date", ...rule }, { now: NOW, attributes: null });
   assert(date({ operation: "gt", start: NOW - 1 }) && !date({ operation: "gt", start: NOW }));
   assert(date({ operation: "in_range", start: NOW, end: NOW }));
   assert(!date({ operation: "in_range" }));
-  // A Tuesday in week 46.
+  // NOW is a Tuesday in week 46.
   assert(date({ operation: "date_spec", spec: { weekdays: "2", weeks: "46", hours: "22-" } }));
   assert(!date({ operation: "date_spec", spec: { months: "-10" } }));
 });
 
-Deno.test("dates are written in several ways", () => {
+Deno.test("ISO 8601 calendar, ordinal and week dates are parsed, with optional time and zone", () => {
   const day = Date.UTC(2023, 10, 14) / 1000;
   for (const text of ["2023-11-14", "20231114", "2023-318", "2023-W46-2"]) {
     assertEquals(readTime(text), day, text);

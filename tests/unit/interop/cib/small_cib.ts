@@ -1,14 +1,14 @@
-/** A CIB as short as a test can have it: parts that are not given are empty. */
+/** Builds minimal CIBs for tests. Omitted parts are empty or have small defaults. */
 import { type CibInput, type CibProblem, readCib } from "../../../../src/interop/cib/mod.ts";
 import type { ResourceFact } from "../../../../src/engine/scheduler/mod.ts";
 
 export interface CibParts {
-  /** `name=value`, blank between them. */
+  /** The cluster properties as `name=value`, separated by spaces. */
   readonly properties?: string;
   readonly nodes?: string;
   readonly resources?: string;
   readonly constraints?: string;
-  /** Further sections of the configuration. */
+  /** The XML of additional configuration sections. */
   readonly sections?: string;
   readonly status?: string;
   readonly schema?: string;
@@ -58,21 +58,21 @@ export function problemsOf(xml: string): readonly CibProblem[] {
 
 export interface Operation {
   readonly task: string;
-  /** Milliseconds; 0. */
+  /** The interval in milliseconds. Defaults to 0. */
   readonly interval?: number;
   readonly exit?: number;
-  /** 0: done, −1: under way. */
+  /** The execution status: 0 for done, −1 for pending. */
   readonly execution?: number;
-  /** 7 of probes, else 0. */
+  /** The expected exit status. Defaults to 7 for a probe, otherwise 0. */
   readonly expected?: number;
   readonly id?: string;
-  /** Seconds before `NOW`. */
+  /** The age of the operation, in seconds before `NOW`. */
   readonly ago?: number;
-  /** More attributes. */
+  /** Additional XML attributes of the `lrm_rsc_op`. */
   readonly more?: string;
 }
 
-/** One resource's history on a node, in the order in which it happened. */
+/** Builds the `lrm_resource` of one resource from its operations in chronological order. */
 export const history = (resource: string, ...operations: readonly Operation[]): string =>
   `<lrm_resource id="${resource}" class="ocf" provider="pacemaker" type="Dummy">${
     operations.map((one, index) => entry(resource, one, index + 1)).join("")
@@ -93,10 +93,12 @@ function entry(resource: string, operation: Operation, call: number): string {
     ${more.includes("op-digest") ? "" : `op-digest="${EMPTY_DIGEST}"`} ${more}/>`;
 }
 
-/** Of no parameters at all, as Pacemaker records it. */
+/** Pacemaker's digest of an empty parameter list. */
 export const EMPTY_DIGEST = "f2317cad3d54cec5d7d7aa7d0bf35cf8";
 
-/** A node that is up, with its histories. */
+/**
+ * Builds the `node_state` of an online node, with its resource histories and transient attributes.
+ */
 export const online = (node: number, histories = "", transient = ""): string =>
   nodeState(
     node,
@@ -118,7 +120,7 @@ export const nodeState = (
     <lrm id="${node}"><lrm_resources>${histories}</lrm_resources></lrm>
   </node_state>`;
 
-/** What is made of one resource's history on node1. */
+/** Returns the fact that the reader derives from a history of resource "a" on node1. */
 export function factOf(
   resources: string,
   operations: readonly Operation[],

@@ -1,4 +1,4 @@
-/** Nothing of an old file is lost: every line is carried over, or something is said of it. */
+/** Tests that every line of a Heartbeat configuration is converted or gets a remark. */
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { parseConfig } from "../../../../src/config/mod.ts";
@@ -8,7 +8,7 @@ import { mutated, runs } from "../../../support/fuzz.ts";
 
 const FOLDER = new URL("../../../golden/convert/", import.meta.url);
 
-/** The old files of the goldens. */
+/** The Heartbeat input files of each golden test. */
 const sets = [...Deno.readDirSync(FOLDER)].map(({ name }): readonly OldFile[] => {
   const [, ...parts] = Deno.readTextFileSync(new URL(name, FOLDER)).split(/^=== (.+)\n/m);
   return parts.flatMap((title, at) =>
@@ -21,7 +21,10 @@ const sets = [...Deno.readDirSync(FOLDER)].map(({ name }): readonly OldFile[] =>
 const converted = (files: readonly OldFile[]): Conversion =>
   convert(files, (count) => new Uint8Array(count).fill(7), null);
 
-/** Lines that say something, and of which neither the new file nor a remark does, as `ha.cf:12`. */
+/**
+ * Returns the non-comment lines that neither the new file nor a remark cites, in the form
+ * `ha.cf:12`.
+ */
 function lost(files: readonly OldFile[], { config, remarks }: Conversion): readonly string[] {
   const told = new Set([
     ...[...config.matchAll(/\b(ha\.cf|haresources|authkeys):\d+/g)].map(([place]) => place),
@@ -38,11 +41,11 @@ function lost(files: readonly OldFile[], { config, remarks }: Conversion): reado
 const unknown = ({ remarks }: Conversion) =>
   remarks.filter(({ text }) => text.startsWith("hb convert does not recognize"));
 
-Deno.test("every line of every configuration is found again", () => {
+Deno.test("every line of the golden Heartbeat configurations is cited in the output or in a remark", () => {
   assertEquals(sets.flatMap((files) => lost(files, converted(files))), []);
 });
 
-Deno.test("of every directive that Heartbeat knows something of its own is said", () => {
+Deno.test("the converter has a rule for every ha.cf directive", () => {
   for (const name of DIRECTIVES) {
     for (const value of ["1", "on", "eth0 10.0.0.1", "/dev/x", "a b c d e"]) {
       const files = [{ name: "ha.cf", text: `node n1 n2\nbcast eth9\n${name} ${value}\n` }];
@@ -52,7 +55,7 @@ Deno.test("of every directive that Heartbeat knows something of its own is said"
   }
 });
 
-Deno.test("any text is converted, and its lines are found again", () => {
+Deno.test("mutated Heartbeat files convert to well-formed TOML without losing a line", () => {
   const anyFiles = fc.constantFrom(...sets).chain((files) =>
     fc.tuple(
       ...files.map(({ name, text }) =>
@@ -66,7 +69,7 @@ Deno.test("any text is converted, and its lines are found again", () => {
       const made = converted(files);
       assertEquals([lost(files, made), unknown(made)], [[], []]);
       const { problems, config } = parseConfig(made.config, "cluster.toml");
-      // What comes from old files cannot leave its comment or its quotes.
+      // Input text must not break out of its comment or quotes.
       const broken = problems.filter(({ message }) =>
         /Cannot read|no such (key|table)/.test(message)
       );

@@ -1,7 +1,7 @@
 /**
- * Configurations as they are found in public, and others with all that can be wrong, converted: one
- * file of tests/golden/convert each. The old files stand in it under their names, then the new one,
- * then where something is told. `deno test -A tests/unit/interop/convert -- --rewrite` writes the last two.
+ * Golden tests of `hb convert`, with published configurations and deliberately broken ones. Each
+ * file in tests/golden/convert has the input files, the resulting cluster.toml and the positions of
+ * the remarks. `deno test -A tests/unit/interop/convert -- --rewrite` regenerates the last two.
  */
 import { assertEquals } from "@std/assert";
 import { convert, type Remark } from "../../../../src/interop/convert/mod.ts";
@@ -12,7 +12,7 @@ const MADE = ["cluster.toml", "told"];
 const names = [...Deno.readDirSync(FOLDER)].map(({ name }) => name).toSorted();
 for (const name of names) {
   const path = new URL(name, FOLDER);
-  Deno.test(`${name.replace(".txt", "").replaceAll("_", " ")} (golden/convert/${name})`, () => {
+  Deno.test(`hb convert output matches golden/convert/${name}: ${name.replace(".txt", "").replaceAll("_", " ")}`, () => {
     const whole = Deno.readTextFileSync(path);
     const [about = "", ...parts] = whole.split(/^=== (.+)\n/m);
     const files = parts.flatMap((title, at) =>

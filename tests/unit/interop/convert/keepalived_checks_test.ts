@@ -1,4 +1,6 @@
-/** Converted checks, judged by the scheduler's placement and by real processes. */
+/**
+ * Tests converted keepalived checks against the scheduler's placement and against real processes.
+ */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { parseConfig } from "../../../../src/config/mod.ts";
 import { Draft } from "../../../../src/interop/convert/draft.ts";
@@ -48,7 +50,7 @@ function converted(kind: string, definition: string, onB = definition) {
 
 const script = (more = ""): string => `vrrp_script c { script /bin/true, ${more} }`;
 
-Deno.test("a missing result counts against a node", () => {
+Deno.test("a node without a check result loses the virtual IP to a node whose check passed", () => {
   for (const weight of ["", "weight 20", "weight -20"]) {
     const { activeAfter, remarks } = converted("script", script(weight));
     assertEquals([activeAfter("b", { b: 1 }), activeAfter("b", { a: 1, b: 1 }), remarks], [
@@ -59,19 +61,19 @@ Deno.test("a missing result counts against a node", () => {
   }
 });
 
-Deno.test("reverse makes a success count against a node", () => {
+Deno.test("with reverse, the virtual IP moves off a node whose check succeeds", () => {
   for (const weight of [0, 20, -20]) {
     const { activeAfter, params } = converted("script", script(`weight ${weight} reverse`));
     assertEquals([activeAfter("a", { a: 1, b: 0 }), params[0]?.["warn"]], ["b", "false"]);
   }
 });
 
-Deno.test("priorities stay between 1 and 254, and a tie moves nothing", () => {
+Deno.test("priorities are clamped to 1..254, and a resulting tie does not move the virtual IP", () => {
   assertEquals(converted("script", script("weight -200")).activeAfter("b", { a: 0, b: 0 }), "b");
   assertEquals(converted("script", script("weight 200")).activeAfter("b", { a: 1, b: 1 }), "b");
 });
 
-Deno.test("each host keeps its own weight and command", () => {
+Deno.test("each host keeps its own check weight and command", () => {
   const { activeAfter } = converted("script", script("weight 5"), script("weight 50"));
   assertEquals(activeAfter("a", { a: 1, b: 1 }), "b");
   const { params } = converted("script", script(), "vrrp_script c { script /bin/false }");
@@ -96,7 +98,7 @@ Deno.test("script_user is the default user of a script", () => {
   assertEquals([user(""), user("user web")], ["nobody", "web"]);
 });
 
-Deno.test("checks that would not work are reported", () => {
+Deno.test("a check that stops keepalived, uses shell syntax or has an ineffective weight is reported", () => {
   const remarks = (text: string): string => converted("script", text).remarks;
   assertStringIncludes(remarks(script("weight -10")), "can never cause a failover");
   assertEquals(remarks(script("weight -11")), "");
@@ -119,7 +121,7 @@ Deno.test("a sync group ignores a tracked file unless its weight is 0 or 1", () 
   }
 });
 
-Deno.test("a process without a weight is required, and its delay is kept", () => {
+Deno.test("a failed process check without a weight bans the node, and terminate_delay becomes fall", () => {
   const { activeAfter, params } = converted(
     "process",
     "vrrp_track_process c { process x, terminate_delay 2 }",

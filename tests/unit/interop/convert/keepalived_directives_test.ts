@@ -47,20 +47,23 @@ function complete(...hosts: Parameters<typeof converted>) {
   return { ...config, attachments };
 }
 
-/** Keep docs/migrate/from-keepalived.md in agreement with this list. */
+/**
+ * The keywords that may be dropped without a report. Keep docs/migrate/from-keepalived.md in
+ * agreement with this list.
+ */
 const NO_EFFECT: readonly RegExp[] = [
-  // keepalived's own processes, files and buffers.
+  // Settings of keepalived's own processes, files and buffers.
   /process_names?$|_(no_swap|cpu_affinity|rlimit_rttime)$|_bufs?_|_bufs$|auto_priority/,
   /^(vrrp|checker|bfd)_(rt_)?priority$|^reload_(check_config|repeat|file)$|^linkbeat_/,
   /^(instance|use_pid_dir|child_wait_time|tmp_config_directory|config_save_dir|random_seed)$/,
   /^(include_check|data_use_instance|router_id|debug)$/,
-  // The VRRP wire protocol.
+  // Settings of the VRRP wire protocol.
   /mcast_|version$|check_unicast_src$|skip_check_adv_addr$|_prio_(no|send)_advert$/,
   /^(authentication|native_ipv6|unicast_ttl|old_unicast_checksum|log_unknown_vrids)$/,
   // hb does the equivalent by default.
   /garp_.*repeat$|^(vrrp_min_garp|accept|preempt|promote_secondaries|dynamic_interfaces|state)$/,
   /^(enable_script_security|global_tracking)$/,
-  // These act only through another directive, which is converted or reported.
+  // These directives take effect only through another directive, which is converted or reported.
   /email|^smtp_(server|helo_name|connect_timeout|alert_checker)$|_script_timeout$|^vmac_/,
   /^(nftables(_priority|_counters|_ifindex)?|vrrp_iptables|vrrp_ipsets|default_interface)$/,
   /^(snmp_socket|dbus_service_name|fifo_write_vrrp_states_on_reload|script_user|unicast_src_ip)$/,
@@ -132,7 +135,7 @@ Deno.test("unicast peers may have a prefix length or be IPv6", () => {
   assertEquals(addresses("2001:db8::1", "2001:db8:0::2"), ["2001:db8::1", "2001:db8::2"]);
 });
 
-Deno.test("three hosts need no majority, as in VRRP", () => {
+Deno.test("a cluster of three hosts ignores quorum, as VRRP does", () => {
   assertEquals([complete({}).noQuorum, complete({}, {}, {}).noQuorum], ["stop", "ignore"]);
 });
 
@@ -173,7 +176,7 @@ Deno.test("notify scripts keep their order, arguments, user and hosts", () => {
   assertEquals(notifyScripts.map(({ appendState }) => appendState), [false, true, true]);
 });
 
-Deno.test("virtual servers are copied unchanged to a file that a clone runs", () => {
+Deno.test("virtual_server blocks are copied unchanged to a file for a cloned keepalived checker", () => {
   const server = (port: number): string =>
     `virtual_server 192.0.2.80 80 {\n real_server 192.0.2.3 ${port} {\n  regex "a{2} #"\n }\n}`;
   const { attachments: [file, unit], clones, colocations } = complete({

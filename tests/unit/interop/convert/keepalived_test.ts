@@ -1,4 +1,7 @@
-/** keepalived.conf as hb takes it: what the new file says, and that each line has its fate. */
+/**
+ * Tests the conversion of keepalived.conf: the resulting configuration, and that every line has an
+ * outcome.
+ */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import fc from "fast-check";
@@ -12,7 +15,7 @@ import { mutated, runs } from "../../../support/fuzz.ts";
 
 const FOLDER = new URL("../../../golden/convert/", import.meta.url);
 
-/** The old files of keepalived's goldens. */
+/** The keepalived.conf inputs of the golden tests. */
 const SOURCES = [...Deno.readDirSync(FOLDER)].map(({ name }) => name).toSorted()
   .filter((name) => name.startsWith("keepalived"))
   .flatMap((name) =>
@@ -27,7 +30,7 @@ interface Converted {
   readonly config: ClusterConfig | null;
 }
 
-/** @param texts by the files' names. */
+/** @param texts the contents of the input files, by file name. */
 function converted(texts: Readonly<Record<string, string>>, here: Host | null = null): Converted {
   const account = new Account();
   const draft = new Draft(account);
@@ -40,7 +43,7 @@ function converted(texts: Readonly<Record<string, string>>, here: Host | null = 
   return { account, toml, errors: errors.map(({ message }) => message), config };
 }
 
-/** Two hosts that differ by state and priority; `more` is in both instances. */
+/** Converts two hosts that differ in state and priority. `more` is added to both instances. */
 function pair(more: string, outside = ""): Converted {
   const host = (state: string, priority: number) =>
     `${outside}
@@ -62,7 +65,7 @@ const toldOf = ({ account }: Converted, fate: string): readonly string[] =>
   account.remarks.filter((remark) => remark.fate === fate)
     .map(({ statement, text }) => `${statement.line}: ${statement.text}: ${text}`);
 
-Deno.test("two hosts' files are one cluster: names, best node, times, way back", () => {
+Deno.test("two hosts' files convert to one cluster with their names, preferred node, timers and failback", () => {
   const { config, errors } = pair("advert_int 2");
   assertEquals(errors, []);
   assertEquals(config?.nodes.map(({ name }) => name as string), ["lb1", "lb2"]);
@@ -73,7 +76,7 @@ Deno.test("two hosts' files are one cluster: names, best node, times, way back",
   assertEquals(vip?.params, { address: "10.0.0.100/24", interface: "eth0" });
 });
 
-Deno.test("hosts are named by what tells their paths apart", () => {
+Deno.test("host names are derived from the part in which the file paths differ", () => {
   const names = (...paths: readonly string[]) =>
     converted(Object.fromEntries(paths.map((path) => [path, SOURCES[1] ?? ""])))
       .toml.match(/(?<=\[\[node\]\]\n(?:#.*\n)*name = ").*(?=")/g);
@@ -84,7 +87,7 @@ Deno.test("hosts are named by what tells their paths apart", () => {
   assertEquals(names("keepalived.conf"), ["<this host>", "<other host>"]);
 });
 
-Deno.test("the host that it is made on knows its own file", () => {
+Deno.test("a file gets the local host name only if its source address is local", () => {
   const here = (address: string): Host => ({
     hostname: "lb7",
     interfaces: [{ name: "eth0", up: true, broadcast: true, addresses: [`${address}/24`] }],
@@ -93,12 +96,12 @@ Deno.test("the host that it is made on knows its own file", () => {
   });
   const first = (name: string, address: string) =>
     converted({ [name]: `${SOURCES[0]}` }, here(address)).toml.match(/name = "(<?[^v].*)"/)?.[1];
-  // This one speaks from 192.0.2.1.
+  // The source address in this file is 192.0.2.1.
   assertEquals(first("keepalived.conf", "192.0.2.1"), "lb7");
   assertEquals(first("/etc/keepalived/keepalived.conf", "192.0.2.2"), "<this host>");
 });
 
-Deno.test("whose address is whose follows from who speaks to whom", () => {
+Deno.test("each host's unicast address is inferred from unicast_src_ip and the peer lists", () => {
   const file = (own: string, ...peers: readonly string[]) =>
     `vrrp_instance V {
     interface eth0
@@ -126,7 +129,7 @@ Deno.test("whose address is whose follows from who speaks to whom", () => {
   );
 });
 
-Deno.test("what no file says is a gap, and hb check points at it", () => {
+Deno.test("values missing from the input become placeholders that validation rejects", () => {
   const { errors } = converted({ "keepalived.conf": SOURCES[0] ?? "" });
   assertEquals(
     errors.length > 0 && errors.every((each) => each.includes("is a placeholder")),
@@ -134,7 +137,7 @@ Deno.test("what no file says is a gap, and hb check points at it", () => {
   );
 });
 
-Deno.test("a check without a weight takes the address away, one with a weight takes it off", () => {
+Deno.test("a check without a weight bans the node, and a weighted check changes its score", () => {
   const script = (weight: string) =>
     `vrrp_script chk { script "killall -0 haproxy"
     interval 2
@@ -163,14 +166,14 @@ Deno.test("a node without carrier is banned, unless dont_track_primary is set", 
   assertEquals(pair("dont_track_primary").config?.locations, []);
 });
 
-Deno.test("a check may take as long as keepalived let it", () => {
+Deno.test("the monitor timeout of a slow check exceeds the time that keepalived allowed it", () => {
   const script = 'vrrp_script chk { script "/x.sh"\ninterval 60\n}';
   const check = pair("track_script { chk }", script).config?.resources
     .find(({ id }) => id as string === "chk");
   assertEquals([check?.monitors[0]?.interval, check?.timeouts.monitor], [60_000, 65_000]);
 });
 
-Deno.test("processes, files and cards are checked by commands of the host", () => {
+Deno.test("tracked processes, files and interfaces convert to check resources", () => {
   const { config } = pair(
     "track_process { web }\ntrack_file { flag }\ntrack_interface { eth1 }",
     `vrrp_track_process web { process /usr/sbin/nginx
@@ -189,7 +192,7 @@ Deno.test("processes, files and cards are checked by commands of the host", () =
   );
 });
 
-Deno.test("a card that only one host has counts against that host alone", () => {
+Deno.test("a tracked interface that only one host has affects only that host", () => {
   const host = (card: string, priority: number) =>
     `vrrp_instance V {
     interface ${card}
@@ -209,7 +212,7 @@ Deno.test("a card that only one host has counts against that host alone", () => 
   });
 });
 
-Deno.test("nopreempt is no way back, but not beside state MASTER, where keepalived passes over it", () => {
+Deno.test("nopreempt disables failback, except with state MASTER, where keepalived ignores it", () => {
   const asMaster = pair("nopreempt");
   assertEquals(asMaster.config?.autoFailback, true);
   assertStringIncludes(toldOf(asMaster, "refused").join(), "with state MASTER");
@@ -219,7 +222,7 @@ Deno.test("nopreempt is no way back, but not beside state MASTER, where keepaliv
   assertEquals(asBackup.config?.autoFailback, false);
 });
 
-Deno.test("one file for several hosts is read as each of them reads it", () => {
+Deno.test("a shared file with @host conditions is evaluated separately for each host", () => {
   const { config, errors, account } = converted({
     "keepalived.conf": `$VIP=10.0.0.9/24
     vrrp_instance V {
@@ -240,7 +243,7 @@ Deno.test("one file for several hosts is read as each of them reads it", () => {
   assertEquals(config?.links[0]?.kind, "ucast");
 });
 
-Deno.test("mistakes are told where they stand, all at once, and the rest goes on", () => {
+Deno.test("all errors are reported with their lines, and the rest of the file is still converted", () => {
   const found = pair(`advertt_int 1
       virtual_ipaddress { 10.0.0.300/24 }
       track_script { nosuch }
@@ -264,7 +267,7 @@ Deno.test("mistakes are told where they stand, all at once, and the rest goes on
   );
 });
 
-Deno.test("no password is repeated", () => {
+Deno.test("auth_pass never appears in the output or the remarks", () => {
   const { toml, account } = pair(
     "authentication { auth_type PASS\nauth_pass s3cret\n}\nauth_pass s3cret",
   );
@@ -272,7 +275,7 @@ Deno.test("no password is repeated", () => {
   assertEquals(`${toml}${told}`.includes("s3cret"), false);
 });
 
-Deno.test("whatever stands in the files: every line has a fate, and nothing is thrown", () => {
+Deno.test("mutated keepalived files convert without an exception, and every line has an outcome", () => {
   const sources = SOURCES.map(mutated);
   fc.assert(
     fc.property(fc.oneof(...sources), fc.option(fc.oneof(...sources)), (first, second) => {

@@ -1,4 +1,4 @@
-/** Changes in Pacemaker's terms, applied to an existing cluster.toml. */
+/** Tests changes in Pacemaker's model applied to an existing cluster.toml. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { formatProblem, parseConfig, readValue } from "../../../../src/config/mod.ts";
 import { applyCibChanges, type CibChange } from "../../../../src/interop/convert/mod.ts";
@@ -30,7 +30,7 @@ prefer = ["n1"]
 monitor = "5s"
 `;
 
-/** A string is a crm script. */
+/** A CIB change, or a crm script as a string. */
 type Step = string | CibChange;
 
 function attempt(steps: readonly Step[], replace = false): ReturnType<typeof applyCibChanges> {
@@ -76,7 +76,7 @@ Deno.test("a change edits only the values that differ", () => {
   );
 });
 
-Deno.test("properties and defaults reach their keys, also by former names", () => {
+Deno.test("properties and defaults convert to their keys, including under legacy names", () => {
   const text = after(
     "property stonith-enabled=false no-quorum-policy=ignore default-resource-stickiness=100",
     "op_defaults timeout=240",
@@ -86,7 +86,7 @@ Deno.test("properties and defaults reach their keys, also by former names", () =
   assertEquals([at(text, "fencing/enabled"), at(text, "cluster/no_quorum")], [false, "ignore"]);
 });
 
-Deno.test("values with quotes, newlines and TOML syntax stay text", () => {
+Deno.test("values containing quotes, newlines or TOML syntax are stored as plain strings", () => {
   for (
     const value of [
       "a \"b\" 'c'",
@@ -147,7 +147,7 @@ Deno.test("load update resolves forward references and keeps role monitors", () 
   assertEquals(at(text, "colocation/co/with_role"), "promoted");
 });
 
-Deno.test("constraints follow a resource into and out of a clone, as in crmsh", () => {
+Deno.test("constraints move to a new clone, and back when it is deleted, as in crmsh", () => {
   const steps = [
     VIP,
     "primitive x Dummy",
@@ -170,7 +170,7 @@ Deno.test("deleting a location deletes all of its rules", () => {
   assertEquals(after(location, "delete l"), BASE);
 });
 
-Deno.test("the monitor key and the operation tables change together", () => {
+Deno.test("op-set and op-remove update both the monitor key and the operation tables", () => {
   const op = xml("op", { name: "monitor", interval: "60", timeout: "30" });
   const update: Step = { kind: "op-set", id: "web", op };
   assertEquals(at(after(update), "resource/web/operation"), [{
@@ -181,7 +181,7 @@ Deno.test("the monitor key and the operation tables change together", () => {
   assertEquals(after(update, { kind: "op-remove", id: "web", op }), BASE.replace("5s", "off"));
 });
 
-/** The devices of a node as LEVEL:ADDRESS:PLUG. */
+/** Lists the fence devices of a node as LEVEL:ADDRESS:PLUG. */
 const levelsOf = (text: string, node: string): string | undefined =>
   parseConfig(text, "").config?.fencing.devices.flatMap(({ level, params, targets }) =>
     Object.entries(targets).flatMap(([name, plug]) =>
@@ -189,7 +189,7 @@ const levelsOf = (text: string, node: string): string | undefined =>
     )
   ).sort().join(" ");
 
-Deno.test("fence devices are alternatives until a level combines them", () => {
+Deno.test("each fence device gets its own level unless a topology combines devices", () => {
   assertEquals(levelsOf(after(PDUS), "n1"), "1:a:1 2:b:n1 3:c:n1");
   const steps = [PDUS, "fencing_topology n1: c a,b"];
   const text = after(...steps, set("params", "a", { ip: "A" }));
@@ -205,7 +205,7 @@ Deno.test("fence devices are alternatives until a level combines them", () => {
   assertEquals(at(banned, "fence/a/from"), ["n1"]);
 });
 
-Deno.test("a setting that hb would lose is refused by name", () => {
+Deno.test("an unsupported or invalid setting is rejected with an error that names it", () => {
   const cases: readonly (readonly [Step, string])[] = [
     ["rsc_defaults migration-treshold=1", "migration-treshold"],
     ["rsc_defaults failure-timeout=soon", "failure-timeout=soon"],

@@ -1,4 +1,4 @@
-/** Commands of published guides that edit the configuration. */
+/** Tests pcs configuration commands taken from published guides. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { parseConfig } from "../../../../src/config/mod.ts";
 import {
@@ -27,7 +27,7 @@ function apply(line: string, text: string) {
   return applyPcs(command, new Map([[name, [{ name, metadata: null }]]]), text, true);
 }
 
-/** `notes` are those of the last command. */
+/** Applies pcs commands in order. The returned `notes` are those of the last command. */
 function run(...lines: readonly string[]) {
   let [text, notes] = [EMPTY, ""];
   for (const line of lines) {
@@ -102,7 +102,7 @@ Deno.test("a hostlist of NODE:DOMAIN selects the targets and reaches the plugin"
   assertMatch(refusal("stonith create a external/libvirt hostlist=n3:c", EMPTY), /no node n3/);
 });
 
-Deno.test("a second clone is refused in the words that Ansible expects", () => {
+Deno.test("cloning a resource twice fails with the message that Ansible expects", () => {
   const { text } = run(...RESOURCES);
   assertMatch(refusal("resource clone store", text), /store is already a clone resource/);
 });

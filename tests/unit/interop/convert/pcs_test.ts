@@ -1,4 +1,7 @@
-/** `hb convert` of pcs scripts. tests/contracts/conformance compares the commands with the real pcs. */
+/**
+ * Tests `hb convert` on pcs scripts. tests/contracts/conformance compares the commands with the
+ * real pcs.
+ */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { parseConfig } from "../../../../src/config/mod.ts";
 import { type Conversion, convert } from "../../../../src/interop/convert/mod.ts";
@@ -88,7 +91,7 @@ Deno.test("the output of pcs config is refused with the command that exports a C
   assertMatch(open.join(), /pcs cluster cib cib\.xml/);
 });
 
-Deno.test("a script with one fence device per node converts to one target each", () => {
+Deno.test("a fence device whose plug is named after a node targets only that node", () => {
   const script = (plug: string): string =>
     `${SETUP}\n${CREATE}\npcs stonith create p fence_x port=${plug}\n` +
     "pcs stonith create b fence_x port=n2\npcs constraint location b avoids n2";

@@ -1,4 +1,4 @@
-/** Nothing of a CIB is lost: every attribute and every nvpair of it ends with a fate. */
+/** Tests that every attribute and `nvpair` of a CIB gets an outcome. */
 import "../../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -21,7 +21,7 @@ function accountOf(name: string, text: string): Account {
   return account;
 }
 
-Deno.test("each attribute and nvpair of a CIB is a statement, and has a fate", () => {
+Deno.test("every attribute and nvpair of a random CIB is a statement with an outcome", () => {
   for (let seed = 1; seed <= 60; seed++) {
     const cib = randomCib(seed);
     const configuration = cib.children.filter(({ name }) => name === "configuration");
@@ -37,7 +37,7 @@ Deno.test("each attribute and nvpair of a CIB is a statement, and has a fate", (
   }
 });
 
-Deno.test("what no rule knows is left, and not passed over", () => {
+Deno.test("unknown CIB attributes are reported as not converted", () => {
   const text = '<cib><configuration><resources><primitive id="a" class="ocf" provider="x" ' +
     'type="y" colour="red"/></resources><constraints><rsc_location id="l" rsc="a" node="n" ' +
     'score="1" mood="good"/></constraints><nodes><node id="n"/></nodes></configuration></cib>';
@@ -65,7 +65,7 @@ const FILES: readonly OldFile[] = [
   { name: "corosync.conf", text: COROSYNC },
 ];
 
-Deno.test("any text is converted or refused, and what was read has a fate", () => {
+Deno.test("mutated CIB, crm and corosync files convert to well-formed TOML with valid remarks", () => {
   const anyFile = fc.constantFrom(...FILES).chain(({ name, text }) =>
     mutated(text).map((other) => ({ name, text: other.toWellFormed() }))
   );
@@ -75,7 +75,7 @@ Deno.test("any text is converted or refused, and what was read has a fate", () =
       const { config, remarks } = convert([file], (count) => new Uint8Array(count).fill(7), null);
       assert(remarks.every(({ statement: { line }, text }) => line > 0 && text !== ""));
       const { config: parsed, problems } = parseConfig(config, "cluster.toml");
-      // What comes from old files cannot leave its comment or its quotes, nor make new keys.
+      // Input text must not break out of its comment or quotes, or create keys.
       const broken = problems.filter(({ message }) =>
         /Cannot read|no such (key|table)/.test(message)
       );

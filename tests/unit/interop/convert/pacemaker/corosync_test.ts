@@ -24,13 +24,13 @@ function configOf(text: string, nodes = TWO): ClusterConfig {
   return config;
 }
 
-/** The remarks that need a decision, except the one about the interface name. */
+/** Returns the remarks that need review, except the one about the interface name. */
 const reported = ({ remarks }: Conversion): string =>
   remarks.filter(({ fate, text }) => /left|refused/.test(fate) && !text.includes("not specify"))
     .map(({ statement: at, fate, text }) => `${at.line}:${at.column} ${fate} ${at.text}: ${text}`)
     .join("\n");
 
-Deno.test("deadtime is the effective token timeout", () => {
+Deno.test("deadtime is converted from Corosync's effective token timeout", () => {
   for (
     const [lines, nodes, expected] of [
       ["token: 30000", TWO, [1000, 30_000]],
@@ -46,21 +46,21 @@ Deno.test("deadtime is the effective token timeout", () => {
   }
 });
 
-Deno.test("encryption is kept, and the key is never printed", () => {
+Deno.test("Corosync's encryption setting is converted, and its key is never printed", () => {
   const settings = ["crypto_cipher: aes256", "secauth: on", "crypto_cipher: none\nsecauth: on", ""];
   const found = settings.map((lines) => configOf(section("totem", lines)).encrypt);
   assertEquals(found, [true, true, false, false]);
   assert(!JSON.stringify(converted(section("totem", "key: Secret"))).includes("Secret"));
 });
 
-Deno.test("votes are kept, and two_node implies wait_for_all", () => {
+Deno.test("node votes are converted, and two_node implies wait_for_all", () => {
   const { nodes } = configOf("", [...TWO, "ring0_addr: 10.0.0.3\nquorum_votes: 3"]);
   assertEquals(nodes.map(({ votes }) => votes), [1, 1, 3]);
   assertEquals(configOf(section("quorum", "two_node: 1")).waitForAll, true);
   assertEquals(configOf(section("quorum", "wait_for_all: 0", "two_node: 1")).waitForAll, false);
 });
 
-Deno.test("IPv6 rings are converted; rings with host names or gaps are reported", () => {
+Deno.test("IPv6 rings are converted; rings with host names or missing addresses are reported", () => {
   assertEquals(
     configOf("", ["ring0_addr: fd00::1", "ring0_addr: fd00::2"]).links[0]?.kind,
     "ucast",
@@ -93,7 +93,7 @@ Deno.test("unsupported, unknown and invalid settings are reported at their line"
   assertMatch(reported(converted(" }")), /^1:2 refused/);
 });
 
-Deno.test("the defaults that pcs and crmsh write need no decision", () => {
+Deno.test("the default settings that pcs and crmsh write produce no remark to review", () => {
   const text = [
     section("totem", "transport: knet", "crypto_hash: sha256", "cluster_uuid: 1f"),
     section("quorum", "provider: corosync_votequorum", "two_node: 1", "expected_votes: 2"),

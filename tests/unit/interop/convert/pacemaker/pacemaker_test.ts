@@ -1,4 +1,4 @@
-/** What single pieces of a Pacemaker configuration become. */
+/** Tests the conversion of individual parts of a Pacemaker configuration. */
 import "../../../../support/pure.ts";
 import { assertEquals, assertMatch } from "@std/assert";
 import { parseConfig } from "../../../../../src/config/mod.ts";
@@ -10,7 +10,7 @@ const NODES = "node 1: n1\nnode 2: n2\n";
 const made = (...files: readonly OldFile[]) =>
   convert(files, (count) => new Uint8Array(count), null);
 
-/** The new file's lines that say something, without those of nodes and links. */
+/** Returns the lines of the new file, without comments, nodes and links. */
 function linesOf(crm: string): readonly string[] {
   const { config } = made({ name: "a.crm", text: NODES + crm });
   const lines = config.split("\n").map((line) => line.replace(/ +#.*|^#.*/, ""))
@@ -25,7 +25,7 @@ function configOf(...files: readonly OldFile[]): ClusterConfig {
   return config;
 }
 
-/** `left: …` and the like, of all but the link that is always missing. */
+/** Returns the remarks as `OUTCOME: TEXT`, except the one about the link that every CIB lacks. */
 const toldOf = (...files: readonly OldFile[]): readonly string[] =>
   made(...files).remarks.filter(({ text }) => !text.includes("describe the cluster network"))
     .map(({ fate, text }) => `${fate}: ${text}`);
@@ -36,7 +36,7 @@ const cib = (configuration: string): OldFile => ({
     `<node id="2" uname="n2"/></nodes>${configuration}</configuration></cib>`,
 });
 
-Deno.test("commands as they were typed into a shell, or at crm's prompt", () => {
+Deno.test("crm commands are converted even after a shell or crm prompt", () => {
   const lines = linesOf(
     "crm configure rsc_defaults migration-threshold=1\n" +
       "# crm configure rsc_defaults failure-timeout=10s\n" +
@@ -50,7 +50,7 @@ Deno.test("commands as they were typed into a shell, or at crm's prompt", () => 
   ]);
 });
 
-Deno.test("commands that belong together stand together, wherever they were", () => {
+Deno.test("group members and monitors are attached to their resources regardless of command order", () => {
   const { resources, groups } = configOf({
     name: "a.crm",
     text: `${NODES}group g a b\nxml <primitive id="a" class="lsb" type="a"> \\\n</primitive>\n` +
@@ -63,7 +63,7 @@ Deno.test("commands that belong together stand together, wherever they were", ()
   );
 });
 
-Deno.test("what crm would refuse is told with its place", () => {
+Deno.test("invalid crm commands are reported with their line numbers", () => {
   const told = made({
     name: "a.crm",
     text: `${NODES}location l a 10: n1 now\nprimitve a Dummy\norder o\n`,
@@ -76,7 +76,7 @@ Deno.test("what crm would refuse is told with its place", () => {
   ]);
 });
 
-Deno.test("an address is hb's own where hb:vip has all that its agent was told", () => {
+Deno.test("IPaddr2 becomes hb:vip only if it is not cloned and hb:vip supports all its parameters", () => {
   const agent = (params: string, more = "") =>
     linesOf(`primitive a IPaddr2 params ${params}\n${more}`)
       .filter((line) => /^(agent|params)/.test(line)).join(" ");
@@ -90,7 +90,7 @@ Deno.test("an address is hb's own where hb:vip has all that its agent was told",
   assertMatch(agent("ip=10.0.0.5", "clone c a"), /^agent = "ocf:/);
 });
 
-Deno.test("devices: whom they fence, in which order, and who may use them", () => {
+Deno.test("fence devices keep their targets, levels and allowed nodes", () => {
   const { fencing: { devices } } = configOf({
     name: "a.crm",
     text: NODES + "node 3: n3\n" +
@@ -116,7 +116,7 @@ Deno.test("devices: whom they fence, in which order, and who may use them", () =
   assertEquals([devices[0]?.delay, devices[0]?.timeout], [{ n1: 5000 }, 90_000]);
 });
 
-Deno.test("what hb has no equivalent for is told once for each, with what to do", () => {
+Deno.test("each unsupported Pacemaker feature is reported once", () => {
   const told = toldOf(cib(
     '<resources><bundle id="b"><docker image="x"/><primitive id="p" class="ocf" provider="x" ' +
       'type="y"/></bundle><primitive id="r" class="ocf" provider="pacemaker" type="remote"/>' +
@@ -135,7 +135,7 @@ Deno.test("what hb has no equivalent for is told once for each, with what to do"
   ]);
 });
 
-Deno.test("rules: nodes by their ids, dates, and what has no words", () => {
+Deno.test("#id and date rules are converted, and a rule that hb cannot express is reported", () => {
   const rule = (text: string) =>
     linesOf(`primitive a Dummy\nlocation l a rule 10: ${text}\n`)
       .filter((line) => /^(node|rule) = /.test(line)).join();
@@ -157,7 +157,7 @@ Deno.test("rules: nodes by their ids, dates, and what has no words", () => {
   assertEquals(unsaid.filter((text) => !text.startsWith("needless")).length, 1);
 });
 
-Deno.test("references are followed, and later sets count before earlier ones", () => {
+Deno.test("id-ref is followed, and later attribute sets override earlier ones", () => {
   const { resources } = configOf(cib(
     '<resources><primitive id="a" class="lsb" type="x"><meta_attributes id="m"><nvpair id="n" ' +
       'name="priority" value="5"/></meta_attributes><meta_attributes id="m2"><nvpair id="n2" ' +
@@ -171,7 +171,7 @@ Deno.test("references are followed, and later sets count before earlier ones", (
   );
 });
 
-Deno.test("names that cluster.toml does not take are changed everywhere", () => {
+Deno.test("ids that are invalid in cluster.toml are renamed in all references", () => {
   const { groups, locations } = configOf(cib(
     '<resources><group id="_web"><primitive id="_ü" class="lsb" type="x"/></group></resources>' +
       '<constraints><rsc_location id="l" rsc="_web" node="N1" score="5"/></constraints>',
@@ -182,7 +182,7 @@ Deno.test("names that cluster.toml does not take are changed everywhere", () => 
   ]);
 });
 
-Deno.test("links and names come from ha.cf or corosync.conf where they are given", () => {
+Deno.test("links and the cluster name come from ha.cf or corosync.conf if one is given", () => {
   const crm = { name: "a.crm", text: `${NODES}primitive a Dummy\n` };
   const corosync = "totem {\n cluster_name: shop\n}\nnodelist {\n node {\n  nodeid: 2\n" +
     "  ring0_addr: 10.0.0.2\n }\n node {\n  nodeid: 1\n  ring0_addr: 10.0.0.1\n }\n}\n";
@@ -197,7 +197,7 @@ Deno.test("links and names come from ha.cf or corosync.conf where they are given
   assertEquals(byHeartbeat.links.map((link) => link.name as string), ["bcast:eth7"]);
 });
 
-Deno.test("an order that Pacemaker ignores is told, for it was meant otherwise", () => {
+Deno.test("an order that would promote a resource that is not promotable is reported", () => {
   const text = `${NODES}primitive db Stateful\nprimitive web Dummy\nms m db\n` +
     "order o inf: m:promote web";
   const [told = ""] = toldOf({ name: "a.crm", text }).filter((one) => one.startsWith("left"));
@@ -209,7 +209,7 @@ Deno.test("an order that Pacemaker ignores is told, for it was meant otherwise",
 });
 
 for (const type of ["fence_sbd", "external/sbd"]) {
-  Deno.test(`${type} needs hb-sbd.service, and keeps the watchdog for sbd`, () => {
+  Deno.test(`converting ${type} advises enabling hb-sbd.service and leaves the watchdog to sbd`, () => {
     const file = cib(
       '<crm_config><cluster_property_set id="o"><nvpair id="w" name="stonith-watchdog-timeout" ' +
         'value="10s"/></cluster_property_set></crm_config>' +

@@ -1,4 +1,7 @@
-/** What a cluster would do in which nothing runs yet, by a CIB and by what has been made of it. */
+/**
+ * Computes the plans of a cluster in which nothing runs yet, from a CIB or from its converted
+ * cluster.toml.
+ */
 import { readCib } from "../../../../../src/interop/cib/mod.ts";
 import { knownBy, pictureFrom } from "../../../../../src/cli/inspect/cluster_source.ts";
 import { parseConfig } from "../../../../../src/config/mod.ts";
@@ -17,7 +20,7 @@ import { parseSections } from "../../../../contracts/conformance/sections.ts";
 
 const NOW = 1_700_000_000;
 
-/** All nodes are there, and nothing is known of any resource. */
+/** Returns the plans for a CIB, starting with all nodes online and no resource history. */
 export function planOfCib(xml: string): readonly string[] {
   const read = readCib(xml.replace(/<status>.*<\/status>/s, "<status/>"), { at: NOW });
   if (!read.ok) throw new Error(JSON.stringify(read.problem));
@@ -25,18 +28,18 @@ export function planOfCib(xml: string): readonly string[] {
     (input, { name }) => withNodeUp(input, name),
     read.value,
   );
-  // What is done later is noted as facts, as hb does, and not in histories of a status that is empty.
+  // Drop the empty histories, so that simulated actions are recorded as facts, as in hb.
   const { histories: _, ...known } = up;
   return planOf({
     ...known,
     quorum: true,
-    // Nobody is coordinator yet.
+    // No node is DC yet.
     nodes: up.nodes.map((node) => ({
       ...node,
       dc: false,
       attributes: new Map([...node.attributes, ["#is_dc", "false"]]),
     })),
-    // Devices are no resources in cluster.toml, and groups come before the rest there.
+    // Match cluster.toml, where fence devices are not resources and groups come first.
     hasFenceDevices: true,
     comesToRest: true,
     resources: up.resources.flatMap(withoutFences).toSorted((one, other) =>
@@ -58,7 +61,9 @@ function withoutFences(resource: ResourceInput): readonly ResourceInput[] {
   return members.length === 0 ? [] : [{ ...resource, members }];
 }
 
-/** For hb a place that is only as good is no reason to move. */
+/**
+ * Gives a resource a stickiness of at least 1, because hb does not move it to an equally good node.
+ */
 const settled = (resource: PrimitiveInput): PrimitiveInput => ({
   ...resource,
   meta: {
@@ -73,7 +78,10 @@ export function planOfConfig(toml: string): readonly string[] {
   return planOf(knownBy(pictureFrom(config, null, NOW)).input);
 }
 
-/** What is done at first, and then once the first node is lost, and is back. */
+/**
+ * Returns the actions of three stages: the initial start, the loss of the first node, and its
+ * return.
+ */
 function planOf(input: SchedulerInput): readonly string[] {
   const [{ name = "" } = {}] = input.nodes;
   const started = simulate(input);
@@ -84,16 +92,19 @@ function planOf(input: SchedulerInput): readonly string[] {
   );
 }
 
-/** In any order. */
+/** Returns the actions of a simulation, sorted so that their order does not matter. */
 function linesOf(simulation: Simulation): readonly string[] {
   const { summary, executed } = parseSections(simulationLines(simulation).join("\n"));
   return [...summary, ...executed]
-    // Sets of constraints have no names in cluster.toml.
+    // Resource sets have no ids in cluster.toml.
     .map((line) => line.replace(/one-or-more:[\w.-]+/, "one-or-more"))
     .sort();
 }
 
-/** Where nodes are fenced it must be; else what ran there is gone too. */
+/**
+ * Takes a node offline. With fencing it becomes unclean; without fencing its resources count as
+ * stopped.
+ */
 function withNodeLost(input: SchedulerInput, name: string): SchedulerInput {
   const { fencingEnabled } = input.options;
   const lost = withNode(input, name, (node) => ({
@@ -105,7 +116,7 @@ function withNodeLost(input: SchedulerInput, name: string): SchedulerInput {
   return fencingEnabled ? lost : withoutFacts(lost, name);
 }
 
-/** A full member; one that had been off runs nothing. */
+/** Brings a node online. If it was offline, it runs no resources. */
 function withNodeUp(input: SchedulerInput, name: string): SchedulerInput {
   const isOff = input.nodes.find((node) => node.name === name)?.online === false;
   const up = { online: true, unclean: null, pending: false, shutdown: false, seen: true };

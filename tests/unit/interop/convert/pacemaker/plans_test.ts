@@ -1,6 +1,6 @@
 /**
- * The converted file does what Pacemaker would do by the CIB. The CIBs of `cibs/` are cases of
- * Pacemaker's own regression suite; beside each is what crmsh 4.4.1 prints of it.
+ * Tests that a converted configuration gives the same plans as its CIB. The CIBs in `cibs/` come
+ * from Pacemaker's regression suite, each with its crmsh 4.4.1 output.
  */
 import { assert, assertEquals } from "@std/assert";
 import { convert } from "../../../../../src/interop/convert/mod.ts";
@@ -11,7 +11,7 @@ import { planOfCib, planOfConfig } from "./plans.ts";
 const FOLDER = new URL("cibs/", import.meta.url);
 const NO_LINK = /does not describe the cluster network/;
 
-/** Null: something of it could not be carried over. */
+/** Returns the converted cluster.toml, or null if the conversion is incomplete. */
 function converted(name: string, text: string): string | null {
   const { config, open, remarks } = convert(
     [{ name, text }],
@@ -24,7 +24,7 @@ function converted(name: string, text: string): string | null {
 
 const names = [...Deno.readDirSync(FOLDER)].map(({ name }) => name);
 for (const name of names.filter((name) => name.endsWith(".xml")).toSorted()) {
-  Deno.test(`the same plan from ${name}, from crm's text of it, and from what they become`, () => {
+  Deno.test(`${name} and its crm text convert to configurations with the same plan as the CIB`, () => {
     const xml = Deno.readTextFileSync(new URL(name, FOLDER));
     const crm = Deno.readTextFileSync(new URL(name.replace(".xml", ".crm"), FOLDER));
     const plan = planOfCib(xml);
@@ -34,7 +34,7 @@ for (const name of names.filter((name) => name.endsWith(".xml")).toSorted()) {
   });
 }
 
-Deno.test("random CIBs give the same plan as what they become", () => {
+Deno.test("a converted random CIB gives the same plan as the original", () => {
   let compared = 0;
   const most = Number(Deno.env.get("FUZZ") ?? 150);
   for (let seed = 1; seed <= most; seed++) {
@@ -43,7 +43,7 @@ Deno.test("random CIBs give the same plan as what they become", () => {
     const config = isAboutFences(cib) ? null : converted("cib.xml", xml);
     if (config === null) continue;
     const plan = planOfCib(xml);
-    // What is promoted is watched without being told; Pacemaker forgets it where nobody says so.
+    // Ignore extra monitors: hb monitors promoted instances by default, and Pacemaker does not.
     const ours = planOfConfig(config).filter((line) =>
       plan.includes(line) || !line.includes(" monitor=")
     );
@@ -53,7 +53,10 @@ Deno.test("random CIBs give the same plan as what they become", () => {
   assert(compared > most / 10, `only ${compared} could be compared`);
 });
 
-/** Devices are no resources in cluster.toml, so nothing can be placed beside one. */
+/**
+ * True if a constraint refers to the fence device, which cannot be converted because devices are
+ * not resources in hb.
+ */
 const isAboutFences = (cib: Tree): boolean =>
   [...walk(cib)].filter(({ name }) => name === "constraints").flatMap((one) => [...walk(one)])
     .some(({ attributes }) => Object.values(attributes).includes("fence"));
