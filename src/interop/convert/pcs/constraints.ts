@@ -1,4 +1,7 @@
-/** Reads the `pcs constraint` commands that change the configuration. The ids match pcs 0.11. */
+/**
+ * Parses the `pcs constraint` commands that change the configuration. Generated ids match those of
+ * pcs 0.11.
+ */
 import type { Element } from "../../cib/mod.ts";
 import { own } from "../../../base/mod.ts";
 import { type ClusterConfig, commandConstraints } from "../../../model/mod.ts";
