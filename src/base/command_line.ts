@@ -79,3 +79,34 @@ function splitLetter(word: string, known: KnownOptions): Split {
   const takesRest = rest !== "" && (own(known, letter)?.[1] ?? "flag") !== "flag";
   return takesRest ? [letter, rest, ""] : [letter, null, rest];
 }
+
+/** Splits NAME=VALUE at the first `=`. Returns null if the word has no `=` or no name. */
+export function splitPair(word: string): readonly [name: string, value: string] | null {
+  const at = word.indexOf("=");
+  return at < 1 ? null : [word.slice(0, at), word.slice(at + 1)];
+}
+
+/** Neither fault contains a value, which may be a password. */
+export type PairFault =
+  | { readonly kind: "malformed"; readonly index: number; readonly lastName: string | undefined }
+  | { readonly kind: "repeated"; readonly name: string };
+
+/** Reads NAME=VALUE words. With `allowIdentical`, a name may be repeated with the same value. */
+export function readPairs(
+  words: readonly string[],
+  { allowIdentical = false } = {},
+): Result<ReadonlyMap<string, string>, PairFault> {
+  const pairs = new Map<string, string>();
+  for (const [index, word] of words.entries()) {
+    const pair = splitPair(word);
+    if (pair === null) {
+      return refuse({ kind: "malformed", index, lastName: [...pairs.keys()].at(-1) });
+    }
+    const [name, value] = pair;
+    if (pairs.has(name) && !(allowIdentical && pairs.get(name) === value)) {
+      return refuse({ kind: "repeated", name });
+    }
+    pairs.set(name, value);
+  }
+  return ok(pairs);
+}

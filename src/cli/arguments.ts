@@ -1,6 +1,6 @@
 /** Parses the arguments of one of hb's own commands. */
 import { parseArgs } from "@std/cli";
-import { nearest, ok, refuse, type Result } from "../base/mod.ts";
+import { nearest, ok, refuse, type Result, splitPair } from "../base/mod.ts";
 import type { Command, Option, ParsedArgs } from "./command.ts";
 
 /** All commands have it. */
@@ -12,80 +12,79 @@ export function parseArguments(
   typed: readonly string[],
 ): Result<ParsedArgs, string> {
   const options = [...command.options, HELP];
-  const words = inLongForm(typed, options, command.takesScores === true);
-  if (!words.ok) return words;
-  const names = options.map(({ name }) => name);
-  const parsed = parseArgs(words.value, { string: ["_", ...names], collect: names });
-  const valuesOf = (name: string): readonly string[] => parsed[name] ?? [];
-  const given = options.filter(({ name }) => valuesOf(name).length > 0);
-  return checkCount(command, {
-    operands: parsed._,
-    flags: new Set(given.filter(isFlag).map(({ name }) => name)),
-    values: new Map(
-      given.filter((option) => !isFlag(option)).map((
-        { name },
-      ) => [name, valuesOf(name).at(-1) ?? ""]),
+  const flags = options.filter(isFlag).map(({ name }) => name);
+  const valued = options.filter((option) => !isFlag(option));
+  const isOption = (word: string): boolean =>
+    /^-./s.test(word) && !(command.takesScores && /^-(\d+|INFINITY)$/.test(word));
+  const end = typed.includes("--") ? typed.indexOf("--") : typed.length;
+  const head = typed.slice(0, end);
+
+  const words = head.flatMap((word) => isOption(word) ? separate(word, valued) : LITERAL + word);
+  const unknown: string[] = [];
+  const parsed = parseArgs([...words, ...typed.slice(end)], {
+    boolean: flags,
+    string: valued.map(({ name }) => name),
+    collect: valued.map(({ name }) => name),
+    alias: Object.fromEntries(
+      options.flatMap(({ name, letter }) => letter ? [[name, letter]] : []),
     ),
-    lists: new Map(options.filter(({ many }) => many).map(({ name }) => [name, valuesOf(name)])),
+    unknown: (word, key) => {
+      if (key !== undefined) unknown.push(unmark(word));
+      return key === undefined;
+    },
+  });
+  if (unknown[0] !== undefined) return refuse(explainUnknown(unknown[0], options));
+
+  for (const [spelling, value] of head.map(splitPair).filter((pair) => pair !== null)) {
+    const option = options.find(({ name, letter }) =>
+      spelling === `--${name}` || spelling === `--${letter}`
+    );
+    if (option === undefined || !isFlag(option)) continue;
+    return refuse(`--${option.name} takes no value, but ${JSON.stringify(value)} was given`);
+  }
+  const values = new Map<string, string>();
+  const lists = new Map<string, readonly string[]>();
+  for (const { name, value: placeholder, many } of valued) {
+    const given = parsed[name] as readonly string[];
+    // parseArgs returns an empty string for a missing value. An empty argument has its marker.
+    if (given.some((value) => value === "" || isOption(unmark(value)))) {
+      return refuse(`--${name} needs a value: --${name} ${placeholder}`);
+    }
+    for (const value of given) values.set(name, unmark(value));
+    if (many) lists.set(name, given.map(unmark));
+  }
+  return checkCount(command, {
+    operands: parsed._.map(unmark),
+    flags: new Set(flags.filter((name) => parsed[name])),
+    values,
+    lists,
   });
 }
 
 const isFlag = ({ value }: Option): boolean => value === undefined;
 
 /**
- * Validates each option and spells it in its long form. `parseArgs` differs from getopt in the other
- * spellings: it reads `-odir` as four flags, `--json true` as one option and `--config -` as two words.
+ * Marks a word that `parseArgs` must not interpret. It would read `007` as a number, `-100` as
+ * options, and `true` as the value of a preceding flag. No real argument can contain a NUL.
  */
-function inLongForm(
-  typed: readonly string[],
-  options: readonly Option[],
-  takesScores: boolean,
-): Result<string[], string> {
-  const rest = [...typed];
-  const words: string[] = [];
-  const operands: string[] = [];
-  for (let word = rest.shift(); word !== undefined && word !== "--"; word = rest.shift()) {
-    if (!looksLikeOption(word, takesScores)) operands.push(word);
-    else {
-      for (const [spelling, attached] of splitOptions(word, options)) {
-        const option = optionOf(spelling, options);
-        if (option === undefined) return refuse(explainUnknown(spelling, options));
-        const { name } = option;
-        if (isFlag(option) && attached !== undefined) {
-          return refuse(`--${name} takes no value, but ${JSON.stringify(attached)} was given`);
-        }
-        const value = isFlag(option) ? "true" : attached ?? rest.shift();
-        if (value === undefined || looksLikeOption(value, takesScores)) {
-          return refuse(`--${name} needs a value: --${name} ${option.value}`);
-        }
-        // parseArgs would drop the "no-" of --no-wait=true.
-        words.push(...isFlag(option) ? [`--${name}`, value] : [`--${name}=${value}`]);
-      }
-    }
-  }
-  return ok([...words, "--", ...operands, ...rest]);
-}
+const LITERAL = "\0";
 
-const looksLikeOption = (word: string, takesScores: boolean): boolean =>
-  /^-./s.test(word) && !(takesScores && /^-(\d+|INFINITY)$/.test(word));
+const unmark = (word: string): string => word.replace(LITERAL, "");
 
-const optionOf = (spelling: string, options: readonly Option[]): Option | undefined =>
-  options.find(({ name, letter }) => [name, letter].includes(spelling.replace(/^--?/, "")));
-
-/** `-fodir` contains `-f`, and `-o` with the value `dir`. */
-function splitOptions(
-  word: string,
-  options: readonly Option[],
-): readonly (readonly [spelling: string, attached: string | undefined])[] {
-  const [, long, attached] = /^(--[^=]*)(?:=(.*))?$/s.exec(word) ?? [];
-  if (long !== undefined) return [[long, attached]];
+/**
+ * Splits `--out=dir` and `-fodir` into one word for each option and value. `parseArgs` would read
+ * `-odir` as four flags, `-f1` as `-f 1`, and `--no-out=dir` as `--out=dir`.
+ */
+function separate(word: string, valued: readonly Option[]): readonly string[] {
+  // A bare `--`, as from `-f-`, would end the options.
+  const spell = (option: string): string => option === "--" ? option + LITERAL : option;
+  const [, long, attached] = /^(--[^=]*)=(.*)$/s.exec(word) ?? [];
+  if (long !== undefined) return [spell(long), LITERAL + attached];
+  if (word.startsWith("--")) return [word];
   const letters = [...word.slice(1)];
-  const valued = letters.findIndex((letter) => optionOf(letter, options)?.value !== undefined);
-  const value = valued < 0 ? "" : letters.splice(valued + 1).join("");
-  return letters.map((
-    letter,
-    at,
-  ) => [`-${letter}`, at === valued && value !== "" ? value : undefined]);
+  const last = letters.findIndex((each) => valued.some(({ letter }) => letter === each));
+  const value = last < 0 ? "" : letters.splice(last + 1).join("");
+  return [...letters.map((letter) => spell(`-${letter}`)), ...value ? [LITERAL + value] : []];
 }
 
 function explainUnknown(spelling: string, options: readonly Option[]): string {

@@ -1,8 +1,17 @@
-/** The form of `parseArgs` that hb uses: every option is a collected string. `_` has the operands. */
+/**
+ * The form of `parseArgs` that hb's commands use. `_` has the operands. `unknown` receives each
+ * undeclared option with its key and each operand without one, and returns false to drop it.
+ */
 export function parseArgs(
   args: readonly string[],
-  options: { readonly string: readonly string[]; readonly collect: readonly string[] },
-): { readonly _: readonly string[] } & Readonly<Record<string, readonly string[]>>;
+  options: {
+    readonly boolean: readonly string[];
+    readonly string: readonly string[];
+    readonly collect: readonly string[];
+    readonly alias: Readonly<Record<string, string>>;
+    readonly unknown: (argument: string, key?: string) => boolean;
+  },
+): { readonly _: readonly string[] } & Readonly<Record<string, boolean | readonly string[]>>;
 
 /** The form that the build tasks use. `unknown` receives each operand and each other option. */
 export function parseArgs<Name extends string>(

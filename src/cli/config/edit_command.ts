@@ -7,7 +7,7 @@ import {
   setTyped,
   type TomlTable,
 } from "../../config/mod.ts";
-import { ok, refuse, type Result } from "../../base/mod.ts";
+import { ok, readPairs, refuse, type Result } from "../../base/mod.ts";
 import { CHANGE_OPTIONS, changeConfig } from "./change_config.ts";
 import type { Command, Option, ParsedArgs } from "../command.ts";
 import { misused } from "../exit_code.ts";
@@ -43,18 +43,18 @@ export const setOption = (table: string): Option => ({
 });
 
 /** Error messages do not repeat the words, because they may be passwords. */
-function readPairs(
+function readKeyValues(
   words: readonly string[],
   noun: string,
 ): Result<ReadonlyMap<string, string>, string> {
-  const pairs = new Map<string, string>();
-  for (const [index, word] of words.entries()) {
-    const [, key, value = ""] = /^([^=]+)=(.*)$/s.exec(word) ?? [];
-    if (key === undefined) return refuse(`${noun} ${index + 1} must have the form KEY=VALUE`);
-    if (pairs.has(key)) return refuse(`${key} is specified twice`);
-    pairs.set(key, value);
-  }
-  return ok(pairs);
+  const pairs = readPairs(words);
+  if (pairs.ok) return pairs;
+  const fault = pairs.problem;
+  return refuse(
+    fault.kind === "repeated"
+      ? `${fault.name} is specified twice`
+      : `${noun} ${fault.index + 1} must have the form KEY=VALUE`,
+  );
 }
 
 /** Runs `edit`, and then applies the --set options to the named object. */
@@ -64,7 +64,7 @@ export function withSettings(
   name: string,
   given: ParsedArgs,
 ): Prepared {
-  const pairs = readPairs(given.lists.get("set") ?? [], "--set option");
+  const pairs = readKeyValues(given.lists.get("set") ?? [], "--set option");
   if (!pairs.ok) return pairs;
   if (pairs.value.has("name")) return refuse("--set cannot change the name");
   const settings = [...pairs.value].map(([key, value]) =>
@@ -77,7 +77,7 @@ export function withSettings(
 export function addWithAgent(kind: "resource" | "fence", given: ParsedArgs): Prepared {
   const [name = "", agent = "", ...words] = given.operands;
   if (/^[\w-]+=/.test(agent)) return refuse("the name and the agent must precede the parameters");
-  const pairs = readPairs(words, "parameter");
+  const pairs = readKeyValues(words, "parameter");
   if (!pairs.ok) return pairs;
   const params: TomlTable = words.length === 0 ? {} : { params: Object.fromEntries(pairs.value) };
   return withSettings(addObject(kind, { name, agent, ...params }), kind, name, given);

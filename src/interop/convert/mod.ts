@@ -30,8 +30,8 @@ export {
   findSubcommand,
   parseCommandLine,
   PcsError,
-  readPairs,
   reject,
+  requirePairs,
   type Subcommand,
   type Syntax,
 } from "./pcs/command_line.ts";

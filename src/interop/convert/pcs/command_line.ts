@@ -1,5 +1,5 @@
 /** The syntax that all pcs commands share: options, subcommands and NAME=VALUE lists. */
-import { ok, own, refuse, type Result } from "../../../base/mod.ts";
+import { ok, own, readPairs, refuse, type Result } from "../../../base/mod.ts";
 
 /** A mistake in a command. The message never contains the value of a parameter. */
 export class PcsError extends Error {}
@@ -93,25 +93,26 @@ export const usageOf = ({ name, entry }: Subcommand<Syntax>): string =>
   `usage: pcs ${name} ${entry.usage}`.trimEnd();
 
 /** @param allowed the valid names; by default, any name is valid. */
-export function readPairs(
+export function requirePairs(
   words: readonly string[],
   allowed?: readonly string[],
 ): ReadonlyMap<string, string> {
-  const pairs = new Map<string, string>();
-  for (const word of words) {
-    const [, name, value = ""] = /^([^=]+)=(.*)$/s.exec(word) ?? [];
-    if (name === undefined) {
-      // Do not print the word after a pair: it may be the second half of an unquoted password.
-      const last = [...pairs.keys()].at(-1);
-      reject(`expected NAME=VALUE ${last ? `after the value of ${last}` : `instead of '${word}'`}`);
-    }
+  const pairs = readPairs(words, { allowIdentical: true });
+  if (!pairs.ok) {
+    const fault = pairs.problem;
+    if (fault.kind === "repeated") reject(`'${fault.name}' has two different values`);
+    // Do not print the word after a pair: it may be the second half of an unquoted password.
+    const where = fault.lastName
+      ? `after the value of ${fault.lastName}`
+      : `instead of '${words[0]}'`;
+    reject(`expected NAME=VALUE ${where}`);
+  }
+  for (const name of pairs.value.keys()) {
     if (allowed?.includes(name) === false) {
       reject(`invalid option '${name}'; the options are: ${allowed.join(", ")}`);
     }
-    if ((pairs.get(name) ?? value) !== value) reject(`'${name}' has two different values`);
-    pairs.set(name, value);
   }
-  return pairs;
+  return pairs.value;
 }
 
 export interface Clause {

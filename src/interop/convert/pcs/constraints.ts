@@ -9,8 +9,8 @@ import type { CibChange } from "../edit/cib_change.ts";
 import {
   type CommandLine,
   isScore,
-  readPairs,
   reject,
+  requirePairs,
   roleNamed,
   splitClauses,
   usageOf,
@@ -58,7 +58,7 @@ const VALUES: Readonly<Record<string, (word: string) => string>> = {
 };
 
 const readOptions = (words: readonly string[], allowed: string): Attributes =>
-  Object.fromEntries(readPairs(words.map(normalized), allowed.split(" ")));
+  Object.fromEntries(requirePairs(words.map(normalized), allowed.split(" ")));
 
 /**
  * Normalizes the value in NAME=VALUE, so that two spellings such as master and Promoted do not
@@ -115,7 +115,7 @@ export const location: Reader = (command, { config }) => {
   if (verb === "rule") return [ruleLocation(subject, rest, config)];
   if (verb !== "prefers" && verb !== "avoids") reject(usageOf(command));
   const [name, attributes] = readSubject(subject);
-  const scores = readPairs(rest.map((word) => word.includes("=") ? word : `${word}=INFINITY`));
+  const scores = requirePairs(rest.map((word) => word.includes("=") ? word : `${word}=INFINITY`));
   return [...scores].flatMap(([node, given]) => {
     validScore(given);
     const score = verb === "prefers" ? given : `-${given}`.replace("--", "").replace("+", "");

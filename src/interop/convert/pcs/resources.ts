@@ -13,8 +13,8 @@ import {
 import {
   type Clause,
   type CommandLine,
-  readPairs,
   reject,
+  requirePairs,
   roleNamed,
   splitClauses,
   type Subcommand,
@@ -33,7 +33,7 @@ import {
 
 /** Parses NAME=VALUE words. An empty value (`NAME=`) removes the setting. */
 export const readAssignments = (words: readonly string[]): Assignments =>
-  new Map([...readPairs(words)].map(([name, value]) => [name, value || null]));
+  new Map([...requirePairs(words)].map(([name, value]) => [name, value || null]));
 
 function attributeSet(name: string, values: Assignments): readonly Element[] {
   const pairs = [...values].flatMap(([name, value]) =>
@@ -47,7 +47,7 @@ const OPERATION_OPTIONS = ("id interval timeout on-fail role enabled start-delay
 
 function readOperation(name: string, words: readonly string[]): Operation {
   if (!/^[\w-]+$/.test(name)) reject("an operation must begin with its name, such as monitor");
-  return { name, ...Object.fromEntries(readPairs(words, OPERATION_OPTIONS)) };
+  return { name, ...Object.fromEntries(requirePairs(words, OPERATION_OPTIONS)) };
 }
 
 /** Parses the `op` clauses. One `op` keyword may introduce several operations. */

@@ -1,6 +1,6 @@
 /** Reads pcs's rule expressions. As in pcs, `and` and `or` have equal precedence. */
 import type { Element } from "../../cib/mod.ts";
-import { readPairs, reject } from "./command_line.ts";
+import { reject, requirePairs } from "./command_line.ts";
 import { element } from "./context.ts";
 
 const MAX_TOKENS = 400;
@@ -75,5 +75,5 @@ const DATE_PARTS =
 function dateParts(name: string, tokens: string[]): Element {
   const words = [take(tokens, "a value such as hours=9-16", /=/)];
   for (let word; (word = accept(tokens, /=/));) words.push(word);
-  return element(name, Object.fromEntries(readPairs(words, DATE_PARTS)));
+  return element(name, Object.fromEntries(requirePairs(words, DATE_PARTS)));
 }

@@ -9,8 +9,8 @@ import {
   type CommandLine,
   findSubcommand,
   parseCommandLine,
-  readPairs,
   reject,
+  requirePairs,
   type Subcommand,
 } from "./command_line.ts";
 import { agentOf } from "./resources.ts";
@@ -218,7 +218,10 @@ class ScriptRun {
 
   #batch({ statement, words: [, verb, ...rest], output }: Step): void {
     const file = rest.find((word) => !word.includes("=")) ?? output ?? "";
-    const pairs = readPairs(rest.filter((word) => word.includes("=")), ["scope", "diff-against"]);
+    const pairs = requirePairs(rest.filter((word) => word.includes("=")), [
+      "scope",
+      "diff-against",
+    ]);
     if ((pairs.get("scope") ?? "configuration") !== "configuration") {
       reject("hb supports only scope=configuration");
     }

@@ -10,8 +10,8 @@ import {
   checkUsage,
   type Clause,
   type CommandLine,
-  readPairs,
   reject,
+  requirePairs,
   splitClauses,
   wordsAfter,
 } from "./command_line.ts";
@@ -31,7 +31,7 @@ export function readNodes(words: readonly string[]): readonly PcsNode[] {
   if (stray?.words.length || nodes.length === 0) reject("expected a node name");
   return nodes.map(({ keyword, words }) => ({
     name: keyword,
-    addresses: words.map((word) => readPairs([word], ["addr"]).get("addr") ?? ""),
+    addresses: words.map((word) => requirePairs([word], ["addr"]).get("addr") ?? ""),
   }));
 }
 
@@ -74,7 +74,7 @@ export function convertSetup(task: Task, line: CommandLine, statement: Statement
       ...addresses.map((address, ring) => [`ring${ring}_addr`, address] as const),
     ])
   );
-  const quorum = readPairs(wordsAfter(clauses, "quorum"));
+  const quorum = requirePairs(wordsAfter(clauses, "quorum"));
   const root = section("", [], [section("nodelist", [], nodelist), section("quorum", quorum)]);
   const corosync = { root };
   task.draft.table("[cluster]")

@@ -19,8 +19,8 @@ import {
   applyBatchEdits,
   type CommandLine,
   readIntermediate,
-  readPairs,
   reject,
+  requirePairs,
   viewDigest,
 } from "../../convert/mod.ts";
 import { ok, printable, refuse } from "../../../base/mod.ts";
@@ -104,7 +104,7 @@ function readOperands(
   words: readonly string[],
   allowed: readonly string[],
 ): { file: string | undefined; scope: string | undefined; original: string | undefined } {
-  const pairs = readPairs(words.filter((word) => word.includes("=")), allowed);
+  const pairs = requirePairs(words.filter((word) => word.includes("=")), allowed);
   const [file, second] = words.filter((word) => !word.includes("="));
   if (second !== undefined) reject("specify only one file");
   return { file, scope: pairs.get("scope"), original: pairs.get("diff-against") };

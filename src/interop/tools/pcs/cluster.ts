@@ -2,9 +2,9 @@
 import {
   type CommandLine,
   readNodes,
-  readPairs,
   readSetup,
   reject,
+  requirePairs,
   SETUP_USAGE,
 } from "../../convert/mod.ts";
 import type { Call } from "../tool.ts";
@@ -67,7 +67,7 @@ function setupRequest(line: CommandLine): Omit<SetupRequest, "timeout"> {
         );
     })
   );
-  const values = readPairs(settings);
+  const values = requirePairs(settings);
   return {
     action: "setup",
     name,

@@ -4,8 +4,8 @@ import {
   applyPcs,
   type PcsAgents,
   type PcsEdit,
-  readPairs,
   reject,
+  requirePairs,
   type Subcommand,
   summaryOf,
 } from "../../convert/mod.ts";
@@ -73,7 +73,8 @@ export function splitRuntimePart({ name, words }: Command, snapshot: Snapshot): 
     const [mode, second] = words.filter((word) => /^maintenance-mode(?:=|$)/.test(word));
     if (mode === undefined) return { words, hb: [] };
     if (second !== undefined) reject("maintenance-mode can be used only once");
-    const value = name === "property set" && readPairs([mode]).get("maintenance-mode") || "false";
+    const value = name === "property set" && requirePairs([mode]).get("maintenance-mode") ||
+      "false";
     return {
       words: words.filter((word) => word !== mode),
       hb: [["maintenance", isTrue(value) ? "on" : "off"]],

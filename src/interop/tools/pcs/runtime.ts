@@ -1,8 +1,8 @@
 /** The pcs commands that act on the running cluster instead of editing its configuration. */
 import {
   type CommandLine,
-  readPairs,
   reject,
+  requirePairs,
   type Subcommand,
   type Syntax,
 } from "../../convert/mod.ts";
@@ -86,7 +86,7 @@ const nodeValues = (kind: "permanent" | "utilization"): RuntimeCommand => ({
         if (options.has("--name")) reject("--name applies only to the listing");
         const command = ["attribute", ...kind === "utilization" ? ["--utilization"] : []];
         return {
-          hb: [...readPairs(rest)].map(([name, value]) =>
+          hb: [...requirePairs(rest)].map(([name, value]) =>
             value === ""
               ? [...command, "--delete", "--", node, name]
               : [...command, "--", node, name, value]
@@ -110,7 +110,7 @@ function splitOperands(
   key: string,
 ): readonly [names: readonly string[], value: string | undefined] {
   const names = words.filter((word) => !word.includes("="));
-  return [names, readPairs(words.filter((word) => word.includes("=")), [key]).get(key)];
+  return [names, requirePairs(words.filter((word) => word.includes("=")), [key]).get(key)];
 }
 
 const onFailures = (verb: string): RuntimeCommand =>

@@ -1,5 +1,5 @@
 /** The status commands of pcs, as pcs 0.11.5 prints them. */
-import { readPairs, reject, type Subcommand, type Syntax } from "../../convert/mod.ts";
+import { reject, requirePairs, type Subcommand, type Syntax } from "../../convert/mod.ts";
 import { printableData } from "../../../base/mod.ts";
 import { connectionErrors, crmMon, NO_LAUNCHER } from "../crm_mon.ts";
 import { DEFAULT_SECTIONS, type Section } from "../mon/sections.ts";
@@ -124,7 +124,7 @@ const resourceStatus = (isStonith: boolean): StatusCommand => ({
   run: async ({ words, options }, call) => {
     const [resource, ...others] = words.filter((word) => !word.includes("="));
     if (others.length > 0) reject("specify only one resource");
-    const node = readPairs(words.filter((word) => word.includes("=")), ["node"]).get("node");
+    const node = requirePairs(words.filter((word) => word.includes("=")), ["node"]).get("node");
     const subject = resource === undefined ? "cluster status" : `status of '${resource}'`;
     const failure = `Error: unable to get ${subject} from crm_mon`;
     const view = await viewOf(call, (errors) => [failure, ...errors], { resource, node });
