@@ -1,5 +1,5 @@
 /** What an operator names: a resource, group or clone, or what is cloned, as a node sees it. */
-import { isHeld, type NodeName, type UnitName } from "../model/mod.ts";
+import { isHeld, type NodeName, stripNumber, type UnitName } from "../model/mod.ts";
 import type { ResourceView, UnitView } from "../engine/node/mod.ts";
 import {
   namesUp,
@@ -22,7 +22,7 @@ export function targetOf(name: string, { snapshot }: StatusDocument): Target | n
   for (const unit of snapshot.units) {
     const whole = unit.name as string === name || unit.clone?.of as string | undefined === name;
     if (whole) return { name, unit, resources: unit.resources };
-    const resources = unit.resources.filter(({ id }) => id.replace(/:\d+$/, "") === name);
+    const resources = unit.resources.filter(({ id }) => stripNumber(id) === name);
     if (resources.length > 0) return { name, unit, resources };
   }
   return null;
@@ -86,7 +86,7 @@ export function whyLeftAlone(target: Target, document: StatusDocument): string |
 
 /** ` (vip, nginx)`; nothing for a lone resource, which goes by its own name. */
 export function membersOf({ name, resources }: Target): string {
-  const ids = [...new Set(resources.map(({ id }) => id.replace(/:\d+$/, "")))];
+  const ids = [...new Set(resources.map(({ id }) => stripNumber(id)))];
   return ids.length === 1 && ids[0] === name ? "" : ` (${ids.join(", ")})`;
 }
 

@@ -8,6 +8,7 @@
  *
  * This module has no I/O, clock or unseeded randomness, and imports only `base`.
  */
+export * from "./boolean.ts";
 export { FEATURE_SET, nodesLacking } from "./features.ts";
 export * from "./config/agent_ref.ts";
 export * from "./state/ban.ts";

@@ -27,8 +27,14 @@ export const linkName = (text: string): LinkName => text as LinkName;
 export const fenceDeviceName = (text: string): FenceDeviceName => text as FenceDeviceName;
 export const pingName = (text: string): PingName => text as PingName;
 
+const INSTANCE_SUFFIX = /:(\d+)$/;
+
 /** Removes a clone instance suffix: `rsc:2` becomes `rsc`. */
-export const stripNumber = (id: string): string => id.replace(/:\d+$/, "");
+export const stripNumber = (id: string): string =>
+  id.includes(":") ? id.replace(INSTANCE_SUFFIX, "") : id;
+
+/** Returns the number of a clone instance, or undefined if the id has none: `2` for `rsc:2`. */
+export const instanceNumber = (id: string): string | undefined => INSTANCE_SUFFIX.exec(id)?.[1];
 
 /** The transient attribute that is "out" while this virtual IP's interface reaches no client. */
 export const carrierAttribute = (address: ResourceId): string => `cable-${address}`;

@@ -11,7 +11,7 @@
  */
 import { createHash } from "node:crypto";
 import { AGENT_TOOLS } from "../../interop/tools/mod.ts";
-import { ok, refuse, type Result } from "../../base/mod.ts";
+import { ok, refuse, type Result, shellWord } from "../../base/mod.ts";
 import { TOOL_CLIENT_DIRECTORY } from "./client_directory.ts";
 import { makeDirectory, statOf } from "../../host/file/stat.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
@@ -141,7 +141,7 @@ export async function testAgentTools(directory: string): Promise<string | null> 
 }
 
 const inShell = (): string =>
-  `#!/bin/sh\nexec ${ownCommand().map(quoted).join(" ")} tool "\${0##*/}" "$@"\n`;
+  `#!/bin/sh\nexec ${ownCommand().map(shellWord).join(" ")} tool "\${0##*/}" "$@"\n`;
 
 /** Returns the Perl client script. `http/tool_endpoint.ts` describes its protocol. */
 const inPerl = (socket: string): string =>
@@ -174,7 +174,5 @@ function ownCommand(): readonly string[] {
   if (Deno.build.standalone) return [program];
   return [program, "run", "-A", "--no-check", new URL(Deno.mainModule).pathname];
 }
-
-const quoted = (word: string): string => `'${word.replaceAll("'", `'\\''`)}'`;
 
 const perlQuoted = (word: string): string => `'${word.replace(/[\\']/g, "\\$&")}'`;

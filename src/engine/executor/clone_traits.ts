@@ -1,10 +1,12 @@
 /** The clone settings that the executor and the agents need. */
-import type {
-  CloneConfig,
-  ClusterConfig,
-  ResourceConfig,
-  ResourceId,
-  ResourceMeta,
+import {
+  type CloneConfig,
+  type ClusterConfig,
+  instanceNumber,
+  type ResourceConfig,
+  type ResourceId,
+  type ResourceMeta,
+  stripNumber,
 } from "../../model/mod.ts";
 
 export interface CloneTraits {
@@ -17,12 +19,8 @@ export interface CloneTraits {
   readonly promoted: { readonly max: number; readonly nodeMax: number } | null;
 }
 
-/**
- * Returns the resource id without its clone instance number. Configured names never contain a
- * colon.
- */
-export const baseOf = (id: ResourceId): ResourceId =>
-  id.includes(":") ? id.replace(/:\d+$/, "") as ResourceId : id;
+/** `stripNumber` for a resource id. */
+export const baseOf = (id: ResourceId): ResourceId => stripNumber(id) as ResourceId;
 
 /**
  * Returns every resource that a node can be ordered to run, under its local name. A globally unique
@@ -75,7 +73,7 @@ function traitsOfClone({ meta }: CloneConfig, defaults: ResourceMeta, nodes: num
 export function metaOfClone(id: ResourceId, clone: CloneTraits): Readonly<Record<string, string>> {
   const { max, nodeMax, unique, notify, promoted } = clone;
   return {
-    clone: /:(\d+)$/.exec(id)?.[1] ?? "0",
+    clone: instanceNumber(id) ?? "0",
     clone_max: String(max),
     clone_node_max: String(nodeMax),
     globally_unique: String(unique),

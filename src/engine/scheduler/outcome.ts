@@ -4,6 +4,7 @@
  * Facts change only as agent results would change them. A request to another part of the cluster,
  * such as a shutdown or a cleanup, changes nothing, because no result confirms it.
  */
+import { isTrue } from "../../model/mod.ts";
 import { getOrInsertComputed } from "../../base/mod.ts";
 import type { HistoryStep, NodeInput, ResourceFact, SchedulerInput } from "./input.ts";
 import {
@@ -96,9 +97,6 @@ function switchedOff(node: NodeInput): NodeInput {
     attributes,
   };
 }
-
-const isTrue = (value: string | undefined): boolean =>
-  value !== undefined && ["true", "on", "yes", "y", "1"].includes(value.toLowerCase());
 
 /** The fact after a successful action. Null if the action is not recorded. */
 function outcomeOf(

@@ -1,10 +1,10 @@
 /** Reads the cluster properties (`crm_config`). Names and defaults follow Pacemaker 2.1. */
-import { INFINITY } from "../../model/mod.ts";
+import { INFINITY, isTrue, readBoolean } from "../../model/mod.ts";
 import { type ClusterOptions, healthScores } from "../../engine/scheduler/mod.ts";
 import { descend, type Element } from "./element.ts";
 import { addPairs, type Pairs } from "./nvpairs.ts";
 import type { Reading } from "./reading.ts";
-import { isTrue, readBoolean, readInterval, readScore, readWord } from "./value.ts";
+import { readInterval, readScore, readWord } from "./value.ts";
 
 export function readProperties(reading: Reading): Pairs {
   const element = descend(reading.configuration, "crm_config");

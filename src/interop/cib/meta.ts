@@ -1,17 +1,9 @@
 /** Parses the meta attributes of resources for the scheduler. An invalid value counts as unset. */
 import { own } from "../../base/mod.ts";
-import { INFINITY, type ResourceMeta } from "../../model/mod.ts";
+import { INFINITY, isTrue, readBoolean, type ResourceMeta } from "../../model/mod.ts";
 import type { HealthScores } from "../../engine/scheduler/mod.ts";
 import type { Pairs } from "./nvpairs.ts";
-import {
-  isTrue,
-  readBoolean,
-  readInteger,
-  readInterval,
-  readRole,
-  readScore,
-  readWord,
-} from "./value.ts";
+import { readInteger, readInterval, readRole, readScore, readWord } from "./value.ts";
 
 export function readMeta(pairs: Pairs, health: HealthScores): ResourceMeta {
   let meta: ResourceMeta = {};

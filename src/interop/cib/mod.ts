@@ -32,15 +32,7 @@ export { type CibInput, readCib } from "./read_cib.ts";
 export { type CibProblem, Reading } from "./reading.ts";
 export { readRule } from "./rule_element.ts";
 export { expandTemplate } from "./template.ts";
-export {
-  isTrue,
-  readBoolean,
-  readInteger,
-  readInterval,
-  readMillis,
-  readRole,
-  readScore,
-} from "./value.ts";
+export { readInteger, readInterval, readMillis, readRole, readScore } from "./value.ts";
 export {
   type Batch,
   batchDigest,

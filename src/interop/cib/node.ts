@@ -1,10 +1,10 @@
 /** Reads the configuration and the `node_state` of each node. */
-import { compareNames } from "../../model/mod.ts";
+import { compareNames, isTrue } from "../../model/mod.ts";
 import type { ClusterOptions, NodeInput } from "../../engine/scheduler/mod.ts";
 import { childOf, childrenOf, descend, type Element } from "./element.ts";
 import { addPairs, type Pairs } from "./nvpairs.ts";
 import type { Reading } from "./reading.ts";
-import { isTrue, readInteger, readScore } from "./value.ts";
+import { readInteger, readScore } from "./value.ts";
 
 /**
  * A node as parsed from the CIB. It is mutable because a resource's history can still mark it as

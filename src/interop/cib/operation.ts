@@ -1,10 +1,10 @@
 /** Reads the operations of a resource, with `op_defaults` as the fallback for their settings. */
-import type { Millis, OnFail, OperationOptions } from "../../model/mod.ts";
+import { type Millis, type OnFail, type OperationOptions, readBoolean } from "../../model/mod.ts";
 import { type AgentName, compareVersions } from "../../engine/scheduler/mod.ts";
 import { childOf, childrenOf, descend, type Element } from "./element.ts";
 import { addPairs, type Pairs } from "./nvpairs.ts";
 import type { Reading } from "./reading.ts";
-import { readBoolean, readInterval, readMillis, readRole, readWord } from "./value.ts";
+import { readInterval, readMillis, readRole, readWord } from "./value.ts";
 
 /** An `op` element with its parsed name, interval and enabled flag. */
 export interface Operation {

@@ -1,6 +1,6 @@
 /** Reads a whole CIB, processing its sections in dependency order. */
 import { ok, refuse, type Result } from "../../base/mod.ts";
-import { MAX_INSTANCES, stripNumber } from "../../model/mod.ts";
+import { isTrue, MAX_INSTANCES, stripNumber } from "../../model/mod.ts";
 import type { ClusterOptions, SchedulerInput, Supposition } from "../../engine/scheduler/mod.ts";
 import { readClusterOptions, readProperties } from "./cluster_options.ts";
 import { readConstraints } from "./constraint/constraints.ts";
@@ -19,7 +19,7 @@ import { type CibProblem, Reading } from "./reading.ts";
 import { readResources, type ResourcesReading } from "./resource.ts";
 import { findMisfits } from "./schema.ts";
 import { suppose } from "./suppose.ts";
-import { isTrue, readInteger } from "./value.ts";
+import { readInteger } from "./value.ts";
 
 export interface CibInput extends SchedulerInput {
   /** Warnings about the elements that were ignored. */

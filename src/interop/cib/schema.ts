@@ -2,10 +2,10 @@
  * Validates a CIB against the union of Pacemaker's schemas 1.0 to 3.9. Pacemaker rejects anything
  * that no schema allows, and without this check hb would silently ignore or misread it.
  */
+import { readBoolean } from "../../model/mod.ts";
 import { own } from "../../base/mod.ts";
 import type { Element } from "./element.ts";
 import { type CibProblem, nameOf } from "./reading.ts";
-import { readBoolean } from "./value.ts";
 
 const SET = ["id id-ref score", "nvpair rule"] as const;
 const RESOURCE = "instance_attributes meta_attributes";

@@ -5,18 +5,6 @@ import type { Millis, Role, Score } from "../../model/mod.ts";
 import { type HealthScores, readScore as readText } from "../../engine/scheduler/mod.ts";
 import { durationMillis } from "./iso_time.ts";
 
-const TRUE = new Set(["true", "on", "yes", "y", "1"]);
-const FALSE = new Set(["false", "off", "no", "n", "0"]);
-
-/** Parses a Pacemaker boolean. Null if the text is neither true nor false. */
-export function readBoolean(text: string | undefined): boolean | null {
-  const word = text?.toLowerCase() ?? "";
-  return TRUE.has(word) ? true : FALSE.has(word) ? false : null;
-}
-
-export const isTrue = (text: string | undefined): boolean =>
-  text !== undefined && TRUE.has(text.toLowerCase());
-
 /** Returns the keyword that equals the text, ignoring case, or null if none does. */
 export const readWord = <const Word extends string>(
   text: string | undefined,

@@ -1,8 +1,9 @@
 /** Bans in the XML formats of cibadmin and crm_mon. */
+import type { Element } from "../../base/xml/mod.ts";
 import { hasDefaultId, isLiftedFor, type ResourceBan } from "../../model/mod.ts";
 import type { Snapshot } from "../../engine/node/mod.ts";
 import { bansByNode } from "../../views/status/mod.ts";
-import { element, listUnlessEmpty, type XmlElement } from "./xml.ts";
+import { element, listUnlessEmpty } from "./xml.ts";
 
 const score = "-INFINITY";
 
@@ -10,7 +11,7 @@ const score = "-INFINITY";
 export const bansInCib = ({ bans = [], node }: Snapshot): readonly ResourceBan[] =>
   bans.filter((ban) => (!ban.unconfirmed || hasDefaultId(ban)) && !isLiftedFor(ban, node));
 
-export function banConstraint(ban: ResourceBan): XmlElement {
+export function banConstraint(ban: ResourceBan): Element {
   const { id, resource: rsc, nodes, except, promoted, legacyRole } = ban;
   const role = !promoted ? "Started" : legacyRole ? "Master" : "Promoted";
   if (!except && nodes.length === 1) {
@@ -24,7 +25,7 @@ export function banConstraint(ban: ResourceBan): XmlElement {
   return element("rsc_location", { id, rsc }, [element("rule", rule, expressions)]);
 }
 
-export const bansXml = (snapshot: Snapshot): readonly XmlElement[] =>
+export const bansXml = (snapshot: Snapshot): readonly Element[] =>
   listUnlessEmpty(
     "bans",
     {},

@@ -1,4 +1,5 @@
 /** cibadmin: configuration and status in the form of Pacemaker's CIB. */
+import type { Element } from "../../base/xml/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
 import { nodeState, transientPairs } from "./cib_writer/node_state.ts";
 import { warnOfOmissions } from "./cib_writer/omissions.ts";
@@ -17,7 +18,7 @@ import {
   withConfig,
   withStatus,
 } from "./tool.ts";
-import { element, printXml, type XmlElement } from "./xml.ts";
+import { element, printXml } from "./xml.ts";
 
 const SPELLINGS: Spellings = {
   query: "Q query",
@@ -114,14 +115,14 @@ function upgrade(call: Call, force: boolean): number {
 }
 
 /** An unknown section gives the whole CIB, as in Pacemaker. */
-function tellSection(whole: XmlElement, name: string, call: Call): number {
+function tellSection(whole: Element, name: string, call: Call): number {
   call.print(printXml(sectionOf(whole, name) ?? whole));
   return Exit.ok;
 }
 
 /** Which transient attributes are meant, and on which nodes. */
 interface Sought {
-  readonly selects: (state: XmlElement) => boolean;
+  readonly selects: (state: Element) => boolean;
   readonly fits: (name: string) => boolean;
 }
 
@@ -138,13 +139,13 @@ function readPath(path: string): Sought | null {
   };
 }
 
-function find({ selects, fits }: Sought, document: StatusDocument): readonly XmlElement[] {
+function find({ selects, fits }: Sought, document: StatusDocument): readonly Element[] {
   return document.snapshot.nodes
     .filter((node, index) => selects(nodeState(node, index)))
     .flatMap(transientPairs).filter(({ attributes }) => fits(String(attributes["name"])));
 }
 
-function tellFound(found: readonly XmlElement[], call: Call): number {
+function tellFound(found: readonly Element[], call: Call): number {
   if (found.length === 0) return noSuch(call);
   const [first] = found;
   const isOne = found.length === 1 && first !== undefined;

@@ -4,12 +4,11 @@
  */
 import { foreignWord } from "../../config/mod.ts";
 import { own } from "../../base/mod.ts";
-import { formatScore, INFINITY } from "../../model/mod.ts";
+import { formatScore, INFINITY, isTrue } from "../../model/mod.ts";
 import type { ResourceOnNode } from "../../engine/node/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
 import {
   has,
-  isOn,
   lastOf,
   type Options,
   readOptions,
@@ -120,7 +119,7 @@ async function write(target: Target, value: string | null, call: Call): Promise<
 /** Pacemaker's own options are set in cluster.toml; agents keep properties by other names. */
 async function writeProperty(name: string, value: string | null, call: Call): Promise<Outcome> {
   if (name === "maintenance-mode") {
-    return await change(call, "/control/maintenance", { on: isOn(value), node: null });
+    return await change(call, "/control/maintenance", { on: isTrue(value), node: null });
   }
   return name.includes("-") && foreignWord(name.replace(/^fencing-/, "stonith-")) !== null
     ? await requestChanges(call, `change the property ${name}`, [{
@@ -140,8 +139,8 @@ async function writeOf(
   if (name === "standby" || name === "maintenance") {
     if (scope === "status") return lacks(call, `${name} until a reboot`, "--lifetime forever");
     return name === "maintenance"
-      ? await change(call, "/control/maintenance", { on: isOn(value), node })
-      : await change(call, `/control/${isOn(value) ? "standby" : "online"}`, { node });
+      ? await change(call, "/control/maintenance", { on: isTrue(value), node })
+      : await change(call, `/control/${isTrue(value) ? "standby" : "online"}`, { node });
   }
   const kept = utilization ? "utilization" : scope === "status" ? "reboot" : "forever";
   return await change(call, "/control/attribute", {
@@ -218,7 +217,7 @@ export const crmStandby = withOptions(OF_RESOURCES, async (options, call): Promi
     const seen = snapshot.nodes.find(({ name }) => (name as string) === node);
     if (seen === undefined) return fail(call, Exit.noSuch, `Unknown node ${node}`);
     if (command !== "query") {
-      const on = command === "update" && isOn(valueOf(options, "update"));
+      const on = command === "update" && isTrue(valueOf(options, "update"));
       return await change(call, `/control/${on ? "standby" : "online"}`, { node });
     }
     const value = seen.standby ? "on" : "off";

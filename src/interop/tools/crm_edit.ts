@@ -1,10 +1,9 @@
 /** The `crm configure` commands that change the configuration. Each call is one transaction. */
 import type { CibChange } from "../convert/mod.ts";
 import { refuse, type Result } from "../../base/mod.ts";
-import { stripNumber } from "../../model/mod.ts";
+import { readBoolean, stripNumber } from "../../model/mod.ts";
 import type { Snapshot } from "../../engine/node/mod.ts";
 import { nodeObjects } from "./crm_configure.ts";
-import { isOn } from "./options.ts";
 import { requestChanges } from "./request_changes.ts";
 import { type Call, Exit, fail, lacks, type Outcome, withConfig, withStatus } from "./tool.ts";
 
@@ -12,9 +11,10 @@ import { type Call, Exit, fail, lacks, type Outcome, withConfig, withStatus } fr
 export async function configure(words: readonly string[], call: Call): Promise<Outcome> {
   const [command, first = ""] = words;
   if (command === undefined) return await runScript("-", false, call);
-  const [, mode] = /^property maintenance-mode=(true|false|on|off|yes|no|y|n|1|0)$/i
+  const [, mode] = /^property maintenance-mode=(\w+)$/i
     .exec(words.filter((word) => !/^\$id=|:$/.test(word)).join(" ")) ?? [];
-  if (mode !== undefined) return { hb: [["maintenance", isOn(mode) ? "on" : "off"]] };
+  const isEnabled = readBoolean(mode);
+  if (isEnabled !== null) return { hb: [["maintenance", isEnabled ? "on" : "off"]] };
   const { readCrmArguments } = await import("../convert/mod.ts");
   const what = `run crm configure ${command} ${first.replace(/=.*/s, "")}`;
   return await request(what, readCrmArguments(words), call);

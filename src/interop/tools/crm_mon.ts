@@ -1,4 +1,5 @@
 /** crm_mon: the cluster's status, once or until interrupted. */
+import type { Element } from "../../base/xml/mod.ts";
 import { own, printableData } from "../../base/mod.ts";
 import { count, renderHtml, type StatusDocument } from "../../views/status/mod.ts";
 import { type Section, sectionsOf } from "./mon/sections.ts";
@@ -7,7 +8,7 @@ import { type MonView, monView, VERSION } from "./mon/view.ts";
 import { monXml } from "./mon/xml.ts";
 import { has, type Options, type Spellings, valueOf, withOptions } from "./options.ts";
 import { type Call, Exit, fail, lacks, type Outcome } from "./tool.ts";
-import { element, listUnlessEmpty, printXml, type XmlElement } from "./xml.ts";
+import { element, listUnlessEmpty, printXml } from "./xml.ts";
 
 const SPELLINGS: Spellings = {
   once: "1 one-shot",
@@ -186,10 +187,10 @@ function show(
   }
 }
 
-const oldXmlResult = (children: readonly XmlElement[]): readonly string[] =>
+const oldXmlResult = (children: readonly Element[]): readonly string[] =>
   printXml(element("crm_mon", { version: VERSION }, children));
 
-function xmlResult(children: readonly XmlElement[], { name, args }: Call): readonly string[] {
+function xmlResult(children: readonly Element[], { name, args }: Call): readonly string[] {
   const request = [name, ...args].join(" ");
   return printXml(element("pacemaker-result", { "api-version": "2.25", request }, children));
 }

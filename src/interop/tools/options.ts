@@ -80,7 +80,3 @@ export const lastOf = <Meaning extends string>(
   given.findLast(([each]) => meanings.some((meaning) => meaning === each))?.[0] as
     | Meaning
     | undefined;
-
-/** The values that Pacemaker reads as true. */
-export const isOn = (value: string | null | undefined): boolean =>
-  /^(on|true|yes|y|1)$/i.test(value ?? "");

@@ -1,8 +1,8 @@
 /** Turns changes in Pacemaker's terms into one configuration transaction. */
+import { isTrue } from "../../model/mod.ts";
 import { listObjects } from "../../config/mod.ts";
 import type { CibChange } from "../convert/mod.ts";
 import type { Snapshot } from "../../engine/node/mod.ts";
-import { isOn } from "./options.ts";
 import { type Call, Exit, fail, type Outcome, withConfig, withStatus } from "./tool.ts";
 
 /** @param what completes "Cannot …" and appears in the history, so it must contain no values. */
@@ -42,7 +42,7 @@ export function runtimeCommands(
       change.kind === "property" && overrides.maintenance !== null &&
       change.values.has("maintenance-mode")
     ) {
-      const on = isOn(change.values.get("maintenance-mode") ?? null);
+      const on = isTrue(change.values.get("maintenance-mode") ?? null);
       commands.set("maintenance", ["maintenance", on ? "on" : "off"]);
     }
     if (change.kind !== "meta" || !remaining.includes(change.id)) continue;
@@ -50,7 +50,7 @@ export function runtimeCommands(
     const [role, managed] = [values.get("target-role"), values.get("is-managed")];
     if (managed !== undefined && Object.hasOwn(overrides.managed, id)) {
       commands.set(`managed ${id}`, [
-        managed === null || isOn(managed) ? "manage" : "unmanage",
+        managed === null || isTrue(managed) ? "manage" : "unmanage",
         id,
       ]);
     }

@@ -1,41 +1,42 @@
 /** XML as Pacemaker's tools print it. */
+import type { Element } from "../../base/xml/mod.ts";
 import { printable } from "../../base/mod.ts";
 
-export interface XmlElement {
-  readonly name: string;
-  readonly attributes: Readonly<Record<string, string | number | boolean>>;
-  readonly children?: readonly XmlElement[];
-  /** The content of an element without children. */
-  readonly text?: string;
-}
+export type Attributes = Readonly<Record<string, string | number | boolean>>;
 
 export const element = (
   name: string,
-  attributes: XmlElement["attributes"] = {},
-  children: readonly XmlElement[] = [],
-): XmlElement => ({ name, attributes, children });
+  attributes: Attributes = {},
+  children: readonly Element[] = [],
+): Element => ({
+  name,
+  attributes: Object.fromEntries(
+    Object.entries(attributes).map(([key, value]) => [key, String(value)]),
+  ),
+  children,
+});
 
 /** An element with these children; nothing where there are none. */
 export const listUnlessEmpty = (
   name: string,
-  attributes: XmlElement["attributes"],
-  children: readonly XmlElement[],
-): readonly XmlElement[] => children.length === 0 ? [] : [element(name, attributes, children)];
+  attributes: Attributes,
+  children: readonly Element[],
+): readonly Element[] => children.length === 0 ? [] : [element(name, attributes, children)];
 
 /** `<nvpair id="ID-NAME" name="NAME" value="VALUE"/>` */
 export const nvpairs = (
   id: string,
   values: readonly (readonly [name: string, value: string])[],
-): readonly XmlElement[] =>
+): readonly Element[] =>
   values.map(([name, value]) => element("nvpair", { id: `${id}-${name}`, name, value }));
 
 /** One element on each line, because agents use grep. */
 export function printXml(
-  { name, attributes, children = [], text }: XmlElement,
+  { name, attributes, children, text }: Element,
   indent = "",
 ): readonly string[] {
   const written = Object.entries(attributes)
-    .map(([key, value]) => ` ${key}="${escape(String(value))}"`).join("");
+    .map(([key, value]) => ` ${key}="${escape(value)}"`).join("");
   if (text !== undefined) return [`${indent}<${name}${written}>${escape(text)}</${name}>`];
   if (children.length === 0) return [`${indent}<${name}${written}/>`];
   const inside = children.flatMap((child) => printXml(child, `${indent}  `));

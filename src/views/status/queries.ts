@@ -1,6 +1,12 @@
 /** Derived from a snapshot: nodes that are up, places of resources, holders of units. */
 import type { Counts, Unmanaged } from "../crm_mon/mod.ts";
-import { isHeld, isKnownToRun, type NodeName } from "../../model/mod.ts";
+import {
+  instanceNumber,
+  isHeld,
+  isKnownToRun,
+  type NodeName,
+  stripNumber,
+} from "../../model/mod.ts";
 import type {
   NodeView,
   ResourceOnNode,
@@ -63,7 +69,7 @@ export function instancesOf({ clone, resources }: UnitView): readonly (readonly 
   if (clone?.unique !== true) return [resources];
   const numbers = new Map<string, ResourceView[]>();
   for (const resource of resources) {
-    const number = /:(\d+)$/.exec(resource.id)?.[1] ?? "";
+    const number = instanceNumber(resource.id) ?? "";
     numbers.set(number, [...numbers.get(number) ?? [], resource]);
   }
   return [...numbers.values()];
@@ -175,6 +181,6 @@ export const resourceNames = ({ units }: Pick<Snapshot, "units">): readonly stri
   ...new Set(units.flatMap(({ name, clone, resources }): readonly string[] => [
     name,
     ...(clone === null ? [] : [clone.of]),
-    ...resources.map(({ id }) => id.replace(/:\d+$/, "")),
+    ...resources.map(({ id }) => stripNumber(id)),
   ])),
 ];

@@ -1,11 +1,12 @@
 /** Compares the CIB that hb writes with Pacemaker's tools and with hb's own converter. */
 import { assert, assertEquals } from "@std/assert";
+import type { Element } from "../../../src/base/xml/mod.ts";
 import { pictureFrom } from "../../../src/cli/inspect/cluster_source.ts";
 import { parseConfig } from "../../../src/config/mod.ts";
 import { convert } from "../../../src/interop/convert/mod.ts";
 import { COMMAND_AGENT } from "../../../src/interop/tools/cib_writer/fencing.ts";
 import { writeCib } from "../../../src/interop/tools/cib_writer/write_cib.ts";
-import { element, printXml, type XmlElement } from "../../../src/interop/tools/xml.ts";
+import { element, printXml } from "../../../src/interop/tools/xml.ts";
 import {
   type ClusterConfig,
   compareNames,
@@ -27,12 +28,12 @@ const NOW = "2026-03-04T10:00:00Z";
 
 /** The CIB of a cluster in which all nodes are online and nothing runs yet. */
 export function idleCib(config: ClusterConfig): string {
-  const { attributes, children: [configuration] = [] } = writeCib(config, null);
+  const { attributes, children: [configuration] } = writeCib(config, null);
   const online = { in_ccm: true, crmd: "online", join: "member", expected: "member" };
   const states = config.nodes.map(({ name: uname }, index) =>
     element("node_state", { id: index + 1, uname, ...online })
   );
-  const sections: readonly XmlElement[] = [configuration!, element("status", {}, states)];
+  const sections: readonly Element[] = [configuration!, element("status", {}, states)];
   return printXml(element("cib", { ...attributes, "have-quorum": 1 }, sections)).join("\n");
 }
 

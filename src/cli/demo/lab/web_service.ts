@@ -2,6 +2,7 @@
  * The service that the lab's nodes offer: a web server that answers with its node's name, under
  * the init script that an `lsb:` resource names. nginx where it is installed, else hb's own.
  */
+import { shellWord } from "../../../base/mod.ts";
 import { findProgram } from "./command.ts";
 import { inRealTime, partArguments } from "./part.ts";
 
@@ -32,7 +33,7 @@ export function webService(
 }
 
 function nginxService(nginx: string, node: string, room: string, realTime: boolean): WebService {
-  const server = realTime ? inRealTime([nginx]).map(quote).join(" ") : nginx;
+  const server = realTime ? inRealTime([nginx]).map(shellWord).join(" ") : nginx;
   const config = `${room}/nginx.conf`;
   const pid = "/run/nginx.pid";
   return {
@@ -70,14 +71,12 @@ function ownService(room: string, own: readonly string[]): WebService {
     script: initScript({
       pid,
       // it writes its pid file itself, once it listens
-      start: `setsid ${own.map(quote).join(" ")} >${room}/web.log 2>&1 </dev/null &`,
+      start: `setsid ${own.map(shellWord).join(" ")} >${room}/web.log 2>&1 </dev/null &`,
       stop: `kill $(cat ${pid})`,
     }),
     files: {},
   };
 }
-
-const quote = (word: string): string => `'${word.replaceAll("'", `'\\''`)}'`;
 
 /** Exit statuses as the Linux Standard Base gives them: status 0 runs, 1 dead with a pid file, 3 stopped. */
 function initScript(parts: { pid: string; start: string; stop: string }): string {

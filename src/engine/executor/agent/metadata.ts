@@ -1,6 +1,6 @@
 /** Parses an OCF agent's meta-data: its parameters and its recommended timeouts. */
 import { ok, own, refuse, type Result } from "../../../base/mod.ts";
-import type { Millis } from "../../../model/mod.ts";
+import { isTrue, type Millis } from "../../../model/mod.ts";
 import { childOf, childrenOf, type Element, parseLooseXml } from "../../../base/xml/mod.ts";
 
 export interface AgentMetadata {
@@ -96,8 +96,6 @@ function readParameter(element: Element): AgentParameter {
     longdesc: text(element, "longdesc"),
   };
 }
-
-const isTrue = (word: string): boolean => ["1", "true", "yes"].includes(word.toLowerCase());
 
 function readAction(element: Element): AdvisedAction {
   const role = attribute(element, "role");

@@ -1,10 +1,15 @@
 /**
  * Reads `rsc_colocation` constraints. Resource sets are expanded into pairs, in Pacemaker's order.
  */
-import type { ColocationConstraint, Role, Score } from "../../../model/mod.ts";
+import {
+  type ColocationConstraint,
+  readBoolean,
+  type Role,
+  type Score,
+} from "../../../model/mod.ts";
 import type { Element } from "../element.ts";
 import type { Reading } from "../reading.ts";
-import { readBoolean, readScore } from "../value.ts";
+import { readScore } from "../value.ts";
 import type { Names } from "./names.ts";
 import { asSet, readMeant, readSets, roleFilter, type SetReading } from "./resource_set.ts";
 

@@ -65,8 +65,8 @@ export class Names {
     if (name === undefined) return null;
     const known = this.#known.get(name);
     if (known !== undefined) return known;
-    const instance = /^(.*):\d+$/.exec(name);
-    return instance !== null && this.#cloned.has(instance[1] as string) ? name : null;
+    const base = stripNumber(name);
+    return base !== name && this.#cloned.has(base) ? name : null;
   }
 
   /** Returns the ids that a template or tag expands to, or null if `name` is neither. */

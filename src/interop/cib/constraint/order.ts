@@ -1,8 +1,8 @@
 /** Reads `rsc_order` constraints, between two resources or between resource sets. */
-import type { OrderConstraint, OrderSets } from "../../../model/mod.ts";
+import { isTrue, type OrderConstraint, type OrderSets } from "../../../model/mod.ts";
 import type { Element } from "../element.ts";
 import type { Reading } from "../reading.ts";
-import { isTrue, readScore, readWord } from "../value.ts";
+import { readScore, readWord } from "../value.ts";
 import type { Names } from "./names.ts";
 import { asSet, readAction, readMeant, readSets, untilGap } from "./resource_set.ts";
 

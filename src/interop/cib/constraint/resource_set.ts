@@ -1,8 +1,8 @@
 /** Reads the resource sets of constraints, and expands templates and tags to their resources. */
-import type { OrderedAction, ResourceSet } from "../../../model/mod.ts";
+import { isTrue, type OrderedAction, type ResourceSet } from "../../../model/mod.ts";
 import { childrenOf, type Element } from "../element.ts";
 import type { Reading } from "../reading.ts";
-import { isTrue, readRole, readScore, readWord } from "../value.ts";
+import { readRole, readScore, readWord } from "../value.ts";
 import type { Names } from "./names.ts";
 
 export interface SetReading extends ResourceSet {

@@ -1,11 +1,11 @@
 /**
  * Reads `rsc_ticket` elements, each as one constraint per resource, and the state of the tickets.
  */
-import type { Role, TicketConstraint } from "../../../model/mod.ts";
+import { isTrue, type Role, type TicketConstraint } from "../../../model/mod.ts";
 import type { TicketInput } from "../../../engine/scheduler/mod.ts";
 import { childrenOf, descend, type Element } from "../element.ts";
 import type { Reading } from "../reading.ts";
-import { isTrue, readWord } from "../value.ts";
+import { readWord } from "../value.ts";
 import type { Names } from "./names.ts";
 import { readMeant, readSets, roleFilter, untilGap } from "./resource_set.ts";
 

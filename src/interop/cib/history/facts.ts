@@ -2,7 +2,7 @@
  * Reduces the operation histories to one `ResourceFact` per resource and node, in Pacemaker's
  * order.
  */
-import { stripNumber } from "../../../model/mod.ts";
+import { instanceNumber, isTrue, stripNumber } from "../../../model/mod.ts";
 import {
   type ClusterOptions,
   rank,
@@ -12,7 +12,7 @@ import {
 import type { Element } from "../element.ts";
 import { condemn, nodeOf, type NodeReading } from "../node.ts";
 import { orphanReading, type PrimitiveReading } from "../primitive.ts";
-import { isTrue, readInteger } from "../value.ts";
+import { readInteger } from "../value.ts";
 import { activeSpan, EXECUTION, type LrmOperation, sortEntries, type Span } from "./entry.ts";
 import type { Definition } from "./digest.ts";
 import { interpretEntry } from "./interpret.ts";
@@ -81,7 +81,7 @@ function primitiveOf(
 ): PrimitiveReading | null {
   const exact = primitives.get(recorded);
   if (exact !== undefined) return exact.clone?.unique ? null : exact;
-  const number = /:(\d+)$/.exec(recorded)?.[1];
+  const number = instanceNumber(recorded);
   const cloned = primitives.get(stripNumber(recorded));
   const clone = cloned?.clone ?? null;
   if (cloned === undefined || clone === null) return null;

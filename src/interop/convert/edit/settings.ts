@@ -1,5 +1,6 @@
 /** Changes meta attributes, resource and operation defaults, and cluster properties. */
-import { childrenOf, type Element, isTrue } from "../../cib/mod.ts";
+import { isTrue } from "../../../model/mod.ts";
+import { childrenOf, type Element } from "../../cib/mod.ts";
 import type { TomlTable } from "../../../config/mod.ts";
 import { own } from "../../../base/mod.ts";
 import { convertDefaults, isMetaAttribute, metaKeyOf, setMeta } from "../pacemaker/meta.ts";

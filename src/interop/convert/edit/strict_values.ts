@@ -2,15 +2,8 @@
  * Rejects mistyped values. The CIB readers are as lenient as Pacemaker's scheduler, which reads
  * `is-managed=ture` as false; a command must fail instead.
  */
-import {
-  type Element,
-  readAction,
-  readBoolean,
-  readOnFail,
-  readRole,
-  readTime,
-} from "../../cib/mod.ts";
-import { REDACTED } from "../../../model/mod.ts";
+import { type Element, readAction, readOnFail, readRole, readTime } from "../../cib/mod.ts";
+import { readBoolean, REDACTED } from "../../../model/mod.ts";
 import { Refusal } from "./refusal.ts";
 
 type Format = readonly [names: string, expected: string, accepts: (value: string) => boolean];

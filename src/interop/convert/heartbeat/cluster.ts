@@ -1,7 +1,8 @@
 /** Converts the ha.cf directives for nodes, the cluster name, auto_failback and logging. */
+import { readBoolean } from "../../../model/mod.ts";
 import { LOG_FACILITIES } from "../../../config/mod.ts";
 import type { Draft } from "../draft.ts";
-import { isCalled, readBoolean, readNumber, type Settings } from "./ha_cf.ts";
+import { isCalled, readNumber, type Settings } from "./ha_cf.ts";
 
 /** @returns the node names, each spelled as in its first occurrence in ha.cf. */
 export function convertNodes(settings: Settings, draft: Draft): readonly string[] {

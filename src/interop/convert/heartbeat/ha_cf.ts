@@ -150,10 +150,4 @@ export class Settings {
 export const isCalled = (node: string, name: string): boolean =>
   node.toLowerCase() === name.toLowerCase();
 
-/** Parses a Heartbeat boolean, ignoring case. Null if the word is invalid. */
-export function readBoolean(word: string): boolean | null {
-  if (/^(true|on|yes|y|1)$/i.test(word)) return true;
-  return /^(false|off|no|n|0)$/i.test(word) ? false : null;
-}
-
 export const readNumber = (word: string): number | null => /^\d+$/.test(word) ? Number(word) : null;

@@ -5,6 +5,7 @@
  *     haresources ─ readHaresources ─► groups, resources ─► virtual IPs ─┐
  *     ha.cf ─ readHaCf ─► HaCfSettings ─► nodes, times, links ◄──────────┘ pings, fencing, logs
  */
+import { readBoolean } from "../../../model/mod.ts";
 import type { Account } from "../statement.ts";
 import { fileNamed, type Host, type Task } from "../task.ts";
 import {
@@ -15,7 +16,7 @@ import {
   type Decider,
 } from "./cluster.ts";
 import { convertFencing } from "./fencing.ts";
-import { isCalled, readBoolean, readHaCf, Settings } from "./ha_cf.ts";
+import { isCalled, readHaCf, Settings } from "./ha_cf.ts";
 import { readHaresources, type ResourceLine } from "./haresources.ts";
 import { convertLinks } from "./links.ts";
 import type { MovingAddress } from "./moving_address.ts";

@@ -2,15 +2,8 @@
  * Converts constraints. `rsc_colocation` and `rsc_order` become [[colocation]] and [[order]]
  * tables.
  */
-import {
-  childOf,
-  type Element,
-  isTrue,
-  readAction,
-  readBoolean,
-  readScore,
-  roleFilter,
-} from "../../cib/mod.ts";
+import { isTrue, readBoolean } from "../../../model/mod.ts";
+import { childOf, type Element, readAction, readScore, roleFilter } from "../../cib/mod.ts";
 import type { TomlValue } from "../../../config/mod.ts";
 import type { Table } from "../draft.ts";
 import { convertLocation } from "./locations.ts";

@@ -4,14 +4,13 @@ import {
   descendantsOf,
   type Element,
   expandTemplate,
-  isTrue,
   readInteger,
   readMillis,
   readScore,
 } from "../../cib/mod.ts";
 import type { TomlValue } from "../../../config/mod.ts";
 import { own } from "../../../base/mod.ts";
-import { INFINITY, isSbdAgent, nodeNamedBy } from "../../../model/mod.ts";
+import { INFINITY, isSbdAgent, isTrue, nodeNamedBy } from "../../../model/mod.ts";
 import type { Table } from "../draft.ts";
 import type { Statement } from "../statement.ts";
 import { setParams } from "./agent.ts";

@@ -1,8 +1,8 @@
 /** Converts nodes, with their attributes and utilization, to [[node]] tables. */
-import { childrenOf, type Element, isTrue } from "../../cib/mod.ts";
+import { childrenOf, type Element } from "../../cib/mod.ts";
 import { explainAttributeName, tomlKey } from "../../../config/mod.ts";
 import { own } from "../../../base/mod.ts";
-import { compareNames } from "../../../model/mod.ts";
+import { compareNames, isTrue } from "../../../model/mod.ts";
 import type { Table } from "../draft.ts";
 import type { Configuration } from "./configuration.ts";
 import { setUtilization } from "./resources.ts";

@@ -2,14 +2,19 @@
 import {
   childrenOf,
   type Element,
-  readBoolean,
   readInteger,
   readMillis,
   readOnFail,
   readRole,
 } from "../../cib/mod.ts";
 import { allowsOnFail, type TomlValue } from "../../../config/mod.ts";
-import { formatMillis, type Millis, TIMED_ACTIONS, type TimedAction } from "../../../model/mod.ts";
+import {
+  formatMillis,
+  type Millis,
+  readBoolean,
+  TIMED_ACTIONS,
+  type TimedAction,
+} from "../../../model/mod.ts";
 import type { Table } from "../draft.ts";
 import type { Statement } from "../statement.ts";
 import type { Configuration } from "./configuration.ts";

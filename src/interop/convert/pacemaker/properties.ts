@@ -2,7 +2,8 @@
  * Converts cluster properties to [cluster] and [fencing]. Names and defaults cover Pacemaker 1.0 to
  * 3.0.
  */
-import { isTrue, readBoolean, readInteger } from "../../cib/mod.ts";
+import { isTrue, readBoolean } from "../../../model/mod.ts";
+import { readInteger } from "../../cib/mod.ts";
 import { keyHere, readValue, type TomlValue } from "../../../config/mod.ts";
 import { own } from "../../../base/mod.ts";
 import type { Configuration, Pair } from "./configuration.ts";

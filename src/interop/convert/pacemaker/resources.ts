@@ -1,10 +1,10 @@
 /** Converts primitives, groups, clones, templates and tags to the corresponding tables. */
+import { isTrue } from "../../../model/mod.ts";
 import {
   childrenOf,
   descendantsOf,
   type Element,
   expandTemplate,
-  isTrue,
   readInteger,
 } from "../../cib/mod.ts";
 import { capacityName, tomlKey } from "../../../config/mod.ts";

@@ -1,4 +1,5 @@
 /** Constraints and their rules as CIB elements. */
+import type { Element } from "../../../base/xml/mod.ts";
 import {
   type ClusterConfig,
   type ColocationConstraint,
@@ -11,10 +12,10 @@ import {
   type Rule,
 } from "../../../model/mod.ts";
 import { capital } from "../pacemaker_terms.ts";
-import { element, type XmlElement } from "../xml.ts";
+import { type Attributes, element } from "../xml.ts";
 import { defined, unless } from "./elements.ts";
 
-export const constraintElements = (config: ClusterConfig): readonly XmlElement[] => [
+export const constraintElements = (config: ClusterConfig): readonly Element[] => [
   // crm_verify rejects a location of a cloned resource.
   ...preferencesOf(config).filter(({ resource }) =>
     config.clones.every(({ of }) => of !== resource)
@@ -34,7 +35,7 @@ export const constraintElements = (config: ClusterConfig): readonly XmlElement[]
 
 const roleName = (role: Role | null): string | null => role && capital(role);
 
-export function location(constraint: LocationConstraint): XmlElement {
+export function location(constraint: LocationConstraint): Element {
   const { id, resource: rsc, where } = constraint;
   const role = roleName(constraint.role);
   const common = { id, rsc, "resource-discovery": unless("always", constraint.discovery) };
@@ -48,7 +49,7 @@ export function location(constraint: LocationConstraint): XmlElement {
     ]);
 }
 
-function rule(id: string, condition: Rule, attributes: XmlElement["attributes"]): XmlElement {
+function rule(id: string, condition: Rule, attributes: Attributes): Element {
   const parts = "of" in condition ? condition.of : [condition];
   return element(
     "rule",
@@ -57,7 +58,7 @@ function rule(id: string, condition: Rule, attributes: XmlElement["attributes"])
   );
 }
 
-function expression(id: string, condition: Rule): XmlElement {
+function expression(id: string, condition: Rule): Element {
   if (condition.kind === "attribute") {
     const { attribute, operation, value, type, valueSource: source } = condition;
     const attributes = { id, attribute, operation, value, type, "value-source": source };
@@ -76,7 +77,7 @@ function expression(id: string, condition: Rule): XmlElement {
 const isoTime = (seconds: number | undefined): string | null =>
   seconds === undefined ? null : new Date(seconds * 1000).toISOString().replace(".000", "");
 
-const colocation = (constraint: ColocationConstraint): XmlElement =>
+const colocation = (constraint: ColocationConstraint): Element =>
   element(
     "rsc_colocation",
     defined({
@@ -91,7 +92,7 @@ const colocation = (constraint: ColocationConstraint): XmlElement =>
     }),
   );
 
-const order = (constraint: OrderConstraint): XmlElement =>
+const order = (constraint: OrderConstraint): Element =>
   element(
     "rsc_order",
     defined({
@@ -107,13 +108,13 @@ const order = (constraint: OrderConstraint): XmlElement =>
 
 const orderOptions = (
   { kind, symmetrical }: Pick<OrderConstraint, "kind" | "symmetrical">,
-): XmlElement["attributes"] =>
+): Attributes =>
   defined({
     kind: unless("Mandatory", capital(kind)),
     symmetrical: unless(kind !== "serialize", symmetrical),
   });
 
-const set = (members: ResourceSet): XmlElement =>
+const set = (members: ResourceSet): Element =>
   element(
     "resource_set",
     defined({

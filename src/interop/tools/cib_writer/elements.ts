@@ -1,9 +1,10 @@
 /** Builders for the elements that several sections of the CIB use. */
+import type { Element } from "../../../base/xml/mod.ts";
 import type { Pairs } from "../pacemaker_terms.ts";
-import { listUnlessEmpty, nvpairs, type XmlElement } from "../xml.ts";
+import { type Attributes, listUnlessEmpty, nvpairs } from "../xml.ts";
 
 /** A set of name-value pairs, such as `meta_attributes`, unless it would be empty. */
-export const pairSet = (kind: string, owner: string, pairs: Pairs): readonly XmlElement[] =>
+export const pairSet = (kind: string, owner: string, pairs: Pairs): readonly Element[] =>
   listUnlessEmpty(kind, { id: `${owner}-${kind}` }, nvpairs(`${owner}-${kind}`, pairs));
 
 /** Omits the entries that are null or undefined. */
@@ -14,7 +15,7 @@ export const definedPairs = (
     value === null || value === undefined ? [] : [[name, String(value)] as const]
   );
 
-export const defined = (values: Parameters<typeof definedPairs>[0]): XmlElement["attributes"] =>
+export const defined = (values: Parameters<typeof definedPairs>[0]): Attributes =>
   Object.fromEntries(definedPairs(values));
 
 /** Returns null for a default value, so that `definedPairs` omits it. */

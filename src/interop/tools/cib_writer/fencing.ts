@@ -1,7 +1,8 @@
 /** Fence devices as stonith resources, with their location constraints and fencing levels. */
+import type { Element } from "../../../base/xml/mod.ts";
 import { type ClusterConfig, deviceBans, type FenceDeviceConfig } from "../../../model/mod.ts";
 import { inTime } from "../pacemaker_terms.ts";
-import { element, listUnlessEmpty, type XmlElement } from "../xml.ts";
+import { element, listUnlessEmpty } from "../xml.ts";
 import { location } from "./constraints.ts";
 import { definedPairs, pairSet, unless } from "./elements.ts";
 
@@ -25,7 +26,7 @@ function deviceId(name: string, { resources, groups, clones }: ClusterConfig): s
   return isTaken ? `${name}.fence` : name;
 }
 
-export const stonithElements = (config: ClusterConfig): readonly XmlElement[] =>
+export const stonithElements = (config: ClusterConfig): readonly Element[] =>
   [...Map.groupBy(stonithDevices(config), deviceName)].map(([name, tables]) =>
     stonith(deviceId(name, config), tables.reduce(merged), config)
   );
@@ -38,7 +39,7 @@ const merged = (first: FenceDeviceConfig, next: FenceDeviceConfig): FenceDeviceC
 
 const escaped = (plug: string): string => plug.replace(/[\s;:=\\]/g, "\\$&");
 
-function stonith(id: string, device: FenceDeviceConfig, { defaults }: ClusterConfig): XmlElement {
+function stonith(id: string, device: FenceDeviceConfig, { defaults }: ClusterConfig): Element {
   const { agent, monitor } = device;
   const type = "name" in agent ? agent.name : agent.kind === "manual" ? "meatware" : COMMAND_AGENT;
   const targets = Object.entries(device.targets);
@@ -73,7 +74,7 @@ function stonith(id: string, device: FenceDeviceConfig, { defaults }: ClusterCon
 }
 
 /** In an opt-in cluster, a device also needs a constraint for each node that may use it. */
-export function stonithLocations(config: ClusterConfig): readonly XmlElement[] {
+export function stonithLocations(config: ClusterConfig): readonly Element[] {
   const devices = stonithDevices(config).filter((device) => device.name === deviceName(device));
   const bans = deviceBans({ ...config, fencing: { ...config.fencing, devices } });
   return [
@@ -87,7 +88,7 @@ export function stonithLocations(config: ClusterConfig): readonly XmlElement[] {
   ];
 }
 
-export const fencingLevels = (config: ClusterConfig): readonly XmlElement[] =>
+export const fencingLevels = (config: ClusterConfig): readonly Element[] =>
   config.nodes.flatMap(({ name: target }) => {
     const usable = config.fencing.devices.filter(({ targets }) => Object.hasOwn(targets, target))
       .toSorted((one, other) => one.level - other.level);

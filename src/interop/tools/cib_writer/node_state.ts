@@ -1,14 +1,15 @@
 /** The entries of the CIB's status section. */
+import type { Element } from "../../../base/xml/mod.ts";
 import type { NodeView } from "../../../engine/node/mod.ts";
 import { isMember } from "../../../views/status/mod.ts";
-import { element, nvpairs, type XmlElement } from "../xml.ts";
+import { element, nvpairs } from "../xml.ts";
 
 /** DRBD treats `expected="down"` as proof that the peer cannot write, so a timeout is not enough. */
 const isCleanlyDown = ({ state, stopEvidence, because, witness }: NodeView): boolean =>
   state === "offline" &&
   (stopEvidence === "fenced" || stopEvidence === "reported" || (witness && because === "left"));
 
-export function nodeState(node: NodeView, index: number): XmlElement {
+export function nodeState(node: NodeView, index: number): Element {
   const here = isMember(node);
   const attributes = {
     id: index + 1,
@@ -25,5 +26,5 @@ export function nodeState(node: NodeView, index: number): XmlElement {
   ]);
 }
 
-export const transientPairs = ({ name, attributes }: NodeView): readonly XmlElement[] =>
+export const transientPairs = ({ name, attributes }: NodeView): readonly Element[] =>
   nvpairs(`status-${name}`, Object.entries(attributes.transient));

@@ -1,4 +1,5 @@
 /** Resources, groups and clones as CIB elements. */
+import type { Element } from "../../../base/xml/mod.ts";
 import {
   type ClusterConfig,
   INFINITY,
@@ -17,7 +18,7 @@ import {
   type Tree,
   treesOf,
 } from "../pacemaker_terms.ts";
-import { element, listUnlessEmpty, type XmlElement } from "../xml.ts";
+import { element, listUnlessEmpty } from "../xml.ts";
 import { pairSet, unless } from "./elements.ts";
 import { withIpaddr2 } from "./virtual_ips.ts";
 
@@ -41,7 +42,7 @@ export const defaultMeta = ({ defaults, autoFailback }: ClusterConfig): Resource
 export function resourceElements(
   config: ClusterConfig,
   wishes: Overrides = NO_WISHES,
-): readonly XmlElement[] {
+): readonly Element[] {
   const context: Context = {
     autoFailback: config.autoFailback,
     cloneMax: unless(config.nodes.length, config.nodes.filter(({ witness }) => !witness).length),
@@ -55,18 +56,18 @@ export function resourceElements(
 }
 
 /** Returns null if no resource, group or clone has that name. */
-export const resourceElement = (name: string, config: ClusterConfig): XmlElement | null =>
+export const resourceElement = (name: string, config: ClusterConfig): Element | null =>
   findElement(name, resourceElements(withIpaddr2(config)));
 
-function findElement(id: string, elements: readonly XmlElement[]): XmlElement | null {
+function findElement(id: string, elements: readonly Element[]): Element | null {
   for (const one of elements) {
-    const found = one.attributes["id"] === id ? one : findElement(id, one.children ?? []);
+    const found = one.attributes["id"] === id ? one : findElement(id, one.children);
     if (found !== null) return found;
   }
   return null;
 }
 
-function elementOf(tree: Tree, context: Context): XmlElement {
+function elementOf(tree: Tree, context: Context): Element {
   if (tree.kind === "resource") return primitive(tree.resource, context);
   const { name: id, meta: configured } = tree.kind === "group" ? tree.group : tree.clone;
   const { stickiness, cloneMin, ...rest } = configured;
@@ -92,14 +93,14 @@ function elementOf(tree: Tree, context: Context): XmlElement {
   return element(tree.kind, { id }, [...metaSet(id, meta, context), ...children]);
 }
 
-const metaSet = (id: string, meta: ResourceMeta, context: Context): readonly XmlElement[] =>
+const metaSet = (id: string, meta: ResourceMeta, context: Context): readonly Element[] =>
   pairSet(
     "meta_attributes",
     id,
     metaPairs(wishedMeta(meta, [id, ...context.around], context.wishes)),
   );
 
-function primitive(resource: ResourceConfig, context: Context): XmlElement {
+function primitive(resource: ResourceConfig, context: Context): Element {
   const { id, agent, params, utilization, migrationThreshold, failureTimeout } = resource;
   const { inherited, autoFailback } = context;
   const stickiness = autoFailback ? resource.stickiness || 1 : INFINITY;
@@ -121,7 +122,7 @@ function primitive(resource: ResourceConfig, context: Context): XmlElement {
   ]);
 }
 
-function operations(resource: ResourceConfig): readonly XmlElement[] {
+function operations(resource: ResourceConfig): readonly Element[] {
   const { id: owner, monitors, timeouts: { monitor: timeout } } = resource;
   const probes = timeout === undefined || monitors.some(({ depth, role }) => !depth && !role)
     ? []

@@ -1,7 +1,7 @@
 /** Makes the ids of a configuration valid: the schema requires unique XML names. */
-import type { XmlElement } from "../xml.ts";
 
 /** A name of cluster.toml may begin with a digit, and an attribute's name may contain `#` or `:`. */
+import type { Element } from "../../../base/xml/mod.ts";
 export const xmlName = (name: string): string =>
   name.replace(/[^\w.-]/g, ".").replace(/^(?![A-Za-z_])/, "_");
 
@@ -9,17 +9,17 @@ const RESOURCES = /^(?:primitive|group|clone)$/;
 const CONSTRAINTS = /^rsc_(?:location|colocation|order)$/;
 const REFERENCES: readonly string[] = ["rsc", "with-rsc", "first", "then", "devices"];
 
-const descendants = (root: XmlElement): readonly XmlElement[] => [
+const descendants = (root: Element): readonly Element[] => [
   root,
-  ...(root.children ?? []).flatMap(descendants),
+  ...root.children.flatMap(descendants),
 ];
 
 /** If ids collide, a resource keeps its id before a constraint, and a constraint before the rest. */
-export function withUniqueIds(configuration: XmlElement): XmlElement {
+export function withUniqueIds(configuration: Element): Element {
   const owners = descendants(configuration).filter(({ name, attributes }) =>
     "id" in attributes && name !== "node" && name !== "resource_ref"
   );
-  const ids = new Map<XmlElement, string>();
+  const ids = new Map<Element, string>();
   const taken = new Set<string>();
   const resources = new Map<string, string>();
   for (const kind of [RESOURCES, CONSTRAINTS, /./]) {
@@ -33,7 +33,7 @@ export function withUniqueIds(configuration: XmlElement): XmlElement {
       if (kind === RESOURCES) resources.set(name, id);
     }
   }
-  const copy = (original: XmlElement): XmlElement => {
+  const copy = (original: Element): Element => {
     const attributes = { ...original.attributes };
     for (const key of original.name === "resource_ref" ? ["id"] : REFERENCES) {
       if (!(key in attributes)) continue;
@@ -41,7 +41,7 @@ export function withUniqueIds(configuration: XmlElement): XmlElement {
     }
     const id = ids.get(original);
     if (id !== undefined) attributes["id"] = id;
-    return { name: original.name, attributes, children: original.children?.map(copy) };
+    return { name: original.name, attributes, children: original.children.map(copy) };
   };
   return copy(configuration);
 }

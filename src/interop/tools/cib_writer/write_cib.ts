@@ -2,6 +2,7 @@
  * Writes a configuration as a CIB that Pacemaker 2.1 accepts, and for which it plans what hb plans.
  * The writer prints parameters as they are, so the caller must redact the configuration first.
  */
+import type { Element } from "../../../base/xml/mod.ts";
 import {
   type AlertConfig,
   type ClusterConfig,
@@ -13,7 +14,7 @@ import {
 import type { Snapshot } from "../../../engine/node/mod.ts";
 import { banConstraint, bansInCib } from "../ban_xml.ts";
 import { amounts, inTime, metaPairs, type Pairs } from "../pacemaker_terms.ts";
-import { element, listUnlessEmpty, nvpairs, type XmlElement } from "../xml.ts";
+import { element, listUnlessEmpty, nvpairs } from "../xml.ts";
 import { constraintElements } from "./constraints.ts";
 import { definedPairs, pairSet, unless } from "./elements.ts";
 import { fencingLevels, stonithElements, stonithLocations } from "./fencing.ts";
@@ -26,7 +27,7 @@ import { withIpaddr2 } from "./virtual_ips.ts";
 const SCHEMA = "pacemaker-3.7";
 
 /** @param snapshot adds the runtime settings and the status section. */
-export function writeCib(configured: ClusterConfig, snapshot: Snapshot | null): XmlElement {
+export function writeCib(configured: ClusterConfig, snapshot: Snapshot | null): Element {
   const config = withIpaddr2(configured);
   const options = "cib-bootstrap-options";
   const properties = nvpairs(options, propertiesOf(config, snapshot));
@@ -64,8 +65,8 @@ export function writeCib(configured: ClusterConfig, snapshot: Snapshot | null): 
 }
 
 /** Returns null if the CIB has no such section. */
-export const sectionOf = (cib: XmlElement, name: string): XmlElement | null =>
-  [cib, ...cib.children ?? []].flatMap((part) => [part, ...part.children ?? []])
+export const sectionOf = (cib: Element, name: string): Element | null =>
+  [cib, ...cib.children].flatMap((part) => [part, ...part.children])
     .find((section) => section.name === name) ?? null;
 
 function propertiesOf(config: ClusterConfig, snapshot: Snapshot | null): Pairs {
@@ -103,7 +104,7 @@ function propertiesOf(config: ClusterConfig, snapshot: Snapshot | null): Pairs {
   return Object.entries({ ...snapshot?.properties, ...Object.fromEntries(configured) });
 }
 
-function node(config: NodeConfig, id: number, snapshot: Snapshot | null): XmlElement {
+function node(config: NodeConfig, id: number, snapshot: Snapshot | null): Element {
   const view = snapshot?.nodes.find(({ name }) => name === config.name);
   const attributes = {
     ...view?.attributes.permanent ?? config.attributes,
@@ -130,7 +131,7 @@ const ALERT_SELECTORS = {
 
 const alert = (
   { name: id, command, recipients, on, timeout }: AlertConfig,
-): readonly XmlElement[] =>
+): readonly Element[] =>
   command === null ? [] : [
     element("alert", { id, path: command }, [
       ...pairSet("meta_attributes", id, [["timeout", inTime(timeout)]]),

@@ -1,4 +1,5 @@
 /** crm_mon's XML, which agents read with grep and xmllint. The order is that of Pacemaker 2.1.5. */
+import type { Element } from "../../../base/xml/mod.ts";
 import { pendingWord, ROLE_WORDS, type UnitRow } from "../../../views/crm_mon/mod.ts";
 import { own } from "../../../base/mod.ts";
 import { type FenceAttempt, INFINITY } from "../../../model/mod.ts";
@@ -6,7 +7,7 @@ import type { Snapshot } from "../../../engine/node/mod.ts";
 import { isMixed, type Place } from "../../../views/status/mod.ts";
 import { bansXml } from "../ban_xml.ts";
 import { operationKey } from "../operation_lines.ts";
-import { element, listUnlessEmpty, type XmlElement } from "../xml.ts";
+import { element, listUnlessEmpty } from "../xml.ts";
 import type { Section } from "./sections.ts";
 import { inactiveUnits } from "./text.ts";
 import {
@@ -30,11 +31,11 @@ export function monXml(
   view: MonView,
   sections: ReadonlySet<Section>,
   byNode: boolean,
-): readonly XmlElement[] {
+): readonly Element[] {
   const { snapshot, nodes, madeAt } = view;
-  const when = (section: Section, ...elements: readonly XmlElement[]): readonly XmlElement[] =>
+  const when = (section: Section, ...elements: readonly Element[]): readonly Element[] =>
     sections.has(section) ? elements : [];
-  const perNode = (childrenOf: (node: MonNode) => readonly XmlElement[]): readonly XmlElement[] =>
+  const perNode = (childrenOf: (node: MonNode) => readonly Element[]): readonly Element[] =>
     nodes.flatMap((node) => listUnlessEmpty("node", { name: node.name }, childrenOf(node)));
   const units = (byNode ? inactiveUnits(view) : view.units).map((unit) => unitXml(unit, snapshot));
   const attributes = perNode((node) =>
@@ -74,7 +75,7 @@ export function monXml(
   ];
 }
 
-function currentDc(snapshot: Snapshot): XmlElement {
+function currentDc(snapshot: Snapshot): Element {
   const { coordinator: name, quorum } = snapshot;
   return element(
     "current_dc",
@@ -90,7 +91,7 @@ function currentDc(snapshot: Snapshot): XmlElement {
 }
 
 /** The timeouts are Pacemaker's defaults, because hb sets them for each device. */
-const clusterOptions = ({ properties }: Snapshot): XmlElement =>
+const clusterOptions = ({ properties }: Snapshot): Element =>
   element("cluster_options", {
     ...Object.fromEntries(OPTIONS.map((name) => [name, own(properties, name) ?? "false"])),
     "stonith-timeout-ms": 60_000,
@@ -105,7 +106,7 @@ const OPTIONS = [
   "stop-all-resources",
 ] as const;
 
-const nodeXml = (node: MonNode, snapshot: Snapshot, byNode: boolean): XmlElement =>
+const nodeXml = (node: MonNode, snapshot: Snapshot, byNode: boolean): Element =>
   element("node", {
     name: node.name,
     id: node.id,
@@ -124,7 +125,7 @@ const nodeXml = (node: MonNode, snapshot: Snapshot, byNode: boolean): XmlElement
     type: "member",
   }, byNode ? node.resources.map((row) => unitXml(row, snapshot)) : []);
 
-function unitXml(unit: UnitRow, snapshot: Snapshot): XmlElement {
+function unitXml(unit: UnitRow, snapshot: Snapshot): Element {
   const { id, kind } = unit;
   const managed = unit.unmanaged === null;
   switch (kind) {
@@ -173,7 +174,7 @@ const FENCE_STATES = {
   failed: { status: "failed", section: "fencing-failed" },
 } as const;
 
-const fenceEvent = ({ state, why, action, target, by, wall, took }: FenceAttempt): XmlElement =>
+const fenceEvent = ({ state, why, action, target, by, wall, took }: FenceAttempt): Element =>
   element("fence_event", {
     action,
     target,
@@ -184,7 +185,7 @@ const fenceEvent = ({ state, why, action, target, by, wall, took }: FenceAttempt
     ...state === "underWay" ? {} : { delegate: by, completed: isoTime(wall + took) },
   });
 
-function resourceHistory({ resource, here }: Place): XmlElement {
+function resourceHistory({ resource, here }: Place): Element {
   const { failcount, lastFailure, history } = here;
   const attributes = {
     id: resource.id,
@@ -208,7 +209,7 @@ function resourceHistory({ resource, here }: Place): XmlElement {
   return element("resource_history", attributes, operations);
 }
 
-function failure({ resource, here: { node, lastFailure: entry } }: Place): readonly XmlElement[] {
+function failure({ resource, here: { node, lastFailure: entry } }: Place): readonly Element[] {
   if (entry === null) return [];
   const { code, text, execution } = resultOf(entry);
   return [element("failure", {

@@ -10,7 +10,7 @@ import {
   summaryOf,
 } from "../../convert/mod.ts";
 import { ok, refuse } from "../../../base/mod.ts";
-import type { ClusterConfig } from "../../../model/mod.ts";
+import { type ClusterConfig, readBoolean } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
 import { runtimeCommands } from "../request_changes.ts";
 import { type Call, Exit } from "../tool.ts";
@@ -77,7 +77,7 @@ export function splitRuntimePart({ name, words }: Command, snapshot: Snapshot): 
       "false";
     return {
       words: words.filter((word) => word !== mode),
-      hb: [["maintenance", isTrue(value) ? "on" : "off"]],
+      hb: [["maintenance", requireBoolean(value) ? "on" : "off"]],
     };
   }
   if (/^constraint (?:location )?(?:delete|remove)$/.test(name)) {
@@ -90,9 +90,5 @@ export function splitRuntimePart({ name, words }: Command, snapshot: Snapshot): 
   return { words, hb: [] };
 }
 
-function isTrue(value: string): boolean {
-  if (/^(?:true|on|yes|y|1)$/i.test(value)) return true;
-  return /^(?:false|off|no|n|0)$/i.test(value)
-    ? false
-    : reject(`invalid value '${value}'; use true or false`);
-}
+const requireBoolean = (value: string): boolean =>
+  readBoolean(value) ?? reject(`invalid value '${value}'; use true or false`);

@@ -6,7 +6,7 @@ import {
   type Subcommand,
   type Syntax,
 } from "../../convert/mod.ts";
-import type { Millis } from "../../../model/mod.ts";
+import { type Millis, stripNumber } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
 import { clear } from "../ban.ts";
 import { type Call, Exit, type Outcome, withStatus } from "../tool.ts";
@@ -40,7 +40,7 @@ const withSnapshot = (
 
 const unitOf = (id: string | undefined, { units }: Snapshot) =>
   units.find(({ name, clone, resources }) =>
-    [name, clone?.of, ...resources.flatMap(({ id }) => [id, id.replace(/:\d+$/, "")])].includes(id)
+    [name, clone?.of, ...resources.flatMap(({ id }) => [id, stripNumber(id)])].includes(id)
   ) ?? reject(`resource '${id}' does not exist`);
 
 /** Checks all names first, so that a mistake changes nothing. */

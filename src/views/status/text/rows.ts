@@ -11,7 +11,7 @@ import {
   resourcesIn,
   type UnitRow,
 } from "../../crm_mon/mod.ts";
-import { formatAgentRef, type NodeName } from "../../../model/mod.ts";
+import { formatAgentRef, instanceNumber, type NodeName } from "../../../model/mod.ts";
 import type {
   NodeView,
   ResourceOnNode,
@@ -175,8 +175,9 @@ const uniqueInstances = (unit: UnitView, of: string, snapshot: Snapshot): Instan
   without: [],
   instances: instancesOf(unit).flatMap((resources): readonly (ResourceRow | GroupRow)[] => {
     const rows = resources.flatMap((resource) => rowsAnywhere(resource, unit, snapshot));
-    const number = /:\d+$/.exec(resources[0]?.id ?? "")?.[0] ?? "";
-    return unit.isGroup ? [groupRow(`${of}${number}`, rows, unit, snapshot)] : rows;
+    const number = instanceNumber(resources[0]?.id ?? "");
+    const name = number === undefined ? of : `${of}:${number}`;
+    return unit.isGroup ? [groupRow(name, rows, unit, snapshot)] : rows;
   }),
 });
 
