@@ -1,6 +1,11 @@
 /** Clones: what they copy, how often, and whether that can be promoted. */
 import { suggestion } from "../../base/mod.ts";
-import { isVirtualIp, MAX_INSTANCES, TESTED_INSTANCES } from "../../model/mod.ts";
+import {
+  isVirtualIp,
+  MAX_INSTANCES,
+  supportsUniqueClones,
+  TESTED_INSTANCES,
+} from "../../model/mod.ts";
 import { type Check, type Checking, numbered } from "./checking.ts";
 import type { CloneDraft } from "../schema/resource_schema.ts";
 import type { Path } from "../toml/tree.ts";
@@ -75,7 +80,7 @@ function checkAgents(
   checking: Checking,
   path: Path,
   of: string,
-  { promotable }: CloneDraft,
+  { promotable, unique }: CloneDraft,
 ): void {
   const { directory } = checking;
   const members = directory.kindOf(of) === "group" ? directory.membersOf(of) : [of];
@@ -92,6 +97,12 @@ function checkAgents(
         [...path, "promotable"],
         `Cannot promote ${member}: ${agent.class} agents do not support promote and ` +
           "demote; use an ocf agent or remove promotable",
+      );
+    } else if (unique && agent !== undefined && !supportsUniqueClones(agent.class)) {
+      checking.warning(
+        [...path, "unique"],
+        `unique has no effect: the ${agent.class} agent of ${member} cannot tell instances apart, ` +
+          "so each node runs at most one; use an ocf agent or remove unique",
       );
     }
   }

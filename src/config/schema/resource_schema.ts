@@ -262,7 +262,7 @@ export const CLONING = {
     boolean,
     null,
     "If true, each instance has a distinct identity and number (Pacemaker's " +
-      "globally-unique). If false, instances are interchangeable.",
+      "globally-unique). This requires OCF agents. If false, instances are interchangeable.",
     "false",
   ),
 };

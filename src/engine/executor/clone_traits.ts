@@ -1,12 +1,13 @@
 /** The clone settings that the executor and the agents need. */
 import {
-  type CloneConfig,
   type ClusterConfig,
   instanceNumber,
+  isUniqueClone,
   type ResourceConfig,
   type ResourceId,
   type ResourceMeta,
   stripNumber,
+  unitsOf,
 } from "../../model/mod.ts";
 
 export interface CloneTraits {
@@ -41,21 +42,24 @@ export function instancesOf(
 }
 
 function traitsByResource(
-  config: Pick<ClusterConfig, "clones" | "groups" | "nodes" | "defaults">,
+  config: Pick<ClusterConfig, "resources" | "clones" | "groups" | "nodes" | "defaults">,
 ): ReadonlyMap<ResourceId, CloneTraits> {
-  const members = new Map(config.groups.map(({ name, members }) => [name as string, members]));
   const able = config.nodes.filter(({ witness }) => !witness).length;
-  return new Map(config.clones.flatMap((clone) => {
-    const traits = traitsOfClone(clone, config.defaults, able);
-    const cloned = members.get(clone.of) ?? [clone.of as ResourceId];
-    return cloned.map((id) => [id, traits] as const);
-  }));
+  return new Map(
+    unitsOf(config).flatMap((unit) => {
+      if (unit.clone === null) return [];
+      const traits = traitsOfClone(
+        { ...config.defaults, ...unit.clone.meta },
+        isUniqueClone(unit),
+        able,
+      );
+      return unit.members.map(({ id }) => [id, traits] as const);
+    }),
+  );
 }
 
 /** Source of the defaults: Pacemaker Explained 2.1, "Clones" and "Promotable clones". */
-function traitsOfClone({ meta }: CloneConfig, defaults: ResourceMeta, nodes: number): CloneTraits {
-  const all = { ...defaults, ...meta };
-  const unique = all.globallyUnique ?? false;
+function traitsOfClone(all: ResourceMeta, unique: boolean, nodes: number): CloneTraits {
   const promoted = { max: all.promotedMax ?? 1, nodeMax: all.promotedNodeMax ?? 1 };
   return {
     max: all.cloneMax ?? nodes,

@@ -1,5 +1,5 @@
 /** Reads primitives, groups and clones, expanding templates and resolving defaults. */
-import type { ResourceMeta } from "../../model/mod.ts";
+import { type ResourceMeta, supportsUniqueClones } from "../../model/mod.ts";
 import type {
   AgentName,
   CloneInput,
@@ -136,7 +136,7 @@ class ResourceReader {
     return [...descendantsOf(clone)].filter(({ name }) => name === "primitive").every((one) => {
       const standard = expandTemplate(this.reading, one, this.#resources)?.attributes["class"] ??
         "";
-      return ["ocf", "stonith"].includes(standard.toLowerCase());
+      return supportsUniqueClones(standard.toLowerCase());
     });
   }
 

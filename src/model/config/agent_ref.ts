@@ -29,6 +29,13 @@ export const isBuiltIn = (agent: AgentRef): boolean =>
 export const isAddress = (agent: AgentRef): boolean =>
   isVirtualIp(agent) || /^(IPaddr2?|IPv6addr)$/.test(agent.type);
 
+/**
+ * Whether agents of this class are told their instance number, which a unique clone needs. Like
+ * Pacemaker, hb runs a clone as an anonymous clone if one of its agents is not.
+ */
+export const supportsUniqueClones = (agentClass: string): boolean =>
+  ["ocf", "hb", "stonith"].includes(agentClass);
+
 /** Source: systemd.unit(5). */
 const UNIT_TYPE = /\.(service|socket|device|mount|automount|swap|target|path|timer|slice|scope)$/;
 

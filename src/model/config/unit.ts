@@ -1,5 +1,5 @@
 /** A unit is what the planner places as a whole: a group, a clone or an ungrouped resource. */
-import { isAddress } from "./agent_ref.ts";
+import { isAddress, supportsUniqueClones } from "./agent_ref.ts";
 import type { CloneConfig, ClusterConfig } from "./cluster.ts";
 import type { NodeName, UnitName } from "../names.ts";
 import type { ResourceReport } from "../state/report.ts";
@@ -46,6 +46,11 @@ export function unitsOf(
   }));
   return [...lone, ...clones];
 }
+
+/** Whether the unit is a clone whose instances have their own ids: `web:0`, `web:1` and so on. */
+export const isUniqueClone = ({ clone, members }: Unit): boolean =>
+  clone?.meta.globallyUnique === true &&
+  members.every(({ agent }) => supportsUniqueClones(agent.class));
 
 /**
  * The score per rank in `prefer`. It exceeds any likely total stickiness, but is far below

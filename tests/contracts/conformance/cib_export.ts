@@ -205,23 +205,14 @@ export function meaningOf(config: ClusterConfig): object {
 }
 
 /**
- * Removes two settings for which the daemon's plan differs from the scheduler's. After the probes,
- * `prefer` of a cloned resource takes effect, but a CIB cannot have that constraint. A unique clone
- * of an agent that is not OCF waits for probes of an anonymous clone, which never run.
+ * Removes a setting for which the daemon's plan differs from the scheduler's. After the probes,
+ * `prefer` of a cloned resource takes effect, but a CIB cannot have that constraint.
  */
 export function withoutDaemonDifferences(config: ClusterConfig): ClusterConfig {
-  const isOcf = (name: string): boolean =>
-    config.groups.find((group) => group.name === name)?.members.every(isOcf) ??
-      config.resources.some(({ id, agent }) => id === name && agent.class === "ocf");
   return {
     ...config,
     resources: config.resources.map((one) =>
       config.clones.some(({ of }) => of === one.id) ? { ...one, prefer: [] } : one
-    ),
-    clones: config.clones.map((one) =>
-      isOcf(one.of)
-        ? one
-        : { ...one, meta: { ...one.meta, globallyUnique: false, cloneNodeMax: 1 } }
     ),
   };
 }

@@ -22,7 +22,7 @@ import type {
   ResourceInput,
   SchedulerInput,
 } from "../input.ts";
-import type { ResourceMeta, Role } from "../../../model/mod.ts";
+import { type ResourceMeta, type Role, supportsUniqueClones } from "../../../model/mod.ts";
 
 type Parent = Group | Clone | null;
 
@@ -118,9 +118,9 @@ export function addInstance(w: WorkingSet, clone: Clone): Instance {
  * two instances on one node.
  */
 const canBeUnique = (child: PrimitiveInput | GroupInput): boolean =>
-  child.kind === "group" ? child.members.every(canBeUnique) : UNIQUE_CLASSES.has(child.agent.class);
-
-const UNIQUE_CLASSES: ReadonlySet<string> = new Set(["ocf", "hb", "stonith"]);
+  child.kind === "group"
+    ? child.members.every(canBeUnique)
+    : supportsUniqueClones(child.agent.class);
 
 /**
  * Whether the enclosing clone is configured as globally unique, but its agents do not support that.

@@ -1,0 +1,24 @@
+/** The scheduler and the executor agree on the meaning of a clone's settings. */
+import "../../../support/pure.ts";
+import { assertEquals } from "@std/assert";
+import { Rig } from "./rig.ts";
+
+const service = (agent: string, ...keys: readonly string[]): string =>
+  ['[[resource]]\nname = "app"', `agent = "${agent}"`, ...keys].join("\n");
+
+const clone = (of: string, ...keys: readonly string[]): string =>
+  ['[[clone]]\nname = "apps"', `of = "${of}"`, ...keys].join("\n");
+
+const placement = (rig: Rig): readonly string[] => rig.names.map((name) => rig.runsOn(name).join());
+
+Deno.test("a unique clone of a systemd unit runs as an anonymous clone", () => {
+  const more = [service("systemd:app"), clone("app", "unique = true", "max = 4", "node_max = 2")];
+  assertEquals(placement(Rig.settled({ nodes: 3, more })), ["app", "app", "app"]);
+});
+
+Deno.test("a unique clone of a group runs as an anonymous clone if one member is not OCF", () => {
+  const group = '[[group]]\nname = "both"\nmembers = ["db", "app"]';
+  const more = [service("systemd:app"), group, clone("both", "unique = true")];
+  const rig = Rig.settled({ nodes: 3, alone: ["db"], more });
+  assertEquals(placement(rig), ["db,app", "db,app", "db,app"]);
+});
