@@ -142,10 +142,12 @@ const noEffect: Check = (checking) => {
     for (const { index, value: { name = "", prefer } } of list) {
       const around = directory.groupOf(name) ? "group" : directory.cloneAround(name) && "clone";
       if (!prefer?.length || around === undefined) continue;
+      const effect = kind === "resource" && around === "clone"
+        ? "applies to its whole clone, and has no effect if the clone is unique"
+        : `has no effect: it belongs to a ${around}`;
       checking.warning(
         [kind, index, "prefer"],
-        `prefer of ${name} has no effect: it belongs to a ${around}; set prefer on the ` +
-          `${around} instead`,
+        `prefer of ${name} ${effect}; set prefer on the ${around} instead`,
       );
     }
   }

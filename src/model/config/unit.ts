@@ -58,18 +58,34 @@ export const isUniqueClone = ({ clone, members }: Unit): boolean =>
  */
 const PREFER_STEP: Score = 1000;
 
-/** Converts the `prefer` keys to location scores. */
-export function preferencesOf(
-  { groups, clones, resources }: ClusterConfig,
-): readonly { readonly resource: string; readonly node: NodeName; readonly score: Score }[] {
-  const grouped = new Set(groups.flatMap(({ members }) => members));
-  return [...groups, ...clones, ...resources.filter(({ id }) => !grouped.has(id))].flatMap((one) =>
-    one.prefer.map((node, rank) => ({
-      resource: "id" in one ? one.id : one.name,
-      node,
-      score: PREFER_STEP * (one.prefer.length - rank),
-    }))
-  );
+export interface Preference {
+  /** The resource, group or clone that has the `prefer` key. */
+  readonly owner: string;
+  /** The unit that the score applies to. */
+  readonly resource: UnitName;
+  readonly node: NodeName;
+  readonly score: Score;
+}
+
+/**
+ * The location scores that the `prefer` keys stand for. As in Pacemaker, the key of a resource in an
+ * anonymous clone applies to the clone. Any other key inside a group or clone has no effect.
+ */
+export function preferencesOf(config: ClusterConfig): readonly Preference[] {
+  const units = unitsOf(config);
+  // The order of the constraints is visible in the CIB: groups, clones, then lone resources.
+  const position = ({ clone, isGroup }: Unit): number => clone !== null ? 1 : isGroup ? 0 : 2;
+  return units.toSorted((one, other) => position(one) - position(other)).flatMap((unit) => {
+    const cloned = unit.clone === null || unit.isGroup || isUniqueClone(unit) ? [] : unit.members;
+    return [{ id: unit.name, prefer: unit.prefer }, ...cloned].flatMap(({ id, prefer }) =>
+      prefer.map((node, rank) => ({
+        owner: id,
+        resource: unit.name,
+        node,
+        score: PREFER_STEP * (prefer.length - rank),
+      }))
+    );
+  });
 }
 
 /**

@@ -119,9 +119,8 @@ const unlessStarted = (role: Role | null): Role | null => role === "started" ? n
 export function meaningOf(config: ClusterConfig): object {
   const { fencing, autoFailback } = config;
   const preferences = preferencesOf(config)
-    .filter(({ resource }) => config.clones.every(({ of }) => of !== resource))
-    .map(({ resource, node, score }): LocationConstraint => ({
-      id: `prefer-${resource}-${node}`,
+    .map(({ owner, resource, node, score }): LocationConstraint => ({
+      id: `prefer-${owner}-${node}`,
       resource,
       where: { kind: "node", node, score },
       role: null,
@@ -205,24 +204,11 @@ export function meaningOf(config: ClusterConfig): object {
 }
 
 /**
- * Removes a setting for which the daemon's plan differs from the scheduler's. After the probes,
- * `prefer` of a cloned resource takes effect, but a CIB cannot have that constraint.
- */
-export function withoutDaemonDifferences(config: ClusterConfig): ClusterConfig {
-  return {
-    ...config,
-    resources: config.resources.map((one) =>
-      config.clones.some(({ of }) => of === one.id) ? { ...one, prefer: [] } : one
-    ),
-  };
-}
-
-/**
  * Most generated configurations start nothing, so this removes the settings that stop everything.
  * It also removes the causes of ties that Pacemaker breaks differently.
  *
- * One intended difference remains, and appears with SEED=1 FUZZ=120: hb keeps a clone away from
- * every instance of a clone that it must avoid, even if both are interleaved (see `comesToRest`).
+ * One difference is intended: hb keeps a clone away from every instance of a clone that it must
+ * avoid, even if both are interleaved (see `comesToRest`). Such a clone is not interleaved here.
  */
 export function runnable(config: ClusterConfig): ClusterConfig {
   const active = ({ targetRole: _, managed: __, maintenance: ___, ...meta }: ResourceMeta) => meta;
@@ -241,6 +227,10 @@ export function runnable(config: ClusterConfig): ClusterConfig {
     defaults: active(config.defaults),
     resources: config.resources.map(enabled),
     groups: config.groups.map(enabled),
-    clones: config.clones.map(enabled),
+    clones: config.clones.map(enabled).map((one) =>
+      config.colocations.some(({ resource, score }) => resource === one.name && score < 0)
+        ? { ...one, meta: { ...one.meta, interleave: false } }
+        : one
+    ),
   };
 }

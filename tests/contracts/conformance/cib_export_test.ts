@@ -20,7 +20,6 @@ import {
   runnable,
   scheduledByHb,
   verify,
-  withoutDaemonDifferences,
 } from "./cib_export.ts";
 import { HAS_CRM_SIMULATE } from "./installed.ts";
 
@@ -89,7 +88,7 @@ withPacemaker("crm_simulate produces the same plan as hb for the exported CIB", 
   }
   let withActions = 0;
   for (const [name, generated] of GENERATED) {
-    const config = withoutInterleavedAvoidance(withoutDaemonDifferences(runnable(generated)));
+    const config = withoutInterleavedAvoidance(runnable(generated));
     const planned = await plannedByPacemaker(config);
     if (planned === null) continue;
     assertEquals(planned, scheduledByHb(config), name);

@@ -16,11 +16,8 @@ import { type Attributes, element } from "../xml.ts";
 import { defined, unless } from "./elements.ts";
 
 export const constraintElements = (config: ClusterConfig): readonly Element[] => [
-  // crm_verify rejects a location of a cloned resource.
-  ...preferencesOf(config).filter(({ resource }) =>
-    config.clones.every(({ of }) => of !== resource)
-  ).map(({ resource: rsc, node, score }) =>
-    element("rsc_location", { id: `prefer-${rsc}-${node}`, rsc, node, score })
+  ...preferencesOf(config).map(({ owner, resource: rsc, node, score }) =>
+    element("rsc_location", { id: `prefer-${owner}-${node}`, rsc, node, score })
   ),
   ...config.locations.map(location),
   ...config.colocations.map(colocation),

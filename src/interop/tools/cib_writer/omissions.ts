@@ -65,12 +65,6 @@ function omissionsOf(config: ClusterConfig): Lines {
     ),
     ...when(config.notifyScripts.length, "[[notify]] is omitted; use an alert agent"),
     ...config.runs.map(({ name }) => `[[run]] ${name} is omitted; use a systemd unit`),
-    ...resources.flatMap(({ id, prefer }) =>
-      when(
-        prefer.length > 0 && clones.some(({ of }) => of === id),
-        `resource ${id}: prefer is omitted; set it on the clone`,
-      )
-    ),
     ...resources.flatMap((resource) =>
       ofResource(resource).map((text) => `resource ${resource.id}: ${text}`)
     ),
