@@ -33,14 +33,17 @@ export function parseDocument(source: string): Result<TomlDocument, string> {
     const { line, column, reason } = parsed.fault;
     return refuse(`the file is not valid TOML at line ${line}, column ${column}: ${reason}`);
   }
-  const definitions = parsed.program.body[0].body.flatMap((node) =>
+  const definitions = definitionsOf(parsed.program);
+  return ok({ text, root: plainTable(growTree(parsed.program, text, new Set())), definitions });
+}
+
+export const definitionsOf = (program: AST.TOMLProgram): readonly Definition[] =>
+  program.body[0].body.flatMap((node) =>
     node.type === "TOMLKeyValue" ? inPair([], node) : [
       { path: node.resolvedKey, node, depth: 0 },
       ...node.body.flatMap((pair) => inPair(node.resolvedKey, pair)),
     ]
   );
-  return ok({ text, root: plainTable(growTree(parsed.program, text, new Set())), definitions });
-}
 
 function inPair(parent: Path, node: AST.TOMLKeyValue): readonly Definition[] {
   const path = [...parent, ...namesOf(node.key)];
