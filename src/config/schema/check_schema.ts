@@ -57,7 +57,12 @@ export const CHECK = {
       "A program and its arguments, run without a shell. The check passes on exit status 0.",
     ),
   ),
-  user: optional(userName, null, "The command runs as this user.", "root"),
+  user: optional(
+    formed(userName, { example: "postgres" }),
+    null,
+    "The command runs as this user.",
+    "root",
+  ),
   status: optional(statusCodes, null, "The expected HTTP status.", "200 to 399"),
   body: optional(bodyText, null, "Text that must occur in the first 64 KiB of the response."),
   host: optional(
@@ -69,17 +74,20 @@ export const CHECK = {
   headers: sensitive(
     "secret",
     optional(
-      record(
-        headerValue,
-        (key) =>
-          /^host$/i.test(key) ? 'use the check\'s key host = "NAME"' : explainHeaderName(key),
+      formed(
+        record(
+          headerValue,
+          (key) =>
+            /^host$/i.test(key) ? 'use the check\'s key host = "NAME"' : explainHeaderName(key),
+        ),
+        { example: { Authorization: "Bearer x7" } },
       ),
       null,
       "Additional HTTP request headers. hb treats their values as secrets.",
     ),
   ),
   ca_file: optional(
-    path,
+    formed(path, { example: "/etc/pki/tls/certs/internal-ca.pem" }),
     null,
     "The PEM file with the CA certificate that verifies an HTTPS server.",
     "the system's trusted CAs",
@@ -97,7 +105,7 @@ export const CHECK = {
     "the resource's monitor interval, or 10s without a monitor",
   ),
   timeout: optional(
-    time("50ms", "1h"),
+    formed(time("50ms", "1h"), { example: "2s" }),
     null,
     "An attempt fails if it takes longer than this.",
     "the interval, but from 1s to 5s",

@@ -89,7 +89,7 @@ export const CLUSTER = {
     "A node is declared dead, and failover begins, after this long without a heartbeat.",
   ),
   warntime: optional(
-    time(...CLUSTER_TIMES.warntime),
+    formed(time(...CLUSTER_TIMES.warntime), { example: "2s" }),
     null,
     "hb logs a warning after this long without a heartbeat from a node. It must be between " +
       "keepalive and deadtime.",
@@ -228,6 +228,7 @@ export const NODE = {
   attributes: optionalRecord(
     param,
     explainAttributeName,
+    { site: "north" },
     "Node attributes, such as the site or disk type, for use in [[location]] rules.",
   ),
   utilization: UTILIZATION,
@@ -258,7 +259,12 @@ const LINK = {
     null,
     "Each node's IPv4 or IPv6 address on a ucast link. Required for ucast.",
   ),
-  port: optional(whole(1, 65535), null, "The UDP port of this link.", "udpport in [cluster]"),
+  port: optional(
+    formed(whole(1, 65535), { example: 695 }),
+    null,
+    "The UDP port of this link.",
+    "udpport in [cluster]",
+  ),
   group: optional(
     multicastGroup,
     null,
@@ -266,7 +272,7 @@ const LINK = {
     DEFAULT_GROUP,
   ),
   ttl: optional(
-    whole(1, 255),
+    formed(whole(1, 255), { example: 2 }),
     null,
     "The time to live (hop limit) of packets on an mcast link.",
     "1 (local subnet only)",
@@ -302,7 +308,7 @@ const LOG = {
     "If set, hb logs to this file in addition to standard error.",
   ),
   facility: optional(
-    choice(LOG_FACILITIES),
+    formed(choice(LOG_FACILITIES), { example: "daemon" }),
     null,
     "If set, hb also logs to syslog with this facility.",
   ),
@@ -352,7 +358,7 @@ const STATUS = {
     "Serves the status page and API over HTTPS instead of HTTP.",
   ),
   token_file: optional(
-    path,
+    formed(path, { example: "/etc/hb/status-token" }),
     null,
     "A file with a token that clients must send as `Authorization: Bearer TOKEN`. Without " +
       'the token, health checks such as /active return only "ok" or "no".',

@@ -1,12 +1,14 @@
 /** The keys of [[location]], [[colocation]] and [[order]]. */
 import { INFINITY } from "../../model/mod.ts";
-import { type Decoded, optional } from "./decode.ts";
+import { type Decoded, formed, optional } from "./decode.ts";
 import { attributeName, constraintName, rule, sets, target } from "./constraint_values.ts";
 import { required } from "./decode.ts";
 import { boolean, choice, score } from "./values.ts";
 import { nodeNamed } from "./cluster_values.ts";
 
-const ROLE = choice(["started", "stopped", "unpromoted", "promoted"]);
+const ROLE = formed(choice(["started", "stopped", "unpromoted", "promoted"]), {
+  example: "promoted",
+});
 const ACTION = choice(["start", "stop", "promote", "demote"]);
 const SCORE = score(-INFINITY);
 
@@ -41,7 +43,7 @@ export const LOCATION = {
     '0 if discovery is "never" or "exclusive"; otherwise score or score_attribute is required',
   ),
   score_attribute: optional(
-    attributeName,
+    formed(attributeName, { example: "disk-speed" }),
     null,
     "A node attribute whose value is used as the score. Requires rule and replaces score.",
   ),
@@ -68,7 +70,11 @@ export const COLOCATION = {
     null,
     "The dependent resource, which is placed relative to `with`.",
   ),
-  with: optional(target(ROLE), null, "The primary resource, which is placed first."),
+  with: optional(
+    formed(target(ROLE), { example: "db" }),
+    null,
+    "The primary resource, which is placed first.",
+  ),
   sets: optional(
     sets({ role: ROLE, score: SCORE }),
     null,
@@ -98,7 +104,7 @@ export const COLOCATION = {
     "Nodes with the same value of this attribute count as the same location, such as a site.",
   ),
   influence: optional(
-    boolean,
+    formed(boolean, { example: false }),
     null,
     "If true, both resources move when `resource` can no longer run on their node. If " +
       "false, `with` stays and `resource` stops.",
@@ -108,7 +114,11 @@ export const COLOCATION = {
 
 export const ORDER = {
   name: NAME,
-  first: optional(target(ACTION), null, "The resource whose action must complete first."),
+  first: optional(
+    formed(target(ACTION), { example: "db" }),
+    null,
+    "The resource whose action must complete first.",
+  ),
   then: optional(target(ACTION), null, "The resource whose action waits for `first`."),
   sets: optional(
     sets({ role: ROLE, action: ACTION }),
@@ -123,16 +133,21 @@ export const ORDER = {
       "allows either order but never runs the actions concurrently.",
   ),
   symmetrical: optional(
-    boolean,
+    formed(boolean, { example: false }),
     null,
     "If true, the opposite actions run in reverse order: `then` stops before `first`. If " +
       "false, only the stated order applies.",
     'true, except with kind = "serialize"',
   ),
-  first_action: optional(ACTION, null, "The action of `first` that must complete.", "start"),
+  first_action: optional(
+    formed(ACTION, { example: "promote" }),
+    null,
+    "The action of `first` that must complete.",
+    "start",
+  ),
   then_action: optional(ACTION, null, "The action of `then` that waits.", "first_action"),
   require_all: optional(
-    boolean,
+    formed(boolean, { example: false }),
     null,
     "Applies if `first` is a clone. If true, `then` waits for all instances. If false, one " +
       "running instance is enough.",

@@ -228,8 +228,10 @@ export function record<Value>(
 export const optionalRecord = <Value>(
   read: Reader<Value>,
   refusal: (key: string) => string | null,
-  about = "",
-): Field<Readonly<Record<string, Value | undefined>>> => optional(record(read, refusal), {}, about);
+  example: TomlTable,
+  about: string,
+): Field<Readonly<Record<string, Value | undefined>>> =>
+  optional(formed(record(read, refusal), { example }), {}, about);
 
 /** A list of values, each reported where it stands. */
 export function list<Value>(read: Reader<Value>): Reader<readonly (Value | undefined)[]> {

@@ -124,6 +124,7 @@ export const FENCE = {
     optionalRecord(
       param,
       paramName,
+      { ip: "192.168.2.1", username: "admin", lanplus: true },
       "The fence agent's parameters. To list them, run e.g. `fence_ipmilan -o metadata`.",
     ),
   ),
@@ -165,7 +166,7 @@ export const FENCE = {
     "The maximum random delay added to each fencing action. It breaks ties in a fence race.",
   ),
   timeout: optional(
-    TIMEOUT,
+    formed(TIMEOUT, { example: "2m" }),
     null,
     "The timeout for each call of the fence agent. It replaces the agent's own power, shell and " +
       "login timeouts, unless params sets one of them or disable_timeout.",
@@ -184,7 +185,7 @@ export const FENCE = {
     "true for fence_NAME agents except fence_scsi and fence_mpath, otherwise false",
   ),
   monitor: optional(
-    time("1s", "24h", { off: 0 }),
+    formed(time("1s", "24h", { off: 0 }), { example: "5m" }),
     null,
     'The interval between health checks of the device. "off" disables them.',
     '"1m"; "off" for command, manual and watchdog',

@@ -39,13 +39,13 @@ export const NOTIFY = {
   ),
   nodes: optional(list(nodeNamed), [], "The nodes that run the script.", "all nodes"),
   user: optional(
-    userName,
+    formed(userName, { example: "keepalived_script" }),
     null,
     "The user that runs the script.",
     "keepalived_script if that user exists, otherwise root",
   ),
   group: optional(
-    formed(userName, { is: "group name", example: "haclient" }),
+    formed(userName, { is: "group name", example: "keepalived_script" }),
     null,
     "The group that runs the script.",
     "the user's primary group",

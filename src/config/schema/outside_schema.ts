@@ -45,7 +45,7 @@ export const ARBITER = {
     "/hb/CLUSTER_NAME",
   ),
   ttl: optional(
-    time("2s", "1h"),
+    formed(time("2s", "1h"), { example: "10s" }),
     null,
     "The duration of the lease on the vote, in whole seconds. If the node with the vote " +
       "fails, other nodes must wait for the lease to expire.",
@@ -62,24 +62,32 @@ export const ARBITER = {
     null,
     "An etcd user with read and write access to KEY and KEY/turn. Requires password_file.",
   ),
-  password_file: optional(path, null, "A file that contains only the etcd user's password."),
+  password_file: optional(
+    formed(path, { example: "/etc/hb/etcd-password" }),
+    null,
+    "A file that contains only the etcd user's password.",
+  ),
   ca_file: optional(
-    path,
+    formed(path, { example: "/etc/hb/etcd-ca.pem" }),
     null,
     "The PEM file with the CA certificate that verifies the etcd servers.",
     "the system's trusted CAs",
   ),
   cert_file: optional(
-    path,
+    formed(path, { example: "/etc/hb/etcd.pem" }),
     null,
     "The PEM file with this node's client certificate, if etcd requires one. Requires key_file.",
   ),
-  key_file: optional(path, null, "The PEM file with the client certificate's private key."),
+  key_file: optional(
+    formed(path, { example: "/etc/hb/etcd.key" }),
+    null,
+    "The PEM file with the client certificate's private key.",
+  ),
 };
 
 export const PING = {
   name: optional(
-    name,
+    formed(name, { example: "router" }),
     null,
     "The ping node's name in the status and the log.",
     "its first address",
@@ -90,13 +98,13 @@ export const PING = {
     "The address to ping, typically a router on the client network.",
   ),
   addresses: optional(
-    list(hostAddress),
+    formed(list(hostAddress), { example: ["192.168.1.253", "192.168.1.254"] }),
     null,
     "A group of addresses that counts as reachable if any of them replies. Use instead of " +
       "address.",
   ),
   interval: optional(
-    time("100ms", "10m"),
+    formed(time("100ms", "10m"), { example: "1s" }),
     null,
     "The interval between pings to each address.",
     "keepalive, but at least 1s",
@@ -114,7 +122,7 @@ export const PING = {
 export const ALERT = {
   name: required(name, 'name = "mail"', "The alert's name in the log."),
   command: optional(
-    path,
+    formed(path, { example: "/usr/local/bin/alert" }),
     null,
     "A program to run for each event. Pacemaker alert agents work unchanged.",
   ),
@@ -125,7 +133,7 @@ export const ALERT = {
   headers: sensitive(
     "secret",
     optional(
-      record(headerValue, explainHeaderName),
+      formed(record(headerValue, explainHeaderName), { example: { Authorization: "Bearer x7" } }),
       {},
       "Additional HTTP headers for the webhook. hb treats their values as secrets.",
     ),
@@ -138,7 +146,7 @@ export const ALERT = {
   recipients: sensitive(
     "webhook",
     optional(
-      list(word),
+      formed(list(word), { example: ["ops@example.org"] }),
       [],
       "hb runs the command once for each recipient, or just once if the list is empty.",
     ),
@@ -155,7 +163,7 @@ export const ALERT = {
 /** [[run]]: a program that hb keeps running beside itself on each node (ha.cf: respawn). */
 export const RUN = {
   name: optional(
-    name,
+    formed(name, { example: "exporter" }),
     null,
     "The program's name in the status and the log.",
     "the program's file name",

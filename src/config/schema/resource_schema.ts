@@ -32,21 +32,25 @@ import {
 /** Between two monitors, where the file says nothing. */
 export const USUAL_MONITOR: Millis = 10_000;
 
-const OPERATION_TIME = time("100ms", "24h");
-const MONITOR = time("100ms", "24h", { off: 0 });
-const ON_FAIL = choice(["ignore", "block", "stop", "restart", "standby", "fence", "demote"]);
+const OPERATION_TIME = formed(time("100ms", "24h"), { example: "2m" });
+const MONITOR = formed(time("100ms", "24h", { off: 0 }), { example: "30s" });
+const ON_FAIL = formed(
+  choice(["ignore", "block", "stop", "restart", "standby", "fence", "demote"]),
+  { example: "restart" },
+);
 const SIZE = whole(0, 2_147_483_647);
 const COUNT = whole(1, 10_000);
 
 export const UTILIZATION = optionalRecord(
   SIZE,
   capacityName,
-  "The capacity that a node provides or a resource requires, e.g. { memory = 32, cpu = 8 " +
-    '}. Ignored if placement_strategy is "default".',
+  { memory: 32, cpu: 8 },
+  "The capacity that a node provides or a resource requires. " +
+    'Ignored if placement_strategy is "default".',
 );
 
-const THRESHOLD = score(1);
-const FAILURE_TIMEOUT = time("1s", "8784h", { never: 0 });
+const THRESHOLD = formed(score(1), { example: 3 });
+const FAILURE_TIMEOUT = formed(time("1s", "8784h", { never: 0 }), { example: "10m" });
 const STICKINESS = score(-INFINITY);
 
 const MOVES =
@@ -70,14 +74,14 @@ export const FAILURES = {
 /** Of resources, templates, groups, clones and [defaults]. */
 export const META = {
   target_role: optional(
-    choice(["started", "stopped", "unpromoted", "promoted"]),
+    formed(choice(["started", "stopped", "unpromoted", "promoted"]), { example: "stopped" }),
     null,
     'The desired state. "started" and "promoted" run the resource and allow promotion. ' +
       '"stopped" keeps it stopped. "unpromoted" runs a promotable clone without promoting it.',
     '"started"',
   ),
   managed: optional(
-    boolean,
+    formed(boolean, { example: false }),
     null,
     "If false, hb monitors the resource but does not start or stop it.",
     "true",
@@ -95,7 +99,7 @@ export const META = {
     "0",
   ),
   critical: optional(
-    boolean,
+    formed(boolean, { example: false }),
     null,
     "If true, a resource that reaches migration_threshold moves together with its group " +
       "and the resources that it is colocated with. If false, it stops and they stay.",
@@ -111,7 +115,9 @@ export const META = {
     "keep the resource running on one node and stop it on the others",
   ),
   requires: optional(
-    choice(["nothing", "quorum", "fencing"], UNSUPPORTED_VALUES.requires),
+    formed(choice(["nothing", "quorum", "fencing"], UNSUPPORTED_VALUES.requires), {
+      example: "fencing",
+    }),
     null,
     'The precondition for a start. "fencing" requires quorum and waits until all unclean ' +
       'nodes are fenced. "quorum" does not wait for fencing. "nothing" waits for neither, ' +
@@ -221,7 +227,7 @@ export const CLONING = {
     "1",
   ),
   max: optional(
-    COUNT,
+    formed(COUNT, { example: 2 }),
     null,
     "The maximum number of instances in the cluster.",
     "one for each node",
@@ -283,7 +289,7 @@ const OPERATION = {
     "The agent action that these settings apply to.",
   ),
   interval: optional(
-    OPERATION_TIME,
+    formed(OPERATION_TIME, { example: "30s" }),
     null,
     "The interval between runs of a monitor. Each monitor of a resource needs a different " +
       "interval.",
@@ -315,7 +321,12 @@ const OPERATION = {
     "The delay between the resource's start and the first run of this monitor.",
     "0s",
   ),
-  enabled: optional(boolean, null, "If false, this monitor does not run.", "true"),
+  enabled: optional(
+    formed(boolean, { example: false }),
+    null,
+    "If false, this monitor does not run.",
+    "true",
+  ),
 };
 
 const SETTINGS = {
@@ -335,6 +346,7 @@ const SETTINGS = {
     optionalRecord(
       param,
       paramName,
+      { pgdata: "/var/lib/pgsql/data" },
       "The agent's parameters. To list them, run `hb agent meta AGENT`.",
     ),
   ),
