@@ -35,8 +35,8 @@ export async function runDaemon(given: DaemonOptions): Promise<number> {
     const status = await backOff(delay, { options, paths, lives, signals });
     if (status !== null) return status;
   }
-  const word = sendEarlyHeartbeat(options, paths);
+  const earlyHeartbeat = sendEarlyHeartbeat(options, paths);
   const refusals = [...refusal === null ? [] : [refusal], ...stayInMemory()];
   const { startDaemon } = await import("./start_daemon.ts");
-  return await startDaemon({ options, paths, lives, signals, word, refusals });
+  return await startDaemon({ options, paths, lives, signals, earlyHeartbeat, refusals });
 }

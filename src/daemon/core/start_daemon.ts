@@ -25,7 +25,7 @@ export interface Begun {
   readonly lives: CrashLoopBackoff;
   readonly signals: Signals;
   /** The early heartbeat of this daemon, or null if none was sent. */
-  readonly word: EarlyHeartbeat | null;
+  readonly earlyHeartbeat: EarlyHeartbeat | null;
   /** A warning for each request that the host refused, such as real-time priority. */
   readonly refusals: readonly string[];
 }
@@ -41,7 +41,7 @@ interface StartFailure {
  */
 export async function backOff(
   { wait, text }: BackOff,
-  { options, paths, lives, signals }: Omit<Begun, "word" | "refusals">,
+  { options, paths, lives, signals }: Omit<Begun, "earlyHeartbeat" | "refusals">,
 ): Promise<number | null> {
   printError(text);
   const [isStopped, isShutDown] = await Promise.all([
@@ -55,14 +55,14 @@ export async function backOff(
 
 /** Runs the daemon. @returns its exit status. */
 export async function startDaemon(begun: Begun): Promise<number> {
-  const { options, paths, word } = begun;
+  const { options, paths, earlyHeartbeat } = begun;
   awaitInherited();
   const files = await readFilesForStart(options);
   if (!files.ok) {
-    word?.unlock();
+    earlyHeartbeat?.unlock();
     return await refuseStart({ problems: files.problem, status: BAD_CONFIGURATION }, begun);
   }
-  const state = await openState(paths.state, wallNow(), word, paths.copies);
+  const state = await openState(paths.state, wallNow(), earlyHeartbeat, paths.copies);
   if (!state.ok) return await refuseStart({ problems: [state.problem], status: COULD_NOT }, begun);
   const daemon = await launch(begun, files.value, state.value);
   if (daemon.ok) return await daemon.value.ended;
@@ -71,7 +71,7 @@ export async function startDaemon(begun: Begun): Promise<number> {
 }
 
 async function launch(
-  { options, paths, lives, signals, word, refusals }: Begun,
+  { options, paths, lives, signals, earlyHeartbeat, refusals }: Begun,
   files: ClusterFiles,
   state: StateOpened,
 ): Promise<Result<Daemon, StartFailure>> {
@@ -86,7 +86,7 @@ async function launch(
   const life = heartbeat?.value ?? null;
   let daemon: Daemon;
   try {
-    daemon = new Daemon(options, paths, files, opened, lives, signals, word, life);
+    daemon = new Daemon(options, paths, files, opened, lives, signals, earlyHeartbeat, life);
   } catch (error) {
     return fail(
       `Cannot start because of a bug in hb: ${describeBug(error)}; please report it`,

@@ -15,38 +15,45 @@ import {
 import { openSocket, sendOn, socketOption, takeArrived } from "../../host/net/socket.ts";
 import { attachFilter, type Instruction } from "../../host/net/socket_filter.ts";
 
-/** How often the network is asked who has an address, and how long each answer may take. */
+/** The number of duplicate address probes, and how long to wait for a reply to each. */
 export interface Patience {
   readonly probes: number;
   readonly wait: Millis;
 }
 
-/** Longer frames are truncated; the addresses are in this part. */
+/** Longer frames are truncated, which is harmless because the addresses come first. */
 const MAX_FRAME = 128;
 const SO_ERROR = 4;
 const SO_SNDBUFFORCE = 32;
-/** Room for the frames of a thousand addresses. Without the privilege the default size remains. */
+/**
+ * A socket buffer that fits the frames of a thousand addresses. Without the privilege to set it,
+ * the default size remains.
+ */
 const BUFFER_BYTES = 2 << 20;
 /** An unused receiving socket stays open this long, for the next start of a failover. */
 const LINGER: Millis = 1000;
 
 export interface Question {
-  /** Of the interface. */
+  /** The index of the interface. */
   readonly index: number;
-  /** ETH_P_ARP, ETH_P_IPV6 */
+  /** ETH_P_ARP or ETH_P_IPV6. */
   readonly protocol: number;
-  /** The socket filter for answers. */
+  /** The socket filter for replies. */
   readonly filter: readonly Instruction[];
   readonly probe: Bytes;
-  /** The address in question, and its offset in an answer. */
+  /** The probed address, and its offset in a reply. */
   readonly address: Bytes;
   readonly offset: number;
-  /** The MAC that has the address by this frame; null: the frame does not say. */
+  /**
+   * Returns the MAC of the host that claims the address in this frame, or null if the frame makes
+   * no such claim.
+   */
   holderIn(frame: Bytes): string | null;
 }
 
 /**
- * The MAC of another host that has the address; null: none has answered.
+ * Probes for a duplicate address. Returns the MAC of another host that has it, or null if none
+ * replies.
  * @param own the MACs of this host.
  */
 export async function askWhoHas(
@@ -77,10 +84,13 @@ export async function askWhoHas(
 
 type Listener = (frame: Bytes) => void;
 
-/** One socket for all questions of an interface and protocol, because each socket gets every frame. */
+/**
+ * A receiving socket that all probes of an interface and protocol share, because every socket gets
+ * a copy of every frame.
+ */
 class Receiver {
   static readonly #open = new Map<string, Receiver>();
-  /** By address. */
+  /** The listeners for each probed address. */
   readonly #listeners = new Map<string, Set<Listener>>();
   #closing: ReturnType<typeof setTimeout> | undefined;
 
@@ -133,10 +143,13 @@ class Receiver {
   }
 }
 
-/** Sends on all interfaces and stays open. It has no protocol, so it receives nothing. */
+/**
+ * The socket that sends on all interfaces. It stays open, and receives nothing because it has no
+ * protocol.
+ */
 let sender: number | null = null;
 
-/** Sends the frames. Null: success. */
+/** Sends the frames. Returns null on success. */
 export function sendFrames(
   index: number,
   protocol: number,
@@ -154,7 +167,7 @@ export function sendFrames(
   return refusal;
 }
 
-/** `02:fc:00:00:00:01` */
+/** Formats a MAC address as `02:fc:00:00:00:01`. */
 export const formatMac = (mac: Bytes): string =>
   [...mac].map((byte) => byte.toString(16).padStart(2, "0")).join(":");
 
@@ -175,12 +188,15 @@ function open(
   return refuse(refusal);
 }
 
-/** Closes on another thread, because the kernel first waits for all processors, about 10 ms. */
+/**
+ * Closes the socket on another thread, because the kernel first waits about 10 ms for all
+ * processors.
+ */
 function close(socket: number): void {
   libc().closeBeside(socket);
 }
 
-/** struct sockaddr_ll (packet(7)) */
+/** Builds a struct sockaddr_ll (packet(7)). */
 function linkAddress(index: number, protocol: number): Bytes {
   const address = new Uint8Array(20);
   const view = new DataView(address.buffer);

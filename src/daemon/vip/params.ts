@@ -1,4 +1,4 @@
-/** The parameters of `hb:vip`: its address, and the interface for it. */
+/** Parses the parameters of `hb:vip`, and selects the interface for each address. */
 import {
   parseGarpRefresh,
   parseLifetime,
@@ -24,15 +24,18 @@ import type { Bytes } from "../../host/system/libc.ts";
 export type VipParams = Ipv4Vip | Ipv6Vip;
 
 interface VipBase {
-  /** What stands behind the interface and a colon in the address's label; null: it has none. */
+  /** The part of the address's label after `INTERFACE:`, or null if it has no label. */
   readonly label: string | null;
-  /** What this host sends by the interface's default route comes from this address. */
+  /** True if this is the source address for traffic over the interface's default route. */
   readonly isSource: boolean;
-  /** What a start does if another host has the address: takes it all the same, or fails. */
+  /**
+   * The behaviour of a start if another host has the address: `warn` adds it anyway, and `refuse`
+   * fails.
+   */
   readonly conflict: "warn" | "refuse";
   /** The interval of periodic gratuitous ARP. Infinity disables it. */
   readonly refresh: Millis;
-  /** In seconds. Infinity for IPv4. */
+  /** The preferred lifetime of an IPv6 address in seconds. Infinity for IPv4. */
   readonly preferredLifetime: number;
   readonly resetsConnections: boolean;
   /** The time after a start at which gratuitous ARP is repeated. Infinity disables it. */
@@ -44,9 +47,9 @@ interface VipBase {
 export interface Ipv4Vip extends VipBase {
   readonly version: 4;
   readonly address: number;
-  /** Null: the prefix of the network that has the address. */
+  /** Null selects the prefix of the subnet that contains the address. */
   readonly prefix: number | null;
-  /** Null: the interface on that network. */
+  /** Null selects the interface whose subnet contains the address. */
   readonly interface: string | null;
 }
 
@@ -62,7 +65,10 @@ type Parsed = Result<readonly VipParams[], string>;
 
 const parsed = new WeakMap<Params, { readonly node: string; readonly vips: Parsed }>();
 
-/** Reads a resource's `params`: one address, or several with spaces. The problem is a sentence. */
+/**
+ * Parses a resource's `params` into one entry for each of its space-separated addresses. The result
+ * is cached.
+ */
 export function readVipParams(params: Params, node: string): Parsed {
   const known = parsed.get(params);
   if (known?.node === node) return known.vips;
@@ -128,7 +134,10 @@ function readPrefix(text: string, longest: number): number | undefined {
   return /^\d{1,3}$/.test(text) && Number(text) <= longest ? Number(text) : undefined;
 }
 
-/** The named interface; else that with the narrowest network; else the one with the address. */
+/**
+ * Returns the configured interface, or else the one with the narrowest matching subnet, or else the
+ * one that has the address.
+ */
 export function findPlace(params: VipParams, interfaces: Interfaces): Interface | undefined {
   if (params.interface !== null) return interfaces.get(params.interface);
   const all = [...interfaces.values()];
@@ -141,7 +150,9 @@ export function findPlace(params: VipParams, interfaces: Interfaces): Interface 
     all.find((each) => heldOn(each, params.address).length > 0);
 }
 
-/** The address as it is to be added. */
+/**
+ * Returns the kernel entry to add for a virtual IP, with its prefix, broadcast address and label.
+ */
 export function newAddress(params: VipParams, place: Interface): Address<IpAddress> {
   const { address } = params;
   const rest = { scope: 0, refused: false, preferredLifetime: params.preferredLifetime };
@@ -154,11 +165,11 @@ export function newAddress(params: VipParams, place: Interface): Address<IpAddre
   return { address, prefix, broadcast, label, ...rest };
 }
 
-/** The address as text. */
+/** Formats the virtual IP without its prefix length. */
 export const nameOf = (params: VipParams): string =>
   params.version === 4 ? formatIpv4(params.address) : formatIpv6(params.address);
 
-/** Why `findPlace` has found no interface. */
+/** Explains why `findVipInterface` found no interface. */
 export function whyNoPlace(params: VipParams): string {
   if (params.interface !== null) {
     return `interface ${params.interface} does not exist`;
@@ -166,7 +177,10 @@ export function whyNoPlace(params: VipParams): string {
   return `no interface is on a subnet that contains ${nameOf(params)}; set params.interface`;
 }
 
-/** The prefix of the narrowest network on the interface. The address itself does not count. */
+/**
+ * Returns the prefix of the interface's narrowest subnet that contains the virtual IP, ignoring the
+ * virtual IP's own entry.
+ */
 function networkPrefix({ address: wanted }: VipParams, place: Interface): number | null {
   let longest = -1;
   for (const { address, prefix } of sameFamily(place, wanted)) {

@@ -19,12 +19,12 @@ import { type HostAddresses, type Obstacle, OBSTACLE_TEXTS } from "./host_addres
 import { makeSecondary, masksIsolation, precedesHost, withdraw } from "./host_precedence.ts";
 import { heldOn, nameOf, newAddress, type VipParams } from "./params.ts";
 
-/** The daemon's side of repairs. A process without a supervisor repairs nothing. */
+/** The daemon's callbacks for repairs. A process without them repairs nothing. */
 export interface Supervisor {
   /** The engine's decision, which is valid only until the caller yields. */
   mayClaim(resource: ResourceId): boolean;
   hasOnlinePeer(): boolean;
-  /** An address is missing and will not be restored. */
+  /** Called if an address is missing and will not be restored. */
   onLost(resource: ResourceId): void;
   log(text: string, subject: Subject): void;
 }
@@ -37,9 +37,12 @@ interface StartSteps {
 
 interface Tracked {
   readonly resource: ResourceId;
-  /** Has the actual interface and prefix, because the subnet that selected them may be gone. */
+  /**
+   * The parameters with the actual interface and prefix, because the subnet that selected them may
+   * be gone.
+   */
   readonly vip: VipParams & { readonly interface: string };
-  /** Why the address would be missing. */
+  /** The reason to report if the address is missing. */
   absence: "removed" | "withdrawn" | "deferred";
   repairedAt: readonly Instant[];
 }
@@ -55,7 +58,7 @@ interface Repair {
 const MAX_REPAIRS = 10;
 const WINDOW: Millis = 60_000;
 
-/** Repairs run for this long, and then leave the thread to the engine for as long. */
+/** Repairs run in slices of this length, with equally long pauses for the engine. */
 const SLICE: Millis = 10;
 
 export class Repairs {
@@ -95,7 +98,10 @@ export class Repairs {
     return this.#tracked.has(keyOf(resource, vip));
   }
 
-  /** Must precede each intended removal. Cancels a pending repair. */
+  /**
+   * Stops tracking the address, and cancels a pending repair. Call it before every intended
+   * removal.
+   */
   forget(resource: ResourceId, vip: VipParams): void {
     const key = keyOf(resource, vip);
     const tracked = this.#tracked.get(key);
@@ -120,7 +126,10 @@ export class Repairs {
     }
   }
 
-  /** Begins to repair one address if it is missing. Returns the end of the attempt, or null. */
+  /**
+   * Begins to repair one address. Returns a promise for the attempt's result, or null if no repair
+   * is needed or possible.
+   */
   repair(
     resource: ResourceId,
     vip: VipParams,

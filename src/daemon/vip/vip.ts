@@ -1,9 +1,8 @@
 /**
  * The built-in agent `hb:vip`: a virtual IP address on an interface of this host.
  *
- * Each action reads the kernel's state first. To start an address that
- * is there, or to stop one that is not, is a success. The exit codes are OCF's (Resource Agent API
- * 1.1, 4.3), so the engine treats it like any other agent.
+ * Each action reads the kernel's state first, and start and stop are idempotent. The exit codes are
+ * OCF's (Resource Agent API 1.1, 4.3), so the engine treats it like any other agent.
  */
 import type { Operation, Outcome } from "../../engine/executor/mod.ts";
 import type { Result } from "../../base/mod.ts";
@@ -37,18 +36,18 @@ const OCF_ERR_CONFIGURED = 6;
 const OCF_NOT_RUNNING = 7;
 
 /**
- * How long another host may take to answer. A living one needs a fraction of a millisecond, if it is not
- * busy; RFC 5227 waits for seconds.
+ * The timing of duplicate address probes. RFC 5227 waits for seconds, but a live host that is not
+ * busy replies within a millisecond.
  */
 const PATIENCE: Patience = { probes: 5, wait: 30 };
 
 /**
- * After a longer question this process was stopped meanwhile. Another host may have the address by
- * now, so it asks again.
+ * If probing took longer, this process was paused. Another host may have the address by now, so the
+ * probe is repeated.
  */
 const MAX_QUESTION: Millis = 400;
 
-/** What an action knows at its beginning. */
+/** The context of one action on one address. */
 interface Scene {
   readonly address: VipAddress;
   readonly vip: VipParams;
@@ -58,10 +57,15 @@ interface Scene {
 
 type Exited = Extract<Outcome, { kind: "exited" }>;
 
-/** One for the whole process: a stop must end the announcements of an earlier start. */
+/**
+ * Shared by the whole process, because a stop must cancel the announcements of an earlier start.
+ */
 const announcer = new GratuitousArpSender();
 
-/** A network manager adds its default route some time after it has removed the addresses. */
+/**
+ * The delays for setting routes again after a repair. A network manager adds its default route some
+ * time after it has removed the addresses.
+ */
 const ROUTE_RETRIES: readonly Millis[] = [100, 300, 1000, 3000];
 
 export const hostAddresses: HostAddresses = new HostAddresses();
@@ -91,7 +95,7 @@ const refreshOf = ({ resource, vip }: Scene): Refresh => ({
   isAllowed: () => mayClaim(resource),
 });
 
-/** To be called when the interfaces may have changed. */
+/** Call this whenever the interfaces may have changed. */
 export function reviewAddresses(interfaces: Interfaces): void {
   hostAddresses.observe(interfaces);
   announcer.review(interfaces);
@@ -122,7 +126,7 @@ export async function runVip(
   const { action, resource: { id, params }, before } = operation;
   const vips = readVipParams(params, node);
   if (!vips.ok) return exited(OCF_ERR_CONFIGURED, vips.problem);
-  // Each looks at the interfaces as those before it have left them.
+  // Each address reads the interfaces after the changes of the previous ones.
   const runAll = async (action: AgentAction, vips: readonly VipParams[]) =>
     together(
       await Promise.all(vips.map(async (vip, index) => {
@@ -148,7 +152,10 @@ export async function runVip(
   ]);
 }
 
-/** Those that were there before, and are not wanted as they were. */
+/**
+ * Returns the old addresses that a reload must remove, because they are no longer configured or
+ * have changed.
+ */
 function changedVips(
   old: readonly VipParams[],
   wanted: readonly VipParams[],
@@ -169,7 +176,10 @@ function removeObsoleteRoutes(
   return removeRoutes(old.flatMap(({ routes }) => routes).filter(({ text }) => !stay.has(text)));
 }
 
-/** One that fails speaks for all. Some that are there without the others are a failure, too. */
+/**
+ * Combines the outcomes of a resource's addresses. Any failure fails the resource, and so does a
+ * mix of present and missing addresses.
+ */
 function together(outcomes: readonly Outcome[]): Outcome {
   const exits = outcomes.filter((outcome) => outcome.kind === "exited");
   const isPlain = ({ status }: Exited) => status === OCF_SUCCESS || status === OCF_NOT_RUNNING;
@@ -251,7 +261,8 @@ function nowhere(action: AgentAction, vip: VipParams): Exited {
     case "announce":
       return exited(OCF_NOT_RUNNING, why);
     case "start": {
-      // A wrong name may be right elsewhere. An address without a network is wrong everywhere.
+      // A missing interface may exist on another node. An address without a matching subnet is
+      // treated as a configuration error.
       const status = vip.interface === null ? OCF_ERR_CONFIGURED : OCF_ERR_GENERIC;
       return exited(status, `Cannot start ${nameOf(vip)}: ${why}`);
     }
@@ -323,7 +334,10 @@ function deferStart(
   return exited(OCF_SUCCESS);
 }
 
-/** Who else answers changes nothing here, so nobody waits for that: the next monitor tells of it. */
+/**
+ * Announces the address, and probes for a duplicate in the background. A conflict does not affect
+ * the start; the next monitor reports it.
+ */
 function announceAndAsk(scene: Scene): Exited {
   const announced = announceHeld(scene);
   repairs.track(scene.resource, scene.vip, scene.address.place);
@@ -332,7 +346,7 @@ function announceAndAsk(scene: Scene): Exited {
   return announced;
 }
 
-/** If nobody can be asked, no other host is known. */
+/** Probes for a duplicate in the background. A probe that cannot be sent is ignored. */
 function noteOthers({ address, signal }: Scene): void {
   workQueue.add("background", async () => {
     const other = await address.askWhoHas(PATIENCE, signal);
@@ -341,8 +355,8 @@ function noteOthers({ address, signal }: Scene): void {
 }
 
 /**
- * Whether another host has the address. If this process did not run during the question, it asks
- * again: by then the engine could cancel the start.
+ * Probes for a duplicate, and repeats the probe if this process was paused during it. That also
+ * gives the engine time to cancel the start.
  */
 async function askOthersFreshly(
   { address, signal }: Pick<Scene, "address" | "signal">,
@@ -354,7 +368,7 @@ async function askOthersFreshly(
   }
 }
 
-/** The MAC of another host that has the address; null: none has answered. */
+/** The MAC of another host that has the address, or null if none replied. */
 type OtherHolder = Result<string | null, Refusal>;
 
 const inUse = (mac: string): string =>
@@ -379,7 +393,10 @@ async function stop(scene: Scene): Promise<Outcome> {
   return exited(OCF_SUCCESS, problems.join("; "));
 }
 
-/** An address that cannot be announced still works, so this is told, and is no failure. */
+/**
+ * Announces the address and sets its routes. An unannounced address still works, so an error is
+ * only reported.
+ */
 function announceHeld(scene: Scene): Exited {
   const { address, vip } = scene;
   const refusal = announcer.announce(address, refreshOf(scene), true);
@@ -392,13 +409,19 @@ function announceHeld(scene: Scene): Exited {
   return exited(OCF_SUCCESS, [...unsaid, ...setRoutes(vip, address)].join("; "));
 }
 
-/** Returns the problems. They are no failure, because a wrong route would fail on every node. */
+/**
+ * Sets the routes and returns any problems. They do not fail the resource, because a wrong route
+ * would fail on every node.
+ */
 const setRoutes = (vip: VipParams, address: VipAddress): readonly string[] => [
   ...addRoutes(vip.routes, address.place),
   ...beSource(vip, address),
 ];
 
-/** `source = true`. An address that cannot be the source still works. @returns what is wrong. */
+/**
+ * Implements `source = true`. Returns any problems, which do not fail the resource because the
+ * address still works.
+ */
 function beSource(
   { isSource, address }: VipParams,
   { name, place }: VipAddress,
@@ -410,7 +433,10 @@ function beSource(
   return [`Cannot set ${name} as the source address: ${why}`];
 }
 
-/** The command `ip` may be allowed to do what netlink refuses to this process. Null: success. */
+/**
+ * Retries a change with `ip`, which may be permitted where netlink is denied to this process.
+ * Returns null on success, or the error.
+ */
 async function orByCommand(
   refusal: Refusal,
   verb: "add" | "del",
@@ -432,10 +458,13 @@ async function orByCommand(
   return `${refusal.text}; ip addr ${verb}: ${why}`;
 }
 
-/** `signal` ends it earlier. */
+/** The timeout of `ip`. The operation's abort signal may end it earlier. */
 const COMMAND_WITHIN: Millis = 60_000;
 
-/** Without a descriptor for a socket nothing was done, and nothing is known about the address. */
+/**
+ * Converts a system error to an outcome. Resource exhaustion is transient: nothing was done, and
+ * the address's state is unknown.
+ */
 const refusedBy = (refusal: Refusal, why: string): Outcome =>
   isScarcity(refusal.name)
     ? { kind: "notSpawned", why, transient: true }

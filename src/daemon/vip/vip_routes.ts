@@ -1,4 +1,7 @@
-/** The routes that move with a virtual IP. Each function returns its problems as sentences. */
+/**
+ * Adds and removes the routes that move with a virtual IP. Each function returns its error
+ * messages.
+ */
 import { isLinkLocalIpv6, type VipRoute } from "../../config/mod.ts";
 import { ok, type Result } from "../../base/mod.ts";
 import type { Refusal } from "../../host/system/libc.ts";
@@ -16,7 +19,10 @@ export const addRoutes = (routes: readonly VipRoute[], place: Interface): readon
     return `Cannot add route ${route.text}: ${why}`;
   });
 
-/** A route has vanished with its interface. Without `place`, the route may be on any interface. */
+/**
+ * Removes the routes. A route whose interface is gone counts as removed. Without `place`, a route
+ * may be on any interface.
+ */
 export const removeRoutes = (routes: readonly VipRoute[], place?: Interface): readonly string[] =>
   routes.toReversed().flatMap((route) => {
     const index = interfaceOf(route, place);
@@ -29,7 +35,10 @@ export const removeRoutes = (routes: readonly VipRoute[], place?: Interface): re
 
 const whyUnknown = ({ text }: Refusal): string => `cannot read the network interfaces: ${text}`;
 
-/** Null: the route names no interface. Undefined: its interface does not exist. */
+/**
+ * Returns the index of the route's interface: null if the route needs none, and undefined if it
+ * does not exist.
+ */
 function interfaceOf(
   { type, device, gateway, isOnLink }: VipRoute,
   place: Interface | undefined,

@@ -1,4 +1,4 @@
-/** Facts about this host: for checks of a configuration, and for the output of commands. */
+/** Facts about this host, for configuration checks and for the output of commands. */
 import type { HostFacts, KeysFileFacts } from "../../config/mod.ts";
 import { readInterfaces } from "../net/interfaces.ts";
 import { formatIpv4, formatIpv6 } from "../net/ip.ts";
@@ -6,10 +6,10 @@ import { wayTo } from "./path.ts";
 import { statOf } from "../file/stat.ts";
 import { whyUnread } from "../file/text_file.ts";
 
-/** As `uname -n` gives it. */
+/** The host name, as `uname -n` prints it. */
 export const hostname = (): string => Deno.hostname();
 
-/** `keysFile` is the path that the configuration names. */
+/** Collects the facts. `keysFile` is the path of the keys file in the configuration. */
 export function hostFacts(keysFile: string): HostFacts {
   const interfaces = readInterfaces();
   return {
@@ -17,7 +17,7 @@ export function hostFacts(keysFile: string): HostFacts {
     interfaces: [...(interfaces.ok ? interfaces.value.values() : [])].map((found) => ({
       name: found.name,
       up: found.up,
-      // A card can broadcast even if its address has no broadcast address.
+      // An Ethernet interface can broadcast even if its addresses have no broadcast address.
       broadcast: found.mac !== null || found.addresses.some(({ broadcast }) => broadcast !== null),
       addresses: [
         ...found.addresses.map(({ address, prefix }) => `${formatIpv4(address)}/${prefix}`),
@@ -33,7 +33,7 @@ export function hostFacts(keysFile: string): HostFacts {
   };
 }
 
-/** Where agents find commands: the PATH that they are given. */
+/** The PATH that agents and commands get. */
 export const COMMAND_PATH = [
   "/usr/local/sbin",
   "/usr/local/bin",
@@ -55,10 +55,10 @@ function keysFileFacts(path: string): KeysFileFacts {
   }
 }
 
-/** How output may look; `columns` null where it is not a terminal. */
+/** The capabilities of standard output. `columns` is null if it is not a terminal. */
 export interface Terminal {
   readonly columns: number | null;
-  /** Whether colour is welcome: on a terminal, and not under NO_COLOR. Source: no-color.org. */
+  /** True if colour may be used: on a terminal, and without NO_COLOR. Source: no-color.org. */
   readonly color: boolean;
 }
 
@@ -72,19 +72,19 @@ export function terminal(): Terminal {
   }
 }
 
-/** The number of a group; null: this host has no such group. */
+/** Returns a group's ID, or null if /etc/group has no such group. */
 export function groupId(name: string): number | null {
   const id = entries("/etc/group").find(([group]) => group === name)?.[2];
   return id === undefined ? null : Number(id);
 }
 
-/** `alice (uid 1001)`; `uid 1001` where the host's own files have no such user. */
+/** Formats a user as `alice (uid 1001)`, or as `uid 1001` if /etc/passwd has no such user. */
 export function userWords(uid: number): string {
   const name = entries("/etc/passwd").find(([, , id]) => id === String(uid))?.[0];
   return name === undefined ? `uid ${uid}` : `${name} (uid ${uid})`;
 }
 
-/** Local files only: users in a directory service may take for ever. */
+/** Reads only local files, because a directory service may block indefinitely. */
 function entries(file: string): readonly (readonly string[])[] {
   try {
     return Deno.readTextFileSync(file).split("\n").map((line) => line.split(":"));

@@ -1,12 +1,16 @@
-/** All folders and links on the way to a file. Who may change one of them may replace the file. */
+/**
+ * Lists the directories and symbolic links that lead to a file. A user who can modify any of them
+ * can replace the file.
+ */
 import type { PathFacts } from "../../config/mod.ts";
 
-/** As many as the kernel follows (path_resolution(7)). */
+/** The kernel's limit on nested symbolic links (path_resolution(7)). */
 const MAX_LINKS = 40;
 
 /**
- * All of them from the root folder on, and the file itself at the end; empty where one is missing.
- * @param path from the root folder, or from where hb was started.
+ * Returns the facts of every component from the root to the file itself, following links. Returns
+ * an empty list if a component is missing.
+ * @param path absolute, or relative to the working directory.
  */
 export function wayTo(path: string): readonly PathFacts[] {
   const way = [factsOf("/", Deno.lstatSync("/"))];
@@ -42,7 +46,7 @@ export function wayTo(path: string): readonly PathFacts[] {
 const partsOf = (path: string): string[] =>
   path.split("/").filter((part) => part !== "" && part !== ".");
 
-/** The permission bits of a link mean nothing. */
+/** A symbolic link's permission bits are meaningless, so they are reported as 0. */
 const factsOf = (path: string, { mode, uid, gid, isSymlink }: Deno.FileInfo): PathFacts => ({
   path,
   mode: isSymlink || mode === null ? 0 : mode & 0o7777,
@@ -50,7 +54,10 @@ const factsOf = (path: string, { mode, uid, gid, isSymlink }: Deno.FileInfo): Pa
   gid: known(gid),
 });
 
-/** In a user namespace, e.g. a container, all unknown users look like one. */
+/**
+ * Returns null for the overflow ID, which stands for all unmapped users in a user namespace such as
+ * a container.
+ */
 const known = (id: number | null): number | null => id === unknownId() ? null : id;
 
 let unknown: number | null | undefined;
@@ -58,7 +65,7 @@ let unknown: number | null | undefined;
 function unknownId(): number | null {
   if (unknown !== undefined) return unknown;
   try {
-    // The host's own map has all users (user_namespaces(7)).
+    // The initial namespace maps all users (user_namespaces(7)).
     const isWhole = /^\s*0\s+0\s+4294967295\s*$/.test(Deno.readTextFileSync("/proc/self/uid_map"));
     unknown = isWhole ? null : Number(Deno.readTextFileSync("/proc/sys/kernel/overflowuid"));
   } catch {

@@ -1,6 +1,6 @@
 /**
- * Files packed by bzip2, as Pacemaker keeps its scheduler's inputs (pe-input-N.bz2). Unpacked by
- * the system's libbz2, which rpm and dpkg need anyway.
+ * Decompresses bzip2 files, such as Pacemaker's scheduler inputs (pe-input-N.bz2). It uses the
+ * system's libbz2, which rpm and dpkg need anyway.
  */
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import type { Bytes } from "../system/libc.ts";
@@ -11,11 +11,11 @@ const LIBRARY = "libbz2.so.1";
 const BZ_OK = 0;
 const BZ_OUTBUFF_FULL = -8;
 
-/** `BZh` and the size of the blocks. */
+/** Checks for bzip2's magic bytes `BZh`. */
 export const isBzip2 = (bytes: Bytes): boolean =>
   bytes[0] === 0x42 && bytes[1] === 0x5a && bytes[2] === 0x68;
 
-/** @param largest in bytes. The problem is the rest of "Cannot read FILE: …". */
+/** Decompresses at most `maxBytes`. An error completes the message "Cannot read FILE: …". */
 export function unpackBzip2(packed: Bytes, largest: number): Result<Bytes, string> {
   const library = open();
   if (library === null) {
@@ -24,7 +24,7 @@ export function unpackBzip2(packed: Bytes, largest: number): Result<Bytes, strin
     );
   }
   try {
-    // Memory that is not written to costs nothing.
+    // Untouched pages of this buffer use no memory.
     const unpacked = new Uint8Array(largest);
     const length = new Uint32Array([largest]);
     const status = library.symbols.BZ2_bzBuffToBuffDecompress(

@@ -1,11 +1,11 @@
-/** Files that are written whole or not at all, even if the power fails. */
+/** Atomic file writes that survive a power failure. */
 import { emptied } from "./new_file.ts";
 
 /**
- * Replaces `directory/name`. The new content is on the disk before it takes the place of the old
- * one, and the directory before this returns.
+ * Replaces `directory/name` atomically. The new content is synced before the rename, and the
+ * directory after it.
  * @param mode permission bits.
- * @throws the file system's error; the old content is still there then.
+ * @throws the file system's error, leaving the old content in place.
  */
 export async function writeDurably(
   directory: string,
@@ -20,7 +20,7 @@ export async function writeDurably(
   const file = await Deno.open(fresh, { write: true, ...making });
   try {
     await writeAll(file, typeof content === "string" ? new TextEncoder().encode(content) : content);
-    // The umask has no say in it.
+    // An explicit chmod is not affected by the umask.
     await Deno.chmod(fresh, mode);
     await file.sync();
   } finally {
@@ -31,8 +31,9 @@ export async function writeDurably(
 }
 
 /**
- * Replaces a file at once, and whole, without waiting for the disk: for what a power failure may take.
- * @param mode permission bits, of which the umask may take some.
+ * Replaces a file atomically and synchronously, without fsync. Use it only for data that may be
+ * lost in a power failure.
+ * @param mode permission bits, subject to the umask.
  * @throws the file system's error.
  */
 export function replaceSync(path: string, text: string, mode: number): void {
@@ -48,9 +49,9 @@ export interface NewFile {
 }
 
 /**
- * Puts files into `directory`: all of them, or none. The directory is made if it is missing.
- * @param replace false: no file is written if one of them exists.
- * @throws the file system's error; nothing has changed then.
+ * Writes all files into `directory`, or none of them. The directory is created if it is missing.
+ * @param replace if false, nothing is written if any of the files exists.
+ * @throws the file system's error, after undoing the changes.
  */
 export async function writeTogether(
   directory: string,
@@ -82,7 +83,7 @@ export async function writeTogether(
   }
 }
 
-/** Writes all `bytes`: one call may take only a part of them. */
+/** Writes all `bytes`, continuing after short writes. */
 export async function writeAll(
   to: { write(bytes: Uint8Array): Promise<number> },
   bytes: Uint8Array,
@@ -90,7 +91,7 @@ export async function writeAll(
   for (let at = 0; at < bytes.length;) at += await to.write(bytes.subarray(at));
 }
 
-/** A rename is durable only once the directory is. */
+/** Syncs a directory, which makes a rename in it durable. */
 export async function syncDirectory(path: string): Promise<void> {
   const directory = await Deno.open(path, { read: true });
   try {

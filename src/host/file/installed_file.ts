@@ -1,4 +1,4 @@
-/** Files that `hb install` puts into their places. */
+/** Files that `hb install` writes. */
 import { Buffer } from "node:buffer";
 import { writeDurably } from "./durable_file.ts";
 
@@ -6,11 +6,11 @@ export interface InstalledFile {
   readonly path: string;
   /** Permission bits, e.g. 0o644. */
   readonly mode: number;
-  /** Null: this very executable. */
+  /** The content, or null for a copy of the running executable. */
   readonly text: string | null;
 }
 
-/** What stands at a file's path now; `same`: it is this file already. */
+/** The state of an installed file's path. `same` means that the content and mode already match. */
 export type InPlace = "absent" | "same" | "other";
 
 export async function whatIsInPlace(file: InstalledFile): Promise<InPlace> {
@@ -26,7 +26,10 @@ export async function whatIsInPlace(file: InstalledFile): Promise<InPlace> {
   }
 }
 
-/** Whole or not at all; directories that are missing are made. A program that runs goes on as it was. */
+/**
+ * Writes the file atomically, and creates missing directories. A running program keeps using its
+ * old file.
+ */
 export async function putInPlace(file: InstalledFile): Promise<void> {
   const [, directory = "", name = ""] = /^(.*)\/([^/]*)$/.exec(file.path) ?? [];
   await Deno.mkdir(directory, { recursive: true, mode: 0o755 });

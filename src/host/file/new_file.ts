@@ -1,19 +1,24 @@
 /**
- * New files, made by another thread. Deno opens files on the engine's thread, even where it gives a promise,
- * and a busy disk may take half a second to make one.
+ * Creates files on another thread. Deno opens files on the engine's thread, even in its async API,
+ * and a busy disk may take half a second to create one.
  */
 import { type Bytes, cString, libc, O_CLOEXEC, O_WRONLY } from "../system/libc.ts";
 
 const O_CREAT = 0o100;
 const O_TRUNC = 0o1000;
 
-/** An empty file at `path`, whatever was there. False: it could not be made; opening it says why. */
+/**
+ * Creates or truncates the file. Returns false on failure; opening the file then reports the
+ * reason.
+ */
 export const emptied = (path: string, mode: number): Promise<boolean> => make(path, mode, O_TRUNC);
 
-/** As `emptied`, but what is there already stays as it is. */
+/** Like `createEmptyFile`, but leaves an existing file unchanged. */
 export const made = (path: string, mode: number): Promise<boolean> => make(path, mode, 0);
 
-/** Names that another thread is reading: without this their memory would be free for others. */
+/**
+ * Keeps path buffers alive while another thread reads them, so that they are not garbage-collected.
+ */
 const lent = new Set<Bytes>();
 
 async function make(path: string, mode: number, how: number): Promise<boolean> {

@@ -3,7 +3,7 @@ import { syncDirectory, writeDurably } from "./durable_file.ts";
 
 const STAGED = ".staged";
 
-/** All methods except `discard` throw the file system's errors. */
+/** A two-phase file replacement. All methods except `discard` throw the file system's errors. */
 export class StagedFile {
   constructor(private readonly path: string) {}
 

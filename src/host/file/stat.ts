@@ -1,9 +1,10 @@
-/** What the kernel knows of a path without reading what is there (stat(2)). */
+/** File metadata (stat(2)) and directory creation. */
 import * as v from "valibot";
 import type { Read } from "../../model/mod.ts";
 
 /**
- * By this a file is still what it was. `modified` and `changed` are mtime and ctime of stat(2), milliseconds.
+ * The metadata that shows whether a file has changed. `modified` and `changed` are the mtime and
+ * ctime of stat(2), in milliseconds.
  */
 export const FILE_MARK = v.object({
   path: v.string(),
@@ -15,7 +16,7 @@ export const FILE_MARK = v.object({
   modified: v.nullable(v.number()),
   changed: v.nullable(v.number()),
 });
-/** Null: there was no such file. */
+/** A file's metadata for change detection, or null if the file did not exist. */
 export type FileMark = Read<typeof FILE_MARK> | null;
 
 export function markOf(path: string): FileMark {
@@ -26,7 +27,7 @@ export function markOf(path: string): FileMark {
   return { path, device: dev, inode: ino, mode, owner: uid, size, modified, changed };
 }
 
-/** Null: there is nothing, or this process may not look. */
+/** Returns null if the path does not exist or is inaccessible. */
 export function statOf(path: string): Deno.FileInfo | null {
   try {
     return Deno.statSync(path);
@@ -36,8 +37,9 @@ export function statOf(path: string): Deno.FileInfo | null {
 }
 
 /**
- * Makes a directory, and its parents, if it is missing, with this mode whatever the umask is.
- * @param own only hb makes this directory, so an existing one gets the mode, too.
+ * Creates a missing directory and its parents. The directory gets exactly this mode, regardless of
+ * the umask.
+ * @param own true if the directory belongs to hb, so that an existing one gets the mode too.
  * @throws the file system's error.
  */
 export function makeDirectory(path: string, mode: number, own = false): void {

@@ -1,5 +1,6 @@
 /**
- * Text files that are read whole, up to a limit. FIFOs and devices are refused: they may not end.
+ * Reads whole text files, up to a size limit. FIFOs and devices are rejected, because they may
+ * never end.
  */
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { isBzip2, unpackBzip2 } from "./bzip2.ts";
@@ -10,23 +11,23 @@ const STDIN = "/dev/stdin";
 const CHUNK = 64 * 1024;
 
 /**
- * Reads at most `largest` MiB of UTF-8. The problem completes "Cannot read FILE: …". `/dev/stdin`
- * may be anything that the user has put there.
+ * Reads at most `maxMib` MiB of UTF-8. An error completes the message "Cannot read FILE: …".
+ * `/dev/stdin` may be any kind of file.
  */
 export async function readText(path: string, largest = 4): Promise<Result<string, string>> {
   const bytes = await readBytes(path, largest);
   return bytes.ok ? decode(bytes.value) : bytes;
 }
 
-/** As `readText`. A file packed by bzip2 is unpacked, up to `largest` MiB. */
+/** Like `readText`, but also decompresses a bzip2 file, up to `maxMib` MiB. */
 export async function readPackedText(path: string, largest = 4): Promise<Result<string, string>> {
   const bytes = await readUnpacked(path, largest);
   return bytes.ok ? decode(bytes.value) : bytes;
 }
 
 /**
- * As `readPackedText`, for files that may be older than UTF-8. Bytes that are not UTF-8, mostly in
- * comments, become U+FFFD. No name and no value may have that.
+ * Like `readPackedText`, for files in legacy encodings. Invalid UTF-8, which mostly occurs in
+ * comments, becomes U+FFFD. Callers must not accept that character in a name or value.
  */
 export async function readOldText(path: string, largest = 4): Promise<Result<string, string>> {
   const bytes = await readUnpacked(path, largest);
@@ -35,7 +36,7 @@ export async function readOldText(path: string, largest = 4): Promise<Result<str
     : bytes;
 }
 
-/** The encoding by the byte order mark; null: there is none. */
+/** Returns the UTF-16 encoding that the byte order mark indicates, or null if there is none. */
 const utf16Of = ([first, second]: Bytes): string | null =>
   first === 0xff && second === 0xfe
     ? "utf-16le"
@@ -58,7 +59,7 @@ async function readBytes(path: string, largest: number): Promise<Result<Bytes, s
   }
 }
 
-/** As `readText`, without waiting for anything but the file system. For small files on /run. */
+/** A synchronous `readText`, for small files in /run. */
 export function readTextSync(path: string, largest = 1): Result<string, string> {
   try {
     const unfit = explainUnfit(Deno.statSync(path), largest);
@@ -79,7 +80,9 @@ const kindOf = ({ isFifo, isSocket }: Deno.FileInfo): string =>
 
 const tooLarge = (largest: number): string => `it is larger than ${largest} MiB`;
 
-/** A file may grow while it is read, and standard input does not say how long it is. */
+/**
+ * Enforces the limit while reading, because a file may grow and standard input has no known size.
+ */
 async function readWhole(file: Source, largest: number): Promise<Result<Bytes, string>> {
   const chunks: Bytes[] = [];
   let length = 0;
@@ -112,14 +115,14 @@ function decode(bytes: Uint8Array): Result<string, string> {
 
 export const NO_SUCH_FILE = "there is no such file";
 
-/** The rest of "Cannot read FILE: …". */
+/** Describes a read error, to complete the message "Cannot read FILE: …". */
 export function whyUnread(error: unknown): string {
   if (error instanceof Deno.errors.NotFound) return NO_SUCH_FILE;
   if (error instanceof Deno.errors.PermissionDenied) return "permission denied";
   return (error as Error).message;
 }
 
-/** Names of what is in a directory. The problem is the rest of "Cannot read DIRECTORY: …". */
+/** Lists a directory. An error completes the message "Cannot read DIRECTORY: …". */
 export async function namesIn(directory: string): Promise<Result<readonly string[], string>> {
   try {
     return ok((await Array.fromAsync(Deno.readDir(directory))).map(({ name }) => name));

@@ -8,7 +8,7 @@ export class AddressTable {
   readonly ipv6: Address<Bytes>[] = [];
   readonly #byKey = new Map<string, Address<IpAddress>>();
 
-  /** @param address null removes the entry. */
+  /** Adds or replaces an entry. A null `address` removes it. */
   set(key: string, address: Address<IpAddress> | null): void {
     const old = this.#byKey.get(key) ?? null;
     if (address === null) this.#byKey.delete(key);

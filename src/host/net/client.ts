@@ -1,10 +1,10 @@
-/** This host as a client of others. */
+/** Simple TCP and HTTP clients for commands. */
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import type { Millis } from "../../model/mod.ts";
 
 const LARGEST = 64 * 1024 * 1024;
 
-/** Whether somebody takes a TCP connection there in time. */
+/** Returns true if a TCP connection succeeds within `limit`. */
 export async function answersOn(hostname: string, port: number, limit: Millis): Promise<boolean> {
   try {
     (await Deno.connect({ hostname, port, signal: AbortSignal.timeout(limit) })).close();
@@ -14,7 +14,7 @@ export async function answersOn(hostname: string, port: number, limit: Millis): 
   }
 }
 
-/** The text at `url` on another node. The problem is a clause. */
+/** Fetches a URL from another node as text, without a proxy. */
 export async function getText(url: string, limit: Millis): Promise<Result<string, string>> {
   const { createClient } = await import("./proxy.ts");
   const client = createClient({});

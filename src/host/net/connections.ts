@@ -23,12 +23,15 @@ const INET_DIAG_REQ_BYTECODE = 1;
 const IPPROTO_TCP = 6;
 const SIZE_OF_SOCKET_ID = 48;
 
-/** ESTABLISHED, SYN_RECV, FIN_WAIT1 and CLOSE_WAIT. In later states the client has seen the end. */
+/**
+ * The TCP states to reset: ESTABLISHED, SYN_RECV, FIN_WAIT1 and CLOSE_WAIT. In later states the
+ * client has already seen the close.
+ */
 const STATES = 1 << 1 | 1 << 3 | 1 << 4 | 1 << 8;
 
-/** Small enough that few clients can reconnect before the address goes. */
+/** The batch size. It is small, so that few clients can reconnect before the address is removed. */
 const CONNECTIONS_PER_PASS = 500;
-/** The work delays heartbeats. */
+/** The time is limited because this work delays heartbeats. */
 const TIME_LIMIT: Millis = 100;
 
 /** Returns null, or a clause that says why connections remain. */
@@ -68,7 +71,7 @@ function destroy(family: number, sockets: readonly NetlinkMessage[]): string | n
   return null;
 }
 
-/** struct inet_diag_req_v2 */
+/** Builds a struct inet_diag_req_v2. */
 function request(family: number, socketId: ArrayLike<number> = []): Bytes {
   const bytes = new Uint8Array(8 + SIZE_OF_SOCKET_ID);
   bytes.set([family, IPPROTO_TCP, 0, 0, STATES, STATES >> 8]);

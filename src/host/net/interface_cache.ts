@@ -39,11 +39,14 @@ export class InterfaceCache {
   #socket: number | null = null;
   #expiresAt = 0;
   #links: readonly Interface[] | null = null;
-  /** By interface index. */
+  /** The addresses of each interface, by its index. */
   readonly #addresses = new Map<number, AddressTable>();
   #snapshot: Interfaces | null = null;
 
-  /** Becomes readable after a change. Without a subscription it is null, and every read dumps. */
+  /**
+   * The netlink socket, which becomes readable after a change. It is null if the subscription
+   * failed, and every read then dumps.
+   */
   get socket(): number | null {
     return this.#socket ??= subscribe(RTMGRP_LINK | RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR);
   }
@@ -80,7 +83,10 @@ export class InterfaceCache {
     return true;
   }
 
-  /** The kernel reports a new `nodad` address late, and only once the interface has a carrier. */
+  /**
+   * Queries one IPv6 address, because the kernel reports a new `nodad` address late, and only once
+   * the interface has a carrier.
+   */
   refreshIpv6(index: number, address: Bytes): void {
     this.update();
     const wanted = { address, prefix: 0, scope: 0, broadcast: null, label: null, refused: false };

@@ -6,14 +6,14 @@ import { type NetlinkMessage, readAttributes, withAttributes } from "./netlink.t
 export interface Interface {
   readonly index: number;
   readonly name: string;
-  /** Switched on by the administrator: `ip link set NAME up`. */
+  /** True if the interface is administratively up (`ip link set NAME up`). */
   readonly up: boolean;
-  /** The cable is in, and the other end alive. */
+  /** True if the physical link is up (IFF_LOWER_UP). */
   readonly carrier: boolean;
-  /** Null where the hardware has none of six bytes, or does not speak ARP. */
+  /** Null if the interface has no six-byte MAC address or does not use ARP. */
   readonly mac: Bytes | null;
   readonly isInfiniBand?: boolean;
-  /** IPv4, in the kernel's order: the first is what packets are sent from. */
+  /** The IPv4 addresses in the kernel's order. The first is the default source address. */
   readonly addresses: readonly Address[];
   readonly ipv6Addresses: readonly Address<Bytes>[];
 }
@@ -21,13 +21,16 @@ export interface Interface {
 export interface Address<Ip extends IpAddress = number> {
   readonly address: Ip;
   readonly prefix: number;
-  /** Null: none. */
+  /** The IPv4 broadcast address, or null if there is none. */
   readonly broadcast: number | null;
   /** RT_SCOPE_UNIVERSE is 0, RT_SCOPE_LINK 253, RT_SCOPE_HOST 254. */
   readonly scope: number;
-  /** `eth0:0` and the like, for old tools. */
+  /** An alias label such as `eth0:0`, for old tools. */
   readonly label: string | null;
-  /** The kernel has found another host with the address, and does not use it (IFA_F_DADFAILED). */
+  /**
+   * True if duplicate address detection failed, so that the kernel does not use the address
+   * (IFA_F_DADFAILED).
+   */
   readonly refused: boolean;
   /** IPv4 only: an earlier address of the interface is in the same subnet. */
   readonly isSecondary?: boolean;
@@ -35,7 +38,7 @@ export interface Address<Ip extends IpAddress = number> {
   readonly preferredLifetime?: number;
 }
 
-/** By name. */
+/** Network interfaces by name. */
 export type Interfaces = ReadonlyMap<string, Interface>;
 
 const ARPHRD_INFINIBAND = 32;
@@ -61,7 +64,7 @@ const IFA_F_SECONDARY = 1;
 const IFA_F_NODAD = 2;
 const IFA_F_DADFAILED = 8;
 
-/** struct ifinfomsg and struct ifaddrmsg (rtnetlink(7)). */
+/** The sizes of struct ifinfomsg and struct ifaddrmsg (rtnetlink(7)). */
 export const IFINFOMSG = 16;
 export const IFADDRMSG = 8;
 

@@ -22,8 +22,8 @@ export const interfaceCache = new InterfaceCache();
 export const readInterfaces = (): Result<Interfaces, Refusal> => interfaceCache.read();
 
 /**
- * Adds an address, of IPv6 without duplicate address detection, which would take a second or two.
- * One that is there already is refused (EEXIST).
+ * Adds an address, and fails with EEXIST if it is already present. IPv6 duplicate address detection
+ * is skipped, because it would take a second or two.
  */
 export function addAddress(index: number, address: Address<IpAddress>): Result<null, Refusal> {
   const added = change(RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL, addressMessage(index, address));

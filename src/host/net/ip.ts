@@ -1,12 +1,12 @@
 /**
- * IP addresses: as text, as numbers or bytes, and as socket calls take them. IPv4 addresses are unsigned
- * numbers of 32 bits, IPv6 addresses sixteen bytes.
+ * Parses, formats and compares IP addresses, and builds socket addresses. An IPv4 address is an
+ * unsigned 32-bit number, and an IPv6 address is sixteen bytes.
  */
 import { AF_INET, AF_INET6, type Bytes, cString, libc } from "../system/libc.ts";
 
 export type IpAddress = number | Bytes;
 
-/** An address as an unsigned number of 32 bits; null where `text` is not four decimal numbers. */
+/** Parses dotted decimal notation. Returns null if the text is invalid. */
 export function parseIpv4(text: string): number | null {
   const parts = text.split(".");
   const good = parts.length === 4 &&
@@ -17,14 +17,16 @@ export function parseIpv4(text: string): number | null {
 export const formatIpv4 = (address: number): string =>
   [24, 16, 8, 0].map((shift) => (address >>> shift) & 255).join(".");
 
-/** In network order. */
+/** Returns the address in network byte order. */
 export const ipv4Bytes = (address: number): Bytes =>
   Uint8Array.of(address >>> 24, address >>> 16, address >>> 8, address);
 
 export const ipv4FromBytes = (bytes: Bytes): number =>
   new DataView(bytes.buffer, bytes.byteOffset, 4).getUint32(0);
 
-/** Whether `address` lies in the network that `within`, an address of the same kind, with `prefix` names. */
+/**
+ * True if `address` is in the network `within`/`prefix`. Both addresses must be of the same family.
+ */
 export function isInNetwork(address: IpAddress, within: IpAddress, prefix: number): boolean {
   if (typeof address === "number" && typeof within === "number") {
     return ((address ^ within) & maskOf(prefix)) === 0;
@@ -38,7 +40,7 @@ export function isInNetwork(address: IpAddress, within: IpAddress, prefix: numbe
 
 export function isSameAddress(one: IpAddress, other: IpAddress): boolean {
   if (typeof one === "number" || typeof other === "number") return one === other;
-  // Addresses of one subnet differ at the end.
+  // Compare from the end, where the addresses of one subnet differ.
   for (let at = 15; at >= 0; at--) if (one[at] !== other[at]) return false;
   return true;
 }
@@ -46,19 +48,19 @@ export function isSameAddress(one: IpAddress, other: IpAddress): boolean {
 export const bytesOf = (address: IpAddress): Bytes =>
   typeof address === "number" ? ipv4Bytes(address) : address;
 
-/** The last address of the network. */
+/** Returns the broadcast address of the subnet. */
 export const broadcastOf = (address: number, prefix: number): number =>
   (address | ~maskOf(prefix)) >>> 0;
 
 const maskOf = (prefix: number): number => prefix === 0 ? 0 : (0xffffffff << (32 - prefix)) >>> 0;
 
-/** Null where `text` is none. */
+/** Returns null if the text is not an IPv6 address. */
 export function parseIpv6(text: string): Bytes | null {
   const bytes = new Uint8Array(16);
   return libc().inet_pton(AF_INET6, cString(text), bytes) === 1 ? bytes : null;
 }
 
-/** In the short form that is usual (RFC 5952). */
+/** Formats the address in its canonical short form (RFC 5952). */
 export function formatIpv6(address: Bytes): string {
   const text = new Uint8Array(46);
   libc().inet_ntop(AF_INET6, address, text, text.length);
@@ -77,7 +79,7 @@ export function ipv4SocketAddress(address: number, port: number): SocketAddress 
   return bytes;
 }
 
-/** @param scope the index of its interface, which a link-local address needs; else it may be 0. */
+/** @param scope the interface index for a link-local address. It may be 0 for other addresses. */
 export function ipv6SocketAddress(address: Bytes, scope: number, port = 0): SocketAddress {
   const bytes = new Uint8Array(28);
   const view = new DataView(bytes.buffer);

@@ -1,9 +1,9 @@
 /**
- * Requests to the kernel's netlink sockets for interfaces, addresses and routes (rtnetlink(7)), and for
- * other processes' sockets (sock_diag(7)).
+ * Netlink requests for interfaces, addresses and routes (rtnetlink(7)), and for other processes'
+ * sockets (sock_diag(7)).
  *
- * They run on the engine's own thread. An answer takes 0.05 ms, less than a message to another
- * thread and back, which would have ordinary priority besides.
+ * They run synchronously on the engine's thread. A response takes 0.05 ms, which is less than a
+ * round trip to another thread.
  */
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import {
@@ -21,9 +21,9 @@ import {
 import { openSocket, sendOn } from "./socket.ts";
 
 export interface NetlinkMessage {
-  /** RTM_NEWLINK, RTM_NEWADDR, … */
+  /** The message type, such as RTM_NEWLINK or RTM_NEWADDR. */
   readonly type: number;
-  /** What follows the header. */
+  /** The payload after the header. */
   readonly body: DataView<ArrayBuffer>;
 }
 
@@ -40,13 +40,13 @@ const NLMSG_ERROR = 2;
 const NLMSG_DONE = 3;
 const HEADER = 16;
 
-/** A dump that was disturbed by a change is repeated, but not for ever. */
+/** The maximum number of attempts for a dump that concurrent changes interrupt. */
 const DUMP_TRIES = 5;
 
 const openNetlink = (protocol: number = NETLINK_ROUTE): Result<number, Refusal> =>
   openSocket(AF_NETLINK, SOCK_RAW, protocol);
 
-/** Asks for a change. The problem is the kernel's error. */
+/** Requests a change and waits for the kernel's acknowledgement. */
 export function change(
   type: number,
   flags: number,
@@ -80,7 +80,7 @@ export function query(type: number, body: Bytes): Result<readonly NetlinkMessage
   return answer.ok ? ok(answer.value.messages) : answer;
 }
 
-/** All objects of a kind, e.g. all links for RTM_GETLINK. */
+/** Requests all objects of a kind, such as all links for RTM_GETLINK. */
 export function dump(type: number, body: Bytes): Result<readonly NetlinkMessage[], Refusal> {
   for (let left = DUMP_TRIES;; left--) {
     const answer = exchange(type, NLM_F_REQUEST | NLM_F_DUMP, body);
@@ -89,7 +89,7 @@ export function dump(type: number, body: Bytes): Result<readonly NetlinkMessage[
   }
 }
 
-/** Like `dump`, but ends after the datagram that brings the count to `limit`. */
+/** Like `netlinkDump`, but stops after the datagram that brings the count to `limit`. */
 export function dumpFirst(
   limit: number,
   type: number,
@@ -129,7 +129,7 @@ export function takeNotifications(socket: number): readonly NetlinkMessage[] | n
   }
 }
 
-/** Attributes by type: what follows a message's fixed part. */
+/** Parses the attributes that follow a message's fixed part, and returns them by type. */
 export function readAttributes(body: DataView<ArrayBuffer>, offset: number): Map<number, Bytes> {
   const attributes = new Map<number, Bytes>();
   while (offset + 4 <= body.byteLength) {
@@ -142,7 +142,7 @@ export function readAttributes(body: DataView<ArrayBuffer>, offset: number): Map
   return attributes;
 }
 
-/** A message's fixed part with attributes behind it. */
+/** Builds a message body from its fixed part and its attributes. */
 export function withAttributes(fixed: Bytes, attributes: readonly [number, Bytes][]): Bytes {
   const size = attributes.reduce((sum, [, value]) => sum + align(4 + value.length), fixed.length);
   const body = new Uint8Array(size);
@@ -162,7 +162,7 @@ const align = (length: number): number => (length + 3) & ~3;
 
 interface Answer {
   readonly messages: readonly NetlinkMessage[];
-  /** Something has changed during the dump. */
+  /** True if a concurrent change made the dump inconsistent. */
   readonly isTorn: boolean;
 }
 
@@ -177,7 +177,7 @@ function exchange(
   if (!opened.ok) return opened;
   const socket = opened.value;
   try {
-    // The kernel answers within sendto. The limit is for a kernel that does not.
+    // The kernel normally responds during sendto. The timeout is only a safeguard.
     const limit = new Uint8Array(new BigInt64Array([1n, 0n]).buffer);
     libc().setsockopt(socket, SOL_SOCKET, SO_RCVTIMEO, limit, limit.length);
     const refusal = sendOn(socket, withHeaders(type, flags, [body]), null);
@@ -204,7 +204,7 @@ function withHeaders(type: number, flags: number, bodies: readonly Bytes[]): Byt
   return datagram;
 }
 
-/** Where answers arrive. One is read at a time. */
+/** The receive buffer. It can be shared, because reads are synchronous. */
 const ARRIVED: Bytes = new Uint8Array(65536);
 
 function receiveAnswer(socket: number, maxMessages: number): Result<Answer, Refusal> {

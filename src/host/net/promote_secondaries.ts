@@ -19,7 +19,7 @@ export function withPromotion<Value>({ index }: Interface, remove: () => Value):
   return result;
 }
 
-/** False if the setting cannot be read. */
+/** True if `promote_secondaries` is off. Returns false if the setting cannot be read. */
 function isDisabled(index: number): boolean {
   const link = query(RTM_GETLINK, header(index));
   const body = link.ok ? link.value[0]?.body : undefined;

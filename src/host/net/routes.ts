@@ -8,7 +8,7 @@ import { change, dump, NLM_F_CREATE, query, readAttributes, withAttributes } fro
 const RTM_NEWROUTE = 24;
 const RTM_DELROUTE = 25;
 const RTM_GETROUTE = 26;
-/** struct rtmsg */
+/** The size of struct rtmsg. */
 const RTMSG = 12;
 const RT_TABLE_MAIN = 254;
 const RTN_UNICAST = 1;
@@ -44,11 +44,11 @@ interface DefaultRoute {
 }
 
 /**
- * What leaves by the interface's default route comes from `source` from now on. A second route like the
- * first is put before it, as `ip route prepend` does. The kernel drops it together with the address, so
- * this host keeps its own route whatever becomes of hb.
+ * Makes `source` the source address of traffic over the interface's default route. It prepends a
+ * copy of that route, as `ip route prepend` does. The kernel removes the copy with the address, so
+ * the host keeps its own route even if hb crashes.
  *
- * @returns whether there is such a route.
+ * @returns false if the interface has no default route.
  */
 export function preferSource(index: number, source: number): Result<boolean, Refusal> {
   const routes = defaultRoutes(index);
@@ -77,7 +77,10 @@ export function preferSource(index: number, source: number): Result<boolean, Ref
   return added.ok ? ok(true) : added;
 }
 
-/** The unassigned protocol number of hb's routes. A deletion thereby cannot hit a route of the host. */
+/**
+ * The routing protocol number of hb's routes. It is unassigned, so a deletion cannot match one of
+ * the host's own routes.
+ */
 const RTPROT_HB = 104;
 const RT_SCOPE_LINK = 253;
 const ROUTE_TYPES: Readonly<Record<VipRoute["type"], number>> = {
@@ -148,7 +151,7 @@ function interfaceOf(attributes: ReadonlyMap<number, Bytes>): number | null {
   return out === undefined ? null : new DataView(out.buffer, out.byteOffset).getInt32(0, true);
 }
 
-/** Those of IPv4 through the interface in the main table, in the kernel's order. */
+/** Returns the main table's IPv4 default routes through the interface, in the kernel's order. */
 function defaultRoutes(index: number): Result<readonly DefaultRoute[], Refusal> {
   const asked = new Uint8Array(RTMSG);
   asked[0] = AF_INET;

@@ -1,4 +1,4 @@
-/** Calls on sockets that Deno has no functions for. None of them waits. */
+/** Non-blocking socket calls that Deno does not provide. */
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import {
   AF_UNIX,
@@ -14,13 +14,16 @@ import {
   SOL_SOCKET,
 } from "../system/libc.ts";
 
-/** Agents do not inherit it: they would keep it open. */
+/** Opens a socket with close-on-exec, because agents that inherited it would keep it open. */
 export function openSocket(family: number, type: number, protocol = 0): Result<number, Refusal> {
   const fd = libc().socket(family, type | SOCK_CLOEXEC, protocol);
   return fd < 0 ? refuse(lastRefusal()) : ok(fd);
 }
 
-/** Sends one datagram now. Null: it is on its way. @param to null: the socket knows it. */
+/**
+ * Sends one datagram without blocking, and returns null on success. A null `to` uses the socket's
+ * default destination.
+ */
 export function sendOn(fd: number, bytes: Uint8Array, to: Bytes | null): Refusal | null {
   const [lent, length] = [bytes as Bytes, BigInt(bytes.length)];
   const flags = MSG_DONTWAIT | MSG_NOSIGNAL;
@@ -28,7 +31,7 @@ export function sendOn(fd: number, bytes: Uint8Array, to: Bytes | null): Refusal
   return sent < 0n ? lastRefusal() : null;
 }
 
-/** Takes up to `most` datagrams that have arrived; of each the first `longest` bytes. */
+/** Reads up to `maxCount` queued datagrams, each truncated to `maxBytes`. */
 export function takeArrived(fd: number, longest: number, most = Infinity): readonly Bytes[] {
   const buffer = new Uint8Array(longest);
   const found: Bytes[] = [];
@@ -40,7 +43,7 @@ export function takeArrived(fd: number, longest: number, most = Infinity): reado
   return found;
 }
 
-/** getsockopt(2); null: the kernel refuses. */
+/** Reads a SOL_SOCKET option with getsockopt(2). Returns null on failure. */
 export function socketOption(fd: number, name: number, length: number): DataView | null {
   const value = new Uint8Array(length);
   return libc().getsockopt(fd, SOL_SOCKET, name, value, cInt(length)) === 0
@@ -48,7 +51,10 @@ export function socketOption(fd: number, name: number, length: number): DataView
     : null;
 }
 
-/** This process's sockets, each with its own address (struct sockaddr). Deno does not tell them. */
+/**
+ * Lists this process's sockets with their local addresses (struct sockaddr), because Deno does not
+ * expose descriptors.
+ */
 export function ownSockets(): readonly { readonly fd: number; readonly address: Bytes }[] {
   try {
     return [...Deno.readDirSync("/proc/self/fd")].flatMap(({ name }) => {
@@ -62,8 +68,9 @@ export function ownSockets(): readonly { readonly fd: number; readonly address: 
 }
 
 /**
- * Sends `text` to the datagram socket at `path` (systemd's notify socket, /dev/log); `@` at its beginning means an abstract name. Never waits: a
- * slow reader loses the message. Null: sent.
+ * Sends `text` to a Unix datagram socket, such as systemd's notify socket or /dev/log. A leading
+ * `@` denotes an abstract name. It never blocks, so a slow reader loses the message. Returns null
+ * on success.
  */
 export function sendToUnixSocket(path: string, text: string): Refusal | null {
   const opened = openSocket(AF_UNIX, SOCK_DGRAM);
@@ -73,7 +80,10 @@ export function sendToUnixSocket(path: string, text: string): Refusal | null {
   return refusal;
 }
 
-/** struct sockaddr_un (unix(7)). An abstract name begins with a zero byte, and does not end so. */
+/**
+ * Builds a struct sockaddr_un (unix(7)). An abstract name begins with a zero byte and has no
+ * terminator.
+ */
 function unixAddress(path: string): Bytes {
   const isAbstract = path.startsWith("@");
   const name = new TextEncoder().encode(isAbstract ? `\0${path.slice(1)}` : `${path}\0`);

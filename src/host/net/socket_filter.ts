@@ -1,5 +1,6 @@
 /**
- * Socket filters, which the kernel runs on each packet before it wakes a process (linux/filter.h).
+ * Classic BPF socket filters, which the kernel runs on each packet before it wakes a process
+ * (linux/filter.h).
  */
 import {
   type Bytes,
@@ -10,7 +11,7 @@ import {
   SOL_SOCKET,
 } from "../system/libc.ts";
 
-/** An operation, the instructions to skip if it is true and if it is false, its operand. */
+/** A BPF instruction: the opcode, the jump offsets for true and false, and the operand. */
 export type Instruction = readonly [code: number, ifTrue: number, ifFalse: number, operand: number];
 
 export const LOAD_BYTE = 0x30;
@@ -22,14 +23,14 @@ export const X_IS_IPV4_HEADER_LENGTH = 0xb1;
 export const JUMP_IF_EQUAL = 0x15;
 const RETURN = 0x06;
 
-/** SKF_NET_OFF: an offset that counts from the IP header, whatever the socket's own bytes begin with. */
+/** SKF_NET_OFF, which makes an offset relative to the IP header instead of the socket's payload. */
 export const IN_IP_HEADER = 0x1_0000_0000 - 0x10_0000;
 
-/** The two ends of a filter. */
+/** The return instructions that accept and drop a packet. */
 export const TAKE: Instruction = [RETURN, 0, 0, 0xffffffff];
 export const LEAVE: Instruction = [RETURN, 0, 0, 0];
 
-/** SO_ATTACH_FILTER (socket(7)). Null: attached. */
+/** Attaches a filter with SO_ATTACH_FILTER (socket(7)). Returns null on success. */
 export function attachFilter(fd: number, instructions: readonly Instruction[]): Refusal | null {
   const code = new DataView(new ArrayBuffer(8 * instructions.length));
   for (const [at, [operation, ifTrue, ifFalse, operand]] of instructions.entries()) {

@@ -1,6 +1,6 @@
 /** Shell code that executes a program as another user. */
 
-/** EX_NOUSER of sysexits(3). */
+/** The exit status if the user does not exist: EX_NOUSER of sysexits(3). */
 export const NO_USER = 67;
 
 /**

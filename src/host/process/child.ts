@@ -35,19 +35,19 @@ import { startTimeOf } from "./start_time.ts";
 export interface Start {
   /** The script for `sh -c`. */
   readonly script: string;
-  /** `$0`, `$1` and so on. */
+  /** The script's `$0`, `$1` and so on. */
   readonly operands: readonly string[];
   readonly env: Readonly<Record<string, string>>;
-  /** Paths that are opened for its standard input, output and error output. */
+  /** The paths that are opened as the child's standard input, output and error. */
   readonly stdin: string;
   readonly stdout: string;
   readonly stderr: string;
 }
 
 export interface Child {
-  /** It leads a session and a process group of its own. */
+  /** The child's PID, which is also its session and process group ID. */
   readonly pid: number;
-  /** See `startTimeOf`. */
+  /** The process's start time; see `startTimeOf`. */
   readonly startedAt: string | null;
   /** The exit status; after signal N it is 128 + N. */
   readonly ended: Promise<number>;
@@ -57,14 +57,17 @@ export const SHELL = "/bin/sh";
 
 /** The shell reads this descriptor until the daemon closes the pipe. */
 const GATE_FD = 3;
-/** It has no line break, so the script after it keeps its line numbers. */
+/**
+ * The shell code that waits for the pipe to close. It has no line break, so the script after it
+ * keeps its line numbers.
+ */
 const AWAIT_GATE = `read -r _ <&${GATE_FD}; exec ${GATE_FD}<&-; `;
 
-/** Starts that wait for their turn. */
+/** Pending spawns, which run one per turn of the event loop. */
 const queue: (() => void)[] = [];
 let isTaken = false;
 
-/** Starts a program, once its turn has come. The problem is why the kernel refused. */
+/** Starts a child process, after any spawns that were queued earlier. */
 export async function startChild(start: Start): Promise<Result<Child, Refusal>> {
   await turn();
   const gate = new Int32Array([-1, -1]);
@@ -73,7 +76,7 @@ export async function startChild(start: Start): Promise<Result<Child, Refusal>> 
     return spawn(start, gate[0] ?? -1);
   } finally {
     for (const fd of gate) if (fd >= 0) libc().close(fd);
-    // Datagrams and keepalives that are due go first.
+    // Let pending datagrams and heartbeats run before the next spawn.
     setTimeout(passOn, 0);
   }
 }
@@ -95,7 +98,7 @@ function spawn(start: Start, gate: number): Result<Child, Refusal> {
   const envp = pointerTable(Object.entries(start.env).map(([name, value]) => `${name}=${value}`));
   const actions = fileActions(start, gate);
   const pid = cInt(0);
-  // Before the child can end, or its end would be missed.
+  // Listen before the spawn, so that an immediate exit is not missed.
   reaper.listen();
   const errno = libc().posix_spawn(
     pid,
@@ -135,17 +138,20 @@ function fileActions({ stdin, stdout, stderr }: Start, gate: number): Bytes {
   return actions;
 }
 
-/** POSIX_SPAWN_SETSIGDEF, _SETSIGMASK, _SETSCHEDULER, _SETSID (spawn.h). */
+/** The flags POSIX_SPAWN_SETSIGDEF, _SETSIGMASK, _SETSCHEDULER and _SETSID (spawn.h). */
 const SETSIGDEF = 0x04;
 const SETSIGMASK = 0x08;
 const SETSCHEDULER = 0x20;
 const SETSID = 0x80;
 const SIZE_OF_ATTRIBUTES = 336;
-/** glibc's setter refuses a policy with a flag in it; the structure itself is part of its ABI. */
+/**
+ * Offsets in posix_spawnattr_t, whose layout is part of glibc's ABI. They are written directly,
+ * because glibc's setter rejects a policy with flags.
+ */
 const PRIORITY_AT = 264;
 const POLICY_AT = 268;
 
-/** A session of its own, no signal blocked or ignored. */
+/** Builds spawn attributes for a new session, with no signal blocked or ignored. */
 function attributes(scheduling: Scheduling | null): Bytes {
   const bytes = new Uint8Array(SIZE_OF_ATTRIBUTES);
   const [none, all] = [new Uint8Array(128), new Uint8Array(128).fill(0xff)];
@@ -161,13 +167,16 @@ function attributes(scheduling: Scheduling | null): Bytes {
   return bytes;
 }
 
-/** What waitpid(2) is asked: whether it has ended, without waiting. */
+/** Makes waitpid(2) return immediately if the child is still running. */
 const WNOHANG = 1;
 
-/** SIGCHLD reports an end. A regular check finds those that were not reported. */
+/** Children are also polled this often, in case a SIGCHLD was missed. */
 const LOOK_EVERY_MS = 1000;
 
-/** Waits for children. Without any it does not listen, so that tests and commands can end. */
+/**
+ * Reaps child processes. It listens only while there are children, so that tests and commands can
+ * exit.
+ */
 class Reaper {
   readonly #waiting = new Map<number, (status: number) => void>();
   readonly #look = () => this.#lookAtAll();
@@ -179,7 +188,7 @@ class Reaper {
     this.#timer = setInterval(this.#look, LOOK_EVERY_MS);
   }
 
-  /** Nothing more to listen for, if no child is left. */
+  /** Stops listening if no child is left. */
   rest(): void {
     if (this.#waiting.size > 0) return;
     clearInterval(this.#timer);
@@ -204,7 +213,7 @@ class Reaper {
     if (found === 0) return;
     const resolve = this.#waiting.get(pid);
     this.#waiting.delete(pid);
-    // The status was lost, so nothing is known about the end.
+    // If waitpid failed, the exit status is unknown and is reported as 255.
     resolve?.(found === pid ? exitStatusOf(new DataView(status.buffer).getInt32(0, true)) : 255);
     this.rest();
   }
@@ -213,8 +222,8 @@ class Reaper {
 const reaper = new Reaper();
 
 /**
- * Waits for the children that this process had before it became this program (`reexec`). They would stay
- * zombies until its end. A kernel without CONFIG_PROC_CHILDREN does not tell them (proc(5)).
+ * Reaps the children that this process had before `reexec`, which would otherwise remain zombies. A
+ * kernel without CONFIG_PROC_CHILDREN does not list them (proc(5)).
  */
 export function awaitInherited(): void {
   const text = readTextSync("/proc/thread-self/children");

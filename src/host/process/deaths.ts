@@ -1,13 +1,13 @@
 /**
- * Tells at once when a process has ended that is no child of this one: pidfd_open(2), epoll(7). One thread
- * waits for all of them. Without pidfd_open (before Linux 5.3), it polls /proc.
+ * Detects the exit of processes that are not children of this one, with pidfd_open(2) and epoll(7).
+ * One thread waits for all of them. Without pidfd_open (before Linux 5.3), it polls /proc.
  */
 import type { Millis } from "../../model/mod.ts";
 import { EPOLL_EVENT } from "../system/architecture.ts";
 import { type Bytes, libc } from "../system/libc.ts";
 import { startTimeOf } from "./start_time.ts";
 
-/** The same on all architectures. */
+/** The system call number, which is the same on all architectures. */
 const SYS_PIDFD_OPEN = 434n;
 const EPOLL_CLOEXEC = 0o2000000;
 const EPOLL_CTL_ADD = 1;
@@ -53,8 +53,8 @@ export class Deaths {
       const process = new DataView(event.buffer).getInt32(EPOLL_EVENT.dataOffset, true);
       const ended = this.#watched.get(process);
       this.#watched.delete(process);
-      // A child that has not called exec yet holds it, too. Without this it would go on being reported, by
-      // a number that by then is another file's.
+      // Closing the pidfd is not enough, because a child that has not called exec yet shares it.
+      // epoll would keep reporting it, under a descriptor number that may have been reused.
       libc().epoll_ctl(this.#epoll, EPOLL_CTL_DEL, process, event);
       if (ended === undefined) continue;
       libc().close(process);

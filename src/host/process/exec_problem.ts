@@ -1,16 +1,17 @@
 /**
- * Why a program's file cannot be executed, with what to do about it. Asked only after a run has
- * failed. Sources: execve(2), "Interpreter scripts" and ERRORS; proc(5), mountinfo.
+ * Explains why a program cannot be executed, and how to fix that. It is used after a failed run,
+ * and to verify readiness. Sources: execve(2), "Interpreter scripts" and ERRORS; proc(5),
+ * mountinfo.
  */
 import type { Outcome } from "../../engine/executor/mod.ts";
 
 export type ExecProblem = Pick<Outcome & { readonly kind: "notSpawned" }, "why" | "forbidden">;
 
-/** As much of a file as the kernel reads to know what it is. */
+/** The number of bytes that the kernel reads to identify a file's format. */
 const FIRST_BYTES = 256;
 
 /**
- * A clause with the file's name; null: no reason was found.
+ * Returns the problem, which names the file, or null if none was found.
  * @param path the PATH in which `env` searches.
  */
 export async function execProblem(file: string, path: string): Promise<ExecProblem | null> {
@@ -44,7 +45,10 @@ async function firstLineOf(file: string): Promise<string> {
   }
 }
 
-/** `/usr/bin/env python3` needs both. */
+/**
+ * Returns the missing interpreter of a `#!` line, or null. For `/usr/bin/env python3`, both
+ * programs must exist.
+ */
 async function absentInterpreter(words: readonly string[], path: string): Promise<string | null> {
   const [interpreter = "", ...args] = words;
   if (!await isFile(interpreter)) return interpreter;
@@ -67,7 +71,7 @@ async function mountWithoutExec(file: string): Promise<string | null> {
       .map(([, , , , point = "", options = ""]) => ({ point: unescaped(point), options }))
       .filter(({ point }) => point !== "" && `${real}/`.startsWith(point.replace(/\/?$/, "/")));
     const longest = Math.max(...mounts.map(({ point }) => point.length));
-    // Of several mounts on one folder the last one is visible.
+    // If several file systems are mounted on one directory, the last one is visible.
     const mount = mounts.findLast(({ point }) => point.length === longest);
     return mount?.options.split(",").includes("noexec") ? mount.point : null;
   } catch {
@@ -75,6 +79,6 @@ async function mountWithoutExec(file: string): Promise<string | null> {
   }
 }
 
-/** The kernel writes spaces and the like as `\040`. */
+/** Decodes mountinfo's octal escapes, such as `\040` for a space. */
 const unescaped = (text: string): string =>
   text.replaceAll(/\\([0-7]{3})/g, (_, code) => String.fromCharCode(parseInt(code, 8)));

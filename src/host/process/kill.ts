@@ -1,17 +1,17 @@
 /**
- * Ends a program with all that it has started.
+ * Kills a program with all its descendants.
  *
- * A child may have left the process group, for example by setsid. So each run has a mark in its
- * environment, which its children inherit. Only a child that has cleared its environment is not
- * found. Source: proc(5), /proc/PID/environ.
+ * A child may have left the process group, for example with setsid. So each run has a unique mark
+ * in its environment, which its children inherit. Only a child that has cleared its environment
+ * escapes. Source: proc(5), /proc/PID/environ.
  */
 
-/** The variable that holds the mark. */
+/** The environment variable that holds the mark. */
 export const MARK = "HB_RUN";
 
 export const newMark = (): string => crypto.randomUUID();
 
-/** A killed process may have started another one just before. */
+/** The search is repeated, because a process may have forked just before it was killed. */
 const ROUNDS = 5;
 
 /** Kills all processes with the mark. */
@@ -23,7 +23,7 @@ export async function killEscaped(mark: string): Promise<void> {
       try {
         Deno.kill(pid, "SIGKILL");
       } catch {
-        // It has ended by itself.
+        // The process has already exited.
       }
     }
   }
@@ -34,18 +34,18 @@ async function findEscaped(mark: string): Promise<readonly number[]> {
   const pids: number[] = [];
   for await (const { name } of Deno.readDir("/proc")) {
     if (!/^\d+$/.test(name)) continue;
-    // A dead process that nobody has waited for has no environment any more.
+    // A zombie has no environment.
     const environment = await Deno.readTextFile(`/proc/${name}/environ`).catch(() => "");
     if (environment.split("\0").includes(sought)) pids.push(Number(name));
   }
   return pids;
 }
 
-/** Kills a process group, or asks it to end. */
+/** Sends a signal to a process group. */
 export function killGroup(leader: number, signal: "SIGKILL" | "SIGTERM" = "SIGKILL"): void {
   try {
     Deno.kill(-leader, signal);
   } catch {
-    // It has ended already.
+    // The group has already exited.
   }
 }

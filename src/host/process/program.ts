@@ -1,4 +1,6 @@
-/** One run of a program: start, time limit, output, and the end with all its children. */
+/**
+ * Runs a program with a timeout, captures its output, and kills its descendants if it times out.
+ */
 import type { Invocation, Outcome } from "../../engine/executor/mod.ts";
 import { later, type Millis, redact } from "../../model/mod.ts";
 import { KEPT_BYTES, ProgramInput, ProgramOutput } from "./stdio.ts";
@@ -11,30 +13,31 @@ import { within } from "../system/time_limit.ts";
 
 export interface ProcessOptions {
   readonly timeout: Millis;
-  /** Called after the start. */
+  /** Called when the process has been spawned. */
   readonly spawned?: (child: Child) => void;
   /**
-   * The run's mark. After a timeout, processes with this mark that have left the process group are
-   * not killed: after a `start` they may be the service. Absent: all are killed.
+   * The run's environment mark. If it is set, a timeout spares descendants that have left the
+   * process group, because after a `start` they may be the service. Otherwise all descendants are
+   * killed.
    */
   readonly sparedMark?: string;
-  /** What it reads on its standard input; absent: nothing. */
+  /** The text for standard input, if any. */
   readonly input?: string;
-  /** Aborted: the program ends as after a timeout. */
+  /** Aborting this signal ends the program as if it had timed out. */
   readonly signal?: AbortSignal;
-  /** Which output is kept: all (the default), or standard output alone. */
+  /** The streams to capture: standard output and error (the default), or only standard output. */
   readonly keep?: "all" | "stdout";
   /** How many bytes at the end of the output are kept; 4 KiB by default. */
   readonly keptBytes?: number;
-  /** Texts that are blotted out of the output. */
+  /** Strings that are redacted from the output. */
   readonly secrets?: readonly string[];
 }
 
 const AGAIN_AFTER: Millis = 250;
 
 /**
- * Tries again while the program could not be begun for a reason that passes: the host lacks memory or
- * descriptors, or the file is still being written.
+ * Retries `run` while the spawn fails for a transient reason: the host lacks memory or descriptors,
+ * or the file is still being written.
  */
 export async function untilBegun(
   run: () => Promise<Outcome>,
@@ -52,8 +55,8 @@ export async function untilBegun(
 }
 
 /**
- * Runs a program to its end. If it exits in time, its daemons go on running. After a timeout its
- * process group is killed, and its children that have left the group.
+ * Runs a program until it exits. Daemons that it started keep running if it exits in time. After a
+ * timeout, its process group and the descendants that left the group are killed.
  */
 export async function runProgram(
   invocation: Invocation,
@@ -93,7 +96,10 @@ const FREE_SOME = "check this host's memory, process and open-file limits";
 
 const LACKING = `no file descriptors are available for the agent's input and output; ${FREE_SOME}`;
 
-/** SIGKILL works at once, unless the kernel itself is stuck, e.g. in a dead file server. */
+/**
+ * How long to wait after SIGKILL. It acts immediately, unless the process is blocked in the kernel,
+ * for example on a dead file server.
+ */
 const DEATH_WITHIN: Millis = 1000;
 
 /**
@@ -104,10 +110,11 @@ const PREAMBLE = "umask 022; cd /; read -r score </proc/self/oom_score_adj; " +
   "case $score in -*) echo 0 >/proc/self/oom_score_adj ;; esac; unset score; ";
 
 /**
- * Searches for the program and executes it. A search by the daemon would block the engine on the disk.
+ * Searches for the program and executes it. A search by the daemon would block the engine on the
+ * disk.
  *
- * By a signal to itself it reports that the program is missing, or refused by the kernel. After a
- * failed exec bash goes on only with execfail; dash runs the trap.
+ * The script kills itself with SIGUSR2 if the program is missing or the exec fails. After a failed
+ * exec, bash continues only with execfail, whereas dash runs the trap.
  */
 const WRAPPER = `${PREAMBLE}program=
 while [ "$1" != -- ]; do
@@ -120,12 +127,12 @@ trap 'kill -USR2 $$' EXIT
 [ -n "$program" ] || exit
 exec "$program" "$@"`;
 
-/** 128 + SIGUSR2: the wrapper could not run any of the programs. */
+/** The status 128 + SIGUSR2, which means that the wrapper could not execute any of the programs. */
 const NOT_BEGUN = 128 + 12;
 
 /**
- * The statuses of `env` without its program, and of an interpreter that cannot read `#!/bin/sh -e`
- * with a carriage return behind it.
+ * True for the statuses of `env` without its program, and of an interpreter that rejects a
+ * `#!/bin/sh -e` line ending in a carriage return.
  */
 const isMaybeNotBegun = (status: number, output: string): boolean =>
   status === 126 || status === 127 || (status === 1 || status === 2) && /\boption\b/i.test(output);
@@ -180,7 +187,7 @@ async function ending(
 
 type NotSpawned = Outcome & { readonly kind: "notSpawned" };
 
-/** Null: the program has run, and ended with this status. */
+/** Returns why the program was never executed, or null if it ran and `status` is its own. */
 async function whyNotBegun(
   status: number,
   { programs, env }: Invocation,
@@ -192,7 +199,7 @@ async function whyNotBegun(
   if (program === undefined) return { kind: "notSpawned", why: whyNowhere(programs) };
   const known = await execProblem(program, env["PATH"] ?? "");
   if (known !== null) return { kind: "notSpawned", ...known };
-  // Otherwise the program itself was ended by that signal.
+  // Without an error from the shell, the program itself was killed by SIGUSR2.
   const refusal = output.split("\n").find((line) => line.startsWith("sh: "));
   if (status !== NOT_BEGUN || refusal === undefined) return null;
   const why = `${program} cannot be executed: ${refusal.slice(refusal.lastIndexOf(": ") + 2)}`;

@@ -1,19 +1,19 @@
-/** Programs that hb needs of its host besides agents: systemctl, groupadd, firewall-cmd. */
+/** Runs the host's utilities, such as systemctl, groupadd and firewall-cmd. */
 import type { Millis } from "../../model/mod.ts";
 import { COMMAND_PATH } from "../facts/host.ts";
 import { runProgram, untilBegun } from "./program.ts";
 
 export interface ToolEnd {
-  /** 127: there is no such program. */
+  /** The exit status. It is 127 if the program could not be started, and 124 after a timeout. */
   readonly status: number;
-  /** What it said, without the line end. */
+  /** The program's output, trimmed. */
   readonly output: string;
 }
 
-/** A command waits no longer for a host without memory. */
+/** How long a spawn is retried if the host lacks memory or descriptors. */
 const TRIED_FOR: Millis = 2000;
 
-/** @param name a path, or searched in the usual directories. */
+/** Runs a utility. `name` is an absolute path, or is searched in `COMMAND_PATH`. */
 export async function runTool(
   [name, ...args]: readonly [string, ...string[]],
   timeout: Millis = 60_000,

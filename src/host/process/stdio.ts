@@ -1,9 +1,10 @@
 /**
- * A program's standard input and output: a pipe and a file in memory.
+ * A program's standard input, which is a pipe, and its output, which is an in-memory file.
  *
- * The output is not a pipe: a daemon that the agent has started would keep it open, and die of
- * SIGPIPE once this end is closed. It is not a file on a disk, which may be full. After the agent's
- * end the file is emptied and sealed. So a talkative daemon gets EPERM, and cannot fill the memory.
+ * The output is not a pipe, because a daemon that the agent started would keep it open and die of
+ * SIGPIPE once hb closed it. It is not a file on disk, because the disk may be full. After the
+ * agent exits, the file is emptied and sealed, so a daemon that keeps writing gets EPERM and cannot
+ * fill the memory.
  */
 import {
   type Bytes,
@@ -16,7 +17,7 @@ import {
   O_NONBLOCK,
 } from "../system/libc.ts";
 
-/** How much of the output is kept. */
+/** The default number of bytes that are kept from the end of the output. */
 export const KEPT_BYTES = 4096;
 
 /** The size above which the beginning of the output is dropped. */
@@ -29,9 +30,12 @@ const F_ADD_SEALS = 1033;
 const F_SEAL_ALL = 0xf;
 
 export class ProgramOutput {
-  /** Any process of this user can append to the file by this path. `/dev/null`: there is none. */
+  /**
+   * The path at which this user's processes can append to the file. It is `/dev/null` if the file
+   * could not be created.
+   */
   readonly path: string;
-  /** The host has no descriptor or memory left, so the output would be lost. */
+  /** True if the host has no descriptor or memory left, so that the output would be lost. */
   readonly isLacking: boolean;
   readonly #fd: number;
   readonly #file: Deno.FsFile | null;
@@ -99,7 +103,7 @@ function reopen(fd: number): Deno.FsFile | null {
  */
 export class ProgramInput {
   readonly path: string;
-  /** The pipe could not be filled. The program must not run without its whole input. */
+  /** True if the pipe could not be filled. The program must not run without its whole input. */
   readonly isLacking: boolean;
   readonly #fd: number;
 

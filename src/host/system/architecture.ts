@@ -7,7 +7,7 @@ interface Definitions {
   readonly EPOLL_EVENT: { readonly size: number; readonly dataOffset: number };
 }
 
-/** The names are those of `uname -m`. */
+/** A processor architecture, named as by `uname -m`. */
 export type Architecture = typeof Deno.build.arch;
 
 export const ARCHITECTURE: Architecture = Deno.build.arch;

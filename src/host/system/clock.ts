@@ -1,8 +1,11 @@
-/** The clocks. The engine never reads them: each input brings the time. */
+/** The system clocks. The engine never reads them; it receives the time with each input. */
 import { type Instant, instant, type Millis, type WallTime } from "../../model/mod.ts";
 import { libc } from "./libc.ts";
 
-/** Source: linux/time.h. Unlike CLOCK_MONOTONIC it goes on while the host is suspended. */
+/**
+ * Unlike CLOCK_MONOTONIC, this clock keeps counting while the host is suspended. Source:
+ * linux/time.h.
+ */
 const CLOCK_BOOTTIME = 7;
 const CLOCK_MONOTONIC = 1;
 
@@ -24,7 +27,7 @@ export function wallNow(): WallTime {
   return Date.now();
 }
 
-/** The kernel's boot id; empty: the kernel does not tell it. */
+/** Returns the kernel's boot ID, or an empty string if it is unavailable. */
 export function bootId(): string {
   try {
     return Deno.readTextFileSync("/proc/sys/kernel/random/boot_id").trim();

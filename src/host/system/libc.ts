@@ -1,14 +1,14 @@
-/** Calls of libc for which Deno has no function of its own, and their errors. */
+/** FFI bindings for the libc functions that Deno does not provide, and their errors. */
 
 import { own } from "../../base/mod.ts";
 
-/** Memory that may be lent to libc. */
+/** A byte buffer that can be passed to libc. */
 export type Bytes = Uint8Array<ArrayBuffer>;
 
-/** The error of a call. */
+/** The errno of a failed call. */
 export interface Refusal {
   readonly name: ErrorName;
-  /** `No such device (ENODEV)` */
+  /** A message such as `No such device (ENODEV)`. */
   readonly text: string;
 }
 
@@ -37,7 +37,7 @@ export const SO_RCVBUFFORCE = 33;
 export const SO_MEMINFO = 55;
 export const SO_COOKIE = 57;
 
-/** open(2), memfd_create(2). */
+/** Flags of open(2) and memfd_create(2). */
 export const O_WRONLY = 1;
 export const O_RDWR = 2;
 export const O_NOCTTY = 0o400;
@@ -79,10 +79,10 @@ const NAMES = {
   113: "EHOSTUNREACH",
 } as const;
 
-/** `errno 93`: it has no name here. */
+/** The symbolic name of an errno, or text such as `errno 93` if the table above lacks it. */
 export type ErrorName = typeof NAMES[keyof typeof NAMES] | `errno ${number}`;
 
-/** The host has no descriptor, process or memory left, so nothing was begun. */
+/** True if the error means that the host is out of descriptors, processes or memory. */
 export const isScarcity = (name: string): boolean => SCARCITY.has(name);
 
 const SCARCITY: ReadonlySet<string> = new Set(["EAGAIN", "ENOMEM", "ENFILE", "EMFILE"]);
@@ -94,10 +94,10 @@ const open = () =>
       socket: { parameters: ["i32", "i32", "i32"], result: "i32" },
       bind: { parameters: ["i32", "buffer", "u32"], result: "i32" },
       close: { parameters: ["i32"], result: "i32" },
-      /** For what takes long to close. */
+      /** close(2) on another thread, for descriptors that are slow to close. */
       closeBeside: { name: "close", parameters: ["i32"], result: "i32", nonblocking: true },
       open: { parameters: ["buffer", "i32", "u32"], result: "i32" },
-      /** On another thread; its errno stays there. */
+      /** open(2) on another thread. Its errno is not visible to the caller. */
       openBeside: {
         name: "open",
         parameters: ["buffer", "i32", "u32"],
@@ -128,7 +128,7 @@ const open = () =>
       tcsetattr: { parameters: ["i32", "i32", "buffer"], result: "i32" },
       cfmakeraw: { parameters: ["buffer"], result: "void" },
       cfsetspeed: { parameters: ["buffer", "u32"], result: "i32" },
-      /** Waits on another thread; its errno stays there. */
+      /** poll(2) on another thread. Its errno is not visible to the caller. */
       pollBeside: {
         name: "poll",
         parameters: ["buffer", "u64", "i32"],
@@ -145,7 +145,7 @@ const open = () =>
         result: "i32",
         nonblocking: true,
       },
-      /** For calls that older C libraries have no function for. */
+      /** For system calls that older C libraries do not wrap. */
       syscall: { parameters: ["i64", "i32", "u32"], result: "i64" },
       clock_gettime: { parameters: ["i32", "buffer"], result: "i32" },
       sched_setscheduler: { parameters: ["i32", "i32", "buffer"], result: "i32" },
@@ -184,13 +184,16 @@ export function libc(): ReturnType<typeof open> {
   return opened ??= open();
 }
 
-/** Why the last call returned −1. To be read at once: the next call may overwrite it. */
+/**
+ * Returns the error of the last failed call. Call it immediately, because the next call may
+ * overwrite errno.
+ */
 export function lastRefusal(): Refusal {
   const location = libc().__errno_location();
   return refusalOf(location === null ? 0 : new Deno.UnsafePointerView(location).getInt32());
 }
 
-/** The same for an error number that came another way, e.g. in a netlink answer. */
+/** Describes an errno from another source, such as a netlink response. */
 export function refusalOf(errno: number): Refusal {
   const name = own<ErrorName>(NAMES, String(errno)) ?? `errno ${errno}`;
   const words = libc().strerror(errno);
@@ -198,16 +201,16 @@ export function refusalOf(errno: number): Refusal {
   return { name, text: `${text} (${name})` };
 }
 
-/** `text` as C wants it. */
+/** Encodes text as a NUL-terminated C string. */
 export const cString = (text: string): Bytes =>
   new Uint8Array(new TextEncoder().encode(`${text}\0`));
 
-/** A C int. */
+/** Encodes a number as a C int. */
 export const cInt = (value: number): Bytes => new Uint8Array(new Int32Array([value]).buffer);
 
 /**
- * Pointers to C strings, ended by a null pointer, for execve(2). All is in one piece of memory
- * outside of V8's heap, so it never moves.
+ * Builds a null-terminated array of C strings, as execve(2) needs. The pointers and strings share
+ * one buffer outside V8's heap, so they never move.
  */
 export function pointerTable(texts: readonly string[]): Bytes {
   const strings = new TextEncoder().encode(texts.map((text) => `${text}\0`).join(""));

@@ -1,9 +1,9 @@
-/** The daemon's own process: errors that nothing caught, and its replacement. */
+/** Handles the daemon's uncaught errors, and re-executes its process. */
 import { cString, lastRefusal, libc, pointerTable } from "./libc.ts";
 
 /**
- * Reports errors that nothing has caught. A rejected promise is survived, e.g. when a client goes
- * away during an answer. Any other error is a bug.
+ * Installs handlers for uncaught errors. An unhandled rejection, as when a client disconnects
+ * during a response, is only logged. Any other error is a bug.
  */
 export function onUncaught(say: (text: string) => void, onBug: (error: unknown) => void): void {
   globalThis.addEventListener("unhandledrejection", (event) => {
@@ -16,13 +16,15 @@ export function onUncaught(say: (text: string) => void, onBug: (error: unknown) 
   });
 }
 
-/** Where the own program is, or what has come into its place: then the kernel adds a word (proc(5)). */
+/**
+ * Returns the executable's path, without the " (deleted)" that the kernel appends after the file
+ * was replaced (proc(5)).
+ */
 export const ownProgram = (): string => Deno.execPath().replace(/ \(deleted\)$/, "");
 
 /**
- * Replaces this process by a new run of the program, with the same arguments and process id
- * (execve(2)).
- * @returns why not; if it succeeds, nothing after it runs.
+ * Executes the program again in this process, with the same arguments (execve(2)).
+ * @returns the error. On success, it does not return.
  */
 export function reexec(): string {
   const argv = Deno.readTextFileSync("/proc/self/cmdline").split("\0").slice(0, -1);

@@ -1,30 +1,33 @@
 /**
- * Keeps keepalives on time on a busy host. The daemon has real-time priority, its code
- * stays in memory, and the kernel's OOM killer chooses other processes first.
+ * Keeps heartbeats on time on a busy host. The daemon gets real-time priority, its code is locked
+ * in memory, and the OOM killer prefers other processes.
  *
- * Not by mlockall: V8 gives memory back in a way that locked memory refuses, and aborts, sometimes
- * only after minutes. So only mapped files, the heap of C and the stack are locked. V8's heap is
- * protected from swapping by the systemd unit (MemorySwapMax=0).
+ * mlockall is not used: V8 releases memory with a call that fails on locked pages, and then aborts,
+ * sometimes only after minutes. So only mapped files, the C heap and the stack are locked. The
+ * systemd unit protects V8's heap from swapping (MemorySwapMax=0).
  */
 import { cInt, cString, lastRefusal, libc, O_CLOEXEC, O_WRONLY } from "./libc.ts";
 
-/** Policies, as sched(7) names them: ordinary, and round robin before all that is ordinary. */
+/** The normal and the real-time round-robin scheduling policy; see sched(7). */
 const SCHED_OTHER = 0;
 const SCHED_RR = 2;
-/** A forked process has ordinary priority again. */
+/** Resets a forked child to normal priority. */
 const SCHED_RESET_ON_FORK = 0x40000000;
 
-/** Above a child's priority before its exec, so that the engine never waits for a child. */
+/**
+ * The daemon's real-time priority. It is above that of a child before its exec, so that a child
+ * never preempts the engine.
+ */
 const PRIORITY = 2;
 const UNTIL_EXEC: Scheduling = { policy: SCHED_RR | SCHED_RESET_ON_FORK, priority: 1 };
 const ORDINARY: Scheduling = { policy: SCHED_OTHER, priority: 0 };
 
 /** Locks each page at its first use, without reading the whole file now. */
 const MLOCK_ONFAULT = 1;
-/** Bytes that are locked in one go: less than a tenth of a millisecond once they are read. */
+/** The bytes that are locked in one call, which takes less than 0.1 ms once they are cached. */
 const PIECE = 1 << 20;
 
-/** Nearly an exemption. -1000 would leave the kernel no way out. */
+/** Nearly exempts the daemon from the OOM killer. With -1000, the kernel could never kill it. */
 const OOM_SCORE = -900;
 
 let isRealtime = false;
@@ -63,14 +66,18 @@ export function becomeRealtime(): string | null {
     "refused too if any unit enables the CPU controller with CPUAccounting=, CPUQuota= or CPUShares=";
 }
 
-/** Locks memory, and protects from the OOM killer. Each refusal gives a sentence; none is fatal. */
+/**
+ * Locks the program in memory and protects it from the OOM killer. Returns a warning for each
+ * failure; none is fatal.
+ */
 export const stayInMemory = (): string[] =>
   [lockImage(), shieldFromOomKiller()].filter((said) => said !== null);
 
 /**
- * Reads what was not used yet of the program, and of the shell that begins each agent. Else its first use
- * would wait for the disk: on a host short of memory for more than a second, in a failover of all
- * moments. The reading is done by another thread; this one only locks what has come.
+ * Prefetches and locks the unused pages of the program, and of the shell that starts each agent.
+ * Otherwise their first use, probably during a failover, would wait for the disk, which can take
+ * over a second under memory pressure. Another thread reads the pages, and this one only locks
+ * them.
  */
 export async function readWholeProgram(): Promise<void> {
   mapShell();
@@ -87,25 +94,31 @@ async function readRange(
     using file = await Deno.open(path);
     await file.seek(offset, Deno.SeekMode.Start);
     for (let at = start; at < end;) {
-      // A lock that goes beyond the range is refused.
+      // The length is limited to the range, because a lock beyond it would fail.
       const read = await file.read(buffer.subarray(0, Number(end - at)));
       if (read === null) break;
       libc().mlock2(at, BigInt(read), 0);
       at += BigInt(read);
     }
   } catch {
-    // Replaced meanwhile. What is used stays in memory, as before.
+    // The file was replaced meanwhile. Its pages are still locked at their first use.
   }
 }
 
-/** Begins agents (`process/program.ts`). This thread waits until the kernel has found it. */
+/**
+ * The shell that starts agents (`process/program.ts`). A spawn blocks this thread until the kernel
+ * has loaded it.
+ */
 const SHELL = "/bin/sh";
 
-/** mmap(2). */
+/** Flags of mmap(2). */
 const PROT_READ = 1;
 const MAP_SHARED = 1;
 
-/** Makes the shell's file one of this process's ranges. Without one it is read when it is needed. */
+/**
+ * Maps the shell into this process, so that it is locked in memory too. If that fails, it is read
+ * on demand.
+ */
 function mapShell(): void {
   const file = libc().open(cString(SHELL), O_CLOEXEC, 0);
   if (file < 0) return;
@@ -125,7 +138,10 @@ export function childScheduling(): Scheduling | null {
   return setRealtime(0) ? UNTIL_EXEC : ORDINARY;
 }
 
-/** Makes a child ordinary. Clearing SCHED_RESET_ON_FORK needs CAP_SYS_NICE. */
+/**
+ * Resets a child to normal priority. Clearing SCHED_RESET_ON_FORK needs CAP_SYS_NICE, so the
+ * fallback keeps that flag.
+ */
 export function takePriority(pid: number): void {
   if (!isRealtime || libc().sched_setscheduler(pid, SCHED_OTHER, cInt(0)) === 0) return;
   libc().sched_setscheduler(pid, SCHED_OTHER | SCHED_RESET_ON_FORK, cInt(0));
@@ -149,13 +165,16 @@ const ownMaps = (): string => Deno.readTextFileSync("/proc/self/maps");
 interface LockableRange {
   readonly start: bigint;
   readonly end: bigint;
-  /** Null: C's heap, or the stack. */
+  /** The mapped file, or null for the C heap and the stack. */
   readonly file: string | null;
-  /** Where in the file it begins. */
+  /** The offset of the range in the file. */
   readonly offset: bigint;
 }
 
-/** Of /proc/PID/maps (proc(5)): readable ranges that are a file, C's heap, or the stack. */
+/**
+ * Parses /proc/PID/maps (proc(5)), and returns the readable ranges of files, the C heap and the
+ * stack.
+ */
 export function lockableRanges(maps: string): readonly LockableRange[] {
   return maps.split("\n").flatMap((line) => {
     const [, start, end, readable, offset, name = ""] =
@@ -169,7 +188,10 @@ export function lockableRanges(maps: string): readonly LockableRange[] {
 
 const hex = (digits: string): bigint => BigInt(`0x${digits}`);
 
-/** Not by Deno's function: where this is refused, as in containers, its exception takes 30 ms. */
+/**
+ * Lowers the OOM score through libc. If the write is denied, as in containers, Deno's exception
+ * would take 30 ms.
+ */
 function shieldFromOomKiller(): string | null {
   const file = "/proc/self/oom_score_adj";
   if (Number(Deno.readTextFileSync(file)) <= OOM_SCORE) return null;

@@ -1,6 +1,6 @@
 /**
- * A name lookup or a file access cannot be cancelled, and occupies one of the runtime's few I/O
- * threads while it blocks. Periodic callers therefore share a pending call.
+ * Lets periodic callers share a pending call. A name lookup or a file access cannot be cancelled,
+ * and occupies one of the runtime's few I/O threads while it blocks.
  */
 export class SharedCalls<Value> {
   readonly #pending = new Map<string, Promise<Value>>();

@@ -5,7 +5,7 @@ import { reexec } from "./own_process.ts";
 import { within } from "./time_limit.ts";
 
 const SIGTERM = 15;
-/** glibc's struct sigaction. All zeros select the default action. */
+/** The size of glibc's struct sigaction. A zeroed struct selects the default action. */
 const SIZE_OF_SIGACTION = 152;
 
 /** Time for the runtime to pass a signal that it has already caught to its listener. */

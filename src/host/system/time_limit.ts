@@ -1,7 +1,7 @@
-/** Waits with a time limit. */
+/** A timeout for promises. */
 import type { Millis } from "../../model/mod.ts";
 
-/** The value; null: the time is up, or `signal` was aborted before. */
+/** Resolves to the promise's value, or to null if `limit` passes or `signal` is aborted first. */
 export async function within<Value>(
   limit: Millis,
   value: Promise<Value>,

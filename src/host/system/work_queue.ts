@@ -51,7 +51,10 @@ export class WorkQueue {
       void setTimeout(resume, time),
   ) {}
 
-  /** Never runs the task before it returns. A task that is already queued keeps its place. */
+  /**
+   * Queues a task, which never runs synchronously. A task that is already queued keeps its
+   * position.
+   */
   add(priority: Priority, task: () => void): void {
     this.#tasks.get(priority)?.add(task);
     if (this.#isScheduled) return;
