@@ -32,7 +32,7 @@
  * it.
  *
  * Invariants, which `tests/unit/engine/scheduler/verify.ts` checks
- * - Each plan is computed from the whole cluster state. `nextInput` carries over the previous
+ * - Each plan is computed from the whole cluster state. `nextScheduleInput` carries over the previous
  *   plan's targets, not its actions.
  * - A healthy resource moves only to a node on which it will stay.
  * - No resource starts while it may still run elsewhere, unless it allows `overlap`.
@@ -98,7 +98,7 @@ export type {
   Supposition,
   TicketInput,
 } from "./input.ts";
-export { run as runScheduler } from "./run.ts";
+export { runScheduler } from "./run.ts";
 export { allocationScores, isOutranked, mergeSorted } from "./assign/mod.ts";
 export { unpack } from "./unpack/mod.ts";
 export { afterPlan } from "./outcome.ts";

@@ -18,7 +18,7 @@ import { applyOrderings, internalConstraints, markPlan, unpackOrders } from "./o
  * Returns the working set, whose `inPlan` actions form the plan. With `explain`, it also records
  * the components of each score.
  */
-export function run(input: SchedulerInput, explain = false): WorkingSet {
+export function runScheduler(input: SchedulerInput, explain = false): WorkingSet {
   return drain(runInStages(input, explain));
 }
 

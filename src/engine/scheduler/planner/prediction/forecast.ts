@@ -7,7 +7,7 @@
  */
 import { type ClusterNodeState, isMember, STOPPED_REPORT } from "../../../../model/mod.ts";
 import type { SchedulerInput } from "../../input.ts";
-import { drain, run } from "../../run.ts";
+import { drain, runScheduler } from "../../run.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
 import type { FenceNeed } from "../../transition_plan.ts";
 import { unpack } from "../../unpack/mod.ts";
@@ -46,7 +46,7 @@ export function forecast(input: ScheduleInput): Forecast {
     state = checked;
     plan = drain(checkedPlan(state));
   }
-  const graph = run(withMonitors(withProbes(plan.schedulerInput, input), input), true);
+  const graph = runScheduler(withMonitors(withProbes(plan.schedulerInput, input), input), true);
   conformToPlan(graph, plan, state);
   const described = describedState(input);
   // Clone instances are numbered in the order of the facts. Survivors must get the same numbers as in the plan.
