@@ -357,18 +357,7 @@ export class Driver {
           if (!cancelled.has(effect.operation.id)) return true;
           notBegun.push(this.#notBegun(effect.operation));
           return false;
-        case "cancelAgent":
-        case "askArbiter":
-        case "pingVirtualIps":
-        case "panic":
-        case "persist":
-        case "config":
-        case "file":
-        case "revision":
-        case "lease":
-        case "report":
-        case "reply":
-        case "exit":
+        default:
           return true;
       }
     });

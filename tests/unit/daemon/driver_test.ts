@@ -327,3 +327,9 @@ Deno.test("the timer wakes the engine at its deadline, again and again", () =>
     clearInterval(clock);
     assert(stage.log.length >= 4);
   }));
+
+Deno.test("a stall drops neither a ping nor a readiness verification", () =>
+  onStage((stage) => {
+    stopping(stage, [{ kind: "ping" }, { kind: "verifyReadiness", resources: [] }], []);
+    assertEquals(stage.log, ["0 datagram", "60000 wake", "ping", "verifyReadiness"]);
+  }));
