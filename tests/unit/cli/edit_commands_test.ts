@@ -174,7 +174,7 @@ Deno.test("hb set finds tables by number, and accepts lists", async () => {
 
 Deno.test("a mistaken command names the cause, sends nothing and prints no password", async () => {
   const cases: readonly (readonly [string, number, string])[] = [
-    ["resource create x", 64, "subcommands: add, remove"],
+    ["resource create x", 64, "subcommands: list, add, remove"],
     [`resource add a ${AGENT} password=hunter2`, 1, "resource a already exists"],
     [`resource add x ${AGENT} hunter2`, 64, "parameter 1 must have the form KEY=VALUE"],
     [`resource add x ${AGENT} p=1 p=2`, 64, "p is specified twice"],
