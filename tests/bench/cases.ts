@@ -2,16 +2,16 @@
 import {
   clusterFile,
   type HbCommand,
-  type Holding,
   Lab,
   type LabCluster,
   type LabNode,
   labNow,
-  Listener,
   pause,
   type Probe,
   until,
 } from "../../src/cli/demo/lab/mod.ts";
+import { Listener } from "../support/lab/datagrams.ts";
+import { type Holding, watchHolding } from "../support/lab/holding.ts";
 
 const ADDRESS = "10.77.0.200";
 const UNIT = "web";
@@ -84,7 +84,7 @@ export const CASES: readonly Case[] = [
     what: "daemon killed: from its next start to its first word",
     aim: "≤ 150 ms",
     peers: "",
-    measure: (hb) => running(hb, {}, (stage) => hearFirstWord(hb, stage)),
+    measure: (hb) => running(hb, {}, hearFirstWord),
   },
   {
     what: "cut and healed: client's gap after the heal",
@@ -148,9 +148,9 @@ END
 }
 
 /** As a peer hears it whose daemon is away; with the shell that starts it. */
-async function hearFirstWord(hb: HbCommand, { n1, n2 }: Stage): Promise<number> {
+async function hearFirstWord({ n1, n2 }: Stage): Promise<number> {
   await n2.killDaemon();
-  const listener = new Listener(n2.space, hb, PORT);
+  const listener = new Listener(n2.space, PORT);
   n2.spared.add(listener.pid);
   try {
     await until("it is heard", BOUND, () => listener.firstAfter(0) !== null);
@@ -238,7 +238,7 @@ async function staged(
       ...cluster,
     }));
     const probe = lab.probe(ADDRESS);
-    const holding = lab.watchHolding();
+    const holding = watchHolding(lab);
     return await measure({ lab, n1: lab.node(1), n2: lab.node(2), probe, holding });
   } finally {
     await lab.close();

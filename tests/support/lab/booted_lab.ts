@@ -1,9 +1,9 @@
 /** Hosts that boot, and a client on their network. */
 import { type Ended, run } from "../../../src/cli/demo/lab/command.ts";
-import { Holding } from "../../../src/cli/demo/lab/holding.ts";
+import { Holding } from "./holding.ts";
 import type { Namespace } from "../../../src/cli/demo/lab/namespace.ts";
 import type { HbCommand } from "../../../src/cli/demo/lab/part.ts";
-import { type Outlet, PowerSwitch } from "../../../src/cli/demo/lab/power_switch.ts";
+import { type Outlet, PowerSwitch } from "./power_switch.ts";
 import { Probe } from "../../../src/cli/demo/lab/probe.ts";
 import { addClient, Site } from "../../../src/cli/demo/lab/site.ts";
 import { BootedHost, SHARED_MOUNT } from "./booted_host.ts";
@@ -51,17 +51,16 @@ export class BootedLab {
     return run(this.client.enter(["sh", "-c", command]));
   }
 
-  /** A fence device until the lab is closed. Its command needs `hb install` on the calling host. */
+  /** A fence device until the lab is closed. */
   async powerSwitch(outlets: readonly Outlet[]): Promise<PowerSwitch> {
-    const hb: HbCommand = ["/usr/local/bin/hb"];
-    const installed = await PowerSwitch.install(outlets, this.site.shared, hb, SHARED_MOUNT);
+    const installed = await PowerSwitch.install(outlets, this.site.shared, SHARED_MOUNT);
     this.#parts.push(installed);
     return installed;
   }
 
   /** Watches what every host's kernel holds until the lab is closed. */
   watchHolding(): Holding {
-    const holding = new Holding(this.hosts, this.hb);
+    const holding = new Holding(this.hosts);
     this.#parts.push(holding);
     return holding;
   }

@@ -8,6 +8,7 @@ import { clusterFile, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
 import { bundleDirectory, RUNTIME_FLAGS } from "../../../tools/executable.ts";
 import { ROOT } from "../../../tools/suite.ts";
 import { ADDRESS, allSee, scenario, UNIT } from "../e2e/scenario.ts";
+import { watchHolding } from "../../support/lab/holding.ts";
 
 const SYSROOT = "/usr/aarch64-linux-gnu";
 const CACHE = `${ROOT}/.cache/deno-${Deno.version.deno}-arm64`;
@@ -38,7 +39,7 @@ scenario("an aarch64 node serves, notices a service's exit, and takes over", {
     defaults: 'monitor = "1h"',
     groups: [{ name: UNIT, address: ADDRESS, agent: `lsb:${lab.service}`, prefer: ["n1"] }],
   }));
-  const [probe, holding] = [lab.probe(ADDRESS), lab.watchHolding()];
+  const [probe, holding] = [lab.probe(ADDRESS), watchHolding(lab)];
   const serves = (name: string, since = labNow()) =>
     until(`${name} serves`, SLOWLY, () => probe.firstFrom(name, since), () => arm.lastWords());
   for (const node of lab.nodes) node.start({ DENO_NO_UPDATE_CHECK: "1" });

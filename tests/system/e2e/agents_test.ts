@@ -9,7 +9,6 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import {
   clusterFile,
-  type Holding,
   type Lab,
   type LabNode,
   labNow,
@@ -26,6 +25,7 @@ import {
   SLACK,
   UNIT,
 } from "./scenario.ts";
+import { type Holding, watchHolding } from "../../support/lab/holding.ts";
 
 const AGENTS = "/usr/lib/ocf/resource.d/heartbeat";
 const NEEDS = {
@@ -105,7 +105,7 @@ function servedByAgents(name: string, play: (stage: Stage) => Promise<void>): vo
   scenario(name, { needs: NEEDS }, async (lab) => {
     await giveConfigs(lab);
     await lab.configure(groupFile(lab));
-    const [probe, holding] = [lab.probe(ADDRESS), lab.watchHolding()];
+    const [probe, holding] = [lab.probe(ADDRESS), watchHolding(lab)];
     lab.nodes.forEach((node) => node.start());
     await allSee(lab, "n1", EVENTUALLY);
     const stage = { lab, n1: lab.node(1), n2: lab.node(2), probe, holding };

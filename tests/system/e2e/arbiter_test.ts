@@ -10,7 +10,6 @@
 import { assertEquals, assertLess, assertMatch } from "@std/assert";
 import {
   clusterFile,
-  type Holding,
   type Lab,
   type LabNode,
   labNow,
@@ -27,6 +26,7 @@ import {
   SLACK,
   UNIT,
 } from "./scenario.ts";
+import { type Holding, watchHolding } from "../../support/lab/holding.ts";
 
 const TTL = 2000;
 /** From the loss of who had the vote until the other one has it. */
@@ -82,7 +82,7 @@ function arbitrated(name: string, play: (stage: Stage) => Promise<void>, twoAtMo
   scenario(name, { nodes: 3, networks: 2, needs: ETCD }, async (lab) => {
     const etcd = new Etcd(lab.node(3));
     await lab.configure(arbiterFile(lab, etcd));
-    const stage = new Stage(lab, lab.watchHolding(), etcd);
+    const stage = new Stage(lab, watchHolding(lab), etcd);
     const { n1, n2 } = stage;
     etcd.start();
     await until("etcd responds", EVENTUALLY, () => stage.voter().then(() => true, () => false));

@@ -7,6 +7,7 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { clusterFile, type Lab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, allSee, EVENTUALLY, scenario, UNIT } from "./scenario.ts";
+import { installPowerSwitch } from "../../support/lab/power_switch.ts";
 
 const SERVICE = "service";
 
@@ -31,7 +32,7 @@ scenario("an agent that cannot be executed forbids its host alone, and fences no
   lab,
 ) => {
   const [n1, n2] = [lab.node(1), lab.node(2)];
-  const power = await lab.powerSwitch();
+  const power = await installPowerSwitch(lab);
   await lab.configure(`${
     clusterFile({
       nodes: lab.names,

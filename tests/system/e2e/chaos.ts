@@ -3,9 +3,10 @@
  * promises at most one holder; what holds the address is asked of the kernels all the while.
  */
 import { assertEquals } from "@std/assert";
-import { type Holding, type LabNode, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
+import { type LabNode, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
 import { Random } from "../../../src/base/mod.ts";
 import { ADDRESS, EVENTUALLY } from "./scenario.ts";
+import type { Holding } from "../../support/lab/holding.ts";
 
 /** What can be done to a node; the repair is left for later, and must do no harm where none is due. */
 interface Fault {

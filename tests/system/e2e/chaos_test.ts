@@ -9,6 +9,8 @@ import { SEED } from "../../support/seed.ts";
 import { type FaultName, HONEST, playChaos } from "./chaos.ts";
 import { ETCD, Etcd } from "./etcd.ts";
 import { ADDRESS, EVENTUALLY, holdsAlone, type Needs, scenario, UNIT } from "./scenario.ts";
+import { watchHolding } from "../../support/lab/holding.ts";
+import { installPowerSwitch } from "../../support/lab/power_switch.ts";
 
 const SECONDS = Number(Deno.env.get("HB_CHAOS_SECONDS") ?? 15);
 const TC = { tc: "iproute2" };
@@ -23,7 +25,7 @@ interface Stage extends Needs {
 
 function chaos(name: string, { faults, members, file, ...needs }: Stage): void {
   scenario(name, { ...needs, needs: { ...TC, ...needs.needs } }, async (lab) => {
-    const holding = lab.watchHolding();
+    const holding = watchHolding(lab);
     const nodes = lab.nodes.slice(0, members);
     const plain = clusterFile({
       nodes: nodes.map((node) => node.name),
@@ -66,7 +68,7 @@ chaos("two nodes with fencing: daemons killed and frozen too, at most one holds 
   nodes: 2,
   faults: [...HONEST, "kill", "freeze"],
   file: async (plain, lab) => {
-    const { command } = await lab.powerSwitch();
+    const { command } = await installPowerSwitch(lab);
     return `${plain}
 [fencing]
 panic = ["true"]

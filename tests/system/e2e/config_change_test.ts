@@ -7,7 +7,6 @@
 import { assertEquals, assertLess, assertStringIncludes } from "@std/assert";
 import {
   clusterFile,
-  type Holding,
   type Lab,
   type LabCluster,
   type LabNode,
@@ -17,6 +16,7 @@ import {
   until,
 } from "../../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, EVENTUALLY, scenario, UNDISTURBED, UNIT } from "./scenario.ts";
+import { type Holding, watchHolding } from "../../support/lab/holding.ts";
 
 const WAITS = 1000;
 const TWO = ["n1", "n2"];
@@ -38,7 +38,7 @@ class Service {
   }
 
   static async up(lab: Lab): Promise<Service> {
-    const [probe, holding] = [lab.probe(ADDRESS), lab.watchHolding()];
+    const [probe, holding] = [lab.probe(ADDRESS), watchHolding(lab)];
     const both = [lab.node(1), lab.node(2)];
     both.forEach((node) => node.start());
     await Promise.all(both.map((node) => node.sees(UNIT, "n1", EVENTUALLY)));

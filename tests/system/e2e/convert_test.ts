@@ -7,6 +7,7 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { type Lab, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
 import { EVENTUALLY, scenario, SLACK } from "./scenario.ts";
+import { watchHolding } from "../../support/lab/holding.ts";
 
 const DEADTIME = 30_000;
 const ADDRESS = "10.21.192.238";
@@ -52,7 +53,7 @@ scenario("Heartbeat's files are converted, and their cluster starts and fails ov
   await lab.configure(config.replace("[cluster]\n", `$&keys = "${n1.room}/new/keys"\n`));
 
   const probe = lab.probe(ADDRESS);
-  const holding = lab.watchHolding();
+  const holding = watchHolding(lab);
   for (const node of lab.nodes) {
     const checked = await node.hb("check", `${node.room}/cluster.toml`);
     assertEquals(checked.code, 0, checked.output);

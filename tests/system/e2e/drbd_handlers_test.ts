@@ -6,6 +6,7 @@ import { assertEquals } from "@std/assert";
 import { run } from "../../../src/cli/demo/lab/command.ts";
 import { type Lab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
 import { EVENTUALLY, HB, scenario } from "./scenario.ts";
+import { installPowerSwitch } from "../../support/lab/power_switch.ts";
 
 const HANDLERS = "/usr/lib/drbd";
 /** Exit statuses of a fence-peer handler. */
@@ -106,7 +107,7 @@ scenario(
         );
       });
     await installPrograms(`${lab.room}/handler-bin`);
-    await lab.configure(clusterFile(lab, (await lab.powerSwitch()).command));
+    await lab.configure(clusterFile(lab, (await installPowerSwitch(lab)).command));
     lab.nodes.forEach((node) => node.start());
     for (const node of lab.nodes) {
       await until(

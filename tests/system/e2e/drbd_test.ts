@@ -6,6 +6,8 @@
 import { assertEquals } from "@std/assert";
 import { type Lab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, EVENTUALLY, holdsAlone, scenario } from "./scenario.ts";
+import { watchHolding } from "../../support/lab/holding.ts";
+import { installPowerSwitch } from "../../support/lab/power_switch.ts";
 
 const AGENT = "/usr/lib/ocf/resource.d/linbit/drbd";
 const FILESYSTEM = "/usr/lib/ocf/resource.d/heartbeat/Filesystem";
@@ -52,7 +54,7 @@ async function exampleFor(lab: Lab): Promise<string> {
   const path = new URL("../../../config/mariadb-drbd.toml", import.meta.url);
   const links = /\[\[link\]\][^[]*\[\[link\]\][^[]*/;
   const addresses = lab.names.map((name, at) => `${name} = "10.77.0.${at + 1}"`).join(", ");
-  const { command } = await lab.powerSwitch();
+  const { command } = await installPowerSwitch(lab);
   return (await Deno.readTextFile(path))
     .replaceAll('"fence_ipmilan"', '"command"')
     .replaceAll(/^params = \{ ip = .*$/gm, `command = ["${command}"]`)
@@ -94,7 +96,7 @@ scenario(
       for program in drbdadm drbdsetup; do mount --bind ${state}/stand-in /sbin/$program; done`);
     }
     await lab.configure(await exampleFor(lab));
-    const holding = lab.watchHolding();
+    const holding = watchHolding(lab);
     const serves = async (node: LabNode) => {
       await holdsAlone(holding, node.name, EVENTUALLY);
       await node.sees("mysql", node.name, EVENTUALLY);

@@ -2,12 +2,13 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, allSee, EVENTUALLY, holdsAlone, scenario, UNIT } from "./scenario.ts";
+import { watchHolding } from "../../support/lab/holding.ts";
 
 scenario(
   "commands add a service, remove it and add it again",
   { cluster: { groups: [], deadtime: "10s", initdead: "30s" } },
   async (lab) => {
-    const [probe, holding] = [lab.probe(ADDRESS), lab.watchHolding()];
+    const [probe, holding] = [lab.probe(ADDRESS), watchHolding(lab)];
     const hb = async (command: string): Promise<void> => {
       const { code, output } = await lab.node(2).hb(...command.split(" "));
       assertEquals(code, 0, `hb ${command}: ${output}`);

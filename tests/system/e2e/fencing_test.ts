@@ -8,11 +8,9 @@
 import { assert, assertEquals, assertLessOrEqual, assertStringIncludes } from "@std/assert";
 import {
   clusterFile,
-  type Holding,
   type Lab,
   type LabNode,
   labNow,
-  type PowerSwitch,
   until,
 } from "../../../src/cli/demo/lab/mod.ts";
 import type { FencingView, NodeView } from "../../../src/engine/node/mod.ts";
@@ -27,6 +25,8 @@ import {
   SLACK,
   UNIT,
 } from "./scenario.ts";
+import { type Holding, watchHolding } from "../../support/lab/holding.ts";
+import { installPowerSwitch, type PowerSwitch } from "../../support/lab/power_switch.ts";
 
 /** The last word may have been said so long before a crash; and a little, for rounding. */
 const KEEPALIVE = 210;
@@ -64,8 +64,8 @@ interface Wanted extends Needs {
 /** A cluster of two with the switch, not started yet. */
 function withSwitch(name: string, wanted: Wanted, play: (stage: Stage) => Promise<void>): void {
   scenario(name, wanted, async (lab) => {
-    const holding = lab.watchHolding();
-    const power = await lab.powerSwitch();
+    const holding = watchHolding(lab);
+    const power = await installPowerSwitch(lab);
     const cluster = clusterFile({
       nodes: lab.names,
       room: lab.room,

@@ -4,10 +4,11 @@
  * n3's daemon is away, and a recorder hears in its place what n1 says.
  */
 import { assert, assertEquals, assertNotEquals } from "@std/assert";
-import { type Lab, type LabNode, Listener, until } from "../../../src/cli/demo/lab/mod.ts";
+import { type Lab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
 import { firstKey } from "../../../src/model/mod.ts";
 import { decodeMessage, LEVELS, openEnvelope } from "../../../src/engine/wire/mod.ts";
-import { ADDRESS, EVENTUALLY, HB, servedBy1, SLACK, UNIT } from "./scenario.ts";
+import { ADDRESS, EVENTUALLY, servedBy1, SLACK, UNIT } from "./scenario.ts";
+import { Listener } from "../../support/lab/datagrams.ts";
 
 const PORT = 694;
 
@@ -73,7 +74,7 @@ async function recorderFor(lab: Lab, node: LabNode) {
   const key = firstKey(await Deno.readTextFile(`${lab.room}/keys`));
   assert(key !== null);
   await node.killDaemon();
-  const listener = new Listener(node.space, HB, PORT);
+  const listener = new Listener(node.space, PORT);
   node.spared.add(listener.pid);
   await until("datagrams", EVENTUALLY, () => listener.datagrams.length > 3);
   return {

@@ -8,7 +8,6 @@
 import { assertEquals } from "@std/assert";
 import {
   clusterFile,
-  type Holding,
   type Lab,
   type LabNode,
   labNow,
@@ -22,6 +21,7 @@ import {
   installHeartbeat,
 } from "./heartbeat_node.ts";
 import { ADDRESS, EVENTUALLY, holdsAlone, scenario, UNIT } from "./scenario.ts";
+import { type Holding, watchHolding } from "../../support/lab/holding.ts";
 
 /** In seconds: a busy machine must not make anybody dead. */
 const DEADTIME = 4;
@@ -64,7 +64,7 @@ function besideHeartbeat(
     });
     const legacy = `legacy_failback = ${autoFailback === "legacy"}`;
     await lab.configure(`${plain}\n[compat]\nheartbeat3 = true\n${legacy}\n`);
-    const [probe, holding] = [lab.probe(ADDRESS), lab.watchHolding()];
+    const [probe, holding] = [lab.probe(ADDRESS), watchHolding(lab)];
     try {
       await play({ lab, n1, n2, heartbeats, probe, holding, plain });
     } catch (cause) {

@@ -5,15 +5,10 @@
  * the log stays short: at most one line a kind and minute.
  */
 import { assert, assertEquals, assertLess, assertMatch } from "@std/assert";
-import {
-  type LabNode,
-  labNow,
-  Listener,
-  sendDatagrams,
-  until,
-} from "../../../src/cli/demo/lab/mod.ts";
+import { type LabNode, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
+import { ADDRESS, allSee, EVENTUALLY, servedBy1, SLACK, UNDISTURBED } from "./scenario.ts";
+import { Listener, sendDatagrams } from "../../support/lab/datagrams.ts";
 import { randomBytes, SEED, seededRandom } from "../../support/seed.ts";
-import { ADDRESS, allSee, EVENTUALLY, HB, servedBy1, SLACK, UNDISTURBED } from "./scenario.ts";
 
 const PORT = 694;
 /** Together less than a flood. */
@@ -24,7 +19,7 @@ servedBy1("garbage, replayed and forged datagrams change nothing", {}, async (st
   const { lab, n1, n2, probe, holding } = stage;
   // What n1 really says is recorded on n2 while its daemon is away.
   await n2.killDaemon();
-  const listener = new Listener(n2.space, HB, PORT);
+  const listener = new Listener(n2.space, PORT);
   n2.spared.add(listener.pid);
   await until("real datagrams", EVENTUALLY, () => listener.datagrams.length >= 3);
   const real = listener.datagrams.slice();
@@ -34,9 +29,9 @@ servedBy1("garbage, replayed and forged datagrams change nothing", {}, async (st
 
   const before = await n2.status();
   const began = labNow();
-  await sendDatagrams(lab.client, HB, "10.77.0.2", PORT, garbage());
-  await sendDatagrams(lab.client, HB, "10.77.0.2", PORT, repeated(real, FORGED / 2));
-  await sendDatagrams(lab.client, HB, "10.77.0.2", PORT, forged(real, FORGED / 2));
+  await sendDatagrams(lab.client, "10.77.0.2", PORT, garbage());
+  await sendDatagrams(lab.client, "10.77.0.2", PORT, repeated(real, FORGED / 2));
+  await sendDatagrams(lab.client, "10.77.0.2", PORT, forged(real, FORGED / 2));
   await until("the counters rise", EVENTUALLY, async () => {
     const counted = await junk(n2);
     const sum = [...counted.values()].reduce((total, count) => total + count, 0);

@@ -7,6 +7,7 @@
 import { assertEquals, assertLess } from "@std/assert";
 import { type Lab, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, EVENTUALLY, holdsAlone, scenario, SLACK, UNDISTURBED } from "./scenario.ts";
+import { watchHolding } from "../../support/lab/holding.ts";
 
 const DEADTIME = 4000;
 const CHECKS = 3000;
@@ -71,7 +72,7 @@ scenario("keepalived's files, converted, serve and fail over", {}, async (lab) =
   const [n1, n2] = [lab.node(1), lab.node(2)];
   await convertPair(lab);
   const probe = lab.probe(ADDRESS);
-  const holding = lab.watchHolding();
+  const holding = watchHolding(lab);
   for (const node of lab.nodes) {
     await node.shell(`/etc/init.d/${lab.service} start`);
     node.start();

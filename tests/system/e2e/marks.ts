@@ -2,13 +2,8 @@
  * What agents leave on their nodes, looked at from outside every few milliseconds: hb is not asked.
  * A node's /run is reached through the process that holds its namespaces open.
  */
-import {
-  type Lab,
-  type LabNode,
-  labNow,
-  type Overlap,
-  until,
-} from "../../../src/cli/demo/lab/mod.ts";
+import { type Lab, type LabNode, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
+import type { Overlap } from "../../support/lab/holding.ts";
 
 const INTERVAL = 4;
 

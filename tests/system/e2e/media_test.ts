@@ -7,6 +7,7 @@ import { assertEquals, assertLess } from "@std/assert";
 import { clusterFile, type Lab, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, allSee, EVENTUALLY, scenario, UNDISTURBED, UNIT } from "./scenario.ts";
 import { SerialCable } from "./serial_cable.ts";
+import { watchHolding } from "../../support/lab/holding.ts";
 
 /** Of each network: its [[link]] besides the interface. `at` counts the networks from 0. */
 const BY_NETWORK: Readonly<Record<string, (lab: Lab, at: number) => string>> = {
@@ -89,7 +90,7 @@ scenario("any one link that is left keeps the cluster whole, and carries orders"
   try {
     await start(lab, media, modem);
     const [n1, n2] = [lab.node(1), lab.node(2)];
-    const [probe, holding] = [lab.probe(ADDRESS), lab.watchHolding()];
+    const [probe, holding] = [lab.probe(ADDRESS), watchHolding(lab)];
     await until("the client is served", EVENTUALLY, () => probe.last?.from === "n1");
     const linksUp = async () =>
       (await n1.status())?.snapshot.nodes.find(({ name }) => name === "n2")?.links

@@ -12,6 +12,7 @@ import {
   scenario,
   UNIT,
 } from "./scenario.ts";
+import { watchHolding } from "../../support/lab/holding.ts";
 
 const CACHE = new URL("../../../.cache/glibc-2.28", import.meta.url).pathname;
 
@@ -46,7 +47,7 @@ scenario("the daemon runs a virtual IP on glibc 2.28 and hands it over", {
   },
 }, async (lab) => {
   await must(["sh", "-ec", DOWNLOAD, CACHE]);
-  const [n1, holding] = [lab.node(1), lab.watchHolding()];
+  const [n1, holding] = [lab.node(1), watchHolding(lab)];
   const [files, command] = HB === COMPILED
     ? [HB[0], HB]
     : [UNCOMPILED_DIRECTORY, UNCOMPILED_COMMAND];

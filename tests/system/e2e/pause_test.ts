@@ -7,14 +7,7 @@
  * on a busy machine (some 20 ms on an idle one), and no second holder comes after that.
  */
 import { assert, assertEquals, assertLess } from "@std/assert";
-import {
-  type Holding,
-  type Lab,
-  type LabNode,
-  labNow,
-  pause,
-  until,
-} from "../../../src/cli/demo/lab/mod.ts";
+import { type Lab, type LabNode, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
 import { seededRandom } from "../../support/seed.ts";
 import {
   ADDRESS,
@@ -27,6 +20,7 @@ import {
   SLACK,
   UNIT,
 } from "./scenario.ts";
+import { type Holding, watchHolding } from "../../support/lab/holding.ts";
 
 const LETS_GO = 500;
 
@@ -81,7 +75,7 @@ for (const nodes of [2, 3]) {
     cluster: ALONE,
   }, async (lab) => {
     const [n1, n2] = [lab.node(1), lab.node(2)];
-    const holding = lab.watchHolding();
+    const holding = watchHolding(lab);
     lab.nodes.forEach((node) => node.start());
     await holdsAlone(holding, "n1", EVENTUALLY);
     await allSee(lab, "n1", EVENTUALLY);
@@ -114,7 +108,7 @@ scenario("a holder that stands still again and again never comes back as a secon
   nodes: 3,
   cluster: ALONE,
 }, async (lab) => {
-  const holding = lab.watchHolding();
+  const holding = watchHolding(lab);
   lab.nodes.forEach((node) => node.start());
   await holdsAlone(holding, "n1", EVENTUALLY);
   await allSee(lab, "n1", EVENTUALLY);

@@ -17,6 +17,7 @@ import {
   Writer,
 } from "./postgres.ts";
 import { ADDRESS, DEADTIME, EVENTUALLY, holdsAlone, scenario } from "./scenario.ts";
+import { watchHolding } from "../../support/lab/holding.ts";
 
 const INFINITY = 1_000_000;
 const AGENTS = 240_000;
@@ -47,7 +48,7 @@ scenario("a primary that dies loses no committed row, and comes back only as a n
   assertLess(took, 2 * TAKEOVER);
 
   await primary.powerOn();
-  const holding = lab.watchHolding();
+  const holding = watchHolding(lab);
   await until("the old primary refuses to run on its old data", AGENTS, async () => {
     const here = await databaseOn(second, primary.name);
     return here?.failcount === INFINITY && here.state === "stopped" && here.busy === null;
@@ -79,7 +80,7 @@ scenario("where the primary's processes die, the follower in sync takes over", {
 }, async (lab) => {
   await prepare(lab);
   await lab.configure(postgresFile(lab));
-  const holding = lab.watchHolding();
+  const holding = watchHolding(lab);
   lab.nodes.forEach((node) => node.start());
   const primary = await theOne(lab, lab.nodes, AGENTS);
   const successor = await followedInSync(primary, AGENTS);

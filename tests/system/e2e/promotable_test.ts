@@ -8,15 +8,10 @@
  * comes to be.
  */
 import { assert, assertEquals, assertLess } from "@std/assert";
-import {
-  clusterFile,
-  type Holding,
-  type Lab,
-  labNow,
-  until,
-} from "../../../src/cli/demo/lab/mod.ts";
+import { clusterFile, type Lab, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
 import { callsOf, deedsOf, Marks } from "./marks.ts";
 import { ADDRESS, EVENTUALLY, holdsAlone, scenario, SLACK } from "./scenario.ts";
+import { type Holding, watchHolding } from "../../support/lab/holding.ts";
 
 const AGENT = "/usr/lib/ocf/resource.d/pacemaker/Stateful";
 /** What the agent writes its role to. */
@@ -84,7 +79,7 @@ function promotedOn1(name: string, play: (stage: Stage) => Promise<void>): void 
     async (lab) => {
       await lab.configure(promotableFile(lab));
       using marks = new Marks(lab, [ROLE]);
-      const stage = { lab, marks, holding: lab.watchHolding() };
+      const stage = { lab, marks, holding: watchHolding(lab) };
       lab.nodes.forEach((node) => node.start());
       await isPromoted(stage, "n1", EVENTUALLY);
       await marks.only(["n2", "n3"], ROLE, "Unpromoted", EVENTUALLY);

@@ -16,6 +16,7 @@ import {
   ROUTED_LAB,
 } from "../../support/lab/routed_network.ts";
 import { ADDRESS, allSee, EVENTUALLY, kinds, scenario, UNIT } from "./scenario.ts";
+import { watchHolding } from "../../support/lab/holding.ts";
 
 const PAGE = readPage("docs/operate/routed-networks.md");
 const NGINX = { nginx: "nginx-light" };
@@ -75,7 +76,7 @@ scenario("a link on lo keeps its heartbeats when the route changes to another in
     '"10.77.0.2"': '"10.255.0.2"',
   }));
   await route(1);
-  const holding = lab.watchHolding();
+  const holding = watchHolding(lab);
   const probe = lab.probe(ADDRESS);
   const [n1, n2] = await startPair(lab, probe);
   await route(0);

@@ -3,7 +3,6 @@ import { assertEquals } from "@std/assert";
 import {
   clusterFile,
   type HbCommand,
-  type Holding,
   Lab,
   type LabCluster,
   type LabNode,
@@ -12,6 +11,7 @@ import {
   until,
 } from "../../../src/cli/demo/lab/mod.ts";
 import { LAUNCHER } from "../../../tools/uncompiled.ts";
+import { type Holding, watchHolding } from "../../support/lab/holding.ts";
 
 export const COMPILED: HbCommand = [new URL("../../../dist/hb", import.meta.url).pathname];
 /** The program under test. `deno task e2e --uncompiled` sets the variable. */
@@ -103,7 +103,7 @@ export function servedBy1(
 ): void {
   scenario(name, wanted, async (lab) => {
     const probe = lab.probe(ADDRESS);
-    const holding = lab.watchHolding();
+    const holding = watchHolding(lab);
     lab.nodes.forEach((node) => node.start());
     await until("an answer", EVENTUALLY, () => probe.last !== null, () => lab.node(1).lastWords());
     await allSee(lab, "n1", EVENTUALLY);

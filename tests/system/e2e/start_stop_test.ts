@@ -20,6 +20,7 @@ import {
   UNDISTURBED,
   UNIT,
 } from "./scenario.ts";
+import { watchHolding } from "../../support/lab/holding.ts";
 
 const COLD = 1500;
 const INITDEAD = 3000;
@@ -29,7 +30,7 @@ const PLANNED = 3000;
 
 scenario("two nodes started at once serve the client", {}, async (lab) => {
   const probe = lab.probe(ADDRESS);
-  const holding = lab.watchHolding();
+  const holding = watchHolding(lab);
   const began = labNow();
   lab.nodes.forEach((node) => node.start());
   await until("an answer", COLD + SLACK, () => probe.last !== null, () => lab.node(1).lastWords());

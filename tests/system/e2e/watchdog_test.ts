@@ -9,6 +9,7 @@ import { assert, assertEquals } from "@std/assert";
 import { clusterFile, type Lab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
 import { Softdog, whyNoSoftdog } from "../../unit/daemon/softdog.ts";
 import { ADDRESS, allSee, EVENTUALLY, holdsAlone, scenario, SLACK, UNIT } from "./scenario.ts";
+import { watchHolding } from "../../support/lab/holding.ts";
 
 const TIMEOUT = 1000;
 const LATE_DEATH = 4000;
@@ -38,7 +39,7 @@ function watched(name: string, play: (lab: Lab, softdog: Softdog) => Promise<voi
 
 watched("a holder that stands still is reset before another takes over", async (lab, softdog) => {
   const [n1, n2] = [lab.node(1), lab.node(2)];
-  const holding = lab.watchHolding();
+  const holding = watchHolding(lab);
   await holdsAlone(holding, "n1", EVENTUALLY);
   const before = softdog.events.length;
   n1.signal("SIGSTOP");

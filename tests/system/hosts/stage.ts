@@ -1,15 +1,10 @@
 /** What every test on booted hosts stands on: two of them, set up as the README says, and a client. */
-import {
-  clusterFile,
-  type Holding,
-  type LabCluster,
-  type Probe,
-  until,
-} from "../../../src/cli/demo/lab/mod.ts";
+import { clusterFile, type LabCluster, type Probe, until } from "../../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, EVENTUALLY, HB, UNIT } from "../e2e/scenario.ts";
 import { type BootedHost, bootProblem } from "../../support/lab/booted_host.ts";
 import { BootedLab } from "../../support/lab/booted_lab.ts";
 import { installCluster } from "./install_cluster.ts";
+import type { Holding } from "../../support/lab/holding.ts";
 
 export interface Hosts {
   readonly n1: BootedHost;

@@ -1,11 +1,9 @@
 /** The whole lab: nodes, a client, and the networks between them. */
 import { must } from "./command.ts";
-import { Holding } from "./holding.ts";
 import { LabNode } from "./lab_node.ts";
 import type { Namespace } from "./namespace.ts";
 import { OWN_FILES } from "./own_files.ts";
 import { type HbCommand, partCommand } from "./part.ts";
-import { PowerSwitch } from "./power_switch.ts";
 import { Probe } from "./probe.ts";
 import { addClient, Site } from "./site.ts";
 import { WEB_PID, webService } from "./web_service.ts";
@@ -75,24 +73,13 @@ export class Lab {
 
   /** A client that asks `address` every 10 ms until the lab is closed. */
   probe(address: string): Probe {
-    const probe = new Probe(this.client, this.hb, address);
-    this.#parts.push(probe);
-    return probe;
+    return this.attach(new Probe(this.client, this.hb, address));
   }
 
-  /** A fence device for all nodes, until the lab is closed. */
-  async powerSwitch(): Promise<PowerSwitch> {
-    const installed = await PowerSwitch.install(this.nodes, this.room, this.hb);
-    this.#parts.push(installed);
-    return installed;
-  }
-
-  /** Watches what every node's kernel holds until the lab is closed. */
-  watchHolding(): Holding {
-    const holding = new Holding(this.nodes, this.hb);
-    this.nodes.forEach((node) => holding.pids.forEach((pid) => node.spared.add(pid)));
-    this.#parts.push(holding);
-    return holding;
+  /** Ends `part` when the lab is closed. */
+  attach<Part extends { end(): Promise<void> }>(part: Part): Part {
+    this.#parts.push(part);
+    return part;
   }
 
   /** Ends every process in it, whoever started it, and removes its files. */

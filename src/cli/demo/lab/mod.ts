@@ -2,7 +2,7 @@
  * Runs test clusters on one machine, for `hb demo`, the end-to-end tests and the benchmarks.
  *
  *     host ── outer namespace: switches sw0, sw1 … (bridges)
- *                 ├─ port n1p0 ══ link ══ eth0  n1: hb run, nginx, observed by `holding`
+ *                 ├─ port n1p0 ══ link ══ eth0  n1: hb run, nginx
  *                 ├─ port n2p0 ══ link ══ eth0  n2: the same
  *                 └─ port cp0  ══ link ══ eth0  client: polls the virtual IP every 10 ms (`probe`)
  *
@@ -20,14 +20,11 @@
  */
 export { clusterFile, type LabCluster, type LabGroup } from "./cluster_file.ts";
 export { type Ended, findProgram, LabProblem, run } from "./command.ts";
-export { Listener, sendDatagrams } from "./datagrams.ts";
-export { Holding, type Overlap } from "./holding.ts";
 export { Lab, type LabOptions } from "./lab.ts";
 export { LabNode } from "./lab_node.ts";
 export { labProblem } from "./namespace.ts";
 export type { HbCommand } from "./part.ts";
 export { playPart } from "./parts.ts";
-export { PowerSwitch, type SwitchBehaviour, type SwitchCall } from "./power_switch.ts";
 export { type Answer, Probe } from "./probe.ts";
 export { Relay } from "./relay.ts";
 export { labNow, pause, until } from "./until.ts";

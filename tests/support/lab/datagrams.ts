@@ -1,10 +1,10 @@
 /** Hosts outside of the cluster: they record real datagrams, and send any from any address. */
-import type { Namespace } from "./namespace.ts";
-import { type HbCommand, partArguments, partCommand, PartProcess, tell } from "./part.ts";
+import type { Namespace } from "../../../src/cli/demo/lab/namespace.ts";
+import { PartProcess, tell } from "../../../src/cli/demo/lab/part.ts";
+import { scriptCommand } from "./script_command.ts";
 
 /** The part that listens on a UDP port and tells every datagram, until it is killed. */
-export async function playListener(): Promise<void> {
-  const [port = "694"] = partArguments();
+async function playListener(port: string): Promise<void> {
   const socket = Deno.listenDatagram({
     transport: "udp",
     hostname: "0.0.0.0",
@@ -16,8 +16,7 @@ export async function playListener(): Promise<void> {
 }
 
 /** The part that sends each line of its input (hexadecimal) as one datagram. */
-export async function playSender(): Promise<void> {
-  const [hostname = "", port = "694"] = partArguments();
+async function playSender(port: string, hostname: string): Promise<void> {
   const socket = Deno.listenDatagram({ transport: "udp", hostname: "0.0.0.0", port: 0 });
   let rest = "";
   let sent = 0;
@@ -38,8 +37,8 @@ export class Listener {
     { readonly at: number; readonly bytes?: string; readonly listening?: boolean }
   >;
 
-  constructor(space: Namespace, hb: HbCommand, port: number) {
-    this.#part = new PartProcess(space.enter(partCommand(hb, "listener", [String(port)])));
+  constructor(space: Namespace, port: number) {
+    this.#part = new PartProcess(space.enter(scriptCommand(import.meta.url, String(port))));
   }
 
   get pid(): number {
@@ -67,12 +66,11 @@ export class Listener {
 /** Sends all `datagrams` from `space` to `address`; returns once the last one has left. */
 export async function sendDatagrams(
   space: Namespace,
-  hb: HbCommand,
   address: string,
   port: number,
   datagrams: Iterable<Uint8Array>,
 ): Promise<void> {
-  const part = new PartProcess(space.enter(partCommand(hb, "sender", [address, String(port)])));
+  const part = new PartProcess(space.enter(scriptCommand(import.meta.url, String(port), address)));
   await part.write([...datagrams].map((bytes) => `${toHex(bytes)}\n`).join(""));
   await part.ended();
 }
@@ -82,3 +80,8 @@ const toHex = (bytes: Uint8Array): string =>
 
 const fromHex = (hex: string): Uint8Array =>
   Uint8Array.from(hex.match(/../g) ?? [], (pair) => parseInt(pair, 16));
+
+if (import.meta.main) {
+  const [port = "", destination] = Deno.args;
+  await (destination === undefined ? playListener(port) : playSender(port, destination));
+}

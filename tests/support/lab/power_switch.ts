@@ -3,9 +3,9 @@
  * nodes call (`[[fence]] agent = "command"`). It works over a socket file, for no cut cable may stop
  * it unless a test says so.
  */
-import { LabProblem } from "./command.ts";
-import { type HbCommand, partArguments, partCommand } from "./part.ts";
-import { labNow } from "./until.ts";
+import { LabProblem } from "../../../src/cli/demo/lab/command.ts";
+import { labNow } from "../../../src/cli/demo/lab/until.ts";
+import type { Lab } from "../../../src/cli/demo/lab/lab.ts";
 
 /** How it takes a call. */
 export type SwitchBehaviour = "works" | "fails" | "hangs";
@@ -28,15 +28,17 @@ const DONE = 0;
 const FAILED = 1;
 const IS_OFF = 2;
 
-/** The part itself, on a node: asks the switch, and ends with the status that it gives. */
-export async function playPowerSwitch(): Promise<void> {
-  const [path = "", action = "", node = ""] = partArguments();
-  const connection = await Deno.connect({ transport: "unix", path });
-  await connection.write(new TextEncoder().encode(`${action} ${node}\n`));
-  const answer = new Uint8Array(16);
-  const length = await connection.read(answer) ?? 0;
-  Deno.exit(length === 0 ? FAILED : Number(new TextDecoder().decode(answer.subarray(0, length))));
-}
+/**
+ * The command that nodes call. It exits with the switch's answer. A booted host may not have Deno,
+ * but every Debian system has perl-base.
+ */
+const clientScript = (socket: string): string =>
+  `#!/usr/bin/perl
+use IO::Socket::UNIX;
+my $switch = IO::Socket::UNIX->new(Peer => '${socket}') or exit ${FAILED};
+print $switch "@ARGV\\n";
+exit(<$switch> // ${FAILED});
+`;
 
 export class PowerSwitch {
   /** In the order in which they came; whatever became of them. */
@@ -57,13 +59,11 @@ export class PowerSwitch {
   static async install(
     nodes: readonly Outlet[],
     room: string,
-    hb: HbCommand,
     mountPoint: string = room,
   ): Promise<PowerSwitch> {
     const path = `${room}/power.sock`;
-    const words = partCommand(hb, "power", [`${mountPoint}/power.sock`, "$1", "$2"]).map(quoted)
-      .join(" ");
-    await Deno.writeTextFile(`${room}/power`, `#!/bin/sh\nexec ${words}\n`, { mode: 0o755 });
+    const script = clientScript(`${mountPoint}/power.sock`);
+    await Deno.writeTextFile(`${room}/power`, script, { mode: 0o755 });
     return new PowerSwitch(nodes, `${mountPoint}/power`, Deno.listen({ transport: "unix", path }));
   }
 
@@ -118,5 +118,6 @@ export class PowerSwitch {
   }
 }
 
-/** For a shell, `$1` and `$2` as they are given. */
-const quoted = (word: string): string => `"${word.replaceAll(/(["\\`])/g, "\\$1")}"`;
+/** Installs a fence device for all nodes until the lab is closed. */
+export const installPowerSwitch = async (lab: Lab): Promise<PowerSwitch> =>
+  lab.attach(await PowerSwitch.install(lab.nodes, lab.room));

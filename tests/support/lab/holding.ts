@@ -1,7 +1,9 @@
 /** Which node has which address, and when. Asked of each node's kernel, not of hb. */
-import type { Namespace } from "./namespace.ts";
-import { type HbCommand, PartProcess, promptPart, tell } from "./part.ts";
-import { labNow, pause } from "./until.ts";
+import type { Namespace } from "../../../src/cli/demo/lab/namespace.ts";
+import { PartProcess, promptly, tell } from "../../../src/cli/demo/lab/part.ts";
+import { labNow, pause } from "../../../src/cli/demo/lab/until.ts";
+import type { Lab } from "../../../src/cli/demo/lab/lab.ts";
+import { scriptCommand } from "./script_command.ts";
 
 const INTERVAL = 10;
 
@@ -13,7 +15,7 @@ interface Addresses {
 }
 
 /** The part itself: tells the node's addresses whenever they have changed. */
-export async function playHolding(): Promise<void> {
+async function playHolding(): Promise<void> {
   let before = "none yet";
   let lastLook = labNow();
   while (true) {
@@ -40,11 +42,11 @@ export interface Overlap {
 export class Holding {
   readonly #parts: ReadonlyMap<string, PartProcess<Addresses>>;
 
-  constructor(nodes: readonly { name: string; space: Namespace }[], hb: HbCommand) {
+  constructor(nodes: readonly { name: string; space: Namespace }[]) {
     this.#parts = new Map(
       nodes.map(({ name, space }) => [
         name,
-        new PartProcess<Addresses>(space.enter(promptPart(hb, "holding", []))),
+        new PartProcess<Addresses>(space.enter(promptly(scriptCommand(import.meta.url)))),
       ]),
     );
   }
@@ -89,3 +91,12 @@ export class Holding {
     await Promise.all([...this.#parts.values()].map((part) => part.end()));
   }
 }
+
+/** Records the addresses in each node's kernel until the lab is closed. */
+export function watchHolding(lab: Lab): Holding {
+  const holding = lab.attach(new Holding(lab.nodes));
+  for (const { spared } of lab.nodes) holding.pids.forEach((pid) => spared.add(pid));
+  return holding;
+}
+
+if (import.meta.main) await playHolding();
