@@ -1,5 +1,5 @@
 /** Whether the configuration fits the host that it is on. */
-import { suggestion } from "../../base/mod.ts";
+import { sharePrefix, suggestion } from "../../base/mod.ts";
 import {
   isVirtualIp,
   type LinkConfig,
@@ -8,7 +8,7 @@ import {
   type NodeName,
   type ResourceConfig,
 } from "../../model/mod.ts";
-import { isIpv6, isWithin, parseAddress, shortIpv6 } from "../schema/address.ts";
+import { isIpv6, parseAddress, shortIpv6 } from "../schema/address.ts";
 import { addressWords, vipInterface } from "../schema/vip_params.ts";
 import { explainAgent } from "./agent_files.ts";
 import { type AgentsSay, fitOfAgents } from "./agents.ts";
@@ -179,8 +179,9 @@ export function explainVip(
     found.addresses.flatMap((held) => parseAddress(held) ?? [])
   );
   const homeless = addressWords(text).find((word) => {
-    const address = parseAddress(word);
-    return address !== null && !networks.some((network) => isWithin(address, network));
+    const vip = parseAddress(word);
+    return vip !== null &&
+      !networks.some(({ address, prefix }) => sharePrefix(vip.address, address, prefix ?? 32));
   });
   if (homeless === undefined) return null;
   const reason =

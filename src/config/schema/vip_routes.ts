@@ -1,5 +1,5 @@
 /** The `routes` parameter of `hb:vip`: routes in the syntax of `ip route add`, separated by commas. */
-import { ok, refuse, type Result } from "../../base/mod.ts";
+import { hasHostBits, ok, refuse, type Result } from "../../base/mod.ts";
 import { parseNetwork } from "./address.ts";
 
 const TYPES = ["unicast", "blackhole", "unreachable", "prohibit"] as const;
@@ -46,7 +46,7 @@ function parseRoute(text: string): Result<VipRoute, string> {
   const destination = to === "default" ? anywhere : to;
   const network = parseNetwork(destination);
   if (network === null) return refuse(`${to} is not a network`);
-  if (network.bits % (1n << BigInt(network.width - network.prefix)) !== 0n) {
+  if (hasHostBits(network.address, network.prefix)) {
     return refuse(`${to} has bits set beyond its prefix length`);
   }
   if (addresses.some((one) => one.includes(":") !== destination.includes(":"))) {
@@ -62,7 +62,7 @@ function parseRoute(text: string): Result<VipRoute, string> {
   return ok({
     text,
     type: TYPES.find((type) => type === options.get("type")) ?? "unicast",
-    version: network.width === 32 ? 4 : 6,
+    version: typeof network.address === "number" ? 4 : 6,
     destination: destination.replace(/\/.*/, ""),
     prefix: network.prefix,
     gateway,

@@ -154,7 +154,6 @@ export function peerOf(
     return "this host";
   }
   if (allowed?.some((network) => isInNetwork(remote, network)) === false) return null;
-  const found = parseNetwork(remote);
-  if (found === null) return remote;
-  return found.width === 32 ? String(found.bits) : `${found.bits >> 64n}/64`;
+  const address = parseNetwork(remote)?.address ?? remote;
+  return typeof address === "object" ? `${address.subarray(0, 8)}/64` : String(address);
 }

@@ -2,12 +2,9 @@
 import { linkInterface, LOOPBACK, type NetworkLinkConfig, type NodeName } from "../../model/mod.ts";
 import type { Interface, Interfaces } from "../../host/net/interfaces.ts";
 import {
-  broadcastOf,
   formatIpv6,
   ipv4SocketAddress,
   ipv6SocketAddress,
-  parseIpv4,
-  parseIpv6,
   type SocketAddress,
 } from "../../host/net/ip.ts";
 import { bootNow } from "../../host/system/clock.ts";
@@ -15,6 +12,7 @@ import { LinkCounters } from "./counters.ts";
 import { FLOOD_LASTS, FloodGuard } from "./flood_guard.ts";
 import type { LinkEvents, Medium } from "./medium.ts";
 import { LinkSocket } from "./socket.ts";
+import { broadcastOf, parseIpv4, parseIpv6 } from "../../base/mod.ts";
 
 /**
  * The maximum number of queued datagrams that `waiting` reads, more than any cluster sends in

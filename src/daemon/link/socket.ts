@@ -8,9 +8,9 @@
  * The socket of a routed link is bound to an address instead, so the routing table selects the
  * interface.
  */
-import { ok, refuse, type Result } from "../../base/mod.ts";
+import { ok, parseIpv4, parseIpv6, refuse, type Result } from "../../base/mod.ts";
 import type { Interface } from "../../host/net/interfaces.ts";
-import { ipv4Bytes, parseIpv4, parseIpv6, type SocketAddress } from "../../host/net/ip.ts";
+import { ipv4Bytes, type SocketAddress } from "../../host/net/ip.ts";
 import {
   attachFilter,
   IN_IP_HEADER,

@@ -5,7 +5,7 @@
  * pings of this host, so a kernel filter admits only those with its identifier. The fallback is a
  * ping socket (icmp(7), net.ipv4.ping_group_range), whose identifier the kernel chooses.
  */
-import { ok, refuse, type Result } from "../../base/mod.ts";
+import { ok, parseIpv4, parseIpv6, refuse, type Result } from "../../base/mod.ts";
 import { type Echo, ECHO_REPLY, echoRequest, type IpVersion, readEchoReply } from "./icmp_echo.ts";
 import {
   AF_INET,
@@ -29,13 +29,7 @@ import {
   TAKE,
   X_IS_IPV4_HEADER_LENGTH,
 } from "../../host/net/socket_filter.ts";
-import {
-  ipv4SocketAddress,
-  ipv6SocketAddress,
-  parseIpv4,
-  parseIpv6,
-  type SocketAddress,
-} from "../../host/net/ip.ts";
+import { ipv4SocketAddress, ipv6SocketAddress, type SocketAddress } from "../../host/net/ip.ts";
 
 const FAMILY: Readonly<Record<IpVersion, number>> = { 4: AF_INET, 6: AF_INET6 };
 /** IPPROTO_ICMP, IPPROTO_ICMPV6 */

@@ -5,7 +5,7 @@
  * hb performs IPv6 duplicate address detection (RFC 4862) itself. The kernel's would delay a
  * failover by a second or two.
  */
-import { ok, type Result } from "../../base/mod.ts";
+import { type IpAddress, ok, type Result } from "../../base/mod.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 import {
   addAddress,
@@ -14,7 +14,7 @@ import {
   readInterfaces,
   removeAddress,
 } from "../../host/net/interfaces.ts";
-import { formatIpv4, type IpAddress } from "../../host/net/ip.ts";
+import { formatIpv4 } from "../../host/net/ip.ts";
 import type { Bytes, Refusal } from "../../host/system/libc.ts";
 import { arpAnnouncement, arpQuestion, ETH_P_ARP } from "./arp.ts";
 import { ETH_P_IPV6, neighbourAnnouncement, neighbourQuestion } from "./neighbour_discovery.ts";

@@ -6,7 +6,7 @@
  * in each system call. The batch decides no result. Each operation then reads the kernel's state,
  * makes any change that the batch skipped or the kernel refused, and reports the errors.
  */
-import type { Result } from "../../base/mod.ts";
+import type { IpAddress, Result } from "../../base/mod.ts";
 import type { ResourceId } from "../../model/mod.ts";
 import type { Refusal } from "../../host/system/libc.ts";
 import { workQueue } from "../../host/system/work_queue.ts";
@@ -19,7 +19,6 @@ import {
   readInterfaces,
   secondariesOf,
 } from "../../host/net/interfaces.ts";
-import type { IpAddress } from "../../host/net/ip.ts";
 import { changeUnconfirmed, NLM_F_CREATE, NLM_F_EXCL } from "../../host/net/netlink.ts";
 import type { HostAddresses } from "./host_addresses.ts";
 import { findPlace, heldOn, newAddress, type VipParams } from "./params.ts";

@@ -1,7 +1,8 @@
 /** Builds and parses ARP probes and gratuitous ARP. */
-import { ipv4Bytes, ipv4FromBytes } from "../../host/net/ip.ts";
+import { ipv4Bytes } from "../../host/net/ip.ts";
 import type { Bytes } from "../../host/system/libc.ts";
 import { formatMac, type Question } from "./packet_socket.ts";
+import { ipv4FromBytes } from "../../base/mod.ts";
 
 export const ETH_P_ARP = 0x0806;
 const REQUEST = 1;

@@ -20,14 +20,9 @@ import {
 } from "../../model/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import type { Address, Interface, Interfaces } from "../../host/net/interfaces.ts";
-import {
-  type IpAddress,
-  isInNetwork,
-  isSameAddress,
-  parseIpv4,
-  parseIpv6,
-} from "../../host/net/ip.ts";
+import { isSameAddress } from "../../host/net/ip.ts";
 import { findPlace, heldOn, type VipParams } from "./params.ts";
+import { type IpAddress, parseIp, sharePrefix } from "../../base/mod.ts";
 
 /**
  * Why an interface is not ready. "settling" means that the carrier has just returned, and the
@@ -69,14 +64,14 @@ export class HostAddresses {
 
   configure(virtualIps: Iterable<string>, links: readonly LinkConfig[], self: NodeName): void {
     for (const address of virtualIps) {
-      const parsed = parseIpv4(address) ?? parseIpv6(address);
+      const parsed = parseIp(address);
       if (parsed !== null) this.noteVirtual(parsed);
     }
     const own = links.filter((link) => isAtLink(link, self));
     this.#links = own.flatMap((link) => {
       if (link.kind !== "ucast") return [];
       const text = link.addresses[self] ?? "";
-      const address = parseIpv4(text) ?? parseIpv6(text);
+      const address = parseIp(text);
       const prefix = typeof address === "number" ? 32 : 128;
       return address === null ? [] : [{ interface: linkInterface(link, self), address, prefix }];
     });
@@ -172,7 +167,7 @@ const sharesSubnet = ({ address, prefix }: VipParams, own: HostAddress): boolean
   contains(own, address) || (prefix !== null && contains({ address, prefix }, own.address));
 
 const contains = (subnet: HostAddress, address: IpAddress): boolean =>
-  typeof address === typeof subnet.address && isInNetwork(address, subnet.address, subnet.prefix);
+  sharePrefix(address, subnet.address, subnet.prefix);
 
 /** True for an address in 169.254.0.0/16 or fe80::/10. */
 const isLinkLocal = ({ address }: HostAddress): boolean =>

@@ -6,19 +6,18 @@ import {
   vipInterface,
   type VipRoute,
 } from "../../config/mod.ts";
-import { ok, refuse, type Result } from "../../base/mod.ts";
-import type { Millis } from "../../model/mod.ts";
-import type { Address, Interface, Interfaces } from "../../host/net/interfaces.ts";
 import {
   broadcastOf,
-  formatIpv4,
-  formatIpv6,
   type IpAddress,
-  isInNetwork,
-  isSameAddress,
-  parseIpv4,
-  parseIpv6,
-} from "../../host/net/ip.ts";
+  ok,
+  parseCidr,
+  refuse,
+  type Result,
+  sharePrefix,
+} from "../../base/mod.ts";
+import type { Millis } from "../../model/mod.ts";
+import type { Address, Interface, Interfaces } from "../../host/net/interfaces.ts";
+import { formatIpv4, formatIpv6, isSameAddress } from "../../host/net/ip.ts";
 import type { Bytes } from "../../host/system/libc.ts";
 
 export type VipParams = Ipv4Vip | Ipv6Vip;
@@ -121,17 +120,12 @@ type AddressFields = "version" | "address" | "prefix";
 function readAddress(
   text: string,
 ): Pick<Ipv4Vip, AddressFields> | Pick<Ipv6Vip, AddressFields> | null {
-  const [alone = "", prefixText, ...more] = text.split("/");
-  const ipv4 = parseIpv4(alone);
-  const ipv6 = ipv4 === null ? parseIpv6(alone) : null;
-  const prefix = prefixText === undefined ? null : readPrefix(prefixText, ipv4 === null ? 128 : 32);
-  if (prefix === undefined || more.length > 0) return null;
-  if (ipv4 !== null) return { version: 4, address: ipv4, prefix };
-  return ipv6 === null ? null : { version: 6, address: ipv6, prefix: prefix ?? 128 };
-}
-
-function readPrefix(text: string, longest: number): number | undefined {
-  return /^\d{1,3}$/.test(text) && Number(text) <= longest ? Number(text) : undefined;
+  const cidr = parseCidr(text);
+  if (cidr === null) return null;
+  const { address, prefix } = cidr;
+  return typeof address === "number"
+    ? { version: 4, address, prefix }
+    : { version: 6, address, prefix: prefix ?? 128 };
 }
 
 /**
@@ -185,7 +179,7 @@ function networkPrefix({ address: wanted }: VipParams, place: Interface): number
   let longest = -1;
   for (const { address, prefix } of sameFamily(place, wanted)) {
     if (prefix <= longest || isSameAddress(address, wanted)) continue;
-    if (isInNetwork(wanted, address, prefix)) longest = prefix;
+    if (sharePrefix(wanted, address, prefix)) longest = prefix;
   }
   return longest < 0 ? null : longest;
 }

@@ -1,7 +1,7 @@
 /** The addresses of one interface, in the kernel's order. A change modifies the arrays in place. */
 import type { Bytes } from "../system/libc.ts";
 import type { Address } from "./interface_messages.ts";
-import type { IpAddress } from "./ip.ts";
+import type { IpAddress } from "../../base/mod.ts";
 
 export class AddressTable {
   readonly ipv4: Address[] = [];

@@ -7,7 +7,7 @@
 import { type Millis, since } from "../../model/mod.ts";
 import { bootNow } from "../system/clock.ts";
 import { AF_INET, AF_INET6, type Bytes } from "../system/libc.ts";
-import { bytesOf, type IpAddress } from "./ip.ts";
+import { bytesOf } from "./ip.ts";
 import {
   change,
   changeUnconfirmed,
@@ -16,6 +16,7 @@ import {
   type NetlinkMessage,
   withAttributes,
 } from "./netlink.ts";
+import type { IpAddress } from "../../base/mod.ts";
 
 const SOCK_DIAG_BY_FAMILY = 20;
 const SOCK_DESTROY = 21;

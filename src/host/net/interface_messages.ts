@@ -1,7 +1,8 @@
 /** Encodes and decodes the netlink messages for interfaces and addresses (rtnetlink(7)). */
 import { AF_INET, AF_INET6, type Bytes, cString } from "../system/libc.ts";
-import { type IpAddress, ipv4Bytes, ipv4FromBytes } from "./ip.ts";
+import { ipv4Bytes } from "./ip.ts";
 import { type NetlinkMessage, readAttributes, withAttributes } from "./netlink.ts";
+import { type IpAddress, ipv4FromBytes } from "../../base/mod.ts";
 
 export interface Interface {
   readonly index: number;

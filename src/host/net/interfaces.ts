@@ -1,5 +1,5 @@
 /** Reads and changes the network interfaces of this host and their addresses. */
-import { refuse, type Result } from "../../base/mod.ts";
+import { type IpAddress, refuse, type Result, sharePrefix } from "../../base/mod.ts";
 import type { Refusal } from "../system/libc.ts";
 import { InterfaceCache } from "./interface_cache.ts";
 import {
@@ -10,7 +10,6 @@ import {
   RTM_DELADDR,
   RTM_NEWADDR,
 } from "./interface_messages.ts";
-import { type IpAddress, isInNetwork } from "./ip.ts";
 import { change, NLM_F_CREATE, NLM_F_EXCL } from "./netlink.ts";
 import { withPromotion } from "./promote_secondaries.ts";
 
@@ -57,7 +56,7 @@ export function secondariesOf(place: Interface, primary: Address<IpAddress>): re
   const { address, prefix, isSecondary } = primary;
   if (typeof address !== "number" || isSecondary || prefix === 32) return [];
   return place.addresses.filter((each) =>
-    each.isSecondary && each.prefix === prefix && isInNetwork(each.address, address, prefix)
+    each.isSecondary && each.prefix === prefix && sharePrefix(each.address, address, prefix)
   );
 }
 

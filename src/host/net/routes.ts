@@ -1,8 +1,8 @@
 /** Reads and changes routes (rtnetlink(7)). */
 import type { VipRoute } from "../../config/mod.ts";
-import { ok, type Result } from "../../base/mod.ts";
+import { ok, parseIp, type Result } from "../../base/mod.ts";
 import { AF_INET, AF_INET6, type Bytes, cInt, type Refusal } from "../system/libc.ts";
-import { bytesOf, ipv4Bytes, parseIpv4, parseIpv6 } from "./ip.ts";
+import { bytesOf, ipv4Bytes } from "./ip.ts";
 import { change, dump, NLM_F_CREATE, query, readAttributes, withAttributes } from "./netlink.ts";
 
 const RTM_NEWROUTE = 24;
@@ -117,7 +117,7 @@ function routeMessage(route: VipRoute, index: number | null): Bytes {
     [RTA_TABLE, table],
   ];
   const encode = (value: string | number): Bytes =>
-    typeof value === "number" ? cInt(value) : bytesOf(parseIpv4(value) ?? parseIpv6(value) ?? 0);
+    typeof value === "number" ? cInt(value) : bytesOf(parseIp(value) ?? 0);
   return withAttributes(
     fixed,
     values.flatMap(([key, value]): [number, Bytes][] =>

@@ -124,7 +124,8 @@ export const plainName = (wanted: string, longest: number): string =>
  * netmask.
  */
 export function widthOf(netmask: string): number | undefined {
-  const bits = parseNetwork(netmask)?.bits.toString(2) ?? "";
+  const mask = parseNetwork(netmask)?.address;
+  const bits = typeof mask === "number" ? mask.toString(2) : "";
   return bits.length === 32 ? /^(1+)0*$/.exec(bits)?.[1]?.length : undefined;
 }
 

@@ -33,3 +33,8 @@ Deno.test("what is no network is none", () => {
     assertEquals([text, parseNetwork(text)], [text, null]);
   }
 });
+
+Deno.test("parseNetwork accepts a zone only between an IPv6 address and its prefix length", () => {
+  assertEquals(isIn("fe80::2", "fe80::1%eth0/64"), true);
+  assertEquals([parseNetwork("fe80::1/64%eth0"), parseNetwork("10.0.0.1%eth0")], [null, null]);
+});

@@ -1,7 +1,8 @@
 import { assertEquals } from "@std/assert";
 import { arpFrame, holderIn } from "../../../src/daemon/vip/arp.ts";
-import { formatIpv4, isInNetwork, parseIpv4 } from "../../../src/host/net/ip.ts";
+import { formatIpv4 } from "../../../src/host/net/ip.ts";
 import { formatMac } from "../../../src/daemon/vip/packet_socket.ts";
+import { parseIpv4, sharePrefix } from "../../../src/base/mod.ts";
 
 const MAC = Uint8Array.of(2, 0xfc, 0, 0, 0, 1);
 const address = (text: string) => parseIpv4(text)!;
@@ -35,7 +36,7 @@ Deno.test("addresses are read strictly", () => {
 
 Deno.test("an address is in a network by the network's bits", () => {
   const isIn = (one: string, other: string, prefix: number) =>
-    isInNetwork(address(one), address(other), prefix);
+    sharePrefix(address(one), address(other), prefix);
   assertEquals(isIn("10.0.0.200", "10.0.0.1", 24), true);
   assertEquals(isIn("10.0.0.200", "10.0.0.1", 25), false);
   assertEquals(isIn("192.168.1.1", "10.0.0.1", 0), true);

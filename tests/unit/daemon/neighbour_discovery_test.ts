@@ -1,10 +1,11 @@
 import { assertEquals } from "@std/assert";
-import { internetChecksum, parseIpv6 } from "../../../src/host/net/ip.ts";
+import { internetChecksum } from "../../../src/host/net/ip.ts";
 import {
   advertiserIn,
   neighbourAnnouncement,
   neighbourQuestion,
 } from "../../../src/daemon/vip/neighbour_discovery.ts";
+import { parseIpv6 } from "../../../src/base/mod.ts";
 
 const MAC = Uint8Array.of(2, 0xfc, 0, 0, 0, 1);
 const ADDRESS = parseIpv6("fd00::12:3456")!;

@@ -1,13 +1,13 @@
 /** The scan for virtual IPs, and the resources that it covers. tests/system/hosts covers systemd's units. */
 import { assertEquals } from "@std/assert";
 import type { Interface } from "../../../src/host/net/interfaces.ts";
-import { parseIpv4, parseIpv6 } from "../../../src/host/net/ip.ts";
 import { addressOwners, findAddresses } from "../../../src/daemon/checks/strays/addresses.ts";
 import { UnitScanner } from "../../../src/daemon/checks/strays/units.ts";
 import { singleInstanceResources } from "../../../src/model/mod.ts";
 import { resource } from "../engine/executor/agents.ts";
 import { clusterConfig } from "../../support/cluster_config.ts";
 import { n1 } from "../views/status/documents.ts";
+import { parseIpv4, parseIpv6 } from "../../../src/base/mod.ts";
 
 const ENTRY = { scope: 0, broadcast: null, label: null, refused: false };
 

@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import type { Interface } from "../../../src/host/net/interfaces.ts";
-import { formatIpv4, formatIpv6, parseIpv4, parseIpv6 } from "../../../src/host/net/ip.ts";
+import { formatIpv4, formatIpv6 } from "../../../src/host/net/ip.ts";
 import { vipAddress } from "../../../src/daemon/vip/address.ts";
 import {
   findPlace,
@@ -8,6 +8,7 @@ import {
   newAddress,
   readVipParams,
 } from "../../../src/daemon/vip/params.ts";
+import { parseIpv4, parseIpv6 } from "../../../src/base/mod.ts";
 
 function host(...interfaces: readonly [string, ...string[]][]): Map<string, Interface> {
   return new Map(interfaces.map(([name, ...addresses], index): [string, Interface] => [name, {

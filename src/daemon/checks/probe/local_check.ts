@@ -8,10 +8,11 @@ import { Buffer } from "node:buffer";
 import type { CheckAttempt } from "../../../engine/executor/mod.ts";
 import { checkEndpoint, type CheckResult } from "../../../model/mod.ts";
 import { AF_INET, AF_INET6, type Bytes, isScarcity } from "../../../host/system/libc.ts";
-import { ipv4Bytes, parseIpv4, parseIpv6 } from "../../../host/net/ip.ts";
+import { ipv4Bytes } from "../../../host/net/ip.ts";
 import { query, withAttributes } from "../../../host/net/netlink.ts";
 import { CertificateCache, type TlsServer } from "./certificate_cache.ts";
 import { runCheck } from "./run_check.ts";
+import { parseIpv4, parseIpv6 } from "../../../base/mod.ts";
 
 const certificates = new CertificateCache();
 

@@ -4,7 +4,7 @@
  * interface.
  */
 import { parseNetwork } from "../../../config/mod.ts";
-import { ok, refuse, type Result } from "../../../base/mod.ts";
+import { broadcastOf, ok, refuse, type Result } from "../../../base/mod.ts";
 import { widthOf } from "../draft.ts";
 import { cardOf } from "./media.ts";
 
@@ -25,7 +25,7 @@ export interface MovingAddress {
 /** Parses the argument of IPaddr, or returns the reason why it is invalid. */
 export function readMovingAddress(word: string): Result<MovingAddress, string> {
   const [address = "", ...fields] = word.split("/").filter((part) => part !== "");
-  if (parseNetwork(address)?.width !== 32) {
+  if (typeof parseNetwork(address)?.address !== "number") {
     return refuse(`${address || word} is not an IPv4 address`);
   }
   const [mask, ...behind] = fields;
@@ -57,9 +57,8 @@ function explainBroadcast(
   prefix: number | null,
 ): string | null {
   if (broadcast === undefined || prefix === null) return null;
-  const size = 1n << BigInt(32 - prefix);
-  const last = (parseNetwork(address)?.bits ?? 0n) | (size - 1n);
-  return parseNetwork(broadcast)?.bits === last
+  const own = parseNetwork(address)?.address;
+  return typeof own === "number" && parseNetwork(broadcast)?.address === broadcastOf(own, prefix)
     ? null
     : `hb uses the last address of the /${prefix} network as the ` +
       `broadcast address, not ${broadcast}`;
