@@ -8,6 +8,7 @@ import { ok, refuse, type Result } from "../../base/mod.ts";
 import type { Millis } from "../../model/mod.ts";
 import { writeAll } from "../../host/file/durable_file.ts";
 import { within } from "../../host/system/time_limit.ts";
+import { ResponseReader } from "../../host/net/http_response.ts";
 
 export interface Answer {
   readonly status: number;
@@ -39,12 +40,8 @@ export async function request(
   if (!connected.ok) return connected;
   const connection = connected.value;
   try {
-    const bytes = await within(limit, exchange(connection, method, path, body));
-    if (bytes === null) {
-      return broken(socket, `timed out after ${limit / 1000}s`);
-    }
-    const answer = readAnswer(bytes);
-    return answer === null ? broken(socket, "the response is truncated or not HTTP") : ok(answer);
+    const answer = await within(limit, exchange(connection, method, path, body));
+    return answer === null ? broken(socket, `timed out after ${limit / 1000}s`) : ok(answer);
   } catch (error) {
     return broken(socket, (error as Error).message);
   } finally {
@@ -78,92 +75,39 @@ async function exchange(
   method: string,
   path: string,
   body: unknown,
-): Promise<Uint8Array> {
+): Promise<Answer> {
   const content = body === undefined ? "" : JSON.stringify(body);
-  const bytes = new TextEncoder().encode(content);
-  const head = new TextEncoder().encode(
-    `${method} ${path} HTTP/1.1\r\nhost: hb\r\nconnection: close\r\n` +
-      (body === undefined ? "" : "content-type: application/json\r\n") +
-      `content-length: ${bytes.length}\r\n\r\n`,
-  );
+  const encoder = new TextEncoder();
+  const head = `${method} ${path} HTTP/1.1\r\nhost: hb\r\nconnection: close\r\n` +
+    (body === undefined ? "" : "content-type: application/json\r\n") +
+    `content-length: ${encoder.encode(content).length}\r\n\r\n`;
   // A server that rejects a large body responds and closes the connection before it has read the
   // whole body.
-  await writeAll(connection, joined([head, bytes])).catch(() => undefined);
-  return await readToEnd(connection);
+  await writeAll(connection, encoder.encode(head + content)).catch(() => undefined);
+  const answer = await readAnswer(connection);
+  if (answer === null) throw new Error("the response is truncated or not HTTP");
+  return answer;
 }
 
-/** Reads until EOF. The request asks the daemon to close the connection after its response. */
-async function readToEnd(connection: Deno.Conn): Promise<Uint8Array> {
-  const parts: Uint8Array[] = [];
-  let length = 0;
+/** Returns null if the response is truncated or not HTTP. */
+export async function readAnswer(connection: Pick<Deno.Conn, "read">): Promise<Answer | null> {
   const buffer = new Uint8Array(64 * 1024);
-  for (;;) {
+  let received = 0;
+  const response = new ResponseReader(async () => {
     const count = await connection.read(buffer).catch((error) => {
-      if (parts.length === 0) throw error;
+      if (received === 0) throw error;
       return null;
     });
-    if (count === null) return joined(parts);
-    length += count;
-    if (length > MAX_ANSWER) throw new Error("the response is larger than 64 MiB");
-    parts.push(buffer.slice(0, count));
+    received += count ?? 0;
+    if (received > MAX_ANSWER) throw new Error("the response is larger than 64 MiB");
+    return count === null ? null : buffer.subarray(0, count);
+  });
+  const head = await response.head();
+  if (!head.ok) return null;
+  const decoder = new TextDecoder();
+  let body = "";
+  for await (const part of response.body(head.value)) {
+    body += decoder.decode(part, { stream: true });
   }
-}
-
-function joined(parts: readonly Uint8Array[]): Uint8Array {
-  const all = new Uint8Array(parts.reduce((sum, part) => sum + part.length, 0));
-  let at = 0;
-  for (const part of parts) {
-    all.set(part, at);
-    at += part.length;
-  }
-  return all;
-}
-
-/**
- * Parses an HTTP/1.1 response. Returns null if it is invalid or truncated. Source: RFC 9112, 6.3
- * and 7.1.
- */
-export function readAnswer(bytes: Uint8Array): Answer | null {
-  const end = indexOf(bytes, "\r\n\r\n", 0);
-  if (end < 0) return null;
-  const [first = "", ...fields] = decode(bytes.subarray(0, end)).split("\r\n");
-  const status = /^HTTP\/1\.[01] (\d{3})/.exec(first)?.[1];
-  if (status === undefined) return null;
-  const headers = new Map(fields.map((field) => {
-    const colon = field.indexOf(":");
-    return [field.slice(0, colon).toLowerCase(), field.slice(colon + 1).trim()];
-  }));
-  const body = readBody(bytes.subarray(end + 4), headers);
-  return body === null ? null : { status: Number(status), body: decode(body) };
-}
-
-function readBody(bytes: Uint8Array, headers: ReadonlyMap<string, string>): Uint8Array | null {
-  if (/\bchunked\b/i.test(headers.get("transfer-encoding") ?? "")) return readChunks(bytes);
-  const length = headers.get("content-length");
-  if (length === undefined) return bytes;
-  return bytes.length < Number(length) ? null : bytes.subarray(0, Number(length));
-}
-
-function readChunks(bytes: Uint8Array): Uint8Array | null {
-  const chunks: Uint8Array[] = [];
-  for (let at = 0;;) {
-    const lineEnd = indexOf(bytes, "\r\n", at);
-    if (lineEnd < 0) return null;
-    const size = Number.parseInt(decode(bytes.subarray(at, lineEnd)), 16);
-    if (size === 0) return joined(chunks);
-    const start = lineEnd + 2;
-    if (!(size > 0) || bytes.length < start + size + 2) return null;
-    chunks.push(bytes.subarray(start, start + size));
-    at = start + size + 2;
-  }
-}
-
-const decode = (bytes: Uint8Array): string => new TextDecoder().decode(bytes);
-
-function indexOf(bytes: Uint8Array, text: string, from: number): number {
-  const sought = new TextEncoder().encode(text);
-  for (let at = from; at + sought.length <= bytes.length; at++) {
-    if (sought.every((byte, index) => bytes[at + index] === byte)) return at;
-  }
-  return -1;
+  return response.isComplete ? { status: head.value.status, body: body + decoder.decode() } : null;
 }

@@ -178,15 +178,37 @@ Deno.test("a body beyond all need is refused", () =>
     await server.close();
   }));
 
-Deno.test("an answer that is not HTTP, or not all of it, is none", () => {
-  const read = (text: string) => readAnswer(new TextEncoder().encode(text));
-  assertEquals(read(""), null);
-  assertEquals(read("SSH-2.0-OpenSSH\r\n\r\n"), null);
-  assertEquals(read("HTTP/1.1 200 OK\r\ncontent-length: 5\r\n\r\nfour"), null);
-  assertEquals(read("HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n5\r\nfour"), null);
-  assertEquals(read("HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\nzz\r\n"), null);
-  assertEquals(read("HTTP/1.1 200 OK\r\n\r\nto the end")?.body, "to the end");
+Deno.test("an answer that is not HTTP, or not all of it, is none", async () => {
+  assertEquals(await readBytewise(""), null);
+  assertEquals(await readBytewise("SSH-2.0-OpenSSH\r\n\r\n"), null);
+  assertEquals(await readBytewise("HTTP/1.1 200 OK\r\ncontent-length: 5\r\n\r\nfour"), null);
+  assertEquals(
+    await readBytewise("HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n5\r\nfour"),
+    null,
+  );
+  assertEquals(
+    await readBytewise("HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\nzz\r\n"),
+    null,
+  );
+  assertEquals((await readBytewise("HTTP/1.1 200 OK\r\n\r\nto the end"))?.body, "to the end");
 });
+
+Deno.test("readAnswer joins a character that is split between reads", async () => {
+  const chunked =
+    "HTTP/1.1 200 OK\r\ntransfer-encoding: chunked\r\n\r\n3\r\n…\r\n1\r\n!\r\n0\r\n\r\n";
+  assertEquals(await readBytewise(chunked), { status: 200, body: "…!" });
+});
+
+function readBytewise(text: string): ReturnType<typeof readAnswer> {
+  const bytes = [...new TextEncoder().encode(text)];
+  return readAnswer({
+    read: (buffer) => {
+      const byte = bytes.shift();
+      buffer[0] = byte ?? 0;
+      return Promise.resolve(byte === undefined ? null : 1);
+    },
+  });
+}
 
 Deno.test("a status port that is taken is said once and the daemon goes on", async () => {
   const taken = Deno.listen({ hostname: "127.0.0.1", port: 0 });
