@@ -5,10 +5,10 @@
  */
 import { type AlertConfig, type Instant, SENDMAIL } from "../../model/mod.ts";
 import { type Alert, mailOf, webhookBody } from "../../views/status/mod.ts";
-import { COMMAND_PATH } from "../../host/facts/host.ts";
 import { bootNow, wallNow } from "../../host/system/clock.ts";
-import { runProgram } from "../../host/process/program.ts";
+import { describeFailure, runProgram } from "../../host/process/program.ts";
 import { type WebhookOptions, Webhooks } from "./webhook.ts";
+import { COMMAND_ENV } from "../../host/facts/host.ts";
 
 /** The limit applies to each kind, so that a mass failover cannot displace a fencing alert. */
 const MAX_WAITING = 100;
@@ -134,20 +134,10 @@ async function run(
   timeout: number,
   input?: string,
 ): Promise<string | null> {
-  const env = { PATH: COMMAND_PATH.join(":"), LANG: "C.UTF-8", ...variables };
+  const env = { ...COMMAND_ENV, ...variables };
   const outcome = await runProgram({ programs: [program], args, env }, {
     timeout,
     ...input === undefined ? {} : { input },
   });
-  switch (outcome.kind) {
-    case "notSpawned":
-      return outcome.why;
-    case "timedOut":
-      return `timed out after ${timeout / 1000} s`;
-    case "exited": {
-      if (outcome.status === 0) return null;
-      const said = outcome.output.trim();
-      return `exit status ${outcome.status}${said === "" ? "" : `; ${said}`}`;
-    }
-  }
+  return describeFailure(outcome, `timed out after ${timeout / 1000} s`);
 }

@@ -1,10 +1,10 @@
 /** Runs notify scripts: sequentially for each resource, and for a few resources concurrently. */
 import { type Millis, type NotifyScript, type NotifyState, secretsAmong } from "../../model/mod.ts";
-import { COMMAND_PATH } from "../../host/facts/host.ts";
 import { within } from "../../host/system/time_limit.ts";
 import { EXEC_AS_USER } from "../../host/process/as_user.ts";
 import { newMark } from "../../host/process/kill.ts";
-import { runProgram, untilBegun } from "../../host/process/program.ts";
+import { describeFailure, runProgram, untilBegun } from "../../host/process/program.ts";
+import { COMMAND_ENV } from "../../host/facts/host.ts";
 
 export type Log = (level: "info" | "warning", text: string) => void;
 
@@ -85,14 +85,11 @@ async function runScript({ script, command }: Call): Promise<string | null> {
   const invocation = {
     programs: ["/bin/sh"] as const,
     args: ["-c", `${DEFAULT_USER}\n${EXEC_AS_USER}`, "notify", ...command],
-    env: { PATH: COMMAND_PATH.join(":"), LANG: "C.UTF-8", USER: user ?? "", GROUP: group ?? "" },
+    env: { ...COMMAND_ENV, USER: user ?? "", GROUP: group ?? "" },
   };
   const secrets = secretsAmong({ words: command.join(" ") });
   // A timeout must not kill a daemon that the script has started.
   const options = { timeout, secrets, sparedMark: newMark() };
   const outcome = await untilBegun(() => runProgram(invocation, options), timeout);
-  if (outcome.kind === "notSpawned") return outcome.why;
-  if (outcome.kind === "timedOut") return `killed after ${timeout / 1000} s`;
-  if (outcome.status === 0) return null;
-  return [`exit status ${outcome.status}`, outcome.output.trim()].filter(Boolean).join("; ");
+  return describeFailure(outcome, `killed after ${timeout / 1000} s`);
 }

@@ -16,7 +16,6 @@ import {
   since,
 } from "../../model/mod.ts";
 import type { ProgramView } from "../../views/status/mod.ts";
-import { COMMAND_PATH } from "../../host/facts/host.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import { within } from "../../host/system/time_limit.ts";
 import { type Child, startChild } from "../../host/process/child.ts";
@@ -26,6 +25,7 @@ import { EXEC_AS_USER, NO_USER } from "../../host/process/as_user.ts";
 import { runTool } from "../../host/process/run_tool.ts";
 import { startTimeOf } from "../../host/process/start_time.ts";
 import { LinePipe } from "./line_pipe.ts";
+import { COMMAND_ENV } from "../../host/facts/host.ts";
 
 /** A program that has run this long counts as healthy, and its back-off is reset. */
 const STEADY_AFTER: Millis = 60_000;
@@ -125,11 +125,10 @@ export class SupervisedProgram {
     };
     const reading = setInterval(tell, READ_EVERY);
     try {
-      const path = COMMAND_PATH.join(":");
       const child = await startChild({
         script: AS_USER,
         operands: ["sh", ...command],
-        env: { PATH: path, LANG: "C.UTF-8", USER: user, LOGNAME: user, [MARK]: this.note },
+        env: { ...COMMAND_ENV, USER: user, LOGNAME: user, [MARK]: this.note },
         stdin: "/dev/null",
         stdout: output.path,
         stderr: output.path,
@@ -140,7 +139,7 @@ export class SupervisedProgram {
       this.#state = "runs";
       const status = await this.#ending(child.value);
       tell(true);
-      return await explain(status, this.config, path);
+      return await explain(status, this.config, COMMAND_ENV.PATH);
     } finally {
       clearInterval(reading);
       output.close();

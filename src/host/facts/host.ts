@@ -43,6 +43,9 @@ export const COMMAND_PATH = [
   "/bin",
 ];
 
+/** The base environment of helper programs. They inherit no variable from hb. */
+export const COMMAND_ENV = { PATH: COMMAND_PATH.join(":"), LANG: "C.UTF-8" } as const;
+
 const fileExists = (path: string): boolean => statOf(path) !== null;
 
 function keysFileFacts(path: string): KeysFileFacts {

@@ -90,6 +90,14 @@ export async function runProgram(
   }
 }
 
+/** Returns null if the program succeeded. @param timedOut the text for a timeout. */
+export function describeFailure(outcome: Outcome, timedOut: string): string | null {
+  if (outcome.kind === "notSpawned") return outcome.why;
+  if (outcome.kind === "timedOut") return timedOut;
+  if (outcome.status === 0) return null;
+  return [`exit status ${outcome.status}`, outcome.output.trim()].filter(Boolean).join("; ");
+}
+
 const TRIM_EVERY: Millis = 250;
 
 const FREE_SOME = "check this host's memory, process and open-file limits";

@@ -1,6 +1,6 @@
 /** Runs the host's utilities, such as systemctl, groupadd and firewall-cmd. */
 import type { Millis } from "../../model/mod.ts";
-import { COMMAND_PATH } from "../facts/host.ts";
+import { COMMAND_ENV, COMMAND_PATH } from "../facts/host.ts";
 import { runProgram, untilBegun } from "./program.ts";
 
 export interface ToolEnd {
@@ -22,10 +22,9 @@ export async function runTool(
   const [first, ...others] = name.startsWith("/")
     ? [name]
     : COMMAND_PATH.map((directory) => `${directory}/${name}`);
-  const env = { PATH: COMMAND_PATH.join(":"), LANG: "C.UTF-8" };
   const run = () =>
     runProgram(
-      { programs: [first ?? name, ...others], args, env },
+      { programs: [first ?? name, ...others], args, env: COMMAND_ENV },
       { timeout, ...keptBytes === undefined ? {} : { keptBytes } },
     );
   const outcome = await untilBegun(run, Math.min(timeout, TRIED_FOR));
