@@ -3,6 +3,7 @@ import { isHeld, type NodeName, stripNumber, type UnitName } from "../model/mod.
 import type { ResourceView, UnitView } from "../engine/node/mod.ts";
 import {
   namesUp,
+  possiblyActiveOn,
   reportsOf,
   type StatusDocument,
   upkeepOf,
@@ -28,22 +29,11 @@ export function targetOf(name: string, { snapshot }: StatusDocument): Target | n
   return null;
 }
 
-/** Nodes that are up and have any of it, or may have; operations under way count. */
-export function placesOf({ resources }: Target, { snapshot }: StatusDocument): readonly NodeName[] {
-  const up = namesUp(snapshot);
-  const places = resources.flatMap(({ on }) =>
-    on.filter(({ node, state, busy }) =>
-      up.has(node) && (state !== "stopped" || (busy !== null && busy !== "probe"))
-    )
-  );
-  return [...new Set(places.map(({ node }) => node))];
-}
-
 /** Nodes that are up and run all of it, promoted or not; of a unique clone, any of it. */
-export function runsOn(target: Target, document: StatusDocument): readonly NodeName[] {
+export function runsOn(target: Target, { snapshot }: StatusDocument): readonly NodeName[] {
   const { unit: { clone }, resources } = target;
   const groups = clone?.unique === true ? resources.map((resource) => [resource]) : [resources];
-  return placesOf(target, document).filter((node) =>
+  return possiblyActiveOn(target, snapshot).filter((node) =>
     groups.some((group) => isHeld(reportsOf(group, node), false))
   );
 }
@@ -71,9 +61,8 @@ export function underWay(
 }
 
 /** Why the cluster leaves it alone, and the command that ends that; null: it does not. */
-export function whyLeftAlone(target: Target, document: StatusDocument): string | null {
-  const { snapshot } = document;
-  const places = placesOf(target, document);
+export function whyLeftAlone(target: Target, { snapshot }: StatusDocument): string | null {
+  const places = possiblyActiveOn(target, snapshot);
   const upkeep = upkeepOf(target.resources[0] ?? target.unit, places, snapshot);
   if (upkeep === null) return null;
   if (upkeep === "unmanaged") return `it is not managed (hb manage ${target.name})`;

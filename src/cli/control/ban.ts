@@ -13,6 +13,7 @@ import {
   holderOf,
   nodeToBan,
   noNodeLeft,
+  possiblyActiveOn,
   promotedOn,
   type StatusDocument,
 } from "../../views/status/mod.ts";
@@ -30,7 +31,7 @@ import { ExitCode, misused } from "../exit_code.ts";
 import { FORCE_MOVE, forced } from "./force_move.ts";
 import { nowOn } from "../format.ts";
 import { FOR, lastsOf, limited, withEnd } from "./for_option.ts";
-import { placesOf, targetOf, underWay, whyLeftAlone, whyStuck } from "../target.ts";
+import { targetOf, underWay, whyLeftAlone, whyStuck } from "../target.ts";
 
 export const ban: Command = {
   name: "ban",
@@ -141,7 +142,7 @@ function judgeBan({ name, node, promoted, moves }: AwaitedBan, document: StatusD
     text: describeBan(name, { nodes: [node], except: false, promoted }),
     more: [...more, noNodeLeft(unit, snapshot) ?? `to lift the ban, run: hb clear ${name} ${node}`],
   });
-  if ((promoted ? promotedOn(target, snapshot) : placesOf(target, document)).includes(node)) {
+  if ((promoted ? promotedOn : possiblyActiveOn)(target, snapshot).includes(node)) {
     const unmanaged = whyLeftAlone(target, document);
     if (unmanaged !== null) return done(`it stays on ${node} because ${unmanaged}`);
     const stuck = snapshot.fencing.enabled ? null : whyStuck(target);

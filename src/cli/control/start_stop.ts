@@ -1,5 +1,5 @@
 /** `hb start`, `hb stop` and `hb restart`: of a resource, group or clone. */
-import { promotedOn, type StatusDocument } from "../../views/status/mod.ts";
+import { possiblyActiveOn, promotedOn, type StatusDocument } from "../../views/status/mod.ts";
 import { describeCheck } from "./check_outcome.ts";
 import type { Command } from "../command.ts";
 import {
@@ -14,7 +14,6 @@ import {
 import { ExitCode } from "../exit_code.ts";
 import {
   membersOf,
-  placesOf,
   runsOn,
   stoppedBesides,
   type Target,
@@ -100,7 +99,7 @@ function judgeStop(name: string, before: StatusDocument, document: StatusDocumen
   const target = targetOf(name, document);
   if (target === null) return GONE;
   if (!isToStop(target)) return SPREADING;
-  const places = placesOf(target, document);
+  const places = possiblyActiveOn(target, document.snapshot);
   if (places.length === 0) {
     const besides = stoppedBesides(target, before, document);
     return awaitingReports(target.resources, document) ?? {
@@ -139,7 +138,8 @@ function judgeRestart(name: string, before: StatusDocument, document: StatusDocu
   if (stuck !== null) return { kind: "failed", text: stuck };
   const old = targetOf(name, before);
   if (document.snapshot.wishes.restarting.includes(name)) {
-    const what = target.unit.blocked ?? `it runs on ${placesOf(target, document).join(", ")}`;
+    const what = target.unit.blocked ??
+      `it runs on ${possiblyActiveOn(target, document.snapshot).join(", ")}`;
     return { kind: "waiting", what };
   }
   const again = old === null || startsOf(target) !== startsOf(old);

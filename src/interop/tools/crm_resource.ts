@@ -3,9 +3,9 @@ import { own, printableData } from "../../base/mod.ts";
 import { type ClusterConfig, isVirtualIp, stripNumber } from "../../model/mod.ts";
 import type { ResourceView, UnitView } from "../../engine/node/mod.ts";
 import {
+  activePlaces,
   forceField,
   partlyActiveOn,
-  placesOf,
   resourceNames,
   type StatusDocument,
 } from "../../views/status/mod.ts";
@@ -246,7 +246,7 @@ function locate(
 ): number {
   const found = find(name, document);
   if (found === null) return notFound(name, call);
-  const places = placesOf(found, document.snapshot);
+  const places = activePlaces(found, document.snapshot);
   if (places.length === 0) {
     call.complain(`resource ${name} is NOT running`);
     return Exit.ok;

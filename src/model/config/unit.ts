@@ -2,7 +2,7 @@
 import { isAddress, supportsUniqueClones } from "./agent_ref.ts";
 import type { CloneConfig, ClusterConfig } from "./cluster.ts";
 import type { NodeName, UnitName } from "../names.ts";
-import type { ResourceReport } from "../state/report.ts";
+import { isServing, type ResourceReport } from "../state/report.ts";
 import type { ResourceConfig } from "./resource_config.ts";
 import type { Score } from "../score.ts";
 
@@ -126,6 +126,6 @@ export const isHeld = (
 ): boolean =>
   reports.length > 0 &&
   reports.every((report) =>
-    report?.state === "started" && report.busy !== "stop" &&
+    report !== undefined && isServing(report) &&
     (!promotable || (report.promoted && report.busy !== "demote"))
   );

@@ -153,6 +153,10 @@ export const isKnownToRun = (
   ((state === "failed" || state === "stopFailed") &&
     history.findLast(({ action }) => action !== "stop")?.action !== "probe");
 
+/** The resource is started, and no stop has begun. */
+export const isServing = ({ state, busy }: Pick<ResourceReport, "state" | "busy">): boolean =>
+  state === "started" && busy !== "stop";
+
 /** The resource's own health check fails, although hb may keep it running. */
 export const failsCheck = ({ check, retry }: Pick<ResourceReport, "check" | "retry">): boolean =>
   check?.state === "failing" && retry?.cause === "check";

@@ -8,7 +8,7 @@ import { isUnreachable, uncleanBecause } from "./fence_state.ts";
 import { listOf, votesWord } from "./format.ts";
 import { nagios } from "./text/nagios.ts";
 import { pastSplitBrainClauses } from "./warnings/split_brains.ts";
-import { heldTwice, isDisabled, isUp, placesOf } from "./queries.ts";
+import { activePlaces, heldTwice, isDisabled, isUp } from "./queries.ts";
 
 export interface Headline {
   readonly state: "ok" | "maintenance" | "warning" | "critical";
@@ -60,7 +60,7 @@ function onUnits(places: readonly Held[], snapshot: Snapshot): readonly string[]
   const running = new Map<string, UnitView[]>();
   for (const { unit, on } of places) {
     const { name } = unit;
-    const failing = placesOf(unit, snapshot).filter(failsCheck).map(({ node }) => node);
+    const failing = activePlaces(unit, snapshot).filter(failsCheck).map(({ node }) => node);
     if (failing.length > 0) {
       wrong.push(`${name} fails its health check on ${listOf([...new Set(failing)])}`);
     }
@@ -103,7 +103,7 @@ function whyNowhere(unit: UnitView, snapshot: Snapshot): string {
   const { name, blocked, resources } = unit;
   // What to do about it is a warning's part.
   if (blocked !== null) return `${name} is not running: ${blocked.split(";")[0]}`;
-  const places = placesOf(unit, snapshot);
+  const places = activePlaces(unit, snapshot);
   const busy = places.find((place) => place.busy === "start" || place.busy === "migrate_from");
   if (busy !== undefined) return `${name} is starting on ${busy.node}`;
   const failed = resources.find(({ on }) => on.some(({ state }) => state === "failed"));

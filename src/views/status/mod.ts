@@ -47,6 +47,7 @@ export { fencingOf, renderFencing } from "./text/screen_fencing.ts";
 export type { ScreenFlags, ScreenOptions } from "./text/section.ts";
 export { openFailures } from "./fence_state.ts";
 export {
+  activePlaces,
   countInstances,
   everywhere,
   holderOf,
@@ -55,7 +56,7 @@ export {
   partlyActiveOn,
   type Place,
   placesByNode,
-  placesOf,
+  possiblyActiveOn,
   promotedOn,
   reportsOf,
   resourceNames,

@@ -27,26 +27,37 @@ export const isUp = ({ standing, because }: NodeView): boolean =>
 export const isMember = ({ standing }: NodeView): boolean =>
   standing !== "pending" && standing !== "offline" && standing !== "unclean";
 
-/** The resource runs there, or may run. Must never be true of two nodes at once. */
-const mayRun = ({ state }: ResourceOnNode): boolean =>
-  state === "started" || state === "failed" || state === "stopFailed";
+/**
+ * A report shows that the resource runs, has failed, or is starting or stopping. An unknown state is
+ * not active, but it is not stopped either: only `mayBeActive` can rule the resource out.
+ */
+export const isActive = ({ state, busy }: ResourceOnNode): boolean =>
+  state === "started" || state === "failed" || state === "stopFailed" ||
+  busy === "start" || busy === "stop" || busy === "migrate_from";
 
-/** The resource runs there, may run, or is being started or stopped. */
-export const isActive = (here: ResourceOnNode): boolean =>
-  mayRun(here) || here.busy === "start" || here.busy === "stop" || here.busy === "migrate_from";
+/** False only if the resource is known to be stopped, and no operation can change that. */
+const mayBeActive = ({ state, busy }: ResourceOnNode): boolean =>
+  state !== "stopped" || (busy !== null && busy !== "probe");
 
 /** Names of the nodes that are up. The last report of any other node is out of date. */
 export const namesUp = (snapshot: Snapshot): ReadonlySet<NodeName> =>
   new Set(snapshot.nodes.filter(isUp).map(({ name }) => name));
 
-/** The places where resources are active, on nodes that are up. */
-export function placesOf(
+/** The reports that satisfy `predicate`, from the nodes that are up. */
+function currentReports(
   { resources }: Pick<UnitView, "resources">,
   snapshot: Snapshot,
+  predicate: (here: ResourceOnNode) => boolean,
 ): readonly ResourceOnNode[] {
   const up = namesUp(snapshot);
-  return resources.flatMap(({ on }) => on.filter((here) => up.has(here.node) && isActive(here)));
+  return resources.flatMap(({ on }) => on.filter((here) => up.has(here.node) && predicate(here)));
 }
+
+/** The places where resources are active, on nodes that are up. */
+export const activePlaces = (
+  unit: Pick<UnitView, "resources">,
+  snapshot: Snapshot,
+): readonly ResourceOnNode[] => currentReports(unit, snapshot, isActive);
 
 const nodesOf = (places: readonly ResourceOnNode[]): readonly NodeName[] => [
   ...new Set(places.map(({ node }) => node)),
@@ -56,13 +67,19 @@ const nodesOf = (places: readonly ResourceOnNode[]): readonly NodeName[] => [
 export const partlyActiveOn = (
   unit: Pick<UnitView, "resources">,
   snapshot: Snapshot,
-): readonly NodeName[] => nodesOf(placesOf(unit, snapshot));
+): readonly NodeName[] => nodesOf(activePlaces(unit, snapshot));
+
+/** Like `partlyActiveOn`, but an unknown state counts. Use it to confirm that a unit has stopped. */
+export const possiblyActiveOn = (
+  unit: Pick<UnitView, "resources">,
+  snapshot: Snapshot,
+): readonly NodeName[] => nodesOf(currentReports(unit, snapshot, mayBeActive));
 
 /** Nodes on which any part of a unit is promoted. */
 export const promotedOn = (
   unit: Pick<UnitView, "resources">,
   snapshot: Snapshot,
-): readonly NodeName[] => nodesOf(placesOf(unit, snapshot).filter(({ promoted }) => promoted));
+): readonly NodeName[] => nodesOf(activePlaces(unit, snapshot).filter(({ promoted }) => promoted));
 
 /** The resources of each instance. A unit that is no clone has one instance. */
 export function instancesOf({ clone, resources }: UnitView): readonly (readonly ResourceView[])[] {

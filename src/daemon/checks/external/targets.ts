@@ -5,10 +5,11 @@ import {
   checkEndpoint,
   type ClusterConfig,
   type HealthCheck,
+  isServing,
   type NodeName,
   type ResourceId,
 } from "../../../model/mod.ts";
-import type { ResourceOnNode, ResourceView } from "../../../engine/node/mod.ts";
+import type { ResourceView } from "../../../engine/node/mod.ts";
 
 export interface Target {
   readonly resource: ResourceId;
@@ -38,18 +39,15 @@ export function externalTargets(
   });
 }
 
-const isRunning = ({ state, busy }: ResourceOnNode): boolean =>
-  state === "started" && busy !== "stop";
-
 /** Returns null unless one node runs both the service and the virtual IP, outside maintenance. */
 export function servingNode(
   { resource, vip }: Target,
   views: ReadonlyMap<ResourceId, ResourceView>,
 ): NodeName | null {
   const service = views.get(resource);
-  const [active, other] = views.get(vip)?.on.filter(isRunning) ?? [];
+  const [active, other] = views.get(vip)?.on.filter(isServing) ?? [];
   if (service === undefined || service.maintenance || active === undefined || other) return null;
-  return service.on.some((here) => here.node === active.node && isRunning(here))
+  return service.on.some((here) => here.node === active.node && isServing(here))
     ? active.node
     : null;
 }
