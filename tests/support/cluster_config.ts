@@ -1,4 +1,4 @@
-/** Whole configurations for the engine's tests, read from as little text as says what matters. */
+/** Builds complete cluster configurations for engine tests from a short description. */
 import { parseConfig } from "../../src/config/mod.ts";
 import {
   type ArbiterConfig,
@@ -7,7 +7,7 @@ import {
   nodeName,
 } from "../../src/model/mod.ts";
 
-/** Two nodes and a link, for a text that says more. */
+/** A minimal configuration with two nodes and one link. Tests append their own tables. */
 export const TWO_NODES = `[[node]]
 name = "n1"
 [[node]]
@@ -19,23 +19,26 @@ interface = "eth0"
 
 export interface Shape {
   readonly nodes: number;
-  /** Further lines of a node's table. */
+  /** Additional TOML lines for a node's table, by node name. */
   readonly node?: Readonly<Record<string, readonly string[]>>;
-  /** Further lines of the table `[cluster]`. */
+  /** Additional TOML lines for the `[cluster]` table. */
   readonly cluster?: readonly string[];
   readonly defaults?: readonly string[];
-  /** Each as `NAME: MEMBER … [prefer NODE …]`. */
+  /** Each group has the form `NAME: MEMBER … [prefer NODE …]`. */
   readonly groups?: readonly string[];
   /** Resources outside any group. */
   readonly alone?: readonly string[];
-  /** Further lines of a resource's table. */
+  /** The TOML lines of a resource's table, by resource name. The default is a Dummy agent. */
   readonly resource?: Readonly<Record<string, readonly string[]>>;
   readonly interfaces?: readonly string[];
-  /** Further lines of the file. */
+  /** Additional TOML lines for the end of the file. */
   readonly more?: readonly string[];
 }
 
-/** keepalive 200 ms, warntime 1 s, deadtime 2 s (of which ¾ is 1500 ms), initdead 5 s. */
+/**
+ * The timers are keepalive 200 ms, warntime 1 s, deadtime 2 s (¾ of it is 1500 ms) and initdead 5
+ * s.
+ */
 export function clusterConfig(shape: Shape): ClusterConfig {
   const groups = (shape.groups ?? []).map(readGroup);
   const ids = [...groups.flatMap(({ members }) => members), ...shape.alone ?? []];
@@ -79,7 +82,7 @@ function readGroup(text: string) {
   return { name, members: words(members), prefer: words(prefer) };
 }
 
-/** An arbiter, as far as the engine goes by it. */
+/** An etcd arbiter without endpoints, for engine tests that do no I/O. */
 export const ETCD: ArbiterConfig = {
   kind: "etcd",
   endpoints: [],

@@ -1,7 +1,10 @@
-/** A fence device for tests of what is done with one. */
+/** Builds fence device configurations for tests. */
 import { type FenceDeviceConfig, fenceDeviceName, type NodeName } from "../../src/model/mod.ts";
 
-/** A command for all these nodes that all may use, called once, without a check and without monitors. */
+/**
+ * Returns a command device that targets all `nodes` and that all of them may use. By default it has
+ * no retries, verification or monitor.
+ */
 export const fenceDevice = (
   name: string,
   nodes: readonly NodeName[],

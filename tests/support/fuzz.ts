@@ -1,10 +1,13 @@
-/** What fuzzers share: texts and data a little wrong. Drawn by a seed of their own, so that they are the same each time. */
+/**
+ * Mutates valid text and data for the fuzz tests. The seed is fixed, so every run tests the same
+ * inputs.
+ */
 import fc from "fast-check";
 
-/** Few enough for every run of the tests; more for a hunt: FUZZ=20000. */
+/** Returns fast-check options with a small number of runs. Set FUZZ=20000 for a longer search. */
 export const runs = (few: number) => ({ numRuns: Number(Deno.env.get("FUZZ") ?? few) });
 
-/** What has hurt some reader of texts before. */
+/** Strings that are known to break parsers. */
 export const ODD: readonly string[] = [
   "",
   "\0",
@@ -55,7 +58,7 @@ interface Edit {
   readonly odd: string;
 }
 
-/** `text` with up to five places changed, most of them where a word begins or ends. */
+/** Generates `text` with one to five mutations, most of them at word boundaries. */
 export function mutated(text: string): fc.Arbitrary<string> {
   const edges = [...text.matchAll(/\b|$/g)].map(({ index }) => index);
   const place = fc.oneof(
@@ -91,10 +94,10 @@ function change(text: string, { kind, at, length, odd }: Edit): string {
   }
 }
 
-/** Such as are no names. */
+/** Names that are invalid, reserved or unknown. */
 const NAMES = ["", "constructor", "__proto__", "x".repeat(256), "n9"];
 
-/** Values that have hurt some reader of data before; those of JSON only. */
+/** JSON values that are known to break parsers. */
 const oddValue: fc.Arbitrary<unknown> = fc.oneof(
   fc.constantFrom(...ODD),
   fc.constantFrom(null, true, 0, -1, 1.5, 1e308, -1e308, Number.MAX_SAFE_INTEGER, 2 ** 60, 8.64e15),
@@ -109,8 +112,10 @@ const oddValue: fc.Arbitrary<unknown> = fc.oneof(
 );
 
 /**
- * `value`, as JSON can say it, with one to three parts of it replaced, most of them by such as have the
- * same type, or taken away, or more put into it. @param words that mean something to the reader.
+ * Generates copies of the JSON value `value` with one to four mutations. A mutation replaces a part
+ * (usually with a value of the same type), removes a part or adds a key.
+ *
+ * @param words strings that are meaningful to the parser under test.
  */
 export function mutatedData(
   value: unknown,
@@ -171,7 +176,10 @@ function alike(value: unknown, { key, number, value: odd }: DataEdit): unknown {
   return Array.isArray(value) ? [...value, ...value] : odd;
 }
 
-/** Also of names that mean something else to an assignment. */
+/**
+ * Returns a copy with the own property `key`. Unlike an assignment, this also works for
+ * `__proto__`.
+ */
 function withOwn(table: object, key: string, value: unknown): object {
   const copy = { ...table };
   Object.defineProperty(copy, key, { value, enumerable: true, configurable: true, writable: true });

@@ -1,6 +1,6 @@
 /**
- * Takes the ambient clock, chance and timers away from a test file that imports this first: what
- * reaches for them in the engine throws.
+ * Import this file first to make the clock, `Math.random` and timers throw. A test then fails if
+ * the engine, which must be pure, uses one of them.
  */
 
 const gone = (what: string) => (): never => {

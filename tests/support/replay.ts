@@ -1,12 +1,13 @@
 /**
- * Told cases: each text file of a folder is one, its first lines say what it shows, then what is
- * given, and below a line `----` what comes of it. `deno test -A tests/… -- --rewrite` writes that.
+ * Runs golden-file tests. Each text file in a folder is one case: a comment that describes it, the
+ * input, a line `----`, and the expected output. `deno test -A tests/… -- --rewrite` updates the
+ * expected output.
  */
 import { assertEquals } from "@std/assert";
 
 const RULE = "----\n";
 
-/** One test a file of `folder`, a path below tests/. */
+/** Registers one test for each file in `folder`, which is relative to tests/. */
 export function replay(folder: string, tell: (given: readonly string[]) => string): void {
   const place = new URL(`../${folder}/`, import.meta.url);
   const files = [...Deno.readDirSync(place)].map(({ name }) => name).toSorted();

@@ -1,19 +1,21 @@
 /**
- * What hb reads of others' words and files, as goldens: one field a line, `?` where it has a default.
+ * Compares the schemas of messages and saved files with golden files. A golden file has one field
+ * per line, and `?` marks a field with a default.
  *
  *     # level 1: a keepalive
  *     hears[].seq: number, whole, at least 0
  *     lent?: number, at least 0, or null
  *
- * `--rewrite` writes a change down only where an earlier hb's words still have that form, and it would
- * pass over what is new; else the number on top must have been raised: see docs/internals/protocol-versions.md.
+ * `--rewrite` records a change only if it is compatible: data from an older hb still matches the
+ * schema, and an older hb can ignore the new fields. Any other change must raise the version in the
+ * first line. See docs/internals/protocol-versions.md.
  */
 import { assertEquals } from "@std/assert";
 import type { GenericSchema } from "valibot";
 
 const FOLDER = new URL("../golden/schema/", import.meta.url);
 
-/** Compares what `schema` reads with tests/golden/schema/NAME.txt. @param version `level 1` */
+/** Compares `schema` with tests/golden/schema/NAME.txt. @param version for example `level 1`. */
 export async function assertSchema(
   name: string,
   about: string,
@@ -41,7 +43,10 @@ export const goldenSchemas = (): readonly string[] =>
 
 const numberIn = (text: string): number => Number(/^(?:# )?\w+ (\d+)/.exec(text)?.[1]);
 
-/** What an hb that knows the fields of `before` could not read, or read wrongly, and the reverse. */
+/**
+ * Lists the incompatible changes between two schemas: fields that were removed or changed, and new
+ * fields without a default.
+ */
 export function breaksOf(before: readonly string[], now: readonly string[]): readonly string[] {
   const gone = before.filter((line) => !now.includes(line)).map((line) => `gone: ${line}`);
   const needed = now.filter((line) => !before.includes(line) && !isOptional(line, before))
@@ -49,7 +54,7 @@ export function breaksOf(before: readonly string[], now: readonly string[]): rea
   return [...gone, ...needed];
 }
 
-/** It, or what it is in, has a default, and nothing was known of that. */
+/** True if the field, or an object that contains it, is new and has a default. */
 function isOptional(line: string, before: readonly string[]): boolean {
   const path = line.split(": ")[0] ?? "";
   return [...path.matchAll(/\?/g)].some(({ index }) => {
@@ -58,7 +63,7 @@ function isOptional(line: string, before: readonly string[]): boolean {
   });
 }
 
-/** The few parts of Valibot's schemas that hb's are made of. */
+/** The subset of Valibot's schema structure that hb's schemas use. */
 interface Part {
   readonly kind: "schema" | "validation" | "transformation";
   readonly type: string;
@@ -76,7 +81,9 @@ interface Part {
 const fieldsOf = (schema: GenericSchema): readonly string[] =>
   linesOf("", schema as unknown as Part, []);
 
-/** @param rules what it must be besides. */
+/**
+ * Returns one line for each field of `part`. @param rules constraints from the enclosing schemas.
+ */
 function linesOf(path: string, part: Part, rules: readonly string[]): readonly string[] {
   if (part.pipe !== undefined) {
     const flat = flatten(part.pipe);

@@ -1,4 +1,7 @@
-/** What a later hb might say: a field more in every table. Those of tables by name are no fields. */
+/**
+ * These keys hold maps indexed by name. `withUnknownFields` imitates a newer hb by adding a field
+ * to every object except these maps, where it would be an entry.
+ */
 const BY_NAME = [
   "answered",
   "attributes",

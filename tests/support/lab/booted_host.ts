@@ -1,6 +1,7 @@
 /**
- * A host that boots: systemd as PID 1, with its own journal, D-Bus, network and disk. Its programs are
- * this machine's, whose files it sees and cannot change (an overlay); its disk is in memory.
+ * A test host in a container, with systemd as PID 1 and its own journal, D-Bus, network and disk.
+ * The disk is an in-memory overlay of this machine's root, so the host can run this machine's
+ * programs but cannot change its files.
  */
 import { ClusterNode } from "../../../src/cli/demo/lab/cluster_node.ts";
 import { type Ended, LabProblem, must, run } from "../../../src/cli/demo/lab/command.ts";
@@ -11,12 +12,13 @@ import { shellWord } from "../../../src/base/mod.ts";
 import { HOST_ROOT } from "./debian_13.ts";
 import { REAL_HOST } from "./real_host.ts";
 
-/** What a boot may take on a busy machine. */
+/** The boot timeout, which allows for a busy machine. */
 const BOOT_WITHIN = 120_000;
 
 /**
- * Makes the disk in $1/disk. Services that this machine enables are not wanted here, and so are
- * its SysV links. Without an identity of its own systemd would enable all of them again.
+ * A script that creates the host's disk in $1/disk. It removes the services and SysV links that
+ * this machine enables. It also writes a machine ID, because without one systemd would enable all
+ * services again.
  */
 const DISK = `
 disk=$1/disk root=$1/disk/root
@@ -54,13 +56,13 @@ exec "$@"
 /** The mount point of the site's shared directory on every host. */
 export const SHARED_MOUNT = "/mnt/lab";
 
-/** systemd-nspawn's exit status for it, under --keep-unit. */
+/** With --keep-unit, systemd-nspawn exits with this status when the container reboots. */
 const REBOOT = 133;
 
 const WRITE = 'cat >"$0" && chmod "$1" "$0"';
 
 export class BootedHost extends ClusterNode {
-  /** Resolves when the host is off; a reboot does not resolve it. Null: the host is off. */
+  /** Resolves when the host powers off, but not when it reboots. Null while the host is off. */
   #running: Promise<void> | null = null;
   #losingPower = false;
   #init = 0;
@@ -69,7 +71,7 @@ export class BootedHost extends ClusterNode {
     super(ground);
   }
 
-  /** nNUMBER, switched off. */
+  /** Creates the host `n<number>`, powered off. */
   static async install(site: Site, number: number): Promise<BootedHost> {
     const ground = await site.add({ name: `n${number}`, octet: number, script: DISK });
     return new BootedHost(ground, site.shared);
@@ -79,7 +81,7 @@ export class BootedHost extends ClusterNode {
     return this.#running === null;
   }
 
-  /** The host's PID 1 in this machine's PID namespace; 0: there is none. */
+  /** The host's PID 1 in this machine's PID namespace, or 0 if it is not running. */
   get init(): number {
     if (this.isOff) return 0;
     if (!isInit(this.#init)) this.#init = processesIn(this.space.net).find(isInit) ?? 0;
@@ -90,7 +92,7 @@ export class BootedHost extends ClusterNode {
     return `/proc/${this.init}/root/run/hb/hb.sock`;
   }
 
-  /** Its network, from outside. */
+  /** The host's network namespace, for access from outside the container. */
   get space(): Namespace {
     return this.ground.space;
   }
@@ -137,7 +139,7 @@ export class BootedHost extends ClusterNode {
     }).spawn();
   }
 
-  /** Waits until it is up, also after it was told to boot again. */
+  /** Waits until the host has finished booting or rebooting. */
   async booted(): Promise<void> {
     let state = "it has no PID 1";
     await until(
@@ -152,7 +154,10 @@ export class BootedHost extends ClusterNode {
     );
   }
 
-  /** Power off: all its processes and cables in the same moment. @returns when. */
+  /**
+   * Simulates a power loss, which ends all processes and links simultaneously. Returns the time of
+   * the loss.
+   */
   async powerOff(): Promise<number> {
     const at = labNow();
     if (this.isOff) return at;
@@ -163,7 +168,7 @@ export class BootedHost extends ClusterNode {
       this.#killProcesses();
       return this.isOff;
     });
-    // The addresses at once: another host may take them within deadtime.
+    // Remove the addresses immediately, because another host may take them over within deadtime.
     await Promise.all([cut, this.forgetAddresses(), off]);
     return at;
   }
@@ -194,20 +199,22 @@ export class BootedHost extends ClusterNode {
     return await run(this.#enter(argv, init));
   }
 
-  /** The same where failing is not expected. @throws {LabProblem} */
+  /** Runs a shell script that must succeed, and returns its output. @throws {LabProblem} */
   async shell(script: string): Promise<string> {
     return await must(this.#enter(["sh", "-c", script]));
   }
 
   /**
-   * Writes a file, from within: seen from outside, a link on its disk may lead to this machine's.
+   * Writes a file from inside the container. From outside, a symbolic link on the host's disk could
+   * lead to a file of this machine.
+   *
    * @param mode permission bits.
    */
   async write(path: string, text: string, mode = 0o644): Promise<void> {
     await must(this.#enter(["sh", "-c", WRITE, path, mode.toString(8)]), text);
   }
 
-  /** The same with this machine's file `from`. */
+  /** Copies this machine's file `from` to `path` on the host. */
   async copy(from: string, path: string, mode = 0o644): Promise<void> {
     const write = this.#enter(["sh", "-c", WRITE, path, mode.toString(8)]);
     await must(["sh", "-c", 'exec "$@" <"$0"', from, ...write]);
@@ -234,7 +241,10 @@ export class BootedHost extends ClusterNode {
   }
 }
 
-/** Source: proc_pid_status(5): the pid in each namespace, this machine's first. */
+/**
+ * True if the process is PID 1 of a container. NSpid in proc_pid_status(5) lists the PID in each
+ * namespace, outermost first.
+ */
 function isInit(pid: number): boolean {
   try {
     return /^NSpid:\t\d+\t1$/m.test(Deno.readTextFileSync(`/proc/${pid}/status`));
@@ -243,7 +253,7 @@ function isInit(pid: number): boolean {
   }
 }
 
-/** Why no host can be booted on this machine; null: it can. */
+/** Returns the reason why this machine cannot boot hosts, or null if it can. */
 export async function bootProblem(): Promise<string | null> {
   if (Deno.uid() !== 0) return "it needs root";
   const { code } = await run(["systemd-nspawn", "--version"]);

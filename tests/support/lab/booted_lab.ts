@@ -1,4 +1,4 @@
-/** Hosts that boot, and a client on their network. */
+/** A lab of systemd containers, with a client on their network. */
 import { type Ended, run } from "../../../src/cli/demo/lab/command.ts";
 import { Holding } from "./holding.ts";
 import type { Namespace } from "../../../src/cli/demo/lab/namespace.ts";
@@ -13,15 +13,17 @@ export class BootedLab {
 
   private constructor(
     private readonly site: Site,
-    /** n1, n2 …, switched on. */
+    /** The hosts n1, n2 and so on, already powered on. */
     readonly hosts: readonly BootedHost[],
     readonly client: Namespace,
     private readonly hb: HbCommand,
   ) {}
 
   /**
-   * @param hb what the lab's own parts run by; the hosts have no hb.
-   * @throws {LabProblem} where `bootProblem` would have said why.
+   * Creates the lab and boots `count` hosts.
+   *
+   * @param hb the command that runs the lab's helper processes. hb is not installed on the hosts.
+   * @throws {LabProblem} if `bootProblem` reports a problem.
    */
   static async open(hb: HbCommand, count: number): Promise<BootedLab> {
     const site = await Site.open(1);
@@ -39,7 +41,7 @@ export class BootedLab {
     }
   }
 
-  /** A client that asks `address` every 10 ms until the lab is closed. */
+  /** Starts a client that polls `address` every 10 ms until the lab is closed. */
   probe(address: string): Probe {
     const probe = new Probe(this.client, this.hb, address);
     this.#parts.push(probe);
@@ -58,14 +60,17 @@ export class BootedLab {
     return installed;
   }
 
-  /** Watches what every host's kernel holds until the lab is closed. */
+  /** Records the addresses that each host has assigned, until the lab is closed. */
   watchHolding(): Holding {
     const holding = new Holding(this.hosts);
     this.#parts.push(holding);
     return holding;
   }
 
-  /** Ends every process in it, whoever started it, and removes its files. */
+  /**
+   * Kills every process in the lab, including those that the hosts started, and removes the lab's
+   * files.
+   */
   async close(): Promise<void> {
     await Promise.all(this.#parts.map((part) => part.end()));
     await this.site.close();

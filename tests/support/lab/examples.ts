@@ -2,7 +2,7 @@
 import { assert } from "@std/assert";
 import type { Lab } from "../../../src/cli/demo/lab/mod.ts";
 
-/** Each key must occur in the text. */
+/** Replaces each key of `changes` with its value. Fails if the text does not contain a key. */
 export const replaceEach = (text: string, changes: Record<string, string>): string =>
   Object.entries(changes).reduce((before, [from, to]) => {
     assert(before.includes(from), `the text has no ${from}`);

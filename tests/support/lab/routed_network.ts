@@ -25,7 +25,7 @@ async function startBird(host: LabNode, config: string): Promise<void> {
   const path = `${host.room}/bird.conf`;
   await Deno.writeTextFile(path, config);
   await host.shell("mkdir -p /run/bird");
-  // BFD would take a busy machine for a failed link.
+  // BIRD gets real-time priority, because BFD would mistake a busy machine for a link failure.
   await must(host.space.enter(inRealTime(["bird", "-c", path])));
 }
 

@@ -1,8 +1,8 @@
-/** What a daemon has seen is there for its next life. */
+/** The activity log survives a restart of the daemon. */
 import { assertEquals } from "@std/assert";
 import { ActivityLog } from "../../../src/daemon/log/activity_log.ts";
 
-Deno.test("it is read again, and a broken file is none", async () => {
+Deno.test("ActivityLog reads its saved file, and is empty if the file is missing or corrupt", async () => {
   const directory = await Deno.makeTempDir();
   const path = `${directory}/activity.json`;
   const seen = [{

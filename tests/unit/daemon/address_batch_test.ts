@@ -13,20 +13,23 @@ const on = (address: string) => ({ address, interface: "eth0" });
 const assigned = async (spaces: Namespaces) =>
   (await spaces.sh(["ip -n host -o addr show eth0 scope global | awk '{print $4}'"])).trim();
 
-namespaceTest("all addresses change before the first of many operations ends", async () => {
-  await using spaces = await Namespaces.open(["host"], LAN);
-  await using host = new Child(spaces, "host");
-  const all = Array.from(
-    { length: 600 },
-    (_, at) => on(at % 3 ? `10.8.${at >> 7}.${at % 128 + 1}/32` : `fd00::1:${at}/64`),
-  );
-  for (const [action, count] of [["start", 600], ["stop", 0]] as const) {
-    assertEquals(await host.ask({ kind: "vips", action, all }), {
-      atFirstResult: count,
-      results: all.map(() => 0),
-    });
-  }
-});
+namespaceTest(
+  "a batch changes all of its addresses before the first operation completes",
+  async () => {
+    await using spaces = await Namespaces.open(["host"], LAN);
+    await using host = new Child(spaces, "host");
+    const all = Array.from(
+      { length: 600 },
+      (_, at) => on(at % 3 ? `10.8.${at >> 7}.${at % 128 + 1}/32` : `fd00::1:${at}/64`),
+    );
+    for (const [action, count] of [["start", 600], ["stop", 0]] as const) {
+      assertEquals(await host.ask({ kind: "vips", action, all }), {
+        atFirstResult: count,
+        results: all.map(() => 0),
+      });
+    }
+  },
+);
 
 namespaceTest("a cancelled or refused start affects no other address of its batch", async () => {
   await using spaces = await Namespaces.open(["host"], LAN);

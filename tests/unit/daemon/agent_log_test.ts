@@ -64,7 +64,7 @@ Deno.test("a healthy monitor logs each warning once an hour, and a failed one al
   ]);
 });
 
-Deno.test("an exceeded rate limit is reported once, and monitors have their own", () => {
+Deno.test("an exceeded rate limit is reported once, and monitors have a separate limit", () => {
   const run = logOf();
   const flood = Array.from({ length: 300 }, (_, n) => `ERROR: x${"y".repeat(n)}`).join("\n");
   assertEquals(run("monitor", 0, flood).length, 21);

@@ -45,7 +45,7 @@ Deno.test("hb warns if no directory can hold the agent tools", async () => {
   assertStringIncludes(output, "Read-only file system");
 });
 
-Deno.test("the test at the daemon's start reports a tool that fails", async () => {
+Deno.test("testAgentTools reports the exit status and output of a tool that fails", async () => {
   const root = await Deno.makeTempDir();
   const write = (script: string): Promise<void> =>
     Deno.writeTextFile(`${root}/crm_attribute`, `#!/bin/sh\n${script}\n`, { mode: 0o755 });

@@ -1,4 +1,4 @@
-/** The programs of [[alert]] as real processes. */
+/** Delivers [[alert]] events to real programs and webhooks. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { Alerts } from "../../../src/daemon/alert/alerts.ts";
 import type { AlertConfig } from "../../../src/model/mod.ts";
@@ -20,7 +20,7 @@ const alert = (command: string | null, changes: Partial<AlertConfig> = {}): Aler
 const lost = (node: string) =>
   ({ kind: "node", facts: { node, desc: "lost" }, text: `node ${node} is dead` }) as const;
 
-Deno.test("each recipient gets all events in their order, in Pacemaker's variables", async () => {
+Deno.test("each recipient gets all events in order, in Pacemaker's CRM_alert variables", async () => {
   const room = await Deno.makeTempDir();
   const [program, file] = [`${room}/by-mail`, `${room}/mail`];
   await Deno.writeTextFile(
@@ -48,7 +48,7 @@ Deno.test("each recipient gets all events in their order, in Pacemaker's variabl
   }
 });
 
-Deno.test("one that fails, hangs or is not there is complained of once, until it is another", async () => {
+Deno.test("an alert program that fails, hangs or is missing causes one warning per alert", async () => {
   const said: string[] = [];
   const alerts = new Alerts((text) => said.push(text));
   alerts.tell(lost("n1"), [
@@ -67,7 +67,7 @@ Deno.test("one that fails, hangs or is not there is complained of once, until it
   assertMatch(said[3]!, /other: exit status 1/);
 });
 
-Deno.test("sendmail gets a whole mail, for all addresses at once", async () => {
+Deno.test("sendmail receives one complete message for all addresses", async () => {
   const room = await Deno.makeTempDir();
   const [sendmail, file] = [`${room}/sendmail`, `${room}/mail`];
   const script = `#!/bin/sh\n{ echo "$*"; cat; } >${file}.new; mv ${file}.new ${file}\n`;
@@ -87,7 +87,7 @@ Deno.test("sendmail gets a whole mail, for all addresses at once", async () => {
   }
 });
 
-Deno.test("a webhook gets all news in their order, again where it was not there, with its headers", async () => {
+Deno.test("a webhook receives all events in order with its headers, and is retried after status 503", async () => {
   await withCertificate(async ({ cert, key, certificate }) => {
     const got: string[] = [];
     let refusals = 2;
@@ -120,7 +120,7 @@ Deno.test("a webhook gets all news in their order, again where it was not there,
   });
 });
 
-Deno.test("a webhook that does not answer is not waited for, nor is one asked again that refuses", async () => {
+Deno.test("a webhook request times out without a response, and is not retried after status 404", async () => {
   let asked = 0;
   const server = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen }, (request) => {
     asked += 1;

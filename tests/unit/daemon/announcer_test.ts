@@ -30,7 +30,7 @@ function addressOf(tell: () => void): VipAddress {
   };
 }
 
-Deno.test("periodic announcements are sent only while the engine allows them", async () => {
+Deno.test("periodic gratuitous ARP is sent only while the engine allows it", async () => {
   const announcer = new GratuitousArpSender();
   let told = 0;
   const address = addressOf(() => told += 1);
@@ -47,14 +47,14 @@ Deno.test("periodic announcements are sent only while the engine allows them", a
   announcer.stop(address);
 });
 
-Deno.test("an address is announced again once its card is connected again, or has a new MAC", async () => {
+Deno.test("gratuitous ARP is sent again when the interface regains its carrier or changes its MAC address", async () => {
   const announcer = new GratuitousArpSender();
   let told = 0;
   const address = addressOf(() => told += 1);
   const refresh = { interval: Infinity, delay: Infinity, isAllowed: () => true };
   let [place, isHeld] = [CARD, true];
   const after = async (card: Partial<Interface>) => {
-    // No earlier repeat may add to the count.
+    // Cancel pending repeats, which would add to the count.
     announcer.stop(address);
     if (isHeld) announcer.found({ ...address, place }, refresh);
     told = 0;
@@ -65,7 +65,7 @@ Deno.test("an address is announced again once its card is connected again, or ha
   };
   assertEquals(await after({}), 0);
   assertEquals(await after({ carrier: false }), 0);
-  assertEquals(await after({}), 1, "the cable is back");
+  assertEquals(await after({}), 1, "the carrier is back");
   assertEquals(await after({ up: false }), 0);
   assertEquals(await after({ mac: MAC.slice().fill(7) }), 1);
   isHeld = false;

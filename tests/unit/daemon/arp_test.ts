@@ -8,7 +8,7 @@ const MAC = Uint8Array.of(2, 0xfc, 0, 0, 0, 1);
 const address = (text: string) => parseIpv4(text)!;
 const hex = (bytes: Uint8Array) => [...bytes].map((b) => b.toString(16).padStart(2, "0")).join("");
 
-Deno.test("an announcement is laid out as RFC 826 has it", () => {
+Deno.test("a gratuitous ARP frame has the layout of RFC 826", () => {
   const frame = arpFrame(1, MAC, address("10.0.0.5"), new Uint8Array(6), address("10.0.0.5"));
   assertEquals(
     hex(frame),
@@ -17,7 +17,7 @@ Deno.test("an announcement is laid out as RFC 826 has it", () => {
   );
 });
 
-Deno.test("who has an address is read from what its holder sends, not from who asks for it", () => {
+Deno.test("an ARP reply identifies the owner of an address, but a probe or a truncated frame does not", () => {
   const reply = arpFrame(2, MAC, address("10.0.0.5"), MAC, address("10.0.0.9"));
   const probe = arpFrame(1, MAC, 0, new Uint8Array(6), address("10.0.0.5"));
   assertEquals(holderIn(reply, address("10.0.0.5")), formatMac(MAC));
@@ -25,7 +25,7 @@ Deno.test("who has an address is read from what its holder sends, not from who a
   assertEquals(holderIn(reply.subarray(0, 41), address("10.0.0.5")), null);
 });
 
-Deno.test("addresses are read strictly", () => {
+Deno.test("parseIpv4 rejects malformed addresses", () => {
   for (
     const wrong of ["", "10.0.0", "10.0.0.256", "10.0.0.01", "10.0.0.1.", " 10.0.0.1", "1e1.0.0.1"]
   ) {
@@ -34,7 +34,7 @@ Deno.test("addresses are read strictly", () => {
   assertEquals(formatIpv4(address("255.1.0.254")), "255.1.0.254");
 });
 
-Deno.test("an address is in a network by the network's bits", () => {
+Deno.test("isInNetwork compares only the bits of the prefix", () => {
   const isIn = (one: string, other: string, prefix: number) =>
     sharePrefix(address(one), address(other), prefix);
   assertEquals(isIn("10.0.0.200", "10.0.0.1", 24), true);

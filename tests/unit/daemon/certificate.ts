@@ -1,13 +1,13 @@
-/** A certificate for 127.0.0.1 that it has signed itself, made by openssl for one test. */
+/** Creates a self-signed certificate for 127.0.0.1 with openssl, for the duration of one test. */
 import { assert } from "@std/assert";
 
 export interface Certificate {
   readonly cert: string;
   readonly key: string;
-  /** Paths of both. */
+  /** The path of the certificate file. */
   readonly certificate: string;
   readonly keyFile: string;
-  /** Makes new ones in their place. */
+  /** Replaces the certificate and key files with new ones. */
   readonly renew: () => Promise<void>;
 }
 

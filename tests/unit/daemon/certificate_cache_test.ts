@@ -6,7 +6,7 @@ import { until } from "../../../src/cli/demo/lab/until.ts";
 import type { Instant } from "../../../src/model/mod.ts";
 import { withCertificate } from "./certificate.ts";
 
-// Loaded outside the test, whose leak check would report it.
+// Load libc outside the test, because the test's leak check would report the library.
 libc();
 
 const DAY = 86_400_000;

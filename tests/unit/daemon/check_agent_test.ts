@@ -1,4 +1,4 @@
-/** `ocf:hb:check` as the daemon runs it. */
+/** Tests the built-in agent `ocf:hb:check` as the daemon runs it. */
 import { assertEquals } from "@std/assert";
 import { type AgentHost, meaningOf, parseMetadata } from "../../../src/engine/executor/mod.ts";
 import { runInquiry, runOperation } from "../../../src/daemon/agent/run_agent.ts";
@@ -6,9 +6,9 @@ import type { AgentAction } from "../../../src/model/mod.ts";
 import { HOST, operation, resource } from "../engine/executor/agents.ts";
 
 interface Stage {
-  /** Runs one action. @returns what the engine makes of it. */
+  /** Runs one action. Returns the engine's verdict and its reason. */
   readonly act: (action: AgentAction, params?: Readonly<Record<string, string>>) => Promise<string>;
-  /** All that has been said of the attribute. */
+  /** Returns every value that the attribute has had, separated by spaces. */
   readonly told: () => string;
   readonly dir: string;
 }
@@ -39,7 +39,7 @@ async function onStage(play: (stage: Stage) => Promise<void>): Promise<void> {
   }
 }
 
-Deno.test("a check's answer is an attribute; it turns after so many in a row", async () => {
+Deno.test("a check sets an attribute, which changes after `fall` failures or `rise` successes in a row", async () => {
   await onStage(async ({ act, told, dir }) => {
     const params = { fall: "2", rise: "2" };
     assertEquals(await act("probe", params), "stopped");
@@ -57,14 +57,14 @@ Deno.test("a check's answer is an attribute; it turns after so many in a row", a
   });
 });
 
-Deno.test("a check that fails at the start is no failure, and counts at once", async () => {
+Deno.test("a check that fails during the start sets its attribute to 0 immediately, and the start succeeds", async () => {
   await onStage(async ({ act, told }) => {
     assertEquals(await act("start", { fall: "5" }), "done");
     assertEquals(told(), "0");
   });
 });
 
-Deno.test("a command that hangs has failed in time for the next look", async () => {
+Deno.test("a check whose command hangs times out and sets its attribute to 0", async () => {
   await onStage(async ({ act, told }) => {
     await act("start", { command: "true" });
     await act("monitor", { command: "sleep 30", timeout: "" });
@@ -72,7 +72,7 @@ Deno.test("a command that hangs has failed in time for the next look", async () 
   });
 });
 
-Deno.test("a check without a command, or with a number that is none, cannot start", async () => {
+Deno.test("a check fails to start if its command is missing or a number is invalid", async () => {
   await onStage(async ({ act }) => {
     assertEquals(await act("start", { command: "" }), "failed command is missing");
     const reason = "fall, rise and timeout must be positive integers, not many";
@@ -80,7 +80,7 @@ Deno.test("a check without a command, or with a number that is none, cannot star
   });
 });
 
-Deno.test("the check says of itself what other agents do", async () => {
+Deno.test("the check agent lists its parameters in OCF meta-data", async () => {
   const outcome = await runInquiry(resource("ocf:hb:check"), "meta-data", HOST, 20_000);
   const metadata = parseMetadata(outcome?.kind === "exited" ? outcome.output : "");
   assertEquals(
@@ -131,7 +131,7 @@ Deno.test("init_fail requires rise successes, and an unknown user fails the star
   });
 });
 
-Deno.test("a tracked file gives a score, or without a weight passes only with 0", async () => {
+Deno.test("a tracked file sets a score, or with weight 0 passes only if it contains 0", async () => {
   await onStage(async ({ act, told, dir }) => {
     const params = { command: "", file: `${dir}/value`, weight: "2" };
     await act("start", params);

@@ -1,4 +1,7 @@
-/** A process in a namespace that runs `src/daemon` for a test: commands come in as lines of JSON. */
+/**
+ * Runs parts of `src/daemon` in a child process inside a network namespace. The test sends commands
+ * as JSON lines.
+ */
 import { type AgentHost, type Outcome, trial } from "../../../src/engine/executor/mod.ts";
 import { AgentRunner } from "../../../src/daemon/agent/run_agent.ts";
 import { Links } from "../../../src/daemon/link/links.ts";
@@ -13,13 +16,13 @@ import {
 } from "../../../src/model/mod.ts";
 import type { Namespaces } from "./namespaces.ts";
 
-/** What a test may ask for. */
+/** A command that the test sends to the child process. */
 export type Command =
   | {
     readonly kind: "vip";
     readonly action: AgentAction;
     readonly params: Record<string, string>;
-    /** Of a reload: those by which it runs. */
+    /** For a reload, the parameters that the resource was started with. */
     readonly before?: Record<string, string>;
   }
   | {
@@ -35,14 +38,14 @@ export type Command =
   | { readonly kind: "counters" }
   | { readonly kind: "pings"; readonly pings: readonly PingConfig[] };
 
-/** What the process says, unasked or as an answer. */
+/** A JSON message from the child process: a reply to a command, or an event. */
 // deno-lint-ignore no-explicit-any
 export type Said = any;
 
-/** Something that did not happen within this time will not happen. */
+/** The timeout for replies, events and agent operations. */
 const PATIENCE_MS = 20_000;
 
-/** The test's side. */
+/** The test's handle on the child process. */
 export class Child implements AsyncDisposable {
   readonly #process: Deno.ChildProcess;
   readonly #input: WritableStreamDefaultWriter<Uint8Array>;
@@ -50,7 +53,7 @@ export class Child implements AsyncDisposable {
   readonly said: Said[] = [];
   #wake = () => {};
 
-  /** `prefix`: a command that runs the process, such as one that takes rights from it. */
+  /** @param prefix a wrapper command for the process, for example one that drops capabilities. */
   constructor(namespaces: Namespaces, name: string, prefix: readonly string[] = []) {
     const argv = [...prefix, Deno.execPath(), "run", "--allow-all", import.meta.filename!];
     this.#process = namespaces.spawn(name, argv);
@@ -58,14 +61,14 @@ export class Child implements AsyncDisposable {
     this.#reading = this.#read();
   }
 
-  /** Asks, and waits for the answer. */
+  /** Sends a command and waits for its reply. */
   async ask(command: Command): Promise<Said> {
     const before = this.said.length;
     await this.#input.write(new TextEncoder().encode(`${JSON.stringify(command)}\n`));
     return (await this.until((said) => said.answer !== undefined, before)).answer;
   }
 
-  /** The first thing said since `from` that fits; waits for it. */
+  /** Waits for the first matching message at or after the index `from`. */
   async until(fits: (said: Said) => boolean, from = 0): Promise<Said> {
     const deadline = Date.now() + PATIENCE_MS;
     for (;;) {
@@ -102,7 +105,7 @@ export class Child implements AsyncDisposable {
   }
 }
 
-/** The program's side. */
+/** Prints a message for the test. The code from here on runs in the child process. */
 const say = (said: unknown) => console.log(JSON.stringify(said));
 
 function runVip(

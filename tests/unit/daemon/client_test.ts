@@ -1,9 +1,9 @@
-/** This host as a client: what answers, and why something does not. */
+/** Tests the TCP and HTTP client helpers against a local server. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { answersOn, getText } from "../../../src/host/mod.ts";
 import { freePort } from "./free_port.ts";
 
-Deno.test("a port that answers, its text, a refusal, and nobody", async () => {
+Deno.test("the client detects an open port, reads a body, and reports status 503 and a refused connection", async () => {
   const port = freePort();
   const server = Deno.serve(
     { hostname: "127.0.0.1", port, onListen: () => {} },

@@ -1,4 +1,7 @@
-/** What keeps the daemon from starting, and what it lives with. */
+/**
+ * Tests which problems in the configuration and keys files prevent a start, and which only cause a
+ * warning.
+ */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { readClusterFiles } from "../../../src/daemon/core/cluster_files.ts";
 
@@ -41,7 +44,7 @@ const inDirectory = (
     },
   });
 
-inDirectory("a missing interface is lived with at the start, refused at a reload", async (read) => {
+inDirectory("a missing interface is tolerated at startup but rejected on reload", async (read) => {
   const missing = /error: Cannot use link bcast:nosuch0: this host has no interface nosuch0/;
   const start = await read("n1", "start");
   assertMatch(start, /^started\n/);
@@ -51,7 +54,7 @@ inDirectory("a missing interface is lived with at the start, refused at a reload
   assertMatch(reload, missing);
 });
 
-inDirectory("a node that is not in the file cannot start", async (read) => {
+inDirectory("a node cannot start if the configuration does not list it", async (read) => {
   assertMatch(
     await read("n3", "start"),
     /error: Cannot find this node in the file: the requested name is n3/,
@@ -59,7 +62,7 @@ inDirectory("a node that is not in the file cannot start", async (read) => {
 });
 
 inDirectory(
-  "keys that others may read, or that are none, keep it from starting",
+  "the daemon does not start if the keys file is world-readable, invalid or missing",
   async (read, keys) => {
     await Deno.chmod(keys, 0o644);
     assertMatch(await read("n1", "start"), /error: Cannot use keys = .*its mode is 0644/);
@@ -71,7 +74,7 @@ inDirectory(
   },
 );
 
-Deno.test("a file that is not there is said with its reason", async () => {
+Deno.test("a missing configuration file is reported with its path and the reason", async () => {
   const files = await readClusterFiles("/no/such/cluster.toml", "n1", "start");
   assert(!files.ok);
   assertEquals(files.problem, ["Cannot read /no/such/cluster.toml: there is no such file"]);

@@ -1,4 +1,4 @@
-/** Who may have a connection, and who must go. */
+/** Tests the connection limits and the eviction of idle clients. */
 import { assertEquals } from "@std/assert";
 import { Connections } from "../../../src/daemon/http/connections.ts";
 
@@ -12,7 +12,7 @@ function door(most: number, mostOf: number) {
   return { clients, gone, come };
 }
 
-Deno.test("of one peer the one that has said nothing for the longest makes room", () => {
+Deno.test("a peer's oldest idle connection is evicted when the peer exceeds its limit", () => {
   const { clients, gone, come } = door(10, 2);
   come("a1", "a");
   come("b1", "b");
@@ -23,13 +23,13 @@ Deno.test("of one peer the one that has said nothing for the longest makes room"
   assertEquals(clients.rejected, 1);
 });
 
-Deno.test("of all peers together, too", () => {
+Deno.test("the oldest idle connection is evicted when the total limit is exceeded", () => {
   const { gone, come } = door(2, 2);
   for (const name of ["a", "b", "c", "d"]) come(name);
   assertEquals(gone, ["a", "b"]);
 });
 
-Deno.test("whoever is being answered stays; where all are, the newcomer is not let in", () => {
+Deno.test("a connection is not evicted while it is served, and a new one is rejected if all are served", () => {
   const { clients, gone, come } = door(2, 2);
   const [a, b] = [come("a"), come("b")];
   clients.serve(a.client);
@@ -44,7 +44,7 @@ Deno.test("whoever is being answered stays; where all are, the newcomer is not l
   assertEquals(clients.rejected, 3);
 });
 
-Deno.test("one that has been answered is waited for anew", () => {
+Deno.test("a connection's idle time restarts after its response", () => {
   const { clients, gone, come } = door(2, 2);
   const a = come("a");
   come("b");

@@ -36,7 +36,7 @@ const app = new Hono()
   })
   .post("/echo", async (context) => context.json(await context.req.json(), 409));
 
-Deno.test("a request is answered, whatever the length and form of the answer", () =>
+Deno.test("the control client receives short, long, streamed and error responses", () =>
   inDirectory(async (directory) => {
     const path = `${directory}/run/hb.sock`;
     const server = await open(path, app.fetch);
@@ -58,7 +58,7 @@ Deno.test("a request is answered, whatever the length and form of the answer", (
 
 testInOwnProcess(
   import.meta,
-  "only its user and the group haclient may open the socket",
+  "only the daemon's user and the group haclient may open the control socket",
   () =>
     inDirectory(async (directory) => {
       const path = `${directory}/hb.sock`;
@@ -74,7 +74,7 @@ testInOwnProcess(
     }),
 );
 
-Deno.test("what a dead daemon left is removed, a living one is left alone", () =>
+Deno.test("a stale control socket is replaced, but the socket of a running daemon is not", () =>
   inDirectory(async (directory) => {
     const path = `${directory}/hb.sock`;
     const stale = new Deno.Command("python3", {
@@ -92,7 +92,7 @@ Deno.test("what a dead daemon left is removed, a living one is left alone", () =
     await server.close();
   }));
 
-Deno.test("whoever asks is known by the user that the kernel says", () =>
+Deno.test("the control socket identifies a caller by the user ID that the kernel reports", () =>
   inDirectory(async (directory) => {
     const path = `${directory}/hb.sock`;
     const askers: (string | null)[] = [];
@@ -109,7 +109,7 @@ s.send(b"GET / HTTP/1.1\\r\\nHost: hb\\r\\nConnection: close\\r\\n\\r\\n")
 print(s.recv(100))`;
     const ask = (...user: string[]) =>
       new Deno.Command("python3", { args: ["-c", connect, ...user] }).output();
-    // Connections that stay open, and others at the same time, confuse nothing.
+    // Idle and concurrent connections must not mix up the callers' identities.
     const idle = [await Deno.connect({ transport: "unix", path })];
     idle.push(await Deno.connect({ transport: "unix", path }));
     await request(path, "GET", "/");
@@ -137,7 +137,7 @@ Deno.test("one user's idle connections do not keep another user out", () =>
     await server.close();
   }));
 
-Deno.test("a file that is no socket is not removed", () =>
+Deno.test("a regular file at the control socket's path is reported and not removed", () =>
   inDirectory(async (directory) => {
     const path = `${directory}/hb.sock`;
     await Deno.writeTextFile(path, "precious");
@@ -147,7 +147,7 @@ Deno.test("a file that is no socket is not removed", () =>
     assertEquals(await Deno.readTextFile(path), "precious");
   }));
 
-Deno.test("without a daemon the client says so and what to do", () =>
+Deno.test("the control client suggests hb run if no daemon is running", () =>
   inDirectory(async (directory) => {
     const answer = await request(`${directory}/none.sock`, "GET", "/");
     assert(!answer.ok);
@@ -155,7 +155,7 @@ Deno.test("without a daemon the client says so and what to do", () =>
     assertMatch(answer.problem.why, /^Cannot connect to the daemon on .*; start it with: hb run/);
   }));
 
-Deno.test("a daemon that does not answer is waited for only so long", () =>
+Deno.test("the control client times out if the daemon does not respond", () =>
   inDirectory(async (directory) => {
     const path = `${directory}/hb.sock`;
     const { promise, resolve } = Promise.withResolvers<Response>();
@@ -168,7 +168,7 @@ Deno.test("a daemon that does not answer is waited for only so long", () =>
     await server.close();
   }));
 
-Deno.test("a body beyond all need is refused", () =>
+Deno.test("an oversized request body is rejected with status 413", () =>
   inDirectory(async (directory) => {
     const path = `${directory}/hb.sock`;
     const server = await open(path, app.fetch);
@@ -178,7 +178,7 @@ Deno.test("a body beyond all need is refused", () =>
     await server.close();
   }));
 
-Deno.test("an answer that is not HTTP, or not all of it, is none", async () => {
+Deno.test("the response parser returns null if the response is truncated or not HTTP", async () => {
   assertEquals(await readBytewise(""), null);
   assertEquals(await readBytewise("SSH-2.0-OpenSSH\r\n\r\n"), null);
   assertEquals(await readBytewise("HTTP/1.1 200 OK\r\ncontent-length: 5\r\n\r\nfour"), null);
@@ -210,7 +210,7 @@ function readBytewise(text: string): ReturnType<typeof readAnswer> {
   });
 }
 
-Deno.test("a status port that is taken is said once and the daemon goes on", async () => {
+Deno.test("a status port that is in use is reported once, and another port can be configured", async () => {
   const taken = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   const { port } = taken.addr as Deno.NetAddr;
   const said: string[] = [];
@@ -230,7 +230,7 @@ Deno.test("a status port that is taken is said once and the daemon goes on", asy
   assertEquals(endpoint.address(), null);
 });
 
-Deno.test("the status port is asked by the cluster's names only, and by whom may", async () => {
+Deno.test("the status port accepts only known Host names, and accepts this host despite the allow list", async () => {
   const endpoint = new StatusEndpoint(app.fetch, (problem) => assertEquals(problem, ""));
   const listen = { hostname: "0.0.0.0", port: 0 };
   await endpoint.configure({ listen, hosts: ["Status.Example.org"], allow: ["192.0.2.0/24"] }, [
@@ -253,7 +253,7 @@ Deno.test("the status port is asked by the cluster's names only, and by whom may
   await endpoint.close();
 });
 
-Deno.test("this host may always ask, and others as the configuration allows", () => {
+Deno.test("this host may always use the status port, and other clients only if the allow list has them", () => {
   const allowed = ["10.0.0.0/24", "fd00::/8"].flatMap((text) => parseNetwork(text) ?? []);
   const peer = (remote: string, local = "10.0.0.1") => peerOf(remote, local, allowed);
   for (const own of ["127.0.0.1", "127.9.9.9", "::1", "::ffff:127.0.0.1", "10.0.0.1"]) {

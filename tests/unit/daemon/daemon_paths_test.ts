@@ -2,7 +2,7 @@ import { assertEquals } from "@std/assert";
 import { pathsOf } from "../../../src/daemon/core/paths.ts";
 import { testInOwnProcess } from "../../support/own_process.ts";
 
-/** The places, with these variables set and no others that count. */
+/** Returns the daemon's paths when only these environment variables are set. */
 function places(variables: Record<string, string>, options: { state?: string; socket?: string }) {
   const names = ["HB_SOCKET", "RUNTIME_DIRECTORY", "STATE_DIRECTORY"];
   for (const name of names) Deno.env.delete(name);
@@ -13,7 +13,7 @@ function places(variables: Record<string, string>, options: { state?: string; so
 
 testInOwnProcess(
   import.meta,
-  "the usual places, then systemd's, then $HB_SOCKET, then what the options say",
+  "paths come from the options, then $HB_SOCKET, then systemd's variables, then the defaults",
   () => {
     assertEquals(places({}, {}), ["/var/lib/hb", "/run/hb/hb.sock", "/run/hb/agents"]);
     const systemd = { RUNTIME_DIRECTORY: "/run/a:/run/b", STATE_DIRECTORY: "/var/lib/a" };

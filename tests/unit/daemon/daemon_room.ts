@@ -48,7 +48,7 @@ export class Room {
   start(socket = this.socket, ...options: readonly string[]): Deno.ChildProcess {
     const script = new URL("../../../main.ts", import.meta.url).pathname;
     const child = new Deno.Command("setpriv", {
-      // Whatever it decides, it cannot end the machine that the tests run on.
+      // Drop CAP_SYS_BOOT, so that the daemon cannot reboot the machine that runs the tests.
       args: [
         "--bounding-set=-sys_boot",
         "--inh-caps=-sys_boot",
@@ -78,7 +78,7 @@ export class Room {
     return answer.ok ? JSON.parse(answer.value.body) : null;
   }
 
-  /** Waits, thirty seconds at most, for a status that fits. */
+  /** Waits up to 30 s for a status that satisfies the predicate. */
   until(what: string, fits: (status: StatusDocument) => boolean): Promise<StatusDocument> {
     return until(what, 30_000, async () => {
       const status = await this.status();
@@ -99,7 +99,7 @@ export class Room {
       try {
         child.kill("SIGKILL");
       } catch {
-        // It has ended.
+        // The process has already exited.
       }
       if (!child.stderr.locked) await child.stderr.cancel();
       await child.status;
@@ -127,13 +127,16 @@ export const inRoom = (name: string, act: (room: Room) => Promise<void>) =>
 
 export const runs = ({ snapshot }: StatusDocument) => snapshot.units[0]?.holder === "n1";
 
-/** All that it says until it ends, and its exit status. */
+/** Waits until the daemon exits. Returns its exit status and its standard error. */
 export async function ending(child: Deno.ChildProcess): Promise<{ code: number; said: string }> {
   const said = await new Response(child.stderr).text();
   return { code: (await child.status).code, said };
 }
 
-/** Waits until what a daemon has said so far fits; fails when it ends before. */
+/**
+ * Returns a function that waits until the daemon's log satisfies a predicate. That function fails
+ * if the daemon exits first.
+ */
 export function saidBy(child: Deno.ChildProcess) {
   const reader = child.stderr.pipeThrough(new TextDecoderStream()).getReader();
   let text = "";

@@ -1,4 +1,4 @@
-/** The whole daemon, as a process: one node, no network, a real OCF agent. */
+/** Runs the daemon as a process, with one node, no network and a real OCF agent. */
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { userWords } from "../../../src/host/facts/host.ts";
 import { request } from "../../../src/daemon/mod.ts";
@@ -6,7 +6,7 @@ import { nagios, type StatusDocument } from "../../../src/views/status/mod.ts";
 import { CONFIG, ending, inRoom, runs, saidBy } from "./daemon_room.ts";
 
 inRoom(
-  "it runs what it should, takes SIGTERM as goodbye, and leaves nothing running",
+  "the daemon starts its resource, records a command's user, and stops the resource on SIGTERM",
   async (room) => {
     const child = room.start();
     await room.until("the resource runs", runs);
@@ -14,7 +14,7 @@ inRoom(
     const body = { name: "note", value: "1" };
     assert((await request(room.socket, "POST", "/control/property", body)).ok);
     const { events } = await room.until(
-      "the command is told",
+      "the command is logged",
       ({ events }) => events.some(({ event }) => event.kind === "setting"),
     );
     const told = events.flatMap(({ event }) => event.kind === "setting" ? [event.user] : []);
@@ -27,7 +27,7 @@ inRoom(
 );
 
 inRoom(
-  "killed, it leaves what it ran; started again, it adopts that and is younger",
+  "a resource survives SIGKILL of the daemon, and the next generation adopts it without a restart",
   async (room) => {
     const first = room.start();
     const before = await room.until("the resource runs", runs);
@@ -45,7 +45,7 @@ inRoom(
 );
 
 inRoom(
-  "a bad file at SIGHUP is refused with all that is wrong, a good one is taken",
+  "SIGHUP rejects an invalid file with all its errors, and loads a valid file",
   async (room) => {
     const child = room.start();
     await room.until("the resource runs", runs);
@@ -57,31 +57,37 @@ inRoom(
     assertEquals((await room.until("it still runs", runs)).deadtime, 1000);
     await room.write(CONFIG.replace('deadtime = "1s"', 'deadtime = "1500ms"'));
     child.kill("SIGHUP");
-    await room.until("the new deadtime is in force", ({ deadtime }) => deadtime === 1500);
+    await room.until("the new deadtime is active", ({ deadtime }) => deadtime === 1500);
     child.kill("SIGTERM");
     await said((text) => text.includes("left the cluster: handover complete"));
     assertEquals((await child.status).code, 0);
   },
 );
 
-inRoom("a file with faults keeps it from starting, and all of them are said", async (room) => {
-  await room.write(CONFIG.replace("keepalive", "keepalife").replace('"1s"', '"soon"'));
-  const { code, said } = await ending(room.start());
-  assertEquals(code, 78);
-  assertMatch(said, /cluster\.toml:\d+:\d+: error: .*keepalife/);
-  assertStringIncludes(said, "soon");
-});
+inRoom(
+  "the daemon does not start with an invalid file, and prints all its errors",
+  async (room) => {
+    await room.write(CONFIG.replace("keepalive", "keepalife").replace('"1s"', '"soon"'));
+    const { code, said } = await ending(room.start());
+    assertEquals(code, 78);
+    assertMatch(said, /cluster\.toml:\d+:\d+: error: .*keepalife/);
+    assertStringIncludes(said, "soon");
+  },
+);
 
-inRoom("a second daemon on the same state is refused, and the first goes on", async (room) => {
-  const first = room.start();
-  await room.until("the resource runs", runs);
-  const { code, said } = await ending(room.start(`${room.dir}/other.sock`));
-  assertEquals(code, 1);
-  assertStringIncludes(said, "another hb daemon is using state directory");
-  await room.until("the first still runs it", runs);
-  first.kill("SIGTERM");
-  assertEquals((await ending(first)).code, 0);
-});
+inRoom(
+  "a second daemon cannot use the same state directory, and the first keeps running",
+  async (room) => {
+    const first = room.start();
+    await room.until("the resource runs", runs);
+    const { code, said } = await ending(room.start(`${room.dir}/other.sock`));
+    assertEquals(code, 1);
+    assertStringIncludes(said, "another hb daemon is using state directory");
+    await room.until("the first still runs it", runs);
+    first.kill("SIGTERM");
+    assertEquals((await ending(first)).code, 0);
+  },
+);
 
 const PROMOTABLE = `${CONFIG}
 [[resource]]
@@ -95,13 +101,13 @@ promotable = true
 `;
 
 inRoom(
-  "an agent says by Pacemaker's tools how well it would do promoted, and is told of attributes",
+  "agents set promotion scores and query attributes with Pacemaker's tools",
   async (room) => {
     await room.write(PROMOTABLE);
     const child = room.start();
     const score = ({ snapshot }: StatusDocument) =>
       snapshot.nodes[0]?.attributes.transient["master-st"];
-    // Stateful says 5 when it is started, 10 when it is promoted.
+    // The Stateful agent sets the score 5 after a start and 10 after a promotion.
     await room.until("it is promoted for its score", (status) => score(status) === "10");
     const call = async (tool: string, ...args: readonly string[]) => {
       const { code, stdout } = await new Deno.Command(`${room.dir}/run/bin/${tool}`, {
@@ -128,7 +134,7 @@ inRoom(
   },
 );
 
-inRoom("a file that is changed but not loaded is a warning until the reload", async (room) => {
+inRoom("the status warns about a changed file until it is reloaded", async (room) => {
   const child = room.start();
   const isWarned = (status: StatusDocument) => /file not loaded on n1/.test(nagios(status).line);
   assert(!isWarned(await room.until("the resource runs", runs)));

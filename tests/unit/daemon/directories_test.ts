@@ -1,4 +1,4 @@
-/** Modes below the runtime directory are what the code says, whatever the umask. */
+/** The modes of files in the runtime directory do not depend on the umask. */
 import { assertEquals } from "@std/assert";
 import { makeAgentTools } from "../../../src/daemon/agent/tools.ts";
 import { makeDirectory } from "../../../src/host/file/stat.ts";
@@ -8,7 +8,7 @@ const modeOf = async (path: string) => (await Deno.stat(path)).mode! & 0o7777;
 
 testInOwnProcess(
   import.meta,
-  "under a umask that lets nobody in, agents of any user find their tools and directory",
+  "all users can access the agents' tools and directory even with umask 077",
   async () => {
     const room = await Deno.makeTempDir();
     Deno.umask(0o077);
@@ -25,7 +25,7 @@ testInOwnProcess(
   },
 );
 
-Deno.test("a directory that others made keeps its mode, one of hb's own gets it back", async () => {
+Deno.test("makeDirectory resets the mode of an existing directory only if it belongs to hb", async () => {
   const room = await Deno.makeTempDir();
   try {
     for (const [own, mode] of [[false, 0o700], [true, 0o755]] as const) {

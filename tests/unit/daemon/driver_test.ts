@@ -13,13 +13,13 @@ import type {
   Snapshot,
 } from "../../../src/engine/node/mod.ts";
 
-/** A world whose clock is set by hand, and which writes down what it is asked for. */
+/** Runs a Driver with a fake engine and a manual clock, and logs every step and effect. */
 class Stage {
   time = 0;
-  /** When the engine wants to be woken. */
+  /** The time at which the fake engine requests its next wake. */
   deadline = 1000;
   readonly log: string[] = [];
-  /** What has come and was not brought yet. */
+  /** Datagrams that have arrived in the kernel but have not been read yet. */
   readonly inKernel: Datagram[] = [];
   answers: (input: Input) => readonly Effect[] = () => [];
   persisted: Promise<string | null> = Promise.resolve(null);
@@ -70,7 +70,7 @@ class Stage {
     this.driver = new Driver(engine, world);
   }
 
-  /** Past the first wake, which the tests are not about. */
+  /** Starts the driver and removes its first wake from the log. */
   begin(): this {
     this.driver.start();
     this.log.length = 0;
@@ -117,7 +117,7 @@ Deno.test("the effects of one step share one snapshot", () =>
     assert(driver.snapshotOfStep() !== first);
   }));
 
-Deno.test("effects are carried out in the order of the engine's list", () =>
+Deno.test("effects are executed in the order that the engine returns them", () =>
   onStage((stage) => {
     stage.answers = (input) =>
       input.kind === "wake"
@@ -131,7 +131,7 @@ Deno.test("effects are carried out in the order of the engine's list", () =>
     assertEquals(stage.log, ["0 wake", "report leaving", "cancel 3", "send 2 to n2"]);
   }));
 
-Deno.test("what comes before the start waits behind the first wake", () => {
+Deno.test("an input that arrives before the start is processed after the first wake", () => {
   const { driver, log } = new Stage();
   driver.turn(datagram);
   assertEquals(log, []);
@@ -140,7 +140,7 @@ Deno.test("what comes before the start waits behind the first wake", () => {
   driver.stop();
 });
 
-Deno.test("a loop that comes round too late wakes the engine before it looks at datagrams", () =>
+Deno.test("an overdue engine is woken before it receives datagrams", () =>
   onStage((stage) => {
     stage.driver.turn(datagram);
     stage.time = 60_000;
@@ -149,7 +149,7 @@ Deno.test("a loop that comes round too late wakes the engine before it looks at 
     assertEquals(stage.log, ["0 datagram", "60000 wake", "60000 datagram", "60000 datagram"]);
   }));
 
-Deno.test("a wake that comes late brings what waits in the kernel", () =>
+Deno.test("a late wake delivers the datagrams that are queued in the kernel", () =>
   onStage((stage) => {
     const heard: unknown[] = [];
     stage.answers = (input) => {
@@ -167,7 +167,7 @@ Deno.test("a wake that comes late brings what waits in the kernel", () =>
     assertEquals(stage.inKernel, []);
   }));
 
-Deno.test("what was to be said before a standstill is not said after it", () =>
+Deno.test("a datagram that was prepared before a stall is not sent after it", () =>
   onStage((stage) => {
     stage.answers = (input) => {
       if (input.kind !== "datagram") return [];
@@ -178,7 +178,10 @@ Deno.test("what was to be said before a standstill is not said after it", () =>
     assertEquals(stage.log, ["0 datagram", "60000 wake"]);
   }));
 
-/** What a stage does that stands still for a minute between a decision and its effects. */
+/**
+ * Simulates a stall of one minute between a step and its effects `before`. The wake after the stall
+ * returns the effects `woken`.
+ */
 const stopping = (stage: Stage, before: readonly Effect[], woken: readonly Effect[]) => {
   stage.answers = (input) => {
     if (input.kind === "wake") return woken;
@@ -191,7 +194,7 @@ const stopping = (stage: Stage, before: readonly Effect[], woken: readonly Effec
 
 const operation = (id: number) => ({ id }) as Operation & FenceOperation;
 
-Deno.test("after a standstill no agent is begun that the engine, woken, cancels", () =>
+Deno.test("after a stall, an agent does not run if the engine's next wake cancels it", () =>
   onStage((stage) => {
     const before: readonly Effect[] = [
       { kind: "runAgent", operation: operation(1) },
@@ -207,7 +210,7 @@ Deno.test("after a standstill no agent is begun that the engine, woken, cancels"
     ]);
   }));
 
-Deno.test("after a standstill nobody is fenced, and the watchdog is not told that all is well", () =>
+Deno.test("after a stall, the pending fencing and watchdog feed are dropped", () =>
   onStage((stage) => {
     const before: readonly Effect[] = [
       { kind: "feedWatchdog" },
@@ -231,7 +234,7 @@ Deno.test("a stall does not fail the monitor of a fence device", () =>
     assertEquals(stage.log, ["0 datagram", "60000 wake", "fence 1"]);
   }));
 
-Deno.test("a standstill between two effects is found out before the second", () =>
+Deno.test("a stall between two effects is detected before the second is executed", () =>
   onStage((stage) => {
     stage.answers = (input) =>
       input.kind === "datagram"
@@ -246,7 +249,7 @@ Deno.test("a standstill between two effects is found out before the second", () 
     assertEquals(stage.log, ["0 datagram", "feed", "cancel 7", "60000 wake"]);
   }));
 
-Deno.test("an input that comes while another is stepped waits for it", () =>
+Deno.test("an input that arrives during a step is processed after that step", () =>
   onStage((stage) => {
     stage.answers = (input) => {
       if (input.kind === "wake") {
@@ -259,7 +262,7 @@ Deno.test("an input that comes while another is stepped waits for it", () =>
     assertEquals(stage.log, ["0 wake", "wake is not over", "0 leave"]);
   }));
 
-Deno.test("whether the state is on the disk is told to the engine, with the reason", () =>
+Deno.test("the engine receives the error of a failed state write", () =>
   onStage(async (stage) => {
     const problems: (string | null)[] = [];
     stage.persisted = Promise.resolve("disk full");
@@ -274,7 +277,7 @@ Deno.test("whether the state is on the disk is told to the engine, with the reas
     assertEquals(problems, ["disk full"]);
   }));
 
-Deno.test("each operator gets the answer to what was asked", () =>
+Deno.test("each request receives its own reply, even if the replies are out of order", () =>
   onStage(async (stage) => {
     const ids: number[] = [];
     stage.answers = (input) => {
@@ -289,7 +292,7 @@ Deno.test("each operator gets the answer to what was asked", () =>
     assertEquals(await Promise.all(answers), ["refused 1", "refused 2"]);
   }));
 
-Deno.test("a bug in the engine ends the loop at once", () =>
+Deno.test("an exception in the engine stops the driver immediately", () =>
   onStage((stage) => {
     stage.answers = () => {
       throw new Bug("two holders");
@@ -299,7 +302,7 @@ Deno.test("a bug in the engine ends the loop at once", () =>
     assertEquals(stage.log, ["0 wake", "crash two holders"]);
   }));
 
-Deno.test("after the exit nothing is stepped, and who still waits is told", () =>
+Deno.test("after the exit no more steps run, and pending requests are rejected", () =>
   onStage(async (stage) => {
     const move = { kind: "move", unit: "web" as never, to: null } as const;
     const answer = stage.driver.request(move, null);
@@ -311,7 +314,7 @@ Deno.test("after the exit nothing is stepped, and who still waits is told", () =
     assertEquals(await stage.driver.request(move, null), "the daemon is shutting down");
   }));
 
-Deno.test("the timer wakes the engine at its deadline, again and again", () =>
+Deno.test("the timer wakes the engine at each successive deadline", () =>
   onStage(async (stage) => {
     const { promise, resolve } = Promise.withResolvers<void>();
     let wakes = 0;

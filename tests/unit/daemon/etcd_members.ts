@@ -1,4 +1,4 @@
-/** Real etcd on this host's loopback for a test: one member or more, each a process of its own. */
+/** Runs a real etcd cluster on the loopback interface for a test, with one process per member. */
 import type { ArbiterConfig } from "../../../src/model/mod.ts";
 import { freePort } from "./free_port.ts";
 import { eventually } from "../../support/eventually.ts";
@@ -35,7 +35,10 @@ export class EtcdMembers implements AsyncDisposable {
     this.#tls = tls;
   }
 
-  /** Members that answer. With `tls`: https, and only for clients with a certificate of that CA. */
+  /**
+   * Starts `count` members and waits until they are healthy. With `tls`, they serve HTTPS and
+   * require a client certificate from that CA.
+   */
   static async start(
     count: number,
     tls: Tls | null = null,
@@ -58,7 +61,7 @@ export class EtcdMembers implements AsyncDisposable {
     return this.#members.map(({ client }) => client);
   }
 
-  /** Runs it anew, with what is on its disk. */
+  /** Starts a member, or restarts it with its existing data directory. */
   revive(index: number): void {
     const { name, client, peer } = this.#members[index]!;
     const cluster = this.#members.map((each) => `${each.name}=${each.peer}`).join();
@@ -76,7 +79,7 @@ export class EtcdMembers implements AsyncDisposable {
       `--listen-peer-urls=${peer}`,
       `--initial-advertise-peer-urls=${peer}`,
       `--initial-cluster=${cluster}`,
-      // A busy machine's disk is no reason to keep a test waiting.
+      // Skip fsync, so that a busy disk does not delay the test.
       "--unsafe-no-fsync",
       "--log-level=error",
       ...tls,
@@ -93,13 +96,16 @@ export class EtcdMembers implements AsyncDisposable {
       process?.kill("SIGCONT");
       process?.kill("SIGKILL");
     } catch (error) {
-      // A member may have ended by itself.
+      // The member may have exited already.
       if (!(error instanceof TypeError)) throw error;
     }
     await process?.status;
   }
 
-  /** Resolves when it stands still: on a busy machine one of its threads may still answer at first. */
+  /**
+   * Sends SIGSTOP and waits until all threads have stopped. On a busy machine, a thread may still
+   * respond shortly after the signal.
+   */
   async pause(index: number): Promise<void> {
     const { process } = this.#members[index]!;
     if (process === null) return;
@@ -110,14 +116,14 @@ export class EtcdMembers implements AsyncDisposable {
         [...Deno.readDirSync(threads)].every(({ name }) =>
           /^State:\tT/m.test(Deno.readTextFileSync(`${threads}/${name}/status`))
         ),
-      ), "it stands still");
+      ), "the member is paused");
   }
 
   resume(index: number): void {
     this.#members[index]!.process?.kill("SIGCONT");
   }
 
-  /** Which of them leads now. */
+  /** Returns the index of the current leader. */
   async leader(): Promise<number> {
     let found = -1;
     await eventually(async () => {
@@ -129,7 +135,7 @@ export class EtcdMembers implements AsyncDisposable {
     return found;
   }
 
-  /** What etcdctl prints. */
+  /** Runs etcdctl and returns its output. */
   async ctl(args: readonly string[], endpoints = this.endpoints): Promise<string> {
     const tls = this.#tls === null
       ? []
