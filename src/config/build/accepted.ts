@@ -1,9 +1,15 @@
-/** Drafts in which nothing was refused, and their keys as the configuration calls them. */
+/**
+ * Converts error-free drafts to the model: narrows their types, and renames the file's keys to the
+ * fields of the configuration.
+ */
 import { assert } from "../../base/mod.ts";
 import type { Field, Schema } from "../schema/decode.ts";
 import { type ModelName, modelName } from "../schema/model_names.ts";
 
-/** The same without undefined, which stands for what was refused. */
+/**
+ * The type of an error-free draft: `undefined`, which marks an invalid value, is excluded at every
+ * depth.
+ */
 export type Accepted<Draft> = Draft extends readonly (infer Item)[]
   ? readonly Accepted<Exclude<Item, undefined>>[]
   : Draft extends object
@@ -15,7 +21,7 @@ export function accepted<Draft>(draft: Draft): Accepted<Draft> {
   return draft as Accepted<Draft>;
 }
 
-/** Whether something in it was refused. */
+/** Returns true if the draft contains an invalid (undefined) value at any depth. */
 export const hasGap = (draft: unknown): boolean =>
   draft === undefined ||
   (typeof draft === "object" && draft !== null && Object.values(draft).some(hasGap));
@@ -27,13 +33,13 @@ type SetIn<S extends Schema> = {
   readonly [Key in keyof S as ModelName<Key>]?: Exclude<ValueOf<S[Key]>, null>;
 };
 
-/** What a draft says for the keys of `schema`. */
+/** Returns the draft's values for the keys of `schema`, under their field names in the model. */
 export const inModel = <S extends Schema>(schema: S, draft: Table<S>): Built<S> =>
   Object.fromEntries(
     Object.keys(schema).map((key) => [modelName(key), draft[key as keyof S]]),
   ) as Built<S>;
 
-/** The same without those that it leaves open. */
+/** Like `toModel`, but omits the keys that are unset (null). */
 export const setInModel = <S extends Schema>(schema: S, draft: Table<S>): SetIn<S> =>
   Object.fromEntries(
     Object.entries(inModel(schema, draft)).filter(([, value]) => value !== null),

@@ -1,4 +1,4 @@
-/** The draft of a file without errors → its configuration, with every default. */
+/** Builds the `ClusterConfig` from the draft of an error-free file, and fills in all defaults. */
 import {
   type ClusterConfig,
   type LinkConfig,
@@ -18,7 +18,7 @@ import { DEFAULT_GROUP } from "../schema/link_values.ts";
 import { CLUSTER, type Draft, type LinkDraft, NODE, OPTIONS } from "../schema/cluster_schema.ts";
 import { timesOf } from "./times.ts";
 
-/** @param draft without errors; `directory` and `constraints` were made from it. */
+/** @param draft must have no errors; `directory` and `constraints` must be derived from it. */
 export function buildConfig(
   draft: Draft,
   directory: Directory,
@@ -82,7 +82,7 @@ export function buildConfig(
   };
 }
 
-/** Heartbeat's, too (ha.cf(5)). */
+/** The default baud rate, which is the same as Heartbeat's (ha.cf(5)). */
 const USUAL_BAUD = 19200;
 
 function buildLink(

@@ -1,4 +1,7 @@
-/** Constraints of the file → constraints of single resources, with all defaults. */
+/**
+ * Builds the model's constraints from the file's: expands tags and templates to their resources,
+ * and fills in defaults.
+ */
 import type {
   ColocationConstraint,
   ColocationSets,
@@ -15,7 +18,7 @@ import type { Directory } from "./directory.ts";
 import type { Draft } from "../schema/cluster_schema.ts";
 import type { Path } from "../toml/tree.ts";
 
-/** A constraint and the table that it comes from. */
+/** A constraint, with the path of the TOML table that defines it. */
 export interface Written<Constraint> {
   readonly it: Constraint;
   readonly path: Path;
@@ -29,7 +32,10 @@ export interface Constraints {
   readonly orderSets: readonly Written<OrderSets>[];
 }
 
-/** Constraints without errors of their own. The resources that they name may not exist. */
+/**
+ * Builds the constraints whose own keys are valid. It does not check that the resources they name
+ * exist.
+ */
 export function readConstraints(draft: Draft, directory: Directory): Constraints {
   const names = new ConstraintNames(draft);
   const each = <Value, Constraint>(
@@ -142,7 +148,7 @@ function readOrder(
   names: ConstraintNames,
 ): readonly (OrderConstraint | OrderSets)[] {
   const { name, first, then, sets, kind = "mandatory" } = draft;
-  // Pacemaker Explained: `serialize` has no reverse order.
+  // Pacemaker Explained: a `serialize` order cannot be symmetrical.
   const symmetrical = draft.symmetrical ?? kind !== "serialize";
   if (sets) {
     const id = name ?? names.make(`order-${labelOf(sets)}`);
@@ -178,13 +184,16 @@ function readOrder(
   }];
 }
 
-/** The default of `then_action`: as `first_action`; what cannot be promoted is started. */
+/**
+ * Returns the default of `then_action`, which is `first_action`. If the resource is not promotable,
+ * promote becomes start and demote becomes stop.
+ */
 function usualAfter(first: OrderedAction, isPromotable: boolean): OrderedAction {
   if (isPromotable) return first;
   return first === "promote" ? "start" : first === "demote" ? "stop" : first;
 }
 
-/** Whether it is a tag or a template, which stands for several resources. */
+/** Returns true if the target is a tag or a template, and so refers to several resources. */
 const stands = ({ name }: Target<string>, directory: Directory): boolean =>
   ["tag", "template"].includes(directory.kindOf(name) ?? "");
 
@@ -205,7 +214,10 @@ const readSets = (
     }]
   );
 
-/** The names of the first and the last resource in the sets. */
+/**
+ * Returns "FIRST-to-LAST", from the first and last resource in the sets, for use in a generated
+ * constraint name.
+ */
 function labelOf(sets: readonly (SetDraft | undefined)[]): string {
   const resources = sets.flatMap((set) => set?.resources ?? []);
   return `${resources[0] ?? "nothing"}-to-${resources.at(-1) ?? "nothing"}`;

@@ -1,4 +1,7 @@
-/** The names in a draft: what each stands for, and which group, clone or template it belongs to. */
+/**
+ * An index of the names in a draft: the kind of each object, and the group, clone or template that
+ * it belongs to.
+ */
 import { suggestion } from "../../base/mod.ts";
 import type { CloneDraft, GroupDraft } from "../schema/resource_schema.ts";
 import type { Draft } from "../schema/cluster_schema.ts";
@@ -7,17 +10,22 @@ import { completeResource, type WholeResource } from "./templates.ts";
 
 export const KINDS = ["resource", "group", "clone", "template", "tag"] as const;
 
-/** Kinds of tables whose names may not collide. */
+/** The kinds of tables that share one namespace. */
 export type NamedKind = typeof KINDS[number];
 
 export class Directory {
-  /** In the file's order, each with the keys of its template; undefined: it was refused. */
+  /** The resources in file order, each merged with its template. An invalid entry is undefined. */
   readonly resources: readonly (WholeResource | undefined)[];
-  /** Names of nodes. */
+  /** The valid node names. */
   readonly nodes: readonly string[];
-  /** False: a node's name was refused, so a missing name may be that one. */
+  /**
+   * False if a node has an invalid name. A reference to an unknown node may then mean that node.
+   */
   readonly knowsAllNodes: boolean;
-  /** The same for resources, groups, clones, templates and tags. */
+  /**
+   * False if a resource, group, clone, template or tag has an invalid name. An unknown reference
+   * may then mean that object.
+   */
   readonly knowsAllNames: boolean;
   readonly #witnesses: ReadonlySet<string>;
   readonly #byName = new Map<string, WholeResource>();
@@ -69,7 +77,10 @@ export class Directory {
     }
   }
 
-  /** Why there is no node of that name; null: there is one, or may be. */
+  /**
+   * Returns an error message if no node has this name. Null if the node exists, or if it may be a
+   * node whose name is invalid.
+   */
   whyNoNode(name: string): string | null {
     const { nodes } = this;
     return !this.knowsAllNodes || nodes.includes(name)
@@ -77,7 +88,7 @@ export class Directory {
       : `there is no such node; the nodes are ${nodes.join(", ")}${suggestion(name, nodes)}`;
   }
 
-  /** Whether this node votes and runs nothing. */
+  /** Returns true if the node is a witness, which votes but runs no resources. */
   isWitness(node: string): boolean {
     return this.#witnesses.has(node);
   }
@@ -86,17 +97,20 @@ export class Directory {
     return this.#kinds.get(name) ?? null;
   }
 
-  /** Its table in the file. */
+  /** Returns the path of the table that defines the named object. */
   pathOf(name: string): Path {
     return this.#paths.get(name) ?? [];
   }
 
-  /** The unit that it is a part of: its clone, else its group, else itself. */
+  /**
+   * Returns the unit that contains the named object: its clone, otherwise its group, otherwise the
+   * object itself.
+   */
   unitOf(name: string): string {
     return this.cloneAround(name)?.name ?? this.#groupOf.get(name)?.name ?? name;
   }
 
-  /** Every name of these kinds. */
+  /** Returns the names of all objects of the given kinds. */
   namesOf(...kinds: readonly NamedKind[]): readonly string[] {
     return [...this.#kinds].flatMap(([name, kind]) => kinds.includes(kind) ? [name] : []);
   }
@@ -114,20 +128,23 @@ export class Directory {
     return this.#groupOf.get(resource);
   }
 
-  /** The clone that has it, by itself or with its group. */
+  /** Returns the clone that contains the named object, directly or through its group. */
   cloneAround(name: string): CloneDraft | undefined {
     const group = this.#groupOf.get(name)?.name;
     return this.#cloneOf.get(name) ?? (group === undefined ? undefined : this.#cloneOf.get(group));
   }
 
-  /** The units that a constraint on `name` applies to: of a tag or template each resource. */
+  /**
+   * Returns the objects that a constraint on `name` applies to. A tag or template expands to its
+   * members, and a cloned object is replaced by its clone.
+   */
   targetsOf(name: string): readonly string[] {
     const kind = this.kindOf(name);
     const meant = kind === "tag" || kind === "template" ? this.membersOf(name) : [name];
     return [...new Set(meant.map((each) => this.cloneAround(each)?.name ?? each))];
   }
 
-  /** Whether it is a promotable clone, or in one. */
+  /** Returns true if the named object is a promotable clone or belongs to one. */
   isPromotable(name: string): boolean {
     const clone = this.cloneNamed(name) ?? this.cloneAround(name);
     return clone?.promotable === true;
@@ -137,7 +154,10 @@ export class Directory {
     return this.#clones.get(name);
   }
 
-  /** The resources that run when `name` does, in their order. */
+  /**
+   * Returns the primitive resources that make up the named resource, group or clone, in start
+   * order.
+   */
   primitivesOf(name: string): readonly string[] {
     const of = this.cloneNamed(name)?.of ?? name;
     return this.kindOf(of) === "group" ? this.membersOf(of) : [of];
@@ -147,6 +167,6 @@ export class Directory {
 const namesIn = (list: readonly ({ name?: string | undefined } | undefined)[] | undefined) =>
   (list ?? []).flatMap((each) => each?.name ?? []);
 
-/** The entries that were not refused. */
+/** Returns the valid entries of a draft's list. */
 const present = <Value>(list: readonly (Value | undefined)[] | undefined): readonly Value[] =>
   (list ?? []).filter((each) => each !== undefined);

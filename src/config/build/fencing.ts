@@ -1,4 +1,7 @@
-/** Drafts of [fencing], [[fence]] and [watchdog] → their configuration, with all defaults. */
+/**
+ * Builds the configuration of [fencing], [[fence]] and [watchdog] from their drafts, and fills in
+ * defaults.
+ */
 import {
   type FenceAgentRef,
   type FenceDeviceConfig,
@@ -24,7 +27,10 @@ import type { Times } from "./times.ts";
 
 type Nodes = readonly { readonly name: NodeName; readonly witness: boolean }[];
 
-/** @param nodes all nodes of the cluster: the default of a device's `nodes` and `from`. */
+/**
+ * @param nodes all nodes of the cluster, which are the default for a device's `nodes` and `from`
+ * keys.
+ */
 export function buildFencing(
   draft: Accepted<FencingDraft>,
   devices: readonly Accepted<FenceDraft>[],
@@ -56,13 +62,16 @@ function buildDevice(draft: Accepted<FenceDraft>, all: Nodes, timeout: Millis): 
     timeout: draft.timeout ?? timeout,
     from: draft.from?.map(nodeName) ?? nodes,
     delay: delaysOf(draft, Object.keys(targets)),
-    // fence_scsi and fence_mpath read the keys back themselves.
+    // fence_scsi and fence_mpath verify the reservation keys themselves.
     verify: draft.verify ?? (canVerify(draft.agent) && !usesReservations(draft.agent)),
     monitor: draft.monitor ?? usualMonitor(draft.agent),
   };
 }
 
-/** The device's name for each node that it can fence. Default: every node by its own name. */
+/**
+ * Maps each node that the device can fence to its plug name on the device. By default, the device
+ * targets every node under the node's own name.
+ */
 export function targetsOf(
   { nodes: written }: Pick<FenceDraft, "nodes">,
   nodes: readonly string[],
@@ -72,7 +81,7 @@ export function targetsOf(
   return Object.fromEntries(names.flatMap((name) => name === undefined ? [] : [[name, name]]));
 }
 
-/** Nodes without a delay are left out. */
+/** Returns the fencing delay of each target node, and omits nodes without a delay. */
 function delaysOf({ delay }: FenceDraft, targets: readonly string[]): FenceDeviceConfig["delay"] {
   const each = typeof delay === "object"
     ? Object.entries(delay)
@@ -80,10 +89,13 @@ function delaysOf({ delay }: FenceDraft, targets: readonly string[]): FenceDevic
   return Object.fromEntries(each.flatMap(([node, millis]) => millis ? [[node, millis]] : []));
 }
 
-/** Only agents of the fence-agents package can always say whether a node is on. */
+/** Only the agents of the fence-agents package can always report a node's power state. */
 const canVerify = ({ kind }: FenceAgentRef): boolean => kind === "fence";
 
-/** Commands are not monitored: one that ignores its argument would fence a node each time. */
+/**
+ * Returns a device's default monitor interval. Custom commands are not monitored, because one that
+ * ignores its argument would fence a node on every monitor.
+ */
 const usualMonitor = ({ kind }: FenceAgentRef): Millis =>
   kind === "fence" || kind === "stonith" ? 60_000 : 0;
 
@@ -96,7 +108,10 @@ export const buildWatchdog = (
     timeout: draft.timeout ?? usualWatchdogTimeout(deadtime),
   };
 
-/** ¾ of deadtime in whole seconds: a host that hangs is reset before the others take over. */
+/**
+ * The default is ¾ of deadtime, in whole seconds, so that a hung host is reset before its peers
+ * take over.
+ */
 const usualWatchdogTimeout = (deadtime: Millis): Millis =>
   Math.max(1, Math.floor(deadtime * 0.75 / 1000)) * 1000;
 
@@ -105,26 +120,33 @@ interface Voters {
   readonly hasArbiter: boolean;
 }
 
-/** Two nodes with a vote each: when they lose each other, both may fence. */
+/**
+ * Returns true if a partition can cause a fence race: there are two nodes with one vote each, and
+ * no arbiter.
+ */
 const isRace = ({ nodes, hasArbiter }: Voters): boolean =>
   !hasArbiter && nodes.length === 2 && nodes.every(({ votes }) => votes === 1);
 
 /**
- * Default: true where the loser of a fencing match would come up alone, hear nobody, and fence the
- * winner: two nodes with fencing (corosync's two_node implies it too). With an arbiter, or with more
- * nodes, the one that is alone has no quorum.
+ * Returns the default of `wait_for_all`: true for two nodes with fencing, as with corosync's
+ * two_node. Otherwise the loser of a fence race could reboot, receive no heartbeats, and fence the
+ * winner. With an arbiter or more nodes, an isolated node has no quorum.
  */
 export const usualWaitForAll = (fencing: FencingConfig, voters: Voters): boolean =>
   fencesNodes(fencing) && isRace(voters);
 
-/** Two nodes notice a cut cable at most so many keepalives apart. */
+/** Two nodes detect the same link failure at most this many keepalive intervals apart. */
 const APART = 2;
-/** The delay's share of deadtime: more would make each failover noticeably longer. */
+/**
+ * The default priority delay as a fraction of deadtime. A larger one would noticeably slow every
+ * failover.
+ */
 const OF_DEADTIME = 0.2;
 
 /**
- * Default: where two nodes may fence each other, the one with less to lose waits for long enough.
- * Pacemaker's is 0, and then both are gone.
+ * Returns the default of `priority_delay`. If a fence race is possible, the node with the lower
+ * priority waits long enough to lose it. Pacemaker's default of 0 lets the nodes power each other
+ * off.
  */
 export const usualPriorityDelay = (
   voters: Voters,

@@ -1,22 +1,23 @@
-/** A resource's recurring monitors, with those that hb adds. */
+/** Builds a resource's recurring monitors, including those that hb adds by default. */
 import type { Millis, MonitorConfig, OnFail, TimedAction } from "../../model/mod.ts";
 import type { OperationDraft } from "../schema/resource_schema.ts";
 import { isPlainMonitor, type WholeResource } from "./templates.ts";
 
-/** From [defaults]. Undefined: the value was refused. */
+/** The monitor settings from [defaults]. An invalid value is undefined. */
 export interface MonitorDefaults {
   readonly interval: Millis | undefined;
   readonly onFail: OnFail | null | undefined;
 }
 
 /**
- * The plain one first, then the deeper and those by role as the file has them. What is undefined in
- * the draft is left out, so that a draft with mistakes has monitors too.
+ * Returns a resource's monitors: first the plain monitor (depth 0, no role), then those with a
+ * depth or role in file order. Invalid values are skipped, so this also works on a draft with
+ * errors.
  *
- * Pacemaker tells recurring monitors apart by their interval, so those that hb adds keep clear of
- * those that are written:
- * 1. The plain one, every 10 s, unless a monitor of the unpromoted role takes its place.
- * 2. Of a promotable clone the promoted instance's, at nine tenths of the plain one's interval.
+ * Pacemaker identifies a recurring monitor by its interval, so the monitors that hb adds avoid the
+ * configured intervals. hb adds:
+ * - the plain monitor, every 10 s, unless a monitor of the unpromoted role replaces it;
+ * - for a promotable clone, a monitor of the promoted role at 90% of the plain monitor's interval.
  */
 export function monitorsOf(
   resource: WholeResource,
@@ -50,7 +51,7 @@ function plainInterval(
   return isReplaced || usual === 0 ? 0 : clearOf(others, usual);
 }
 
-/** `interval`, moved in steps of a second until no other monitor has it. */
+/** Shifts `interval` in steps of one second until no other monitor uses it. */
 function clearOf(others: readonly MonitorConfig[], interval: Millis): Millis {
   return others.some((other) => other.interval === interval)
     ? clearOf(others, interval + (interval > 3_600_000 ? -1000 : 1000))
@@ -64,7 +65,8 @@ function buildMonitor(
   { onFail: usual }: MonitorDefaults,
 ): MonitorConfig {
   const onFail = draft?.on_fail ?? (allowsOnFail("monitor", role, usual) ? usual : null);
-  // The plain monitor's timeout is also that of probes, so it is among the resource's `timeouts`.
+  // The plain monitor shares its timeout with probes, so that timeout is stored in the resource's
+  // `timeouts`.
   const timeout = draft !== undefined && isPlainMonitor(draft) ? null : draft?.timeout;
   return {
     interval,
@@ -78,8 +80,9 @@ function buildMonitor(
 }
 
 /**
- * Pacemaker Explained, "Failure Response": a resource that cannot be stopped cannot be recovered by
- * stopping it, and only what is promoted, or on its way there, can be demoted instead.
+ * Returns true if the `on_fail` value is valid for the action (Pacemaker Explained, "Failure
+ * Response"). A failed stop cannot be recovered by another stop, and "demote" applies only to
+ * promote and to monitors of the promoted role.
  */
 export function allowsOnFail(
   action: TimedAction,

@@ -1,4 +1,7 @@
-/** Drafts of [arbiter], [[ping]] and [compat] → their configuration, with all defaults. */
+/**
+ * Builds the configuration of [arbiter], [[ping]] and [compat] from their drafts, and fills in
+ * defaults.
+ */
 import {
   type ArbiterConfig,
   type HeartbeatConfig,
@@ -29,9 +32,9 @@ export const buildArbiter = (
   };
 
 /**
- * The vote counts for ¾ of ttl, which outlasts an election among the store's members (etcd: two
- * seconds). In the last quarter a node that lost the vote releases its resources. Stores count whole
- * seconds.
+ * Returns the arbiter's lease TTL and request timeout, with defaults. The arbiter's vote is valid
+ * for ¾ of the TTL, which outlasts a leader election in the store (two seconds in etcd). A node
+ * that lost the vote stops its resources in the last quarter. The store accepts only whole seconds.
  */
 export function leaseTimes(
   { ttl, timeout }: Pick<ArbiterDraft, "ttl" | "timeout">,
@@ -54,8 +57,9 @@ export const addressesOf = ({ address, addresses }: PingDraft): readonly string[
   address ? [address] : (addresses ?? []).flatMap((each) => each ?? []);
 
 /**
- * Defaults: interval is keepalive, and 1 s at least, for these hosts are others'. deadping is deadtime,
- * and three intervals at least, because an answer may be lost.
+ * Returns a ping node's times, with defaults. `interval` defaults to keepalive, but at least 1 s,
+ * to spare hosts outside the cluster. `deadping` defaults to deadtime, but at least three
+ * intervals, because a reply may be lost.
  */
 export function pingTimes(
   draft: Pick<PingDraft, "interval" | "deadping">,
@@ -65,7 +69,7 @@ export function pingTimes(
   return { interval, deadping: draft.deadping ?? Math.max(deadtime, 3 * interval) };
 }
 
-/** Without a name a program is called as its file is. */
+/** Returns the name of a [[run]] program. The default is the base name of its executable. */
 export const runName = ({ name, command }: RunDraft): string =>
   name ?? command?.[0]?.replace(/^.*\//, "") ?? "";
 

@@ -1,4 +1,7 @@
-/** A resource's draft → its configuration, with the values of its group, clone and [defaults]. */
+/**
+ * Builds a resource's configuration from its draft and the values that it inherits from its group,
+ * its clone and [defaults].
+ */
 import {
   type Millis,
   nodeName,
@@ -43,7 +46,8 @@ export function buildResource(
     utilization,
     migrationThreshold: inherited("migration_threshold") ?? 0,
     failureTimeout: inherited("failure_timeout") ?? 0,
-    // Pacemaker: an instance that could as well run elsewhere does not move for nothing.
+    // As in Pacemaker, clone instances default to a stickiness of 1, so they do not move between
+    // nodes with equal scores.
     stickiness: inherited("stickiness") ?? (clone === undefined ? 0 : 1),
     ...resource.check === null ? {} : { check: buildHealthCheck(resource.check, monitors) },
     ...resource.overlap === true ? { overlap: true } : {},
@@ -51,7 +55,10 @@ export function buildResource(
   };
 }
 
-/** `monitor` is the timeout of the plain monitor and of probes. */
+/**
+ * Returns the timeout of each action. The `monitor` entry applies to the plain monitor and to
+ * probes.
+ */
 function buildTimeouts(
   resource: WholeResource,
   defaults: DefaultsDraft,
@@ -74,7 +81,10 @@ const buildOnFail = (
       (asked.has(action) && allowsOnFail(action, null, usual?.on_fail) ? usual?.on_fail : null)
   );
 
-/** The actions that this resource can be asked for. Defaults and templates may set others too. */
+/**
+ * Returns the actions that can run on this resource. Defaults and templates may also configure
+ * other actions.
+ */
 function askedOf(
   resource: WholeResource,
   defaults: DefaultsDraft,
@@ -108,12 +118,12 @@ function plainOperation(
   action: TimedAction,
   asked: ReadonlySet<TimedAction>,
 ) {
-  // A template may serve resources that are never promoted as well.
+  // A shared template may define promote and demote for a resource that is not promotable.
   if ((action === "promote" || action === "demote") && !asked.has(action)) return undefined;
   return operation?.find((each) => each?.name === action && each.depth === 0 && each.role === null);
 }
 
-/** The values that `read` finds, by action. Actions without a value are left out. */
+/** Maps each action to the value that `read` returns for it, and omits actions without a value. */
 const ofActions = <Value>(
   read: (action: TimedAction) => Value | null | undefined,
 ): Readonly<Partial<Record<TimedAction, Value>>> =>

@@ -1,13 +1,19 @@
-/** A resource together with its template. */
+/** Merges a resource with its template. */
 import type { AgentRef } from "../../model/mod.ts";
 import type { OperationDraft, ResourceDraft, TemplateDraft } from "../schema/resource_schema.ts";
 
-/** The keys of a resource and its template. Null: its group, its clone or [defaults] decides. */
+/**
+ * A resource's keys, merged with those of its template. A null value is inherited from the group,
+ * the clone or [defaults].
+ */
 export interface WholeResource extends Omit<ResourceDraft, "agent"> {
   readonly agent: AgentRef | undefined;
 }
 
-/** Parameters, utilization and operations are merged one by one; other keys as a whole. */
+/**
+ * Parameters, utilization and operations are merged entry by entry. For any other key, the
+ * resource's value replaces the template's.
+ */
 export function completeResource(
   resource: ResourceDraft,
   templates: readonly (TemplateDraft | undefined)[],
@@ -48,7 +54,7 @@ function completeOperations(
   const added = taken.filter((below) =>
     below !== undefined && !own.some((each) => each !== undefined && isSame(each, below))
   );
-  // The key `monitor` sets the plain one's interval, whatever the template's says.
+  // The resource's `monitor` key overrides the template's interval for the plain monitor.
   return [...completed, ...added].map((operation) =>
     operation && monitor !== null && isPlainMonitor(operation)
       ? { ...operation, interval: null }
@@ -59,7 +65,9 @@ function completeOperations(
 const isSame = (one: OperationDraft, other: OperationDraft): boolean =>
   one.name === other.name && one.depth === other.depth && one.role === other.role;
 
-/** The monitor of depth 0 without a role. It is the probe as well. */
+/**
+ * Returns true for the plain monitor, which has depth 0 and no role. Probes use its settings too.
+ */
 export const isPlainMonitor = ({ name, depth, role }: OperationDraft): boolean =>
   name === "monitor" && depth === 0 && role === null;
 

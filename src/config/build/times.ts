@@ -1,8 +1,10 @@
-/** The cluster's four times: the defaults that follow from each other. */
+/** Resolves keepalive, warntime, deadtime and initdead, whose defaults depend on each other. */
 import type { Millis } from "../../model/mod.ts";
 import type { Draft } from "../schema/cluster_schema.ts";
 
-/** Undefined: the value was refused, or depends on one that was. */
+/**
+ * The heartbeat timing. A value is undefined if it is invalid or is derived from an invalid one.
+ */
 export interface Times {
   readonly keepalive: Millis | undefined;
   readonly warntime: Millis | undefined;
@@ -14,12 +16,16 @@ export interface Times {
 const MIN_INITDEAD: Millis = 12_000;
 
 /**
- * The least number of keepalives in deadtime. A node releases all ¾ deadtime after its last echo,
- * and an echo is up to two keepalives old when it comes: the rest is for datagrams that are late.
+ * The minimum number of keepalive intervals in deadtime. A node stops all resources ¾ of deadtime
+ * after its last echoed heartbeat, and an echo can be two intervals old on arrival. The remainder
+ * allows for delayed datagrams.
  */
 export const KEEPALIVES = 3;
 
-/** Defaults: warntime is half of deadtime; initdead is twice deadtime, and 12 s at least. */
+/**
+ * Fills in the defaults: warntime is half of deadtime, and initdead is twice deadtime but at least
+ * 12 s.
+ */
 export function timesOf(cluster: Pick<NonNullable<Draft["cluster"]>, keyof Times>): Times {
   const { keepalive, deadtime, warntime, initdead } = cluster;
   const fromDeadtime = (derive: (deadtime: Millis) => Millis) =>

@@ -40,7 +40,10 @@ export function changedChecks(
 export const virtualIpsOf = ({ resources }: ClusterConfig): ReadonlySet<string> =>
   new Set(resources.flatMap(addressesOf).map(({ address }) => address));
 
-/** The interval, the counters and a longer timeout cannot make an attempt fail. */
+/**
+ * Returns true if the change cannot make a check attempt fail: it alters only the interval, `rise`
+ * or `fall`, or raises the timeout.
+ */
 const isEquivalent = (old: HealthCheck | undefined, check: HealthCheck): boolean =>
   old !== undefined && check.timeout >= old.timeout &&
   differing(old, check, ["interval", "rise", "fall", "timeout"]).length === 0;

@@ -50,7 +50,7 @@ export const removeClone = (name: string, constraints: "move" | "remove" = "move
     ]);
   });
 
-/** Makes the constraints refer to `target` in place of each of the names. */
+/** Rewrites every constraint that refers to one of `names` so that it refers to `target`. */
 export const redirectConstraints =
   (names: readonly string[], target: string): ConfigEdit => (text) =>
     redirect(listObjects(text), names, target)(text);

@@ -1,4 +1,4 @@
-/** An edit of cluster.toml. */
+/** The type of a function that edits the text of cluster.toml. */
 import type { Result } from "../../base/mod.ts";
 
 /** Returns the new text or a problem. It must be pure, because hb repeats it after a conflict. */

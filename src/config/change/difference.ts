@@ -1,6 +1,7 @@
 /**
- * The differences of two configurations: keys that all nodes take together, and keys that each takes
- * when it reads its file. The running cluster has the same rules.
+ * Compares two configurations. Changes to the quorum configuration must be applied by all nodes
+ * together; each node applies other changes when it loads its file. The running cluster follows the
+ * same rules.
  */
 import {
   type ClusterConfig,
@@ -17,17 +18,17 @@ import { type Guarantee, guaranteesOf } from "../guarantees/guarantees.ts";
 import { fileKey } from "../schema/model_names.ts";
 
 export interface Difference {
-  /** Why a running cluster cannot take the second; null: it can. */
+  /** The reason why a running cluster cannot apply the new configuration, or null if it can. */
   readonly problem: string | null;
   readonly added: readonly NodeName[];
   readonly removed: readonly NodeName[];
-  /** Other changes that all nodes take together, a line each. */
+  /** One line for each change to the quorum configuration, other than added and removed nodes. */
   readonly together: readonly string[];
-  /** Changes that each node takes by itself, a line each. */
+  /** One line for each change that a node applies immediately, without waiting for its peers. */
   readonly atOnce: readonly string[];
-  /** Resources of both whose agent or parameters differ. */
+  /** The existing resources whose agent or parameters change. */
   readonly redefined: ReadonlySet<ResourceId>;
-  /** Faults under which less is promised. */
+  /** The guarantees that the change weakens, at most one for each kind of fault. */
   readonly weaker: readonly { readonly before: Guarantee; readonly after: Guarantee }[];
 }
 
@@ -47,7 +48,7 @@ export function differenceOf(before: ClusterConfig, after: ClusterConfig): Diffe
   };
 }
 
-/** Why a running cluster cannot change to `after`; null: it can. */
+/** Returns the reason why a running cluster cannot change to `after`, or null if it can. */
 export function problemOf(before: ClusterConfig, after: ClusterConfig): string | null {
   if (before.name !== after.name) {
     return `the cluster cannot be renamed from ${before.name} to ${after.name} while it is ` +
@@ -62,7 +63,7 @@ export function problemOf(before: ClusterConfig, after: ClusterConfig): string |
     "another link first, or stop hb on all nodes";
 }
 
-/** The shared keys with other values, by their names in cluster.toml. */
+/** Returns the keys of the quorum configuration that change, by their names in cluster.toml. */
 export function changesOf(before: ClusterConfig, after: ClusterConfig): readonly string[] {
   const [one, other] = [sharedTerms(before), sharedTerms(after)];
   return QUORUM_KEYS.filter((key) => !same(one[key], other[key])).map(fileKey);
@@ -78,7 +79,7 @@ function together(before: ClusterConfig, after: ClusterConfig): readonly string[
         return nodeLines(before, after);
       case "links":
         return namedLines("link", before.links, after.links);
-      // The problem names both.
+      // `liveChangeProblem` already reports the old and the new cluster name.
       case "name":
         return [];
       default:
@@ -87,7 +88,10 @@ function together(before: ClusterConfig, after: ClusterConfig): readonly string[
   });
 }
 
-/** Of nodes in both; added and removed nodes are in the fields of those names. */
+/**
+ * Describes changes to the nodes that are in both configurations. The fields `added` and `removed`
+ * cover the others.
+ */
 function nodeLines(before: ClusterConfig, after: ClusterConfig): readonly string[] {
   const lines = after.nodes.flatMap((node) => {
     const was = before.nodes.find(({ name }) => name === node.name);
@@ -103,7 +107,7 @@ function nodeLines(before: ClusterConfig, after: ClusterConfig): readonly string
   return [...lines, ...orderLines("node", before.nodes, after.nodes)];
 }
 
-/** Changes outside of the shared terms. */
+/** Describes the changes outside the quorum configuration. */
 function atOnce(before: ClusterConfig, after: ClusterConfig): readonly string[] {
   const others = (Object.keys(after) as (keyof ClusterConfig)[]).filter((key) =>
     !QUORUM_KEYS.some((shared) => shared === key) && !(key in NAMED) && !(key in CONSTRAINTS)
@@ -155,15 +159,18 @@ const CONSTRAINTS = {
   orderSets: "order constraint",
 } as const;
 
-/** In the file, the keys in `where` belong to the location itself. */
+/** Flattens `where`, because in the file its keys belong directly to the [[location]] table. */
 const constraintKeys = (
   { id, where, ...rest }: { readonly id: string; readonly where?: object },
 ): Named => ({ ...rest, ...where, name: id });
 
-/** These keys of a node are shared terms, or its identity. */
+/** The keys of a node that identify it or belong to the quorum configuration. */
 const OF_NODES = ["name", "votes", "witness"];
 
-/** The keys of [arbiter] that are no shared terms: its address, and how it is asked. */
+/**
+ * Describes changes to the [arbiter] keys outside the quorum configuration: its endpoints and
+ * connection settings.
+ */
 function arbiterLines(before: ClusterConfig, after: ClusterConfig): readonly string[] {
   if (before.arbiter === null || after.arbiter === null) return [];
   const keys = differing(before.arbiter, after.arbiter, ["kind", "key", "ttl"]);
@@ -172,7 +179,10 @@ function arbiterLines(before: ClusterConfig, after: ClusterConfig): readonly str
 
 const TIMES: readonly string[] = ["keepalive", "warntime", "deadtime", "initdead", "failbackDelay"];
 
-/** Tables whose name is no key of `ClusterConfig`; empty: their keys speak for themselves. */
+/**
+ * Labels for the fields of `ClusterConfig` that are not named after their table. With an empty
+ * label, only the changed keys are printed.
+ */
 const TABLES: Readonly<Record<string, string>> = {
   heartbeat: "[compat]",
   options: "",
@@ -221,7 +231,10 @@ function namedLines(
   ];
 }
 
-/** The order in the file breaks ties in placement, and orders the fence devices of a level. */
+/**
+ * Reports a change of order, which matters: file order breaks ties in placement, and orders the
+ * fence devices of a level.
+ */
 function orderLines(
   word: string,
   before: readonly Named[],
@@ -234,7 +247,10 @@ function orderLines(
   return same(kept(before, after), kept(after, before)) ? [] : [`${word} order`];
 }
 
-/** Keys with other values, as cluster.toml calls them. Values may be secret, and are not told. */
+/**
+ * Returns the keys whose values differ, by their names in cluster.toml. It omits the values, which
+ * may be secret.
+ */
 export function differing(one: object, other: object, but: readonly string[]): readonly string[] {
   const [before, after] = [one, other].map((each) =>
     new Map<string, unknown>(Object.entries(each))
@@ -258,7 +274,10 @@ const inBoth = (
     return was === undefined ? [] : [[was, resource] as const];
   });
 
-/** What `Digests.ofResource` is made of, in whatever order it is written. */
+/**
+ * Returns which of `agent` and `params` differ, ignoring the order of parameters.
+ * `ConfigDigests.ofResource` covers the same keys.
+ */
 export const redefinedKeys = (one: ResourceConfig, other: ResourceConfig): readonly string[] => [
   ...formatAgentRef(one.agent) === formatAgentRef(other.agent) ? [] : ["agent"],
   ...differing(one.params, other.params, []).length === 0 ? [] : ["params"],

@@ -1,10 +1,11 @@
 /**
  * Digests by which nodes compare their configurations.
  *
- * Everyone who listens on the links reads them, and passwords are a part of them. From a plain digest
- * a password could be guessed, so each digest is keyed by a secret of the cluster. A node tells one
- * digest for each of its keys: during a roll-over of keys any two nodes have one key in common, and
- * compare by that. Keyed digests never reach the disk, so new keys restart no resource.
+ * Anyone who captures traffic on a link can read the digests, and their input includes passwords.
+ * An unkeyed hash would allow offline password guessing, so each digest is an HMAC with a cluster
+ * key. A node sends one digest for each of its keys. During a key rotation, any two nodes share at
+ * least one key and compare that key's digest. Keyed digests are never saved to disk, so a key
+ * rotation restarts no resource.
  */
 import { Buffer } from "node:buffer";
 import { createHash, createHmac } from "node:crypto";
@@ -21,15 +22,18 @@ import {
   sharedTerms,
 } from "../../model/mod.ts";
 
-/** Messages have room for so many; more keys than two are rare. */
+/** A message has space for the digests of this many keys. More than two keys are rare. */
 const MAX_KEYS = 15;
 
-/** What the keys are used for here, so that no digest is ever the signature of a message. */
+/**
+ * A domain separation label for key derivation, so that a digest can never be a valid message
+ * signature.
+ */
 const PURPOSE = "hb: digests of the configuration";
 
 export class Digests {
   readonly #keys: readonly Buffer[];
-  /** Of resources: reports are made often, and configurations seldom. */
+  /** Cached resource digests. Every report needs them, but the configuration seldom changes. */
   readonly #known = new WeakMap<ResourceConfig, string>();
   readonly #ofConfigs = new WeakMap<ClusterConfig, string>();
 
@@ -44,8 +48,8 @@ export class Digests {
   }
 
   /**
-   * The same for the same configuration, however its file is laid out: 16 hexadecimal digits for
-   * each key. To be compared by `sameDigest`.
+   * Returns a digest of the configuration that does not depend on the file's layout: 16 hexadecimal
+   * digits for each key. Compare two digests with `sameDigest`.
    */
   ofConfig(config: ClusterConfig): string {
     return getOrInsertComputed(this.#ofConfigs, config, () => {
@@ -62,7 +66,10 @@ export class Digests {
     });
   }
 
-  /** Changes where a running resource must be restarted to be what is configured. */
+  /**
+   * Returns a digest of the resource's agent and parameters. A running resource must restart if
+   * this digest changes.
+   */
   ofResource(resource: ResourceConfig): string {
     return getOrInsertComputed(
       this.#known,
@@ -80,8 +87,8 @@ export class Digests {
 }
 
 /**
- * The digest of the shared terms alone. They hold no secret, so it has no key: while keys are changed
- * nodes go on counting on each other.
+ * Returns a digest of the quorum configuration, which contains no secret. The digest is unkeyed, so
+ * nodes keep counting each other's votes during a key rotation.
  */
 export function digestOfTerms(config: ClusterConfig): string {
   return getOrInsertComputed(OF_TERMS, config, () => {
@@ -102,19 +109,24 @@ export const digestOfDefinition = (resource: ResourceConfig): string =>
 
 const OF_DEFINITIONS = new WeakMap<ResourceConfig, string>();
 
-/** They are told in each keepalive, and compared with what is heard. */
+/**
+ * Cached, because this digest is sent in every heartbeat and compared with every heartbeat
+ * received.
+ */
 const OF_TERMS = new WeakMap<ClusterConfig, string>();
 
-/** A key's fingerprint: nodes tell which keys they have, and nothing about the keys. */
+/**
+ * Returns a fingerprint by which a node advertises that it has a key, without revealing the key.
+ */
 export const fingerprintOf = ({ secret }: Key): string =>
   createHmac("sha256", Buffer.from(secret)).update("hb: which key").digest("hex").slice(0, 16);
 
-/** Keys that may differ between hosts. */
+/** The settings that may differ between hosts. The digest excludes them. */
 const PER_HOST: readonly (keyof ClusterConfig)[] = ["log", "status", "keysFile"];
 
 /**
- * Keys that earlier versions do not know. Without a value they are left out, so that nodes of two
- * versions agree while one of them is being updated.
+ * Fields that older versions do not know. The digest omits them if they are unset, so that old and
+ * new nodes agree during a rolling upgrade.
  */
 const LATER: ReadonlySet<string> = new Set([
   "alerts",
@@ -151,7 +163,10 @@ const LATER: ReadonlySet<string> = new Set([
   "witness",
 ]);
 
-/** JSON with the keys in order; the order of arrays is part of what they say. */
+/**
+ * Returns canonical JSON with sorted object keys. Arrays keep their order, because it is
+ * significant.
+ */
 function canonical(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(canonical).join(",")}]`;
   if (typeof value !== "object" || value === null) return JSON.stringify(value) ?? "null";

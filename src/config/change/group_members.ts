@@ -5,13 +5,19 @@ import type { ConfigEdit } from "./config_edit.ts";
 import { addObject, childrenOf, findObject, listObjects } from "./objects.ts";
 import { dissolve } from "./remove_object.ts";
 
-/** The member next to which new members go. The default is the end of the group. */
+/**
+ * The existing member before or after which new members are inserted. The default is the end of the
+ * group.
+ */
 interface Position {
   readonly before?: string | undefined;
   readonly after?: string | undefined;
 }
 
-/** Creates the group if necessary. Resources leave their previous group or position. */
+/**
+ * Adds resources to a group, which is created if necessary. The resources leave their previous
+ * group or position.
+ */
 export const addToGroup =
   (group: string, members: readonly string[], { before, after }: Position = {}): ConfigEdit =>
   (text) => {
@@ -36,7 +42,7 @@ export const addToGroup =
         return leaving.length === 0 ? [] : [removeFromGroup(each.name, leaving)];
       }),
       ...target === undefined ? [addObject("group", { name: group, members })] : [
-        // Removing first keeps the comments of the members that a moved member passes.
+        // Remove the moved members first, so that the other members keep their comments.
         ...childrenOf(target).join() === others.toSpliced(index, 0, ...members).join()
           ? []
           : [dropMembers(group, members)],
@@ -48,7 +54,10 @@ export const addToGroup =
 const dropMembers = (group: string, members: readonly string[]): ConfigEdit =>
   removeItems(["group", group, "members"], (name) => members.includes(String(name)));
 
-/** The resources stay in the configuration. A group without members is removed. */
+/**
+ * Removes resources from a group but keeps them in the configuration. A group that becomes empty is
+ * removed.
+ */
 export const removeFromGroup =
   (group: string, members: readonly string[]): ConfigEdit => (text) => {
     const found = findObject(listObjects(text), group, ["group"]);

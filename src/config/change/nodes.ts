@@ -13,7 +13,10 @@ export interface LinkEnd {
   readonly address: string;
 }
 
-/** Editing from the end keeps the indices of the remaining tables valid. */
+/**
+ * Applies `edit` to every table of a kind, from last to first, so that a removal does not shift the
+ * remaining indices.
+ */
 const editTables =
   (kind: string, edit: (table: TomlTable, path: readonly [string, number]) => ConfigEdit) =>
   (text: string): ReturnType<ConfigEdit> =>
@@ -24,12 +27,13 @@ const editTables =
 const nodeNames = (text: string): readonly string[] =>
   readTables(text, ["node"]).map(({ name }) => String(name));
 
-/** @param ends one for each link; null for a serial link. */
+/** @param ends the new node's interface and address on each link; null for a serial link. */
 export const addNode =
   (name: string, witness: boolean, ends: readonly (LinkEnd | null)[]): ConfigEdit => (text) =>
     inSequence([
       insertItem(["node"], witness ? { name, witness } : { name }),
-      // A device that avoids only its own target must stay usable for all other nodes.
+      // If `from` excludes only the device's own target, the new node must be allowed to use the
+      // device too.
       editTables("fence", ({ nodes, from }, path) => {
         const banned = nodeNames(text).filter((node) => !namesIn(from).includes(node));
         const avoidsTarget = banned.length === 1 && namesIn(nodes).join() === banned.join();
@@ -39,7 +43,7 @@ export const addNode =
       }),
       editTables("link", ({ kind, device, interface: usual }, path) => {
         if (device !== undefined) {
-          // The short form is valid only in a two-node cluster.
+          // The short form, `device`, is valid only in a two-node cluster.
           const devices = Object.fromEntries(nodeNames(text).map((node) => [node, device]));
           return inSequence([
             setValue([...path, "devices"], devices),
@@ -65,7 +69,10 @@ export function missingFenceDevice(node: string, text: string): string | null {
   return name;
 }
 
-/** All devices of a level must succeed, so the last level keeps this one apart from later ones. */
+/**
+ * Adds a manual fence device for the node at level 9, the last. All devices of a level must
+ * succeed, so it must not share a level with devices that are added later.
+ */
 export const addManualFencing = (name: string, node: string): ConfigEdit =>
   insertItem(["fence"], { name, agent: "manual", nodes: [node], level: 9 });
 
@@ -92,7 +99,7 @@ export function removeNode(name: string): ConfigEdit {
           : inSequence([keepLinkName(link, path), prune(link, path, "addresses", "interfaces")]),
     ),
     editTables("location", ({ node }, path) => node === name ? unsetValue(path) : ok),
-    // Without `nodes` or `from`, a table would apply to all nodes.
+    // Do not just unset `nodes` or `from`: a table without them applies to all nodes.
     editTables("fence", (device, path) => {
       if (isAlone(device.nodes)) return unsetValue(path);
       return isAlone(device.from)
@@ -118,7 +125,10 @@ export function removeNode(name: string): ConfigEdit {
   ]);
 }
 
-/** A link without `interface` is named after the first node's interface. */
+/**
+ * Sets `interface` explicitly so that the link keeps its name. A link without that key is named
+ * after the first node's interface.
+ */
 const keepLinkName = (link: TomlTable, path: Path): ConfigEdit => (text) => {
   const first = isTable(link.interfaces)
     ? own(link.interfaces, nodeNames(text)[0] ?? "")
