@@ -23,7 +23,10 @@ export interface ConfigObject {
   readonly table: TomlTable;
 }
 
-/** Also works on a file with errors, such as the intermediate result of several edits. */
+/**
+ * Lists the named objects. It also works on a file with errors, such as the intermediate result of
+ * several edits.
+ */
 export function listObjects(text: string): readonly ConfigObject[] {
   const root = readValue(text, []);
   if (!isTable(root)) return [];
@@ -80,7 +83,7 @@ export const addObject = (kind: ObjectKind, table: TomlTable): ConfigEdit => (te
     : refuse(`${taken.kind} ${taken.name} already exists`);
 };
 
-/** The members of a group, or the resource or group of a clone. */
+/** Returns the members of a group, or the resource or group that a clone contains. */
 export function childrenOf({ kind, table }: ConfigObject): readonly string[] {
   if (kind === "clone") return [String(table.of)];
   return kind === "group" ? itemsOf(table.members).map(String) : [];

@@ -40,7 +40,10 @@ export const removeObject = (name: string, kinds?: readonly ObjectKind[]): Confi
   return removeNames(objects, names)(text);
 };
 
-/** All names must exist at the start. One removal may imply another. */
+/**
+ * Removes several objects, which must all exist beforehand. An object that an earlier removal has
+ * already deleted is skipped.
+ */
 export const removeObjects =
   (names: readonly string[], kinds?: readonly ObjectKind[]): ConfigEdit => (text) => {
     const objects = listObjects(text);
@@ -65,7 +68,10 @@ export const dissolve =
       : refuse(`group ${name} is cloned; remove the clone ${clone.name} first`);
   };
 
-/** Similar constraints get numbered names. This writes down each name that a removal would shift. */
+/**
+ * The generated names of similar constraints are numbered, so a removal can renumber them. This
+ * edit writes the old name explicitly into each affected constraint.
+ */
 const keepNames = (before: readonly ConfigObject[]): ConfigEdit => (text) =>
   inSequence(
     listObjects(text).map(({ name, path }, index) => {
@@ -111,7 +117,7 @@ function pruneConstraint(
   if (!all.some(isRemoved)) return ok;
   if (all.filter((member) => !isRemoved(member)).length < 2) return unsetValue(path);
   return inSequence([
-    // The generated name depends on the members.
+    // Write the name explicitly, because a generated name would change with the members.
     setValue([...path, "name"], name),
     ...sets.toReversed().map(({ members, at, key }) =>
       members.every(isRemoved) ? unsetValue(at) : removeItems([...at, ...key], isRemoved)

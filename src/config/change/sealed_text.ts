@@ -1,10 +1,11 @@
 /**
- * The text of cluster.toml on its way to the other nodes. It holds passwords, and everyone who listens on
- * the links reads what nodes say, so only who has one of the cluster's keys can open it.
+ * Encrypts cluster.toml for distribution to the other nodes. The file contains passwords and
+ * traffic on the links can be captured, so decryption requires one of the cluster's keys.
  *
  *     text ─ deflate ─ AES-256-GCM (NIST SP 800-38D) ─ base64url ─►
  *
- * The nonce is made of the text: one text gives one result, and no two texts share a nonce (as in RFC 5297).
+ * The nonce is derived from the text (a synthetic IV, as in RFC 5297). Encryption is therefore
+ * deterministic, and different texts get different nonces.
  */
 import { Buffer } from "node:buffer";
 import { createCipheriv, createDecipheriv, createHash, createHmac } from "node:crypto";
@@ -12,7 +13,7 @@ import { deflateRawSync, inflateRawSync } from "node:zlib";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import type { Key, Keys } from "../../model/mod.ts";
 
-/** Characters of a cluster.toml that can be given to all nodes. */
+/** The maximum length, in characters, of a cluster.toml that can be distributed to the nodes. */
 export const MAX_FILE = 1024 * 1024;
 
 const CIPHER = "aes-256-gcm";
@@ -31,7 +32,10 @@ export function sealText(text: string, [key]: Keys): string {
   return Buffer.concat([nonce, ...sealed, cipher.getAuthTag()]).toString("base64url");
 }
 
-/** The problem completes "Cannot read the file that was given to all nodes: …". */
+/**
+ * Decrypts the text with any of the keys. On failure it returns a reason, which the caller appends
+ * to its own message.
+ */
 export function openText(sealed: string, keys: Keys): Result<string, string> {
   const bytes = Buffer.from(sealed, "base64url");
   for (const key of keys) {
@@ -41,7 +45,7 @@ export function openText(sealed: string, keys: Keys): Result<string, string> {
   return refuse("it is encrypted with a key that is not in this node's keys file");
 }
 
-/** Null: it was sealed with another key, or is damaged. */
+/** Returns null if the data is corrupt or was encrypted with another key. */
 function unseal(bytes: Buffer, key: Key): Buffer | null {
   if (bytes.length < NONCE_LENGTH + TAG_LENGTH) return null;
   const cipher = createDecipheriv(
@@ -60,7 +64,10 @@ function unseal(bytes: Buffer, key: Key): Buffer | null {
   }
 }
 
-/** Who could seal it holds the cluster's keys, and may run commands by the file itself: no bound is needed. */
+/**
+ * Decompression needs no size limit: the sender has a cluster key, and could already run any
+ * command through the file.
+ */
 function unpack(packed: Buffer): Result<string, string> {
   try {
     return ok(inflateRawSync(packed).toString());
@@ -69,10 +76,15 @@ function unpack(packed: Buffer): Result<string, string> {
   }
 }
 
-/** What the nodes call the text by; it tells nothing of what is in it. */
+/**
+ * Returns the ID by which nodes refer to an encrypted text. It reveals nothing about the contents.
+ */
 export const digestOfSealed = (sealed: string): string =>
   createHash("sha256").update(sealed).digest("hex").slice(0, 16);
 
-/** Identifies a text across key rotations. It has no key, so it is as secret as the text. */
+/**
+ * Returns a hash that identifies a text across key rotations. It is unkeyed, so it must be kept as
+ * secret as the text.
+ */
 export const hashOfText = (text: string): string =>
   createHash("sha256").update(text).digest("hex").slice(0, 32);

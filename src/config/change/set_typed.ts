@@ -29,7 +29,7 @@ interface Target {
   readonly prepare?: ConfigEdit;
 }
 
-/** @param typed null removes the key. */
+/** @param typed the value as the administrator entered it, or null to remove the key. */
 export const setTyped = (words: readonly string[], typed: string | null): ConfigEdit => (text) => {
   if (words.length < 2 || words.includes("")) return refuse(PATH_FORM);
   const target = locate(text, FILE_FORM.keys ?? {}, [], words);
@@ -50,7 +50,7 @@ export const setTyped = (words: readonly string[], typed: string | null): Config
 const isOperation = (path: Path): boolean =>
   path.at(-2) === "operation" && typeof path.at(-1) === "number";
 
-/** An operation that has only its name is invalid. */
+/** Removes an operation that has only its name left, because such an operation is invalid. */
 const removeEmptyOperation = (path: Path): ConfigEdit => (text) => {
   if (!isOperation(path) || Object.keys(readValue(text, path) ?? {}).join() !== "name") {
     return ok(text);

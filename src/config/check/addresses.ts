@@ -1,4 +1,4 @@
-/** Addresses that resources bring up: well-formed, and nobody else's. */
+/** Checks that the IP addresses of resources are well-formed and not already in use. */
 import { isVirtualIp } from "../../model/mod.ts";
 import { own, suggestion } from "../../base/mod.ts";
 import { isIpv6, isLinkLocalIpv6, shortIpv6 } from "../schema/address.ts";
@@ -8,7 +8,10 @@ import type { Path } from "../toml/tree.ts";
 import { foreignWord } from "../schema/foreign_names.ts";
 import { addressWords, nodeInterfaces, VIP_PARAMS } from "../schema/vip_params.ts";
 
-/** hb knows the parameters of hb:vip, so they are checked like keys. */
+/**
+ * Validates the parameters of hb:vip as strictly as configuration keys, because the agent is built
+ * in.
+ */
 export const checkVips: Check = (checking) => {
   for (const { index, value: resource } of numbered(checking.directory.resources)) {
     const { agent, params } = resource;
@@ -42,7 +45,7 @@ export const checkVips: Check = (checking) => {
   }
 };
 
-/** One address may not be on two resources, nor on a resource and a node. */
+/** Rejects an address that two resources use, or that is also a node's link address. */
 export const checkAddressesOnce: Check = (checking) => {
   const owners = new Map<string, string>();
   for (const { value: { addresses } } of numbered(checking.draft.link)) {
@@ -68,7 +71,10 @@ interface Brought {
   readonly path: Path;
 }
 
-/** The addresses that a resource brings up; none where its agent is not known to bring up any. */
+/**
+ * Returns the IP addresses that a resource adds. The list is empty unless the agent is hb:vip,
+ * IPaddr or IPaddr2.
+ */
 export function addressesOf(
   { agent, params }: Pick<WholeResource, "agent" | "params">,
   index: number,
@@ -78,7 +84,8 @@ export function addressesOf(
       const [given = ""] = word.split("/");
       const alone = isIpv6(given) ? shortIpv6(given) : /^[\d.]+/.exec(given)?.[0];
       if (alone === undefined) return [];
-      // A link-local address is one on each link (RFC 4291, 2.5.6).
+      // A link-local address is unique only on its link (RFC 4291, 2.5.6), so qualify it with the
+      // interface.
       const isOfLink = card !== undefined && isLinkLocalIpv6(alone) && !alone.includes("%");
       const address = isOfLink ? `${alone}%${card}` : alone;
       return [{ address, path: ["resource", index, ...path] }];

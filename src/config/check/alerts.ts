@@ -1,4 +1,4 @@
-/** [[alert]]: each has a name of its own and one way in which it is told. */
+/** Checks that each [[alert]] has a unique name and exactly one destination. */
 import { type Check, type Checking, numbered } from "./checking.ts";
 
 const WAYS = ["command", "webhook", "mail"] as const;

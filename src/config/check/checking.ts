@@ -1,4 +1,7 @@
-/** The input of all checks, and the way to report a problem. */
+/**
+ * The context that every configuration check receives: the draft, and methods for reporting
+ * problems.
+ */
 import { type Constraints, readConstraints } from "../build/constraints.ts";
 import { Directory } from "../build/directory.ts";
 import type { ProblemList } from "../toml/problem.ts";
@@ -6,15 +9,15 @@ import type { Draft } from "../schema/cluster_schema.ts";
 import { locateIn, type Path, type TableTree } from "../toml/tree.ts";
 
 /**
- * A rule between values. It passes over what is undefined, because that has been refused already,
- * so that one mistake is reported once.
+ * A validation rule that relates several values. It skips undefined values, which have already been
+ * reported as invalid, so that each mistake is reported once.
  */
 export type Check = (checking: Checking) => void;
 
 export class Checking {
   readonly draft: Draft;
   readonly directory: Directory;
-  /** Constraints without errors of their own. */
+  /** The constraints whose own keys are valid. */
   readonly constraints: Constraints;
   readonly #root: TableTree;
   readonly #problems: ProblemList;
@@ -35,7 +38,10 @@ export class Checking {
     this.#problems.warning(locateIn(this.#root, path), message);
   }
 
-  /** Refuses what stands on an earlier line already. @param lines where each thing is first. */
+  /**
+   * Reports an error if `thing` has appeared before, and otherwise records its line.
+   * @param lines the line on which each value first appeared.
+   */
   refuseSecond(
     lines: Map<string, number>,
     thing: string,
@@ -47,7 +53,10 @@ export class Checking {
     else this.error(path, message(first));
   }
 
-  /** Refuses what a list has already. @param what is done with it: `prefer node`. */
+  /**
+   * Reports an error for each duplicate in a list.
+   * @param what the action that the message names, such as `prefer node`.
+   */
   refuseRepeated(path: Path, what: string, list: readonly (string | undefined)[]): void {
     for (const { index, value } of numbered(list)) {
       if (list.indexOf(value) === index) continue;
@@ -55,12 +64,15 @@ export class Checking {
     }
   }
 
-  /** The line of what stands at `path`. */
+  /** Returns the line number of the value at `path`. */
   line(path: Path): number {
     return locateIn(this.#root, path).line;
   }
 
-  /** The first of `keys` that the file sets, so that a problem points at a line that is there. */
+  /**
+   * Returns the path of the first of `keys` that the file sets, or else of the table, so that a
+   * problem points to an existing line.
+   */
   written(table: string, ...keys: readonly string[]): Path {
     const entries = this.#root.entries.get(table)?.value;
     const key = keys.find((name) => entries?.kind === "table" && entries.entries.has(name));
@@ -68,7 +80,7 @@ export class Checking {
   }
 }
 
-/** The entries that were not refused, with their place in the file's list. */
+/** Returns the valid entries of a list, each with its original index. */
 export function numbered<Value>(
   list: readonly (Value | undefined)[] | undefined,
 ): readonly { readonly index: number; readonly value: Value }[] {

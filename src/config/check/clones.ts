@@ -1,4 +1,7 @@
-/** Clones: what they copy, how often, and whether that can be promoted. */
+/**
+ * Checks each [[clone]]: the object that it clones, its instance counts, and whether its agents
+ * support promotion.
+ */
 import { suggestion } from "../../base/mod.ts";
 import {
   isVirtualIp,
@@ -22,7 +25,7 @@ export const checkClones: Check = (checking) => {
   }
 };
 
-/** The problem is reported at the clone with most instances. */
+/** Checks the total number of resource instances, and reports an excess at the largest clone. */
 function checkInstances(checking: Checking): void {
   const { directory, draft } = checking;
   const clones = numbered(draft.clone).map(({ index, value: { of, max, ...clone } }) => {
@@ -75,7 +78,7 @@ function explainCloned({ directory }: Checking, of: string, clone: CloneDraft): 
     : `it already belongs to clone ${other.name ?? ""}; remove one of the clones`;
 }
 
-/** What an agent of each class can be asked to do. */
+/** Checks that the agent of each cloned resource supports cloning, `promotable` and `unique`. */
 function checkAgents(
   checking: Checking,
   path: Path,

@@ -1,4 +1,4 @@
-/** Colocations of INFINITY: units that are always, and units that are never on one node. */
+/** Finds the units that mandatory colocations (±INFINITY) keep together or apart. */
 import { INFINITY, type ResourceSet, type Role, type Score } from "../../model/mod.ts";
 import type { Checking } from "./checking.ts";
 import type { Path } from "../toml/tree.ts";
@@ -7,7 +7,7 @@ export class ColocatedUnits {
   readonly #ties = new Map<string, ColocationPair[]>();
   readonly #companies = new Map<string, readonly string[]>();
 
-  /** @param pairs of units that are together. */
+  /** @param pairs the positive colocations. */
   constructor(pairs: readonly ColocationPair[]) {
     for (const pair of pairs) {
       for (const { unit } of [pair.one, pair.other]) {
@@ -23,12 +23,12 @@ export class ColocatedUnits {
     }
   }
 
-  /** All units that are always on the same node, this one included. */
+  /** Returns all units that must run on the same node as `unit`, including `unit` itself. */
   of(unit: string): readonly string[] {
     return this.#companies.get(unit) ?? [unit];
   }
 
-  /** The shortest chain of colocations between two units; null: there is none. */
+  /** Returns the shortest chain of colocations between two units, or null if there is none. */
   between(one: string, other: string): readonly ColocationPair[] | null {
     if (!this.of(one).includes(other)) return null;
     const ties = this.#tiesFrom(one);
@@ -42,7 +42,10 @@ export class ColocatedUnits {
     return way;
   }
 
-  /** Each unit that `start` is tied to, with the first colocation on the way. */
+  /**
+   * A breadth-first search that maps each unit reachable from `start` to the colocation through
+   * which it was reached.
+   */
   #tiesFrom(start: string): ReadonlyMap<string, ColocationPair | null> {
     const reached = new Map<string, ColocationPair | null>([[start, null]]);
     for (const [unit] of reached) {
@@ -61,19 +64,22 @@ const acrossFrom = ({ one, other }: ColocationPair, unit: string): string =>
 export interface ColocationPair {
   readonly one: Side;
   readonly other: Side;
-  /** True: always together; false: never. */
+  /** True if the units must run together (INFINITY), false if they must run apart (-INFINITY). */
   readonly together: boolean;
   readonly path: Path;
 }
 
 export interface Side {
-  /** As the constraint names it. */
+  /** The name that the constraint uses, which may be a member of the unit. */
   readonly name: string;
   readonly unit: string;
   readonly role: Role | null;
 }
 
-/** Only those on the same node. Those by another node attribute are known only at run time. */
+/**
+ * Returns the pairs of mandatory colocations. Colocations by a node attribute other than `#uname`
+ * are skipped, because their effect is known only at run time.
+ */
 export function colocationPairsOf({ constraints, directory }: Checking): readonly ColocationPair[] {
   const side = (name: string, role: Role | null): Side => ({
     name,
@@ -108,7 +114,10 @@ export function colocationPairsOf({ constraints, directory }: Checking): readonl
   return pairs;
 }
 
-/** Pairs of neighbours. With a negative score each member avoids all before it. */
+/**
+ * Returns the colocated pairs within one set. A positive score links adjacent members; with a
+ * negative score, each member avoids all earlier ones.
+ */
 function within(
   { resources, sequential }: ResourceSet,
   isNegative: boolean,
@@ -120,6 +129,6 @@ function within(
   );
 }
 
-/** Each of a list with the one after it. */
+/** Pairs each item of a list with the next one. */
 export const neighbours = <Value>(list: readonly Value[]): readonly (readonly [Value, Value])[] =>
   list.slice(1).map((next, index) => [list[index] as Value, next] as const);

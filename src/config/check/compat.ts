@@ -1,4 +1,7 @@
-/** Whether a configuration fits a Heartbeat 3 cluster: two nodes, and lines of haresources. */
+/**
+ * Checks that the configuration can join a Heartbeat 3 cluster: it must have two nodes, and only
+ * features that Heartbeat and haresources support.
+ */
 import { type Check, numbered } from "./checking.ts";
 
 export const checkCompat: Check = (checking) => {

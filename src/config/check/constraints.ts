@@ -1,4 +1,7 @@
-/** Each constraint by itself: its resources and nodes exist, and can do what it asks. */
+/**
+ * Checks each constraint in isolation: its resources and nodes must exist, and must support its
+ * roles and actions.
+ */
 import { suggestion } from "../../base/mod.ts";
 import { type Check, type Checking, numbered } from "./checking.ts";
 import type { SetDraft, Target } from "../schema/constraint_values.ts";
@@ -124,7 +127,8 @@ function checkSides(
   const [targets, others] = [directory.targetsOf(one.name), directory.targetsOf(other.name)];
   const both = targets.find((name) => others.includes(name));
   if (both !== undefined) {
-    // A clone may well be started before it is promoted.
+    // An order may relate two actions of the same resource, such as a clone's start and its
+    // promotion.
     const isStep = path[0] === "order" && one.name === other.name && one.word !== other.word;
     if (!isStep) {
       checking.error(path, `Cannot use ${title}: ${both} is on both sides of the constraint`);
@@ -175,7 +179,10 @@ function explainTarget({ directory }: Checking, name: string): string | null {
   return `it belongs to clone ${clone.name}; refer to "${clone.name}" instead`;
 }
 
-/** Only promotable clones have these roles and actions. */
+/**
+ * Returns an error message if the target's role or action is given twice, or requires a promotable
+ * clone that the target is not. Otherwise returns null.
+ */
 function explainWord(
   { directory }: Checking,
   { name, word }: Target<string>,

@@ -4,7 +4,9 @@ import type { Checking } from "./checking.ts";
 
 const AGENTS = /^ocf:(?:pacemaker:controld|(?:pacemaker|ocfs2):o2cb|heartbeat:clvm|lvm2:clvmd)$/;
 
-/** Why the agent cannot work with hb, or null if it does not require Corosync. */
+/**
+ * Returns the reason why the agent cannot work with hb, or null if it does not require Corosync.
+ */
 export const explainCorosyncAgent = (agent: string): string | null =>
   AGENTS.test(agent)
     ? `${agent} requires Corosync, so DLM and the GFS2, OCFS2 or shared LVM volumes that use it ` +

@@ -1,4 +1,4 @@
-/** `[[fence]]`: the nodes that a device fences, the nodes that use it, and its parameters. */
+/** Checks each `[[fence]]` device: its targets, the nodes that may use it, and its parameters. */
 import { suggestion } from "../../base/mod.ts";
 import {
   type ClusterConfig,
@@ -66,11 +66,11 @@ function checkFrom(checking: Checking, path: Path, device: FenceDraft): void {
   );
 }
 
-/** Nobody calls an agent for it. */
+/** Returns true for manual and watchdog fencing, which run no agent. */
 const isWithoutCalls = (agent: FenceDraft["agent"]): boolean =>
   agent?.kind === "manual" || agent?.kind === "watchdog";
 
-/** Names of the nodes that it fences, as far as they are known. */
+/** Returns the nodes that the device can fence. The list is empty if its `nodes` key is invalid. */
 const targetNames = (checking: Checking, device: FenceDraft): readonly string[] =>
   device.nodes === undefined ? [] : Object.keys(targetsOf(device, checking.directory.nodes));
 
@@ -142,7 +142,10 @@ function checkAgent(checking: Checking, path: Path, device: FenceDraft): void {
   }
 }
 
-/** A watchdog fences only where a node that is cut off stops feeding it. */
+/**
+ * Watchdog fencing works only if a partitioned node stops feeding its watchdog. Returns the reason
+ * why it would not, or null.
+ */
 function explainWatchdog({ draft: { watchdog, node, arbiter, cluster } }: Checking): string | null {
   if (watchdog === null) return "no watchdog is configured; add [watchdog]";
   if (arbiter === null && node?.length === 2 && node.every((each) => each?.votes === 1)) {
@@ -196,7 +199,10 @@ function checkParams(checking: Checking, path: Path, { agent, params }: FenceDra
   }
 }
 
-/** A file with a conflict must still load. The commands refuse to create one. */
+/**
+ * Conflicts between devices are only warnings here, because an existing file must still load. The
+ * editing commands refuse to create a conflict.
+ */
 export function checkFenceConflicts(checking: Checking, { fencing }: ClusterConfig): void {
   for (const conflict of fenceConflicts(fencing)) {
     const index = fencing.devices.findIndex(({ name }) => name === conflict.device);
@@ -207,7 +213,10 @@ export function checkFenceConflicts(checking: Checking, { fencing }: ClusterConf
   }
 }
 
-/** With fencing a resource of an unclean node starts elsewhere only once that node is off. */
+/**
+ * Checks that every node except a witness has a fence device, because an unclean node's resources
+ * fail over only after it is fenced.
+ */
 function checkCoverage(checking: Checking): void {
   const { fence, fencing, node } = checking.draft;
   const isKnown = fence?.every((each) => each !== undefined && each.nodes !== undefined);

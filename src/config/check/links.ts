@@ -1,4 +1,4 @@
-/** Nodes, and the links between them. */
+/** Checks the nodes and the heartbeat links between them. */
 import { own } from "../../base/mod.ts";
 import { type Check, type Checking, numbered } from "./checking.ts";
 import { tomlValue } from "../toml/toml_text.ts";
@@ -26,7 +26,7 @@ export const checkLinks: Check = (checking) => {
   }
 };
 
-/** The keys that belong to some kinds only. */
+/** Maps each kind-specific key to the kinds of link that accept it. */
 const OWN_KEYS: Readonly<Record<string, readonly string[]>> = {
   interface: ["ucast", "bcast", "mcast"],
   interfaces: ["ucast", "bcast", "mcast"],
@@ -59,7 +59,7 @@ function checkAddresses(checking: Checking, index: number, link: LinkDraft): voi
   if (kind !== "ucast" || addresses === undefined) return;
   const nodes = nodeNames(checking);
   const absent = nodes.filter((node) => !Object.hasOwn(addresses ?? {}, node));
-  // If a node's name was refused, the missing address may be its.
+  // Skip this error if a node's name is invalid, because the address may be listed under that name.
   if (absent.length > 0 && nodes.length === checking.draft.node?.length) {
     checking.error(
       addresses === null ? path : [...path, "addresses"],
@@ -89,7 +89,7 @@ function checkInterfaces(checking: Checking, index: number, link: LinkDraft): vo
   );
 }
 
-/** A line has two ends. */
+/** Checks that a serial link connects exactly two nodes. */
 function checkLine(checking: Checking, index: number, { device, devices }: LinkDraft): void {
   const path = ["link", index];
   const nodes = nodeNames(checking);

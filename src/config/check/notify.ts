@@ -1,4 +1,6 @@
-/** Each [[notify]] names a program, an uncloned resource or group, and existing nodes. */
+/**
+ * Checks that each [[notify]] names a program, an uncloned resource or group, and existing nodes.
+ */
 import { suggestion } from "../../base/mod.ts";
 import { type Check, numbered } from "./checking.ts";
 

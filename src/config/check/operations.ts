@@ -1,4 +1,4 @@
-/** `[[resource.operation]]`: the keys that each action may have. */
+/** Checks that each `[[resource.operation]]` has only keys that are valid for its action. */
 import { formatMillis } from "../../model/mod.ts";
 import { type Check, type Checking, numbered } from "./checking.ts";
 import { allowsOnFail } from "../build/monitors.ts";
@@ -18,7 +18,7 @@ export const checkOperations: Check = (checking) => {
   }
 };
 
-/** In Pacemaker OCF_CHECK_LEVEL is set like a parameter; here it is the key `depth`. */
+/** Pacemaker sets OCF_CHECK_LEVEL like a parameter; hb uses the operation's `depth` key instead. */
 const LEVEL = "OCF_CHECK_LEVEL";
 
 function checkLevel(checking: Checking, path: Path, { name, params }: Owner) {
@@ -46,7 +46,8 @@ function checkEach(checking: Checking, path: Path, owner: Owner): void {
       continue;
     }
     rememberLine(checking, operation, here, lines);
-    // pcs and crmsh create the resource with one command, and its clone with the next.
+    // This is only a warning, because pcs and crmsh create a resource with one command and its
+    // clone with the next.
     const unused = explainRole(checking, operation, owner);
     if (unused !== null) {
       checking.warning(here, `Operation "${operation.name}" has no effect: ${unused}`);
@@ -68,7 +69,10 @@ const explainOnFail = (name: string, onFail: string): string =>
     ? `on_fail = "${onFail}" would repeat the failed stop; use "fence", "block" or "ignore"`
     : 'on_fail = "demote" applies only to promote and to a monitor with role = "promoted"';
 
-/** Why an operation that runs once cannot be set so; null: it can. */
+/**
+ * Returns the reason why the settings of a non-recurring operation are invalid, or null if they are
+ * valid.
+ */
 function explainSingle(operation: OperationDraft, owner: string | undefined): string | null {
   const { interval, depth, role, start_delay, enabled, timeout, on_fail } = operation;
   if (interval) return "interval applies only to monitors; remove it";
@@ -102,7 +106,10 @@ function explainMonitor(operation: OperationDraft, owner: Owner): string | null 
   return isEmpty ? 'it has no settings; add timeout = "20s"' : null;
 }
 
-/** A template may serve resources that cannot be promoted, so nothing is reported there. */
+/**
+ * Returns a message if the operation needs a promotable clone and its resource is not in one.
+ * Templates are exempt, because promotable and ordinary resources may share them.
+ */
 function explainRole(
   { directory }: Checking,
   { name, role }: OperationDraft,
@@ -130,7 +137,10 @@ function explainRepetition(
     : `it is already defined on line ${first}; merge the two, or use a different depth for each`;
 }
 
-/** Pacemaker and hb tell recurring operations apart by their intervals. */
+/**
+ * Returns a message if another monitor has the same interval. Like Pacemaker, hb identifies
+ * recurring operations by their intervals.
+ */
 function explainInterval(
   operation: OperationDraft,
   { monitor }: Owner,
