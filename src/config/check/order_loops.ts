@@ -1,10 +1,13 @@
-/** Circular orders: each resource waits for the next one, and none ever starts. */
+/**
+ * Detects cycles of order constraints, in which each resource waits for the next and none can
+ * start.
+ */
 import type { Check, Checking } from "./checking.ts";
 import type { OrderedAction } from "../../model/mod.ts";
 import { neighbours } from "./colocated_units.ts";
 import type { Path } from "../toml/tree.ts";
 
-/** Steps of a circle that a message lists at most. */
+/** The maximum number of edges of a cycle that an error message lists. */
 const SHOWN = 6;
 
 export const checkOrderLoops: Check = (checking) => {
@@ -16,7 +19,7 @@ export const checkOrderLoops: Check = (checking) => {
       .at(-1);
     if (last === undefined) return;
     report(checking, loop, last);
-    // The remaining orders may have further circles.
+    // The remaining constraints may form further cycles.
     const own = String(last.path);
     steps = withinLoops(steps.filter(({ path }) => path === null || String(path) !== own));
   }
@@ -44,13 +47,16 @@ function report(checking: Checking, loop: readonly Step[], last: Step): void {
   );
 }
 
-/** Removes steps that cannot be part of a circle: nothing comes before or after them. */
+/** Prunes edges that cannot be part of a cycle because they have no predecessor or no successor. */
 function withinLoops(steps: readonly Step[]): readonly Step[] {
   const later = without(steps, (step) => step.from, (step) => step.to);
   return without(later, (step) => step.to, (step) => step.from);
 }
 
-/** Removes steps that nothing leads to, again and again until all others are led to. */
+/**
+ * Repeatedly removes the edges that have no predecessor, as in Kahn's algorithm, and returns the
+ * remainder.
+ */
 function without(
   steps: readonly Step[],
   fromOf: (step: Step) => string,
@@ -72,7 +78,7 @@ function without(
   return steps.filter((step) => !gone.has(step));
 }
 
-/** Each remaining step has a next one, so following them ends in a circle. */
+/** Returns one cycle. After pruning, every edge has a successor, so any walk ends in a cycle. */
 function findLoop(steps: readonly Step[]): readonly Step[] {
   const next = new Map<string, Step>();
   for (const step of steps) if (!next.has(step.from)) next.set(step.from, step);
@@ -89,11 +95,17 @@ function findLoop(steps: readonly Step[]): readonly Step[] {
   return way.slice(places.get(here));
 }
 
-/** A step before another: the constraint that says so, or the group that does. */
+/**
+ * An edge of the ordering graph. It comes from an order constraint, or is implied by a resource,
+ * group or clone.
+ */
 export interface Step {
   readonly from: string;
   readonly to: string;
-  /** What an administrator reads: `db before web`; empty: between a group or clone and its own. */
+  /**
+   * The text for error messages, such as `db before web`. Empty for an internal edge, such as from
+   * a group to its member.
+   */
   readonly label: string;
   readonly path: Path | null;
 }
@@ -110,7 +122,7 @@ function stepsOf(checking: Checking): readonly Step[] {
     [then, thenAction]: readonly [string, OrderedAction],
     symmetrical: boolean,
   ) => {
-    // Another check has reported this.
+    // `checkOrders` already reports a resource that is ordered after itself.
     if (first === then && firstAction === thenAction) return;
     const label = `${describe(first, firstAction)} before ${describe(then, thenAction)}`;
     steps.push({ from: end(first, firstAction), to: begin(then, thenAction), label, path });
@@ -120,7 +132,7 @@ function stepsOf(checking: Checking): readonly Step[] {
   };
   for (const { it, path } of constraints.orders) {
     if (it.kind !== "mandatory" || !it.requireAll) continue;
-    // A group and its own member: another check has reported this.
+    // `checkOrders` already reports an order between a group and its own member.
     if (directory.groupOf(it.first)?.name === it.then) continue;
     if (directory.groupOf(it.then)?.name === it.first) continue;
     add(path, [it.first, it.firstAction], [it.then, it.thenAction], it.symmetrical);
@@ -145,7 +157,10 @@ function stepsOf(checking: Checking): readonly Step[] {
   return [...steps, ...stepsInside(checking)];
 }
 
-/** Steps that groups and clones imply: members in turn, and the whole around its parts. */
+/**
+ * Returns the implicit edges: group members act in sequence, and the action of a group or clone
+ * encloses the actions of its members.
+ */
 function stepsInside({ directory }: Checking): readonly Step[] {
   const groups = directory.namesOf("group").flatMap((group) => {
     const members = directory.membersOf(group);

@@ -1,4 +1,4 @@
-/** [watchdog], [arbiter] and [[ping]]: keys that do not go together. */
+/** Checks [watchdog], [arbiter] and [[ping]] for inconsistent keys. */
 import { formatMillis } from "../../model/mod.ts";
 import { addressesOf, leaseTimes, pingTimes } from "../build/outside.ts";
 import { type Check, type Checking, numbered } from "./checking.ts";
@@ -11,7 +11,10 @@ export const checkWatchdog: Check = (checking) => {
   if (timeout) refuseFractions(checking, "watchdog", "timeout", timeout);
 };
 
-/** Devices and stores count whole seconds. */
+/**
+ * Rejects a fraction of a second, because watchdog devices and the arbiter's store accept only
+ * whole seconds.
+ */
 function refuseFractions(checking: Checking, table: string, key: string, millis: number): void {
   if (millis % 1000 === 0) return;
   checking.error(
@@ -130,7 +133,8 @@ function checkName(
   if (name === undefined || ping.name === undefined) return;
   const path = ping.name === null ? ["ping", index] : ["ping", index, "name"];
   const first = lines.get(name);
-  // Without a name it is called by its address, which another check reports.
+  // An unnamed [[ping]] is named after its address, and `checkAddresses` already reports duplicate
+  // addresses.
   if (first !== undefined && ping.name !== null) {
     checking.error(
       path,

@@ -1,4 +1,7 @@
-/** Resources without any node to run on, and pairs that must be both together and apart. */
+/**
+ * Detects impossible placements: a resource with no allowed node, or a pair that must run both
+ * together and apart.
+ */
 import { formatScore, INFINITY, type LocationConstraint } from "../../model/mod.ts";
 import type { Check, Checking } from "./checking.ts";
 import {
@@ -13,7 +16,7 @@ import { decidedFor } from "../rule/decided.ts";
 
 export const checkPlaces: Check = (checking) => {
   const { directory } = checking;
-  // After a refused name it is not known where resources may run.
+  // If any name is invalid, the allowed nodes cannot be determined.
   if (!directory.knowsAllNames || !directory.knowsAllNodes || directory.nodes.length === 0) return;
   if (directory.nodes.every((node) => directory.isWitness(node))) return;
   const places = placesOf(checking);
@@ -54,7 +57,10 @@ function refuseNowhere(checking: Checking, unit: string, { bans }: Places): void
   );
 }
 
-/** INFINITY and -INFINITY for one node: -INFINITY wins, so one of the two is a mistake. */
+/**
+ * Rejects scores of both INFINITY and -INFINITY for the same unit and node. -INFINITY would win, so
+ * one of them is a mistake.
+ */
 function checkAlwaysAndNever(checking: Checking): void {
   const seen = new Map<string, Written<LocationConstraint>>();
   for (const written of checking.constraints.locations) {
@@ -106,7 +112,10 @@ function checkApart(
 
 const lineOf = (checking: Checking, path: Path): string => ` (line ${checking.line(path)})`;
 
-/** Whether two colocations, one of them negative, are about the same pair in the same roles. */
+/**
+ * Returns true if a negative and a positive colocation apply to the same pair of units in the same
+ * roles.
+ */
 function covers(apart: readonly [Side, Side], together: readonly [Side, Side]): boolean {
   const is = (avoided: Side, meant: Side) =>
     avoided.unit === meant.unit && (avoided.role === null || avoided.role === meant.role);
@@ -115,7 +124,10 @@ function covers(apart: readonly [Side, Side], together: readonly [Side, Side]): 
   return (is(one, first) && is(other, second)) || (is(one, second) && is(other, first));
 }
 
-/** Reported once for all units that are always together, at their last colocation. */
+/**
+ * Checks that colocated units have an allowed node in common. It reports one error for each set of
+ * colocated units, at the set's last colocation.
+ */
 function checkTogether(
   checking: Checking,
   pairs: readonly ColocationPair[],
@@ -126,14 +138,15 @@ function checkTogether(
   for (const [, its] of tiesOfCompany) {
     const last = its.at(-1);
     if (last === undefined) continue;
-    // A clone runs on several nodes, so a resource beside it is only limited to these.
+    // Include the clones that these units are colocated with: a clone runs on several nodes, so it
+    // only limits their choice of node.
     const units = [...colocated.of(last.one.unit), ...its.map(({ other }) => other.unit)];
     const allowed = [...new Set(units)].map((unit) =>
       [unit, [...places.get(unit)?.nodes ?? []]] as const
     );
     const [[, first] = ["", []], ...others] = allowed;
     const isPossible = first.some((node) => others.every(([, nodes]) => nodes.includes(node)));
-    // Units without any node were reported before.
+    // A unit without any allowed node has already been reported.
     if (isPossible || allowed.some(([, nodes]) => nodes.length === 0)) continue;
     checking.error(
       last.path,
@@ -156,7 +169,8 @@ function placesOf(checking: Checking): ReadonlyMap<string, Places> {
   const ofUnit = new Map<string, Written<LocationConstraint>[]>();
   for (const written of constraints.locations) {
     const { resource, role } = written.it;
-    // A constraint on the promoted role does not keep it from running there.
+    // A constraint on the promoted or unpromoted role does not prevent the unit from running on the
+    // node.
     if (role !== null && role !== "started") continue;
     const unit = directory.unitOf(resource);
     ofUnit.set(unit, [...ofUnit.get(unit) ?? [], written]);
@@ -199,13 +213,19 @@ function bans({ where }: LocationConstraint, node: string): boolean {
   return where.kind === "node" ? where.node === node : decidedFor(where.rule, node) === true;
 }
 
-/** A rule that may become true allows the node as well. */
+/**
+ * Returns true if the constraint may allow the node, which includes a rule whose result is known
+ * only at run time.
+ */
 function allows({ where }: LocationConstraint, node: string): boolean {
   if (typeof where.score === "number" && where.score < 0) return false;
   return where.kind === "node" ? where.node === node : decidedFor(where.rule, node) !== false;
 }
 
-/** Pacemaker Explained, "resource-discovery": with `exclusive` no other node is possible. */
+/**
+ * Returns true if the unit has constraints with `exclusive` discovery and none of them can match
+ * the node (Pacemaker Explained, "resource-discovery").
+ */
 function isExcluded(locations: readonly Written<LocationConstraint>[], node: string): boolean {
   const exclusive = locations.filter(({ it }) => it.discovery === "exclusive");
   return exclusive.length > 0 &&

@@ -1,4 +1,4 @@
-/** Warnings of a file that works: what it risks, and keys without effect. */
+/** Warns of risky settings, and of keys that have no effect, in a valid file. */
 import {
   type ClusterConfig,
   INFINITY,
@@ -15,7 +15,10 @@ import { checkNfsScope } from "./nfs.ts";
 import { checkStopTime } from "./stop_time.ts";
 import type { GroupDraft } from "../schema/resource_schema.ts";
 
-/** Each warning says what can happen, for only the administrator can accept a risk. */
+/**
+ * Each warning states the possible consequence, because only the administrator can decide to accept
+ * a risk.
+ */
 export function checkRisks(checking: Checking, config: ClusterConfig): void {
   for (const check of [nothingToRun, oneCable, twins, noEffect, openStatus]) check(checking);
   failuresForEver(checking, config);
@@ -60,15 +63,19 @@ const oneCable: Check = (checking) => {
   );
 };
 
-/** Bytes on the line, as measured: a keepalive of two nodes that says nothing new; a whole one behind an order. */
+/**
+ * Measured sizes, in bytes on the serial line, of a short heartbeat in a two-node cluster and of a
+ * full heartbeat that is queued behind an order.
+ */
 const [SHORT, LONG] = [130, 370];
 
 function slowLines(checking: Checking, { links, keepalive, deadtime }: ClusterConfig): void {
   for (const [index, link] of links.entries()) {
     if (link.kind !== "serial") continue;
-    // Half of the line is for reports and orders.
+    // Reserve half of the bandwidth for reports and orders.
     const beat = Math.max(keepalive, Math.ceil(timeOnLine(SHORT, link) * 2 / 100) * 100);
-    // A keepalive must get there, and its answer come with the next one, within two thirds of deadtime.
+    // A heartbeat must arrive, and its echo must return in the peer's next heartbeat, within two
+    // thirds of deadtime.
     const least = Math.ceil((beat + timeOnLine(LONG, link) * 2) * 1.5 / 100) * 100;
     if (keepalive >= beat && deadtime >= least) continue;
     checking.warning(
@@ -172,7 +179,10 @@ const noEffect: Check = (checking) => {
   warnOfUnusedOperations(checking);
 };
 
-/** Operations that never run. */
+/**
+ * Warns of notify operations that never run because the resource is not in a clone with `notify =
+ * true`.
+ */
 function warnOfUnusedOperations(checking: Checking): void {
   const { directory } = checking;
   for (const { index, value: { name, operation } } of numbered(checking.draft.resource)) {
@@ -189,7 +199,10 @@ function warnOfUnusedOperations(checking: Checking): void {
   }
 }
 
-/** Beyond this host the status port should know who asks, and not tell the token to all who listen. */
+/**
+ * Warns if the status port is reachable from other hosts and either has no access control or
+ * receives its token unencrypted.
+ */
 const openStatus: Check = (checking) => {
   const { listen, allow, tls, token_file: token } = checking.draft.status ?? {};
   if (!listen || isLoopback(listen.hostname)) return;

@@ -1,4 +1,4 @@
-/** [[run]]: each program has a path, and a name of its own. */
+/** Checks that each [[run]] program has an absolute path and a unique name. */
 import { runName } from "../build/outside.ts";
 import { explainName } from "../schema/cluster_values.ts";
 import { type Check, numbered } from "./checking.ts";

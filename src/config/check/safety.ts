@@ -1,4 +1,4 @@
-/** Warnings about quorum, fencing, watchdog and arbiter of a file that works. */
+/** Warns of unsafe quorum, fencing, watchdog and arbiter settings in a valid file. */
 import {
   type ClusterConfig,
   fencesNodes,
@@ -12,7 +12,10 @@ import { slowStops, timeToStop } from "../guarantees/slow_stops.ts";
 
 type SafetyCheck = (checking: Checking, config: ClusterConfig, grounds: Grounds) => void;
 
-/** Each says what can happen; what is promised all the same is told by `guaranteesOf`. */
+/**
+ * Each warning states the possible consequence. `guaranteesOf` reports the guarantees that still
+ * hold.
+ */
 export function checkSafety(checking: Checking, config: ClusterConfig): void {
   const grounds = groundsOf(config);
   const checks: readonly SafetyCheck[] = [
@@ -72,7 +75,10 @@ const slowStop: SafetyCheck = (checking, config, grounds) => {
   }
 };
 
-/** Only for unequal votes: with equal ones the outcome is plain. */
+/**
+ * Warns if quorum depends on a single node. The warning is limited to unequal votes, because with
+ * equal votes the dependency is obvious.
+ */
 const oneDecides: SafetyCheck = (checking, { nodes }, { indispensable, votes }) => {
   const isEqual = nodes.every((node) => node.votes === nodes[0]?.votes);
   if (indispensable === null || isEqual) return;
@@ -97,7 +103,7 @@ const fencingNotUsed: SafetyCheck = (checking, { fencing: { enabled, devices } }
   }
 };
 
-/** Settings that need fencing, where no device is configured. */
+/** Warns of settings that require fencing if the cluster has no working fencing. */
 const fencingAsked: SafetyCheck = (checking, config) => {
   if (fencesNodes(config.fencing)) return;
   config.resources.forEach(({ id, onFail, monitors }, index) => {

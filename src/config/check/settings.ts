@@ -1,4 +1,4 @@
-/** Roles and capacities that are impossible for their resource. */
+/** Rejects target roles that a resource cannot have, and utilization that no node can provide. */
 import { type Check, numbered } from "./checking.ts";
 import type { ResourceDraft } from "../schema/resource_schema.ts";
 
@@ -23,7 +23,9 @@ export const checkTargetRoles: Check = (checking) => {
   }
 };
 
-/** With a placement strategy by capacity a resource needs a node that has enough. */
+/**
+ * With a capacity-based placement strategy, some node must have enough capacity for each resource.
+ */
 export const checkCapacities: Check = (checking) => {
   const { draft, directory } = checking;
   const strategy = draft.cluster?.placement_strategy;

@@ -1,4 +1,4 @@
-/** The greatest number of tables of each kind. A file with more is not checked any further. */
+/** Limits the number of tables of each kind. A file that exceeds a limit gets no further checks. */
 import { MAX_INSTANCES, MAX_NODES } from "../../model/mod.ts";
 import type { ProblemList } from "../toml/problem.ts";
 import type { Draft } from "../schema/cluster_schema.ts";
@@ -19,7 +19,9 @@ const MOST: Readonly<Partial<Record<keyof Draft, number>>> = {
   order: MAX_INSTANCES,
 };
 
-/** Whether the file is small enough to be checked. */
+/**
+ * Reports each exceeded limit. Returns true if the file is small enough for the remaining checks.
+ */
 export function checkSizes(draft: Draft, root: TableTree, problems: ProblemList): boolean {
   const excess = Object.entries(MOST).flatMap(([name, most]) => {
     const tables = draft[name as keyof Draft];

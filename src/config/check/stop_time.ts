@@ -3,7 +3,10 @@ import { type ClusterConfig, formatMillis, isVirtualIp, type Millis } from "../.
 import { addressWords } from "../schema/vip_params.ts";
 import type { Checking } from "./checking.ts";
 
-/** A removal takes about 0.5 ms on a busy host, and the stops get a quarter of deadtime. */
+/**
+ * The deadtime needed for each virtual IP. Removing one takes about 0.5 ms on a busy host, and all
+ * stops must finish in a quarter of deadtime.
+ */
 const DEADTIME_PER_ADDRESS: Millis = 3;
 
 export function checkStopTime(checking: Checking, { resources, deadtime }: ClusterConfig): void {

@@ -1,4 +1,7 @@
-/** Templates and tags: they exist, and give their resources what these need. */
+/**
+ * Checks templates and tags: references must resolve, and a resource merged with its template must
+ * be complete and consistent.
+ */
 import { suggestion } from "../../base/mod.ts";
 import { formatMillis } from "../../model/mod.ts";
 import { type Check, type Checking, numbered } from "./checking.ts";
@@ -24,7 +27,7 @@ export const checkTemplates: Check = (checking) => {
   }
 };
 
-/** Compares the resource's intervals with those of its template. */
+/** Rejects a monitor interval that a monitor from the resource's template already uses. */
 function checkIntervals(checking: Checking, index: number): void {
   const { operation: own, monitor, template } = checking.draft.resource?.[index] ?? {};
   const whole = checking.directory.resources[index];
@@ -47,7 +50,7 @@ function checkIntervals(checking: Checking, index: number): void {
   }
 }
 
-/** An agent comes from the resource or its template. */
+/** Checks that either the resource or its template specifies an agent. */
 function checkAgent(checking: Checking, index: number): void {
   const { draft: { resource: resources, template: templates } } = checking;
   const resource = resources?.[index];

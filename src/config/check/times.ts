@@ -1,4 +1,4 @@
-/** How the cluster's four times must relate. */
+/** Checks that keepalive, warntime, deadtime and initdead are consistent with each other. */
 import { formatMillis, type Millis } from "../../model/mod.ts";
 import { KEEPALIVES, timesOf } from "../build/times.ts";
 import type { Check, Checking } from "./checking.ts";
@@ -44,7 +44,10 @@ export const checkTimes: Check = (checking) => {
   }
 };
 
-/** Reported at the key that the file sets, with a good value for either. */
+/**
+ * Reports the error at whichever of the two keys the file sets, and suggests a valid value for
+ * each.
+ */
 function refuseLongKeepalive(checking: Checking, keepalive: Millis, deadtime: Millis): void {
   const path = checking.written("cluster", "keepalive", "deadtime");
   const [beat, dead] = [formatMillis(keepalive), formatMillis(deadtime)];

@@ -49,7 +49,10 @@ export function checkUnfencing(checking: Checking, path: Path, device: FenceDraf
 const SET_KEYS = "copy each node's reservation_key from /etc/multipath.conf, as in " +
   'nodes = { node1 = "1", node2 = "2" }';
 
-/** The agent compares keys as text, and reports a key in any other form as already fenced. */
+/**
+ * Validates the reservation keys of fence_mpath. The agent compares keys as text, so it would
+ * report a node whose key has another format as already fenced.
+ */
 function multipathKeyProblem(device: FenceDraft): string | null {
   if (device.nodes === undefined) return null;
   if (device.nodes?.kind !== "plugs") return "the nodes have no reservation keys";

@@ -1,10 +1,13 @@
-/** Names that must differ; members of groups; nodes in `prefer`. */
+/** Checks that names are unique, and that group members and the nodes in `prefer` are valid. */
 import { suggestion } from "../../base/mod.ts";
 import { type Check, type Checking, numbered } from "./checking.ts";
 import { KINDS } from "../build/directory.ts";
 import type { GroupDraft } from "../schema/resource_schema.ts";
 
-/** Tables that may not have one name, and what is said of the second. */
+/**
+ * The namespaces: the kinds of tables that share each one, and the error message for a duplicate
+ * name.
+ */
 const NAMED = [
   {
     kinds: ["node"],
@@ -36,7 +39,7 @@ export const checkNames: Check = (checking) => {
       const list = numbered<{ name: string | null | undefined }>(checking.draft[kind]);
       for (const { index, value: { name } } of list) {
         if (!name) continue;
-        // Heartbeat compares names of nodes without case.
+        // Heartbeat compares node names case-insensitively.
         const compared = kind === "node" ? name.toLowerCase() : name;
         checking.refuseSecond(lines, compared, [kind, index, "name"], (line) => again(name, line));
       }
@@ -72,7 +75,7 @@ function explainMember(
   const kind = directory.kindOf(member);
   if (kind !== "resource") {
     if (kind !== null) return `it is a ${kind}; a group can contain only resources`;
-    // It may be a resource whose name was refused.
+    // The member may be a resource whose name is invalid.
     if (!directory.knowsAllNames) return null;
     return `there is no such resource${suggestion(member, directory.namesOf("resource"))}`;
   }
@@ -83,7 +86,10 @@ function explainMember(
     : `it is already a member of group ${first.name ?? ""}`;
 }
 
-/** What is preferred is a node that runs resources, and is named once. */
+/**
+ * Checks that each entry of `prefer` is an existing node, is not a witness, and is listed only
+ * once.
+ */
 export const checkPrefer: Check = (checking) => {
   const { directory } = checking;
   for (const kind of ["group", "clone", "template", "resource"] as const) {

@@ -1,4 +1,6 @@
-/** Votes and witnesses: some node must run resources, and a quorum must be possible. */
+/**
+ * Checks votes and witnesses: some node must be able to run resources, and quorum must be possible.
+ */
 import { formatScore } from "../../model/mod.ts";
 import { type Check, numbered } from "./checking.ts";
 
