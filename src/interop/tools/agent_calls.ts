@@ -1,12 +1,15 @@
 /** Conventions for calls by resource agents, shared by the daemon and `hb tool`. */
 import { Exit } from "./tool.ts";
 
-/** Appended to a control path, it marks the request as an agent's. */
+/** The query string that marks a control request as coming from a resource agent. */
 export const AGENT_QUERY = "?agent";
 
-/** `hb tool` reports a refused call here, so that the daemon logs it. */
+/** The control path to which `hb tool` reports a refused call, so that the daemon logs it. */
 export const REFUSAL_PATH = "/tool/refused";
 
-/** "No such object" is the normal answer to a query for an attribute that is not set. */
+/**
+ * Returns true if a call failed with an error message. "No such object" does not count, because it
+ * is the normal answer to a query for an unset attribute.
+ */
 export const isRefusal = (status: number, errors: readonly string[]): boolean =>
   status !== Exit.ok && status !== Exit.noSuch && errors.length > 0;

@@ -20,7 +20,10 @@ const typeOf = (name: string): string => name.slice(name.lastIndexOf(":") + 1);
 
 export const STANDARDS: readonly string[] = ["lsb", "ocf", "service", "systemd"];
 
-/** @param type restricts the list to the providers of that agent. */
+/**
+ * Lists the OCF providers.
+ * @param type restricts the list to the providers of that agent.
+ */
 export async function providers(call: Call, type?: string): Promise<readonly string[]> {
   const names = (await hostOf(call).listAgents()).filter((name) =>
     name.startsWith("ocf:") && typeOf(name) === (type ?? typeOf(name))
@@ -28,7 +31,10 @@ export async function providers(call: Call, type?: string): Promise<readonly str
   return sorted(names.map((name) => name.split(":")[1] ?? ""));
 }
 
-/** @param scope `STANDARD[:PROVIDER]`; by default, all resource agents. */
+/**
+ * Lists the agent names without their standard and provider.
+ * @param scope `STANDARD[:PROVIDER]`; by default, all resource agents.
+ */
 export async function agentTypes(call: Call, scope?: string): Promise<readonly string[]> {
   const prefixes = scope === undefined
     ? STANDARDS
@@ -66,7 +72,10 @@ export async function agentTitles(
   return agents.map(titleOf);
 }
 
-/** @param full includes the deprecated parameters. */
+/**
+ * Formats an agent's meta-data as `pcs resource describe` does.
+ * @param full includes the deprecated parameters.
+ */
 export async function describeAgent(
   call: Call,
   typed: string,

@@ -1,4 +1,4 @@
-/** attrd_updater: transient attributes of nodes. */
+/** attrd_updater: sets, deletes and queries transient node attributes. */
 import { own } from "../../base/mod.ts";
 import type { Millis } from "../../model/mod.ts";
 import { has, lastOf, type Options, type Spellings, valueOf, withOptions } from "./options.ts";
@@ -23,7 +23,7 @@ const SPELLINGS: Spellings = {
 
 export const attrdUpdater = withOptions(SPELLINGS, async (options, call): Promise<number> => {
   const command = lastOf(options, ["update", "delete", "query", "refresh", "delay only"]);
-  // hb has no CIB that could be out of date.
+  // `--refresh` does nothing, because hb has no CIB that could be out of date.
   if (command === "refresh") return Exit.ok;
   const name = valueOf(options, "name");
   if (name === undefined) return fail(call, Exit.usage, "Command requires --name argument");
@@ -56,7 +56,10 @@ async function write(
     : await ask(node);
 }
 
-/** An invalid delay does not discard the value, because location rules depend on it. */
+/**
+ * Parses `--delay`. An invalid delay only causes a warning and the attribute is still written,
+ * because location rules may depend on it.
+ */
 async function delayOf(options: Options, call: Call): Promise<{ readonly delay?: Millis }> {
   const text = valueOf(options, "delay");
   if (text === undefined) return {};
@@ -76,7 +79,7 @@ const updateDelay = (name: string, options: Options, call: Call): Promise<number
     return Exit.ok;
   });
 
-/** A line for each node that has the attribute; an error where none has. */
+/** Prints the attribute of one node, or of all nodes with `--all`. Fails if no node has it. */
 function query(name: string, options: Options, call: Call): Promise<number> {
   return withStatus(call, ({ snapshot }) => {
     const wanted = valueOf(options, "node") ?? snapshot.node;

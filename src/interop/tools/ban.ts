@@ -1,4 +1,4 @@
-/** Bans and their removal. `crm_resource` never waits for a transition, because agents call it. */
+/** Creates and clears bans. `crm_resource` never waits for a transition, because agents call it. */
 import { removeObjects } from "../../config/mod.ts";
 import { ok } from "../../base/mod.ts";
 import { commandConstraints } from "../../model/mod.ts";
@@ -44,8 +44,9 @@ export function clearResource(resource: string, options: Options, call: Call): P
 }
 
 /**
- * `hb clear`, which in Pacemaker's tools also removes the constraints of their earlier commands.
- * @param lift replaces `hb clear` if there is no such constraint.
+ * Runs `hb clear`, and also removes the location constraints that Pacemaker's move and ban commands
+ * left in the configuration.
+ * @param lift runs instead of `hb clear` if there is no such constraint.
  */
 export const clear = (
   resource: string,

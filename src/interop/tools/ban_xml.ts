@@ -7,7 +7,10 @@ import { element, listUnlessEmpty } from "./xml.ts";
 
 const score = "-INFINITY";
 
-/** DRBD resumes writing if it finds its constraint, so one that may not last must not appear. */
+/**
+ * Returns the bans to show in the CIB. DRBD resumes writing once it finds its constraint there, so
+ * a ban that could still be lost is hidden.
+ */
 export const bansInCib = ({ bans = [], node }: Snapshot): readonly ResourceBan[] =>
   bans.filter((ban) => (!ban.unconfirmed || hasDefaultId(ban)) && !isLiftedFor(ban, node));
 

@@ -99,7 +99,10 @@ async function query(options: Options, call: Call): Promise<Outcome> {
   });
 }
 
-/** Without --force Pacemaker's own refusal, which scripts expect; else nothing is to be done. */
+/**
+ * Without --force, refuses as Pacemaker does, because scripts expect that. With --force, succeeds
+ * without changing anything.
+ */
 function upgrade(call: Call, force: boolean): number {
   if (!force) {
     const why =
@@ -114,19 +117,19 @@ function upgrade(call: Call, force: boolean): number {
   return Exit.ok;
 }
 
-/** An unknown section gives the whole CIB, as in Pacemaker. */
+/** Prints a section. An unknown section name prints the whole CIB, as in Pacemaker. */
 function tellSection(whole: Element, name: string, call: Call): number {
   call.print(printXml(sectionOf(whole, name) ?? whole));
   return Exit.ok;
 }
 
-/** Which transient attributes are meant, and on which nodes. */
+/** An XPath query for transient attributes, as predicates on the node and on the attribute name. */
 interface Sought {
   readonly selects: (state: Element) => boolean;
   readonly fits: (name: string) => boolean;
 }
 
-/** The paths that agents and crm_failcount use. */
+/** Parses the XPath queries that agents and crm_failcount use. Returns null for any other query. */
 function readPath(path: string): Sought | null {
   const found =
     /^(?:\/cib\/status\/|\/\/)node_state(?:\[@(\w+)='([^']*)'\])?(?:\/[\w/]*)?\/nvpair\[(?:@name='([^']*)'|starts-with\(@name,\s*'([^']*)'\))\]$/

@@ -1,4 +1,4 @@
-/** cl_status: nodes and links in Heartbeat 3's sentences, with its exit statuses. */
+/** cl_status: prints the state of nodes and links, with Heartbeat 3's wording and exit statuses. */
 import { own } from "../../base/mod.ts";
 import type { ClusterConfig } from "../../model/mod.ts";
 import type { NodeView, Snapshot } from "../../engine/node/mod.ts";
@@ -6,7 +6,7 @@ import { holdingsOf } from "./heartbeat.ts";
 import { has, type Options, readOptions, type Spellings, valueOf } from "./options.ts";
 import { type Call, Exit, fail, type Outcome, withConfig, withStatus } from "./tool.ts";
 
-/** Source: measured with Heartbeat 3.0.6. */
+/** The exit statuses, as observed with Heartbeat 3.0.6. */
 const Status = { ok: 0, no: 1, wrong: 11, noLink: 13 } as const;
 
 const SPELLINGS: Spellings = {
@@ -20,7 +20,7 @@ interface Question {
   readonly call: Call;
   readonly snapshot: Snapshot;
   readonly options: Options;
-  /** The words after the sub-command. */
+  /** The operands after the sub-command. */
   readonly words: readonly string[];
 }
 
@@ -113,7 +113,9 @@ export async function clStatus(call: Call): Promise<Outcome> {
 const inHeartbeat = (outcome: Outcome): Outcome =>
   outcome === Exit.disconnected ? Status.no : outcome;
 
-/** Answers with a word about a node, or with a sentence that has it. */
+/**
+ * Builds a sub-command that prints one property of a node: the bare value, or a sentence with `-m`.
+ */
 function ofNode(
   wordOf: (name: string, snapshot: Snapshot) => string | null,
   sentenceOf: (name: string, word: string) => string,
@@ -144,7 +146,10 @@ function typeOf(name: string, snapshot: Snapshot): "normal" | "ping" | null {
   return own(pingsOf(snapshot), name) === undefined ? null : "ping";
 }
 
-/** Heartbeat: a member is `active`, one that is there but has not joined `up`. */
+/**
+ * Returns Heartbeat's node status: `active` for a member, `up` for a reachable node that has not
+ * joined yet, `ping` for a reachable ping node, or `dead`.
+ */
 function stateOf(name: string, snapshot: Snapshot): string | null {
   const node = nodeOf(name, snapshot);
   if (node === undefined) {
@@ -156,12 +161,12 @@ function stateOf(name: string, snapshot: Snapshot): string | null {
 }
 
 interface Link {
-  /** The interface alone, as in Heartbeat: `eth0` for hb's `bcast:eth0`. */
+  /** The interface name without the link type, as in Heartbeat: `eth0` for hb's `bcast:eth0`. */
   readonly link: string;
   readonly up: boolean;
 }
 
-/** Null: there is no such node. */
+/** Returns null if there is no such node. */
 function linksOf(name: string, snapshot: Snapshot): readonly Link[] | null {
   const reached = own(pingsOf(snapshot), name);
   if (reached !== undefined) return [{ link: name, up: reached }];
@@ -207,7 +212,10 @@ function holdingWord(snapshot: Snapshot, config: ClusterConfig): string {
   return kinds.size > 1 ? "all" : [...kinds][0] ?? "none";
 }
 
-/** A parameter of ha.cf, with the value from cluster.toml; times in milliseconds. */
+/**
+ * `cl_status hbparameter`: prints an ha.cf parameter with its value from cluster.toml. Times are in
+ * milliseconds.
+ */
 async function parameter(call: Call, args: readonly string[]): Promise<Outcome> {
   const read = readOptions(args, { ...SPELLINGS, "name=": "p" });
   const name = read.ok ? valueOf(read.value, "name") : undefined;

@@ -1,4 +1,6 @@
-/** crm, the shell of Pacemaker's administrators: each phrase runs a command of hb or a tool. */
+/**
+ * The crm shell (crmsh). Each supported subcommand runs an hb command or another of these tools.
+ */
 import { own } from "../../base/mod.ts";
 import { formatMillis } from "../../model/mod.ts";
 import { clear } from "./ban.ts";
@@ -22,10 +24,10 @@ import {
 } from "./tool.ts";
 
 interface Phrase {
-  /** The operands; null: hb does not have this phrase. */
+  /** The syntax of the operands. Null if hb does not support the subcommand. */
   readonly usage: string | null;
   readonly fewest: number;
-  /** `words`: those after the phrase. */
+  /** @param words the operands after the subcommand. */
   readonly run: (words: readonly string[], call: Call) => Outcome | Promise<Outcome>;
 }
 
@@ -35,18 +37,18 @@ const phrase = (usage: string, run: Phrase["run"]): Phrase => ({
   run,
 });
 
-/** Runs a command of hb. */
+/** Builds a subcommand that runs an hb command. */
 const byHb = (usage: string, words: (given: readonly string[]) => readonly string[]): Phrase =>
   phrase(usage, (given) => ({ hb: [words(given)] }));
 
-/** Runs another of these tools. */
+/** Builds a subcommand that runs another tool, such as crm_resource. */
 const byTool = (
   usage: string,
   tool: Tool,
   args: (given: readonly string[]) => readonly string[],
 ): Phrase => phrase(usage, (given, call) => tool({ ...call, args: args(given) }));
 
-/** Runs the command once for each resource. */
+/** Builds a subcommand that runs an hb command once for each resource. */
 const ofEach = (command: string): Phrase =>
   phrase("RESOURCE…", (names) => ({ hb: names.map((name) => [command, name]) }));
 
@@ -59,7 +61,7 @@ const cleanup = byHb("[RESOURCE] [NODE]", (words) => {
   ];
 });
 
-/** The tool's options for `set`, `delete` and `show`. */
+/** Returns the underlying tool's options for each of the actions `set`, `delete` and `show`. */
 type Ways = (name: string, value: string) => Readonly<Record<string, readonly string[]>>;
 
 const attribute = (of: string, tool: Tool, options: readonly string[], ways: Ways): Phrase =>
@@ -127,7 +129,10 @@ const without = (what: string, instead: string): Phrase => ({
 const byPcs = (verb: string): Phrase =>
   byHb("[--all|NODE…]", (words) => ["tool", "pcs", "cluster", verb, ...words]);
 
-/** The daemon loads this file, and does not need the converter that crm_ra.ts imports. */
+/**
+ * Imports crm_ra.ts on demand. The daemon loads crm.ts, but does not need the converter that
+ * crm_ra.ts imports.
+ */
 const ofAgents = (query: AgentQuery, usage: string): Phrase =>
   phrase(usage, async (words, call) => (await import("./crm_ra.ts")).crmRa(query, words, call));
 
@@ -286,7 +291,7 @@ const ALIASES: Readonly<Record<string, string>> = {
   "node status": "node show",
 };
 
-/** crm status's words as crm_mon's letters. Source: crmsh's cmd_status. */
+/** Maps the keywords of `crm status` to crm_mon's options. Source: crmsh's cmd_status. */
 const MON: Readonly<Record<string, readonly string[]>> = {
   bynode: ["-n"],
   inactive: ["-r"],
@@ -305,7 +310,7 @@ const MON: Readonly<Record<string, readonly string[]>> = {
   full: ["-nrft"],
 };
 
-/** crm's options before the first word. Only --force has an effect. */
+/** crm's global options, which precede the subcommand. Only --force has an effect. */
 const NEEDLESS = ["-w", "--wait", "-F", "--force", "-d", "--debug", "-R", "--regression-tests"];
 
 /** As with crm, the exit status of every failure is 1. */
@@ -356,7 +361,7 @@ const usages = (wanted: (name: string) => boolean): readonly string[] =>
     usage !== null && wanted(name) ? [`  crm ${name} ${usage}`.trimEnd()] : []
   );
 
-/** `node` absent: this one. */
+/** Builds a subcommand with an optional node operand, which defaults to the local node. */
 function ofNode(command: (node: string) => readonly string[]): Phrase {
   return phrase(
     "[NODE]",

@@ -1,6 +1,6 @@
 /**
- * crm_attribute: attributes of nodes, and properties of the cluster. crm_master, crm_failcount and
- * crm_standby are scripts around it, as in Pacemaker.
+ * crm_attribute: reads and writes node attributes and cluster properties. crm_master, crm_failcount
+ * and crm_standby, which are wrapper scripts in Pacemaker, are also here.
  */
 import { foreignWord } from "../../config/mod.ts";
 import { own } from "../../base/mod.ts";
@@ -41,13 +41,13 @@ const SPELLINGS: Spellings = {
   form: "inhibit",
 };
 
-/** The part of Pacemaker's CIB that would hold the attribute; printed in answers. */
+/** The CIB section in which Pacemaker would store the attribute. Queries print it. */
 type Scope = "nodes" | "status" | "crm_config";
 
 interface Target {
   readonly scope: Scope;
   readonly utilization: boolean;
-  /** Null: this one. */
+  /** Null for the local node. */
   readonly node: string | null;
   readonly name: string;
 }
@@ -66,7 +66,7 @@ export const crmAttribute = withOptions(SPELLINGS, async (options, call): Promis
   }
 });
 
-/** A string: the problem. */
+/** Returns the attribute that the options select, or an error message. */
 function targetOf(options: Options, { environment }: Call): Target | string {
   const promotion = promotionOf(options, environment("OCF_RESOURCE_INSTANCE"));
   if (promotion === null) {
@@ -79,14 +79,20 @@ function targetOf(options: Options, { environment }: Call): Target | string {
   return scope === null ? "Unknown lifetime or type" : { scope, utilization, node, name };
 }
 
-/** The name of a promotion score; null: no resource is named; undefined: none was asked for. */
+/**
+ * Returns the attribute name of the promotion score. Returns undefined without `--promotion`, and
+ * null if neither the option nor the environment names a resource.
+ */
 function promotionOf(options: Options, instance: string | undefined): string | null | undefined {
   if (!has(options, "promotion")) return undefined;
   const resource = valueOf(options, "promotion") ?? instance;
   return resource ? `master-${resource}` : null;
 }
 
-/** Source: crm_attribute(8). `node`: the attribute is of a node unless an option says otherwise. */
+/**
+ * Returns null for an unknown lifetime or type. Source: crm_attribute(8).
+ * @param node true if the default is a node attribute rather than a cluster property.
+ */
 function scopeOf(options: Options, node: boolean): Scope | null {
   const lifetime = valueOf(options, "lifetime") ?? valueOf(options, "type");
   switch (lifetime) {
@@ -116,7 +122,10 @@ async function write(target: Target, value: string | null, call: Call): Promise<
     : await writeOf(at, target, value, call);
 }
 
-/** Pacemaker's own options are set in cluster.toml; agents keep properties by other names. */
+/**
+ * Pacemaker's own cluster options are written to cluster.toml. Other properties, which agents use
+ * to store data, are runtime settings.
+ */
 async function writeProperty(name: string, value: string | null, call: Call): Promise<Outcome> {
   if (name === "maintenance-mode") {
     return await change(call, "/control/maintenance", { on: isTrue(value), node: null });
@@ -129,7 +138,10 @@ async function writeProperty(name: string, value: string | null, call: Call): Pr
     : await change(call, "/control/property", { name, value, ...origin(call) });
 }
 
-/** Standby and maintenance are node attributes in Pacemaker; in hb they are operators' settings. */
+/**
+ * Writes a node attribute. Standby and maintenance are node attributes in Pacemaker, but separate
+ * runtime settings in hb.
+ */
 async function writeOf(
   node: string,
   { scope, utilization, name }: Target,
@@ -152,7 +164,7 @@ async function writeOf(
   });
 }
 
-/** A resource agent may store permanent values without quorum. */
+/** Marks a request from a resource agent, which may store permanent values without quorum. */
 const origin = (call: Call): { readonly fromAgent?: true } =>
   call.environment("OCF_RESOURCE_INSTANCE") === undefined ? {} : { fromAgent: true };
 
@@ -180,7 +192,7 @@ function query(
   return found.length === 0 ? noSuch(call) : Exit.ok;
 }
 
-/** Null: there is no such node. */
+/** Returns null if there is no such node. */
 function valuesOf(
   { scope, utilization, node, name: attribute }: Target,
   { snapshot }: StatusDocument,
@@ -270,7 +282,10 @@ function countFailures(
   return formatScore(Math.min(INFINITY, counted.reduce((sum, { count }) => sum + count, 0)));
 }
 
-/** `10`, `10s`, `10000ms`, `1min`, `1h`; a number alone is seconds. */
+/**
+ * Parses `--interval` to milliseconds: `10s`, `10000ms`, `1min` or `1h`. A bare number means
+ * seconds.
+ */
 function intervalOf(options: Options): number {
   const [, number, unit = "s"] = /^\s*(\d+)\s*(ms|msec|s|sec|m|min|h|hr)?\s*$/
     .exec(valueOf(options, "interval") ?? "0") ?? [];
@@ -278,7 +293,7 @@ function intervalOf(options: Options): number {
   return Number(number ?? 0) * (unit.startsWith("h") ? 3_600_000 : factor);
 }
 
-/** The same options for `crm_attribute`. */
+/** Returns the options to pass on to `crm_attribute`: all except `--resource`. */
 const handedOn = ({ given }: Options): readonly string[] =>
   given.flatMap(([meaning, value]) => {
     if (meaning === "resource") return [];

@@ -1,4 +1,4 @@
-/** The configuration in force in crm's syntax, as `crm configure show` prints it. */
+/** Formats the active configuration in crm's syntax, as `crm configure show` prints it. */
 import {
   type ClusterConfig,
   deviceBans,
@@ -22,7 +22,7 @@ import {
   treesOf,
 } from "./pacemaker_terms.ts";
 
-/** One object of the configuration. Where crm has no syntax for it, its line is a comment. */
+/** One configuration object. If crm has no syntax for it, it is printed as a comment. */
 interface CrmObject {
   readonly name: string;
   readonly lines: readonly string[];
@@ -67,7 +67,7 @@ export const nodeObjects = ({ nodes }: ClusterConfig): readonly CrmObject[] =>
 
 type Part = readonly [word: string, values: Pairs];
 
-/** A line for each part that is not empty. */
+/** Formats an object as a heading and one continuation line for each non-empty part. */
 function object(name: string, head: string, parts: readonly Part[] = []): CrmObject {
   const more = parts.flatMap(([word, values]) =>
     values.length === 0 ? [] : [`        ${[word, ...values.map(pair)].join(" ").trim()}`]

@@ -7,7 +7,10 @@ import { nodeObjects } from "./crm_configure.ts";
 import { requestChanges } from "./request_changes.ts";
 import { type Call, Exit, fail, lacks, type Outcome, withConfig, withStatus } from "./tool.ts";
 
-/** @param words follow `crm configure`. Without any, the commands come from standard input. */
+/**
+ * @param words the arguments after `crm configure`. If there are none, the commands are read from
+ * standard input.
+ */
 export async function configure(words: readonly string[], call: Call): Promise<Outcome> {
   const [command, first = ""] = words;
   if (command === undefined) return await runScript("-", false, call);

@@ -1,4 +1,4 @@
-/** crm_mon: the cluster's status, once or until interrupted. */
+/** crm_mon: prints the cluster status, once or until interrupted. */
 import type { Element } from "../../base/xml/mod.ts";
 import { own, printableData } from "../../base/mod.ts";
 import { count, renderHtml, type StatusDocument } from "../../views/status/mod.ts";
@@ -31,11 +31,12 @@ const SPELLINGS: Spellings = {
   "node=": "node",
   "resource=": "resource",
   detail: "R show-detail",
-  // Accepted, but without effect.
+  // These options are accepted and ignored.
   form: "text-fancy b brief c tickets N disable-ncurses Q quiet V verbose",
   "form=": "html-title html-stylesheet",
   "bans?": "L neg-locations",
-  // For a daemon that sends mail or traps, or calls programs.
+  // These options run crm_mon as a daemon that sends mail or SNMP traps, or calls programs. hb
+  // rejects them.
   daemon: "d daemonize W watch-fencing",
   "daemon=": "p pid-file E external-agent e external-recipient S snmp-traps T mail-to",
 };
@@ -59,17 +60,20 @@ export const crmMon = withOptions(SPELLINGS, async (options, call): Promise<Outc
   }
   const document = await call.status(NO_LAUNCHER);
   if (!document.ok) return disconnected(document.problem, format, call);
-  // Tabs in the data are escaped first, so that only those of the format remain.
+  // Tabs in the data are escaped first, so that only the tabs of the layout remain.
   const data = format === "text" ? printableData(document.value) : document.value;
   call.tabulate(show(data, format, options, sections.value, call));
   return Exit.ok;
 });
 
-/** Pacemaker's cause if it is not running. */
+/** The error that Pacemaker's crm_mon prints if the cluster is not running. */
 export const NO_LAUNCHER = "Could not connect to launcher: Connection refused";
 const NO_CONNECTION = "Connection to cluster failed: Connection refused";
 
-/** The first line gives the cause. Plugins look for the second. */
+/**
+ * The error lines for a failed connection. The first gives the cause, and monitoring plugins match
+ * the second.
+ */
 export const connectionErrors = (cause: string): readonly string[] => [
   `error: ${cause}`,
   `crm_mon: ${NO_CONNECTION}`,
@@ -93,8 +97,8 @@ function disconnected(cause: string, format: Format, call: Call): number {
 }
 
 /**
- * A Nagios plugin: one line, and 0, 1 or 2 as the exit status. Pacemaker 2.1.5 has the same verdicts,
- * but prints another line first and exits with 0 after a warning.
+ * `crm_mon -s`, a Nagios plugin: prints one line and exits with 0, 1 or 2. Pacemaker 2.1.5 reports
+ * the same results, but prints another line first and exits with 0 after a warning.
  */
 async function simple(call: Call): Promise<number> {
   const document = await call.status(NO_LAUNCHER);
@@ -140,13 +144,13 @@ function formatOf(options: Options): Format | null {
   return own(FORMATS, valueOf(options, "output as") ?? "text") ?? null;
 }
 
-/** `hb status` has an option for each one given. */
+/** Returns true if `hb status` has an equivalent for every given option. */
 const isPlain = (options: Options): boolean =>
   !["no headers", "include", "exclude", "node", "resource", "bans"].some((each) =>
     has(options, each)
   );
 
-/** The same options for `hb status`. */
+/** Translates crm_mon's options into those of `hb status --watch`. */
 const watchOptions = (options: Options, sections: ReadonlySet<Section>): readonly string[] => [
   ...["by node", "inactive", "attributes", "failcounts", "operations", "timing"]
     .filter((name) => has(options, name)).map((name) => `--${name.replace(" ", "-")}`),

@@ -1,4 +1,4 @@
-/** crm_node: names and numbers of nodes, membership and quorum. */
+/** crm_node: prints node names, node IDs, membership and quorum. */
 import type { Lines } from "../../base/mod.ts";
 import { isMember, type StatusDocument } from "../../views/status/mod.ts";
 import { lastOf, type Options, type Spellings, valueOf, withOptions } from "./options.ts";

@@ -1,4 +1,7 @@
-/** crm_resource: places, attributes, moves and cleanups of resources. */
+/**
+ * crm_resource: locates, moves, bans and cleans up resources, and reads and writes their
+ * attributes.
+ */
 import { own, printableData } from "../../base/mod.ts";
 import { type ClusterConfig, isVirtualIp, stripNumber } from "../../model/mod.ts";
 import type { ResourceView, UnitView } from "../../engine/node/mod.ts";
@@ -72,7 +75,7 @@ const SPELLINGS: Spellings = {
   "--list-agents=": "show-metadata",
 };
 
-/** What to use instead of commands that hb does not have. */
+/** The alternative to suggest for each command that hb does not support. */
 const INSTEAD: Readonly<Record<string, string>> = {
   "--wait": "hb move, hb start, hb stop or hb restart, which wait for completion",
   "--constraints": "hb explain, which lists each constraint with its score",
@@ -158,7 +161,7 @@ export const crmResource = withOptions(SPELLINGS, async (options, call): Promise
   }
 });
 
-/** Commands that need the status only. */
+/** Runs the read-only commands, which need only the cluster status. */
 function tell(
   command: "locate" | "list raw" | "list" | "operations" | "all operations" | "why",
   resource: string | null,
@@ -196,7 +199,10 @@ function whyLine(unit: UnitView, { snapshot }: StatusDocument): string {
   return `Resource ${unit.name} is not running${why === null ? "" : `: ${why}`}`;
 }
 
-/** Starting, stopping and managing are runtime settings. Other values change cluster.toml. */
+/**
+ * Sets or deletes an attribute. `target-role` and `is-managed` become runtime settings; other
+ * attributes change cluster.toml.
+ */
 async function set(
   resource: string,
   command: "set" | "unset",
@@ -223,7 +229,11 @@ async function set(
   ]);
 }
 
-/** The request that sets a meta attribute; null: there is none. `value` null: the default again. */
+/**
+ * Returns the control path that sets a meta attribute as a runtime setting, or null if there is
+ * none.
+ * @param value null restores the default.
+ */
 function wishOf(name: string | undefined, value: string | null): string | null {
   const said = value?.toLowerCase() ?? null;
   switch (name) {
@@ -258,7 +268,10 @@ function locate(
   return Exit.ok;
 }
 
-/** Meta attributes come from the status, where it has them; all else from cluster.toml. */
+/**
+ * Prints an attribute. Meta attributes come from the cluster status if it includes them, and all
+ * other values from cluster.toml.
+ */
 async function get(name: string | null, options: Options, call: Call): Promise<Outcome> {
   const attribute = valueOf(options, "get") ?? "";
   return await withStatus(call, (document) => {
@@ -307,7 +320,7 @@ interface Found {
   readonly resources: readonly ResourceView[];
 }
 
-/** By the name of a resource, an instance, a group or a clone. */
+/** Finds a resource, instance, group or clone by name. */
 function find(name: string | null, { snapshot }: StatusDocument): Found | null {
   for (const unit of snapshot.units) {
     if ((unit.name as string) === name) return { unit, resources: unit.resources };

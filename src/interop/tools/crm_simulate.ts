@@ -1,4 +1,4 @@
-/** crm_simulate and crm_verify: what `hb simulate` and `hb check` do. */
+/** crm_simulate and crm_verify, implemented by `hb simulate` and `hb check`. */
 import { has, type Options, readOptions, type Spellings, valueOf, withOptions } from "./options.ts";
 import { type Call, Exit, fail, lacks, type Outcome } from "./tool.ts";
 
@@ -21,7 +21,7 @@ const SIMULATE: Spellings = {
   "at=": "t set-datetime",
 };
 
-/** A failure to assume: `web_monitor_10000@n1=7`. */
+/** The syntax of an injected failure (`--op-inject`): `web_monitor_10000@n1=7`. */
 const FAILURE = /^(.+)_[a-z_]+_\d+@(.+)=\d+$/;
 
 export function crmSimulate(call: Call): Outcome {
@@ -62,7 +62,9 @@ export const crmVerify = withOptions(VERIFY, (options, call): Outcome => {
   return { hb: [["check", ...isOwn(first) ? [first] : []]] };
 });
 
-/** The operands for `hb simulate`; null: no source is named. */
+/**
+ * Returns the operands for `hb simulate`, or null if no option specifies a configuration source.
+ */
 function sourceOf(options: Options): readonly string[] | null {
   const file = valueOf(options, "file");
   if (file !== undefined) return isOwn(file) ? [file] : ["--cib", file];

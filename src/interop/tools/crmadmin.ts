@@ -1,4 +1,4 @@
-/** crmadmin: the coordinator, the nodes, and whether they answer. */
+/** crmadmin: prints the DC, lists the nodes, and checks that a node responds. */
 import { isMember } from "../../views/status/mod.ts";
 import { has, lastOf, type Options, type Spellings, valueOf, withOptions } from "./options.ts";
 import { retry } from "./retry.ts";
@@ -45,7 +45,10 @@ export const crmadmin = withOptions(SPELLINGS, async (options, call): Promise<Ou
   });
 });
 
-/** A crashed node remains a member for deadtime, so only a new heartbeat shows that it is alive. */
+/**
+ * Waits for a new heartbeat from the node. Membership does not prove that it is alive, because a
+ * crashed node remains a member for deadtime.
+ */
 function ping(options: Options, call: Call): Promise<Outcome> {
   const name = valueOf(options, "status") ?? "";
   return retry(options, call, async (elapsed) => {

@@ -6,8 +6,8 @@ import { holderOf } from "../../views/status/mod.ts";
 import { type Call, Exit, fail, type Outcome, withConfig, withStatus } from "./tool.ts";
 
 /**
- * Heartbeat's words for a unit on its holder. local: haresources assigns it to that node. foreign:
- * to the other one. A unit that prefers no node is local.
+ * Heartbeat's classification of an active unit: `local` if it runs on the node that haresources
+ * assigns it to, and `foreign` if it runs on the other node. A unit that prefers no node is local.
  */
 type Belonging = "local" | "foreign";
 
@@ -17,7 +17,7 @@ export interface Holding {
   readonly belonging: Belonging;
 }
 
-/** Units with their holders. Heartbeat has no clones, so they are left out. */
+/** Returns the active units with their nodes. Clones are omitted, because Heartbeat has none. */
 export function holdingsOf(snapshot: Snapshot, config: ClusterConfig): readonly Holding[] {
   const preferred = new Map(unitsOf(config).map(({ name, prefer }) => [name, prefer[0]]));
   return snapshot.units.flatMap((unit) => {
@@ -28,7 +28,7 @@ export function holdingsOf(snapshot: Snapshot, config: ClusterConfig): readonly 
   });
 }
 
-/** Moves units away from this node once. Unlike after `hb standby` they may come back. */
+/** Moves units away from this node once. Unlike `hb standby`, it does not prevent their return. */
 export const hbStandby = (call: Call): Promise<Outcome> =>
   handOver(call, (holder, self) => holder === self, () => []);
 
@@ -75,7 +75,10 @@ const BELONGINGS: Readonly<Record<string, readonly Belonging[]>> = {
   failback: ["foreign"],
 };
 
-/** `-s` tells whether the daemon runs. To start and stop it is for systemd. */
+/**
+ * The `heartbeat` command. `-s` reports whether the daemon is running. Options that start or stop
+ * it fail and name the systemctl command to use.
+ */
 export async function heartbeat(call: Call): Promise<Outcome> {
   const [first = ""] = call.args;
   if (first === "-s") {
@@ -103,10 +106,10 @@ export async function heartbeat(call: Call): Promise<Outcome> {
   );
 }
 
-/** LSB: the status of a service that does not run. */
+/** The LSB exit status for a service that is not running. */
 const NOT_RUNNING = 3;
 
-/** haresources2cib.py [--stdout] [-c HA.CF] [HARESOURCES] */
+/** Runs `hb convert`. Usage: haresources2cib.py [--stdout] [-c HA.CF] [HARESOURCES] */
 export function haresources2cib({ args }: Call): Outcome {
   const files = args.filter((word) => !word.startsWith("-"));
   return { hb: [["convert", ...files.length === 0 ? ["/etc/ha.d"] : files]] };

@@ -1,11 +1,11 @@
-/** The operations of resources, a line each, as `crm_resource -O` prints them. */
+/** Formats resource operations, one per line, as `crm_resource -O` prints them. */
 import { formatAgentRef, type HistoryEntry, stripNumber } from "../../model/mod.ts";
 import { everywhere, formatWall, namesUp, type StatusDocument } from "../../views/status/mod.ts";
 
 export interface Wanted {
   readonly resource: string | null;
   readonly node: string | null;
-  /** Also on nodes where the resource is stopped. */
+  /** Includes the nodes on which the resource is stopped. */
   readonly all: boolean;
 }
 
@@ -29,7 +29,7 @@ export function operationLines(
   });
 }
 
-/** `call` is 0: hb does not number operations. */
+/** Always prints `call=0`, because hb does not number operations. */
 function formatOperation(id: string, node: string, entry: HistoryEntry): string {
   const { status, wall, took, meaning } = entry;
   const done = status === null ? meaning : "complete";
@@ -37,7 +37,7 @@ function formatOperation(id: string, node: string, entry: HistoryEntry): string 
     `last-rc-change='${formatWall(wall)}', exec=${Math.round(took)}ms): ${done}`;
 }
 
-/** `web_monitor_10000` */
+/** Returns Pacemaker's operation key, such as `web_monitor_10000`. */
 export const operationKey = (
   id: string,
   { action, interval }: Pick<HistoryEntry, "action" | "interval">,

@@ -1,4 +1,4 @@
-/** Options as Pacemaker's and Heartbeat's commands have them. */
+/** Parses command-line options in the style of Pacemaker's and Heartbeat's tools. */
 import {
   type CommandLine as Options,
   type OptionKind,
@@ -12,9 +12,9 @@ import { type Call, Exit, fail, type Outcome } from "./tool.ts";
 export type { CommandLine as Options } from "../../base/mod.ts";
 
 /**
- * The meaning of each option, and its spellings without dashes: `"name=": "n name attr-name"`. `=`
- * after the meaning: it has a value. `?`: the value may be left out. Of two equal spellings the
- * later one counts.
+ * Maps each option's internal name to its spellings, without dashes: `"name=": "n name attr-name"`.
+ * The suffix `=` marks a required value, and `?` an optional one. If a spelling appears twice, the
+ * later entry wins.
  */
 export type Spellings = Readonly<Record<string, string>>;
 
@@ -37,7 +37,7 @@ export function readOptions(
   return refuse(kind === "unknown" ? `Unknown option ${word}` : `Missing argument for ${word}`);
 }
 
-/** A tool that begins once its options have been read. */
+/** Builds a tool that parses its options, normalizes the node name, and then calls `run`. */
 export const withOptions = <End extends Outcome>(
   spellings: Spellings,
   run: (options: Options, call: Call) => End | Promise<End>,
@@ -55,7 +55,10 @@ async (call: Call): Promise<End | number> => {
   return await run({ ...read.value, given }, call);
 };
 
-/** Pacemaker ignores the case of node names. An unknown name is returned unchanged. */
+/**
+ * Returns a node name as the configuration spells it, because Pacemaker ignores its case. An
+ * unknown name is returned unchanged.
+ */
 async function configuredNodeName(typed: string, call: Call): Promise<string> {
   const matches = (name: string): boolean => name.toLowerCase() === typed.toLowerCase();
   const local = call.environment("HB_NODE");
@@ -65,14 +68,14 @@ async function configuredNodeName(typed: string, call: Call): Promise<string> {
   return names.find(matches) ?? typed;
 }
 
-/** The last value of an option; undefined: it was not given, or has none. */
+/** Returns the last value of an option, or undefined if the option is absent or has no value. */
 export const valueOf = ({ given }: Options, meaning: string): string | undefined =>
   given.findLast(([each]) => each === meaning)?.[1] ?? undefined;
 
 export const has = ({ given }: Options, meaning: string): boolean =>
   given.some(([each]) => each === meaning);
 
-/** The last given one of these options. */
+/** Returns whichever of these options appears last on the command line. */
 export const lastOf = <Meaning extends string>(
   { given }: Options,
   meanings: readonly Meaning[],

@@ -1,4 +1,7 @@
-/** Resources of cluster.toml in Pacemaker's terms, for the CIB and for crm's syntax. */
+/**
+ * Translates the resources of cluster.toml into Pacemaker's names and formats, for the CIB and for
+ * crm's syntax.
+ */
 import {
   type AgentRef,
   type CloneConfig,
@@ -12,18 +15,21 @@ import {
   TIMED_ACTIONS,
 } from "../../model/mod.ts";
 
-/** Name and value, as Pacemaker writes them. */
+/** Name-value pairs in Pacemaker's spelling. */
 export type Pairs = readonly (readonly [name: string, value: string])[];
 
 interface PacemakerOperation {
   readonly name: string;
   readonly interval: string;
-  /** timeout, on-fail, role and the like; no name and no interval. */
+  /** The attributes other than name and interval, such as timeout, on-fail and role. */
   readonly options: Pairs;
   readonly params: Pairs;
 }
 
-/** Meta attributes with [defaults] applied, without those that equal Pacemaker's defaults. */
+/**
+ * Returns the meta attributes with [defaults] applied, omitting those that equal Pacemaker's
+ * defaults.
+ */
 export function metaOfResource(resource: ResourceConfig): Pairs {
   const { migrationThreshold, failureTimeout, stickiness, meta } = resource;
   return metaPairs({
@@ -39,7 +45,7 @@ export const metaPairs = (meta: ResourceMeta): Pairs =>
 
 export const pacemakerName = (name: string): string => NAMES[name] ?? dashed(name);
 
-/** Names that are not just hb's name with dashes. */
+/** The meta attributes whose Pacemaker name is not simply hb's name in kebab-case. */
 const NAMES: Readonly<Record<string, string>> = {
   managed: "is-managed",
   stickiness: "resource-stickiness",
@@ -60,7 +66,7 @@ export const amounts = (values: Readonly<Record<string, number>>): Pairs =>
 export const capital = (word: string): string =>
   `${word.slice(0, 1).toUpperCase()}${word.slice(1)}`;
 
-/** Pacemaker reads a number alone as seconds. */
+/** Formats a time with its unit, because Pacemaker reads a bare number as seconds. */
 export const inTime = (time: Millis): string => time % 1000 === 0 ? `${time / 1000}s` : `${time}ms`;
 
 export function operationsOf(resource: ResourceConfig): readonly PacemakerOperation[] {
@@ -87,14 +93,17 @@ export function operationsOf(resource: ResourceConfig): readonly PacemakerOperat
   return [...once, ...recurring];
 }
 
-/** `class`, `provider` and `type`. Pacemaker has no class `hb`. */
+/**
+ * Returns the `class`, `provider` and `type` of an agent. The class `hb` is returned unchanged,
+ * although Pacemaker has no such class.
+ */
 export const agentPairs = (agent: AgentRef): Readonly<Record<string, string>> => ({
   class: agent.class,
   ...agent.class === "ocf" ? { provider: agent.provider } : {},
   type: agent.type,
 });
 
-/** A resource, group or clone on the highest level, with its contents. */
+/** A top-level resource, group or clone, with its members. */
 export type Tree =
   | { readonly kind: "resource"; readonly resource: ResourceConfig }
   | {
@@ -104,7 +113,9 @@ export type Tree =
   }
   | { readonly kind: "clone"; readonly clone: CloneConfig; readonly of: Tree | null };
 
-/** In the order of Pacemaker's documents: resources, groups, clones. */
+/**
+ * Returns the top-level objects in the order that Pacemaker lists them: resources, groups, clones.
+ */
 export function treesOf({ resources, groups, clones }: ClusterConfig): readonly Tree[] {
   const group = (each: GroupConfig): Tree => ({
     kind: "group",

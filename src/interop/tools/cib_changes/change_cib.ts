@@ -59,7 +59,10 @@ function sourceOf(options: Options): XmlSource | null {
   return text !== undefined ? { text } : file !== undefined ? { file } : null;
 }
 
-/** Returns the exit status if the command requires the opposite, and otherwise null. */
+/**
+ * Returns an error status if the constraint exists and must not, or is missing and must exist.
+ * Otherwise returns null.
+ */
 function checkExistence(exists: boolean, { command, options }: Change, call: Call): number | null {
   if (exists) {
     return command === "create" ? fail(call, Exit.exists, "Call failed: File exists") : null;

@@ -5,7 +5,10 @@ import { type Call, Exit, fail, inOwnProcess, type Outcome } from "../tool.ts";
 
 export type XmlSource = { readonly file: string } | { readonly text: string };
 
-/** Continues with the root element, or reports why the source cannot be read. */
+/**
+ * Parses the source and calls `next` with the root element, or reports why the source cannot be
+ * read.
+ */
 export async function withXml(
   source: XmlSource,
   call: Call,

@@ -12,7 +12,7 @@ import { type Call, Exit, fail, type Outcome } from "../tool.ts";
 
 export interface BanChange {
   readonly ban: ResourceBan;
-  /** Null if the ID must be unused. */
+  /** The ban that this change replaces. Null if the ID must be unused. */
   readonly before: BanScope | null;
   /** The exit status if another request changes the ban first. */
   readonly conflict: number;
@@ -35,7 +35,10 @@ export async function storeBan(
   });
 }
 
-/** The unfence handler checks the disks only once, so a later lift could end a ban that is needed. */
+/**
+ * The time limit for lifting a DRBD fencing ban. The unfence handler checks the disks only once, so
+ * a later lift could remove a ban that is needed again.
+ */
 const LIFT_WITHIN: Millis = 5000;
 
 export function liftBan(ban: ResourceBan, options: Options, call: Call): Promise<Outcome> {

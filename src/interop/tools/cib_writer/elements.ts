@@ -3,7 +3,10 @@ import type { Element } from "../../../base/xml/mod.ts";
 import type { Pairs } from "../pacemaker_terms.ts";
 import { type Attributes, listUnlessEmpty, nvpairs } from "../xml.ts";
 
-/** A set of name-value pairs, such as `meta_attributes`, unless it would be empty. */
+/**
+ * Builds a set of name-value pairs, such as `meta_attributes`. Returns no element if there are no
+ * pairs.
+ */
 export const pairSet = (kind: string, owner: string, pairs: Pairs): readonly Element[] =>
   listUnlessEmpty(kind, { id: `${owner}-${kind}` }, nvpairs(`${owner}-${kind}`, pairs));
 

@@ -7,19 +7,28 @@ import { location } from "./constraints.ts";
 import { definedPairs, pairSet, unless } from "./elements.ts";
 
 /**
- * No such agent exists, so fencing fails until an administrator replaces it. Omitting the device
- * would let the other devices of its level count as successful fencing.
+ * The placeholder agent for a fence device that runs a command. No such agent exists, so fencing
+ * fails until an administrator replaces it. Omitting the device would let the other devices of its
+ * level count as successful fencing.
  */
 export const COMMAND_AGENT = "fence_command";
 
-/** A device whose level differs between nodes has further tables, named `DEVICE.part2` and so on. */
+/**
+ * Strips the suffix `.partN`. A device whose level differs between nodes is split into several
+ * tables, named `DEVICE.part2` and so on.
+ */
 const deviceName = ({ name }: FenceDeviceConfig): string => name.replace(/\.part\d+$/, "");
 
-/** Pacemaker's watchdog fencing is a cluster property. */
+/**
+ * Excludes watchdog devices, because Pacemaker configures watchdog fencing as a cluster property.
+ */
 const stonithDevices = ({ fencing }: ClusterConfig): readonly FenceDeviceConfig[] =>
   fencing.devices.filter(({ agent }) => agent.kind !== "watchdog");
 
-/** Unlike hb, Pacemaker has one namespace for devices and resources. */
+/**
+ * Appends `.fence` if a resource has the same name. Unlike hb, Pacemaker has one namespace for
+ * devices and resources.
+ */
 function deviceId(name: string, { resources, groups, clones }: ClusterConfig): string {
   const isTaken = resources.some(({ id }) => id === name) ||
     [...groups, ...clones].some((unit) => unit.name === name);
@@ -61,7 +70,7 @@ function stonith(id: string, device: FenceDeviceConfig, { defaults }: ClusterCon
   });
   const meta = definedPairs({
     provides: device.unfencing ? "unfencing" : null,
-    // Pacemaker would apply the default to the device, and does not use a stopped device.
+    // Pacemaker would apply a default target-role of Stopped to the device, and then not use it.
     "target-role": defaults.targetRole === "stopped" ? "Started" : null,
   });
   const interval = inTime(monitor);
@@ -73,7 +82,10 @@ function stonith(id: string, device: FenceDeviceConfig, { defaults }: ClusterCon
   ]);
 }
 
-/** In an opt-in cluster, a device also needs a constraint for each node that may use it. */
+/**
+ * Returns the location constraints of the fence devices. In an opt-in cluster, a device also needs
+ * a constraint for each node that may use it.
+ */
 export function stonithLocations(config: ClusterConfig): readonly Element[] {
   const devices = stonithDevices(config).filter((device) => device.name === deviceName(device));
   const bans = deviceBans({ ...config, fencing: { ...config.fencing, devices } });

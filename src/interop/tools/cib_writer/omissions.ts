@@ -1,4 +1,4 @@
-/** Names the settings that Pacemaker cannot express, or expresses differently. */
+/** Warns about settings that a CIB cannot express, or that Pacemaker interprets differently. */
 import { printable } from "../../../base/mod.ts";
 import {
   type ClusterConfig,
@@ -20,7 +20,10 @@ type Lines = readonly string[];
 
 const when = (condition: unknown, text: string): Lines => condition ? [text] : [];
 
-/** DRBD's handlers poll the CIB and log their standard error, so they get no warnings. */
+/**
+ * Calls from agents get no warnings, because DRBD's handlers poll the CIB and log their standard
+ * error.
+ */
 export function warnOfOmissions(config: ClusterConfig, call: Call): void {
   if (isAgentCall(call)) return;
   call.complain(omissionsOf(config).map((text) => `${call.name}: inexact CIB: ${text}`));

@@ -22,7 +22,10 @@ import { element, listUnlessEmpty } from "../xml.ts";
 import { pairSet, unless } from "./elements.ts";
 import { withIpaddr2 } from "./virtual_ips.ts";
 
-/** The groups and clones around a resource, the innermost first, and the meta attributes they pass on. */
+/**
+ * The context of an element: its enclosing groups and clones (innermost first), and the meta
+ * attributes that it inherits.
+ */
 interface Context {
   readonly autoFailback: boolean;
   /** The default of `clone-max`, if it differs from Pacemaker's, which counts witnesses. */
@@ -38,7 +41,9 @@ export const defaultMeta = ({ defaults, autoFailback }: ClusterConfig): Resource
   stickiness: autoFailback ? 1 : INFINITY,
 });
 
-/** Pacemaker places resources in the order of the CIB, so the order is that of hb's scheduler. */
+/**
+ * Lists the resources in the order of hb's scheduler, because Pacemaker places them in CIB order.
+ */
 export function resourceElements(
   config: ClusterConfig,
   wishes: Overrides = NO_WISHES,

@@ -1,6 +1,9 @@
 /** Makes the ids of a configuration valid: the schema requires unique XML names. */
 
-/** A name of cluster.toml may begin with a digit, and an attribute's name may contain `#` or `:`. */
+/**
+ * Converts a name to a valid XML name. A name in cluster.toml may begin with a digit, and an
+ * attribute's name may contain `#` or `:`.
+ */
 import type { Element } from "../../../base/xml/mod.ts";
 export const xmlName = (name: string): string =>
   name.replace(/[^\w.-]/g, ".").replace(/^(?![A-Za-z_])/, "_");
@@ -14,7 +17,10 @@ const descendants = (root: Element): readonly Element[] => [
   ...root.children.flatMap(descendants),
 ];
 
-/** If ids collide, a resource keeps its id before a constraint, and a constraint before the rest. */
+/**
+ * Adds a numeric suffix to duplicate ids and updates the references. Resources have the first claim
+ * on an id, then constraints, then other elements.
+ */
 export function withUniqueIds(configuration: Element): Element {
   const owners = descendants(configuration).filter(({ name, attributes }) =>
     "id" in attributes && name !== "node" && name !== "resource_ref"

@@ -13,7 +13,10 @@ import { definedPairs } from "./elements.ts";
 /** The parameters of hb:vip that IPaddr2 also has. */
 export const IPADDR2_KEYS: readonly string[] = ["address", "interface", "label", "preferred_lft"];
 
-/** Further addresses follow the first in its group. Outside a group they are colocated with it. */
+/**
+ * Replaces each hb:vip by one IPaddr2 resource per address. In a group, the additional resources
+ * follow the first. Outside a group, they are colocated with it.
+ */
 export function withIpaddr2(config: ClusterConfig): ClusterConfig {
   const parts = new Map(config.resources.map((one) => [one.id, split(one)]));
   const grouped = new Set(config.groups.flatMap(({ members }) => members));

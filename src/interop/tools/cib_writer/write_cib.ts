@@ -1,6 +1,6 @@
 /**
- * Writes a configuration as a CIB that Pacemaker 2.1 accepts, and for which it plans what hb plans.
- * The writer prints parameters as they are, so the caller must redact the configuration first.
+ * Exports a configuration as a CIB that Pacemaker 2.1 accepts, and from which it computes the same
+ * plan as hb. Parameters are written unchanged, so the caller must redact the configuration first.
  */
 import type { Element } from "../../../base/xml/mod.ts";
 import {
@@ -26,7 +26,7 @@ import { withIpaddr2 } from "./virtual_ips.ts";
 /** The schema of Pacemaker 2.1.0, which introduced the role names Promoted and Unpromoted. */
 const SCHEMA = "pacemaker-3.7";
 
-/** @param snapshot adds the runtime settings and the status section. */
+/** @param snapshot supplies the runtime settings and the status section. Null omits both. */
 export function writeCib(configured: ClusterConfig, snapshot: Snapshot | null): Element {
   const config = withIpaddr2(configured);
   const options = "cib-bootstrap-options";

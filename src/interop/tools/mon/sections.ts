@@ -22,7 +22,10 @@ const GROUPS: Readonly<Record<string, readonly Section[]>> = {
   ...Object.fromEntries(ALL.map((name) => [name, [name]])),
 };
 
-/** Applies the flags, then --include and --exclude from left to right. XML has all by default. */
+/**
+ * Returns the sections to print. Applies the flags, then --include and --exclude from left to
+ * right. XML output includes all sections by default.
+ */
 export function sectionsOf(options: Options, isXml: boolean): Result<ReadonlySet<Section>, string> {
   const defaults = isXml ? ALL : DEFAULT_SECTIONS;
   let shown = new Set([...defaults, ...ALL.filter((name) => has(options, name))]);

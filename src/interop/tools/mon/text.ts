@@ -34,13 +34,13 @@ import {
 
 export interface TextOptions {
   readonly sections: ReadonlySet<Section>;
-  /** -r */
+  /** Also lists inactive resources (`-r`). */
   readonly inactive?: boolean;
-  /** -n */
+  /** Groups resources by node (`-n`). */
   readonly byNode?: boolean;
-  /** -R */
+  /** Adds details such as node IDs and individual clone instances (`-R`). */
   readonly detail?: boolean;
-  /** -t */
+  /** Adds timing details to the operations (`-t`). */
   readonly timing?: boolean;
 }
 
@@ -53,7 +53,8 @@ export function monText(view: MonView, options: TextOptions): readonly string[] 
   const isFullHistory = options.sections.has("fencing-succeeded");
   const fenceList = (title: string, isListed: (attempt: FenceAttempt) => boolean): Block =>
     titled(title, fenceHistory.filter(isListed).map((one) => fenceLine(one, options)));
-  // Pacemaker shows a failure until its history is cleaned up; hb, until the node is dealt with.
+  // Pacemaker shows a fencing failure until the history is cleaned up. hb shows it only while it is
+  // unresolved.
   const unresolved = openFailures(snapshot);
   const blocks = [
     summary(view, options),
@@ -242,7 +243,7 @@ function detailedFailure(id: string, node: string, entry: HistoryEntry): string 
     `last-rc-change='${ctime(entry.wall)}', queued=0ms, exec=${Math.round(entry.took)}ms`;
 }
 
-/** `1m30s`, `1.500s`, `20ms`; empty for zero. */
+/** Formats a duration as `1m30s`, `1.500s` or `20ms`. Returns an empty string for zero. */
 function duration(time: Millis): string {
   const part = (value: number, unit: string): string => value < 1 ? "" : Math.floor(value) + unit;
   const rest = time % 60_000;

@@ -1,6 +1,6 @@
 /**
- * The status in Pacemaker's terms, for crm_mon's text and XML. Fence devices are resources, and
- * hb's own remarks and names are removed, because monitoring plugins parse this output.
+ * Converts hb's status to Pacemaker's model, for crm_mon's text and XML. Fence devices become
+ * resources. hb's own remarks and names are removed, because monitoring plugins parse this output.
  */
 import {
   type CloneRow,
@@ -28,11 +28,11 @@ import {
   type StatusDocument,
 } from "../../../views/status/mod.ts";
 
-/** The imitated release of Pacemaker, and its feature set. */
+/** The Pacemaker release that hb imitates, and its feature set. */
 export const VERSION = "2.1.5";
 export const FEATURE_SET = "3.16.1";
 
-/** crm_mon's --node and --resource. */
+/** The values of crm_mon's --node and --resource options. */
 export interface Filter {
   readonly node?: string | undefined;
   readonly resource?: string | undefined;
@@ -51,18 +51,19 @@ export interface MonNode extends NodeRow {
 
 export interface MonView {
   readonly madeAt: WallTime;
-  /** The filter does not apply to it. */
+  /** The whole snapshot, regardless of --node and --resource. */
   readonly snapshot: Snapshot;
   readonly nodes: readonly MonNode[];
   /** Anonymous clones contain only their active instances; see `withStoppedInstances`. */
   readonly units: readonly UnitRow[];
   readonly counts: Counts;
-  /** The newest first. */
+  /** Sorted with the newest attempt first. */
   readonly fenceHistory: readonly FenceAttempt[];
 }
 
 export function monView({ snapshot: whole, madeAt }: StatusDocument, filter: Filter = {}): MonView {
-  // hb also calls a resource blocked while there is no DC. In Pacemaker the word implies a failure.
+  // hb also reports a resource as blocked while there is no DC. In Pacemaker "blocked" implies a
+  // failure, so it is hidden then.
   const snapshot = whole.coordinator !== null
     ? whole
     : { ...whole, units: whole.units.map((unit) => ({ ...unit, blocked: null })) };
@@ -182,11 +183,15 @@ const numbered = (instances: readonly Instance[], { of, unique }: CloneRow): rea
     each.kind === "group" && !unique ? { ...each, id: `${of}:${index}` } : each
   );
 
-/** The XML and the detailed text list all `clone-max` instances of a clone. */
+/**
+ * Pads a clone to `clone-max` instances, because the XML and the detailed text also list the
+ * stopped instances.
+ */
 export function withStoppedInstances(clone: CloneRow, snapshot: Snapshot): readonly Instance[] {
   const unit = snapshot.units.find(({ name }) => name === clone.id);
   if (unit === undefined || clone.unique) return clone.instances;
-  // Without the active nodes, the cloned unit is stopped, or unknown if another node may run it.
+  // Derives the row of a stopped instance by removing the active nodes from the snapshot. The unit
+  // is then stopped, or unknown if another node may run it.
   const active = rowsOf({ ...snapshot, units: [unit] }).units.flatMap(resourcesIn)
     .flatMap(({ nodes }) => nodes);
   const nodes = snapshot.nodes.filter(({ name }) => !active.includes(name));
@@ -219,7 +224,10 @@ function selected<Unit extends UnitRow>(unit: Unit, filter: Filter): readonly Un
   }
 }
 
-/** The active revision of the configuration. Heartbeat 3 mode has no revisions. */
+/**
+ * Returns crm_mon's "Last change" fields for the active configuration revision. They are empty in
+ * Heartbeat 3 mode, which has no revisions.
+ */
 export function lastChange(
   { revisions }: Snapshot,
 ): Readonly<Record<"time" | "user" | "client" | "origin", string>> {
@@ -228,7 +236,7 @@ export function lastChange(
   return { time: ctime(when), user: who ?? "root", client: "cibadmin", origin: node };
 }
 
-/** Like ctime(3), which pads the day with a space. */
+/** Formats a time like ctime(3), which pads the day with a space. */
 export const ctime = (wall: WallTime): string => formatWall(wall).replace(/ 0(\d) /, "  $1 ");
 
 export const isoTime = (wall: WallTime): string =>
@@ -242,11 +250,14 @@ export const resultOf = (
     ? { code: 1, text: "error", execution: meaning.replace(/\b\w/g, (one) => one.toUpperCase()) }
     : { code: status, text: meaning, execution: "complete" };
 
-/** Pacemaker's probe is a monitor. */
+/** Returns Pacemaker's name for the operation. Pacemaker reports a probe as a monitor. */
 export const taskOf = ({ action }: HistoryEntry): string => action === "probe" ? "monitor" : action;
 
-/** hb does not number operations. */
+/** The call ID printed for every operation, because hb does not number operations. */
 export const CALL_ID = 0;
 
-/** hb fences from its daemon, like Pacemaker's controller. */
+/**
+ * The client printed for fencing actions. hb requests fencing from its daemon, as Pacemaker's
+ * controller does.
+ */
 export const FENCE_CLIENT = "pacemaker-controld";

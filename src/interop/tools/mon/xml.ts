@@ -1,4 +1,7 @@
-/** crm_mon's XML, which agents read with grep and xmllint. The order is that of Pacemaker 2.1.5. */
+/**
+ * crm_mon's XML output, which agents parse with grep and xmllint. Elements and attributes are in
+ * the order of Pacemaker 2.1.5.
+ */
 import type { Element } from "../../../base/xml/mod.ts";
 import { pendingWord, ROLE_WORDS, type UnitRow } from "../../../views/crm_mon/mod.ts";
 import { own } from "../../../base/mod.ts";
@@ -148,7 +151,7 @@ function unitXml(unit: UnitRow, snapshot: Snapshot): Element {
       const attributes = {
         id,
         resource_agent: agent,
-        // Pacemaker calls a resource stopped until it has been found running.
+        // Pacemaker reports a resource as stopped until a probe has found it running.
         role: ROLE_WORDS[role === "unknown" ? "stopped" : role],
         ...targetRole === null ? {} : { target_role: ROLE_WORDS[targetRole] },
         active,

@@ -1,9 +1,9 @@
 /**
- * The batch idiom: `pcs cluster cib FILE`, `pcs -f FILE …` and `pcs cluster cib-push FILE`.
+ * Batch editing with `pcs cluster cib FILE`, `pcs -f FILE …` and `pcs cluster cib-push FILE`.
  *
  * FILE holds a copy of cluster.toml, and the digest of the configuration that it was copied from. A
- * push succeeds only while that configuration is active, so it cannot undo a change that was made
- * meanwhile. hb reads only edited values from the XML, so a push keeps a redacted password.
+ * push succeeds only while that configuration is active, so it cannot undo a concurrent change. hb
+ * reads only edited values from the XML, so a push keeps the real value of a redacted password.
  */
 import {
   type Batch,
@@ -59,7 +59,10 @@ export async function readBatch(file: string, call: Call): Promise<Batch> {
   return { base: complete.stamp.base, text: applied.value.text };
 }
 
-/** Fetches cluster.toml for redirected output. If the XML was edited, also exports it again. */
+/**
+ * Completes a batch file that was redirected from standard output, and so lacks cluster.toml, from
+ * the active configuration. If the XML was edited, exports the original again for comparison.
+ */
 async function withActiveSource(
   { stamp, xml, source, appended }: XmlBatch<BatchReference>,
   file: string,
@@ -110,7 +113,10 @@ function readOperands(
   return { file, scope: pairs.get("scope"), original: pairs.get("diff-against") };
 }
 
-/** A file is private and must be usable without the cluster, so it always includes the secrets. */
+/**
+ * Implements `pcs cluster cib`. A named file is private and must be usable without the cluster, so
+ * it always includes the secrets.
+ */
 export function saveBatch({ words, options }: CommandLine, call: Call): Promise<Outcome> {
   const { file, scope = options.has("--config") ? "configuration" : "cib" } = readOperands(words, [
     "scope",
@@ -120,7 +126,8 @@ export function saveBatch({ words, options }: CommandLine, call: Call): Promise<
     const config = await shownConfig(call, active, hasSecrets);
     const cib = writeCib(config, valueOf(await call.status()).snapshot);
     const xml = printXml(sectionOf(cib, scope) ?? reject(`the CIB has no section '${scope}'`));
-    // Printing would escape a tab in cluster.toml.
+    // Printing escapes control characters such as tabs, so a cluster.toml that has any cannot be
+    // embedded in standard output.
     const isPrintable = text.split("\n").every((line) => printable(line) === line);
     const batch = file !== undefined || (hasSecrets && isPrintable)
       ? { base: batchDigest(text), text }
@@ -151,7 +158,7 @@ export async function pushBatch({ words }: CommandLine, call: Call): Promise<num
         : refuse(outdated(original ?? file)),
   });
   if (status !== Exit.ok) return status;
-  // Guides continue to edit a file after they have pushed it.
+  // Updates the file's base digest, because published guides edit and push the same file again.
   const problem = await hostOf(call).writeFile(file, contentOf({ ...batch, base: digest }, file));
   if (problem !== null) {
     call.complain(`Warning: cannot update ${file} for another push: ${problem}`);
@@ -160,7 +167,10 @@ export async function pushBatch({ words }: CommandLine, call: Call): Promise<num
   return Exit.ok;
 }
 
-/** A batch file does not contain runtime settings, so a push cannot end them. */
+/**
+ * Lists the runtime settings that override the pushed file. A batch file does not contain them, so
+ * a push cannot remove them.
+ */
 async function warnOfOverrides(call: Call): Promise<void> {
   const status = await call.status();
   if (!status.ok) return;

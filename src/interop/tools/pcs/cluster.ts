@@ -15,7 +15,7 @@ import type { RuntimeCommand } from "./runtime.ts";
 /** Corosync 3.1's default token timeout. */
 const DEFAULT_TOKEN = "3000";
 
-/** ssh may pass a name to a shell, as in a ProxyCommand. */
+/** Validates a host name, because ssh may pass it to a shell, for example in a ProxyCommand. */
 const validHost = (name: string): string =>
   /^\w[\w.-]*$/.test(name) ? name : reject(`invalid node name '${name}'`);
 

@@ -1,4 +1,7 @@
-/** The work on hosts that `pcs cluster` and `pcs host` pass to hb's SSH code. */
+/**
+ * The requests that `pcs cluster` and `pcs host` pass to hb's SSH code, which runs them on the
+ * hosts.
+ */
 import type { PcsNode } from "../../convert/mod.ts";
 import type { Millis } from "../../../model/mod.ts";
 
@@ -7,7 +10,7 @@ export interface NodesRequest {
   /** An empty list selects this host. */
   readonly nodes: readonly string[] | "all";
   readonly force: boolean;
-  /** The time of `--wait`; null without that option. */
+  /** The timeout of `--wait`. Null if that option is absent. */
   readonly timeout: Millis | null;
 }
 

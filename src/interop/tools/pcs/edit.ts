@@ -67,7 +67,10 @@ interface Split {
   readonly hb: readonly (readonly string[])[];
 }
 
-/** Pacemaker keeps maintenance mode and bans in the CIB; hb has runtime settings. */
+/**
+ * Splits off the operands that set maintenance mode or remove bans, and returns hb commands for
+ * them. Pacemaker stores both in the CIB, but in hb they are runtime settings.
+ */
 export function splitRuntimePart({ name, words }: Command, snapshot: Snapshot): Split {
   if (name.startsWith("property")) {
     const [mode, second] = words.filter((word) => /^maintenance-mode(?:=|$)/.test(word));

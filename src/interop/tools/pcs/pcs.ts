@@ -43,7 +43,10 @@ export async function pcs(call: Call): Promise<Outcome> {
   }
 }
 
-/** A batch file has no status, so its configuration is listed instead. */
+/**
+ * Resolves `pcs resource` and `pcs stonith` without a verb, or with `show`, to `status` or
+ * `config`. A batch file has no status, so `-f` selects `config`.
+ */
 function withDefaultVerb({ words, options }: CommandLine): CommandLine {
   const [noun = "", verb = "status", ...rest] = words;
   if (!["resource", "stonith"].includes(noun) || !["status", "show"].includes(verb)) {

@@ -1,4 +1,4 @@
-/** The pcs commands that list agents, or show the membership in the terms of Corosync. */
+/** The pcs commands that list agents, or show the membership in Corosync's format. */
 import type { CommandLine } from "../../convert/mod.ts";
 import type { ClusterConfig } from "../../../model/mod.ts";
 import type { NodeView, Snapshot } from "../../../engine/node/mod.ts";
