@@ -1,10 +1,13 @@
-/** What operators can ask of a Heartbeat cluster: hb_standby and hb_takeover. Nothing lasts. */
+/**
+ * Operator requests in a Heartbeat 3 cluster. They map to hb_standby and hb_takeover, and have no
+ * persistent effect.
+ */
 import type { Instant, NodeName } from "../../../model/mod.ts";
 import type { Request } from "../../../engine/node/mod.ts";
 import { ALL } from "./holdings.ts";
 import type { MemberSources } from "./member_view.ts";
 
-/** Null: accepted; else why not. */
+/** Executes the request. Returns null if it was accepted, or the reason for the refusal. */
 export function answerRequest(
   request: Request,
   sources: MemberSources,

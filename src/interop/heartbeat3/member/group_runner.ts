@@ -1,7 +1,7 @@
 /**
  * Starts and stops groups as Heartbeat does with haresources: starts from left to right, stops from
- * right to left. The caller names the groups that are to run here. They are brought there step by
- * step.
+ * right to left. The caller sets the groups that should run on this node, and the runner converges
+ * on that state with one action per group at a time.
  */
 import type { Executor } from "../../../engine/executor/mod.ts";
 import {
@@ -20,17 +20,17 @@ import {
 } from "../../../model/mod.ts";
 import type { Line } from "./lines.ts";
 
-/** A failed stop is repeated until it succeeds: before, the other node must not start the group. */
+/** A failed stop is retried at this interval, because the peer must wait until it succeeds. */
 const STOP_AGAIN: Millis = 5000;
 
-/** How often the addresses are announced while both nodes may have them. */
+/** The interval of gratuitous ARP while both nodes may have the virtual IPs. */
 const ANNOUNCE_EVERY: Millis = 1000;
 
 type Reports = Readonly<Record<ResourceId, ResourceReport>>;
 
 export class GroupRunner {
   #wanted: ReadonlySet<UnitName> = new Set();
-  /** Groups that could not be started here. */
+  /** Groups that failed to start on this node. */
   readonly #givenUp = new Set<UnitName>();
   #serial = 0;
   #stopAgainAt: Instant = NEVER;
@@ -49,7 +49,7 @@ export class GroupRunner {
     this.lines = lines;
   }
 
-  /** Sets the groups that are to run here. All others are stopped. */
+  /** Sets the groups that should run on this node. All other groups are stopped. */
   want(units: Iterable<UnitName>): void {
     this.#wanted = new Set(units);
     for (const name of this.#givenUp) if (!this.#wanted.has(name)) this.#givenUp.delete(name);
@@ -59,7 +59,7 @@ export class GroupRunner {
     return this.#wanted;
   }
 
-  /** Wanted groups that could not be started. */
+  /** Groups that should run on this node but failed to start. */
   get givenUp(): readonly UnitName[] {
     return [...this.#givenUp];
   }
@@ -73,13 +73,13 @@ export class GroupRunner {
     return this.#all().every((report) => report !== undefined && report.state !== "unknown");
   }
 
-  /** Groups with a resource that runs here, or may run. */
+  /** Groups with a resource that is or may be running on this node. */
   get running(): readonly UnitName[] {
     return this.lines.filter((line) => this.#of(line).some(({ state }) => state !== "stopped"))
       .map(({ unit }) => unit.name);
   }
 
-  /** Whether each group is where it is wanted, as far as possible. */
+  /** Whether every group has reached its target state, or has stopped after a failed start. */
   get isDone(): boolean {
     return this.lines.every((line) => this.isDoneWith(line));
   }
@@ -92,7 +92,10 @@ export class GroupRunner {
       reports.every((report) => report.state === state);
   }
 
-  /** Announces the addresses here for `length`, or once. The other node has had them, too. */
+  /**
+   * Sends gratuitous ARP for the local virtual IPs, repeatedly for `length` or once if it is 0.
+   * This corrects ARP caches after the peer has had the same addresses.
+   */
   announce(length: Millis, now: Instant): void {
     this.#announceAt = now;
     this.#announceUntil = later(now, length);
@@ -113,7 +116,7 @@ export class GroupRunner {
     return earliest(this.executor.deadline(), this.#stopAgainAt, this.#announceAt);
   }
 
-  /** Tries the groups again that could not be started. */
+  /** Retries the groups that failed to start. */
   retryGivenUp(): void {
     this.#givenUp.clear();
   }
@@ -156,7 +159,7 @@ export class GroupRunner {
     this.#order(id, "stop");
   }
 
-  /** Stops resources that are not configured any more. */
+  /** Stops resources that were removed from the configuration. */
   #stopRemoved(now: Instant): void {
     const known = new Set(this.lines.flatMap(({ unit }) => unit.members.map(({ id }) => id)));
     for (const [id, report] of Object.entries(this.#reports) as [ResourceId, ResourceReport][]) {

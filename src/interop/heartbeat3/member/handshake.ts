@@ -1,7 +1,7 @@
 /**
- * Takeover with `auto_failback on` and `off`. Each node says which groups it holds, and whether
- * that is settled. Once both are settled, a node takes the groups that nobody holds. Groups change
- * their node by a handshake:
+ * The takeover protocol for `auto_failback on` and `off`. Each node advertises the groups that it
+ * owns, and whether its state is stable. Once both are stable, a node takes over its own groups if
+ * they have no owner. Groups move between the nodes by a handshake:
  *
  *     giver   ask_resources me ─►            ─► resource none standby, ask_resources done ─►
  *     taker               ◄─ ask_resources other                       starts, ◄─ ask_resources done, resource
@@ -22,24 +22,26 @@ import {
 import type { Line } from "./lines.ts";
 import type { Takeover, TakeoverHost } from "./takeover.ts";
 
-/** Heartbeat's own times: for two nodes that start together, and for an answer to `me`. */
+/**
+ * Heartbeat's timeouts: the delay if both nodes start together, and the wait for a reply to `me`.
+ */
 const START_DELAY: Millis = 10_000;
 const ANSWER_TIME: Millis = 10_000;
 
-/** Groups without a holder are taken after this time: a message may still be on its way. */
+/** Groups without an owner are taken over after this delay, because a message may be in flight. */
 const NOBODYS: Millis = 3000;
 /**
- * Heartbeat releases groups that both nodes hold some seconds after a cut. If it does not, this
- * node does so after this time.
+ * After a partition heals, Heartbeat stops groups that run on both nodes within seconds. If it does
+ * not, this node stops them after this timeout.
  */
 const DOUBLED: Millis = 10_000;
 
-/** After this time the other node is to try what cannot be started here, as with Heartbeat. */
+/** As in Heartbeat, a group that failed to start is handed to the peer after this delay. */
 const GIVEN_UP_FOR: Millis = 30_000;
 
 type Stage = "waiting" | "starting" | "undecided" | "settled" | "leaving" | "left";
 
-/** `what`: from the giver's point of view. */
+/** A handover in progress. `what` lists its groups from the giver's point of view. */
 type Handover =
   | { readonly role: "giver"; step: "asks" | "stops" | "waits"; what: Holdings; until: Instant }
   | { readonly role: "taker"; step: "waits" | "starts"; what: Holdings; until: Instant };
@@ -50,16 +52,20 @@ export class Handshake implements Takeover {
   #theirs: Holdings = NONE;
   #isPartnerSettled = false;
   #handover: Handover | null = null;
-  /** Groups taken over from a silent partner, which may still have them. */
+  /** Groups taken over from an unreachable peer, which may still run them. */
   #taken: Holdings = NONE;
-  /** Groups that came after a failure or a good-bye are given back, those an operator moved not. */
+  /**
+   * Groups taken over after the peer's failure or shutdown fail back. Manually moved groups do not.
+   */
   #owesFailback = false;
-  /** This node starts groups, and says so once they run. */
+  /** True while this node starts groups that it took over. It notifies the peer once they run. */
   #takes = false;
   #claimAt: Instant = NEVER;
   #doubtSince: Instant | null = null;
   #givenUpAt: Instant | null = null;
-  /** The partner's latest message about its groups counts. Messages may overtake each other. */
+  /**
+   * The position of the peer's latest `resource` message. Older ones that arrive late are ignored.
+   */
   #latest = { generation: 0, seq: 0 };
 
   constructor(
@@ -217,7 +223,7 @@ export class Handshake implements Takeover {
     const wasSettled = this.#isPartnerSettled;
     this.#isPartnerSettled = true;
     if (this.#stage === "starting" || this.#stage === "undecided") {
-      // The partner holds these groups by now.
+      // Drop the groups that the peer has taken over in the meantime.
       this.#hold(this.#held & ~mirrored(this.#theirs));
       return this.#decide();
     }
@@ -225,7 +231,7 @@ export class Handshake implements Takeover {
     this.#doubtSince = this.#doubtSince === null ? null : now;
   }
 
-  /** After a start this node takes its own groups, unless the partner has them. */
+  /** Ends the startup phase: this node starts its own groups, unless the peer runs them. */
   #decide(): void {
     this.#stage = "settled";
     if ((this.#theirs & FOREIGN) === 0) this.#takeMore(LOCAL);
@@ -260,10 +266,10 @@ export class Handshake implements Takeover {
     }
   }
 
-  /** Continues a handover after an answer, a stop or a start. */
+  /** Advances the handover after a reply, a stop or a start, and abandons it on a timeout. */
   #goOn(now: Instant): void {
     const handover = this.#handover;
-    // Heartbeat ignores a request that comes at the wrong time, and does not answer.
+    // Heartbeat does not reply to a request that arrives at the wrong time, so the request expires.
     if (handover !== null && handover.until <= now) {
       this.#handover = null;
       this.#isPartnerSettled = true;
@@ -281,7 +287,7 @@ export class Handshake implements Takeover {
     }
   }
 
-  /** Takes its own groups if nobody holds them. Releases groups that both nodes hold. */
+  /** Starts this node's own groups if they have no owner, and stops groups that both nodes own. */
   #resolveDoubt(isCalm: boolean, now: Instant): void {
     const both = this.#held & mirrored(this.#theirs);
     const isOrphaned = ((this.#held | mirrored(this.#theirs)) & LOCAL) === 0;

@@ -1,6 +1,6 @@
 /**
- * The engine of a member of a Heartbeat 3 cluster. It has the same inputs and effects as hb's own
- * engine, and nothing of its protocol, votes or promises.
+ * The engine for a member of a Heartbeat 3 cluster. It has the same inputs and effects as hb's
+ * native engine, but uses none of its protocol or quorum logic and gives none of its guarantees.
  */
 import { type Agents, Executor, executorRules } from "../../../engine/executor/mod.ts";
 import {
@@ -50,22 +50,28 @@ import { inForce, Upgrade } from "./upgrade.ts";
 export interface MemberInit {
   readonly config: ClusterConfig;
   readonly self: NodeName;
-  /** The life of this daemon, in hb's own numbers. */
+  /** The daemon's generation in hb's numbering. */
   readonly generation: number;
-  /** The life in Heartbeat's numbers: above all earlier ones of this node. */
+  /**
+   * The generation in Heartbeat's numbering. It must exceed all earlier generations of this node.
+   */
   readonly heartbeatGeneration: number;
   readonly authkeys: AuthKeys;
-  /** The keys of hb's own links. They show whether the partner speaks hb's own protocol already. */
+  /** The keys of hb's native protocol, used to detect that the peer has already switched to it. */
   readonly keys: Keys;
   readonly release: Release;
   readonly wall: WallTime;
   readonly now: Instant;
 }
 
-/** How often the list of nodes is asked for, and how long the good-bye can be asked for again. */
+/**
+ * The retry interval of `reqnodes`, and how long `shutdone` remains available for retransmission.
+ */
 const PATIENCE: Millis = 1000;
 
-/** How long both nodes may hold the same groups after a cut, until Heartbeat releases them. */
+/**
+ * How long both nodes may run the same groups after a partition heals, until Heartbeat stops them.
+ */
 const DOUBLED: Millis = 10_000;
 
 export class HeartbeatMember {
@@ -88,7 +94,7 @@ export class HeartbeatMember {
   #askNodesAt: Instant;
   #beatAt: Instant;
   #resumedAt = -Infinity;
-  /** When this engine ends, after its good-bye. */
+  /** When the daemon exits after it has sent `shutdone`. */
   #endsAt: Instant = NEVER;
   #isOver = false;
   #now: Instant;
@@ -119,7 +125,7 @@ export class HeartbeatMember {
       isAutoFailback: () => this.#config.autoFailback,
     };
     this.#takeover = new Way(host, this.#groups, () => this.#lines);
-    // A time that is past waits for something else, and is checked with each keepalive.
+    // A past deadline is waiting for another condition, which is checked at every keepalive.
     const ahead = (at: Instant) => at > this.#now ? at : NEVER;
     this.#deadlines = new Deadlines({
       keepalive: () => this.#beatAt,
@@ -162,7 +168,7 @@ export class HeartbeatMember {
     return now - this.#beatAt > (this.#config.deadtime - this.#config.keepalive) / 2;
   }
 
-  /** Heartbeat makes no plans. */
+  /** Always null, because this mode has no planner and therefore no cluster state. */
   picture(): null {
     return null;
   }
@@ -319,7 +325,7 @@ export class HeartbeatMember {
     this.#emit(...this.#groups.settle(now));
     if (this.#phase === "starting") this.#join(now);
     if (this.#phase !== "starting") this.#takeover.settle(now);
-    // Begins at once what was just agreed on.
+    // Start the actions that the takeover protocol has just decided, without waiting for a step.
     this.#emit(...this.#groups.settle(now));
     this.#out.push(...this.#executor.drain(now));
     if (this.#beatAt <= now) this.#beat(now);
@@ -330,7 +336,7 @@ export class HeartbeatMember {
   #noticeSilence(now: Instant): void {
     const { name: node } = this.#partner;
     const silent = this.#partner.silentFor(now);
-    // A partner that may have changed to hb's own protocol is not judged here.
+    // Do not declare the peer dead while it may be switching to hb's native protocol.
     if (this.#upgrade.mayHaveGone(now)) return;
     if (this.#partner.turnsLate(this.#config.warntime, now)) {
       this.#emit({ kind: "peerLate", node, silent });
@@ -373,7 +379,7 @@ export class HeartbeatMember {
     this.#out.push({ kind: "exit", code: 0 });
   }
 
-  /** Ends this engine. hb's own engine takes up what runs. */
+  /** Ends this engine. hb's native engine adopts the running resources. */
   #goOver(now: Instant): void {
     this.#isOver = true;
     this.#out.push(...this.#upgrade.handOver(this.#init.generation, now));
@@ -404,7 +410,7 @@ export class HeartbeatMember {
   }
 }
 
-/** What cannot change while the daemon runs. */
+/** Serializes the settings that cannot change without a restart, for comparison. */
 const fixedOf = ({ nodes, heartbeat }: ClusterConfig): string =>
   JSON.stringify([nodes.map(({ name }) => name), heartbeat?.authkeys, heartbeat?.legacyFailback]);
 

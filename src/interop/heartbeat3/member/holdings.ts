@@ -1,6 +1,6 @@
 /**
- * The groups that a node holds, in Heartbeat's words (rsc_hold). `local`: the groups that prefer
- * that node. `foreign`: those that prefer the other one. Each is a bit.
+ * The groups that a node owns, as a bit mask of Heartbeat's `rsc_hold` values. `local` stands for
+ * the groups that prefer that node, and `foreign` for those that prefer its peer.
  */
 export type Holdings = number;
 
@@ -13,7 +13,7 @@ const WORDS = ["none", "local", "foreign", "all"];
 
 export const holdingsWord = (held: Holdings): string => WORDS[held] ?? "none";
 
-/** Null: not one of Heartbeat's words. */
+/** Parses an `rsc_hold` value. Returns null if it is missing or invalid. */
 export function parseHoldings(word: string | null): Holdings | null {
   const held = word === null ? -1 : WORDS.indexOf(word);
   return held < 0 ? null : held;

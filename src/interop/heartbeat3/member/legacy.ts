@@ -1,6 +1,6 @@
 /**
- * Takeover with `auto_failback legacy`. A node that starts asks for its own groups, one by one, and
- * their holder gives them up. There is no other handover.
+ * The takeover protocol for `auto_failback legacy`. A starting node requests each of its own
+ * groups, and the peer stops the group before it replies. There is no other handover.
  *
  *     owner   ip-request ipaddr=FIRST RESOURCE ─►       ◄─ ip-request-resp, once it is stopped
  */
@@ -19,12 +19,12 @@ const NO_HANDOVER =
 
 export class LegacyTakeover implements Takeover {
   #stage: "waiting" | "member" | "leaving" | "left" = "waiting";
-  /** Groups that are being given up, with the key by which the other node has asked. */
+  /** Groups that are being stopped for the peer, each with the `ipaddr` value of its request. */
   readonly #owed = new Map<UnitName, string>();
-  /** Own groups that this node has asked for. */
+  /** This node's own groups that it has requested from the peer. */
   readonly #asked = new Set<UnitName>();
   #askAt: Instant = NEVER;
-  /** Groups taken over from a silent partner, which may still have them. */
+  /** Groups taken over from an unreachable peer, which may still run them. */
   #taken: readonly UnitName[] = [];
 
   constructor(
@@ -42,7 +42,7 @@ export class LegacyTakeover implements Takeover {
     return this.#stage === "left";
   }
 
-  /** The partner never says what it holds. So this is what this node does not hold. */
+  /** The peer never advertises its groups, so it is assumed to own all that this node does not. */
   get theirs(): Holdings {
     if (!this.host.isPartnerActive()) return NONE;
     const missing = this.lines().filter(({ unit }) => !this.groups.wanted.has(unit.name));

@@ -11,16 +11,19 @@ import {
 } from "../../../model/mod.ts";
 import { FOREIGN, type Holdings, LOCAL } from "./holdings.ts";
 
-/** One line: `node1 IPaddr::10.0.0.1/24/eth0 nginx`. */
+/** One line of haresources, such as `node1 IPaddr::10.0.0.1/24/eth0 nginx`. */
 export interface Line {
   readonly unit: Unit;
-  /** The node that the group prefers: `LOCAL` or `FOREIGN`. */
+  /** `LOCAL_GROUPS` if the group prefers this node, otherwise `FOREIGN_GROUPS`. */
   readonly side: Holdings;
-  /** The first resource. Heartbeat asks for the group by it. */
+  /** The first resource of the line, which identifies the group in Heartbeat's requests. */
   readonly key: string;
 }
 
-/** A group prefers the first node of `prefer`, else the first node of the file. */
+/**
+ * Returns a line for each group. Its preferred node is the first in `prefer`, or else the first in
+ * the configuration.
+ */
 export const linesOf = (
   config: ClusterConfig,
   { lines }: HeartbeatConfig,
@@ -49,13 +52,15 @@ function keyOf(first: ResourceConfig | undefined): string {
   }
 }
 
-/** The group with this first resource, or with the same address in another spelling; null: none. */
+/**
+ * Finds the group whose first resource is `key` or has the same IP address. Null if none matches.
+ */
 export function lineNamed(lines: readonly Line[], key: string): UnitName | null {
   const found = lines.find((line) => line.key === key) ??
     lines.find((line) => addressIn(line.key) !== null && addressIn(line.key) === addressIn(key));
   return found?.unit.name ?? null;
 }
 
-/** haresources allows a bare address, and `IPaddr2::ADDRESS/PREFIX/CARD/BROADCAST`. */
+/** Extracts the IP address from a bare address or `IPaddr2::ADDRESS/PREFIX/INTERFACE/BROADCAST`. */
 const addressIn = (key: string): string | null =>
   /(?:^|::)([0-9]+(?:\.[0-9]+){3}|[0-9a-f:]*:[0-9a-f:]+)(?:\/|$)/i.exec(key)?.[1] ?? null;

@@ -24,7 +24,7 @@ import type { Line } from "./lines.ts";
 import type { Partner } from "./partner.ts";
 import type { Takeover } from "./takeover.ts";
 
-/** What the status and the answers to operators are made from. */
+/** The engine state that snapshots and operator requests use. */
 export interface MemberSources {
   readonly config: ClusterConfig;
   readonly self: NodeName;
@@ -38,7 +38,7 @@ export interface MemberSources {
   readonly takeover: Takeover;
   readonly links: OwnLinks;
   readonly phase: Phase;
-  /** What an administrator has to do before this node speaks hb's own protocol; null: nothing. */
+  /** A warning about a pending switch to hb's native protocol, or null. */
   readonly awaited: string | null;
   readonly counters: Readonly<Record<string, number>>;
 }
@@ -59,7 +59,7 @@ export function viewMember(sources: MemberSources, now: Instant): Snapshot {
     node: self,
     generation: sources.heartbeatGeneration,
     phase: sources.phase,
-    // Heartbeat has no coordinator: each node decides for itself.
+    // Heartbeat has no DC: each node decides for itself.
     apart: null,
     coordinator: sources.phase === "starting" ? null : self,
     epoch: null,

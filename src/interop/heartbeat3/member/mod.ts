@@ -1,8 +1,8 @@
 /**
  * Runs this node as a member of a Heartbeat 3 cluster that uses haresources.
  *
- *     datagram ─► heartbeat's Exchange ─► Partner (alive, dead, left)
- *                                     └─► Takeover: Handshake or LegacyTakeover ─► GroupRunner ─► Executor
+ *     datagram ─► ReliableChannel ──────► Partner (alive, dead, left)
+ *                                     └─► HandshakeTakeover or LegacyTakeover ─► GroupRunner ─► Executor
  *
  * `HeartbeatMember` replaces hb's engine (`node`). It has the same inputs, effects and snapshot, so
  * the daemon is unchanged. It uses none of hb's quorum or lease logic and gives only Heartbeat's

@@ -3,14 +3,14 @@ import { hexOf, type ReceivedMessage, valueOf } from "../protocol/mod.ts";
 import { type Instant, later, type Millis, type NodeName, since } from "../../../model/mod.ts";
 
 /**
- * `unseen`: not heard since this node started. `left`: it has said good-bye, and further messages
- * of that life are ignored.
+ * The peer's liveness. `unseen`: no message since this node started. `silent`: declared dead.
+ * `left`: shut down cleanly; further messages of that generation are ignored.
  */
 export type PartnerState = "unseen" | "alive" | "silent" | "left";
 
 /**
- * What a message says about the partner's life. `newLife`: it has been restarted. `returned`: it
- * was taken for dead, and was only cut off.
+ * The change in the peer's liveness that a message reveals. `newLife`: the peer has a new
+ * generation. `returned`: the peer was declared dead, but was only unreachable.
  */
 export type Sign = "none" | "newLife" | "returned";
 
@@ -22,10 +22,10 @@ export interface PartnerTimes {
 /** The field of `status` by which hb's own nodes recognise each other. Heartbeat ignores it. */
 export const HB_FIELD = "hb";
 
-/** `leaves`: the node is ready to change to hb's own protocol. */
+/** The value of the `hb` field. `leaves` means that the node is ready for hb's native protocol. */
 export type HbWord = "member" | "leaves";
 
-/** More than any node announces. Heartbeat adds 30 s while it restarts. */
+/** Caps the deadtime that the peer advertises. Heartbeat adds 30 s to it during a restart. */
 const MAX_DEADTIME: Millis = 3_600_000;
 
 export class Partner {
@@ -33,7 +33,7 @@ export class Partner {
   #heardAt: Instant;
   #aliveSince: Instant | null = null;
   #generation = 0;
-  /** The deadtime that the partner announces. Heartbeat uses it, too. */
+  /** The deadtime that the peer advertises. Heartbeat also honours this value. */
   #announced: Millis = 0;
   #hb: HbWord | null = null;
   #isActive = false;
@@ -60,7 +60,7 @@ export class Partner {
     return this.#hb;
   }
 
-  /** The partner is ready for resources. */
+  /** Whether the peer's status is `active`, which means that it can run resources. */
   get isActive(): boolean {
     return this.#isActive;
   }
@@ -73,7 +73,7 @@ export class Partner {
     return since(this.#heardAt, now);
   }
 
-  /** Silent for longer than `warntime`. */
+  /** Whether the peer has sent no message for longer than `warntime`. */
   get isLate(): boolean {
     return this.#isLate;
   }
@@ -102,7 +102,7 @@ export class Partner {
     this.#isActive = false;
   }
 
-  /** @returns true once, when the partner has been silent for its deadtime. */
+  /** Declares the peer dead if its deadtime has expired. Returns true only on that transition. */
   turnsSilent(now: Instant): boolean {
     if (now < this.deadAt()) return false;
     this.#state = "silent";
@@ -111,7 +111,7 @@ export class Partner {
     return true;
   }
 
-  /** @returns true once, when the partner has been silent for `warntime`. */
+  /** Marks the peer late if `warntime` has expired. Returns true only on that transition. */
   turnsLate(warntime: Millis, now: Instant): boolean {
     if (this.#isLate || this.#state !== "alive" || this.silentFor(now) <= warntime) return false;
     return this.#isLate = true;

@@ -1,42 +1,46 @@
 /**
- * How two nodes agree on who holds which groups, in Heartbeat's protocol: with `auto_failback on`
- * and `off` by `handshake.ts`, with `auto_failback legacy` by `legacy.ts`.
+ * The protocol by which two Heartbeat nodes agree on the owner of each group. `handshake.ts`
+ * implements `auto_failback on` and `off`, and `legacy.ts` implements `auto_failback legacy`.
  */
 import type { ReceivedMessage } from "../protocol/mod.ts";
 import type { Instant, NodeName } from "../../../model/mod.ts";
 import type { Holdings } from "./holdings.ts";
 
 export interface Takeover {
-  /** This node is a member from now on. What runs here goes on. */
+  /** Joins the cluster. Groups that already run on this node keep running. */
   begin(now: Instant): void;
   hear(heard: ReceivedMessage, now: Instant): void;
-  /** The partner is silent, or has left. Its groups are this node's. */
+  /** Takes over the peer's groups after it was declared dead or has shut down. */
   partnerGone(how: "silent" | "left"): void;
-  /** The partner was only cut off. Groups that were taken over are given back. */
+  /**
+   * Gives back the groups taken over from a peer that was declared dead but was only unreachable.
+   */
   partnerReturned(): void;
   partnerRestarted(): void;
-  /** hb_standby: the other node takes these groups. Null: accepted; else why not. */
+  /** Hands these groups to the peer (hb_standby). Returns null, or the reason for a refusal. */
   give(what: Holdings, now: Instant): string | null;
-  /** hb_takeover: this node takes these groups. Null: accepted; else why not. */
+  /**
+   * Requests these groups from the peer (hb_takeover). Returns null, or the reason for a refusal.
+   */
   take(what: Holdings): string | null;
-  /** Stops all groups, then says good-bye. */
+  /** Stops all groups, then sends `shutdone`. */
   leave(): void;
   settle(now: Instant): void;
   deadline(): Instant;
-  /** No group is on its way from one node to the other. */
+  /** True if no group is moving between the nodes. */
   readonly isAtRest: boolean;
-  /** All groups are stopped, and the good-bye was sent. */
+  /** True once all groups have stopped and `shutdone` was sent. */
   readonly hasLeft: boolean;
-  /** What the partner holds, from its own point of view. */
+  /** The groups that the peer owns, from the peer's point of view. */
   readonly theirs: Holdings;
 }
 
-/** What both ways need from the engine. */
+/** The engine functions that both takeover protocols use. */
 export interface TakeoverHost {
   readonly partner: NodeName;
   /** Sends a message with these fields. */
   say(fields: Readonly<Record<string, string | null>>): void;
-  /** The partner is alive and takes part. */
+  /** Whether the peer is alive and its status is `active`. */
   isPartnerActive(): boolean;
   isAutoFailback(): boolean;
 }

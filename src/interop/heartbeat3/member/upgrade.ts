@@ -1,14 +1,14 @@
 /**
- * The last step of a rolling upgrade from Heartbeat: both nodes run hb, and change to hb's own
- * protocol while the resources run.
+ * The last step of a rolling upgrade from Heartbeat: both nodes run hb, and switch to hb's native
+ * protocol without stopping resources.
  *
- *     no heartbeat3 in the file, no group on its way ─► `status` has hb=leaves
- *     both nodes say so ─► 2 keepalives ─► this process begins anew with hb's own engine
+ *     heartbeat3 removed from the file, no group moving ─► `status` carries hb=leaves
+ *     both nodes send hb=leaves ─► 2 keepalives ─► the daemon restarts with the native engine
  *
- * A node never changes alone, because a partner that came back as a Heartbeat member would not
- * understand it. If the partner speaks hb's own protocol already, this node follows at once.
- * Neither engine takes anything over before it has heard the other, or initdead has passed. So each
- * node keeps what it holds, by the lease that it leaves to its new engine.
+ * A node never switches alone, because a peer that came back as a Heartbeat member would not
+ * understand it. If the peer has already switched, this node follows immediately. Neither new
+ * engine takes over resources until it has a heartbeat from the other or initdead has passed. Each
+ * node therefore keeps its resources, under a lease that it passes to its new engine.
  */
 import {
   type ClusterConfig,
@@ -22,17 +22,19 @@ import type { Effect } from "../../../engine/node/mod.ts";
 import { openEnvelope } from "../../../engine/wire/mod.ts";
 import type { HbWord, Partner } from "./partner.ts";
 
-/** The part of initdead for the lease: the partner's engine may have begun a little earlier. */
+/**
+ * The lease lasts this fraction of initdead, because the peer's engine may start a little earlier.
+ */
 const LEASE_PART = 0.75;
 
-/** Keepalives that repeat `leaves`, for one may be lost. */
+/** The number of heartbeats that repeat `leaves` before the switch, because one may be lost. */
 const REPEATS = 2;
 
 export class Upgrade {
   #next: ClusterConfig | null = null;
-  /** When both nodes were ready; null: they are not. */
+  /** When both nodes became ready to switch, or null if they are not ready. */
   #agreedAt: Instant | null = null;
-  /** The partner speaks hb's own protocol. */
+  /** True once the peer has sent a datagram in hb's native protocol. */
   #hasPartnerGone = false;
 
   constructor(
@@ -41,7 +43,7 @@ export class Upgrade {
     private keys: Keys,
   ) {}
 
-  /** Takes a new configuration without errors. */
+  /** Records a newly loaded, valid configuration. One without heartbeat3 requests the switch. */
   read(config: ClusterConfig, keys: Keys): void {
     this.config = config;
     this.keys = keys;
@@ -49,8 +51,8 @@ export class Upgrade {
   }
 
   /**
-   * Takes a datagram that is not Heartbeat's.
-   * @returns true: it is the partner's, in hb's own protocol.
+   * Examines a datagram that is not in Heartbeat's format.
+   * @returns true if the peer sent it in hb's native protocol.
    */
   hearOther(bytes: Uint8Array): boolean {
     const opened = openEnvelope(bytes, this.config.name, this.keys);
@@ -58,12 +60,14 @@ export class Upgrade {
     return this.#hasPartnerGone = true;
   }
 
-  /** The field `hb` of each `status`. @param isAtRest no group is on its way between the nodes. */
+  /** Returns the `hb` field for `status` messages. `isAtRest` is true if no group is moving. */
   word(isAtRest: boolean): HbWord {
     return this.#next !== null && isAtRest ? "leaves" : "member";
   }
 
-  /** The partner may have changed its protocol. Then its silence means nothing, up to initdead. */
+  /**
+   * Whether the peer may have switched protocols. If so, it has initdead before it counts as dead.
+   */
   mayHaveGone(now: Instant): boolean {
     return this.#next !== null && this.partner.hb === "leaves" &&
       this.partner.silentFor(now) < this.#next.initdead;
@@ -82,7 +86,7 @@ export class Upgrade {
     return this.#agreedAt === null ? NEVER : later(this.#agreedAt, REPEATS * this.config.keepalive);
   }
 
-  /** What an administrator still has to do; null: nothing. */
+  /** A warning that names the step still needed to complete the switch, or null. */
   get awaited(): string | null {
     const { name, state, hb } = this.partner;
     if (this.#next === null) {
@@ -119,7 +123,10 @@ export class Upgrade {
   }
 }
 
-/** Tells the daemon about the configuration. By number 0 no node has had quorum yet. */
+/**
+ * The effect that makes `config` the daemon's active configuration. Number 0 means that no node has
+ * had quorum under it yet.
+ */
 export const inForce = (config: ClusterConfig): Effect => ({
   kind: "config",
   serial: 0,

@@ -1,7 +1,7 @@
 /**
- * How Heartbeat authenticates its messages: authkeys(5).
+ * A key that authenticates Heartbeat's messages; see authkeys(5).
  *
- * `crc` is a checksum only: whoever reaches the port is believed.
+ * `crc` is only a checksum, so any host that can reach the port is trusted.
  */
 import { Buffer } from "node:buffer";
 import { createHmac, timingSafeEqual } from "node:crypto";
@@ -10,19 +10,19 @@ export type AuthKey =
   | { readonly method: "crc" }
   | { readonly method: "md5" | "sha1"; readonly secret: string };
 
-/** The keys of authkeys by their numbers, and the one that signs. */
+/** The keys of the authkeys file by number. `signs` is the number of the signing key. */
 export interface AuthKeys {
   readonly signs: number;
   readonly keys: ReadonlyMap<number, AuthKey>;
 }
 
-/** A key's number and the text's signature by it: `1 1ae1a3e4`. */
+/** Signs the text. Returns the key number and the MAC, such as `1 1ae1a3e4`. */
 export function sign(text: string, { signs, keys }: AuthKeys): string {
   const key = keys.get(signs);
   return `${signs} ${key === undefined ? "" : macOf(text, key)}`;
 }
 
-/** The answer never contains the right signature. */
+/** The result of a signature check. It never reveals the correct signature. */
 export type Authenticity = "good" | "unknownKey" | "badSignature";
 
 export function verify(text: string, signature: string, { keys }: AuthKeys): Authenticity {

@@ -4,10 +4,10 @@ import type { AuthKey, AuthKeys } from "./authentication.ts";
 
 const METHODS = ["crc", "md5", "sha1"];
 
-/** Heartbeat 3.0.6 takes 0 to 15. */
+/** Heartbeat 3.0.6 accepts key numbers from 0 to 15. */
 const MAX_NUMBER = 15;
 
-/** The problem is a clause with the line, and never has a secret. */
+/** Parses an authkeys file. An error names the faulty line, if any, and never contains a secret. */
 export function parseAuthkeys(text: string): Result<AuthKeys, string> {
   const keys = new Map<number, AuthKey>();
   let signs: number | null = null;

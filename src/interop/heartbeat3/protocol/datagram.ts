@@ -1,12 +1,12 @@
 /**
- * A message as one datagram, in the three forms that Heartbeat 3.0.6 reads.
+ * Encodes and decodes a message as one datagram, in the three formats that Heartbeat 3.0.6 reads.
  *
  *     netstring   ###\n LEN:(TYPE)name=value, … %%%\n LEN:KEY MAC,
- *     classic     the same with the last field `auth`, which nobody checks: what `msgfmt classic` sends
+ *     classic     netstring plus a final, unchecked `auth` field; sent with `msgfmt classic`
  *     text        >>>\n name=value\n … auth=KEY MAC\n <<<\n          older versions
  *
- * Invariants: what is read and written again in its form is the same byte for byte; whatever bytes
- * come, there is a message or a reason, in time that grows with their number.
+ * Invariants: decoding and encoding in the same format reproduces the bytes. Any input yields a
+ * message or a reason for rejection, in linear time.
  */
 import { Buffer } from "node:buffer";
 import { ok, refuse, type Result } from "../../../base/mod.ts";
@@ -21,7 +21,7 @@ export interface ReadMessage {
   readonly form: MessageForm;
 }
 
-/** Why a datagram is refused: the name of a counter. */
+/** The reason for rejecting a datagram. It is also the name of the counter. */
 export type RejectReason = "malformed" | Exclude<Authenticity, "good">;
 
 const AUTH = "auth";
@@ -39,7 +39,7 @@ export function writeDatagram(
   return bytesOf(text + netstring(sign(text, keys)));
 }
 
-/** Only authentic messages are returned. */
+/** Decodes a datagram, and rejects it unless its signature is valid. */
 export function readDatagram(bytes: Uint8Array, keys: AuthKeys): Result<ReadMessage, RejectReason> {
   const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("latin1");
   return text.startsWith(">>>\n") ? readText(text, keys) : readNetstrings(text, keys);
@@ -85,7 +85,7 @@ function readText(text: string, keys: AuthKeys): Result<ReadMessage, RejectReaso
     : refuse("malformed");
 }
 
-/** Longer than any datagram's length in decimal. */
+/** The maximum number of digits in a netstring's length, enough for any UDP datagram. */
 const LENGTH_DIGITS = 5;
 
 function netstringAt(text: string, at: number): { content: string; end: number } | null {
@@ -109,7 +109,7 @@ function fieldOf(content: string): Field | null {
     : { name, type: Number(type) as FieldType, value: content.slice(head.length) };
 }
 
-/** Text as it is. Other values in base64, after their type. */
+/** Formats a field as a line of the text format. Non-string values get a type prefix and base64. */
 const lineOf = ({ name, type, value }: Field): string =>
   type === FIELD_TYPES.string ? `${name}=${value}\n` : `(${type})${name}=${btoa(value)}\n`;
 

@@ -1,4 +1,7 @@
-/** Delivers each message once, asks for lost ones again, and acknowledges those that have come. */
+/**
+ * Heartbeat's reliable delivery: drops duplicates, requests lost messages and sends
+ * acknowledgements.
+ */
 import {
   earliest,
   type Instant,
@@ -24,15 +27,15 @@ export interface ReceivedMessage {
 
 export interface Reception {
   readonly heard: ReceivedMessage | null;
-  /** Datagrams that are to be sent to all. */
+  /** Acknowledgements and retransmissions to send to all nodes. */
   readonly answers: readonly Uint8Array[];
-  /** Why the datagram was ignored, as a counter's name; null: it was not. */
+  /** The reason for rejecting the datagram, which names a counter. Null if it was not rejected. */
   readonly junk: RejectReason | "unknownNode" | "replay" | null;
 }
 
 const NOTHING: Reception = { heard: null, answers: [], junk: null };
 
-/** Messages that are sent again for one request. */
+/** The maximum number of messages retransmitted for one request. */
 const MAX_AGAIN = 50;
 
 export class Exchange {
@@ -59,7 +62,7 @@ export class Exchange {
     if (!read.ok) return { ...NOTHING, junk: read.problem };
     const { message } = read.value;
     const from = nodeName(valueOf(message, "src") ?? "");
-    // On a broadcast link a node hears itself.
+    // On a broadcast link, a node receives its own datagrams.
     if (from === this.self) return NOTHING;
     const incoming = this.#incoming.get(from);
     if (incoming === undefined) return { ...NOTHING, junk: "unknownNode" };
@@ -80,7 +83,7 @@ export class Exchange {
     return { heard, answers, junk: null };
   }
 
-  /** The requests for lost messages that are due. */
+  /** Returns the retransmission requests that are due. */
   wake(now: Instant, wall: WallTime): readonly Uint8Array[] {
     return [...this.#incoming].flatMap(([from, incoming]) =>
       incoming.requests(now).map((seq) => {

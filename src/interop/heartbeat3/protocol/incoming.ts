@@ -1,30 +1,33 @@
 /**
- * The messages of one node by generation and sequence number: which are new, which are lost, and
- * which are to be acknowledged.
+ * Tracks one sender's generation and sequence numbers, to detect duplicates and lost messages and
+ * to decide when to acknowledge.
  */
 import { type Instant, later, type Millis } from "../../../model/mod.ts";
 
 /**
- * The pause before the first request for a lost message, because messages overtake each other. Then
- * Heartbeat's own pause.
+ * The delay before the first retransmission request allows for reordering. Later requests use
+ * Heartbeat's interval.
  */
 const FIRST_REQUEST: Millis = 100;
 const NEXT_REQUEST: Millis = 250;
 
-/** A larger gap is never filled, and the count begins anew (Heartbeat: FLOWCONTROL_LIMIT). */
+/** After a larger gap, tracking restarts without retransmissions (Heartbeat: FLOWCONTROL_LIMIT). */
 const MAX_MISSING = 250;
 
-/** Heartbeat acknowledges each tenth message. Without acknowledgements it stops its clients. */
+/**
+ * Heartbeat acknowledges every tenth message, and blocks its clients if it gets no
+ * acknowledgements.
+ */
 const ACKNOWLEDGE_EVERY = 10;
 
-/** `replay`: of an earlier life. `again`: received before. */
+/** Classifies a message: `again` is a duplicate, and `replay` is from an earlier generation. */
 export type Novelty = "new" | "again" | "replay";
 
 export class Incoming {
   #generation = 0;
-  /** The highest number heard; 0: none. */
+  /** The highest sequence number received, or 0 before the first message. */
   #last = 0;
-  /** When to ask for each lost message. */
+  /** The time of the next retransmission request for each missing sequence number. */
   readonly #missing = new Map<number, Instant>();
   #acknowledged = 0;
 
@@ -32,7 +35,7 @@ export class Incoming {
     return this.#generation;
   }
 
-  /** @param generation null: the message has none, and counts for the present life. */
+  /** Records and classifies a message. A null `generation` counts as the current generation. */
   note(generation: number | null, seq: number, now: Instant): Novelty {
     if (generation !== null && generation < this.#generation) return "replay";
     const isNewLife = generation !== null && generation > this.#generation;
@@ -51,26 +54,26 @@ export class Incoming {
     return "new";
   }
 
-  /** The sender does not have the message any more. */
+  /** Stops requesting a message that the sender no longer has. */
   giveUp(seq: number): void {
     this.#missing.delete(seq);
   }
 
-  /** The lost messages that are to be asked for now. */
+  /** Returns the missing sequence numbers to request now, and schedules their next request. */
   requests(now: Instant): readonly number[] {
     const due = [...this.#missing].filter(([, at]) => at <= now).map(([seq]) => seq);
     for (const seq of due) this.#missing.set(seq, later(now, NEXT_REQUEST));
     return due;
   }
 
-  /** The number up to which all messages are here, if it is time to acknowledge it; else null. */
+  /** Returns the sequence number for a cumulative acknowledgement, or null if none is due. */
   acknowledgement(): number | null {
     const whole = this.#missing.size === 0 ? this.#last : Math.min(...this.#missing.keys()) - 1;
     if (whole - this.#acknowledged < ACKNOWLEDGE_EVERY) return null;
     return this.#acknowledged = whole;
   }
 
-  /** When the next request is due; null: nothing is lost. */
+  /** When the next retransmission request is due, or null if no message is missing. */
   deadline(): Instant | null {
     return this.#missing.size === 0 ? null : Math.min(...this.#missing.values()) as Instant;
   }

@@ -18,32 +18,35 @@ export type FieldType = typeof FIELD_TYPES[keyof typeof FIELD_TYPES];
 export interface Field {
   readonly name: string;
   readonly type: FieldType;
-  /** One character for each byte, for values may have any bytes. */
+  /** Latin-1, one character per byte, because a value may be binary. */
   readonly value: string;
 }
 
 export type HeartbeatMessage = readonly Field[];
 
-/** More fields than any message has. */
+/** A limit on the fields of a message, above the number that any real message has. */
 export const MAX_FIELDS = 100;
 
-/** Null: the message has no such field. */
+/** Returns the value of a field, or null if the message has no such field. */
 export const valueOf = (message: HeartbeatMessage, name: string): string | null =>
   message.find((field) => field.name === name)?.value ?? null;
 
-/** The whole number in a field, hexadecimal as in most of them. Null: there is none. */
+/** Parses a hexadecimal field, the usual form of numbers. Null if it is missing or invalid. */
 export function hexOf(message: HeartbeatMessage, name: string): number | null {
   const text = valueOf(message, name);
   return text !== null && /^[0-9a-f]{1,12}$/i.test(text) ? parseInt(text, 16) : null;
 }
 
-/** The same for the decimal fields `firstseq` and `lastseq` of a request for lost messages. */
+/**
+ * Parses a decimal field, such as `firstseq` of a retransmission request. Null if missing or
+ * invalid.
+ */
 export function decimalOf(message: HeartbeatMessage, name: string): number | null {
   const text = valueOf(message, name);
   return text !== null && /^[0-9]{1,12}$/.test(text) ? Number(text) : null;
 }
 
-/** A message with these text fields; null leaves a field out. */
+/** Builds a message of string fields, omitting those whose value is null. */
 export const messageOf = (
   values: Readonly<Record<string, string | null>>,
 ): HeartbeatMessage =>

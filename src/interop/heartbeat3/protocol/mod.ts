@@ -1,8 +1,8 @@
 /**
  * The wire protocol of Heartbeat 3.0.6 on UDP port 694. hb's own protocol is in `wire`.
  *
- *     bytes ─► readDatagram (framing, signature) ─► Exchange (drops duplicates) ─► Heard
- *     fields ─► Exchange.write (sequence number, generation, signature) ─► bytes
+ *     bytes ─► readDatagram (framing, signature) ─► ReliableChannel (duplicates) ─► ReceivedMessage
+ *     fields ─► ReliableChannel.write (sequence number, generation, signature) ─► bytes
  *
  * Invariants
  * - The module is pure: no clock, no I/O.
@@ -10,7 +10,8 @@
  * - Any input gives a message or a reason for rejection, never an exception.
  * - No reply reveals the correct signature to the sender of a wrong one.
  *
- * Sources: captures of Heartbeat 3.0.6 (`tests/unit/interop/heartbeat3/protocol/captures`), authkeys(5), ha.cf(5).
+ * Sources: captures of Heartbeat 3.0.6 (`tests/unit/interop/heartbeat3/protocol/captures`),
+ * authkeys(5), ha.cf(5).
  */
 export * from "./authentication.ts";
 export { parseAuthkeys } from "./authkeys_file.ts";

@@ -1,4 +1,4 @@
-/** This node's messages: numbered, signed, and kept for nodes that have lost them. */
+/** Numbers and signs outgoing messages, and keeps them for retransmission. */
 import {
   type Instant,
   later,
@@ -10,13 +10,16 @@ import type { AuthKeys } from "./authentication.ts";
 import { type MessageForm, writeDatagram } from "./datagram.ts";
 import { type HeartbeatMessage, messageOf } from "./message.ts";
 
-/** Heartbeat keeps 500 messages, and asks for none older than 250. */
+/** Heartbeat keeps 500 messages, but requests only the latest 250. */
 const KEPT = 250;
 
-/** The pause between repeats: several nodes may ask for them (Heartbeat: max_rexmit_delay). */
+/**
+ * The minimum interval between retransmissions of a message, which several nodes may request
+ * (Heartbeat: max_rexmit_delay).
+ */
 const AGAIN_AFTER: Millis = 240;
 
-/** Two nodes, and one hop more (ha.cf: hopfudge). */
+/** The `ttl` of a message: the number of nodes plus one (ha.cf: hopfudge). */
 const HOPS = "3";
 
 export class Outgoing {
@@ -30,7 +33,7 @@ export class Outgoing {
     private readonly form: MessageForm,
   ) {}
 
-  /** A message that must arrive: nodes that have lost it ask for it. */
+  /** Encodes a message with a sequence number, and keeps it for retransmission. */
   write(message: HeartbeatMessage, wall: WallTime): Uint8Array {
     const seq = ++this.#seq;
     const datagram = this.#datagram(message, seq, wall);
@@ -39,12 +42,15 @@ export class Outgoing {
     return datagram;
   }
 
-  /** A message of the protocol itself. It has no number, and its type begins with `NS_`. */
+  /** Encodes a control message, which has no sequence number and a type that begins with `NS_`. */
   writeLoose(message: HeartbeatMessage, wall: WallTime): Uint8Array {
     return this.#datagram(message, null, wall);
   }
 
-  /** Null: the message is not kept any more. Empty: it was just sent again, or never existed. */
+  /**
+   * Returns the datagram to retransmit. The list is empty if the message was just retransmitted or
+   * was never sent. Null if it is no longer buffered.
+   */
   again(seq: number, now: Instant): readonly Uint8Array[] | null {
     if (seq > this.#seq) return [];
     const kept = this.#kept.get(seq);
