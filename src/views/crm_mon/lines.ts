@@ -1,4 +1,4 @@
-/** The rows as text, line by line. */
+/** Renders crm_mon's rows as lines of text. */
 import { CONDITION_COLOURS, type Paint } from "../../base/mod.ts";
 import { compareNames } from "../../model/mod.ts";
 import {
@@ -23,9 +23,9 @@ export interface Layout {
   /** Indentation of the outermost lines, in steps of two columns. */
   readonly depth: number;
   readonly paint: Paint;
-  /** crm_mon -r: also stopped resources. */
+  /** Whether stopped resources are shown, as with `crm_mon -r`. */
   readonly inactive: boolean;
-  /** Null: tabs, as Pacemaker writes them. */
+  /** Column widths, or null to separate columns with tabs as Pacemaker does. */
   readonly columns: Columns | null;
 }
 
@@ -43,7 +43,7 @@ export function columnsOf(units: readonly UnitRow[]): Columns {
   };
 }
 
-/** An item of a list within lists. */
+/** Formats a bullet item at the given nesting depth. */
 export const item = (depth: number, text: string): string => `${"  ".repeat(depth)}* ${text}`;
 
 /** A line for each node in a special state; the others share a line. */
@@ -80,7 +80,7 @@ function nodeLine(node: NodeRow, { paint }: Layout): string {
 const listLine = ({ word, names, condition }: NodeList, { depth, paint }: Layout): string =>
   item(depth, `${word}: ${inBrackets([paint(names.join(" "), CONDITION_COLOURS[condition])])}`);
 
-/** crm_mon -n: each node with the resources that `active` finds there. */
+/** Lists each node with the resources that `active` returns for it, as `crm_mon -n` does. */
 export const nodesWithResources = (
   nodes: readonly NodeRow[],
   active: (node: string) => readonly ResourceRow[],
@@ -123,7 +123,7 @@ function resourceLine(row: ResourceRow, { depth, paint, columns }: Layout): stri
   const { id, agent } = row;
   const state = paint(stateWords(row), CONDITION_COLOURS[conditionOf(row)]);
   if (columns === null) return item(depth, `${id}\t(${agent}):\t ${state}`);
-  // A resource that stands alone begins a step further left than a group's members.
+  // An ungrouped resource is indented one level less than a group member, so it needs more padding.
   const width = columns.id + (depth === 1 ? 2 : 0);
   return item(depth, `${id.padEnd(width)}  ${`(${agent}):`.padEnd(columns.agent + 3)}  ${state}`);
 }
@@ -131,8 +131,8 @@ function resourceLine(row: ResourceRow, { depth, paint, columns }: Layout): stri
 type Instance = ResourceRow | GroupRow;
 
 /**
- * The short form of a clone set: instances that deviate are spelled out, then come lists of nodes by
- * role.
+ * The short form of a clone set: instances in an unusual state are listed individually, followed by
+ * lists of nodes by role.
  */
 export function cloneItems(clone: CloneRow): readonly (Instance | NodeList)[] {
   const { instances, promotable, limited, max, without, idle } = clone;
@@ -160,13 +160,13 @@ export function cloneItems(clone: CloneRow): readonly (Instance | NodeList)[] {
   ];
 }
 
-/** The whole instance is active on one node, managed and without a failure. */
+/** Whether the whole instance is active on one node, managed and without a failure. */
 function isPlain(instance: Instance): boolean {
   const resources = resourcesIn(instance);
   const isWell = (row: ResourceRow) =>
     row.active && !row.failed && !row.orphaned && !row.unclean && row.unmanaged === null;
   return instance.unmanaged === null && resources.every(isWell) &&
     new Set(resources.flatMap(({ nodes }) => nodes)).size === 1 &&
-    // Pacemaker looks at pending operations of lone resources only.
+    // Pacemaker considers pending operations only for ungrouped instances.
     (instance.kind === "group" || instance.pending === null);
 }

@@ -6,20 +6,20 @@ export type Condition = keyof typeof CONDITION_COLOURS;
 
 export interface NodeRow {
   readonly name: string;
-  /** A member of the partition. */
+  /** The node is a member of this partition. */
   readonly online: boolean;
-  /** Alive, but not a member yet. */
+  /** The node is alive, but not a member yet. */
   readonly pending: boolean;
-  /** To be fenced. */
+  /** The node must be fenced. */
   readonly unclean: boolean;
-  /** `on-fail`: set because a resource failed there. */
+  /** `on-fail` means that a resource failure put the node into standby. */
   readonly standby: boolean | "on-fail";
   readonly maintenance: boolean;
-  /** Some resource is active there. */
+  /** At least one resource is active on the node. */
   readonly active: boolean;
-  /** Absent: green. */
+  /** The node's health. Absent if it is green. */
   readonly health?: "yellow" | "red";
-  /** It votes and runs nothing. Witnesses have lists of their own, as Pacemaker's remote nodes. */
+  /** A witness votes but runs no resources. Witnesses are listed separately, like remote nodes. */
   readonly witness?: boolean;
   /** Shown in parentheses after the state: `late`, `left`. */
   readonly remarks?: readonly string[];
@@ -31,37 +31,37 @@ export type UnitRow = ResourceRow | GroupRow | CloneRow;
 export interface ResourceRow {
   readonly kind: "resource";
   readonly id: string;
-  /** `ocf:heartbeat:IPaddr2` */
+  /** The resource agent, such as `ocf:heartbeat:IPaddr2`. */
   readonly agent: string;
-  /** `unpromoted` where a promotable instance is only started. */
+  /** The current role. A promotable instance that is started but not promoted is `unpromoted`. */
   readonly role: Role;
-  /** Shown in the place of an unknown role. */
+  /** The text that replaces the role if the role is unknown. */
   readonly doubt?: string;
   readonly active: boolean;
-  /** The nodes where it runs, is being started, or waits to run. */
+  /** The nodes on which the resource is running, starting or locked. */
   readonly nodes: readonly string[];
-  /** The operation under way; null: none, or not to be shown. */
+  /** The operation in progress. Null if there is none or pending operations are hidden. */
   readonly pending: string | null;
   readonly failed: boolean;
   readonly blocked: boolean;
   readonly unmanaged: Unmanaged;
   readonly targetRole: Role | null;
-  /** The target-role that keeps it from being promoted, as it is written. */
+  /** The target-role that prevents promotion, as the configuration spells it. */
   readonly limited?: string;
-  /** No longer configured. */
+  /** The resource is no longer in the configuration. */
   readonly orphaned?: boolean;
   readonly failureIgnored?: boolean;
-  /** Its node is off, and to be fenced. */
+  /** The resource's node is offline and must be fenced. */
   readonly unclean?: boolean;
-  /** Nobody asks whether it is well. Pacemaker does not say so. */
+  /** The resource is not being monitored. Pacemaker does not show this flag. */
   readonly unmonitored?: boolean;
-  /** It waits for its node, which was shut down (shutdown-lock). */
+  /** The resource is locked to a node that was shut down (shutdown-lock). */
   readonly locked?: boolean;
-  /** Why a probe could not look for it: `not installed`. */
+  /** The reason for a failed probe, such as `not installed`. */
   readonly probeFailure?: string | null;
 }
 
-/** Why the cluster does nothing with it, in crm_mon's word; null: it is managed. */
+/** crm_mon's label for a resource that the cluster does not manage. Null if it is managed. */
 export type Unmanaged = "unmanaged" | "maintenance" | null;
 
 export interface GroupRow {
@@ -78,22 +78,22 @@ export interface CloneRow {
   /** The resource or group that is cloned. */
   readonly of: string;
   readonly promotable: boolean;
-  /** Instances differ, so each has its own line. */
+  /** The clone is globally unique, so each instance has its own line. */
   readonly unique: boolean;
   readonly unmanaged: Unmanaged;
   readonly disabled: boolean;
-  /** Its target-role keeps its instances from being promoted. */
+  /** The clone's target-role prevents the promotion of its instances. */
   readonly limited: boolean;
-  /** How many instances there may be. */
+  /** The maximum number of instances (clone-max). */
   readonly max: number;
   readonly instances: readonly (ResourceRow | GroupRow)[];
-  /** Nodes without an instance, by reason; shown where more instances are possible. */
+  /** Nodes without an instance, grouped by reason. Shown if more instances are possible. */
   readonly without: readonly NodeList[];
-  /** Names of stopped instances; shown where no more instances are possible. */
+  /** The names of stopped instances. Shown if no more instances are possible. */
   readonly idle: readonly string[];
 }
 
-/** `Stopped: [ n1 n2 ]` */
+/** A labelled list of nodes, such as `Stopped: [ n1 n2 ]`. */
 export interface NodeList {
   readonly kind: "nodes";
   readonly word: string;
@@ -115,7 +115,7 @@ export const resourcesIn = (unit: UnitRow): readonly ResourceRow[] =>
     ? unit.members
     : unit.instances.flatMap(resourcesIn);
 
-/** crm_mon -n -r: stopped units, and stopped members of groups. */
+/** Returns the stopped units and stopped group members, which `crm_mon -n -r` lists as inactive. */
 export const idleUnits = (units: readonly UnitRow[]): readonly UnitRow[] =>
   units.flatMap((unit): readonly UnitRow[] => {
     const idle = resourcesIn(unit).filter(({ active }) => !active);

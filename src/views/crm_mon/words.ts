@@ -1,4 +1,6 @@
-/** The words for one row, in crm_mon's order. Source: Pacemaker 2.1.5, lib/pengine. */
+/**
+ * The state labels of a row, in crm_mon's wording and order. Source: Pacemaker 2.1.5, lib/pengine.
+ */
 import type { Role } from "../../model/mod.ts";
 import type { CloneRow, Condition, GroupRow, NodeRow, ResourceRow } from "./rows.ts";
 
@@ -10,20 +12,23 @@ export const ROLE_WORDS: Readonly<Record<Role, string>> = {
   promoted: "Promoted",
 };
 
-/** While the whole cluster is in maintenance. */
+/** The banner shown while the whole cluster is in maintenance mode. */
 export const DISABLED = [
   "              *** Resource management is DISABLED ***",
   "  The cluster will not attempt to start, stop or recover services",
 ] as const;
 
-/** `[ node1 node2 ]` */
+/** Formats names as `[ node1 node2 ]`. */
 export const inBrackets = (names: readonly string[]): string => `[ ${names.join(" ")} ]`;
 
-/** ` (disabled, unmanaged)`; nothing for none. */
+/** Formats flags as ` (disabled, unmanaged)`. Returns an empty string for an empty list. */
 export const inParentheses = (words: readonly string[]): string =>
   words.length === 0 ? "" : ` (${words.join(", ")})`;
 
-/** `online`, `standby (with active resources)`, `UNCLEAN (offline)`; the gravest state comes first. */
+/**
+ * Formats a node's most severe state: `online`, `standby (with active resources)`, `UNCLEAN
+ * (offline)`.
+ */
 export function nodeWord(node: NodeRow): string {
   const { online, pending, standby, maintenance, active, remarks = [] } = node;
   if (node.unclean) return `UNCLEAN (${online ? "online" : pending ? "pending" : "offline"})`;
@@ -40,7 +45,10 @@ export function nodeCondition(node: NodeRow): Condition {
   return nodeWord(node) === "online" ? "good" : "moving";
 }
 
-/** `Started node1`, `FAILED Promoted node2 (blocked)`, `Started (disabled) [ node1 node2 ]`. */
+/**
+ * Formats a resource's state: `Started node1`, `FAILED Promoted node2 (blocked)`, `Started
+ * (disabled) [ node1 node2 ]`.
+ */
 export function stateWords(row: ResourceRow): string {
   const { nodes, probeFailure } = row;
   const several = nodes.length > 1;
@@ -59,7 +67,10 @@ const PENDING_WORDS: ReadonlyMap<string | null, string> = new Map([
   ["demote", "Demoting"],
 ]);
 
-/** `Starting`; undefined: the operation changes no role, or there is none. */
+/**
+ * The label of a pending operation, such as `Starting`. Undefined unless the operation changes a
+ * role.
+ */
 export const pendingWord = (task: string | null): string | undefined => PENDING_WORDS.get(task);
 
 function roleWord({ role, failed, pending, doubt }: ResourceRow): string {
@@ -84,7 +95,10 @@ export function conditionOf(row: ResourceRow): Condition {
   return row.active ? "good" : "off";
 }
 
-/** `Clone Set: dbs [db] (promotable, disabled)`, `Resource Group: web`. `hidden`: members left out. */
+/**
+ * Formats a title such as `Clone Set: dbs [db] (promotable, disabled)` or `Resource Group: web`.
+ * `hidden` is the number of inactive members that are not listed.
+ */
 export function unitTitle(unit: GroupRow | CloneRow, hidden = 0): string {
   const flags = [
     ...unit.kind === "clone" && unit.promotable ? ["promotable"] : [],

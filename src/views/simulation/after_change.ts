@@ -8,8 +8,10 @@ type Redefinition = "reload" | "restart" | null;
 const [OLD, NEW] = ["old", "new"];
 
 /**
- * Resources run where the plan for the old configuration leaves them.
- * @param redefinitionOf the action that the new definition of a resource or instance (`:N`) requires.
+ * Returns the planner's input just after the change. Resources run where the plan for the old
+ * configuration leaves them.
+ * @param redefinitionOf returns the action that the new definition of a resource or instance (`:N`)
+ * requires.
  */
 export function afterChange(
   before: ScheduleInput,

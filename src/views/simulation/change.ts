@@ -1,4 +1,4 @@
-/** The change that a plan makes to one resource, in one word of crm_simulate. */
+/** Classifies the change that a plan makes to a resource, with crm_simulate's verbs. */
 import {
   activeNode,
   type GraphAction,
@@ -24,13 +24,13 @@ export interface Change {
   readonly what: ChangeWord;
   readonly from: SchedulerNode | null;
   readonly to: SchedulerNode | null;
-  /** The change is blocked where this action is not runnable. */
+  /** The change is blocked if this action is not runnable. */
   readonly action: GraphAction;
-  /** The action with the reason; null: `action`. */
+  /** The action that supplies the reason for the change. Null if that is `action`. */
   readonly source: GraphAction | null;
 }
 
-/** The change that the plan makes, and its reason; null: none. */
+/** Returns the resource's first planned change and its reason. Both are null if nothing changes. */
 export function changeOf(
   resource: Primitive,
 ): { readonly change: ChangeWord | null; readonly because: string | null } {
@@ -45,7 +45,7 @@ export function changeOf(
 export const currentRole = ({ role, runningOn }: Primitive): Role =>
   role === "stopped" && runningOn.length > 0 ? "started" : role;
 
-/** Empty: no change. Several: a stop on each of several nodes. */
+/** Returns the resource's planned changes. There are several if it stops on several nodes. */
 export const changesOf = (resource: Primitive): readonly Change[] => [
   ...scheduledChanges(resource),
   ...resource.actions.filter(({ added, task }) => added && task === "stop")
@@ -58,7 +58,7 @@ function scheduledChanges(resource: Primitive): readonly Change[] {
   if (!managed || (from === null && to === null)) return [];
   const start = actionOn(resource, "start", to);
   const stop = actionOn(resource, "stop", start?.runnable ? from : null) ??
-    // It is active on several nodes, and stays on one.
+    // With stop_unexpected, a resource that is active on several nodes keeps running on one.
     (meta.multipleActive === "stop_unexpected" && runningOn.length > 1
       ? actionOn(resource, "stop", null)
       : null);
@@ -68,7 +68,7 @@ function scheduledChanges(resource: Primitive): readonly Change[] {
   return currentRole(resource) === nextRole ? sameRole(step) : otherRole(step);
 }
 
-/** Where a resource is and is to be, and its actions on the way. */
+/** A resource's current node, its assigned node and its planned actions. */
 interface Step {
   readonly resource: Primitive;
   readonly from: SchedulerNode | null;
@@ -79,7 +79,7 @@ interface Step {
   readonly demote: GraphAction | null;
 }
 
-/** The first such action; `node` null: on any node. */
+/** Finds the resource's first non-recurring action for `task`. A null `node` matches any node. */
 const actionOn = (
   resource: Primitive,
   task: string,

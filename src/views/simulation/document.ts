@@ -1,4 +1,4 @@
-/** A simulation as data, for other programs. */
+/** The result of a simulation in machine-readable form. */
 import {
   type GraphAction,
   type Primitive,
@@ -17,9 +17,9 @@ export interface SimulationDocument {
     readonly after: string;
   }[];
   readonly resources: readonly ResourceDocument[];
-  /** In an order in which they can be carried out. */
+  /** The plan's actions, in a valid execution order. */
   readonly actions: readonly ActionDocument[];
-  /** Actions that are needed and cannot be done. */
+  /** Actions that are required but not runnable. */
   readonly blocked: readonly { readonly action: string; readonly because: string | null }[];
   readonly instances: {
     readonly total: number;
@@ -32,10 +32,10 @@ interface ResourceDocument {
   readonly id: string;
   readonly before: PlaceDocument;
   readonly after: PlaceDocument;
-  /** The change that the plan makes; null: none. */
+  /** The planned change, such as `Move`. Null if the resource does not change. */
   readonly change: string | null;
   readonly because: string | null;
-  /** Its score for each node, as named parts. */
+  /** The resource's score on each node, with the named contributions to it. */
   readonly scores: readonly {
     readonly node: string;
     readonly score: number;
@@ -56,7 +56,7 @@ interface ActionDocument {
   readonly node: string | null;
   readonly interval: number;
   readonly pseudo: boolean;
-  /** The ids of the actions that it waits for. */
+  /** The IDs of the actions that must complete before this one. */
   readonly after: readonly number[];
   readonly because: string | null;
 }

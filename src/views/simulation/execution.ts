@@ -29,8 +29,8 @@ export function executionOrder(working: WorkingSet): readonly GraphAction[] {
 }
 
 /**
- * A circle of actions: each waits for the next, the last for the first. Empty: the plan can be
- * carried out. `order`: the actions that can be.
+ * Finds a cycle of actions in which each waits for the next. Returns an empty list if the plan can
+ * be executed. `order` lists the actions that are executable.
  */
 export function findCycle(
   working: WorkingSet,
@@ -48,7 +48,9 @@ export function findCycle(
   return at === undefined ? [] : way.slice(way.indexOf(at));
 }
 
-/** Actions that were made last come first. */
+/**
+ * Lists the plan's actions by resource. Within a resource, the most recently created come first.
+ */
 function planOrder(working: WorkingSet): readonly GraphAction[] {
   const actions = new Set<GraphAction>();
   const addOwn = (of: readonly GraphAction[]): void => {
@@ -85,7 +87,7 @@ function lineOf(action: GraphAction, names: HistoryNames): string {
   return `Resource action: ${name} ${task}${interval} on ${node?.name}`;
 }
 
-/** Where a history has another name for the resource, crm_simulate prints that name. */
+/** The key of a pseudo action. Like crm_simulate, it prefers the name in the resource history. */
 function pseudoKey({ resource, key, task, interval, meta }: GraphAction): string {
   const name = resource === null ? null : recordedName(resource);
   if (name === null) return key;

@@ -16,16 +16,16 @@ export interface Explanation {
   readonly role: Role;
   readonly runsOn: readonly string[];
   readonly nextRole: Role;
-  /** The chosen node; null: it is to run nowhere. */
+  /** The assigned node, or null if the resource will not run. */
   readonly node: string | null;
-  /** The change that the plan makes; null: none. */
+  /** The planned change, or null if the resource does not change. */
   readonly change: ChangeWord | null;
   readonly because: string | null;
-  /** Reasons that hold on every node, e.g. that it is not managed. */
+  /** Reasons that apply to every node, for example that the resource is unmanaged. */
   readonly remarks: readonly string[];
-  /** The best first. */
+  /** The assessment of each node: the chosen node first, then by descending score. */
   readonly places: readonly Place[];
-  /** Actions that are needed and cannot be done. */
+  /** Actions that are required but not runnable. */
   readonly blocked: readonly { readonly action: string; readonly because: string }[];
 }
 
@@ -36,13 +36,12 @@ export interface Place {
   readonly parts: readonly ScorePart[];
   /** Reasons against this node; empty for the chosen one. */
   readonly against: readonly string[];
-  /** Conditions under which it would be placed here. */
+  /** The changes that would let the resource run on this node. */
   readonly takes: readonly string[];
 }
 
 /**
- * An explanation for each primitive in a resource, group or clone. Empty: there is none of that
- * name.
+ * Explains the placement of each primitive in a resource, group or clone. Empty if `id` is unknown.
  */
 export function explain(plan: WorkingSet, id: string): readonly Explanation[] {
   const resource = plan.byId.get(id) ?? plan.resources.find((one) => one.baseId === id);
@@ -106,7 +105,7 @@ function promotionBans({ parent, assignedTo }: Primitive): readonly string[] {
     .map(({ name }) => `banned from the promoted role on ${assignedTo.name}: ${name}`);
 }
 
-/** Reasons that other fields show already. */
+/** Reasons that are omitted from the remarks because other fields already show them. */
 const PLAIN: ReadonlySet<string> = new Set(["target-role", "assignment"]);
 
 /** A node that is not allowed has no score, and counts as -INFINITY. */
@@ -152,7 +151,9 @@ function placeOf(plan: WorkingSet, resource: Primitive, node: SchedulerNode): Pl
   };
 }
 
-/** No score exceeds INFINITY, but `hb move` overrides stickiness. */
+/**
+ * Suggests how the node could win. No score exceeds INFINITY, but `hb move` overrides stickiness.
+ */
 function remediesForScore(
   { baseId, parts, assignedTo }: Primitive,
   best: Score,
@@ -168,7 +169,7 @@ function remediesForScore(
     : preferences.map((part) => `removing the INFINITY preference “${part.name}”`);
 }
 
-/** Adds what colocations and groups contribute, which has no named part. */
+/** Appends the remainder of the score, which comes from colocations and groups and has no name. */
 function withRest(
   parts: readonly ScorePart[],
   score: Score,
@@ -191,7 +192,7 @@ function remedyOf({ name }: SchedulerNode, state: string, plan: WorkingSet): str
   return `bringing ${name} online`;
 }
 
-/** For a node that could run it, while it is to run nowhere. */
+/** Remedies for an eligible node if the resource is assigned to no node. */
 const nowhere = (plan: WorkingSet, { meta }: Primitive): readonly string[] => [
   ...(meta.targetRole === "stopped" ? ["a target-role other than Stopped"] : []),
   ...(plan.quorum ? [] : ["quorum"]),

@@ -1,4 +1,4 @@
-/** A working set as rows of crm_mon's screen. */
+/** Converts the scheduler's working set into crm_mon's rows. */
 import type { CloneRow, Counts, GroupRow, NodeRow, ResourceRow, UnitRow } from "../crm_mon/mod.ts";
 import { nodeWord } from "../crm_mon/mod.ts";
 import { INFINITY } from "../../model/mod.ts";
@@ -31,7 +31,7 @@ const nodeRow = (node: SchedulerNode): NodeRow => ({
   active: node.running.length > 0,
 });
 
-/** In crm_mon's words. */
+/** The node's state as crm_mon prints it. */
 export const stateOf = (node: SchedulerNode): string => nodeWord(nodeRow(node));
 
 /** The worst of all `#health…` attributes. Without a health strategy every node is green. */
@@ -62,18 +62,20 @@ function parseHealth(value: string, options: ClusterOptions["nodeHealth"]): stri
   return score <= yellow && yellow !== green ? "yellow" : "green";
 }
 
-/** `pending`: also show operations that are under way. */
+/**
+ * Returns a row for each top-level resource. If `pending` is true, rows include pending operations.
+ */
 export const unitRows = (working: WorkingSet, pending: boolean): readonly UnitRow[] =>
   working.resources.filter((one) => one.orphan ? isActive(one, true) : isTold(one))
     .map((resource) =>
       resource.kind === "clone" ? cloneRow(working, resource, pending) : rowOf(resource, pending)
     );
 
-/** False: it is active only on nodes that are not counted, such as an offline one. */
+/** False if the resource is active only on nodes that do not count, such as an offline node. */
 const isTold = (resource: Resource): boolean =>
   !isActive(resource, false) || resource.runningOn.length > 0;
 
-/** `whole`: all members or instances must be active; else one is enough. */
+/** If `whole` is true, all members or instances must be active. Otherwise one is enough. */
 function isActive(resource: Resource, whole: boolean): boolean {
   if (resource.kind === "primitive") {
     return resource.runningOn.some(({ unclean, online }) => unclean || online || !resource.managed);
@@ -126,13 +128,13 @@ function resourceRow(resource: Primitive, pending: boolean): ResourceRow {
   };
 }
 
-/** `ocf:heartbeat:IPaddr2` */
+/** Formats an agent name such as `ocf:heartbeat:IPaddr2`. */
 const agentText = ({ class: standard, provider, type }: AgentName): string =>
   [standard, ...(provider === null ? [] : [provider]), type].join(":");
 
 /**
- * Why a probe on a node failed; `node` null: on any node. As in crm_mon only for histories with the
- * name of the primitive, or of the cloned resource; so never for groups.
+ * Returns the reason for a failed probe on `node`, or on any node if it is null. As in crm_mon, the
+ * history must have the name of the primitive or of the cloned resource, so groups never match.
  */
 function probeFailure(resource: Resource, node: string | null): string | null {
   const top = topOf(resource);
@@ -189,7 +191,10 @@ function nodesWithout(
   }));
 }
 
-/** Allowed nodes. Where none is yet (symmetric-cluster = false), those that have been probed. */
+/**
+ * Returns the clone's allowed nodes. If there are none (symmetric-cluster = false), returns the
+ * nodes on which it was probed.
+ */
 function possibleNodes(working: WorkingSet, clone: Clone): readonly SchedulerNode[] {
   const allowed = working.nodes.filter(({ index }) => clone.allowed.scores[index] !== ABSENT);
   if (allowed.length > 0) return allowed;
@@ -197,7 +202,7 @@ function possibleNodes(working: WorkingSet, clone: Clone): readonly SchedulerNod
   return working.nodes.filter(({ index }) => parts.some(({ known }) => known[index] === 1));
 }
 
-/** An orphan counts only while it is active. */
+/** Counts resource instances. An orphan counts only while it is active. */
 export function countInstances(working: WorkingSet): Counts {
   const counted = working.resources.flatMap(primitivesOf).filter(({ orphan, role }) =>
     !orphan || (role !== "stopped" && role !== "unknown")
@@ -209,7 +214,7 @@ export function countInstances(working: WorkingSet): Counts {
   };
 }
 
-/** The target-role keeps it stopped, or from being promoted. */
+/** Whether the target-role keeps the resource stopped or prevents its promotion. */
 const isDisabled = (resource: Resource): boolean =>
   resource.meta.targetRole === "stopped" ||
   resource.meta.targetRole === "unpromoted" && isPromotable(resource);

@@ -18,7 +18,7 @@ import { transitionSummary } from "./summary.ts";
 export interface Simulation {
   /** The present state. */
   readonly before: WorkingSet;
-  /** With the decisions of the scheduler. */
+  /** The working set with the scheduler's decisions. */
   readonly plan: WorkingSet;
   /** The plan's actions in the order of their execution. */
   readonly order: readonly GraphAction[];
@@ -27,7 +27,7 @@ export interface Simulation {
   readonly outcome: SchedulerInput;
 }
 
-/** Simulates a Pacemaker cluster. `explain`: also keep the named parts of every score. */
+/** Simulates a Pacemaker cluster. If `explain` is true, the named parts of every score are kept. */
 export const simulate = (input: SchedulerInput, explain = false): Simulation =>
   simulationOf(input, runScheduler(input, explain));
 
@@ -45,7 +45,7 @@ function simulationOf(input: SchedulerInput, plan: WorkingSet): Simulation {
   return { before, plan, order, after: unpack(outcome), outcome };
 }
 
-/** Why the plan cannot be carried out; null: it can. */
+/** Describes the ordering cycle that prevents the plan's execution. Null if there is none. */
 export function whyStuck({ plan, order }: Simulation): string | null {
   const circle = findCycle(plan, order);
   if (circle.length === 0) return null;
@@ -61,7 +61,10 @@ export function whyStuck({ plan, order }: Simulation): string | null {
 
 const MAX_STEPS = 8;
 
-/** crm_simulate's text. `date`: a line before each status. `scores`: lines of allocation scores. */
+/**
+ * Renders crm_simulate's output. `date` is a line printed before each status, and `scores` are the
+ * lines of allocation scores.
+ */
 export function simulationLines(
   { before, plan, after }: Simulation,
   { date, scores }: { readonly date?: string | null; readonly scores?: readonly string[] } = {},
@@ -88,7 +91,7 @@ export function simulationLines(
   ];
 }
 
-/** Lines on the whole cluster, before its nodes. */
+/** The cluster-wide notices that precede the node list. */
 function warningLines(working: WorkingSet): readonly string[] {
   const { instances, disabled, blocked } = countInstances(working);
   return [
@@ -101,7 +104,7 @@ function warningLines(working: WorkingSet): readonly string[] {
   ];
 }
 
-/** `pending`: also show operations that are under way. */
+/** Renders the nodes and resources. If `pending` is true, pending operations are shown. */
 function statusLines(working: WorkingSet, pending: boolean): readonly string[] {
   const layout = { depth: 2, paint: plain, inactive: true, columns: null };
   const nodes = nodeLines(nodeRows(working), layout);

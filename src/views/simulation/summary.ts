@@ -20,7 +20,7 @@ export function transitionSummary(working: WorkingSet): readonly string[] {
   return [...fencings(working), ...lines()].map((text) => item(1, text));
 }
 
-/** The last decision first. A fencing without a reason is not shown. */
+/** Lists fencing actions, the most recently created first. Those without a reason are omitted. */
 function fencings(working: WorkingSet): readonly string[] {
   return working.actions.toReversed().flatMap(({ resource, optional, task, node, reason, meta }) =>
     resource !== null || optional || task !== "stonith" || reason === null
@@ -37,7 +37,7 @@ function changeLines(resource: Primitive, columns: Columns): readonly string[] {
   });
 }
 
-/** The old and new place, with roles where one is promotable. */
+/** Formats the old and the new node, with the roles if a promotion or demotion is involved. */
 function placeText(
   resource: Primitive,
   from: SchedulerNode | null,

@@ -1,4 +1,4 @@
-/** The document that every view is made from, and the warnings on top of it. */
+/** The status document that every view renders, and the type of the warnings derived from it. */
 import type { Guarantee } from "../../config/mod.ts";
 import type { Millis, NodeName, WallTime } from "../../model/mod.ts";
 import type { Event, FailoverView, Snapshot } from "../../engine/node/mod.ts";
@@ -11,17 +11,20 @@ export interface StatusDocument {
   /** The version of hb on `madeBy`. */
   readonly version: string;
   readonly snapshot: Snapshot;
-  /** Recent ones, oldest first, bounded. */
+  /** A bounded list of recent events, oldest first. */
   readonly events: readonly RecordedEvent[];
-  /** Who was active when within the last day. */
+  /** The active nodes of each unit during the last 24 hours. */
   readonly activity: Activity;
-  /** Time since the main loop last turned. */
+  /** The time since the last iteration of the main loop. */
   readonly loopTurnedAgo: Millis;
-  /** As configured. `loopTurnedAgo` and the peers' silences are compared with it. */
+  /**
+   * The configured deadtime, the limit for `loopTurnedAgo` and for the age of each peer's
+   * heartbeat.
+   */
   readonly deadtime: Millis;
-  /** What the configuration in force promises under each fault. */
+  /** The guarantees of the active configuration under each kind of fault. */
   readonly promises: readonly Guarantee[];
-  /** The programs of [[run]] on `madeBy`. Absent: its hb has none yet. */
+  /** The supervised programs ([[run]]) on `madeBy`. Absent in older versions. */
   readonly programs?: readonly ProgramView[];
   /** The number of virtual IPs that `madeBy` has restored, by resource. Absent in older versions. */
   readonly addressRepairs?: Readonly<Record<string, number>>;
@@ -29,47 +32,57 @@ export interface StatusDocument {
   readonly rejected?: readonly RejectedFile[];
   /** Whether cluster.toml on `madeBy` differs from the loaded text. Absent in older versions. */
   readonly hasUnloadedFile?: boolean;
-  /** The name of the host `madeBy`, if it is no longer the node's. Absent in older versions. */
+  /** The host name of `madeBy`, if it no longer matches the node name. Absent in older versions. */
   readonly changedHostName?: string | null;
-  /** Null or absent: there is no arbiter, or `madeBy` could not check it. */
+  /**
+   * The latest test write to the arbiter. Null or absent without an arbiter, or if `madeBy` could
+   * not test it.
+   */
   readonly arbiterWriteCheck?: ArbiterWriteCheck | null;
-  /** Null: not assessed yet. Absent in Heartbeat 3 mode and in older versions. */
+  /**
+   * Failover readiness. Null until it is assessed; absent in Heartbeat 3 mode and in older
+   * versions.
+   */
   readonly failover?: FailoverView | null;
 }
 
 export interface ArbiterWriteCheck {
-  /** Why etcd refused a lease or a write; null: it accepted both. */
+  /** The reason why etcd refused a lease or a write. Null if it accepted both. */
   readonly problem: string | null;
 }
 
 export type RejectedFile = "configuration" | "executable";
 
-/** A program that hb keeps running beside itself. */
+/** The status of a program that the daemon supervises. */
 export interface ProgramView {
   readonly name: string;
   readonly user: string;
-  /** waits: it has ended, and is started again soon. over: it has said that it is not wanted. */
+  /**
+   * `waits`: the program exited and will be restarted. `over`: it reported that it is not needed.
+   */
   readonly state: "runs" | "waits" | "over";
-  /** For how long it has been so. */
+  /** The time spent in the current state. */
   readonly for: Millis;
-  /** How often in a row it has ended soon after its start. */
+  /** The number of consecutive exits shortly after a start (a crash loop). */
   readonly ends: number;
-  /** Why it ended the last time; null: it never has. */
+  /** The reason for the last exit. Null if the program has never exited. */
   readonly why: string | null;
 }
 
 export interface RecordedEvent {
   readonly wall: WallTime;
   readonly event: Event;
-  /** The groups and clones of the resource in it, where that is kept: in a node's own history. */
+  /**
+   * The groups and clones that contain the event's resource. Only a node's own history stores them.
+   */
   readonly units?: readonly string[];
 }
 
-/** A sentence that an administrator must read first. */
+/** A message shown at the top of every status view. */
 export interface Warning {
   /**
-   * critical: the service is down, runs twice, or its state is not known. notice: an operator has
-   * set it so, and should not forget it.
+   * `critical`: a service is down, runs on several nodes, or has an unknown state. `notice`: a
+   * reminder of a setting that an operator made.
    */
   readonly severity: "critical" | "warning" | "notice";
   readonly text: string;

@@ -1,7 +1,7 @@
 /**
- * Who was active when, as this node has seen it: for each unit the spans in which nothing changed.
- * Between two spans, before the first and after the last this node's hb did not run, so what was then is
- * not known here.
+ * The history of active nodes, as this node observed it. Each unit has a list of spans during which
+ * its active nodes did not change. The daemon was not running outside these spans, so the state at
+ * those times is unknown.
  */
 import * as v from "valibot";
 import type { Millis, WallTime } from "../../../model/mod.ts";
@@ -9,17 +9,17 @@ import type { Snapshot, UnitView } from "../../../engine/node/mod.ts";
 import { doubtOn } from "../text/rows.ts";
 import { activeNodesOf, promotedOn } from "../queries.ts";
 
-/** How far back it goes. */
+/** The retention period of the activity history. */
 export const ACTIVITY_KEPT: Millis = 86_400_000;
 
-/** A unit that changes places all the time loses its oldest spans. */
+/** The limit per unit. A flapping unit loses its oldest spans. */
 const MAX_SPANS = 200;
 const MAX_UNITS = 1000;
 
 const SPAN = v.strictObject({
   from: v.number(),
   to: v.number(),
-  /** The holders; empty: the unit ran nowhere; null: this node did not know. */
+  /** The active nodes. Empty if the unit was stopped, and null if its state was unknown. */
   on: v.nullable(v.array(v.string())),
 });
 
@@ -34,8 +34,8 @@ export type Activity = Readonly<v.InferOutput<typeof ACTIVITY>>;
 export type Span = Readonly<v.InferOutput<typeof SPAN>>;
 
 /**
- * Adds what the snapshot shows.
- * @param patience between two looks; after a longer time nobody has looked.
+ * Returns the activity history extended by this snapshot.
+ * @param maxGap the longest interval between two snapshots that still counts as continuous.
  */
 export const withLook = (
   before: Activity,
@@ -48,10 +48,12 @@ export const withLook = (
     return { unit: unit.name, spans: withSpan(known, holding(unit, snapshot), now, patience) };
   });
 
-/** Other clones run on all nodes, and nobody takes them over. */
+/** Excludes clones that are not promotable, because they run on all nodes and never fail over. */
 const hasOneHolder = ({ clone }: UnitView): boolean => clone === null || clone.promotable;
 
-/** The unit's holders; null: it is not known whether there are any. */
+/**
+ * The unit's active nodes, or its promoted nodes if it is promotable. Null if the state is unknown.
+ */
 export function holding(unit: UnitView, snapshot: Snapshot): Span["on"] {
   const holders = unit.clone?.promotable
     ? promotedOn(unit, snapshot)

@@ -1,6 +1,7 @@
 /**
- * What an [[alert]] tells of an event. The facts have Pacemaker's words, so that its alert agents work as
- * they are. Source: Pacemaker Explained 2.1, "Writing an Alert Agent".
+ * Converts events into the alerts that [[alert]] sends. The variables have Pacemaker's names and
+ * values, so its alert agents work unchanged. Source: Pacemaker Explained 2.1, "Writing an Alert
+ * Agent".
  */
 import { printable } from "../../../base/mod.ts";
 import type { AlertConfig, Event, NodeName } from "../../../model/mod.ts";
@@ -10,15 +11,15 @@ import { isUp, selfOf } from "../queries.ts";
 
 export interface Alert {
   readonly kind: AlertConfig["on"][number];
-  /** Names without `CRM_alert_`. */
+  /** The alert agent's environment variables, without the prefix `CRM_alert_`. */
   readonly facts: Readonly<Record<string, string>>;
-  /** For people: `[shop] n1: node n2 is dead: silent for 10s`, n1 being who tells it. */
+  /** A human-readable line that starts with the cluster and the sending node: `[shop] n1: …`. */
   readonly text: string;
 }
 
 type Facts = Pick<Alert, "kind" | "facts">;
 
-/** Null: this event is none that programs are told of, or another node tells of it. */
+/** Returns null if the event causes no alert, or if another node sends the alert. */
 export function alertOf(event: Event, snapshot: Snapshot): Alert | null {
   const found = factsOf(event, snapshot);
   if (found === null) return null;
@@ -119,7 +120,7 @@ function factsOf(event: Event, snapshot: Snapshot): Facts | null {
 const ofNode = (node: NodeName, desc: string, snapshot: Snapshot): Facts | null =>
   isTeller(node, snapshot) ? { kind: "node", facts: { node, desc } } : null;
 
-/** Only the coordinator knows of it. */
+/** Only the DC has fencing events, so these alerts need no deduplication. */
 const ofFencing = (node: NodeName, what: string, outcome: string): Facts => ({
   kind: "fencing",
   facts: {
@@ -130,7 +131,10 @@ const ofFencing = (node: NodeName, what: string, outcome: string): Facts => ({
   },
 });
 
-/** Of what all see only the first node that is up tells, so that nobody is woken by each of them. */
+/**
+ * All nodes see a membership event, so only the first online node other than the subject sends the
+ * alert. This avoids duplicates.
+ */
 function isTeller(subject: NodeName, snapshot: Snapshot): boolean {
   const first = snapshot.nodes.find((node) => isUp(node) && node.name !== subject);
   return first !== undefined && first === selfOf(snapshot);

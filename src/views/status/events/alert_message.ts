@@ -1,28 +1,31 @@
-/** An alert as a webhook and as a mail have it. */
+/** Formats an alert as a webhook body or an email. */
 import { printable } from "../../../base/mod.ts";
 import type { Alert } from "./alert.ts";
 
-/** With when it was: `timestamp` and the like, by Pacemaker's names. */
+/** An alert whose `facts` include the time, under Pacemaker's names such as `timestamp`. */
 type Told = Pick<Alert, "facts" | "kind" | "text">;
 
 /**
- * The JSON for a webhook: `text`, which Slack, Mattermost and their kin show, and all facts. In `text`
- * an agent's words cannot call everybody (`<!channel>`), nor hide an address behind a word.
+ * The JSON body of a webhook: `text`, which Slack and Mattermost display, and all alert variables.
+ * Angle brackets in `text` are replaced, so agent output cannot notify a channel (`<!channel>`) or
+ * disguise a link.
  */
 export const webhookBody = ({ kind, facts, text }: Told): string =>
   JSON.stringify({ text: text.replaceAll("<", "‹").replaceAll(">", "›"), kind, ...facts });
 
-/** The command that says more of it. */
+/** The command that shows the details for each kind of alert. */
 const LOOK: Readonly<Record<Alert["kind"], string>> = {
   node: "hb status",
   resource: "hb status -rf",
   fencing: "hb status -m",
 };
 
-/** Characters; mail programs show less. */
+/** The maximum length of the subject, in characters. Mail clients show fewer. */
 const MAX_SUBJECT = 200;
 
-/** A whole mail for `sendmail -t`, which adds who sends it and when. Sources: RFC 5322, RFC 3834. */
+/**
+ * Formats an email for `sendmail -t`, which adds the sender and date. Sources: RFC 5322, RFC 3834.
+ */
 export function mailOf({ kind, facts, text }: Told, to: readonly string[]): string {
   const { node = "", rsc, timestamp = "" } = facts;
   const subject = text.replaceAll(/[^ -~]/gu, "?").slice(0, MAX_SUBJECT);
