@@ -10,7 +10,10 @@ import { type BootedHost, bootProblem } from "../support/lab/booted_host.ts";
 import { BootedLab } from "../support/lab/booted_lab.ts";
 import { gapOf, type Gaps, printGaps, server } from "./side_by_side.ts";
 
-/** Single moves vary by more than two builds differ, so a round averages them. The last ends on n2. */
+/**
+ * A round averages this many moves, because single moves vary more than two builds differ. The last
+ * move ends on n2.
+ */
 const MOVES = 7;
 
 async function measure(hb: HbCommand, executable: string): Promise<Gaps> {

@@ -1,6 +1,7 @@
 /**
- * How late a loop is at the worst while it begins many agents at once. To be run as a process of its
- * own, on V8's flags of dist/hb: prints that in milliseconds, and how long it took in all.
+ * Measures the event loop's worst delay while it spawns many agents concurrently. Run it as a
+ * separate process with the V8 flags of dist/hb. It prints the delay and the total duration in
+ * milliseconds.
  */
 import { runProgram } from "../../src/host/process/program.ts";
 import { becomeRealtime } from "../../src/host/system/realtime.ts";
@@ -23,7 +24,10 @@ function beat(): void {
   timer = setTimeout(beat, BEAT);
 }
 
-/** Time that this machine's host has taken from it, in ticks of 10 ms (proc(5), /proc/stat). */
+/**
+ * The time that the hypervisor has stolen from this machine, in ticks of 10 ms (proc(5),
+ * /proc/stat).
+ */
 function stolen(): number {
   const [, , , , , , , , steal] = Deno.readTextFileSync("/proc/stat").split(/\s+/, 9);
   return Number(steal);
@@ -39,7 +43,7 @@ const all = async () => {
   if (bad.length > 0) throw new Error(`${bad.length} agents did not run`);
   return performance.now() - begun;
 };
-// Once without measuring: what is compiled at the first use is no matter of a daemon that has run.
+// Warm up first, because a long-running daemon has already compiled this code.
 await all();
 worst = 0;
 const took = await all();

@@ -1,4 +1,7 @@
-/** The clusters of `big_cluster.ts` as Pacemaker CIBs, for `hb simulate --cib` and its peer. */
+/**
+ * Builds the clusters of `big_cluster.ts` as Pacemaker CIBs, for `hb simulate --cib` and
+ * crm_simulate.
+ */
 import { shapeOf, type State } from "./big_cluster.ts";
 
 export function bigCib(nodeCount: number, resourceCount: number, state: State): string {

@@ -1,7 +1,9 @@
 /**
- * Clusters of any size for measuring the scheduler: groups of three, and for each pair of groups a
- * colocation, an order and a preference. `started`: all runs where it should; `failed`: so it did, and
- * the first node is gone; `cold`: nothing runs, nothing has been probed.
+ * Builds clusters of any size for the scheduler benchmark. Resources form groups of three, and each
+ * pair of groups has a colocation, an order and a location constraint. The states are:
+ * - `started`: every group runs on its preferred node;
+ * - `failed`: the same, but the first node has just failed;
+ * - `cold`: no resource runs or has been probed.
  */
 import { INFINITY } from "../../src/model/mod.ts";
 import type {
@@ -27,7 +29,7 @@ const MONITOR = 10_000;
 export interface Shape {
   readonly nodes: readonly string[];
   readonly groups: readonly { readonly name: string; readonly members: readonly string[] }[];
-  /** The node of each group, by its pair's preference. */
+  /** The preferred node of each group, in the order of `groups`. */
   readonly homes: readonly string[];
 }
 
@@ -65,7 +67,7 @@ export function bigCluster(nodes: number, resources: number, state: State): Sche
   );
 }
 
-/** The same for a running cluster, as its coordinator knows it. */
+/** Builds the cluster of `bigCluster` as the input of the DC's planner. */
 export function runningCluster(nodes: number, resources: number, state: State): ScheduleInput {
   const shape = shapeOf(nodes, resources);
   const input = readStory([

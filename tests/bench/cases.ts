@@ -1,4 +1,7 @@
-/** What is measured: each case makes a lab of its own, does one thing to it, and gives one figure. */
+/**
+ * The cases of the default benchmark. Each creates its own lab, causes one event and measures one
+ * duration.
+ */
 import {
   clusterFile,
   type HbCommand,
@@ -17,14 +20,16 @@ const ADDRESS = "10.77.0.200";
 const UNIT = "web";
 const PORT = 694;
 const BOUND = 30_000;
-/** Quiet before and after an event, so that a gap is the event's own. */
+/**
+ * The idle time before and after an event, so that only the event can cause the measured downtime.
+ */
 const QUIET = 1500;
 
 export interface Case {
   readonly what: string;
   readonly aim: string;
   readonly peers: string;
-  /** @returns milliseconds. */
+  /** Returns the measured duration in milliseconds. */
   readonly measure: (hb: HbCommand) => Promise<number>;
 }
 
@@ -121,7 +126,10 @@ const MANY = Array.from({ length: 200 }, (_, index) => `little${index}`);
 const littleResource = (name: string): string =>
   `[[resource]]\nname = "${name}"\nagent = "lsb:${name}"\nmonitor = "off"\n`;
 
-/** Init scripts that only remember: what is measured is hb's own. */
+/**
+ * Times the start of many init scripts. They only create a state file, so the result is hb's own
+ * overhead.
+ */
 async function startMany({ lab, n1 }: Stage): Promise<number> {
   for (const node of lab.nodes) {
     await node.shell(`cat >/etc/init.d/little <<'END'
@@ -147,7 +155,10 @@ END
   return labNow() - began;
 }
 
-/** As a peer hears it whose daemon is away; with the shell that starts it. */
+/**
+ * Times a daemon from its launch, including the shell, to its first heartbeat. A listener replaces
+ * the peer's daemon.
+ */
 async function hearFirstWord({ n1, n2 }: Stage): Promise<number> {
   await n2.killDaemon();
   const listener = new Listener(n2.space, PORT);
@@ -165,7 +176,7 @@ async function hearFirstWord({ n1, n2 }: Stage): Promise<number> {
   }
 }
 
-/** The monitor's interval in Pacemaker's measurement: a second. */
+/** The monitor interval with which Pacemaker was measured. */
 const WATCHED = 'monitor = "1s"';
 
 function killNginx({ n1 }: Stage): Promise<void> {
@@ -173,7 +184,10 @@ function killNginx({ n1 }: Stage): Promise<void> {
   return Promise.resolve();
 }
 
-/** @returns when the cable was mended, and when one holder was left after that. */
+/**
+ * Partitions n1 and repairs the link. Returns the time of the repair and the time at which the
+ * split brain ended.
+ */
 async function cutAndHeal(
   { n1, probe, holding }: Stage,
 ): Promise<{ readonly healed: number; readonly alone: number }> {
@@ -187,7 +201,7 @@ async function cutAndHeal(
   return { healed, alone: labNow() };
 }
 
-/** The client's longest wait around `event`, after which `then` serves. */
+/** Returns the client's longest downtime from `event` until the node `then` serves it. */
 function gapOf(
   hb: HbCommand,
   cluster: Partial<LabCluster>,
@@ -209,7 +223,7 @@ function gapOf(
   });
 }
 
-/** A stage whose client is served by n1. */
+/** Calls `measure` once the cluster is running and n1 serves the client. */
 function running(
   hb: HbCommand,
   cluster: Partial<LabCluster>,

@@ -1,6 +1,7 @@
 /**
- * hb and what else does its work, each on the same two nodes with the same service and address. The times
- * are the shortest that each one's manual, or its users, call sound; what differs is in the names.
+ * Sets up hb and the other cluster managers on the same two nodes, with the same service and
+ * virtual IP. The timers are the shortest that each manager's manual or users consider safe. A
+ * contender's name lists its settings.
  */
 import { clusterFile, type Lab, type LabNode } from "../../src/cli/demo/lab/mod.ts";
 import { HeartbeatNode, installHeartbeat } from "../system/e2e/heartbeat_node.ts";
@@ -9,23 +10,26 @@ import { OwnProcesses } from "../system/e2e/own_processes.ts";
 export const ADDRESS = "10.77.0.200";
 const UNIT = "web";
 
-/** One of them, set up on a lab. */
+/** Controls a cluster manager that has been set up in a lab. */
 export interface Running {
   readonly start: (node: LabNode) => Promise<void>;
-  /** An operator takes the service away from the node. */
+  /** Moves the service off the node, as an administrator would. */
   readonly handOver: (node: LabNode) => Promise<unknown>;
-  /** The node may serve again. */
+  /** Allows the node to run the service again. */
   readonly takeBack: (node: LabNode) => Promise<unknown>;
 }
 
 export interface Contender {
   readonly name: string;
-  /** A program without which it is left out; null: none. */
+  /**
+   * The benchmark skips the contender if this program is not installed. Null if it needs no
+   * program.
+   */
   readonly needs: string | null;
   readonly setUp: (lab: Lab) => Promise<Running>;
 }
 
-/** @param everywhere the service runs on both nodes, and only the address moves. */
+/** @param everywhere If true, the service runs on both nodes and only the virtual IP moves. */
 const hb = (keepalive: string, deadtime: string, everywhere: boolean): Contender => ({
   name: `hb, ${keepalive} and ${deadtime}${everywhere ? ", nginx on both" : ""}`,
   needs: null,
@@ -72,7 +76,7 @@ const keepalived = (interval: number): Contender => ({
   },
 });
 
-/** VRRP 3, for only that knows parts of a second. */
+/** Uses VRRP 3, because earlier versions lack subsecond intervals. */
 const vrrp = (priority: number, interval: number): string => `
 global_defs {
   vrrp_version 3

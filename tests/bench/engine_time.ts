@@ -36,7 +36,7 @@ const starts = (effects: readonly Effect[], id: string): boolean =>
     effect.operation.resource.id === id
   );
 
-/** From the end of nginx's stop until its start on the other node. */
+/** Times each move from the end of nginx's stop until its start on the other node. */
 function timeMoves(count: number): readonly number[] {
   const rig = Rig.settled({ nodes: 2, ...WEB });
   const watch = new Stopwatch(rig, (effects, watch) => {
@@ -54,7 +54,7 @@ function timeMoves(count: number): readonly number[] {
   });
 }
 
-/** From declaring the active node dead until the starts begin. */
+/** Times a failover from declaring the active node dead until the first start. */
 function timeFailover(size: number): number {
   const alone = Array.from({ length: size }, (_, at) => `v${at}`);
   const resource = Object.fromEntries(alone.map((id, at) => [id, [

@@ -19,7 +19,10 @@ import { seededRandom } from "../support/seed.ts";
 
 const random = seededRandom();
 
-/** In the order in which they run. A frozen service does not recover, so it comes last. */
+/**
+ * The benchmarks, in the order in which they run. A frozen service does not recover, so it comes
+ * last.
+ */
 export const CHECK_BENCHMARKS = ["check-cpu", "removed-address", "frozen-service"] as const;
 type Benchmark = typeof CHECK_BENCHMARKS[number];
 

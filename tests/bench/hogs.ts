@@ -1,9 +1,11 @@
-/** What makes a host busy while something is measured. */
+/** Generates background load during a measurement. */
 
-/** Never ends by itself, and takes a whole processor. */
+/** An endless shell loop that occupies one processor. */
 export const PROCESSOR = "while :; do :; done";
 
-/** @param scripts for the shell, each beside the others until `act` is over. @param room as `$ROOM`. */
+/**
+ * Runs the shell `scripts` concurrently until `act` finishes. They receive `directory` as `$ROOM`.
+ */
 export async function besideHogs<Value>(
   scripts: readonly string[],
   act: () => Promise<Value>,
@@ -18,10 +20,10 @@ export async function besideHogs<Value>(
   }
 }
 
-/** The arguments of setpriv(1) for a program that ends with this process, however that ends. */
+/** The setpriv(1) arguments that kill a child process when this process exits, for any reason. */
 export const ENDING_WITH_THIS = ["--pdeathsig", "KILL"] as const;
 
-/** In a process group of its own, so that its children end with it. */
+/** Spawns the script in its own process group, so that its children can be killed with it. */
 const begin = (script: string, room: string): Deno.ChildProcess =>
   new Deno.Command("setpriv", {
     args: [...ENDING_WITH_THIS, "setsid", "sh", "-c", script],

@@ -1,4 +1,4 @@
-/** What a daemon costs that has nothing to do. */
+/** Measures the CPU time, memory and network traffic of an idle daemon. */
 import {
   clusterFile,
   type HbCommand,
@@ -11,10 +11,10 @@ import type { Row } from "./table.ts";
 
 const MEASURED = 20_000;
 const SETTLED = 5000;
-/** The kernel's clock ticks a second, as /proc counts them. */
+/** Clock ticks per second, the unit of CPU time in /proc. */
 const TICKS = 100;
 
-/** Figures of the standby node's daemon in a cluster of two, with no client asking anything. */
+/** Measures both daemons of a two-node cluster while no client sends requests. */
 export async function idle(hb: HbCommand): Promise<readonly Row[]> {
   const lab = await Lab.open({ hb, nodes: 2 });
   try {
@@ -79,7 +79,7 @@ async function costs(node: LabNode): Promise<readonly Row[]> {
   ];
 }
 
-/** Processor time of the daemon, and what its host has sent over eth0. */
+/** Returns the daemon's CPU time, and the packets and bytes that its host has sent on eth0. */
 async function used(pid: number): Promise<{ ticks: number; packets: number; bytes: number }> {
   const stat = (await Deno.readTextFile(`/proc/${pid}/stat`)).split(") ")[1]?.split(" ") ?? [];
   const eth0 = /eth0:\s*(.*)/.exec(await Deno.readTextFile(`/proc/${pid}/net/dev`))?.[1] ?? "";

@@ -1,18 +1,20 @@
 /**
- * `deno task bench [ROUNDS]`: what a client sees, and what an idle daemon costs, of the built binary
- * at keepalive 200 ms and deadtime 1 s. Prints a table beside its peers' figures, measured on the
- * same scenarios; asserts nothing. `deno task bench side-by-side [ROUNDS]` runs the peers, too, and
- * `deno task bench overload [MINUTES]` tries short deadtimes on a host that is busy.
- * `deno task bench incidents [OPTIONS]` compares the downtime in incidents with keepalived and Pacemaker.
- * `deno task bench baseline EXECUTABLE [ROUNDS]` compares with another hb on booted hosts.
- * `deno task bench systemd [MOVES]` compares a planned move with Pacemaker and with systemctl.
- * `deno task bench routed [ROUNDS]` compares a routed network with one subnet.
- * `deno task bench checks [ROUNDS]` compares health checks and virtual IP repair with keepalived.
- * `deno task bench virtual-ips [COUNT...]` moves many virtual IPs with hb and with keepalived.
- * `deno task bench cold-starts [STARTS [NODES [DEADTIME]]]` counts false deaths at 1,000 resources.
- * `deno task bench engine` times the engine's part of a move and a failover in the simulator.
- * `deno task bench memory [MINUTES]` samples the memory of two busy daemons. `memory-uncompiled`
- * does the same with the bundle of dist/hb, on the Deno that runs this task.
+ * `deno task bench [ROUNDS]` measures the client's downtime and the cost of an idle daemon, with
+ * the built executable at keepalive 200 ms and deadtime 1 s. It prints the results beside those of
+ * other cluster managers in the same scenarios, and asserts nothing. Its subcommands are:
+ * - `side-by-side [ROUNDS]` also runs the other cluster managers.
+ * - `overload [MINUTES]` tries short deadtimes on a busy host.
+ * - `incidents [OPTIONS]` compares the downtime in incidents with keepalived and Pacemaker.
+ * - `baseline EXECUTABLE [ROUNDS]` compares with another hb on booted hosts.
+ * - `systemd [MOVES]` compares a planned move with Pacemaker and with systemctl.
+ * - `routed [ROUNDS]` compares a routed network with one subnet.
+ * - `checks [ROUNDS]` compares health checks and virtual IP repair with keepalived.
+ * - `virtual-ips [COUNT...]` moves many virtual IPs with hb and with keepalived.
+ * - `cold-starts [STARTS [NODES [DEADTIME]]]` counts nodes falsely declared dead at 1,000
+ *   resources.
+ * - `engine` times the engine's part of a move and a failover in the simulator.
+ * - `memory [MINUTES]` samples the memory of two busy daemons. `memory-uncompiled` does the same
+ *   with the bundle of dist/hb, on the Deno that runs this task.
  */
 import { type HbCommand, labProblem } from "../../src/cli/demo/lab/mod.ts";
 import { LAUNCHER, prepareUncompiled } from "../../tools/uncompiled.ts";
@@ -34,7 +36,9 @@ import { compareVirtualIps, countFalseDeaths } from "./virtual_ips.ts";
 
 const HB: HbCommand = [new URL("../../dist/hb", import.meta.url).pathname];
 const ROUNDS = 5;
-/** Fewer, because each round boots and installs four hosts. */
+/**
+ * Benchmarks on booted hosts run fewer rounds, because each round boots and installs four hosts.
+ */
 const BOOTED_ROUNDS = 3;
 const MOVES = 15;
 const MEMORY_MINUTES = 3;
@@ -128,7 +132,7 @@ rows.push(...scheduling(rounds), ...longestStages(rounds), ...simulating(HB, rou
 note("");
 printTable(rows, rounds);
 
-/** Progress, on one line of the terminal. */
+/** Shows progress on stderr. On a terminal, each message replaces the previous one. */
 function note(text: string): void {
   if (Deno.stderr.isTerminal()) {
     Deno.stderr.writeSync(new TextEncoder().encode(`\r\x1b[2K${text}`));

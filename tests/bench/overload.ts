@@ -1,6 +1,6 @@
 /**
- * `deno task bench overload [MINUTES]`: short deadtimes on a host that is busy with everything else: does a
- * node call the other one dead though it lives, and what does a client notice?
+ * `deno task bench overload [MINUTES]` runs short deadtimes on an overloaded host. It counts how
+ * often a live node is declared dead, and measures the client's downtime.
  */
 import {
   clusterFile,
@@ -18,13 +18,13 @@ interface Trial {
   readonly what: string;
   readonly keepalive: string;
   readonly deadtime: string;
-  /** Shell commands that never end by themselves. `$ROOM` is a directory of their own. */
+  /** Endless shell commands that generate load. `$ROOM` is their scratch directory. */
   readonly hogs: readonly string[];
   readonly minutes: number;
 }
 
 const DISK = "while :; do dd if=/dev/zero of=$ROOM/hog bs=1M count=512 conv=fsync; done";
-/** What a host short of memory does: no file stays in memory that is not in use at this moment. */
+/** Drops the page cache every second, to imitate a host that is short of memory. */
 const FORGETTING = "while sleep 1; do echo 1 >/proc/sys/vm/drop_caches; done";
 
 const TRIALS: readonly Trial[] = [
@@ -44,7 +44,7 @@ const TRIALS: readonly Trial[] = [
   },
 ];
 
-/** @param length in minutes, in place of each trial's own. */
+/** @param length If not null, replaces each trial's duration, in minutes. */
 export async function overload(hb: HbCommand, length: number | null): Promise<void> {
   for (const trial of TRIALS) {
     const { what, keepalive, deadtime } = trial;

@@ -1,11 +1,16 @@
-/** What a run of the scheduler costs, by size and state of the cluster: alone, and as a process. */
+/**
+ * Times the scheduler for each cluster size and state, both in this process and as `hb simulate`.
+ */
 import type { HbCommand } from "../../src/cli/demo/lab/mod.ts";
 import { runScheduler, scheduleInStages } from "../../src/engine/scheduler/mod.ts";
 import { bigCib } from "./big_cib.ts";
 import { bigCluster, runningCluster, type State } from "./big_cluster.ts";
 import { type Row, spread } from "./table.ts";
 
-/** Nodes, resources, and what `crm_simulate -R` of Pacemaker 2.1.5 takes (cold, started, failed). */
+/**
+ * Each row has the node count, the resource count and the times of Pacemaker 2.1.5's `crm_simulate
+ * -R` (cold, started, failed).
+ */
 const SIZES: readonly (readonly [number, number, readonly string[]])[] = [
   [2, 2, ["30 ms", "51 ms", "42 ms"]],
   [4, 50, ["55 ms", "75 ms", "105 ms"]],
@@ -16,9 +21,12 @@ const SIZES: readonly (readonly [number, number, readonly string[]])[] = [
   [32, 10_000, ["", "", ""]],
 ];
 const STATES: readonly State[] = ["cold", "started", "failed"];
-/** Below this no stage takes long enough to speak of. */
+/** With fewer resources than this, every planning stage is too short to matter. */
 const LARGE = 1000;
-/** From here on a file is too large to be worth a process each round. */
+/**
+ * `hb simulate` is not timed with more resources than this, because the CIB is too large to process
+ * in every round.
+ */
 const LARGEST_CIB = 2000;
 
 export const scheduling = (rounds: number): readonly Row[] =>
@@ -33,7 +41,7 @@ export const scheduling = (rounds: number): readonly Row[] =>
     return { what: `plan ${nodes} × ${resources}, ${state}`, hb: spread(found, rounds), aim, peer };
   });
 
-/** What a keepalive may have to wait for where one node plans for that many. */
+/** Times the longest planning stage, which is how long planning can delay a heartbeat. */
 export const longestStages = (rounds: number): readonly Row[] =>
   forEachSize((nodes, resources, state) => {
     if (resources < LARGE) return null;
@@ -53,7 +61,7 @@ function longestOf(stages: Generator<void, unknown>): number {
   return longest;
 }
 
-/** The whole command, from the file to the text. */
+/** Times the whole `hb simulate --cib` command, from reading the file to printing the result. */
 export const simulating = (hb: HbCommand, rounds: number): readonly Row[] =>
   forEachSize((nodes, resources, state, peer) => {
     if (resources > LARGEST_CIB) return null;

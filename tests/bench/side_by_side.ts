@@ -1,7 +1,8 @@
 /**
- * `deno task bench side-by-side [ROUNDS]`: hb beside keepalived, Heartbeat and Pacemaker, in one run and in
- * turn, so that the machine's moods meet all alike. In each round a lab is made anew; an operator takes
- * the service away from the node that serves, then the other one loses its power.
+ * `deno task bench side-by-side [ROUNDS]` compares hb with keepalived, Heartbeat and Pacemaker.
+ * They take turns within one run, so that the machine's load affects all equally. Each round
+ * creates a new lab, moves the service off the active node, and then powers off the node that took
+ * over.
  */
 import {
   findProgram,
@@ -16,7 +17,9 @@ import { ADDRESS, type Contender, CONTENDERS } from "./contenders.ts";
 import { spread } from "./table.ts";
 
 const BOUND = 60_000;
-/** Quiet before and after an event, so that a gap is the event's own. */
+/**
+ * The idle time before and after an event, so that only the event can cause the measured downtime.
+ */
 const QUIET = 2000;
 
 export interface Gaps {
@@ -42,7 +45,10 @@ async function play(hb: HbCommand, { setUp }: Contender): Promise<Gaps> {
   }
 }
 
-/** Who serves, once that has not changed for a while. */
+/**
+ * Waits until the client has been served without interruption for `QUIET`, and returns the serving
+ * node's name.
+ */
 export const server = (probe: Probe): Promise<string> =>
   until("one node serves", BOUND, () => {
     const from = probe.last?.from ?? null;
@@ -64,7 +70,7 @@ export async function gapOf(
   return probe.longestGap(began);
 }
 
-/** Prints the table as it stands in the README. */
+/** Runs the comparison and prints the results in the format of the README's table. */
 export async function sideBySide(
   hb: HbCommand,
   rounds: number,

@@ -1,6 +1,6 @@
 /**
- * For how long this machine itself stood still at the worst, as a virtual one does when its host is busy.
- * To be run as a process of its own: it prints that in milliseconds when SIGTERM ends it.
+ * Measures the longest stall of this machine itself, such as a virtual machine suffers on a busy
+ * hypervisor. Run it as a separate process. On SIGTERM, it prints the result in milliseconds.
  */
 import { becomeRealtime } from "../../src/host/system/realtime.ts";
 

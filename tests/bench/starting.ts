@@ -1,4 +1,4 @@
-/** What the beginning of many agents does to the beat of a daemon on a busy host. */
+/** Measures how much spawning many agents delays the daemon's event loop on a busy host. */
 import { V8_FLAGS } from "../../tools/v8_flags.ts";
 import { besideHogs, PROCESSOR } from "./hogs.ts";
 import type { Row } from "./table.ts";

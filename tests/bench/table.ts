@@ -1,4 +1,4 @@
-/** The figures as a table for people. */
+/** Formats benchmark results as a text table. */
 
 export interface Row {
   readonly what: string;
@@ -7,7 +7,9 @@ export interface Row {
   readonly peers: string;
 }
 
-/** `median (least–most)` in whole milliseconds, and how many rounds gave no figure. */
+/**
+ * Formats `median (min–max)` in whole milliseconds, with the number of rounds that gave no result.
+ */
 export function spread(found: readonly number[], rounds: number): string {
   const sorted = found.toSorted((one, other) => one - other).map(Math.round);
   const lost = rounds - found.length;

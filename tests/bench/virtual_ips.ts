@@ -8,7 +8,7 @@ import {
 } from "../../src/cli/demo/lab/mod.ts";
 
 const DEADLINE = 30_000;
-/** Longer than hb's repeats of gratuitous ARP. */
+/** A wait that outlasts hb's repeated gratuitous ARP. */
 const SETTLE = 3000;
 const COLUMNS = [
   "Start",
@@ -190,7 +190,10 @@ const RUNS = [
 
 const COLD_START_RESOURCES = 1000;
 
-/** Starts all nodes together, repeatedly, and counts the starts that had a false death. */
+/**
+ * Repeatedly starts all nodes together, and counts the starts in which a live node was declared
+ * dead.
+ */
 export async function countFalseDeaths(
   hb: HbCommand,
   starts: number,

@@ -12,7 +12,7 @@ export interface Manager {
   readonly checksHttp: boolean;
   /** Starts the cluster and enables it at boot. The hosts have SSH access to each other. */
   readonly setUp: (hosts: readonly BootedHost[]) => Promise<unknown>;
-  /** Shell commands. */
+  /** The shell command that stops the manager. `restart` is a shell command too. */
   readonly stop: string;
   readonly restart: string;
 }

@@ -29,7 +29,10 @@ interface Options {
 interface Result {
   readonly incident: Incident;
   readonly manager: Manager;
-  /** Milliseconds. `error` means that the benchmark failed, which proves nothing about the manager. */
+  /**
+   * The downtime in milliseconds. `error` means that the benchmark itself failed, which proves
+   * nothing about the manager.
+   */
   readonly downtime: number | "not recovered" | "error";
 }
 

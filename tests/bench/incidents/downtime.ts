@@ -9,7 +9,10 @@ const MIN_OUTAGE = 1000;
 export interface Downtime {
   /** The sum of all gaps, so that a service that moves twice is charged twice. */
   readonly total: number;
-  /** The end of the last outage, or `from`. It is `now` while the service is down. */
+  /**
+   * The end of the last outage, or `from` if there was none. It equals `now` while the service is
+   * down.
+   */
   readonly servedSince: number;
 }
 

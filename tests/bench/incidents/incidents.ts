@@ -7,7 +7,7 @@ import { ADDRESS } from "../contenders.ts";
 import type { Manager } from "./clusters.ts";
 import { ADD_BACKEND_NAME, REMOVE_BACKEND_NAME } from "./site.ts";
 
-/** A running cluster. The roles are those before the incident. */
+/** A running two-node cluster. `active` and `standby` are the roles before the incident. */
 export interface Pair {
   readonly manager: Manager;
   readonly lab: BootedLab;
@@ -24,7 +24,9 @@ export interface Incident {
   /** Runs before the cluster is set up. */
   readonly prepare?: (lab: BootedLab) => Promise<unknown>;
   readonly begin: (pair: Pair) => Promise<unknown>;
-  /** No node can serve during such a fault, so the downtime counts from its end. */
+  /**
+   * Set if no node can serve during the fault. The downtime then counts from the end of the outage.
+   */
   readonly outage?: {
     readonly duration: number;
     readonly end: (pair: Pair) => Promise<unknown>;

@@ -1,4 +1,4 @@
-/** Judges the kernel's state against the guarantees, and `hb status` against the kernel's state. */
+/** Checks the kernel's state against the guarantees, and `hb status` against the kernel's state. */
 import type { Snapshot } from "../../../src/engine/node/mod.ts";
 import type { Exclusion } from "./guarantees.ts";
 import { duplicated, type Placement } from "./kernel.ts";
@@ -11,7 +11,10 @@ export class SafetyChecker {
   /** When each current anomaly was first sampled. */
   #since: ReadonlyMap<string, number> = new Map();
 
-  /** Returns a violation, or null. Samples are not atomic, so two in a row must show it. */
+  /**
+   * Returns a violation, or null. Samples are not atomic, so a violation must appear in two
+   * consecutive samples.
+   */
   check(placement: Placement, exclusion: Exclusion, now: number): string | null {
     const anomalies = [
       ...(exclusion === "none" ? [] : duplicated(placement)).map((resource) => ({
@@ -29,7 +32,7 @@ export class SafetyChecker {
   }
 }
 
-/** The first difference between a status and the kernels of `nodes`, or null. */
+/** Returns the first difference between a status and the kernel state of `nodes`, or null. */
 export function statusMismatch(
   { node: reporter, units }: Pick<Snapshot, "node" | "units">,
   placement: Placement,

@@ -28,7 +28,7 @@ Deno.test("a database without its mount is always a violation", () => {
   assertMatch(verdict({ disk: ["n2"] }, "none", 50), /Order violated/);
 });
 
-Deno.test("a status that hides or invents an instance is a mismatch", () => {
+Deno.test("statusMismatch detects a status that omits a running instance or reports a stopped one as started", () => {
   const on = [{ node: "n1", state: "started" }, { node: "n2", state: "stopped" }];
   const units = RESOURCES.map((id) => ({ holders: ["n1"], resources: [{ id, on }] }));
   const status = { node: "n1", units } as unknown as Snapshot;

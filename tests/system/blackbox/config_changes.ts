@@ -41,7 +41,10 @@ export class ConfigChanges {
     await this.#commands;
   }
 
-  /** Null if all hosts use one file, with every acknowledged change and no refused change. */
+  /**
+   * Describes how the hosts' files diverge. Null if all hosts have the same file, with every
+   * acknowledged change and no refused change.
+   */
   async divergence(): Promise<string | null> {
     await this.finished();
     return await this.#ledger.divergence(this.hosts, fileOf);
@@ -64,7 +67,10 @@ export class ConfigChanges {
     await Promise.all(this.hosts.map((host) => this.#set(host)));
   }
 
-  /** A cluster that refuses every change would pass all other checks. */
+  /**
+   * Retries a change until it is accepted. Without this, a cluster that refuses every change would
+   * pass all checks.
+   */
   async #setUntilAccepted(host: BootedHost): Promise<void> {
     await until("a change is accepted", CONVERGENCE_LIMIT, () => this.#set(host), undefined, 500);
     await this.#converge();

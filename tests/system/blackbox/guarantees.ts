@@ -2,14 +2,16 @@
 import type { Round, Shape, Step } from "./plan.ts";
 
 /**
- * strict: no resource runs on two nodes. slowStop: the same, except while a node that lost quorum is
- * still stopping its resources. none: a split brain is possible until the faults are repaired.
+ * The guarantee of mutual exclusion during a round:
+ * - `strict`: no resource runs on two nodes.
+ * - `slowStop`: the same, except while a node that lost quorum is still stopping its resources.
+ * - `none`: a split brain is possible until the faults are repaired.
  */
 export type Exclusion = "strict" | "slowStop" | "none";
 
 export interface Guarantee {
   readonly exclusion: Exclusion;
-  /** The service must run before the faults are repaired. */
+  /** True if the service must run even before the faults are repaired. */
   readonly available: boolean;
 }
 
@@ -29,7 +31,10 @@ function exclusionOf({ nodes, fencing }: Shape, round: Round): Exclusion {
   return round.some(isPartition) ? "slowStop" : "strict";
 }
 
-/** The rows for two nodes with no working link, and for nodes that start without contact. */
+/**
+ * True if the table allows a split brain of two nodes: they have no working link, or they start
+ * without contact.
+ */
 function pairCannotDecide(round: Round): boolean {
   const faults = round.filter(isFault);
   const isSplit = faults.some((step) =>
@@ -41,7 +46,10 @@ function pairCannotDecide(round: Round): boolean {
   return isSplit || missedMaintenance;
 }
 
-/** The table covers the faults of one node while the resources are managed. */
+/**
+ * True if availability is guaranteed, which requires that only one node has faults and that the
+ * resources stay managed.
+ */
 function isAvailable({ nodes }: Shape, round: Round): boolean {
   const faults = round.filter(isFault);
   if (round.some(suspends) || targetsOf(faults) > 1) return false;

@@ -6,7 +6,10 @@ import { MOUNT_POINT, PROCESS_NAME, VIRTUAL_IP } from "./workload.ts";
 /** The nodes on which each resource runs. */
 export type Placement = Readonly<Record<Resource, readonly string[]>>;
 
-/** Each test gets the /proc directory of a host's PID 1. */
+/**
+ * For each resource, a check whether it runs on a host. The argument is the /proc directory of the
+ * host's PID 1.
+ */
 const RUNS: Readonly<Record<Resource, (init: string) => boolean>> = {
   disk: (init) => Deno.readTextFileSync(`${init}/mounts`).includes(` ${MOUNT_POINT} `),
   database: (init) =>

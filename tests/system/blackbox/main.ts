@@ -1,6 +1,7 @@
 /**
- * `deno task blackbox`: random administrator actions and faults on booted hosts, judged by the kernel.
- * Runs one seed, or with `--for` begins consecutive seeds until the time is over.
+ * `deno task blackbox` runs random administrator actions and faults on booted hosts, and checks the
+ * results against the kernel's state. It runs one seed, or with `--for` consecutive seeds until the
+ * time is up.
  */
 import { parseArgs } from "node:util";
 import { labNow } from "../../../src/cli/demo/lab/mod.ts";

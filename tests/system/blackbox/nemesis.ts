@@ -1,4 +1,4 @@
-/** Performs the drawn actions on the hosts, and repairs the faults afterwards. */
+/** Performs a plan's random actions on the hosts, and repairs the faults afterwards. */
 import { type Ended, labNow, pause } from "../../../src/cli/demo/lab/mod.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import type { ConfigChanges } from "./config_changes.ts";
@@ -68,13 +68,15 @@ export class Nemesis {
     }
   }
 
-  /** Makes one attempt to end every fault. Returns what is still unrepaired, or null. */
+  /** Makes one attempt to repair every fault. Returns a remaining problem, or null. */
   async repair(): Promise<string | null> {
     const left = await Promise.all(this.hosts.map((host) => this.#repairHost(host)));
     return left.find((problem) => problem !== null) ?? null;
   }
 
-  /** Waits for commands that still run; they end with their hosts. */
+  /**
+   * Waits for the commands that are still running. They end at the latest when their hosts stop.
+   */
   async finished(): Promise<void> {
     await Promise.all([...this.#commands, this.changes.finished()]);
   }
@@ -131,7 +133,10 @@ export class Nemesis {
     await this.#type(host, `hb ${command} --timeout 2s`);
   }
 
-  /** Any exit status is acceptable: the daemon may be down, or may refuse the command. */
+  /**
+   * Runs a command as an administrator would. Any exit status is acceptable, because the daemon may
+   * be down or may refuse it.
+   */
   async #type(host: BootedHost, script: string, typo: boolean = false): Promise<void> {
     if (typo) this.#mistyped.add(host);
     const command: Promise<unknown> = this.#run(host, typo ? ADD_TYPO + script : script)

@@ -1,4 +1,4 @@
-/** Draws a cluster shape and its rounds of actions from a seed. */
+/** Generates a random cluster layout and rounds of actions from a seed. */
 import { Random } from "../../../src/base/mod.ts";
 
 export const RESOURCES = ["disk", "database", "vip"] as const;
@@ -23,11 +23,14 @@ export type ChangeAction =
 
 export type Action =
   | ChangeAction
-  /** Runs the verbs without a pause, if `typo` is set after breaking cluster.toml. */
+  /** Runs the verbs without a pause. If `typo` is set, it first adds an error to cluster.toml. */
   | { readonly kind: "systemctl"; readonly verbs: readonly Verb[]; readonly typo: boolean }
   | { readonly kind: "killDaemon"; readonly typo: boolean }
   | { readonly kind: "partition"; readonly drops: "all" | "incoming" | "outgoing" }
-  /** Maintenance mode if `resource` is null, else `hb unmanage`; `resume` ends it. */
+  /**
+   * `suspend` enters maintenance mode if `resource` is null, and otherwise runs `hb unmanage`.
+   * `resume` undoes it.
+   */
   | { readonly kind: "suspend" | "resume"; readonly resource: Resource | null }
   | { readonly kind: "timedMaintenance"; readonly seconds: number }
   | { readonly kind: "apply"; readonly megabytes: number; readonly typo: boolean }
@@ -35,7 +38,10 @@ export type Action =
   | { readonly kind: "cleanup" | "move" };
 
 export type Step = Action & {
-  /** 0 is the node that is active when the round begins; the other nodes follow by name. */
+  /**
+   * The index of the target node. 0 is the active node at the start of the round, and the others
+   * follow by name.
+   */
   readonly target: number;
   /** Milliseconds to wait before the action. */
   readonly delay: number;
@@ -54,7 +60,10 @@ export const ROUNDS = 7;
 /** The seed that CI runs. plan_test.ts checks which cases it covers. */
 export const FIXED_SEED = 496117;
 
-/** In milliseconds. Some are near the end of the lease (3 s) and near deadtime (4 s). */
+/**
+ * The delays between steps, in milliseconds. Some are close to the lease duration (3 s) and
+ * deadtime (4 s).
+ */
 const DELAYS = [0, 0, 100, 500, 1500, 3200, 4200, 6000];
 
 export function drawPlan(seed: number): Plan {
@@ -70,7 +79,10 @@ export function drawPlan(seed: number): Plan {
   return { shape, rounds: [...rounds, drawChangeRound(random.fork(), shape)] };
 }
 
-/** Every kind of change in random order, then a fault during concurrent changes. */
+/**
+ * Generates a round with every kind of configuration change in random order, and then a fault
+ * during concurrent changes.
+ */
 function drawChangeRound(random: Random, { nodes, fencing }: Shape): Round {
   const step = (action: Action, delay: number = 0): Step => (
     { ...action, target: random.between(0, nodes - 1), delay }

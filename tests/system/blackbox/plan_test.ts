@@ -1,4 +1,4 @@
-/** A change to the drawing must not silently remove cases from the seed that CI runs. */
+/** A change to the plan generator must not silently remove cases from the seed that CI runs. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { drawPlan, FIXED_SEED, type Step } from "./plan.ts";
 
@@ -7,7 +7,7 @@ function nameOf(step: Step): string {
   return step.kind === "partition" ? `drop-${step.drops}` : step.kind;
 }
 
-Deno.test("the fixed seed covers a stop during probes, a partition, and one in maintenance", () => {
+Deno.test("the fixed seed covers a stop during probes, a partition, and a partition in maintenance mode", () => {
   const { shape, rounds } = drawPlan(FIXED_SEED);
   assertEquals([shape.nodes, shape.fencing, shape.monitorSeconds], [3, false, 1]);
   const text = rounds

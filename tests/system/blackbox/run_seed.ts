@@ -1,4 +1,4 @@
-/** Boots the cluster of one seed, plays its rounds, and saves the evidence of a failure. */
+/** Boots the cluster of one seed, runs its rounds, and saves the logs of a failure. */
 import { installCluster } from "../hosts/install_cluster.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { BootedLab } from "../../support/lab/booted_lab.ts";
@@ -13,9 +13,9 @@ const EVIDENCE = new URL("../../../.cache/blackbox", import.meta.url).pathname;
 export interface SeedOptions {
   readonly seed: number;
   readonly executable: string;
-  /** Plays only this round, counted from 1. */
+  /** If set, only this round runs. Rounds are counted from 1. */
   readonly round?: number;
-  /** Prints the history while it happens. */
+  /** If true, each line of the history is printed immediately. */
   readonly verbose?: boolean;
 }
 
@@ -39,7 +39,7 @@ export async function runSeed(options: SeedOptions): Promise<string | null> {
       record(`${host.name}: fenced`);
       return host.powerOff();
     },
-    // A real device does not wait for the boot either.
+    // Like a real fence device, this returns without waiting for the boot.
     powerOn: () => Promise.resolve(host.switchOn()),
   })));
   const file = (megabytes: number): string => configuration(shape, command, megabytes);

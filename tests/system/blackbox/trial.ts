@@ -1,4 +1,7 @@
-/** Plays rounds on a running cluster while it samples the kernels. A violation throws. */
+/**
+ * Runs rounds on a cluster while it samples the hosts' kernel state. It throws if a guarantee is
+ * violated.
+ */
 import { labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
 import type { Snapshot } from "../../../src/engine/node/mod.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
@@ -98,7 +101,10 @@ export class Trial implements Disposable {
     await until(what, EVENTUALLY, isMet, () => `Reason: ${obstacle}`, POLL_INTERVAL);
   }
 
-  /** A node must run the whole service, and its status must be right about all online nodes. */
+  /**
+   * Returns null if a node runs the whole service and its status is correct for all online nodes.
+   * Otherwise returns the problem.
+   */
   async #outage(): Promise<Obstacle> {
     let obstacle: Obstacle = formatPlacement(this.#placement);
     const serving = servingNodes(this.#placement);
@@ -113,8 +119,9 @@ export class Trial implements Disposable {
   }
 
   /**
-   * One node must run the service, and every node's status must show that. Ends the maintenance mode or
-   * unmanage that `round` began. Never runs `hb cleanup`, which would hide a standstill.
+   * Returns null if one node runs the service and every node's status shows that. Otherwise returns
+   * the problem. It ends any maintenance mode or unmanage that `round` began, but never runs `hb
+   * cleanup`, which would hide a stuck cluster.
    */
   async #unhealthy(round: Round | null): Promise<Obstacle> {
     const names = this.hosts.map(({ name }) => name);

@@ -11,7 +11,10 @@ export const DEADTIME = 4000;
 
 const AGENTS = "/usr/lib/ocf/resource.d/test";
 
-/** Unlike ocf:heartbeat:Filesystem it neither retries nor kills, so a stop out of order fails. */
+/**
+ * Unlike ocf:heartbeat:Filesystem, this agent neither retries an unmount nor kills processes, so a
+ * stop in the wrong order fails.
+ */
 const diskAgent = ({ monitorSeconds }: Shape): string =>
   `#!/bin/sh
 mounted() { grep -q ' ${MOUNT_POINT} ' /proc/mounts; }
@@ -37,7 +40,10 @@ ExecStart=/usr/local/bin/${PROCESS_NAME} infinity
 ExecStop=/bin/sleep 0.3
 `;
 
-/** The panic command ends only the host: the default would reset the kernel that all hosts share. */
+/**
+ * The panic command reboots only the test host. The default would reset the kernel that all hosts
+ * share.
+ */
 const fencingTables = (command: string): string =>
   `[fencing]
 panic = ["/bin/systemctl", "reboot", "--force"]
@@ -57,7 +63,10 @@ resource = "${then}"
 with = "${first}"
 `;
 
-/** A change of `megabytes` restarts the disk and the resources that depend on it. */
+/**
+ * Returns the workload's cluster.toml. A change of `megabytes` restarts the disk and the resources
+ * that depend on it.
+ */
 export function configuration(shape: Shape, fenceCommand: string, megabytes: number): string {
   const cluster = clusterFile({
     nodes: Array.from({ length: shape.nodes }, (_, index) => `n${index + 1}`),

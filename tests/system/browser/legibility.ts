@@ -1,6 +1,6 @@
-/** What can be checked of a page's legibility by its computed styles. Run inside the browser. */
+/** Accessibility checks of the status page, as scripts that run in the browser. */
 
-/** Texts with less contrast than 4.5 to 1. Source: WCAG 2.2, 1.4.3. */
+/** A script that lists the texts with a contrast ratio below 4.5:1. Source: WCAG 2.2, 1.4.3. */
 export const lowContrasts = `(() => {
   const numbers = (colour) => colour.match(/[\\d.]+/g).map(Number);
   const light = ([red, green, blue]) => {
@@ -9,7 +9,7 @@ export const lowContrasts = `(() => {
   };
   const groundOf = (element) => {
     for (let at = element; at !== null; at = at.parentElement) {
-      // In a drawing a text stands on the shape before it.
+      // In SVG, the background of a text is the preceding shape.
       const shape = at.tagName === "text" && at.previousElementSibling;
       const colour = numbers(shape ? getComputedStyle(shape).fill : getComputedStyle(at).backgroundColor);
       if (colour[3] !== 0) return colour;
@@ -30,7 +30,10 @@ export const lowContrasts = `(() => {
   });
 })()`;
 
-/** Pictures, controls and parts of the page that a screen reader could not name, and lost headings. */
+/**
+ * A script that lists images and controls without an accessible name, duplicate IDs, and a missing
+ * h1, main element or language.
+ */
 export const namelessControls = `(() => {
   const named = (element) =>
     element.getAttribute("aria-label") || element.getAttribute("aria-hidden") === "true" ||
