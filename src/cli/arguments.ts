@@ -3,10 +3,13 @@ import { parseArgs } from "@std/cli";
 import { nearest, ok, refuse, type Result, splitPair } from "../base/mod.ts";
 import type { Command, Option, ParsedArgs } from "./command.ts";
 
-/** All commands have it. */
+/** The --help option, which every command accepts. */
 const HELP: Option = { name: "help", letter: "h", help: "Show help for this command" };
 
-/** The problem is a whole sentence; the caller adds where to read more. */
+/**
+ * Parses and validates the arguments. An error is a complete message, and the caller adds a pointer
+ * to the help.
+ */
 export function parseArguments(
   command: Command,
   typed: readonly string[],

@@ -1,10 +1,10 @@
-/** What is said of a bug in hb itself, wherever it came to light: one place for all commands. */
+/** Reports an unexpected exception in any command as a bug in hb. */
 import { describeBug } from "../base/mod.ts";
 import { BUILD } from "./build_info.ts";
 import { ExitCode } from "./exit_code.ts";
 import type { World } from "./world.ts";
 
-/** @returns the exit status. */
+/** Prints the error and asks for a bug report. Returns the exit status. */
 export function tellBug(error: unknown, args: readonly string[], world: World): ExitCode {
   world.complain([
     `Cannot finish hb ${args.map(quoted).join(" ")}: hb has a bug: ${describeBug(error)}`,
@@ -18,6 +18,6 @@ export function tellBug(error: unknown, args: readonly string[], world: World): 
   return ExitCode.bug;
 }
 
-/** As it can be typed again. */
+/** Quotes an argument that contains special characters, and truncates it to 200 characters. */
 const quoted = (word: string): string =>
   /^[\w./:=@,+-]+$/.test(word) ? word : JSON.stringify(word.slice(0, 200));

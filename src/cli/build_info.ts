@@ -1,9 +1,11 @@
-/** What this executable was made of; `deno task build` writes its own copy of this file. */
+/**
+ * The version and commit of this executable. `deno task build` generates its own copy of this file.
+ */
 import manifest from "../../deno.json" with { type: "json" };
 
 export interface BuildInfo {
   readonly version: string;
-  /** The short commit id; `source` where hb runs from its sources. */
+  /** The short commit ID, or `source` if hb runs from a checkout. */
   readonly commit: string;
 }
 

@@ -1,17 +1,17 @@
-/** What a command is: all that `hb help` says of it, and what it does. */
+/** The definition of an hb command: its help text, options and implementation. */
 import type { World } from "./world.ts";
 
-/** Where the configuration is, unless the user says otherwise. */
+/** The default path of the configuration file. */
 export const CONFIG_FILE = "/etc/hb/cluster.toml";
 
 export interface Option {
-  /** Without its dashes, e.g. `node`. */
+  /** The long name without its dashes, e.g. `node`. */
   readonly name: string;
-  /** Its short form, e.g. `f` for `-f`. */
+  /** The short form, e.g. `f` for `-f`. */
   readonly letter?: string;
-  /** What its value is called in the help, e.g. `NODE`; absent: it has none. */
+  /** The placeholder for the value in the help, e.g. `NODE`. Absent if the option is a flag. */
   readonly value?: string;
-  /** May be given several times. */
+  /** True if the option is repeatable. */
   readonly many?: boolean;
   readonly help: string;
 }
@@ -25,9 +25,14 @@ interface Example {
 
 export interface Command {
   readonly name: string;
-  /** What follows the name, options left out: `RESOURCE [NODE]`. So many operands it takes. */
+  /**
+   * The usage of the operands, e.g. `RESOURCE [NODE]`. It also determines how many operands are
+   * accepted.
+   */
   readonly operands: string;
-  /** How many will do, where an option may stand for those that are needed. */
+  /**
+   * The minimum number of operands, for a command in which an option can replace required operands.
+   */
   readonly fewest?: number;
   /** One line that starts with a verb; no full stop. */
   readonly summary: string;
@@ -35,11 +40,13 @@ export interface Command {
   readonly details: string;
   readonly examples: readonly [Example, ...Example[]];
   readonly options: readonly Option[];
-  /** What follows its first operand belongs to somebody else, and is handed on as it was typed. */
+  /**
+   * The arguments after the first operand belong to another program, and are passed on unparsed.
+   */
   readonly verbatim?: true;
   /** Words such as -100 and -INFINITY are values and not options. */
   readonly takesScores?: true;
-  /** @returns the exit status, one of `ExitCode` but for `hb status --nagios`. */
+  /** Returns the exit status, which is an `ExitCode` except for `hb status --nagios`. */
   readonly run: (given: ParsedArgs, world: World, commands: Commands) => number | Promise<number>;
 }
 
@@ -48,25 +55,28 @@ export interface ListedCommand extends Command {
   readonly heading: string;
 }
 
-/** All commands, for those that explain or call others. */
+/** Access to all commands, for the commands that document or call others. */
 export interface Commands {
-  /** In the order of the help. */
+  /** Loads all commands, in the order in which the help lists them. */
   readonly all: () => Promise<readonly ListedCommand[]>;
   /** Runs `args` as if they were typed after `hb`. @returns the exit status. */
   readonly run: (args: readonly string[], world: World) => Promise<number>;
 }
 
-/** What the user typed after a command's name, found to be in order. */
+/** The parsed and validated arguments of a command. */
 export interface ParsedArgs {
   readonly operands: readonly string[];
-  /** Options without a value that were given, by name. */
+  /** The names of the flags that are set. */
   readonly flags: ReadonlySet<string>;
-  /** Of options that may be given several times, the last. */
+  /** The value of each option. If an option is repeated, the last value wins. */
   readonly values: ReadonlyMap<string, string>;
   /** All values of options that may be given several times, in the order given. */
   readonly lists: ReadonlyMap<string, readonly string[]>;
 }
 
-/** Those of these options that were given, as a command called with `Commands.run` takes them. */
+/**
+ * Formats the named options as `--name=value` arguments for `Commands.run`, skipping those that are
+ * not set.
+ */
 export const passOn = ({ values }: ParsedArgs, ...names: readonly string[]): readonly string[] =>
   names.flatMap((name) => values.has(name) ? [`--${name}=${values.get(name)}`] : []);

@@ -1,4 +1,4 @@
-/** The configuration that a file has, or that is in force, or why it cannot be used. */
+/** Reads a configuration from a file or from the running daemon. */
 import { formatProblem, parseConfig } from "../config/mod.ts";
 import { type Lines, ok, refuse, type Result } from "../base/mod.ts";
 import type { ClusterConfig } from "../model/mod.ts";
@@ -38,7 +38,10 @@ export async function readConfig(
   return config === null ? bad(problems.map(formatProblem)) : ok(config);
 }
 
-/** The configuration in force; null: this hb does not understand it. */
+/**
+ * Fetches and parses the daemon's active configuration. The value is null if this version of hb
+ * cannot parse it.
+ */
 export async function configInForce(
   given: ParsedArgs,
   world: World,
@@ -47,5 +50,5 @@ export async function configInForce(
   return text.ok ? ok(parseConfig(text.value, "active configuration").config) : text;
 }
 
-/** For files that are missing or wrong. */
+/** Returns the failure for a missing or invalid file. */
 export const bad = (text: Lines) => refuse({ text, code: ExitCode.badConfig });

@@ -1,4 +1,4 @@
-/** How commands speak with the daemon on this host: over its control socket. */
+/** The HTTP client that commands use to reach the local daemon through its control socket. */
 import type { NoAnswer } from "../daemon/mod.ts";
 import { type Lines, ok, refuse, type Result } from "../base/mod.ts";
 import type { ClusterState } from "../model/mod.ts";
@@ -15,16 +15,16 @@ export const SOCKET: Option = {
   help: `Control socket (default: $HB_SOCKET or ${DEFAULT_SOCKET})`,
 };
 
-/** Why a command cannot go on, and the exit status that says so. */
+/** A command's error message and exit status. */
 export interface Failure<Text extends Lines = string> {
   readonly code: ExitCode;
-  /** "Cannot …: …", and what to do. */
+  /** The message, in the form "Cannot …: …", with a remedy if there is one. */
   readonly text: Text;
   /** No daemon listens on the socket. `code` is the same if this user may not connect. */
   readonly isStopped?: boolean;
 }
 
-/** The daemon's status, whole. */
+/** Fetches the daemon's full status document. */
 export async function askStatus(
   given: ParsedArgs,
   world: World,
@@ -59,7 +59,10 @@ export async function askConfig(
   });
 }
 
-/** All that plans are made from, as the daemon has it; null: it makes none (Heartbeat's member). */
+/**
+ * Fetches the cluster state that the planner uses as input. The value is null in Heartbeat 3 mode,
+ * which has no planner.
+ */
 export async function askPicture(
   given: ParsedArgs,
   world: World,
@@ -75,14 +78,14 @@ export async function askPicture(
     : ok(picture);
 }
 
-/** null: the text is not a status. */
+/** Parses a status document. Returns null if the text is not one. */
 export function readStatus(json: string): StatusDocument | null {
   const document = read(json) as Partial<StatusDocument> | null | undefined;
   const whole = document?.snapshot !== undefined && document.madeAt !== undefined;
   return whole ? document as StatusDocument : null;
 }
 
-/** The body of a GET. */
+/** Sends a GET request and returns the response body. */
 export async function askText(
   path: string,
   given: ParsedArgs,
@@ -115,7 +118,10 @@ export async function askJson<Body>(
   return refuse({ code: ExitCode.couldNot, text: `Cannot ${what}: ${problem}` });
 }
 
-/** Asks the daemon to do something. @param what for the refusal: `move web` */
+/**
+ * Sends a POST request to the daemon and prints any warning in the response. @param what completes
+ * "Cannot …", e.g. `move web`.
+ */
 export async function ask(
   what: string,
   path: string,
@@ -139,11 +145,11 @@ export const problemIn = ({ status, body }: { status: number; body: string }): s
   (read(body) as { problem?: string } | undefined)?.problem ??
     `the daemon returned HTTP status ${status}`;
 
-/** Some refusals name what was asked themselves. */
+/** Adds the prefix "Cannot …: " unless the daemon's message already has it. */
 const sentence = (what: string, problem: string): string =>
   problem.startsWith("Cannot ") ? problem : `Cannot ${what}: ${problem.replace(/^There/, "there")}`;
 
-/** Says a failure. @returns the exit status. */
+/** Prints a failure and returns its exit status. */
 export function fail(failure: Failure<Lines>, world: World): ExitCode {
   world.complain(failure.text);
   return failure.code;
@@ -152,7 +158,7 @@ export function fail(failure: Failure<Lines>, world: World): ExitCode {
 export const socketOf = (given: ParsedArgs, world: World): string =>
   given.values.get("socket") ?? world.environment("HB_SOCKET") ?? DEFAULT_SOCKET;
 
-/** `why` is a whole sentence already. */
+/** Converts a connection error, whose `why` is already a complete message. */
 const failureOf = ({ kind, why }: NoAnswer): Failure => ({
   code: kind === "broken" ? ExitCode.couldNot : ExitCode.noDaemon,
   text: why,

@@ -1,4 +1,7 @@
-/** `hb check --against`: which of a file's changes are safe as they are, and which need another order. */
+/**
+ * `hb check --against`: shows which changes a reload can apply safely, and which need other steps
+ * first.
+ */
 import { isReloadable } from "../../engine/executor/mod.ts";
 import { type Difference, differenceOf, FAULT_WORDS, holdersIn } from "../../config/mod.ts";
 import { type Lines, ok, refuse, type Result } from "../../base/mod.ts";
@@ -16,15 +19,18 @@ import type { World } from "../world.ts";
 
 export const RUNNING = "running";
 
-/** What a file is compared with. */
+/** The configuration that the checked file is compared with. */
 interface Other {
   readonly name: string;
   readonly config: ClusterConfig;
-  /** How the cluster stands that goes by it; null: all nodes are there. */
+  /**
+   * The status of the cluster that runs this configuration. If null, all nodes are assumed to be
+   * online.
+   */
   readonly document: StatusDocument | null;
 }
 
-/** Prints the comparison. @returns `done` where all of it is safe as it is. */
+/** Prints the comparison. Returns `ExitCode.done` if a reload can apply all changes safely. */
 export async function checkAgainst(
   config: ClusterConfig,
   against: string,
@@ -104,7 +110,7 @@ async function readOther(
 const addedLine = (node: NodeName): string =>
   `${node} is added: start hb on it at any time; it joins after the other nodes have reloaded`;
 
-/** What cannot be done by a reload of one node after the other. */
+/** Describes the changes that a rolling reload cannot apply safely. */
 function orderLines(problem: string | null, notStopped: readonly NodeName[]): readonly string[] {
   return [
     ...problem === null ? [] : [problem],
@@ -121,7 +127,7 @@ export const hasStopped = ({ because, state, stopEvidence }: NodeView): boolean 
 const isStopped = (node: NodeName, document: StatusDocument | null): boolean =>
   document?.snapshot.nodes.some((view) => view.name === node && hasStopped(view)) ?? false;
 
-/** Each that something is done with, of those that are there. */
+/** Simulates the change, and returns one line for each resource that it affects. */
 function resourceLines(
   { config: before, document }: Other,
   after: ClusterConfig,
@@ -152,7 +158,10 @@ function resourceLines(
   });
 }
 
-/** What a new definition asks for, as far as that is known without asking the agents. */
+/**
+ * Decides whether a changed resource definition needs a reload or a restart, without the agent's
+ * metadata.
+ */
 function changeOf(
   resource: string,
   before: ClusterConfig,

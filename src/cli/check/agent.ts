@@ -1,4 +1,4 @@
-/** `hb agent`: which agents this host has, and whether they do what the cluster will rely on. */
+/** `hb agent`: lists, describes and tests the resource agents on this host. */
 import { type AgentHost, meaningOf, trial as asked } from "../../engine/executor/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import {
@@ -18,7 +18,7 @@ import { ExitCode, misused } from "../exit_code.ts";
 import { inColumns, inLines } from "../help/help.ts";
 import type { World } from "../world.ts";
 
-/** Pacemaker's, for agents that name none. */
+/** Pacemaker's default operation timeout. */
 const DEFAULT_TIMEOUT = "20s";
 
 const OCF_ERR_UNIMPLEMENTED = 3;
@@ -86,7 +86,7 @@ interface Row {
   readonly status: number | null;
   readonly meaning: string;
   readonly took: Millis;
-  /** What was expected instead; null: all is well. */
+  /** The reason why the step failed, or null if it passed. */
   readonly wrong: string | null;
 }
 
@@ -133,7 +133,7 @@ async function list(world: World): Promise<ExitCode> {
   return ExitCode.done;
 }
 
-/** As cluster.toml names them. */
+/** Lists the installed OCF, LSB and Heartbeat agents in the notation of cluster.toml. */
 export async function installedAgents(world: World): Promise<readonly string[]> {
   const { ocfRoot, initDir, heartbeatDir } = world.agentHost(nodeName(world.hostname()));
   const namesIn = async (directory: string) => {
@@ -173,10 +173,10 @@ async function showMetadata({ resource, host, timeout }: Trial, world: World): P
   return ExitCode.couldNot;
 }
 
-/** A step of the cycle: what is asked, and what must come of it. */
+/** One step of `--cycle`: its label, the agent action and the expected result. */
 type Step = readonly [step: string, action: AgentAction, expected: "running" | "stopped" | "done"];
 
-/** Source: Pacemaker Administration, "LSB compliance". */
+/** The test sequence for init scripts from Pacemaker Administration, "LSB compliance". */
 const CYCLE: readonly Step[] = [
   ["start", "start", "done"],
   ["monitor", "monitor", "running"],
@@ -211,7 +211,7 @@ async function validate(
   const outcome = await world.runInquiry(resource, "validate-all", host, timeout);
   if (outcome === null) return [];
   const { status, text, reason, verdict } = meaningOf(resource.agent, "start", outcome);
-  // OCF resource agent API 1.1: validate-all is optional, and 3 says that an agent lacks an action.
+  // In the OCF resource agent API 1.1, validate-all is optional and status 3 means "unimplemented".
   const isLacking = status === OCF_ERR_UNIMPLEMENTED;
   const wrong = verdict === "done" || isLacking ? null : "parameter validation failed";
   const meaning = reason === "" ? text : `${text} (${reason})`;

@@ -1,4 +1,4 @@
-/** What the agents of a configuration say of themselves on this host: for `hb check`. */
+/** Queries the metadata of a configuration's resource and fence agents on this host. */
 import { type AgentMetadata, METADATA_TIMEOUT, metadataFrom } from "../../engine/executor/mod.ts";
 import { agentPath, type HostFacts } from "../../config/mod.ts";
 import { refuse, type Result } from "../../base/mod.ts";
@@ -16,10 +16,15 @@ import type { World } from "../world.ts";
 const ANSWER_TIME: Millis = 10_000;
 
 type Answer = Result<AgentMetadata, string>;
-/** By what the configuration calls them. The problem is a clause. */
+/**
+ * The metadata of each agent, keyed by its name in the configuration. An error is a clause for a
+ * longer message.
+ */
 export type AgentsAnswer = ReadonlyMap<string, Answer>;
 
-/** Each once; those that are not there, and those that cannot be asked, are left out. */
+/**
+ * Queries each agent once. The result omits agents that are not installed or provide no metadata.
+ */
 export async function askAgents(
   { nodes, resources, fencing: { devices } }: ClusterConfig,
   node: NodeName,
@@ -65,5 +70,7 @@ async function ask(
     : metadata;
 }
 
-/** It has no meta-data; but whether it could be run can be told. */
+/**
+ * LSB and Heartbeat scripts have no meta-data action, so hb checks only that they can be executed.
+ */
 const isScript = ({ class: kind }: AgentRef): boolean => kind === "lsb" || kind === "heartbeat";

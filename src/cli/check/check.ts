@@ -1,4 +1,4 @@
-/** `hb check`: every problem of a configuration at once, before it can do harm. */
+/** `hb check`: reports all errors and warnings of a configuration before it is applied. */
 import {
   checkHost,
   FAULT_WORDS,
@@ -112,7 +112,7 @@ export const check: Command = {
   },
 };
 
-/** Null: this host is none of the nodes, so there is nothing to check on it. */
+/** Returns the node to run the host checks for, or null if this host is not a cluster node. */
 function nodeOf(given: ParsedArgs, config: ClusterConfig | null, world: World): NodeName | null {
   const named = given.values.get("node");
   if (named !== undefined) return nodeName(named);
@@ -184,7 +184,10 @@ async function sbdProblems(
   return problems;
 }
 
-/** What was measured here is known where this node has kept its events. */
+/**
+ * Returns the worst-case failover times, with the measured times from this node's event log if it
+ * is readable.
+ */
 async function timeLines(
   config: ClusterConfig,
   agents: AgentsAnswer,
@@ -199,7 +202,10 @@ async function timeLines(
   return failoverLines(config, traits, kept, keeperOf(kept, world));
 }
 
-/** Whether the file can be read at all is told by `checkHost`, at the line that names it. */
+/**
+ * Returns the errors in the keys file. `checkHost` reports an unreadable file, at the line that
+ * names it.
+ */
 async function keyProblems(keysFile: string, world: World): Promise<readonly Problem[]> {
   const text = await world.readFile(keysFile);
   return text.ok ? parseKeys(text.value, keysFile).problems : [];
@@ -247,13 +253,16 @@ export function protectionLines(promises: readonly Guarantee[]): readonly string
   ];
 }
 
-/** How many nodes hold a resource while something is wrong, why, and what would promise more. */
+/**
+ * Describes the guarantee for each fault: how many nodes run a resource, why, and how to strengthen
+ * it.
+ */
 const promiseLines = (promises: readonly Guarantee[]): readonly string[] => [
   "Number of nodes that run a resource (or a clone instance) during each fault:",
   ...promises.flatMap(linesOf),
 ];
 
-/** What anyone who listens on the links can read. */
+/** Describes the data that an eavesdropper on the cluster links can read. */
 function wireLines({ heartbeat, encrypt }: ClusterConfig): readonly string[] {
   if (heartbeat !== null) return HEARTBEAT_LINES;
   return encrypt ? SECRET_LINES : PLAIN_LINES;
@@ -271,7 +280,7 @@ const PLAIN_LINES: readonly string[] = [
   "  To encrypt messages, set encrypt = true in [cluster].",
 ];
 
-/** The same where Heartbeat's protocol is spoken. */
+/** The eavesdropping notice for a cluster that uses Heartbeat's protocol. */
 const HEARTBEAT_LINES: readonly string[] = [
   "Messages between nodes use Heartbeat's protocol: signed as set in authkeys (crc does not",
   "  authenticate), not encrypted. An eavesdropper can read node names and resource locations.",

@@ -1,6 +1,6 @@
 /**
- * The time line of a failover, for `hb check`: how long each step takes at worst, by the timeouts of the
- * file, and how long it took here the last time, by this node's own events.
+ * The failover timeline of `hb check`. Each step has a worst-case duration, computed from the
+ * configured timeouts, and its last measured duration, taken from this node's event log.
  */
 import { type Agents, timeoutOf } from "../../engine/executor/mod.ts";
 import { guaranteesOf } from "../../config/mod.ts";
@@ -18,19 +18,22 @@ import {
 import { type RecordedEvent, storiesOf } from "../../views/status/mod.ts";
 import { inSeconds } from "../format.ts";
 
-/** Of more units the first are told. */
+/** The timeline shows at most this many units. */
 const MAX_UNITS = 8;
 
 interface Step {
   readonly name: string;
-  /** Null: nothing bounds it. */
+  /** The worst-case duration, or null if it is unbounded. */
   readonly most: Millis | null;
-  /** Null: it has not been measured here. */
+  /** The last measured duration, or null if this node has no measurement. */
   readonly last: Millis | null;
   readonly remark: string;
 }
 
-/** Empty where nobody takes over by itself. @param agents what is known of their timeouts. */
+/**
+ * Returns the timeline, or no lines if the cluster has no automatic failover. `agents` supplies the
+ * agents' recommended timeouts.
+ */
 export function failoverLines(
   config: ClusterConfig,
   agents: Agents,
@@ -78,7 +81,8 @@ const WIDTH = 28;
 function commonSteps(config: ClusterConfig, measured: Measured): readonly Step[] {
   const { arbiter, deadtime, keepalive } = config;
   const fence = fencesNodes(config.fencing) ? [fenceStep(config, measured.fence)] : [];
-  // The store ends a lease after half of its time, and whoever wants it next waits the whole of it.
+  // The arbiter's store expires a lease after half the TTL, and the next node then waits for a full
+  // TTL.
   const vote = arbiter === null ? 0 : arbiter.ttl * 1.5;
   return [
     {
@@ -97,7 +101,9 @@ function commonSteps(config: ClusterConfig, measured: Measured): readonly Step[]
   ];
 }
 
-/** By the devices that are tried first; of all nodes that may run anything the longest. */
+/**
+ * The worst-case fencing time: the longest first fencing level of any node that is not a witness.
+ */
 function fenceStep(config: ClusterConfig, last: Millis | null): Step {
   const { fencing: { devices, priorityDelay }, watchdog } = config;
   let most: Millis = 0;
@@ -140,14 +146,14 @@ const startsOf = (
 
 interface Measured {
   readonly silence: Millis | null;
-  /** From the end of the silence to the first order. */
+  /** The time from declaring the node dead to dispatching the first action. */
   readonly decision: Millis | null;
   readonly fence: Millis | null;
-  /** By action and resource. */
+  /** The duration of the last successful operation, keyed by action and resource. */
   readonly starts: ReadonlyMap<`${string} ${ResourceId}`, Millis>;
 }
 
-/** The last of each. */
+/** Extracts the most recent duration of each failover step from the event log. */
 function measure(events: readonly RecordedEvent[]): Measured {
   const starts = new Map<`${string} ${ResourceId}`, Millis>();
   let fence: Millis | null = null;
@@ -165,7 +171,7 @@ function measure(events: readonly RecordedEvent[]): Measured {
   const decision = next === undefined || dead === undefined ? null : next.wall - dead.wall;
   return {
     silence: dead?.event.kind === "peerDead" ? dead.event.silent : null,
-    // What was ordered much later had another reason.
+    // An action that follows much later was not caused by the node failure.
     decision: decision !== null && decision < 5000 ? decision : null,
     fence,
     starts,

@@ -1,4 +1,7 @@
-/** Warns if the file's guarantees do not hold yet, because a node of the running cluster lacks it. */
+/**
+ * Warns if the file's guarantees do not hold yet, because a node of the running cluster still has
+ * the two-node configuration.
+ */
 import type { ParsedConfig, Problem } from "../../config/mod.ts";
 import { isPair } from "../../model/mod.ts";
 import { describeTwoNodePeer } from "../../engine/node/mod.ts";

@@ -26,7 +26,8 @@ export async function checkEnabledUnits(
     return part !== undefined && metaOf(part, config.defaults, NO_WISHES).managed !== false;
   };
   const found = await scanUnits(config.resources, runTool);
-  // systemd does not run while an image is built. The daemon logs a query that fails.
+  // Ignore a failed query, because systemd does not run during an image build. The daemon logs such
+  // failures.
   if (!found.ok) return [];
   return found.value.filter(startsAtBoot)
     .filter(({ resource }) => watched.has(resource) && isManaged(resource))

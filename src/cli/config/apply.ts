@@ -1,4 +1,4 @@
-/** `hb apply` and `hb set`: one cluster.toml for all nodes, which take it together or not at all. */
+/** `hb apply` and `hb set`: change cluster.toml atomically on all nodes. */
 import { type ConfigEdit, editToml } from "../../config/mod.ts";
 import { ok } from "../../base/mod.ts";
 import { CHANGE_OPTIONS, changeConfig, FORCE_CHECKS } from "./change_config.ts";

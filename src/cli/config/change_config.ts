@@ -27,7 +27,7 @@ import { newFenceConflicts } from "./fence_guard.ts";
 import { inSeconds } from "../format.ts";
 import type { World } from "../world.ts";
 
-/** For the commands that can change the health check of a running resource. */
+/** The --force option of the commands that can change the health check of a running resource. */
 export const FORCE_CHECKS: Option = {
   name: "force",
   help: "Accept a new or changed health check that does not pass",

@@ -23,7 +23,7 @@ type Outcome =
   }
   /** The revision is durable, but it is not active on every online node. */
   | { readonly kind: "committed"; readonly number: number; readonly why: string }
-  /** validated: every online node would accept a dry run's text. */
+  /** The kind `validated` means that every online node would accept the text of a dry run. */
   | { readonly kind: "validated" | "refused" | "conflict" | "unknown"; readonly why: string };
 
 /** The result so far. Waiting can change it unless it is final. */

@@ -1,4 +1,4 @@
-/** `hb config`: the configuration in force, by the daemon on this host. */
+/** `hb config`: prints the active configuration of the local daemon. */
 import { printConfig, redactConfig } from "../../config/mod.ts";
 import { type ClusterConfig, nodeName } from "../../model/mod.ts";
 import { askAgents } from "../check/agent_metadata.ts";

@@ -166,7 +166,10 @@ export const configRollback: Command = {
   },
 };
 
-/** The previous entry may not be the parent: using it would also undo the changes that this node missed. */
+/**
+ * Finds the parent of the latest revision by its digest. The previous entry may be an older
+ * ancestor, and a rollback to it would also undo the changes that this node missed.
+ */
 function parentLabel({ entries }: History): Result<string, string> {
   const latest = entries.at(-1)?.revision;
   if (latest === undefined || latest.parent === null) return refuse("there is no earlier revision");

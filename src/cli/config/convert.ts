@@ -1,4 +1,4 @@
-/** `hb convert` */
+/** `hb convert`: converts a Heartbeat, Pacemaker or keepalived configuration to cluster.toml. */
 import {
   agentsInScripts,
   type Conversion,
@@ -70,7 +70,10 @@ export const convertFiles: Command = {
   },
 };
 
-/** @returns why it could not. */
+/**
+ * Writes the converted files and prints the next steps. Returns an error message, or null on
+ * success.
+ */
 async function write(
   { config, keys, attachments }: Conversion,
   directory: string,
@@ -78,7 +81,7 @@ async function write(
   world: World,
 ): Promise<string | null> {
   const problem = await world.writeFiles(directory, [
-    // Fence devices have passwords.
+    // The file is not world-readable because it may contain the passwords of fence devices.
     { name: "cluster.toml", text: `${config}\n`, mode: 0o640 },
     { name: "keys", text: keys, mode: 0o600 },
     ...attachments.map(({ path, text, mode }) => ({ name: baseName(path), text, mode })),

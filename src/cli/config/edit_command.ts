@@ -12,7 +12,7 @@ import { CHANGE_OPTIONS, changeConfig } from "./change_config.ts";
 import type { Command, Option, ParsedArgs } from "../command.ts";
 import { misused } from "../exit_code.ts";
 
-/** The problem is a usage error. */
+/** An edit that is ready to apply, or a usage error. */
 export type Prepared = Result<ConfigEdit, string>;
 
 interface EditCommand extends Omit<Command, "run"> {
@@ -42,7 +42,10 @@ export const setOption = (table: string): Option => ({
   help: `Set a key of the table; repeatable (see hb help config ${table})`,
 });
 
-/** Error messages do not repeat the words, because they may be passwords. */
+/**
+ * Parses KEY=VALUE arguments. Error messages do not quote the arguments, because they may contain
+ * passwords.
+ */
 function readKeyValues(
   words: readonly string[],
   noun: string,

@@ -1,4 +1,4 @@
-/** `hb keygen` */
+/** `hb keygen`: generates the keys file that authenticates the cluster's messages. */
 import { generateKeys } from "../../config/mod.ts";
 import type { Command } from "../command.ts";
 import { ExitCode } from "../exit_code.ts";

@@ -21,7 +21,7 @@ export interface History extends HistoryListing {
   readonly entries: readonly LabelledEntry[];
 }
 
-/** Also reports unreadable history files. */
+/** Fetches the configuration history from the daemon, and warns of unreadable history files. */
 export async function askHistory(
   given: ParsedArgs,
   world: World,

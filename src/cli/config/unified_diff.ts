@@ -71,6 +71,6 @@ async function redacted({ name, text }: NamedText, world: World): Promise<Result
   return ok(redactToml(text, await askAgents(config, nodeName(world.hostname()), facts, world)));
 }
 
-/** An empty range names the line before it. */
+/** Formats a hunk range. As in `diff -u`, an empty range starts at the preceding line. */
 const rangeOf = (start: number, count: number): string =>
   `${count === 0 ? start - 1 : start},${count}`;

@@ -1,4 +1,4 @@
-/** `hb attribute`: what rules and agents go by of a node, looked at and changed. */
+/** `hb attribute`: shows and sets the node attributes that rules and resource agents read. */
 import { ok, own, refuse, type Result } from "../../base/mod.ts";
 import type { NodeView } from "../../engine/node/mod.ts";
 import { namesUp, type StatusDocument } from "../../views/status/mod.ts";

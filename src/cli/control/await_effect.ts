@@ -1,4 +1,7 @@
-/** Waiting for what a command has asked for, and saying what came of it. */
+/**
+ * Sends a control request to the daemon, polls the status until the request takes effect, and
+ * prints the outcome.
+ */
 import { parseTime } from "../../config/mod.ts";
 import { ok, type Result } from "../../base/mod.ts";
 import { type Millis, type NodeName, nodesLacking } from "../../model/mod.ts";
@@ -20,7 +23,7 @@ import type { World } from "../world.ts";
 
 const DEFAULT_BOUND = "60s";
 
-/** The options of all commands that order something. */
+/** The options of all commands that send a request and wait for its effect. */
 export const WAITING: readonly Option[] = [
   {
     name: "timeout",
@@ -31,17 +34,19 @@ export const WAITING: readonly Option[] = [
   SOCKET,
 ];
 
-/** Between two looks at the status. */
+/** The interval between two status queries. */
 const POLL: Millis = 50;
 
 /** Most commands finish within this time, and never load the planner. */
 const FAST_PATH: Millis = 250;
 
-/** How an effect stands. */
+/** The progress of a request, as derived from the cluster status. */
 export type Progress =
-  /** `text` goes on with "after 0.4 s", then comes what else is to be told. */
+  /**
+   * Success. The output is `text`, then the elapsed time ("after 0.4 s"), then the notes in `more`.
+   */
   | { readonly kind: "done"; readonly text: string; readonly more?: readonly string[] }
-  /** `what` stands in the way, or is still to come. */
+  /** Still in progress. `what` describes the obstacle or the pending step. */
   | { readonly kind: "waiting"; readonly what: string }
   | { readonly kind: "failed"; readonly text: string };
 
@@ -95,11 +100,11 @@ export async function conclude(
 }
 
 export interface AwaitedOrder {
-  /** For messages: `move web`. */
+  /** The request as a phrase for error messages, e.g. `move web`. */
   readonly what: string;
   readonly path: string;
   readonly body: unknown;
-  /** Said under `--no-wait`. */
+  /** The message to print with `--no-wait`. */
   readonly asked: string;
   /** This node can observe the effect even without quorum. */
   readonly isLocal?: boolean;
@@ -112,11 +117,14 @@ export interface AwaitedOrder {
   readonly needsChecks?: boolean;
   /** The DC drops the request if it cannot carry it out. Other requests remain in effect. */
   readonly isOneShot?: boolean;
-  /** Called for each new status, in the order of time. */
+  /**
+   * Derives the progress from a status. It is called for each status in chronological order, so it
+   * may keep state.
+   */
   readonly judge: (document: StatusDocument) => Progress;
 }
 
-/** What is ordered of a resource, group or clone: `stop web`. */
+/** Builds the request that applies `verb` to a resource, group or clone, e.g. `stop web`. */
 export const orderOn = (name: string, verb: string) => ({
   what: `${verb} ${name}`,
   path: `/control/${verb}`,
@@ -124,8 +132,9 @@ export const orderOn = (name: string, verb: string) => ({
 });
 
 /**
- * Runs a command whose order depends on how the cluster stands. Where there is nothing to order
- * `orderOf` says so itself, and returns the exit status.
+ * Builds the `run` function of a command whose request depends on the current status. If there is
+ * nothing to wait for, `requestOf` returns a `Conclusion`, or prints its own message and returns
+ * the exit status.
  */
 export const ordering = (
   orderOf: (
@@ -154,7 +163,7 @@ export function timeoutOf(given: ParsedArgs, world: World): Millis | null {
   return bound;
 }
 
-/** Gives an order to the daemon and waits until it has been carried out. */
+/** Sends a request to the daemon and, unless --no-wait is set, waits for its effect. */
 export async function orderAndWait(
   order: AwaitedOrder,
   given: ParsedArgs,
@@ -229,7 +238,8 @@ async function isIdle(
 ): Promise<boolean> {
   if (!watch.isDue(world.now())) return false;
   const answer = await askPicture(given, world);
-  // Without quorum the picture is stale. The next status request reports an unreachable daemon.
+  // Without quorum the cluster state is stale. The next status request reports an unreachable
+  // daemon.
   const picture = answer.ok && withoutQuorum(document.snapshot) === null ? answer.value : null;
   return watch.isIdle({ document, picture }, world.now());
 }

@@ -8,7 +8,10 @@ import type { World } from "../world.ts";
 
 const POLL: Millis = 200;
 
-/** Returns the problem. Unless it is disabled, the resource `started` must run in the end. */
+/**
+ * Returns an error message, or null on success. The resource `started` must be running at the end,
+ * unless its target role is stopped.
+ */
 export async function awaitIdle(
   timeout: Millis,
   started: string | undefined,

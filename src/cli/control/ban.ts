@@ -1,4 +1,4 @@
-/** `hb ban` and `hb clear`. */
+/** `hb ban` and `hb clear`: keep a resource off a node, and lift such bans. */
 import { ok, refuse } from "../../base/mod.ts";
 import {
   describeBan,

@@ -3,7 +3,10 @@ import type { CheckStatus } from "../../model/mod.ts";
 import { namesUp, type StatusDocument } from "../../views/status/mod.ts";
 import { targetOf } from "../target.ts";
 
-/** Describes the first check in this state among the named resources and units; null: there is none. */
+/**
+ * Describes the first health check of the named resources and units that is in the state `wanted`.
+ * Returns null if there is none.
+ */
 export function describeCheck(
   wanted: Extract<CheckStatus["state"], "pending" | "failing">,
   names: readonly string[],

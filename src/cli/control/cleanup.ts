@@ -1,4 +1,4 @@
-/** `hb cleanup`: failures are forgotten, and what they stood in the way of is tried again. */
+/** `hb cleanup`: clears fail counts, so that the actions that they blocked are retried. */
 import type { NodeName, ResourceId, UnitName } from "../../model/mod.ts";
 import { everywhere, namesUp, type StatusDocument } from "../../views/status/mod.ts";
 import type { Command } from "../command.ts";
@@ -52,7 +52,10 @@ function judgeCleanup(
 
 type Place = ReturnType<typeof everywhere>[number];
 
-/** Where failures are counted, on nodes that are up: the others can forget nothing now. */
+/**
+ * Returns the matching failures on reachable nodes. Other nodes cannot clear their failures until
+ * they rejoin.
+ */
 function failuresOf(
   resource: string | null,
   node: string | null,

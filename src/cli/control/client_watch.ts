@@ -1,4 +1,4 @@
-/** A client of a group, as `hb drill` plays it: asks again and again, and knows for how long nobody answered. */
+/** The test client of `hb drill`, which polls a service and measures its longest downtime. */
 import {
   formatAgentRef,
   isAddress,
@@ -13,7 +13,7 @@ export interface Service {
   readonly port: number;
 }
 
-/** Ports by the names of services, where their parameters say none. */
+/** The default ports of common services, used if a resource has no port parameter. */
 const PORTS: Readonly<Record<string, number>> = {
   apache: 80,
   apache2: 80,
@@ -27,7 +27,10 @@ const PORTS: Readonly<Record<string, number>> = {
   redis: 6379,
 };
 
-/** What a client connects to; null: the unit has no address, or no port is known. */
+/**
+ * Returns the address and port that clients connect to. Null if the unit has no virtual IP or no
+ * known port.
+ */
 export function serviceOf(unit: Unit | undefined, port: number | null): Service | null {
   const members = unit?.members ?? [];
   const address = members.flatMap(({ params, agent }) => {
@@ -50,14 +53,14 @@ function portOf({ agent, params }: ResourceConfig): number | undefined {
 export const unitNamed = (units: readonly Unit[], name: string): Unit | undefined =>
   units.find((unit) => unit.name as string === name);
 
-/** Asks until it is ended. */
+/** Polls a service until `end` is called, and records the longest gap between responses. */
 export class ClientWatch {
   #last: Millis;
   #longest: Millis = 0;
   #ended = false;
   readonly #asking: Promise<void>;
 
-  /** @param isServed one question; it may be answered after the next has been asked. */
+  /** @param isServed sends one probe. Probes may overlap. */
   constructor(
     private readonly isServed: () => Promise<boolean>,
     private readonly interval: Millis,
@@ -67,7 +70,7 @@ export class ClientWatch {
     this.#asking = this.#ask();
   }
 
-  /** The longest time without an answer until now. */
+  /** Stops polling and returns the longest time without a response. */
   async end(): Promise<Millis> {
     this.#ended = true;
     const longest = Math.max(this.#longest, this.world.now() - this.#last);
@@ -75,7 +78,7 @@ export class ClientWatch {
     return longest;
   }
 
-  /** Whether an answer has come to what was asked after `moment`. */
+  /** True if a probe that was sent after `moment` has succeeded. */
   isServedSince(moment: Millis): boolean {
     return this.#last > moment;
   }

@@ -1,4 +1,4 @@
-/** `hb drill`: a failover on purpose, while all is well, with a client that measures it. */
+/** `hb drill`: tests a failover on a healthy cluster and measures the downtime with a client. */
 import type { Result } from "../../base/mod.ts";
 import { type Millis, type NodeName, unitsOf } from "../../model/mod.ts";
 import type { UnitView } from "../../engine/node/mod.ts";
@@ -18,11 +18,11 @@ import { ExitCode, misused } from "../exit_code.ts";
 import { inSeconds } from "../format.ts";
 import type { World } from "../world.ts";
 
-/** How often the client asks. */
+/** The client's polling intervals, for TCP connections and for status queries. */
 const BY_PORT: Millis = 20;
 const BY_STATUS: Millis = 50;
 
-/** After a move the client may need so long until it is answered again. */
+/** After a move, the drill waits this long for the service to respond again. */
 const ANSWERED_WITHIN: Millis = 30_000;
 
 export const drill: Command = {
@@ -86,7 +86,9 @@ function refused(why: string, world: World): ExitCode {
   return ExitCode.couldNot;
 }
 
-/** The unit, or why it is not clear which one. */
+/**
+ * Returns the unit to move, or an error message if the name is invalid or is required but missing.
+ */
 function choose(name: string | undefined, { snapshot }: StatusDocument): UnitView | string {
   const movable = snapshot.units.filter(({ clone }) => clone === null || clone.promotable);
   const names = movable.map((unit) => unit.name).join(", ");
@@ -124,7 +126,10 @@ function whyUnsafe(
   return others.length === 0 ? `no other node can run ${unit.name}` : null;
 }
 
-/** Only a service that answers now can be missed. */
+/**
+ * Returns the unit's endpoint if it accepts connections now. Otherwise it cannot be used to measure
+ * downtime.
+ */
 async function findService(
   unit: UnitView,
   port: number | null,
@@ -169,7 +174,7 @@ async function rehearse(
     isInterrupted = true;
     interrupted.resolve(null);
   });
-  /** What is still waited for after Ctrl-C says nothing more. */
+  /** After Ctrl-C, the first move stops polling, so that it prints no further messages. */
   const there: World = {
     ...world,
     pause: (length) => isInterrupted ? new Promise(() => {}) : world.pause(length),

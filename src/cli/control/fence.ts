@@ -1,4 +1,7 @@
-/** `hb fence`: nodes fenced by hand, an operator's word that one is off, devices looked at and tried. */
+/**
+ * `hb fence`: fences a node manually, confirms that a node is off, and lists or tests fence
+ * devices.
+ */
 import * as v from "valibot";
 import { FENCE_ACTION, type NodeName } from "../../model/mod.ts";
 import { fencingOf, renderFencing } from "../../views/status/mod.ts";

@@ -1,4 +1,4 @@
-/** What has come of a fencing by hand, and of an operator's word that a node is off. */
+/** Derives the progress of `hb fence NODE` and `hb fence confirm` from the cluster status. */
 import type { Lines } from "../../base/mod.ts";
 import {
   compareEpochs,
@@ -15,14 +15,22 @@ import { namesUp, partlyActiveOn, type StatusDocument } from "../../views/status
 import { GONE, type Progress, SPREADING } from "./await_effect.ts";
 import { inSeconds } from "../format.ts";
 
-/** Whether it has an agent that can be told what to do. */
+/**
+ * True if the device has a fence agent that hb can call, which manual and watchdog devices lack.
+ */
 export const isCallable = ({ agent }: { readonly agent: FenceAgentRef }): boolean =>
   agent.kind !== "manual" && agent.kind !== "watchdog";
 
-/** Where nothing has been called for so long although nothing is to be done any more, nothing could be. */
+/**
+ * If no fencing action is pending and no device has been called after this time, the request has
+ * failed.
+ */
 const NOT_CALLED: Millis = 3000;
 
-/** Nothing is wanted any more as soon as it has been done, or every device has failed. */
+/**
+ * Returns a function that tracks a fencing request. The request stays pending until it succeeds or
+ * all devices have failed.
+ */
 export function judgeFenced(
   node: NodeName,
   action: FenceAction,
@@ -42,7 +50,7 @@ export function judgeFenced(
         : { kind: "failed", text: whyNotCalled(node, document) };
     }
     if (news.state === "failed") return { kind: "failed", text: tell(news) };
-    // That it is off is asked by status, after off.
+    // A status action follows an off action to verify that the node is off.
     const last = news.action === "status" ? "off" : news.action;
     const done = action === "on" ? "powered on" : `fenced (${last})`;
     return { kind: "done", text: `${node} is ${done} by ${news.device} on ${news.by}` };
@@ -57,7 +65,7 @@ function whyNotCalled(node: NodeName, { snapshot }: StatusDocument): string {
     : describeFenceConflict(conflict);
 }
 
-/** The last call that the coordinator asked for. */
+/** Returns the most recent fencing attempt that the DC dispatched for the node. */
 function latestFor(node: NodeName, { snapshot }: StatusDocument): FenceAttempt | null {
   const own = snapshot.fencing.history.filter(({ target }) => target === node);
   return own.reduce<FenceAttempt | null>(
@@ -77,7 +85,10 @@ function tell(attempt: FenceAttempt | null): string {
     : `${by} is calling ${device} (${action})`;
 }
 
-/** Said before an operator's word is taken: what is known of the node, and what will be done. */
+/**
+ * The warning for `hb fence confirm` without --yes: the node's last known state and the risk of
+ * confirming.
+ */
 export function whatItMeans(node: NodeName, document: StatusDocument): Lines {
   const { snapshot } = document;
   const view = snapshot.nodes.find(({ name }) => name === node);

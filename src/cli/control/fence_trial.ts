@@ -1,4 +1,7 @@
-/** `hb fence test`: does this host reach a device, and does the device know its nodes? */
+/**
+ * `hb fence test`: checks that this host can reach a fence device and that the device knows its
+ * target nodes.
+ */
 import type { FenceOperation, FenceOutcome } from "../../engine/fencing/mod.ts";
 import {
   type ClusterConfig,
@@ -49,7 +52,10 @@ export async function tryDevice(name: string, file: string, world: World): Promi
   return ExitCode.couldNot;
 }
 
-/** Worth a line only where it cannot be understood: then hb has to guess what the agent can be told. */
+/**
+ * Returns a row only if the agent's metadata is unusable, because hb must then assume the standard
+ * interface.
+ */
 async function questionMetadata(
   { agent, timeout }: FenceDeviceConfig,
   world: World,
@@ -62,7 +68,10 @@ async function questionMetadata(
   return [{ step: "metadata", took: world.now() - start, said, wrong: false }];
 }
 
-/** A STONITH plugin is not asked about nodes: it knows nothing of them. */
+/**
+ * Returns the operations to test. A STONITH plugin is only monitored, because it cannot report a
+ * node's status.
+ */
 function operationsOf(device: FenceDeviceConfig): readonly FenceOperation[] {
   const { timeout } = device;
   const monitor: FenceOperation = { id: 0, device, action: "monitor", target: null, timeout };

@@ -1,4 +1,4 @@
-/** `--for TIME`: what an operator wants only for a while. */
+/** The `--for TIME` option, which makes a runtime setting expire. */
 import { parseTime } from "../../config/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { formatMillis, type Millis } from "../../model/mod.ts";
@@ -11,7 +11,10 @@ export const FOR: Option = {
   help: "Revert after TIME, e.g. 30m or 2h; the timer survives restarts",
 };
 
-/** Null: until it is taken back. The problem is a clause. */
+/**
+ * Parses --for. The value is null if the setting does not expire. An error is a clause for a longer
+ * message.
+ */
 export function lastsOf({ values }: ParsedArgs): Result<Millis | null, string> {
   const typed = values.get("for");
   if (typed === undefined) return ok(null);
@@ -23,11 +26,14 @@ export function lastsOf({ values }: ParsedArgs): Result<Millis | null, string> {
     : ok(length);
 }
 
-/** As the daemon is asked for it. An earlier hb is not asked for what it does not know. */
+/**
+ * Returns the request's expiry field. It is omitted if there is no expiry, because an older daemon
+ * does not know it.
+ */
 export const limited = (lasts: Millis | null): { readonly lasts?: Millis } =>
   lasts === null ? {} : { lasts };
 
-/** What is done says when it ends. */
+/** Adds the expiry time to the message of a completed request. */
 export function withEnd(progress: Progress, lasts: Millis | null): Progress {
   if (lasts === null || progress.kind !== "done") return progress;
   return {

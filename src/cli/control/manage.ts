@@ -1,4 +1,7 @@
-/** `hb unmanage`, `hb manage` and `hb maintenance`: what the cluster is to leave alone for a while. */
+/**
+ * `hb unmanage`, `hb manage` and `hb maintenance`: suspend and resume the cluster's control of
+ * resources.
+ */
 import {
   type StatusDocument,
   unacknowledgedMaintenance,
@@ -98,7 +101,7 @@ function judgeManaged(name: string, managed: boolean, document: StatusDocument):
   if (target === null) return GONE;
   const { unit, resources } = target;
   const so = name === unit.name as string ? unit : resources[0] ?? unit;
-  // In maintenance nothing is managed, whatever is wanted of it.
+  // In maintenance mode a resource is unmanaged regardless of its own setting.
   if (so.managed !== managed && !so.maintenance) return SPREADING;
   if (managed) {
     const more = so.maintenance ? ["it is still in maintenance"] : unknownStates(document);

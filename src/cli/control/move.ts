@@ -1,4 +1,4 @@
-/** `hb move`: once, leaving nothing behind. */
+/** `hb move`: moves a resource once, without leaving a location constraint. */
 import type { NodeName, ResourceId, UnitName } from "../../model/mod.ts";
 import type { UnitView } from "../../engine/node/mod.ts";
 import {
@@ -50,11 +50,17 @@ const unitOf = (name: string, { snapshot: { units } }: StatusDocument): UnitView
   units.find((unit) => unit.name === name as UnitName) ??
     units.find((unit) => unit.resources.some(({ id }) => id === name as ResourceId));
 
-/** Where the unit, or a part of it, is active. */
+/**
+ * Returns the nodes on which the unit is at least partly active, or promoted if it is a promotable
+ * clone.
+ */
 const placesOf = (unit: UnitView, { snapshot }: StatusDocument): readonly NodeName[] =>
   unit.clone?.promotable ? promotedOn(unit, snapshot) : partlyActiveOn(unit, snapshot);
 
-/** Remembers whether the move has begun, so that one that is over is told from one that waits. */
+/**
+ * Returns a function that tracks the move. It remembers whether the move has begun, to distinguish
+ * a failed move from a pending one.
+ */
 function judgeMove(
   before: StatusDocument,
   name: UnitName,
@@ -65,7 +71,10 @@ function judgeMove(
   let isTried = hasLeft;
   const asked = before.snapshot.units.find((one) => one.name === name);
   const failedBefore = asked === undefined ? 0 : lastFailureBeside(asked, from);
-  /** The unit may still be on its way from there, or a report of that be late. */
+  /**
+   * The nodes on which the unit was already active. It may still be stopping there, or their
+   * reports may be late.
+   */
   let leftOvers = asked === undefined ? [] : placesOf(asked, before);
   return (document) => {
     const { snapshot } = document;
@@ -82,7 +91,8 @@ function judgeMove(
     hasLeft ||= holder !== from && !places.includes(from as NodeName);
     isTried ||= hasLeft || places.some((node) => node !== from && !leftOvers.includes(node)) ||
       lastFailureBeside(unit, from) > failedBefore;
-    // What may run on two nodes starts on the new one while the old one still has all of it.
+    // A resource with `overlap` starts on the new node while it is still fully active on the old
+    // one.
     const isPrepared = places.some((node) => node !== holder);
     if (isTried && holder !== null && !isPrepared) {
       const came = holder !== from
@@ -100,7 +110,9 @@ function judgeMove(
   };
 }
 
-/** When one of its resources last failed on another node; 0: never. */
+/**
+ * Returns the time of the unit's last failure on any node except `from`, or 0 if there was none.
+ */
 const lastFailureBeside = ({ resources }: UnitView, from: NodeName | null): number =>
   Math.max(
     0,
@@ -109,7 +121,7 @@ const lastFailureBeside = ({ resources }: UnitView, from: NodeName | null): numb
     ),
   );
 
-/** The last thing that went wrong with it on the node where it should have gone. */
+/** Describes the unit's last failure on the destination node, as a suffix for the error message. */
 function whyNot(unit: UnitView, to: NodeName | undefined): string {
   const failures = unit.resources.flatMap(({ id, on }) =>
     on.filter(({ node }) => to === undefined || node === to)

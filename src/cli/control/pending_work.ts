@@ -1,20 +1,27 @@
-/** The work that the cluster still has to do. A command that waits for an effect waits for this. */
+/**
+ * Finds the cluster's running and planned work, so that a waiting command can give up once the
+ * cluster is idle.
+ */
 import { type ClusterState, type Millis, stripNumber } from "../../model/mod.ts";
 import { firstInput, relatedTo, schedule } from "../../engine/scheduler/mod.ts";
 import { partlyActiveOn, promotedOn, type StatusDocument } from "../../views/status/mod.ts";
 import { underWay } from "../target.ts";
 
-/** The cluster at one moment. The picture is null in Heartbeat 3 mode, which has no planner. */
+/**
+ * The cluster at one moment. `picture` is the planner's input, and is null in Heartbeat 3 mode,
+ * which has no planner.
+ */
 export interface ClusterObservation {
   readonly document: StatusDocument;
   readonly picture: ClusterState | null;
 }
 
 /**
- * Describes the first operation, fencing or action that is running or planned; null: there is none.
- * A retry after a back-off is no pending work, because the first attempt has already failed.
+ * Describes the first operation, fencing or action that is running or planned, or returns null if
+ * there is none. A retry after a back-off does not count, because the first attempt has already
+ * failed.
  *
- * @param related the resources and units that matter. By default, all do.
+ * @param related the resources and units to consider (default: all).
  */
 export function pendingWork(
   { document, picture }: ClusterObservation,

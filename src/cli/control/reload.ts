@@ -1,4 +1,6 @@
-/** `hb reload`: a service reads its own files again, by its agent, without a restart. */
+/**
+ * `hb reload`: makes a service reload its own configuration through its agent, without a restart.
+ */
 import { meaningOf, timeoutOf, trial } from "../../engine/executor/mod.ts";
 import { formatAgentRef, isVirtualIp } from "../../model/mod.ts";
 import { listOf } from "../../views/status/mod.ts";

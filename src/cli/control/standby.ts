@@ -1,4 +1,6 @@
-/** `hb standby` and `hb online`: what runs on a node goes elsewhere, and may come again. */
+/**
+ * `hb standby` and `hb online`: move all resources off a node, and allow it to run resources again.
+ */
 import type { NodeName, UnitName } from "../../model/mod.ts";
 import type { UnitView } from "../../engine/node/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
@@ -75,7 +77,10 @@ const nodeOf = (given: ParsedArgs, document: StatusDocument): NodeName =>
 const unitsOn = (node: NodeName, { snapshot }: StatusDocument) =>
   snapshot.units.filter((unit) => partlyActiveOn(unit, snapshot).includes(node));
 
-/** Of a clone there are others already; what is promoted is to be so elsewhere. */
+/**
+ * True if standby makes the unit start or be promoted on another node. For a clone, only the
+ * promoted role moves.
+ */
 const isToMove = (unit: UnitView, node: NodeName, { snapshot }: StatusDocument): boolean =>
   unit.clone === null
     ? partlyActiveOn(unit, snapshot).includes(node)

@@ -1,4 +1,4 @@
-/** `hb start`, `hb stop` and `hb restart`: of a resource, group or clone. */
+/** `hb start`, `hb stop` and `hb restart` for a resource, group or clone. */
 import { possiblyActiveOn, promotedOn, type StatusDocument } from "../../views/status/mod.ts";
 import { describeCheck } from "./check_outcome.ts";
 import type { Command } from "../command.ts";
@@ -91,7 +91,7 @@ export const restart: Command = {
   }),
 };
 
-/** Any of it. */
+/** True if the unit or any of the selected resources has the target role stopped. */
 export const isToStop = ({ unit, resources }: Target): boolean =>
   unit.targetRole === "stopped" || resources.some(({ targetRole }) => targetRole === "stopped");
 
@@ -149,7 +149,10 @@ function judgeRestart(name: string, before: StatusDocument, document: StatusDocu
   return { kind: "waiting", what: target.unit.blocked ?? busyText(target, document) };
 }
 
-/** When its resources were started, as far as is remembered: the same means that none has been since. */
+/**
+ * Serializes the start times in the operation history. If the result is unchanged, no resource has
+ * restarted.
+ */
 const startsOf = ({ resources }: Target): string =>
   resources.flatMap(({ id, on }) =>
     on.flatMap(({ node, history }) =>
@@ -158,7 +161,7 @@ const startsOf = ({ resources }: Target): string =>
     )
   ).join();
 
-/** It runs; of what runs in several places nothing is about to change. */
+/** True if the target is running and, for a clone, no instance has an operation in progress. */
 const isSettled = (target: Target, document: StatusDocument): boolean =>
   runsOn(target, document).length > 0 &&
   (target.unit.clone === null || underWay(target.resources, document).length === 0);
@@ -166,7 +169,10 @@ const isSettled = (target: Target, document: StatusDocument): boolean =>
 const busyText = ({ resources }: Target, document: StatusDocument): string =>
   underWay(resources, document)[0] ?? "it has not started yet";
 
-/** `web runs on n1 (vip, nginx)`, `dbs runs on n1, n2, promoted on n1`. */
+/**
+ * Describes where the target runs, e.g. `web runs on n1 (vip, nginx)` or `dbs runs on n1, n2,
+ * promoted on n1`.
+ */
 function tellRunning(target: Target, document: StatusDocument): string {
   const promoted = promotedOn(target, document.snapshot);
   const role = promoted.length === 0 ? "" : `, promoted on ${promoted.join(", ")}`;

@@ -1,4 +1,4 @@
-/** `hb takeover`: hb_takeover's way to say `hb move`. */
+/** `hb takeover`: moves groups to this node with `hb move`, like Heartbeat's hb_takeover. */
 import { holderOf } from "../../views/status/mod.ts";
 import { conclude, WAITING } from "./await_effect.ts";
 import type { Command } from "../command.ts";
