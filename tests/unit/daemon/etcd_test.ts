@@ -1,4 +1,4 @@
-/** etcd as the arbiter's store: a real one, of the package etcd-server. */
+/** Tests the arbiter's store against a real etcd from the package etcd-server. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import type { ArbiterAnswer, ArbiterRequest } from "../../../src/engine/arbiter/mod.ts";
 import { EtcdStore } from "../../../src/daemon/arbiter/etcd.ts";
@@ -20,7 +20,7 @@ const acquire = (by = n1, after = "0"): ArbiterRequest => ({
   after,
 });
 
-/** One member, or more, and a store that asks them; both are ended. */
+/** Runs `act` with a new etcd cluster and a store that is connected to it, then shuts both down. */
 async function withStore(
   act: (store: EtcdStore, etcd: EtcdMembers) => Promise<void>,
   { count = 1, config = {} }: { count?: number; config?: Partial<ArbiterConfig> } = {},
@@ -34,7 +34,7 @@ async function withStore(
   }
 }
 
-/** Asks until there is an answer: members that have just come back need their time. */
+/** Repeats the request until it succeeds, because restarted members need time to recover. */
 async function answered(store: EtcdStore, request: ArbiterRequest): Promise<ArbiterAnswer> {
   let answer: ArbiterAnswer = { kind: "failed", why: "" };
   await eventually(async () => {
@@ -71,7 +71,7 @@ const etcdTest = (name: string, fn: () => Promise<void>): void =>
   Deno.test({ name, ignore: !HAS_ETCD, fn });
 
 etcdTest(
-  "the vote is acquired once, renewed, given back and acquired again",
+  "the arbiter's vote can be acquired, renewed, released and acquired by another node",
   () =>
     withStore(async (store, etcd) => {
       assertEquals(await store.ask(LOOK), {
@@ -96,7 +96,7 @@ etcdTest(
 );
 
 etcdTest(
-  "a lease that is renewed lasts, one that is not ends, and who had it is known",
+  "a lease lasts while it is renewed, and its last owner is still known after it expires",
   () =>
     withStore(async (store) => {
       const held = heldOf(await store.ask(acquire()));
@@ -118,7 +118,7 @@ etcdTest(
 );
 
 etcdTest(
-  "a key that was taken away or written by hand is seen as that",
+  "the store reports keys that were written or deleted manually",
   () =>
     withStore(async (store, etcd) => {
       const { revision } = heldOf(await store.ask(acquire()));
@@ -139,7 +139,7 @@ etcdTest(
 );
 
 etcdTest(
-  "a member that is stopped, killed and restarted fails within the timeout, then answers",
+  "requests fail within the timeout while etcd is paused or killed, and succeed after it recovers",
   () =>
     withStore(async (store, etcd) => {
       const held = heldOf(await store.ask(acquire()));
@@ -163,7 +163,7 @@ etcdTest(
 );
 
 etcdTest(
-  "of three members one may be killed or stand still: the others answer at once",
+  "the store keeps working if one of three members is paused or killed, but not if two are killed",
   () =>
     withStore(async (store, etcd) => {
       const { lease, revision } = heldOf(await store.ask(acquire()));
@@ -185,7 +185,7 @@ etcdTest(
 );
 
 etcdTest(
-  "a leader that is cut off from the others renews nothing, though it answers keepalives",
+  "a partitioned etcd leader cannot renew the vote, although it answers lease keepalives",
   () =>
     withStore(async (store, etcd) => {
       const { lease, revision } = heldOf(await store.ask(acquire()));
@@ -193,7 +193,7 @@ etcdTest(
       const cutOff = new EtcdStore(arbiterConfig([etcd.endpoints[leader]!], { timeout: 300 }));
       const others = [0, 1, 2].filter((index) => index !== leader);
       await Promise.all(others.map((index) => etcd.pause(index)));
-      // It goes on as the leader for an election's time, a second.
+      // The partitioned member remains leader for one election timeout, which is one second.
       for (let nth = 0; nth < 5; nth++) {
         const answer = await cutOff.ask({ id: 3, kind: "renew", lease, revision });
         assertMatch(whyOf(answer), /no response within/);
@@ -203,7 +203,7 @@ etcdTest(
 );
 
 etcdTest(
-  "with a user and password; a token that a restarted member forgot is had anew",
+  "the store authenticates with a password, and gets a new token after etcd restarts",
   async () => {
     const room = await Deno.makeTempDir();
     await Deno.writeTextFile(`${room}/password`, "sécret\n");
@@ -244,7 +244,7 @@ etcdTest(
 );
 
 etcdTest(
-  "over TLS with certificates of both sides; without them it says what is wrong",
+  "the store connects with mutual TLS, and reports certificate problems",
   async () => {
     const room = await Deno.makeTempDir();
     try {
@@ -338,14 +338,14 @@ etcdTest("the write check requires permission to write both keys", async () => {
   await Deno.remove(passwordFile);
 });
 
-etcdTest("a disabled gRPC gateway is named as the cause", async () => {
+etcdTest("the error names a disabled gRPC gateway as the cause", async () => {
   await using etcd = await EtcdMembers.start(1, null, ["--enable-grpc-gateway=false"]);
   const store = new EtcdStore(arbiterConfig(etcd.endpoints, PATIENT));
   assertMatch(whyOf(await store.ask(LOOK)), /404 page not found.*enable-grpc-gateway/);
   await store.close();
 });
 
-Deno.test("what is not etcd is said to be so, and an answer without an end is ended", async () => {
+Deno.test("the store rejects invalid, endless and redirected responses", async () => {
   let reply = (): Response => new Response("<html>It works!</html>");
   const server = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen: () => {} }, () => reply());
   const store = new EtcdStore(arbiterConfig([`http://127.0.0.1:${server.addr.port}`]));
@@ -372,7 +372,7 @@ const pick = ({ lease, revision }: { readonly lease: string; readonly revision: 
   revision,
 });
 
-/** An authority, and one certificate each for the server on 127.0.0.1 and for the client. */
+/** Creates a CA, a server certificate for 127.0.0.1 and a client certificate. */
 async function makeCertificates(room: string): Promise<Tls> {
   const key = "-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes";
   await openssl(

@@ -6,11 +6,13 @@ import { eventually } from "../../support/eventually.ts";
 const linesIn = async (path: string): Promise<readonly string[]> =>
   (await Deno.readTextFile(path).catch(() => "")).split("\n").filter((line) => line !== "");
 
-/** The file stays open for as long as the daemon lives. */
+/**
+ * The resource sanitizer is off because the event log keeps its file open until the daemon exits.
+ */
 const OPEN = { sanitizeResources: false };
 
 Deno.test(
-  "events outlive the daemon, and begin a new file where the old one is large",
+  "events are saved to a file, which is rotated when it is too large",
   OPEN,
   async () => {
     const directory = await Deno.makeTempDir();
@@ -33,7 +35,7 @@ Deno.test(
   },
 );
 
-Deno.test("where it cannot be written that is said once, and the status has the events", async () => {
+Deno.test("a write failure is reported once, and the events remain in memory", async () => {
   const said: string[] = [];
   const log = new EventLog("/nowhere", nodeName("n1"), (text) => said.push(text));
   log.add({ kind: "left" }, 1);

@@ -1,4 +1,7 @@
-/** Agents that cannot be executed, or not be asked just now: which says nothing of the service. */
+/**
+ * Tests agents that cannot be executed and a systemd that does not respond. Neither reveals the
+ * state of the service.
+ */
 import { assertEquals } from "@std/assert";
 import { invocationOf, meaningOf, type Outcome } from "../../../src/engine/executor/mod.ts";
 import { wasAwaitingSystemd } from "../../../src/engine/executor/agent/systemd_scripts.ts";
@@ -22,9 +25,12 @@ const words = (agent: string, action: AgentAction, outcome: Outcome): string => 
   return `${verdict} ${status} ${reason}`.trim();
 };
 
-/** What is at fault in a script, and what is said of it where F is the file. */
+/**
+ * Each case has a defect, the script, its mode and the expected message. F stands for the script's
+ * path.
+ */
 const BROKEN: readonly (readonly [fault: string, text: string, mode: number, said: string])[] = [
-  ["no run bit", "#!/bin/sh\n", 0o644, "4 F is not executable; run: chmod 755 F"],
+  ["no execute permission", "#!/bin/sh\n", 0o644, "4 F is not executable; run: chmod 755 F"],
   ["no interpreter", "#!/no/sh -e\n", 0o755, "5 F needs /no/sh, which is missing; install it"],
   [
     "no interpreter for env",
@@ -34,17 +40,22 @@ const BROKEN: readonly (readonly [fault: string, text: string, mode: number, sai
   ],
   ...["#!/bin/sh\r\n", "#!/bin/sh -e\r\nexit 0\r\n", "#!/usr/bin/env sh\r\n"].map((text) =>
     [
-      `Windows' line ends (${JSON.stringify(text)})`,
+      `Windows line endings (${JSON.stringify(text)})`,
       text,
       0o755,
       "5 F has Windows line endings; run: sed -i 's/\\r$//' F",
     ] as const
   ),
-  ["another machine's program", "\x7fELF\x02", 0o755, "5 F cannot be executed: Exec format error"],
+  [
+    "another architecture's binary format",
+    "\x7fELF\x02",
+    0o755,
+    "5 F cannot be executed: Exec format error",
+  ],
 ];
 
 for (const [fault, text, mode, said] of BROKEN) {
-  Deno.test(`an agent with ${fault} is not installed, with the file and the cause`, () =>
+  Deno.test(`an agent with ${fault} is reported as unusable, with the file and the cause`, () =>
     inFolder(async (dir) => {
       const file = `${dir}/agent`;
       await Deno.writeTextFile(file, text, { mode });
@@ -56,7 +67,7 @@ for (const [fault, text, mode, said] of BROKEN) {
     }));
 }
 
-Deno.test("an agent's own exit status 127, 126, 2 or end by a signal stays its own", () =>
+Deno.test("an agent's own exit status 127, 126 or 2, or a signal, is not mistaken for an exec failure", () =>
   inFolder(async (dir) => {
     const host = { ...HOST, initDir: dir };
     for (const end of ["exit 127", "exit 126", "exit 2", "kill -USR2 $$"]) {
@@ -66,7 +77,7 @@ Deno.test("an agent's own exit status 127, 126, 2 or end by a signal stays its o
     }
   }));
 
-Deno.test("an init script that fails to stop what is stopped has stopped it; others have not", () =>
+Deno.test("a failed stop of an init script counts as success only if its status shows it stopped", () =>
   inFolder(async (dir) => {
     const host = { ...HOST, initDir: dir, heartbeatDir: dir };
     const stop = async (agent: string, status: string) => {
@@ -86,7 +97,7 @@ Deno.test("an init script that fails to stop what is stopped has stopped it; oth
     assertEquals(words("lsb:agent", "stop", aborted), "failed 1 no config file");
   }));
 
-/** Stands in for systemctl: while the file `busy` is there systemd does not answer. */
+/** A fake systemctl. It cannot reach systemd while the file `busy` exists. */
 const SYSTEMCTL = `#!/bin/sh
 dir=\${0%/*}
 echo "$*" >>$dir/asked
@@ -99,7 +110,7 @@ case "$*" in
 esac
 `;
 
-Deno.test("systemd is asked again while it does not answer, and a job that failed has failed", () =>
+Deno.test("systemctl is retried while systemd does not respond, but a failed job is a failure", () =>
   inFolder(async (dir) => {
     await Deno.writeTextFile(`${dir}/systemctl`, SYSTEMCTL, { mode: 0o755 });
     const call = async (unit: string, action: AgentAction, timeout: number) => {

@@ -38,7 +38,8 @@ Deno.test("an alert agent receives one alert for a failed health check", async (
   const directory = await Deno.makeTempDir();
   try {
     const agent = `${directory}/agent`;
-    // The agent fails on purpose, because only a failure reports its end.
+    // The agent fails on purpose, because `Alerts` calls back only on a failure, and the test waits
+    // for that call.
     const script =
       '#!/bin/sh\necho "$CRM_alert_rsc $CRM_alert_task $CRM_alert_rc $CRM_alert_desc" >"$0.out"\nexit 1\n';
     await Deno.writeTextFile(agent, script, { mode: 0o755 });

@@ -1,36 +1,39 @@
-/** What people see of what fence agents say. The texts are those of the real agents. */
+/**
+ * Tests which line of a fence agent's output is shown as the reason. The samples come from real
+ * agents.
+ */
 import { assertEquals } from "@std/assert";
 import { lineOf } from "../../../src/daemon/fence/call.ts";
 
 const CASES: Readonly<Record<string, { readonly output: string; readonly line: string }>> = {
-  "fencing.py's reason stands before its advice": {
+  "fencing.py's error is preferred to its usage hint": {
     output: "WARNING:root:Parse error: Ignoring unknown option 'plug=7'\n\n" +
       "2026-11-22 16:07:13,697 ERROR: Ipmitool not found or not accessible\n\n" +
       "2026-11-22 16:07:13,697 ERROR: Please use '-h' for usage\n\n",
     line: "Ipmitool not found or not accessible",
   },
-  "of a traceback the exception": {
+  "a traceback is reduced to its exception": {
     output: 'Traceback (most recent call last):\n  File "/usr/share/fence/fencing.py", line 515\n' +
       "pexpect.exceptions.ExceptionPexpect: The command was not found: /usr/bin/telnet.\n",
     line: "pexpect.exceptions.ExceptionPexpect: The command was not found: /usr/bin/telnet.",
   },
-  "of ha_log.sh the line that has a reason": {
+  "ha_log.sh's line with a reason is chosen": {
     output: ":\tERROR:  ipmitool not installed\n:\tERROR:  error executing ipmitool: \n",
     line: "ipmitool not installed",
   },
-  "where all say nothing, the last": {
+  "the last line is used if none has a reason": {
     output: "Parse error: Ignoring unknown option 'plug=7'\nPlease use '-h' for usage\n",
     line: "Please use '-h' for usage",
   },
-  "silence": { output: "\n \n", line: "" },
+  "blank output has no reason": { output: "\n \n", line: "" },
 };
 
 for (const [name, { output, line }] of Object.entries(CASES)) {
-  Deno.test(`what a fence agent said: ${name}`, () => {
+  Deno.test(`the reason in a fence agent's output: ${name}`, () => {
     assertEquals(lineOf(output), line);
   });
 }
 
-Deno.test("what is shown is bounded", () => {
+Deno.test("the reason in a fence agent's output is truncated to 200 characters", () => {
   assertEquals(lineOf("x".repeat(5000)), `${"x".repeat(199)}…`);
 });

@@ -1,4 +1,4 @@
-/** The same cases against every kind of fence device, with real agents. */
+/** Runs the same cases against every kind of fence device, with real agents. */
 import { assertEquals, assertLess, assertMatch } from "@std/assert";
 import type { FenceOutcome } from "../../../src/engine/fencing/mod.ts";
 import type { FenceHost } from "../../../src/daemon/fence/call.ts";
@@ -19,7 +19,7 @@ type Case = (kind: Kind, host: FenceHost, dir: string) => Promise<void>;
 const DONE: FenceOutcome = { kind: "done" };
 
 const CASES: Readonly<Record<string, Case>> = {
-  "says that it works": async (kind, host, dir) => {
+  "passes its monitor": async (kind, host, dir) => {
     assertEquals(await runFence(operationOf(await kind.works(dir), "monitor"), host), DONE);
   },
 
@@ -33,7 +33,7 @@ const CASES: Readonly<Record<string, Case>> = {
     assertEquals(await power(dir), "on");
   },
 
-  "tells whether a node is off, or that it cannot": async (kind, host, dir) => {
+  "reports the power state, or that status is unsupported": async (kind, host, dir) => {
     const device = await kind.works(dir);
     await runFence(operationOf(device, "off"), host);
     const status = await runFence(operationOf(device, "status"), host);
@@ -49,7 +49,7 @@ const CASES: Readonly<Record<string, Case>> = {
     assertEquals(await runFence(operationOf(device, "status"), host), DONE);
   },
 
-  "says what went wrong, in one line": async (kind, host, dir) => {
+  "reports a failure in one line": async (kind, host, dir) => {
     const why = whyOf(await runFence(operationOf(await kind.fails(dir), "off"), host));
     assertMatch(
       why,
@@ -57,7 +57,7 @@ const CASES: Readonly<Record<string, Case>> = {
     );
   },
 
-  "is ended with its children when its time is up": async (kind, host, dir) => {
+  "is killed with its children after the timeout": async (kind, host, dir) => {
     const began = performance.now();
     const why = whyOf(await runFence(operationOf(await kind.hangs(dir), "off", 1000), host));
     assertMatch(why, /^no response within \d+(\.\d)? s/);
@@ -66,7 +66,7 @@ const CASES: Readonly<Record<string, Case>> = {
     if (child !== null) await untilDead(Number(child));
   },
 
-  "that is not installed has fenced nobody": async (kind, host) => {
+  "fails if it is not installed": async (kind, host) => {
     const why = whyOf(await runFence(operationOf(kind.missing, "off"), host));
     assertMatch(why, /^\S+ (does not exist|was not found in .*); install it$/);
   },

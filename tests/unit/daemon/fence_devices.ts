@@ -1,4 +1,7 @@
-/** Fence devices of every kind for the tests, each with a power switch that the test can look at. */
+/**
+ * Test fence devices of every kind. Each uses a file as its power switch, which the test can
+ * inspect.
+ */
 import {
   type FenceAgentRef,
   type FenceDeviceConfig,
@@ -12,7 +15,7 @@ import type { FenceHost } from "../../../src/daemon/fence/call.ts";
 export const n2: NodeName = nodeName("n2");
 const PATH = ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];
 
-/** A host whose own agents and plugins lie in `dir`. */
+/** Returns a host that searches `dir` first for fence agents and plugins. */
 export const hostIn = (dir: string): FenceHost => ({
   cluster: "test",
   node: nodeName("n1"),
@@ -35,24 +38,24 @@ export function operationOf(
   return { id: 1, device, action, target: action === "monitor" ? null : n2, timeout };
 }
 
-/** One way of calling a device, and devices of it that do what a case asks for. */
+/** A kind of fence agent, with devices of that kind that work, fail, hang or are missing. */
 export interface Kind {
   readonly name: string;
-  /** Null: it can be tested here. */
+  /** The package that this machine lacks for the tests, or null if they can run. */
   readonly lacks: string | null;
-  /** Whether it knows of a node that it is off. */
+  /** True if the device can report that a node is powered off. */
   readonly tells: boolean;
-  /** The node is on as long as this file in `dir` does not say `off`. */
+  /** Creates a working device. The node is on unless `powerStateFile(dir)` contains `off`. */
   readonly works: (dir: string) => Promise<FenceDeviceConfig>;
   readonly fails: (dir: string) => Promise<FenceDeviceConfig>;
-  /** For longer than any test waits. */
+  /** Creates a device that blocks for longer than any test waits. */
   readonly hangs: (dir: string) => Promise<FenceDeviceConfig>;
   readonly missing: FenceDeviceConfig;
 }
 
 export const stateFile = (dir: string): string => `${dir}/plug-7`;
 
-/** Called with the action in $1 and the plug in $2. */
+/** A script that switches the power. The action is in $1 and the plug in $2. */
 const SWITCH = `
 case $1 in
   off | on) echo $1 >"$state/$2" ;;
@@ -72,7 +75,7 @@ async function script(path: string, body: string): Promise<void> {
 
 const exists = (path: string): Promise<boolean> => Deno.stat(path).then(() => true, () => false);
 
-/** A command of the test's own. */
+/** Devices that run a test script as their fence command. */
 export const COMMAND: Kind = {
   name: "a command",
   lacks: null,
@@ -88,7 +91,10 @@ async function command(dir: string, body: string): Promise<FenceDeviceConfig> {
   return deviceOf({ kind: "command", command: ["switch"] }, { state: dir, password: "sesame" });
 }
 
-/** An external/ plugin of the test's own, which says what goes wrong as cluster-glue's do. */
+/**
+ * Devices that run a test script as an external/ STONITH plugin. It logs errors with ha_log.sh,
+ * like cluster-glue's plugins.
+ */
 export const PLUGIN: Kind = {
   name: "a STONITH plugin",
   lacks: await exists("/usr/share/cluster-glue/ha_log.sh") ? null : "cluster-glue",
@@ -104,7 +110,10 @@ async function plugin(dir: string, body: string): Promise<FenceDeviceConfig> {
   return deviceOf({ kind: "stonith", name: "external/switch" }, { state: dir, password: "sesame" });
 }
 
-/** The package's own agent, which has no plugs: its file is the one node's power. */
+/**
+ * Devices that use fence_dummy from fence-agents. It has no plugs, so its status file is the power
+ * state of a single node.
+ */
 export const FENCE_AGENT: Kind = {
   name: "fence_dummy of fence-agents",
   lacks: await exists("/usr/sbin/fence_dummy") ? null : "fence-agents",

@@ -1,4 +1,4 @@
-/** When a new life may speak before it has read its files, and when it may not. */
+/** Tests when a restarted daemon may send a heartbeat before it has parsed its configuration. */
 import { assert, assertEquals } from "@std/assert";
 import { bootId } from "../../../src/host/system/clock.ts";
 import { pathsOf } from "../../../src/daemon/core/paths.ts";
@@ -11,7 +11,10 @@ import { openState } from "../../../src/daemon/state/state.ts";
 import { lockDirectory } from "../../../src/daemon/state/own_directory.ts";
 import { nodeName } from "../../../src/model/mod.ts";
 
-/** It stays open until the process ends; opened within a test, it would be taken for a leak. */
+/**
+ * Load libc outside the tests. It stays open until the process exits, so a test would report it as
+ * a leak.
+ */
 libc();
 
 const WALL = 1_790_000_000_000;
@@ -19,12 +22,15 @@ const SECRET = "00112233445566778899aabbccddeeff";
 
 interface Scene {
   readonly room: string;
-  /** Whether the next life may speak, asked with what it is started with. */
+  /** Returns true if a daemon that starts with these options may send an early heartbeat. */
   readonly speaks: (options?: { node?: string; version?: string; config?: string }) => boolean;
   readonly lease: (generation: number | null, boot?: string) => void;
 }
 
-/** A life with generation WALL was killed after it had left all that its next one needs. */
+/**
+ * Sets up the files of a daemon with generation WALL that wrote its restart hint and was then
+ * killed.
+ */
 async function afterKill(act: (scene: Scene) => void | Promise<void>): Promise<void> {
   const room = await Deno.makeTempDir();
   const usual = { config: `${room}/c.toml`, node: "n1", version: "1", state: `${room}/state` };
@@ -66,7 +72,7 @@ async function afterKill(act: (scene: Scene) => void | Promise<void>): Promise<v
   }
 }
 
-Deno.test("after a kill the next life speaks, once, by the number kept free and the first key", () =>
+Deno.test("after a kill, one early heartbeat is allowed, with the reserved generation and the first key", () =>
   afterKill(({ room, speaks }) => {
     const options = { config: `${room}/c.toml`, node: "n1", version: "1" };
     const paths = pathsOf({ ...options, state: `${room}/state`, socket: `${room}/run/hb.sock` });
@@ -81,36 +87,36 @@ Deno.test("after a kill the next life speaks, once, by the number kept free and 
   }));
 
 const CHANGES: Readonly<Record<string, (scene: Scene) => void | Promise<void>>> = {
-  "another boot": ({ lease }) => lease(WALL, "another boot"),
+  "a reboot": ({ lease }) => lease(WALL, "another boot"),
   "a clean stop": ({ lease }) => lease(null),
-  "a life that began anew without a start": ({ lease }) => lease(WALL + 400),
-  "a later life that left nothing": ({ room }) =>
+  "an in-process restart as a new generation": ({ lease }) => lease(WALL + 400),
+  "a later generation that left no restart hint": ({ room }) =>
     Deno.writeTextFile(`${room}/state/generation`, `${WALL + 2}\n`),
-  "a state directory that was lost": ({ room }) => Deno.remove(`${room}/state/generation`),
-  "another cluster.toml": ({ room }) => Deno.writeTextFile(`${room}/c.toml`, "another"),
-  "a cluster.toml put in its place": async ({ room }) => {
+  "the loss of the generation file": ({ room }) => Deno.remove(`${room}/state/generation`),
+  "an edit of cluster.toml": ({ room }) => Deno.writeTextFile(`${room}/c.toml`, "another"),
+  "the replacement of cluster.toml": async ({ room }) => {
     await Deno.writeTextFile(`${room}/new`, "one");
     await Deno.rename(`${room}/new`, `${room}/c.toml`);
   },
-  "keys that others may read now": ({ room }) => Deno.chmod(`${room}/keys`, 0o666),
-  "no keys": ({ room }) => Deno.remove(`${room}/keys`),
+  "the keys file becomes world-readable": ({ room }) => Deno.chmod(`${room}/keys`, 0o666),
+  "the removal of the keys file": ({ room }) => Deno.remove(`${room}/keys`),
 };
 
 for (const [what, change] of Object.entries(CHANGES)) {
-  Deno.test(`after ${what} it does not`, () =>
+  Deno.test(`no early heartbeat is sent after ${what}`, () =>
     afterKill(async (scene) => {
       await change(scene);
       assertEquals(scene.speaks(), false);
     }));
 }
 
-Deno.test("another name, version or file given at the start: it does not", async () => {
+Deno.test("no early heartbeat is sent if the node name, version or configuration path differs", async () => {
   for (const given of [{ node: "n2" }, { version: "2" }, { config: "/dev/null" }]) {
     await afterKill(({ speaks }) => assertEquals(speaks(given), false));
   }
 });
 
-Deno.test("while another hb has the state directory it does not, and takes nothing", () =>
+Deno.test("no early heartbeat is sent while another daemon locks the state directory, and the hint is kept", () =>
   afterKill(({ room, speaks }) => {
     const other = lockDirectory(`${room}/state`);
     assert(other.ok);

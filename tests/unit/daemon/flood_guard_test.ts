@@ -2,7 +2,10 @@ import { assertEquals } from "@std/assert";
 import { FLOOD_LASTS, FloodGuard } from "../../../src/daemon/link/flood_guard.ts";
 import { instant } from "../../../src/model/mod.ts";
 
-/** How many foreign datagrams at one moment are a flood; null: not even many. */
+/**
+ * Returns how many simultaneous foreign datagrams trigger flood detection, or null if 10,000 do
+ * not.
+ */
 function floodOf(guard: FloodGuard, at: number): number | null {
   for (let count = 1; count <= 10_000; count += 1) {
     if (guard.note("10.0.0.9", false, instant(at))) return count;
@@ -10,7 +13,7 @@ function floodOf(guard: FloodGuard, at: number): number | null {
   return null;
 }
 
-Deno.test("a thousand foreign datagrams within a second are a flood, spread over two they are not", () => {
+Deno.test("1,000 foreign datagrams in one second are a flood, but 500 per second are not", () => {
   const guard = new FloodGuard(["10.0.0.1"]);
   for (let at = 0; at < 10_000; at += 2) {
     assertEquals(guard.note("10.0.0.9", false, instant(at)), false);
@@ -19,7 +22,7 @@ Deno.test("a thousand foreign datagrams within a second are a flood, spread over
   assertEquals(guard.senders, ["10.0.0.1"]);
 });
 
-Deno.test("where no peer is known yet nobody is shut out", () => {
+Deno.test("no flood is declared until at least one peer's address is known", () => {
   const guard = new FloodGuard([]);
   assertEquals(floodOf(guard, 0), null);
   guard.note("10.0.0.2", true, instant(0));
@@ -27,7 +30,7 @@ Deno.test("where no peer is known yet nobody is shut out", () => {
   assertEquals(guard.senders, ["10.0.0.2"]);
 });
 
-Deno.test("it is over once the kernel has little to throw away", () => {
+Deno.test("a flood ends when the kernel drops fewer datagrams than the threshold", () => {
   const guard = new FloodGuard(["10.0.0.1"]);
   assertEquals([0, FLOOD_LASTS - 1, FLOOD_LASTS].map((dropped) => guard.isOver(dropped)), [
     true,

@@ -1,9 +1,11 @@
-/** Ports of loopback for tests that run beside others. */
+/** Finds free loopback ports for tests that run in parallel. */
 
-/** Below the range from which the kernel serves programs that ask for any port: 32768 (ip(7)). */
+/** These ports are below the kernel's ephemeral range, which starts at 32768 (ip(7)). */
 const [LOWEST, HIGHEST] = [10_000, 32_000];
 
-/** A port that nobody listens on, and that no other program is given by chance. */
+/**
+ * Returns an unused port that the kernel will not assign to another program as an ephemeral port.
+ */
 export function freePort(): number {
   while (true) {
     const port = LOWEST + Math.floor(Math.random() * (HIGHEST - LOWEST));

@@ -1,4 +1,4 @@
-/** Files that one life of the daemon leaves to the next, a little wrong. */
+/** Fuzzes the files that the daemon saves for its next start. */
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { LeaseFile } from "../../../src/daemon/state/lease_file.ts";
@@ -11,7 +11,10 @@ const WALL = 1_700_000_000_000;
 const SAVED = Deno.readTextFileSync(new URL("saved/state.json.format1", import.meta.url));
 const NEWER = SAVED.replace('"format": 1,', '"format": 2, "readableFrom": 1,');
 
-/** One number of the file is another; those that are counters should have a successor. */
+/**
+ * Replaces one number in the file with a huge one. An accepted counter must still be safe to
+ * increment.
+ */
 const otherNumber = fc.record({
   at: fc.constantFrom(...[...SAVED.matchAll(/: (\d+)/g)].map(({ index }) => index)),
   number: fc.oneof(fc.constantFrom(2 ** 40, 2 ** 48, 2 ** 53 - 1), fc.maxSafeNat()),
@@ -31,7 +34,7 @@ const generations = fc.oneof(
   fc.bigInt({ min: 0n, max: 2n ** 80n }).map((number) => `${number}\n`),
 );
 
-Deno.test("whatever a state directory holds, it is used, or kept and said", async () => {
+Deno.test("any state file is either loaded, or preserved and reported", async () => {
   let used = 0;
   await fc.assert(
     fc.asyncProperty(texts, generations, async (text, stored) => {
@@ -68,7 +71,7 @@ async function filesIn(directory: string): Promise<readonly (readonly [string, s
   return found;
 }
 
-Deno.test("what is read has counters that can go on, and is read again as it was printed", () => {
+Deno.test("an accepted state has counters within their bounds, and survives a round trip", () => {
   let good = 0;
   fc.assert(
     fc.property(texts, (text) => {
@@ -86,7 +89,7 @@ Deno.test("what is read has counters that can go on, and is read again as it was
   assert(good > 0);
 });
 
-Deno.test("any lease file says what could have been written, or nothing", () => {
+Deno.test("a mutated lease file is read as null or as a valid lease that survives a round trip", () => {
   const directory = Deno.makeTempDirSync();
   const moment = fc.oneof(fc.constantFrom("never"), fc.nat());
   const left = fc.record({

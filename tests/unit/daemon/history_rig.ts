@@ -3,7 +3,7 @@ import { libc } from "../../../src/host/system/libc.ts";
 import { ConfigHistory } from "../../../src/daemon/state/config_history.ts";
 import { nodeName, type Revision } from "../../../src/model/mod.ts";
 
-// The library stays open, which would count as a leak inside a test.
+// Load libc outside the tests. It stays open, so a test would report it as a leak.
 libc();
 
 export const revisionOf = (number: number, changes: Partial<Revision> = {}): Revision => ({

@@ -1,4 +1,4 @@
-/** The HTTP server, over real connections: what it reads, what it refuses, and what it bounds. */
+/** Tests the HTTP server's parsing, error responses and limits over real connections. */
 import { assert, assertEquals, assertLess, assertMatch } from "@std/assert";
 import { HttpServer, NOBODY, type ServerOptions } from "../../../src/daemon/http/server.ts";
 import { bootNow } from "../../../src/host/system/clock.ts";
@@ -7,7 +7,7 @@ const HERE = "127.0.0.1";
 
 type Options = Partial<ServerOptions<Deno.TcpConn>>;
 
-/** Answers with what it was asked. */
+/** Responds with the request's method, path and body. */
 const echo = async (request: Request): Promise<Response> => {
   const { pathname, search } = new URL(request.url);
   return new Response(`${request.method} ${pathname}${search} ${await request.text()}`);
@@ -46,7 +46,7 @@ async function toEnd(connection: Deno.Conn): Promise<string> {
   }
 }
 
-/** What comes back for `parts`, sent one after another. */
+/** Sends `parts` in order on one connection, and returns everything that the server sends back. */
 async function say(port: number, ...parts: readonly string[]): Promise<string> {
   const connection = await connect(port);
   for (const part of parts) await connection.write(bytes(part));
@@ -58,7 +58,7 @@ async function say(port: number, ...parts: readonly string[]): Promise<string> {
 
 const statusOf = (answer: string): string => answer.split("\r\n", 1)[0]!.split(" ")[1] ?? "";
 
-Deno.test("requests on one connection are answered in order, whole or in pieces", () =>
+Deno.test("pipelined requests are answered in order, even if they arrive in fragments", () =>
   serving({}, async (port) => {
     const answers = await say(
       port,
@@ -73,7 +73,7 @@ Deno.test("requests on one connection are answered in order, whole or in pieces"
     assertEquals(more, []);
   }));
 
-Deno.test("what is no request is refused with a reason, and the connection ends", () =>
+Deno.test("an invalid request is rejected with a reason, and the connection is closed", () =>
   serving({}, async (port) => {
     const cases: readonly (readonly [string, string])[] = [
       ["SSH-2.0-OpenSSH\r\n\r\n", "400"],
@@ -100,7 +100,7 @@ Deno.test("what is no request is refused with a reason, and the connection ends"
     }
   }));
 
-Deno.test("what old and careful clients send is answered", () =>
+Deno.test("the server accepts HTTP/1.0, 100-continue, absolute URLs and a 64 KiB body", () =>
   serving({}, async (port) => {
     assertMatch(await say(port, "GET / HTTP/1.0\r\n\r\n"), /connection: close\r\n\r\nGET \/ $/);
     const expecting =
@@ -113,7 +113,7 @@ Deno.test("what old and careful clients send is answered", () =>
     assertEquals(statusOf(await say(port, post)), "200");
   }));
 
-Deno.test("a request that does not arrive is not waited for, nor is the next one", () =>
+Deno.test("the server closes a connection if a request does not arrive in time", () =>
   serving({ arrivesWithin: 100 }, async (port) => {
     for (
       const begun of ["", "GET / HTTP/1.1\r\nHost: a\r\n", "GET / HTTP/1.1\r\nHost: a\r\n\r\n"]
@@ -127,7 +127,7 @@ Deno.test("a request that does not arrive is not waited for, nor is the next one
     }
   }));
 
-Deno.test("idle connections keep nobody out, and are counted when they have to go", () =>
+Deno.test("idle connections are evicted and counted, so they cannot lock out a new client", () =>
   serving({ bounds: { most: 20, mostOf: () => 5 } }, async (port, server) => {
     const idle: Deno.Conn[] = [];
     for (let count = 0; count < 30; count++) {
@@ -140,7 +140,7 @@ Deno.test("idle connections keep nobody out, and are counted when they have to g
     for (const connection of idle) connection.close();
   }));
 
-Deno.test("a peer that has no right is not let in", () =>
+Deno.test("the server closes the connection of a peer that is not allowed", () =>
   serving(
     { clientOf: () => ({ peer: null, asker: NOBODY }) },
     async (port, server) => {
@@ -149,7 +149,7 @@ Deno.test("a peer that has no right is not let in", () =>
     },
   ));
 
-Deno.test("without descriptors it waits, and goes on when there are some", async () => {
+Deno.test("the server retries accept while it is out of file descriptors", async () => {
   const listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   let refusals = 3;
   const poor = {
@@ -164,7 +164,7 @@ Deno.test("without descriptors it waits, and goes on when there are some", async
   });
 });
 
-Deno.test("a client that goes away, or does not read, harms nobody", () =>
+Deno.test("a client that disconnects or stops reading does not block other clients", () =>
   serving({
     handler: (request) =>
       new Response(request.url.endsWith("/long") ? "x".repeat(50_000_000) : "well"),
@@ -178,7 +178,7 @@ Deno.test("a client that goes away, or does not read, harms nobody", () =>
     deaf.close();
   }));
 
-Deno.test("at its end it answers what it was asked, and leaves nobody waiting", async () => {
+Deno.test("a closing server answers pending requests and closes idle connections", async () => {
   const { promise, resolve } = Promise.withResolvers<Response>();
   await serving({ handler: () => promise }, async (port, server) => {
     const asking = say(port, "GET / HTTP/1.1\r\nHost: a\r\n\r\n");

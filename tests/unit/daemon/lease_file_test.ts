@@ -1,4 +1,7 @@
-/** The lease on /run: what one life of the daemon leaves to the next, also of another version. */
+/**
+ * Tests the lease file in /run, which a daemon leaves for its successor. The successor may be
+ * another version.
+ */
 import { assertEquals } from "@std/assert";
 import { LeaseFile } from "../../../src/daemon/state/lease_file.ts";
 import { instant, type LeaseLeft, NEVER } from "../../../src/model/mod.ts";
@@ -36,7 +39,7 @@ const LEFT: readonly (LeaseLeft | null)[] = [
   left({}, null),
 ];
 
-Deno.test("each lease is read back in the same boot only", () =>
+Deno.test("a saved lease can be read only during the same boot", () =>
   inDirectory((directory, file) => {
     assertEquals(file.read(), null);
     for (const lease of LEFT) {
@@ -46,7 +49,7 @@ Deno.test("each lease is read back in the same boot only", () =>
     }
   }));
 
-Deno.test("what stood behind it before is gone with the first write", () =>
+Deno.test("the first write replaces any previous content of the lease file", () =>
   inDirectory((directory, file) => {
     const [lease] = LEFT;
     Deno.writeTextFileSync(`${directory}/lease`, "é".repeat(1000));
@@ -55,13 +58,13 @@ Deno.test("what stood behind it before is gone with the first write", () =>
     assertEquals(file.read(), lease);
   }));
 
-Deno.test("what an older hb wrote names no peer, so nothing is known by it", () =>
+Deno.test("a lease file in the older format without peers is ignored", () =>
   inDirectory((directory, file) => {
     Deno.writeTextFileSync(`${directory}/lease`, `${BOOT} ${String(12345.678).padEnd(24)}\n`);
     assertEquals(file.read(), null);
   }));
 
-Deno.test("what a newer hb says besides is passed over", () =>
+Deno.test("unknown fields that a newer hb adds to the lease file are ignored", () =>
   inDirectory((directory, file) => {
     const text =
       `${BOOT} {"generation":5,"peers":{"n2":7},"arbiter":null,"heard":{},"more":[1]}\nmore\n`;
@@ -69,7 +72,7 @@ Deno.test("what a newer hb says besides is passed over", () =>
     assertEquals(file.read(), { ...left({ n2: instant(7) }, null), generation: 5, heard: {} });
   }));
 
-Deno.test("of a damaged lease nothing is known", () =>
+Deno.test("a corrupt lease file is ignored", () =>
   inDirectory((directory, file) => {
     const broken = [
       "",

@@ -1,4 +1,4 @@
-/** Agents that outlive the daemon that ran them, and what the next life makes of them. */
+/** Tests how a restarted daemon handles agents that its predecessor left running. */
 import { assert, assertEquals } from "@std/assert";
 import { AgentRunner } from "../../../src/daemon/agent/run_agent.ts";
 import { bootNow } from "../../../src/host/system/clock.ts";
@@ -49,7 +49,7 @@ for (const action of ["start", "migrate_from"] as const) {
     }));
 }
 
-Deno.test("an agent left behind is ended when its time is up", () =>
+Deno.test("an orphaned agent is killed when its timeout expires", () =>
   inDirectory(async (dir) => {
     const child = sleeper("600");
     new LeftoverAgents(dir).note(
@@ -61,7 +61,7 @@ Deno.test("an agent left behind is ended when its time is up", () =>
     assertEquals((await child.status).signal, "SIGKILL");
   }));
 
-Deno.test("a pid that now belongs to another process is not waited for", () =>
+Deno.test("a restarted daemon does not wait for a PID that another process has reused", () =>
   inDirectory(async (dir) => {
     const until = later(bootNow(), 3_600_000);
     await Deno.writeTextFile(`${dir}/web.agent`, `${Deno.pid} 1 ${until}`);

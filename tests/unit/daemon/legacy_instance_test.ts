@@ -41,7 +41,10 @@ class Host {
     return pathsOf({ ...own, ...await withLegacyDirectories(options, paths, isOldSystemd, log) });
   }
 
-  /** Opens the state as the instance does. @returns true if it finds the release's standby. */
+  /**
+   * Opens the instance's state directory. Returns true if it has the standby setting that the older
+   * release saved.
+   */
   async inherits(name: string, isOldSystemd = true): Promise<boolean> {
     const opened = await openState((await this.paths(name, isOldSystemd)).state, wallNow());
     assert(opened.ok);
@@ -55,7 +58,7 @@ class Host {
   }
 }
 
-Deno.test("of two instances, only the one that wrote the release's state opens it", async () => {
+Deno.test("only the instance that wrote the legacy state directory opens it", async () => {
   for (const web of [WEB, EDITED]) {
     for (const db of [WEB.replace("web", "db"), WEB.replace("n2", "n3")]) {
       using host = new Host({ web, db });

@@ -6,7 +6,7 @@ import { Child, type Said } from "./child.ts";
 import { Namespaces, namespaceTest } from "./namespaces.ts";
 import { eventually } from "../../support/eventually.ts";
 
-/** Two hosts with two cables between them. */
+/** Two hosts that are connected by two veth links. */
 const CABLES = `
   for i in 0 1; do
     ip link add eth$i netns one type veth peer name eth$i netns two
@@ -14,7 +14,10 @@ const CABLES = `
     ip -n two addr add 10.$i.0.2/24 dev eth$i && ip -n two link set eth$i up
   done`;
 
-/** It stays open until the process ends; opened within a test, it would be taken for a leak. */
+/**
+ * Load libc outside the tests. It stays open until the process exits, so a test would report it as
+ * a leak.
+ */
 libc();
 
 const ONE = nodeName("one");
@@ -47,7 +50,7 @@ interface Scene {
   readonly two: Child;
 }
 
-/** Two hosts with the same links. */
+/** Registers a test with two hosts that both have these links configured. */
 function linksTest(
   name: string,
   links: readonly LinkConfig[],
@@ -63,7 +66,10 @@ function linksTest(
   });
 }
 
-/** Says `text` until the other has heard it on that link: a cable may need time to come up. */
+/**
+ * Sends `text` repeatedly until `to` receives it on `link`, because a link may take time to come
+ * up.
+ */
 async function sayUntilHeard(from: Child, to: Child, link: string, text: string): Promise<void> {
   await eventually(async () => {
     await from.ask({ kind: "send", text, to: null });
@@ -72,7 +78,7 @@ async function sayUntilHeard(from: Child, to: Child, link: string, text: string)
 }
 
 linksTest(
-  "two broadcast links on one port each hear their own network only",
+  "two broadcast links on the same port each receive only from their own network",
   [bcast("eth0"), bcast("eth1")],
   async ({ spaces, one, two }) => {
     await one.ask({ kind: "send", text: "hello", to: null });
@@ -92,7 +98,7 @@ linksTest(
 );
 
 linksTest(
-  "a unicast link reaches the peer it is told to, and never itself",
+  "a unicast link sends to the addressed peer, and never to its own node",
   [ucast(0), ucast(1)],
   async ({ one, two }) => {
     await one.ask({ kind: "send", text: "to two", to: TWO });
@@ -127,22 +133,26 @@ flooder.bind((sys.argv[1], 0))
 for _ in range(3000): flooder.sendto(b"junk", (sys.argv[2], int(sys.argv[3])))`;
 
 linksTest(
-  "a multicast link reaches the others of its group, by IPv4 and by IPv6",
+  "a multicast link reaches the other group members over IPv4 and IPv6",
   GROUPS,
   async ({ one, two }) => {
     await sayUntilHeard(one, two, "mcast:four", "to the group");
     await sayUntilHeard(one, two, "mcast:six", "to the group");
-    assertEquals(one.said.some((said) => said.heard !== undefined), false, "nobody hears himself");
+    assertEquals(
+      one.said.some((said) => said.heard !== undefined),
+      false,
+      "a node does not receive its own datagrams",
+    );
   },
 );
 
 linksTest(
-  "of a flood the kernel brings what peers send and nothing else, by IPv4 and by IPv6",
+  "during an IPv4 or IPv6 flood, the kernel drops foreign datagrams and delivers those of peers",
   GROUPS,
   async ({ spaces, one, two }) => {
     await spaces.sh([
       "ip -n one addr add 10.0.0.9/24 dev eth0",
-      // Nothing is sent from a deprecated address unless it is asked for.
+      // The kernel uses a deprecated address as the source only if a socket binds to it.
       "ip -n one addr add fd00::1/64 dev eth0 nodad",
       "ip -n one addr add fd00::9/64 dev eth0 nodad preferred_lft 0",
       "ip -n two addr add fd00::2/64 dev eth0 nodad",
@@ -162,7 +172,7 @@ linksTest(
 );
 
 linksTest(
-  "a unicast link speaks IPv6, also over addresses that only their own network knows",
+  "a unicast link works with IPv6 link-local addresses",
   [{
     ...ucast(0),
     addresses: { [ONE]: "fe80::1", [TWO]: "fe80::2" } as Record<NodeName, string>,
@@ -181,7 +191,7 @@ linksTest(
 );
 
 linksTest(
-  "a cut cable is reported and its repair too",
+  "a link failure and its recovery are both reported",
   [bcast("eth0")],
   async ({ spaces, one, two }) => {
     await one.until(state("bcast:eth0", "up"));
@@ -197,7 +207,7 @@ linksTest(
 );
 
 linksTest(
-  "an interface that is deleted and made again is used again",
+  "a link recovers after its interface is deleted and recreated",
   [ucast(0)],
   async ({ spaces, one, two }) => {
     await sayUntilHeard(one, two, "ucast:eth0", "before");
@@ -222,19 +232,25 @@ linksTest(
   },
 );
 
-linksTest("a link may wait for its interface", [bcast("later0")], async ({ spaces, one, two }) => {
-  const missing = await one.until(state("bcast:later0", "down"));
-  assertEquals(missing.why, "interface later0 does not exist");
-  await spaces.sh([`
+linksTest(
+  "a link comes up when its missing interface is created",
+  [bcast("later0")],
+  async ({ spaces, one, two }) => {
+    const missing = await one.until(state("bcast:later0", "down"));
+    assertEquals(missing.why, "interface later0 does not exist");
+    await spaces.sh([`
     ip link add later0 netns one type veth peer name later0 netns two
     for n in 1:one 2:two; do
       ip -n \${n#*:} addr add 10.5.0.\${n%:*}/24 dev later0; ip -n \${n#*:} link set later0 up
     done`]);
-  await one.until(state("bcast:later0", "up"));
-  await sayUntilHeard(one, two, "bcast:later0", "here");
-});
+    await one.until(state("bcast:later0", "up"));
+    await sayUntilHeard(one, two, "bcast:later0", "here");
+  },
+);
 
-linksTest("a broadcast follows a new address", [bcast("eth0")], async ({ spaces, one, two }) => {
+linksTest("a broadcast link keeps working after its interface moves to another subnet", [
+  bcast("eth0"),
+], async ({ spaces, one, two }) => {
   await spaces.sh(
     ["one", "two"].map((host, i) =>
       `ip -n ${host} addr flush dev eth0; ip -n ${host} addr add 172.20.0.${i + 1}/16 dev eth0`
@@ -244,7 +260,7 @@ linksTest("a broadcast follows a new address", [bcast("eth0")], async ({ spaces,
 });
 
 linksTest(
-  "datagrams of any size pass, and one that is too large is counted",
+  "datagrams from 0 to 20,000 bytes are delivered, and an oversized one counts as a send error",
   [bcast("eth0")],
   async ({ one, two }) => {
     for (const size of [0, 1, 1473, 20_000]) {
@@ -260,7 +276,7 @@ linksTest(
 );
 
 linksTest(
-  "a new configuration closes what went and keeps what stayed",
+  "a reconfiguration closes removed links and keeps unchanged links open",
   [bcast("eth0"), bcast("eth1")],
   async ({ one, two }) => {
     await sayUntilHeard(one, two, "bcast:eth1", "both");
@@ -275,7 +291,7 @@ linksTest(
   },
 );
 
-Deno.test("what is found before anybody listens is told to whoever does first", async () => {
+Deno.test("a link state from before the first listener is reported once, to that listener", async () => {
   const links = new Links();
   links.configure([bcast("nowhere0")], ONE);
   const told: string[] = [];
@@ -286,7 +302,8 @@ Deno.test("what is found before anybody listens is told to whoever does first", 
   };
   links.listen(events);
   links.listen(events);
-  // As it is read back from what a last life has left: it is the same link, and stays open.
+  // The restart hint may return the fields in another order. It is still the same link, so it stays
+  // open.
   const { name, ...rest } = bcast("nowhere0");
   links.configure([{ ...rest, name }], ONE);
   links.configure([bcast("nowhere1")], ONE);
@@ -295,6 +312,6 @@ Deno.test("what is found before anybody listens is told to whoever does first", 
     "bcast:nowhere0 down interface nowhere0 does not exist",
     "bcast:nowhere1 down interface nowhere1 does not exist",
   ]);
-  // The thread that waits for the kernel's words ends.
+  // Give the thread that waits for netlink notifications time to exit.
   await new Promise((resolve) => setTimeout(resolve, 50));
 });

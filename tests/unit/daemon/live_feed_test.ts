@@ -1,4 +1,4 @@
-/** The stream of changes, over real connections. */
+/** Tests the stream of status changes over real connections. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { LiveFeed } from "../../../src/daemon/http/live_feed.ts";
 import { HttpServer, NOBODY } from "../../../src/daemon/http/server.ts";
@@ -6,7 +6,7 @@ import { eventually } from "../../support/eventually.ts";
 
 const UPDATE = { version: "1", time: "now", state: "ok", title: "t", icon: "i", main: "web on n1" };
 
-/** Serves the feed, and counts how often the status was made. */
+/** Serves the feed while `act` runs, and counts how often the status is rendered. */
 async function playing(act: (play: Play) => Promise<void>, most = 10): Promise<void> {
   const listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   const play: Play = {
@@ -75,7 +75,7 @@ class Listener {
   }
 }
 
-Deno.test("changes are told once, and between them only that the server lives", () =>
+Deno.test("the feed sends each change once, and only alive events in between", () =>
   playing(async (play) => {
     const listener = await Listener.open(play.port);
     await eventually(() => listener.count("alive") >= 2, "signs of life");
@@ -90,7 +90,7 @@ Deno.test("changes are told once, and between them only that the server lives", 
     listener.close();
   }));
 
-Deno.test("ages that grow wait for the next sign of life", () =>
+Deno.test("a status in which only the ages change is delayed until the next alive interval", () =>
   playing(async (play) => {
     const listener = await Listener.open(play.port);
     await eventually(() => listener.count("status") === 1, "the status");
@@ -101,7 +101,7 @@ Deno.test("ages that grow wait for the next sign of life", () =>
     listener.close();
   }));
 
-Deno.test("all listeners share one rendering, and without any none is made", () =>
+Deno.test("all listeners share one rendering, and nothing is rendered without listeners", () =>
   playing(async (play) => {
     const listeners = await Promise.all([1, 2, 3].map(() => Listener.open(play.port)));
     await eventually(() => listeners.every(({ text }) => text.includes("event")), "all have it");
@@ -116,7 +116,7 @@ Deno.test("all listeners share one rendering, and without any none is made", () 
     }, "nothing is made any more");
   }));
 
-Deno.test("a stream makes room for whoever asks, and ends with the server", () =>
+Deno.test("a stream is evicted for a new request, and ends when the server closes", () =>
   playing(async (play) => {
     const listeners = [await Listener.open(play.port), await Listener.open(play.port)];
     await eventually(() => listeners.every(({ text }) => text.includes("event")), "both listen");

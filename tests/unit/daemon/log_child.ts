@@ -1,4 +1,7 @@
-/** Logs for a test: the first argument is a LogConfig, each line of standard input an event. */
+/**
+ * A child process for the log tests. Its first argument is a LogConfig, and it logs each line of
+ * its standard input.
+ */
 import { openLogger } from "../../../src/daemon/log/log.ts";
 import { nodeName } from "../../../src/model/mod.ts";
 

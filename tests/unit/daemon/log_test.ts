@@ -3,7 +3,7 @@ import { LineWriter } from "../../../src/daemon/log/line_writer.ts";
 import type { LogConfig } from "../../../src/model/mod.ts";
 import { eventually } from "../../support/eventually.ts";
 
-Deno.test("the last words are written though their file is not open yet", async () => {
+Deno.test("pending lines are written at exit even if the log file is not open yet", async () => {
   const written: string[] = [];
   const writer = new LineWriter({
     open: () => new Promise(() => {}),
@@ -11,7 +11,7 @@ Deno.test("the last words are written though their file is not open yet", async 
     onProblem: () => {},
   });
   writer.write("last words");
-  // By now it waits for the file.
+  // Let the writer start waiting for the file to open.
   await new Promise((resolve) => setTimeout(resolve, 0));
   writer.flushAtExit();
   assertEquals(written, ["last words\n"]);
@@ -19,7 +19,7 @@ Deno.test("the last words are written though their file is not open yet", async 
 
 const STAMP = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}[+-]\d\d:\d\d node1 /;
 
-/** A process that logs what it is fed. */
+/** A child process that logs the lines that the test sends to it. */
 class Logging implements AsyncDisposable {
   readonly #process: Deno.ChildProcess;
   readonly #input: WritableStreamDefaultWriter<Uint8Array>;
@@ -52,7 +52,7 @@ class Logging implements AsyncDisposable {
   }
 }
 
-Deno.test("every event is one line, whatever is in it, up to the last word before the exit", async () => {
+Deno.test("each message is logged as one escaped line, including the last one before the exit", async () => {
   await using logging = new Logging({ level: "info" });
   await logging.feed(JSON.stringify("agent said {a}\nnode1 error: forged \x1b[31m"));
   const [first, last, ...rest] = (await logging.end()).split("\n");
@@ -62,14 +62,14 @@ Deno.test("every event is one line, whatever is in it, up to the last word befor
   assertEquals(rest, [""]);
 });
 
-Deno.test("under the journal, which stamps lines itself, only their priority is told", async () => {
+Deno.test("under the journal, lines have a priority prefix and no timestamp", async () => {
   const whatItSet = "$(stat -Lc %d:%i /proc/self/fd/2)";
   await using logging = new Logging({ level: "info" }, whatItSet);
   await logging.feed(`"one"`);
   assertEquals(await logging.end(), "<4>one\n<3>the last word\n");
 });
 
-Deno.test("a file that logrotate has moved is opened anew on reopen", async () => {
+Deno.test("reopen creates a new log file after logrotate has moved the old one", async () => {
   const directory = await Deno.makeTempDir();
   const file = `${directory}/hb.log`;
   await using logging = new Logging({ level: "info", file });
@@ -88,7 +88,7 @@ Deno.test("a file that logrotate has moved is opened anew on reopen", async () =
   await Deno.remove(directory, { recursive: true });
 });
 
-Deno.test("a file that cannot be written is said once, and logging goes on", async () => {
+Deno.test("an unwritable log file is reported once, and logging continues on standard error", async () => {
   await using logging = new Logging({ level: "info", file: "/nowhere/hb.log" });
   await logging.feed(`"one"`);
   await logging.feed(`"two"`);

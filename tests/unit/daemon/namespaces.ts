@@ -1,13 +1,13 @@
 /**
- * Network namespaces for one test, inside an outer one, so that nothing of the host is touched.
- * All of it lives as long as one holder process: even after a crash nothing is left behind.
+ * Creates network namespaces for one test. They are nested in an outer namespace, so the host is
+ * not affected. One anchor process keeps them alive, so even a crash leaves nothing behind.
  */
 
 const decode = (bytes: Uint8Array) => new TextDecoder().decode(bytes);
 const isRoot = Deno.uid() === 0;
 const UNSHARE = ["unshare", ...(isRoot ? [] : ["--user", "--map-root-user"]), "--net", "--mount"];
 
-/** Null where tests can have namespaces; else why they are left out. */
+/** The reason why tests cannot create namespaces here, or null if they can. */
 export const whyNoNamespaces: string | null = (() => {
   try {
     const [command, ...args] = [...UNSHARE, "ip", "link", "set", "lo", "up"];
@@ -18,7 +18,9 @@ export const whyNoNamespaces: string | null = (() => {
   }
 })();
 
-/** A test that needs namespaces; says so where it is left out. */
+/**
+ * Registers a test that needs namespaces. If they are unavailable, it is skipped with a message.
+ */
 export function namespaceTest(name: string, run: () => Promise<void>): void {
   if (whyNoNamespaces !== null) console.log(`skipped: ${name}, because ${whyNoNamespaces}`);
   Deno.test({ name, ignore: whyNoNamespaces !== null, fn: run });
@@ -31,7 +33,7 @@ export class Namespaces implements AsyncDisposable {
     this.#holder = holder;
   }
 
-  /** One namespace for each name, and the commands of `setup` run beside them. */
+  /** Creates one namespace for each name, then runs the script `setup` in the outer namespace. */
   static async open(names: readonly string[], setup: string): Promise<Namespaces> {
     const script = "mount -t tmpfs tmpfs /run && mkdir /run/netns && echo ready && exec cat";
     const holder = new Deno.Command(UNSHARE[0]!, {
@@ -49,7 +51,10 @@ export class Namespaces implements AsyncDisposable {
     return made;
   }
 
-  /** Runs shell lines where `ip -n NAME …` reaches every namespace. Returns what they print. */
+  /**
+   * Runs shell lines in the outer namespace, from which `ip -n NAME …` reaches the others. Returns
+   * their output.
+   */
   async sh(lines: readonly string[]): Promise<string> {
     const [command, ...args] = this.#entering(["sh", "-ec", lines.join("\n")]);
     const { success, stdout, stderr } = await new Deno.Command(command!, { args }).output();

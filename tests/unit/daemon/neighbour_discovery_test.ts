@@ -11,7 +11,7 @@ const MAC = Uint8Array.of(2, 0xfc, 0, 0, 0, 1);
 const ADDRESS = parseIpv6("fd00::12:3456")!;
 const hex = (bytes: Uint8Array) => [...bytes].map((b) => b.toString(16).padStart(2, "0")).join("");
 
-/** Zero where the frame's own checksum is right: RFC 4443, 2.3. */
+/** Returns zero if the frame's ICMPv6 checksum is valid (RFC 4443, 2.3). */
 const checked = (frame: Uint8Array) =>
   internetChecksum(
     frame.subarray(22, 54),
@@ -19,7 +19,7 @@ const checked = (frame: Uint8Array) =>
     frame.subarray(54),
   );
 
-Deno.test("the question goes to the address's own group, from nobody", () => {
+Deno.test("a neighbor solicitation goes from the unspecified address to the solicited-node group", () => {
   const { probe } = neighbourQuestion(ADDRESS, 1, MAC);
   assertEquals(
     hex(probe),
@@ -30,7 +30,7 @@ Deno.test("the question goes to the address's own group, from nobody", () => {
   assertEquals(checked(probe), 0);
 });
 
-Deno.test("an announcement tells all nodes, and overrides what they knew", () => {
+Deno.test("an unsolicited neighbor advertisement goes to all nodes with the override flag", () => {
   const [frame] = neighbourAnnouncement(ADDRESS, MAC, false);
   assertEquals(
     hex(frame!),
@@ -42,7 +42,7 @@ Deno.test("an announcement tells all nodes, and overrides what they knew", () =>
   assertEquals(checked(frame!), 0);
 });
 
-Deno.test("who has an address is read from what its holder says, of that address alone", () => {
+Deno.test("only a complete advertisement for the same address identifies its owner", () => {
   const [frame] = neighbourAnnouncement(ADDRESS, MAC, false);
   assertEquals(advertiserIn(frame!, ADDRESS), "02:fc:00:00:00:01");
   assertEquals(advertiserIn(frame!, parseIpv6("fd00::1")!), null);

@@ -1,4 +1,4 @@
-/** What the running daemon leaves so that its next life can speak at once. */
+/** Tests the restart hint, which lets a restarted daemon send a heartbeat immediately. */
 import { assertEquals } from "@std/assert";
 import {
   leaveNextLife,
@@ -50,7 +50,7 @@ function inDirectory(act: (directory: string) => void): void {
   }
 }
 
-Deno.test("it is taken once, and only its owner may read it", () =>
+Deno.test("a restart hint can be used only once, and only its owner may read the file", () =>
   inDirectory((directory) => {
     assertEquals(takeNextLife(directory, VERSION), null);
     leaveNextLife(directory, { ...LEFT, generation: 7 });
@@ -61,21 +61,21 @@ Deno.test("it is taken once, and only its owner may read it", () =>
     assertEquals([...Deno.readDirSync(directory)], []);
   }));
 
-Deno.test("another version of hb does not use it, nor leave it for a third", () =>
+Deno.test("a restart hint from another version of hb is ignored and deleted", () =>
   inDirectory((directory) => {
     leaveNextLife(directory, LEFT);
     assertEquals(takeNextLife(directory, "1.2.4"), null);
     assertEquals(takeNextLife(directory, VERSION), null);
   }));
 
-Deno.test("fields that are not known are passed over", () =>
+Deno.test("unknown fields in a restart hint are ignored", () =>
   inDirectory((directory) => {
     const more = { ...LEFT, more: [1], config: { ...MARK, more: 1 } };
     leaveNextLife(directory, more);
     assertEquals(takeNextLife(directory, VERSION), LEFT);
   }));
 
-Deno.test("what is damaged is not used", () =>
+Deno.test("a corrupt restart hint is ignored and deleted", () =>
   inDirectory((directory) => {
     const whole = JSON.stringify(LEFT);
     const broken = [

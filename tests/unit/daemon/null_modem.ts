@@ -1,4 +1,7 @@
-/** A null-modem cable between two serial lines, as pseudo-terminals (pty(7)), at the speed of real ones. */
+/**
+ * Simulates a null-modem cable with two pseudo-terminals (pty(7)), limited to the speed of a real
+ * serial line.
+ */
 import {
   cString,
   libc,
@@ -8,14 +11,14 @@ import {
   O_RDWR,
 } from "../../../src/host/system/libc.ts";
 
-/** ioctl_tty(2) */
+/** Request codes from ioctl_tty(2). */
 const TIOCGPTN = 0x80045430n;
 const TIOCSPTLCK = 0x40045431n;
 
 const TICK_MS = 5;
 
 export class NullModem {
-  /** The devices of both ends, as `/dev/pts/3`. */
+  /** The device paths of both ends, for example `/dev/pts/3`. */
   readonly devices: readonly [string, string];
   readonly #masters: readonly [number, number];
   readonly #timer: ReturnType<typeof setInterval>;
@@ -27,7 +30,7 @@ export class NullModem {
     this.#masters = [ends[0].master, ends[1].master];
     let carried = performance.now();
     this.#timer = setInterval(() => {
-      // On a busy machine ticks are late, and the cable is no slower for it.
+      // Use the elapsed time, so that late ticks on a busy machine do not reduce the throughput.
       const bytes = Math.floor((performance.now() - carried) * baud / 10 / 1000);
       if (bytes === 0) return;
       carried += bytes * 10 * 1000 / baud;
@@ -37,7 +40,7 @@ export class NullModem {
     }, TICK_MS);
   }
 
-  /** What an electric motor beside the cable does. */
+  /** Injects line noise at both ends. */
   disturb(noise: Uint8Array<ArrayBuffer>): void {
     for (const master of this.#masters) libc().write(master, noise, BigInt(noise.length));
   }

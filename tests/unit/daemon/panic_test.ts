@@ -1,9 +1,9 @@
-/** Ending this host at once: what is tried. What would really end one is never called here. */
+/** Tests which self-fencing methods are tried. No test really reboots or powers off the host. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { type HostPower, panic, runPanicCommand } from "../../../src/daemon/fence/panic.ts";
 import { hostIn } from "./fence_devices.ts";
 
-/** A host that lives on, whatever is done to it. */
+/** Returns a fake host that records each attempt to reboot it or power it off. */
 function lastingHost(problem: string | null) {
   const tried: string[] = [];
   const note = (what: string) => {
@@ -18,7 +18,7 @@ function lastingHost(problem: string | null) {
   return { power, tried };
 }
 
-Deno.test("a reboot is asked of the kernel in two ways, the second whatever came of the first", () => {
+Deno.test("a self-fencing reboot tries SysRq and then reboot(2), whatever the result of SysRq", () => {
   for (const problem of [null, "Cannot"]) {
     const { power, tried } = lastingHost(problem);
     const complaints: string[] = [];
@@ -28,13 +28,13 @@ Deno.test("a reboot is asked of the kernel in two ways, the second whatever came
   }
 });
 
-Deno.test("so is switching off", () => {
+Deno.test("a self-fencing power-off tries SysRq and then reboot(2)", () => {
   const { power, tried } = lastingHost(null);
   panic("off", power, () => {});
   assertEquals(tried, ["sysrq o", "reboot 4321fedc"]);
 });
 
-Deno.test("with a command nothing else is tried, and its failure is told", async () => {
+Deno.test("a configured panic command replaces the other methods, and its failure is reported", async () => {
   const { power, tried } = lastingHost("Cannot");
   const told = Promise.withResolvers<string>();
   panic(["power", "off"], power, told.resolve);
@@ -42,7 +42,7 @@ Deno.test("with a command nothing else is tried, and its failure is told", async
   assertEquals(await told.promise, "Cannot");
 });
 
-Deno.test("a panic command is run, and says why it could not", async () => {
+Deno.test("runPanicCommand runs the command, and returns the reason if it fails", async () => {
   const dir = await Deno.makeTempDir();
   try {
     const host = hostIn(dir);

@@ -5,7 +5,7 @@ import { Child } from "./child.ts";
 import { Namespaces, namespaceTest } from "./namespaces.ts";
 import { eventually } from "../../support/eventually.ts";
 
-Deno.test("a request is laid out as RFC 792 has it, and only replies are read", () => {
+Deno.test("an echo request has the layout of RFC 792, and only echo replies are parsed", () => {
   const echo = { sequence: 0x0203, token: Uint8Array.of(0xab, 0xcd, 0xef) };
   const request = echoRequest(4, 0x1234, echo);
   assertEquals([...request], [8, 0, 0x48, 0xfa, 0x12, 0x34, 2, 3, 0xab, 0xcd, 0xef]);
@@ -16,7 +16,7 @@ Deno.test("a request is laid out as RFC 792 has it, and only replies are read", 
   assertEquals(readEchoReply(4, reply.subarray(0, 7)), null);
 });
 
-/** Two hosts with a cable between them. */
+/** Two hosts that are connected by one veth link. */
 const CABLE = `
   ip link add eth0 netns one type veth peer name eth0 netns two
   for n in 1:one 2:two; do
@@ -35,34 +35,40 @@ const ping = (name: string, ...addresses: readonly string[]): PingConfig => ({
 const countOf = (child: Child, name: string) =>
   child.said.filter((said) => said.ping === name).length;
 
-/** Waits until `name` has answered `more` times from now on. */
+/** Waits for `more` further replies from the ping node `name`. */
 async function answers(child: Child, name: string, more = 3): Promise<void> {
   const before = countOf(child, name);
   await eventually(() => countOf(child, name) >= before + more);
 }
 
-namespaceTest("addresses of both kinds answer, each time they are asked", async () => {
-  await using spaces = await Namespaces.open(["one", "two"], CABLE);
-  await using one = new Child(spaces, "one");
-  const pings = [ping("four", "10.9.0.2"), ping("six", "fd00::2"), ping("nobody", "10.9.0.99")];
-  await one.ask({ kind: "pings", pings });
-  await answers(one, "four");
-  await answers(one, "six");
-  assertEquals(countOf(one, "nobody"), 0);
-  assertEquals(one.said.filter(({ problem }) => problem !== undefined), []);
-});
+namespaceTest(
+  "IPv4 and IPv6 ping nodes reply repeatedly, and an unreachable one never does",
+  async () => {
+    await using spaces = await Namespaces.open(["one", "two"], CABLE);
+    await using one = new Child(spaces, "one");
+    const pings = [ping("four", "10.9.0.2"), ping("six", "fd00::2"), ping("nobody", "10.9.0.99")];
+    await one.ask({ kind: "pings", pings });
+    await answers(one, "four");
+    await answers(one, "six");
+    assertEquals(countOf(one, "nobody"), 0);
+    assertEquals(one.said.filter(({ problem }) => problem !== undefined), []);
+  },
+);
 
-namespaceTest("an IPv6 address of the link alone is asked over the link it names", async () => {
-  await using spaces = await Namespaces.open(["one", "two"], CABLE);
-  await using one = new Child(spaces, "one");
-  const shown = await spaces.sh(["ip -n two -6 -o addr show eth0 scope link"]);
-  const address = shown.match(/fe80:\S+(?=\/)/)?.[0];
-  await one.ask({ kind: "pings", pings: [ping("near", `${address}%eth0`)] });
-  await answers(one, "near");
-  assertEquals((await one.until((said) => said.ping !== undefined)).ping, "near");
-});
+namespaceTest(
+  "an IPv6 link-local address is pinged through the interface that it names",
+  async () => {
+    await using spaces = await Namespaces.open(["one", "two"], CABLE);
+    await using one = new Child(spaces, "one");
+    const shown = await spaces.sh(["ip -n two -6 -o addr show eth0 scope link"]);
+    const address = shown.match(/fe80:\S+(?=\/)/)?.[0];
+    await one.ask({ kind: "pings", pings: [ping("near", `${address}%eth0`)] });
+    await answers(one, "near");
+    assertEquals((await one.until((said) => said.ping !== undefined)).ping, "near");
+  },
+);
 
-namespaceTest("of a ping group one address that answers is enough", async () => {
+namespaceTest("a ping group is reachable if one of its addresses replies", async () => {
   await using spaces = await Namespaces.open(["one", "two"], CABLE);
   await using one = new Child(spaces, "one");
   await one.ask({ kind: "pings", pings: [ping("group", "10.9.0.99", "10.9.0.2")] });
@@ -70,7 +76,7 @@ namespaceTest("of a ping group one address that answers is enough", async () => 
 });
 
 namespaceTest(
-  "an address that stops answering is not told of any more, and again later",
+  "replies are no longer reported while a ping node is down, and resume when it recovers",
   async () => {
     await using spaces = await Namespaces.open(["one", "two"], CABLE);
     await using one = new Child(spaces, "one");
@@ -86,7 +92,7 @@ namespaceTest(
   },
 );
 
-namespaceTest("what another ping of this host is answered counts for nothing", async () => {
+namespaceTest("replies to another process's pings are ignored", async () => {
   await using spaces = await Namespaces.open(["one", "two"], CABLE);
   await using one = new Child(spaces, "one");
   await using other = new Child(spaces, "one");
@@ -97,7 +103,7 @@ namespaceTest("what another ping of this host is answered counts for nothing", a
 });
 
 namespaceTest(
-  "why an address cannot be asked is said once, and what can be is asked on",
+  "an address that cannot be pinged is reported once, and the others are still pinged",
   async () => {
     await using spaces = await Namespaces.open(["one", "two"], CABLE);
     await using one = new Child(spaces, "one");
@@ -115,19 +121,22 @@ namespaceTest(
   },
 );
 
-namespaceTest("a new configuration asks its own ping nodes and no others", async () => {
-  await using spaces = await Namespaces.open(["one", "two"], CABLE);
-  await using one = new Child(spaces, "one");
-  await one.ask({ kind: "pings", pings: [ping("old", "10.9.0.2")] });
-  await answers(one, "old");
-  await one.ask({ kind: "pings", pings: [ping("new", "fd00::2")] });
-  const before = countOf(one, "old");
-  await answers(one, "new", 5);
-  assertEquals(countOf(one, "old"), before);
-});
+namespaceTest(
+  "a reconfiguration starts pinging new ping nodes and stops pinging removed ones",
+  async () => {
+    await using spaces = await Namespaces.open(["one", "two"], CABLE);
+    await using one = new Child(spaces, "one");
+    await one.ask({ kind: "pings", pings: [ping("old", "10.9.0.2")] });
+    await answers(one, "old");
+    await one.ask({ kind: "pings", pings: [ping("new", "fd00::2")] });
+    const before = countOf(one, "old");
+    await answers(one, "new", 5);
+    assertEquals(countOf(one, "old"), before);
+  },
+);
 
 namespaceTest(
-  "without the right to raw sockets a ping socket serves, and without any it is said",
+  "without CAP_NET_RAW, pings use a ping socket, or report an error if none is allowed",
   async () => {
     await using spaces = await Namespaces.open(["one", "two"], CABLE);
     await using bare = new Child(spaces, "one", ["setpriv", "--bounding-set=-net_raw"]);

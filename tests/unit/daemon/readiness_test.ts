@@ -78,7 +78,7 @@ const CASES: readonly (readonly [string, RegExp, string, ...string[]])[] = [
 ];
 
 for (const [name, expected, properties, ...lines] of CASES) {
-  Deno.test(`readiness of ${name}`, async () => {
+  Deno.test(`readiness verification gives the expected verdict for ${name}`, async () => {
     assertMatch(await verdict(properties, ...lines), expected);
   });
 }
@@ -98,7 +98,7 @@ Deno.test("readiness of a virtual IP needs an enabled interface in its subnet", 
   assertMatch(reason(true, "192.0.2.10/24"), /no interface on this host is in the subnet/);
 });
 
-Deno.test("readiness is due at startup and every minute until the shutdown", () => {
+Deno.test("readiness verification is requested at startup and every minute until shutdown", () => {
   const timers = new Map<number, () => void>();
   using _set = replaced(globalThis, "setInterval", (callback: () => void, interval: number) => {
     timers.set(interval, callback);

@@ -1,4 +1,4 @@
-/** The daemon logs the tool calls of agents that it refuses. */
+/** The daemon logs each call of a Pacemaker tool that it refuses to an agent. */
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { AgentLog } from "../../../src/engine/executor/mod.ts";
 import { type Asker, NOBODY } from "../../../src/daemon/http/server.ts";
@@ -7,7 +7,7 @@ import type { Instant } from "../../../src/model/mod.ts";
 import { SCENE } from "../interop/tools/desk.ts";
 import { documentOf } from "../views/status/documents.ts";
 
-/** The warnings that the calls cause if the engine refuses every change. */
+/** Returns the warnings that the calls cause if the engine refuses every change. */
 async function warningsOf(resource: string, ...calls: readonly string[]): Promise<string[]> {
   const log = new AgentLog();
   const warnings: string[] = [];

@@ -23,7 +23,7 @@ function connect(text: string, chunk = Infinity): { reader: RequestReader; sizes
   return { reader, sizes };
 }
 
-Deno.test("a small request does not allocate room for the largest body", async () => {
+Deno.test("a small request does not allocate a buffer for the maximum body size", async () => {
   const { reader, sizes } = connect(post("{}"));
   assert((await reader.next())?.ok);
   assert(Math.max(...sizes) < REQUEST_BYTES / 4);
