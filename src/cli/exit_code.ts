@@ -1,19 +1,19 @@
 import type { Option } from "./command.ts";
 import type { World } from "./world.ts";
 
-/** What a command's exit status says. Source of those from 64 on: sysexits(3). */
+/** The exit statuses of hb's commands. Those from 64 to 78 follow sysexits(3). */
 export const ExitCode = {
   done: 0,
   couldNot: 1,
-  /** Only with --check. */
+  /** The command would change something. Used only with --check. */
   wouldChange: 2,
   usage: 64,
   noDaemon: 69,
   bug: 70,
-  /** It can be done, but not now and not so. */
+  /** The change is possible, but requires other steps first. */
   otherOrder: 75,
   badConfig: 78,
-  /** As a shell reports SIGINT. */
+  /** The status that a shell reports for a process that SIGINT killed. */
   interrupted: 130,
 } as const;
 
@@ -24,7 +24,7 @@ export const CHECK_OPTION: Option = {
   help: `Like --dry-run, but exit with status ${ExitCode.wouldChange} if anything would change`,
 };
 
-/** Says what is wrong with what was typed. */
+/** Prints a usage error with a pointer to the help, and returns the exit status. */
 export function misused(command: string, why: string, world: World): ExitCode {
   world.complain([`Cannot run hb ${command}: ${why}`, `Try: hb help ${command}`]);
   return ExitCode.usage;

@@ -1,4 +1,7 @@
-/** `hb demo`: the newcomer's first minute. A real cluster in namespaces, watched by a client. */
+/**
+ * `hb demo`: runs a real two-node cluster in network namespaces, and measures a client's downtime
+ * during failovers.
+ */
 import {
   clusterFile,
   type HbCommand,
@@ -19,9 +22,9 @@ import { ExitCode } from "../exit_code.ts";
 
 const ADDRESS = "10.77.0.200";
 const UNIT = "web";
-/** How long each step may take before the demo gives up and says so. */
+/** The timeout of each step of the demo. */
 const BOUND = 30_000;
-/** Long enough that the strip shows what was before and after. */
+/** The pause before and after each event, so that the response bar shows both states. */
 const LOOK = 1200;
 
 export const demo: Command = {
@@ -37,7 +40,7 @@ export const demo: Command = {
   run: ({ flags }) => play(flags.has("keep")),
 };
 
-/** @returns the exit code. */
+/** Runs the demo, or a lab helper if this process was started as one. Returns the exit status. */
 async function play(isKept: boolean): Promise<ExitCode> {
   if (await playPart()) return ExitCode.done;
   const problem = await labProblem();
@@ -47,7 +50,8 @@ async function play(isKept: boolean): Promise<ExitCode> {
   }
   const hb = hbCommand();
   let lab: Lab | null = null;
-  // Whoever gets impatient leaves nothing behind; the lab is emptied even if this fails.
+  // Catch SIGINT and SIGTERM to clean up in order. The lab also cleans itself up if this process
+  // dies.
   const interrupted = Promise.withResolvers<"interrupted">();
   const onSignal = () => interrupted.resolve("interrupted");
   for (const signal of ["SIGINT", "SIGTERM"] as const) Deno.addSignalListener(signal, onSignal);
@@ -73,7 +77,7 @@ async function play(isKept: boolean): Promise<ExitCode> {
   }
 }
 
-/** How this hb is run again: the executable, or Deno with the sources. */
+/** Returns the command that runs this hb again: the executable, or Deno with the sources. */
 function hbCommand(): HbCommand {
   if (BUILD.commit !== "source") return [Deno.execPath()];
   const root = new URL("../../../", import.meta.url).pathname;
@@ -183,7 +187,7 @@ async function show(lab: Lab, screen: DemoScreen, began: number): Promise<void> 
   summarise(screen, measured);
 }
 
-/** Runs one event under the client's eyes. */
+/** Triggers an event and measures the client's longest gap between responses. */
 async function watch(
   screen: DemoScreen,
   probe: Probe,

@@ -1,11 +1,14 @@
-/** `hb demo --keep`: leaves the cluster running, to be looked at and played with. */
+/** `hb demo --keep`: leaves the cluster running so that the user can explore it. */
 import { type Lab, type LabNode, Relay } from "./lab/mod.ts";
 import { bold, type DemoScreen, dim } from "./screen.ts";
 
-/** Where the pages are looked for first; any free port is taken where another has these. */
+/**
+ * The first of the preferred local ports for the web pages. If a port is in use, any free port
+ * replaces it.
+ */
 const FIRST_PORT = 7700;
 
-/** Says where to look and what to try; returns once Ctrl-C was pressed. */
+/** Prints the URLs and some commands to try, then waits for Ctrl-C. */
 export async function keepDemo(
   lab: Lab,
   screen: DemoScreen,
@@ -26,7 +29,7 @@ export async function keepDemo(
     for (const { node, relay } of pages) screen.result(`${relay.url}  ${node.name}'s status page`);
     screen.print("\nTry these commands in another terminal:");
     screen.result(`export HB_SOCKET=${lab.node(1).socket} STATE_DIRECTORY=${lab.node(1).state}`);
-    // Run from its sources, hb is no command of this machine.
+    // The alias is needed because hb is not on the PATH if it runs from a checkout.
     screen.result(`alias hb='${lab.hb.join(" ")}'`);
     for (const command of ["status", "standby n1", "online n1", "move web n2", "why web"]) {
       screen.result(`hb ${command}`);
@@ -38,7 +41,9 @@ export async function keepDemo(
   }
 }
 
-/** The page that the node's daemon serves on its own 127.0.0.1. */
+/**
+ * Forwards a local port to the status page, which the daemon serves on the node's own 127.0.0.1.
+ */
 function statusOf(lab: Lab, node: LabNode, index: number): Relay {
   return new Relay(
     node.space,

@@ -1,7 +1,9 @@
-/** How the demo looks: numbered steps, and the client's last seconds as a strip of marks. */
+/**
+ * The demo's terminal output: numbered steps, and a bar that shows the client's recent responses.
+ */
 import type { Answer } from "./lab/mod.ts";
 
-/** Each mark of the strip stands for this many milliseconds. */
+/** The milliseconds that one mark of the response bar represents. */
 const MARK = 50;
 const MARKS = 60;
 
@@ -13,7 +15,7 @@ export const bold = (text: string): string => paint("1", text);
 export const dim = (text: string): string => paint("2", text);
 export const good = (text: string): string => paint("32", text);
 export const bad = (text: string): string => paint("31;1", text);
-/** One colour a node, so that a change of hands is seen at a glance. */
+/** Each node has its own color, so that a failover is easy to see. */
 const NODE_COLOURS = ["36", "33", "35"];
 
 export class DemoScreen {
@@ -25,30 +27,33 @@ export class DemoScreen {
     console.log(text);
   }
 
-  /** The next step's title, and under it what to look at. */
+  /** Prints the next step's number, title and description. */
   step(title: string, what: string): void {
     this.#step += 1;
     this.print(`\n${bold(`${this.#step}/${this.steps}  ${title}`)}`);
     if (what !== "") this.print(indent(dim(what)));
   }
 
-  /** What came of it. */
+  /** Prints the result of a step. */
   result(text: string): void {
     this.print(indent(text));
   }
 
-  /** A command as one would type it, and what it printed. */
+  /** Prints a command and its output. */
   command(command: string, output: string): void {
     this.print(indent(`${dim("$")} ${command}`));
     this.print(indent(dim(output.trim())));
   }
 
-  /** The strip of the last seconds before `to`, and what it says. */
+  /** Prints the response bar for the seconds before `to`. */
   strip(answers: readonly Answer[], to: number): void {
     this.print(indent(strip(answers, to)));
   }
 
-  /** Draws the strip over and over until `stop` is called; only where someone is watching. */
+  /**
+   * Redraws the response bar until `stop` is called. Does nothing unless the output is a color
+   * terminal.
+   */
   live(answers: () => readonly Answer[], now: () => number): { stop(): void } {
     if (!colourful) return { stop: () => {} };
     const draw = () =>
@@ -66,7 +71,10 @@ export class DemoScreen {
 const indent = (text: string): string =>
   text.split("\n").map((line) => `     ${line}`.trimEnd()).join("\n");
 
-/** `n1 ████████····████ n2`: who answered first and last, a dot where nobody did. */
+/**
+ * Renders `n1 ████████····████ n2`: the first and last responding node, and a dot for each interval
+ * without a response.
+ */
 function strip(answers: readonly Answer[], to: number): string {
   const from = to - MARK * MARKS;
   const cells = Array.from({ length: MARKS }, () => "");

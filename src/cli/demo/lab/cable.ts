@@ -1,4 +1,4 @@
-/** The cable between a node's interface and a network's switch, and all that can go wrong with it. */
+/** A veth link between a node's interface and a switch, with methods that inject link faults. */
 import { must } from "./command.ts";
 import type { Namespace } from "./namespace.ts";
 
@@ -16,9 +16,9 @@ export interface CableEnds {
   readonly network: Network;
   /** The interface's name in the node: `eth0`. */
   readonly interface: string;
-  /** The switch's port: unique in the lab. */
+  /** The name of the switch port, which is unique in the lab. */
   readonly port: string;
-  /** With its prefix length: `10.77.0.1/24`. */
+  /** The node's IP address with its prefix length: `10.77.0.1/24`. */
   readonly address: string;
 }
 
@@ -33,7 +33,7 @@ export class Cable {
     return this.ends.address.split("/")[0] ?? "";
   }
 
-  /** Makes the interface (again) and plugs it in. */
+  /** Creates the veth pair, connects it to the switch and configures the node's address. */
   async lay(): Promise<void> {
     const { port, network, inside } = this.ends;
     await this.#outside(
@@ -49,7 +49,7 @@ export class Cable {
     );
   }
 
-  /** Pulled out: both sides see the carrier go. */
+  /** Takes the switch port down, so that both ends lose the carrier. */
   async unplug(): Promise<void> {
     await this.#outside(`link set ${this.ends.port} down`);
   }
@@ -58,7 +58,7 @@ export class Cable {
     await this.#outside(`link set ${this.ends.port} up`);
   }
 
-  /** Cut behind the switch: nothing passes, and nobody is told. */
+  /** Detaches the port from the bridge. No traffic passes, but the carrier stays up. */
   async cutSilently(): Promise<void> {
     await this.#outside(`link set ${this.ends.port} nomaster`);
   }
@@ -67,7 +67,7 @@ export class Cable {
     await this.#outside(`link set ${this.ends.port} master ${this.ends.network.bridge}`);
   }
 
-  /** The node can send, but hears nothing: a queue of length 0 drops all. */
+  /** Drops all packets to the node with a queue of length 0. The node can still send. */
   async deafen(): Promise<void> {
     await must(this.ends.outside.enter(dropAll(this.ends.port)));
   }
@@ -76,7 +76,7 @@ export class Cable {
     await must(this.ends.outside.enter(dropNothing(this.ends.port)));
   }
 
-  /** The node hears, but nothing that it sends arrives. */
+  /** Drops all packets from the node. The node can still receive. */
   async mute(): Promise<void> {
     await must(this.ends.inside.enter(dropAll(this.interface)));
   }
@@ -93,12 +93,12 @@ export class Cable {
     await this.#inside(entries.join("\n"));
   }
 
-  /** The interface is gone, with its addresses; `lay` makes it again. */
+  /** Deletes the interface and its addresses. `create` restores it. */
   async remove(): Promise<void> {
     await this.#inside(`link del ${this.interface}`);
   }
 
-  /** All addresses but its own, as after the node's power was off. */
+  /** Removes all addresses except the node's own, as a power loss would. */
   async forgetAddresses(): Promise<void> {
     await this.#inside(
       `addr flush dev ${this.interface} scope global
@@ -115,7 +115,10 @@ export class Cable {
   }
 }
 
-/** The same MAC for an interface that is made again: the others still know its address. */
+/**
+ * Derives the MAC address from the IP address, so that the peers' ARP caches stay valid if the
+ * interface is recreated.
+ */
 const hardwareOf = (address: string): string =>
   ["02", "68", ...address.split(".").map((octet) => Number(octet).toString(16).padStart(2, "0"))]
     .join(":");

@@ -1,12 +1,18 @@
-/** The lab's cluster.toml: short times, one group of an address and a web server. */
+/**
+ * Generates the lab's cluster.toml, with short timeouts and groups of a virtual IP and a web
+ * server.
+ */
 
 export interface LabGroup {
   readonly name: string;
-  /** Without prefix length; on the first network. */
+  /** The virtual IP, without a prefix length. It must be in the first network. */
   readonly address: string;
-  /** What is done where another host has it; a warning where nothing is said. */
+  /** The response if another host already has the address. By default, hb only warns. */
   readonly conflict?: "refuse";
-  /** The agent beside the address, e.g. `lsb:nginx`; absent: the address alone. */
+  /**
+   * The agent of the group's service, e.g. `lsb:nginx`. If absent, the group has only the virtual
+   * IP.
+   */
   readonly agent?: string;
   /** Lines of TOML for that agent's resource. */
   readonly more?: string;
@@ -22,7 +28,7 @@ export interface LabCluster {
   readonly initdead?: string;
   readonly autoFailback?: boolean;
   readonly noQuorum?: "stop" | "freeze" | "ignore" | "fence";
-  /** Of which kind the link over each of the networks is; the first is the service's own. */
+  /** The link type for each network. The first network also carries the service's traffic. */
   readonly links?: readonly ("bcast" | "ucast" | "mcast")[];
   /** Further tables, as lines of TOML. */
   readonly more?: string;
@@ -31,10 +37,10 @@ export interface LabCluster {
   readonly groups: readonly LabGroup[];
 }
 
-/** The network that `index` counts from 0: its addresses' first three octets. */
+/** Returns the first three octets of the network with this zero-based index. */
 export const networkPrefix = (index: number): string => `10.77.${index}`;
 
-/** The text for all nodes. Times are 200 ms and 1 s where nothing else is asked for. */
+/** Returns the cluster.toml for all nodes. By default, keepalive is 200 ms and deadtime is 1 s. */
 export function clusterFile(cluster: LabCluster): string {
   const { nodes, room, keepalive = "200ms", deadtime = "1s", initdead = "3s" } = cluster;
   return [

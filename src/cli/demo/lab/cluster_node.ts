@@ -1,4 +1,7 @@
-/** What every host of a lab is asked about the cluster, whatever kind of host it is. */
+/**
+ * The base class of lab nodes: status queries and link faults that are the same for all kinds of
+ * host.
+ */
 import { request } from "../../../daemon/mod.ts";
 import type { StatusDocument } from "../../../views/status/mod.ts";
 import type { Cable } from "./cable.ts";
@@ -13,15 +16,15 @@ export abstract class ClusterNode {
     return this.ground.name;
   }
 
-  /** eth0 (the service's), eth1 … */
+  /** The links of eth0 (the service network), eth1 and so on. */
   get cables(): readonly Cable[] {
     return this.ground.cables;
   }
 
-  /** The daemon's control socket, as this machine sees it. */
+  /** The host's path to the daemon's control socket. */
   abstract get socket(): string;
 
-  /** A command as an administrator types it on this node. */
+  /** Runs an hb command on this node. */
   abstract hb(...args: readonly string[]): Promise<Ended>;
 
   protected abstract log(): Promise<string>;
@@ -30,7 +33,7 @@ export abstract class ClusterNode {
     await Promise.all(this.cables.map((cable) => cable.cutSilently()));
   }
 
-  /** All addresses but its own, as after its power was off. */
+  /** Removes all addresses except the node's own, as a power loss would. */
   protected async forgetAddresses(): Promise<void> {
     await Promise.all(this.cables.map((cable) => cable.forgetAddresses()));
   }
@@ -39,19 +42,22 @@ export abstract class ClusterNode {
     await Promise.all(this.cables.map((cable) => cable.mendSilently()));
   }
 
-  /** A GET on the daemon's own socket; null: no daemon answers. */
+  /** Sends a GET request to the control socket. Returns null if the daemon does not respond. */
   async get(path: string): Promise<{ readonly status: number; readonly body: string } | null> {
     const answer = await request(this.socket, "GET", path);
     return answer.ok ? answer.value : null;
   }
 
-  /** All that the daemon knows; null: no daemon answers. */
+  /** Returns the daemon's status, or null if the daemon does not respond. */
   async status(): Promise<StatusDocument | null> {
     const answer = await this.get("/api/v1/status");
     return answer === null ? null : JSON.parse(answer.body);
   }
 
-  /** Waits until this node's daemon says that `unit` runs on `holder` (null: nowhere). */
+  /**
+   * Waits until this node's daemon reports that `unit` runs on `holder`, or on no node if `holder`
+   * is null.
+   */
   async sees(unit: string, holder: string | null, bound: number): Promise<void> {
     await until(
       `${this.name} sees ${unit} on ${holder ?? "no node"}`,
@@ -65,7 +71,7 @@ export abstract class ClusterNode {
     );
   }
 
-  /** The end of its log and how it sees the cluster, for whoever looks at a failure. */
+  /** Returns the node's view of the units and the end of its log, for failure messages. */
   async lastWords(): Promise<string> {
     const log = await this.log();
     const units = (await this.status())?.snapshot.units

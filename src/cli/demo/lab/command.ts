@@ -1,6 +1,6 @@
-/** Short commands that the lab runs, and the one way in which it fails. */
+/** Runs the lab's short-lived commands, and defines the lab's only error type. */
 
-/** What the lab cannot do here, in a sentence. Only the demo and the tests catch it. */
+/** An error in setting up or operating the lab. Only the demo and the tests catch it. */
 export class LabProblem extends Error {
   override name = "LabProblem";
 }
@@ -11,7 +11,10 @@ export interface Ended {
   readonly output: string;
 }
 
-/** Runs `argv` to its end with `input` as its standard input; 127 where it is not there. */
+/**
+ * Runs `argv` with `input` as its standard input and waits for it. The exit code is 127 if it
+ * cannot be started.
+ */
 export async function run(argv: readonly string[], input = ""): Promise<Ended> {
   const [program = "", ...args] = argv;
   let child: Deno.ChildProcess;
@@ -26,7 +29,7 @@ export async function run(argv: readonly string[], input = ""): Promise<Ended> {
     return { code: 127, output: `${program}: ${(cause as Error).message}` };
   }
   const writer = child.stdin.getWriter();
-  // A program that has ended does not read: its exit code says more than a broken pipe does.
+  // Ignore a broken pipe: the program has already exited, and its exit code is more informative.
   await writer.write(new TextEncoder().encode(input)).catch(() => {});
   await writer.close().catch(() => {});
   const { code, stdout, stderr } = await child.output();
@@ -34,7 +37,7 @@ export async function run(argv: readonly string[], input = ""): Promise<Ended> {
   return { code, output: decoder.decode(stdout) + decoder.decode(stderr) };
 }
 
-/** The same where failing is not expected. @throws {LabProblem} */
+/** Runs `argv` and returns its output. @throws {LabProblem} if the exit code is not 0. */
 export async function must(argv: readonly string[], input = ""): Promise<string> {
   const { code, output } = await run(argv, input);
   if (code !== 0) {
@@ -45,7 +48,10 @@ export async function must(argv: readonly string[], input = ""): Promise<string>
   return output;
 }
 
-/** Whether `program` is on this host's PATH or in an administrator's directories. */
+/**
+ * Returns the path of `program` on the PATH or in the system directories, or null if it is not
+ * installed.
+ */
 export function findProgram(program: string): string | null {
   const rooms = [...(Deno.env.get("PATH") ?? "").split(":"), "/usr/sbin", "/sbin", "/usr/bin"];
   for (const room of rooms) {

@@ -1,4 +1,4 @@
-/** The whole lab: nodes, a client, and the networks between them. */
+/** A complete lab: the nodes, a client and the networks between them. */
 import { must } from "./command.ts";
 import { LabNode } from "./lab_node.ts";
 import type { Namespace } from "./namespace.ts";
@@ -10,9 +10,12 @@ import { WEB_PID, webService } from "./web_service.ts";
 
 export interface LabOptions {
   readonly hb: HbCommand;
-  /** At most 50; they are called n1, n2, … */
+  /** The number of nodes, at most 50. They are named n1, n2 and so on. */
   readonly nodes: number;
-  /** 1 where nothing is said. Each node has an interface on each: eth0, eth1. */
+  /**
+   * The number of networks (default: 1). Each node has one interface per network: eth0, eth1 and so
+   * on.
+   */
   readonly networks?: number;
   /** Gives nginx the priority of the client, so that a busy machine does not cause downtime. */
   readonly realTimeService?: boolean;
@@ -29,7 +32,9 @@ export class Lab {
     private readonly site: Site,
   ) {}
 
-  /** @throws {LabProblem} where `labProblem` would have said why. */
+  /**
+   * Creates the lab. @throws {LabProblem} if this machine cannot run one; see `checkLabSupport`.
+   */
   static async open(
     { hb, nodes: count, networks = 1, realTimeService = false }: LabOptions,
   ): Promise<Lab> {
@@ -45,12 +50,12 @@ export class Lab {
     return new Lab(hb, nodes, client, site);
   }
 
-  /** All its files; gone when it is closed. */
+  /** The lab's temporary directory, which `close` removes. */
   get room(): string {
     return this.site.room;
   }
 
-  /** What `lsb:` names on the nodes. */
+  /** The name of the web server's init script, for use in an `lsb:` agent. */
   get service(): string {
     return this.node(1).service;
   }
@@ -59,19 +64,19 @@ export class Lab {
     return this.nodes.map(({ name }) => name);
   }
 
-  /** Counted from 1, as in its name. */
+  /** Returns a node by its number: 1 for n1. */
   node(number: number): LabNode {
     const node = this.nodes[number - 1];
     if (node === undefined) throw new RangeError(`there is no node n${number}`);
     return node;
   }
 
-  /** The same cluster.toml for every node. */
+  /** Writes the same cluster.toml for every node. */
   async configure(text: string): Promise<void> {
     for (const { room } of this.nodes) await Deno.writeTextFile(`${room}/cluster.toml`, text);
   }
 
-  /** A client that asks `address` every 10 ms until the lab is closed. */
+  /** Starts a client that polls `address` every 10 ms until the lab is closed. */
   probe(address: string): Probe {
     return this.attach(new Probe(this.client, this.hb, address));
   }
@@ -82,7 +87,10 @@ export class Lab {
     return part;
   }
 
-  /** Ends every process in it, whoever started it, and removes its files. */
+  /**
+   * Kills every process in the lab, including those that the lab did not start, and removes its
+   * files.
+   */
   async close(): Promise<void> {
     await Promise.all(this.#parts.map((part) => part.end()));
     await this.site.close();

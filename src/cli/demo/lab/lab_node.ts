@@ -1,4 +1,4 @@
-/** One node of the lab: a host as hb sees it, and the switches of its power and cables. */
+/** One node of the lab, with methods that control its daemon, its power and its links. */
 import { ClusterNode } from "./cluster_node.ts";
 import { type Ended, LabProblem, must, run } from "./command.ts";
 import { type Namespace, processesIn } from "./namespace.ts";
@@ -8,13 +8,15 @@ import type { Ground } from "./site.ts";
 import { labNow } from "./until.ts";
 import { WEB_PID } from "./web_service.ts";
 
-/** What the daemon may not inherit from whoever runs the lab. */
+/**
+ * The `env` arguments that unset variables which the daemon must not inherit from the lab's caller.
+ */
 const NOT_INHERITED = ["NOTIFY_SOCKET", "STATE_DIRECTORY", "RUNTIME_DIRECTORY", "HB_SOCKET"]
   .flatMap((name) => ["-u", name]);
 
 /**
- * A node that ends its host at once must not end the machine that the lab is on: without
- * CAP_SYS_BOOT reboot(2) is refused, and /proc/sysrq-trigger is covered (own_files.ts).
+ * A node that fences itself must not reboot the lab's host. Without CAP_SYS_BOOT, reboot(2) fails,
+ * and own_files.ts mounts a regular file over /proc/sysrq-trigger.
  */
 const POWERLESS = ["setpriv", "--bounding-set=-sys_boot", "--inh-caps=-sys_boot"];
 
@@ -26,16 +28,19 @@ export class LabNode extends ClusterNode {
 
   constructor(
     ground: Ground,
-    /** What starts next, and what an administrator types: another version, where a test upgrades. */
+    /**
+     * The hb command for the next daemon start and for CLI calls. An upgrade test replaces it with
+     * another version.
+     */
     public executable: HbCommand,
-    /** Its web server's init script. */
+    /** The name of the web server's init script. */
     readonly service: string,
   ) {
     super(ground);
     this.spared.add(this.space.pid);
   }
 
-  /** Its files: cluster.toml, state, logs. */
+  /** The node's directory, which contains cluster.toml, the state and the logs. */
   get room(): string {
     return this.ground.room;
   }
@@ -44,7 +49,10 @@ export class LabNode extends ClusterNode {
     return this.ground.space;
   }
 
-  /** Its files as its own processes see them: /run is the node's own, in memory, as on any host. */
+  /**
+   * The root of the file system as the node's processes see it, including the node's own tmpfs on
+   * /run.
+   */
   get root(): string {
     return `/proc/${this.space.pid}/root`;
   }
@@ -57,7 +65,7 @@ export class LabNode extends ClusterNode {
     return `${this.root}/run/hb/hb.sock`;
   }
 
-  /** What outlives its daemon. */
+  /** The state directory, which persists across daemon restarts. */
   get state(): string {
     return `${this.room}/state`;
   }
@@ -66,7 +74,7 @@ export class LabNode extends ClusterNode {
     return `${this.room}/hb.log`;
   }
 
-  /** The daemon's process. @throws {LabProblem} where none was started. */
+  /** The daemon's process. @throws {LabProblem} if it was never started. */
   get daemon(): Deno.ChildProcess {
     if (this.#daemon === null) {
       throw new LabProblem(`Cannot find ${this.name}'s daemon: not started`);
@@ -74,7 +82,7 @@ export class LabNode extends ClusterNode {
     return this.#daemon;
   }
 
-  /** Starts the daemon; does not wait for anything. */
+  /** Starts the daemon without waiting for it to be ready. */
   start(env: Readonly<Record<string, string>> = {}): void {
     const set = Object.entries(env).map(([name, value]) => `${name}=${value}`);
     const [program = "", ...args] = this.space.enter(promptly([
@@ -102,7 +110,7 @@ export class LabNode extends ClusterNode {
     }).spawn();
   }
 
-  /** SIGTERM: it hands over and ends. @returns its exit code. */
+  /** Stops the daemon gracefully with SIGTERM, and returns its exit code. */
   async stop(): Promise<number> {
     this.daemon.kill("SIGTERM");
     return await this.exited();
@@ -116,16 +124,15 @@ export class LabNode extends ClusterNode {
     this.daemon.kill(signal);
   }
 
-  /** SIGKILL for the daemon alone; what it ran goes on. */
+  /** Kills only the daemon with SIGKILL. Its resources keep running. */
   async killDaemon(): Promise<void> {
     this.daemon.kill("SIGKILL");
     await this.daemon.status;
   }
 
   /**
-   * Power off: every process killed, every cable cut, in the same moment; what was in memory is
-   * gone, all addresses but its own too. Whoever calls it meanwhile waits for the same end.
-   * @returns when.
+   * Simulates a power loss: kills all processes and disconnects all links together, clears /run and
+   * removes the virtual IPs. Concurrent calls share one crash. Returns the time of the crash.
    */
   crash(): Promise<number> {
     return this.#crashing ??= this.#crash().finally(() => this.#crashing = null);
@@ -138,35 +145,35 @@ export class LabNode extends ClusterNode {
     for (let left = victims; left.length > 0; left = this.processes()) {
       for (const pid of left) kill(pid, "SIGKILL");
     }
-    // The addresses first: another node may take them within deadtime.
+    // Remove the addresses first, because another node may take them over within deadtime.
     await Promise.all([cut, this.forgetAddresses()]);
     await this.#daemon?.status;
     await this.shell(POWER_LOST);
     return at;
   }
 
-  /** Power on after a crash: cables in. */
+  /** Reconnects the links after a crash and starts the daemon. */
   async powerOn(): Promise<void> {
     await this.mendSilently();
     this.start();
   }
 
-  /** All processes of this node, whoever started them; `program` chooses those of one. */
+  /** Returns the PIDs of all processes on this node, or only of those that run `program`. */
   processes(program?: string): readonly number[] {
     return processesIn(this.space.net).filter((pid) =>
       !this.spared.has(pid) && (program === undefined || isOf(program, pid))
     );
   }
 
-  /** kill -9 for the web server, all of it; the daemon is left alone. */
+  /** Kills all processes of the web server with SIGKILL. The daemon keeps running. */
   killService(): void {
     if (this.service === "nginx") this.killAll("nginx");
     else kill(Number(Deno.readTextFileSync(`${this.root}${WEB_PID}`)), "SIGKILL");
   }
 
   /**
-   * kill -9 for every process of one program. All are stopped first: the end of one would be a signal to
-   * another, which would have time to clean up. @returns how many there were.
+   * Kills all processes of `program` with SIGKILL and returns their number. They get SIGSTOP first,
+   * so that none can notice the death of another and clean up.
    */
   killAll(program: string): number {
     const pids = this.processes(program);
@@ -180,7 +187,7 @@ export class LabNode extends ClusterNode {
     return await run(this.space.enter(["env", ...NOT_INHERITED, ...this.executable, ...args]));
   }
 
-  /** Any command on this node. @throws {LabProblem} where it fails. */
+  /** Runs a shell script on this node. @throws {LabProblem} if it fails. */
   async shell(script: string): Promise<string> {
     return await must(this.space.enter(["sh", "-c", script]));
   }
@@ -190,12 +197,14 @@ export class LabNode extends ClusterNode {
   }
 }
 
-/** By its executable: an init script of the same name is another program. */
+/**
+ * Identifies a process by its executable, so that an init script of the same name does not match.
+ */
 function isOf(program: string, pid: number): boolean {
   try {
     return Deno.readLinkSync(`/proc/${pid}/exe`).endsWith(`/${program}`);
   } catch {
-    // It ended while it was looked at.
+    // The process has exited in the meantime.
     return false;
   }
 }
@@ -204,6 +213,6 @@ function kill(pid: number, signal: Deno.Signal): void {
   try {
     Deno.kill(pid, signal);
   } catch {
-    // It has ended by itself.
+    // The process has already exited.
   }
 }

@@ -1,11 +1,11 @@
 /**
- * Namespaces of the kernel, each held open by one process, and the words that run a command in
- * them. Root makes them as they are; anyone else inside a user namespace of its own.
+ * A set of network, mount and UTS namespaces, kept alive by one holder process. Root creates them
+ * directly, and other users create them inside a user namespace.
  */
 import { LabProblem, run } from "./command.ts";
 
 export class Namespace {
-  /** As `/proc/PID/ns/net` names it; a process with the same is in here. */
+  /** The link target of `/proc/PID/ns/net`, which identifies the processes in this namespace. */
   readonly net: string;
 
   private constructor(
@@ -20,8 +20,9 @@ export class Namespace {
   }
 
   /**
-   * The lab's own: nothing that is done in it reaches the host. Its holder runs `farewell` (a shell
-   * script, its arguments in $1…) as soon as this process closes it or ends in any way.
+   * Creates the outer namespace, which isolates the lab from the host. Its holder runs the shell
+   * script `cleanup` with `args` as soon as this process closes the namespace or exits for any
+   * reason.
    */
   static async outermost(farewell: string, args: readonly string[]): Promise<Namespace> {
     const asUser = !(await mayUnshare([]));
@@ -33,7 +34,7 @@ export class Namespace {
     );
   }
 
-  /** One inside this one, after `script` was run in it as root. */
+  /** Creates a nested namespace and runs `script` in it as root. */
   async inner(script: string, args: readonly string[]): Promise<Namespace> {
     return await Namespace.#open(
       [...this.enter(["unshare", ...FLAGS, "sh", "-c"])],
@@ -43,13 +44,16 @@ export class Namespace {
     );
   }
 
-  /** `argv` as it runs in here. The process's pid stays the one of what is spawned. */
+  /**
+   * Wraps `argv` to run in this namespace. nsenter does not fork, so the command keeps the PID of
+   * the spawned process.
+   */
   enter(argv: readonly string[]): readonly string[] {
     const user = this.asUser ? ["--user", "--preserve-credentials"] : [];
     return ["nsenter", "-t", String(this.pid), ...user, "-n", "-m", "-u", "--", ...argv];
   }
 
-  /** Releases it and waits for its holder, and so for its farewell. */
+  /** Closes the namespace and waits until its holder has run the cleanup script and exited. */
   async close(): Promise<void> {
     await this.holder.stdin.close().catch(() => {});
     await this.holder.status;
@@ -67,7 +71,7 @@ export class Namespace {
       stdin: "piped",
       stdout: "piped",
       stderr: "inherit",
-      // Ctrl-C at the terminal must not reach it: it is what cleans up.
+      // Ctrl-C at the terminal must not reach the holder, because the holder does the cleanup.
       detached: true,
     }).spawn();
     const reader = holder.stdout.getReader();
@@ -80,13 +84,13 @@ export class Namespace {
   }
 }
 
-/** Every process in a network namespace, as `net` names it. */
+/** Returns the PIDs of all processes whose network namespace is `net`. */
 export function processesIn(net: string): readonly number[] {
   return [...Deno.readDirSync("/proc")].map(({ name }) => Number(name)).filter((pid) => {
     try {
       return Number.isInteger(pid) && Deno.readLinkSync(`/proc/${pid}/ns/net`) === net;
     } catch {
-      // It ended while it was looked at, or is another user's.
+      // The process has exited in the meantime, or belongs to another user.
       return false;
     }
   });
@@ -98,7 +102,7 @@ const AS_USER = ["--user", "--map-root-user"];
 const mayUnshare = async (user: readonly string[]): Promise<boolean> =>
   (await run(["unshare", ...user, ...FLAGS, "true"])).code === 0;
 
-/** Why no lab can be made on this machine; null: it can. */
+/** Returns the reason why this machine cannot run a lab, or null if it can. */
 export async function labProblem(): Promise<string | null> {
   for (const program of ["unshare", "nsenter", "ip"]) {
     if (

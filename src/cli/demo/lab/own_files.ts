@@ -1,8 +1,11 @@
-/** What a node has of its own of the file system that it shares with its host. */
+/**
+ * Shell scripts that give a node private directories in the file system that it shares with the
+ * host.
+ */
 
 /**
- * What a boot finds empty: pid files and what agents keep. Mounted over what was there before, so
- * that nothing of the host's is ever emptied.
+ * Mounts an empty /run, as at boot, for PID files and agent state. It is mounted over the existing
+ * directory, so no file of the host is deleted.
  */
 const MEMORY = `
 mount -t tmpfs -o mode=755 tmpfs /run
@@ -10,9 +13,10 @@ mkdir -m 1777 /run/lock /run/resource-agents
 `;
 
 /**
- * Run as root in a new node's namespaces, its room in $1. /etc/init.d is a directory of the node's
- * own; where the host has none, /etc becomes a directory of links to the host's with one added.
- * nginx may write where its package says it must. What resets the machine is an ordinary file.
+ * Runs as root in a new node's namespaces, with the node's directory in $1. It gives the node a
+ * private /etc/init.d; if the host has none, /etc becomes a directory of symlinks to the host's
+ * entries, plus init.d. It also makes nginx's directories writable, and covers /proc/sysrq-trigger
+ * with a regular file.
  */
 export const OWN_FILES = `
 mkdir $1/init.d $1/state
@@ -34,7 +38,7 @@ fi
 mount -t sysfs sysfs /sys 2>/dev/null || true
 ${MEMORY}`;
 
-/** The same where the power has gone. */
+/** Replaces /run with an empty one, to simulate a power loss. */
 export const POWER_LOST = `
 set -e
 umount -l /run

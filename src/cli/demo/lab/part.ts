@@ -1,20 +1,20 @@
 /**
- * Processes of the lab inside its namespaces. hb runs itself again, with the part's name and
- * arguments in its environment. Each part reports by lines of JSON.
+ * Helper processes ("parts") that run inside the lab's namespaces. hb executes itself with the
+ * helper's name and arguments in the environment, and the helper reports back in JSON lines.
  */
 import { ReportFile } from "./report_file.ts";
 import { labNow } from "./until.ts";
 
-/** The variable that makes `hb demo` play a part instead. */
+/** The environment variable that makes `hb demo` run the named helper instead of the demo. */
 export const PART = "HB_LAB_PART";
 const ARGUMENTS = "HB_LAB_ARGUMENTS";
 
-/** How hb is run: the executable alone, or Deno with `main.ts`. */
+/** The command that runs hb: the executable, or Deno with `main.ts`. */
 export type HbCommand = readonly [string, ...string[]];
 
 /**
- * Runs `argv` at real-time priority from its first instruction, where the machine permits it: as
- * config/hb.service starts hb, and so that what is measured is hb and not a busy machine.
+ * Wraps `argv` to start at real-time priority if the machine permits it, as config/hb.service does
+ * for hb. This keeps other load on the machine out of the measurements.
  */
 export const promptly = (argv: readonly string[]): readonly string[] => [
   "sh",
@@ -24,12 +24,15 @@ export const promptly = (argv: readonly string[]): readonly string[] => [
   ...argv,
 ];
 
-/** Like `promptly`, but threads and children inherit the priority. For servers that tests depend on. */
+/**
+ * Like `withRealTimePriority`, but threads and children inherit the priority. It is used for
+ * servers that tests depend on.
+ */
 export const inRealTime = (
   argv: readonly string[],
 ): readonly string[] => ["sh", "-c", 'chrt --rr --pid 1 $$ 2>/dev/null; exec "$@"', "sh", ...argv];
 
-/** The words that run a part, to be entered into a namespace. */
+/** Returns the command that runs a helper. Pass it to `Namespace.enter`. */
 export function partCommand(
   hb: HbCommand,
   part: string,
@@ -38,23 +41,23 @@ export function partCommand(
   return ["env", `${PART}=${part}`, `${ARGUMENTS}=${JSON.stringify(args)}`, ...hb, "demo"];
 }
 
-/** The same for one that measures. */
+/** Like `helperCommand`, but at real-time priority, for helpers that measure time. */
 export const promptPart = (...part: Parameters<typeof partCommand>): readonly string[] =>
   promptly(partCommand(...part));
 
-/** What the part was given. */
+/** Returns the arguments of the current helper process. */
 export function partArguments(): readonly string[] {
   return JSON.parse(Deno.env.get(ARGUMENTS) ?? "[]");
 }
 
-/** Tells the lab one thing, with the time. */
+/** Sends a timestamped report from a helper process to the lab. */
 export function tell(what: Record<string, unknown>): void {
   const line = new TextEncoder().encode(`${JSON.stringify({ at: labNow(), ...what })}\n`);
-  // Synchronous and whole: a line is there once the call returns, even if the part is then killed.
+  // Write the line synchronously, so that it is not lost if the helper is killed afterwards.
   Deno.stdout.writeSync(line);
 }
 
-/** A running part as the lab sees it. */
+/** The lab's handle on a running helper process. */
 export class PartProcess<Told> {
   readonly #child: Deno.ChildProcess;
   readonly #reports: ReportFile<Told> = new ReportFile();
@@ -84,17 +87,17 @@ export class PartProcess<Told> {
     writer.releaseLock();
   }
 
-  /** Ends it; all that it told before is there. */
+  /** Kills the helper. Its earlier reports remain readable. */
   async end(): Promise<void> {
     try {
       this.#child.kill("SIGKILL");
     } catch {
-      // It has ended by itself.
+      // The process has already exited.
     }
     await this.ended();
   }
 
-  /** Waits until it ends by itself. */
+  /** Closes the helper's standard input and waits for it to exit. */
   async ended(): Promise<void> {
     await this.#child.stdin.close().catch(() => {});
     await this.#child.status;

@@ -1,4 +1,4 @@
-/** All parts by name. */
+/** The entry points of the lab's helper processes, by name. */
 import { PART } from "./part.ts";
 import { playProbe } from "./probe.ts";
 import { playRelay } from "./relay.ts";
@@ -10,7 +10,7 @@ const PARTS: Readonly<Record<string, () => Promise<void>>> = {
   web: playWebServer,
 };
 
-/** Plays the part that this process was started for. False: it was started for none. */
+/** Runs the helper that the environment names. Returns false if this process is not a helper. */
 export async function playPart(): Promise<boolean> {
   const play = PARTS[Deno.env.get(PART) ?? ""];
   if (play === undefined) return false;

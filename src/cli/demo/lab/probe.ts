@@ -1,28 +1,28 @@
-/** The client: asks the address for its page every 10 ms, and knows who answered when. */
+/** An HTTP client that polls an address every 10 ms, and records which node responded and when. */
 import type { Namespace } from "./namespace.ts";
 import { type HbCommand, partArguments, PartProcess, promptPart, tell } from "./part.ts";
 import { labNow, pause } from "./until.ts";
 
 const INTERVAL = 10;
-/** An answer later than this after its question counts as none. */
+/** The timeout of one request. */
 const PATIENCE = 250;
 
 /**
- * A client that comes so much later than it wanted to stood still itself, as a virtual machine does whose
- * host is busy. It asked nothing meanwhile, so it has missed nothing.
+ * If the client wakes up more than this late, it was stalled itself, for example on a busy
+ * hypervisor. It sent no requests during the stall, so that time does not count as downtime.
  */
 const STANDSTILL = 100;
 
 export interface Answer {
-  /** When the answer was there, on `labNow`'s clock. */
+  /** The arrival time of the response, on `labNow`'s clock. */
   readonly at: number;
-  /** The node's name, as its page says it. */
+  /** The name of the responding node, taken from the response body. */
   readonly from: string;
-  /** For how long the client itself had stood still by then, in all. */
+  /** The total time for which the client had been stalled when the response arrived. */
   readonly stood: number;
 }
 
-/** The part itself: runs until it is killed. */
+/** The helper process that polls the address until it is killed. */
 export async function playProbe(): Promise<void> {
   const [address = "", port = "80"] = partArguments();
   let next = labNow();
@@ -34,7 +34,7 @@ export async function playProbe(): Promise<void> {
   while (true) {
     ask(address, Number(port)).then(
       (from) => from !== "" && tell({ from, stood: stood() }),
-      // Refused, unreachable, too late: an answer that is missing shows as a gap.
+      // A failed request needs no report, because it shows as a gap between responses.
       () => {},
     );
     next += INTERVAL;
@@ -44,7 +44,10 @@ export async function playProbe(): Promise<void> {
   }
 }
 
-/** One request on a connection of its own, as a browser that has never been here makes it. */
+/**
+ * Sends one request on a new connection. Returns the body, or an empty string if the status is not
+ * 200.
+ */
 async function ask(hostname: string, port: number): Promise<string> {
   const signal = AbortSignal.timeout(PATIENCE);
   const connection = await Deno.connect({ hostname, port, signal });
@@ -68,7 +71,7 @@ function quietly(close: () => void): void {
   }
 }
 
-/** A running client. */
+/** The lab's handle on a running HTTP client. */
 export class Probe {
   readonly #part: PartProcess<Answer>;
 
@@ -78,7 +81,7 @@ export class Probe {
     );
   }
 
-  /** In the order in which they came. */
+  /** All responses, in order of arrival. */
   get answers(): readonly Answer[] {
     return this.#part.told;
   }
@@ -88,8 +91,8 @@ export class Probe {
   }
 
   /**
-   * The longest time between two answers of which the later came after `since`, until now; without that for
-   * which the client itself stood still.
+   * Returns the longest gap between responses that ended after `since` or is still open. Stalls of
+   * the client itself are subtracted.
    */
   longestGap(since: number): number {
     const now = labNow();
@@ -104,7 +107,9 @@ export class Probe {
     );
   }
 
-  /** When `node` first answered after `since`; null: not yet. */
+  /**
+   * Returns the time of the first response from `node` after `since`, or null if there is none yet.
+   */
   firstFrom(node: string, since: number): number | null {
     return this.answers.find(({ at, from }) => at >= since && from === node)?.at ?? null;
   }

@@ -1,8 +1,14 @@
-/** A way from the user's own browser into the lab: a port here leads to an address in there. */
+/**
+ * Forwards a TCP port on the host to an address inside the lab, so that the user's browser can
+ * reach it.
+ */
 import type { Namespace } from "./namespace.ts";
 import { type HbCommand, partArguments, partCommand, PartProcess, tell } from "./part.ts";
 
-/** The part itself, inside: what comes by the socket file goes to the address. */
+/**
+ * The helper process inside the lab, which forwards connections from the Unix socket to the target
+ * address.
+ */
 export async function playRelay(): Promise<void> {
   const [path = "", hostname = "", port = "80"] = partArguments();
   const listener = Deno.listen({ transport: "unix", path });
@@ -12,12 +18,17 @@ export async function playRelay(): Promise<void> {
   }
 }
 
-/** Both sides, as the host sees them. Socket files know no network namespaces. */
+/**
+ * A port forwarder into the lab. Its two halves communicate over a Unix socket, which works across
+ * network namespaces.
+ */
 export class Relay {
   readonly #part: PartProcess<unknown>;
   readonly #listener: Deno.TcpListener;
 
-  /** Listens on this host's 127.0.0.1, on `wanted` or, where that is taken, any port. */
+  /**
+   * Listens on the host's 127.0.0.1, on the port `wanted` or, if that is in use, on any free port.
+   */
   constructor(
     space: Namespace,
     hb: HbCommand,
@@ -42,7 +53,7 @@ export class Relay {
   }
 
   async #accept(path: string): Promise<void> {
-    // The loop ends with the listener.
+    // The loop ends when the listener is closed.
     for await (const visitor of this.#listener) {
       join(visitor, () => Deno.connect({ transport: "unix", path }));
     }
@@ -57,7 +68,7 @@ function listenNear(port: number): Deno.TcpListener {
   }
 }
 
-/** Carries bytes both ways until either side has had enough. */
+/** Copies data in both directions until the connections close. */
 async function join(visitor: Deno.Conn, connect: () => Promise<Deno.Conn>): Promise<void> {
   try {
     const host = await connect();
@@ -66,7 +77,7 @@ async function join(visitor: Deno.Conn, connect: () => Promise<Deno.Conn>): Prom
       host.readable.pipeTo(visitor.writable),
     ]);
   } catch {
-    // Either side went away: the browser shows it, and asks again.
+    // One side disconnected. The browser shows the error or retries.
     try {
       visitor.close();
     } catch {

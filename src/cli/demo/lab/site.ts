@@ -1,32 +1,35 @@
-/** The ground of a lab: switches, and hosts that are plugged into them. */
+/** The network infrastructure of a lab: switches and the hosts that are connected to them. */
 import { Cable, type Network } from "./cable.ts";
 import { networkPrefix } from "./cluster_file.ts";
 import { must } from "./command.ts";
 import { Namespace } from "./namespace.ts";
 
-/** A host as the site makes it: namespaces, cables and a directory. */
+/** The namespaces, links and directory of one lab host. */
 export interface Ground {
   readonly name: string;
-  /** A directory of its own. */
+  /** The host's private directory. */
   readonly room: string;
   readonly space: Namespace;
-  /** eth0, eth1 … */
+  /** The links of eth0, eth1 and so on. */
   readonly cables: readonly Cable[];
 }
 
 export interface Plot {
   readonly name: string;
-  /** The last one of its addresses. */
+  /** The last octet of the host's IP addresses. */
   readonly octet: number;
-  /** Run as root in its namespaces before its cables are laid; $1 is its directory. */
+  /**
+   * A shell script that runs as root in the host's namespaces before its links are created. $1 is
+   * the host's directory.
+   */
   readonly script?: string;
-  /** On how many of the networks it is; on all where nothing is said. */
+  /** The number of networks that the host is connected to (default: all). */
   readonly networks?: number;
 }
 
 export class Site {
   private constructor(
-    /** All its files; gone when it is closed. */
+    /** The site's temporary directory, which `close` removes. */
     readonly room: string,
     private readonly outside: Namespace,
     private readonly networks: readonly Network[],
@@ -74,19 +77,22 @@ export class Site {
     return { name, room, space, cables };
   }
 
-  /** Ends every process in it, whoever started it, and removes its files. */
+  /**
+   * Kills every process in the site, including those that the lab did not start, and removes its
+   * files.
+   */
   async close(): Promise<void> {
     await this.outside.close();
   }
 }
 
-/** A host that is in no cluster, on the first network; its address is above all nodes'. */
+/** Adds a client host to the first network, with an address above those of all nodes. */
 export const addClient = async (site: Site): Promise<Namespace> =>
   (await site.add({ name: "client", octet: 100, networks: 1 })).space;
 
 /**
- * Run when the site closes or its process dies: kills what runs in its namespaces until nothing
- * does, then removes its cgroups and files.
+ * Runs when the site closes or its process dies. It kills the processes in the site's namespaces
+ * until none remain, then removes the cgroups and files.
  */
 const FAREWELL = `
 killed=1
@@ -109,7 +115,7 @@ rm -rf "$1"
 `;
 
 /**
- * Keeps a namespace, $1's, for as long as the site is there. Without that its number would be free
- * while FAREWELL still looks for it, and the kernel gives it to the next one at once.
+ * Pins the network namespace of process $1 with a bind mount. Otherwise the kernel could reuse the
+ * namespace's inode number while `CLEANUP_SCRIPT` still kills processes by that number.
  */
 const PIN = 'touch "$0" && mount --bind "/proc/$1/ns/net" "$0"';

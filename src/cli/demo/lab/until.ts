@@ -1,15 +1,15 @@
-/** Waiting for a condition, never for a time. */
+/** The lab's clock, and polling for a condition with a timeout. */
 import { LabProblem } from "./command.ts";
 
-/** This process's clock in milliseconds since 1970, with fractions; it never steps. */
+/** A monotonic clock in fractional milliseconds since 1970. */
 export const labNow = (): number => performance.timeOrigin + performance.now();
 
 export const pause = (millis: number): Promise<void> =>
   new Promise((resolve) => setTimeout(resolve, millis));
 
 /**
- * The first answer of `ask` that is neither null nor false, asked again every `every` ms.
- * @throws {LabProblem} after `bound` ms, with what was waited for and what `ask` last found.
+ * Calls `check` every `every` ms, and returns its first result that is neither null nor false.
+ * @throws {LabProblem} after `bound` ms. The message includes `what` and the output of `found`.
  */
 export async function until<Answer>(
   what: string,

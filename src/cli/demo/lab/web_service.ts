@@ -1,6 +1,6 @@
 /**
- * The service that the lab's nodes offer: a web server that answers with its node's name, under
- * the init script that an `lsb:` resource names. nginx where it is installed, else hb's own.
+ * The web server of the lab's nodes, which responds with its node's name and has an LSB init
+ * script. It is nginx if that is installed, and otherwise a server built into hb.
  */
 import { shellWord } from "../../../base/mod.ts";
 import { findProgram } from "./command.ts";
@@ -15,12 +15,12 @@ export interface WebService {
   readonly files: Readonly<Record<string, string>>;
 }
 
-/** Where hb's own web server writes its process id, in its node's own /run. */
+/** The PID file of the built-in web server, in the node's private /run. */
 export const WEB_PID = "/run/web.pid";
 
 /**
- * The web server of node `node`, whose files are under `room`; `own` runs hb's own, which is taken
- * where there is no nginx.
+ * Returns the web server for `node`, with its files in the directory `room`. `own` is the command
+ * of the built-in server, which is used if nginx is not installed.
  */
 export function webService(
   node: string,
@@ -41,7 +41,7 @@ function nginxService(nginx: string, node: string, room: string, realTime: boole
     script: initScript({
       pid,
       start: `${server} -e ${room}/nginx.log -c ${config} || exit 1`,
-      // nginx stops itself by its pid file and is gone a moment later
+      // This signals the process in the PID file, and returns before nginx has exited.
       stop: `${nginx} -e ${room}/nginx.log -c ${config} -s stop`,
     }),
     files: {
@@ -70,7 +70,7 @@ function ownService(room: string, own: readonly string[]): WebService {
     name: "web-server",
     script: initScript({
       pid,
-      // it writes its pid file itself, once it listens
+      // The server writes its own PID file once it is listening.
       start: `setsid ${own.map(shellWord).join(" ")} >${room}/web.log 2>&1 </dev/null &`,
       stop: `kill $(cat ${pid})`,
     }),
@@ -78,7 +78,7 @@ function ownService(room: string, own: readonly string[]): WebService {
   };
 }
 
-/** Exit statuses as the Linux Standard Base gives them: status 0 runs, 1 dead with a pid file, 3 stopped. */
+/** Generates an init script with LSB status codes: 0 running, 1 dead with a PID file, 3 stopped. */
 function initScript(parts: { pid: string; start: string; stop: string }): string {
   return `#!/bin/sh
 # pidfile: ${parts.pid}
@@ -115,7 +115,7 @@ esac
 `;
 }
 
-/** The part of the lab that serves where nginx is missing. It runs until SIGTERM. */
+/** The helper process that serves HTTP if nginx is not installed. It runs until SIGTERM. */
 export async function playWebServer(): Promise<void> {
   const [node = "", pidFile = ""] = partArguments();
   const server = Deno.serve({
