@@ -20,7 +20,7 @@ export interface Holding {
 /** Returns the active units with their nodes. Clones are omitted, because Heartbeat has none. */
 export function holdingsOf(snapshot: Snapshot, config: ClusterConfig): readonly Holding[] {
   const preferred = new Map(unitsOf(config).map(({ name, prefer }) => [name, prefer[0]]));
-  return snapshot.units.flatMap((unit) => {
+  return snapshot.units.flatMap((unit): readonly Holding[] => {
     const holder = unit.clone === null ? holderOf(unit, snapshot) : null;
     if (holder === null) return [];
     const at = preferred.get(unit.name) ?? holder;

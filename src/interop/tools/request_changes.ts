@@ -1,18 +1,21 @@
-/** Turns changes in Pacemaker's terms into one configuration transaction. */
+/** Applies a list of CIB changes as one configuration transaction. */
 import { isTrue } from "../../model/mod.ts";
 import { listObjects } from "../../config/mod.ts";
 import type { CibChange } from "../convert/mod.ts";
 import type { Snapshot } from "../../engine/node/mod.ts";
 import { type Call, Exit, fail, type Outcome, withConfig, withStatus } from "./tool.ts";
 
-/** @param what completes "Cannot …" and appears in the history, so it must contain no values. */
+/**
+ * @param what describes the change. It follows "Cannot" in error messages and is saved in the
+ * history, so it must contain no parameter values.
+ */
 export const requestChanges = (
   call: Call,
   what: string,
   changes: readonly CibChange[],
 ): Promise<Outcome> =>
   withConfig(call, async (_, text) => {
-    // The daemon loads this module but never needs the converter.
+    // Imported on demand, because the daemon loads this module but never needs the converter.
     const { applyCibChanges, cibEdit } = await import("../convert/mod.ts");
     const applied = applyCibChanges(text, changes, true);
     if (!applied.ok) {
@@ -28,8 +31,10 @@ export const requestChanges = (
   });
 
 /**
- * Runtime settings such as `hb stop` override the file. These commands make them agree with the
- * new values of maintenance-mode, and of target-role and is-managed of `remaining` resources.
+ * Returns the hb commands that bring the runtime settings in line with a configuration change.
+ * Settings such as `hb stop` override the file, so they would mask a new maintenance-mode,
+ * target-role or is-managed.
+ * @param remaining the resources that still exist after the change.
  */
 export function runtimeCommands(
   changes: readonly CibChange[],

@@ -3,14 +3,17 @@ import type { Millis } from "../../model/mod.ts";
 import { type Options, valueOf } from "./options.ts";
 import { type Call, Exit, fail, inOwnProcess, type Outcome } from "./tool.ts";
 
-/** The default of cibadmin and crmadmin. */
+/** The default timeout of cibadmin and crmadmin. */
 const DEFAULT_TIMEOUT: Millis = 30_000;
 const PAUSE: Millis = 200;
 
-/** Returns the outcome, or a string with the reason for another attempt. */
+/** Returns the outcome, or a string that explains why another attempt is needed. */
 type Attempt = (elapsed: Millis) => Promise<Outcome | string>;
 
-/** An attempt that has begun is completed, so the call can outlast the timeout. */
+/**
+ * Repeats `attempt` until it returns an outcome or --timeout expires. A running attempt is not
+ * interrupted, so the call can outlast the timeout.
+ */
 export async function retry(options: Options, call: Call, attempt: Attempt): Promise<Outcome> {
   const { clock } = call;
   if (clock === undefined) return inOwnProcess(call);

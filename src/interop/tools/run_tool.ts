@@ -29,7 +29,7 @@ const FOR_AGENTS: Readonly<Record<string, Tool>> = {
   crm_simulate: crmSimulate,
   crm_standby: crmStandby,
   crmadmin,
-  // Agents ask only for its version, to learn which tools there are.
+  // Agents call pacemakerd only for its version, to detect which tools exist.
   pacemakerd: tellVersion,
   stonith_admin: stonithAdmin,
 };
@@ -43,14 +43,15 @@ const TOOLS: Readonly<Record<string, Tool>> = {
   hb_standby: hbStandby,
   hb_takeover: hbTakeover,
   heartbeat,
-  // The daemon loads this table, and does not need the converter that pcs imports.
+  // Imported on demand, because the daemon loads this table but does not need the converter that
+  // pcs imports.
   pcs: async (call) => (await import("./pcs/pcs.ts")).pcs(call),
 };
 
 export const AGENT_TOOLS: readonly string[] = Object.keys(FOR_AGENTS);
 export const TOOL_NAMES: readonly string[] = Object.keys(TOOLS).sort();
 
-/** Null: there is no such tool. */
+/** Runs the named tool. Returns null if there is no such tool. */
 export async function runTool(
   name: string,
   args: readonly string[],
@@ -73,7 +74,7 @@ export async function runTool(
   return asksVersion ? tellVersion(call) : await tool(call);
 }
 
-/** The imitated release of pcs. */
+/** The pcs release that hb imitates. */
 const PCS_VERSION = "0.11.5";
 
 function tellVersion({ name, print }: Call): number {

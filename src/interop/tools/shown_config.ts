@@ -1,4 +1,4 @@
-/** The configuration as the tools print it. */
+/** Prepares the configuration for printing by redacting its secrets. */
 import { redactConfig } from "../../config/mod.ts";
 import type { ClusterConfig } from "../../model/mod.ts";
 import type { Call } from "./tool.ts";

@@ -1,4 +1,7 @@
-/** stonith_admin: fence devices, their history, and fencing by hand, by `hb fence`. */
+/**
+ * stonith_admin: lists fence devices and the fencing history, and fences nodes manually through `hb
+ * fence`.
+ */
 import { lastOf, type Options, type Spellings, valueOf, withOptions } from "./options.ts";
 import { type Call, Exit, fail, lacks, type Outcome, withStatus } from "./tool.ts";
 
@@ -58,7 +61,7 @@ export const stonithAdmin = withOptions(SPELLINGS, async (options, call): Promis
     case "on":
       return { hb: [["fence", name, "--action", command, ...waiting(options)]] };
     case "confirm":
-      // Pacemaker asks for no confirmation either.
+      // Passes --yes, because Pacemaker's stonith_admin does not prompt either.
       return { hb: [["fence", "confirm", name, "--yes", ...waiting(options)]] };
     case "metadata": {
       const agent = valueOf(options, "agent") ?? "fence_…";
@@ -85,7 +88,7 @@ const waiting = (options: Options): readonly string[] => {
   return ["--timeout", /^\d+$/.test(timeout) ? `${timeout}s` : timeout];
 };
 
-/** `node` null: all. */
+/** Lists the devices that can fence `node`, or all devices if it is null. */
 const devices = (call: Call, node: string | null): Promise<Outcome> =>
   withStatus(call, ({ snapshot }) => {
     const found = snapshot.fencing.devices.filter((device) =>

@@ -1,4 +1,7 @@
-/** The interface of a tool: its world, its call, its outcome. */
+/**
+ * The types that all tools share (I/O dependencies, invocation and outcome), and helpers for common
+ * steps.
+ */
 import {
   type AgentsSay,
   type ConfigEdit,
@@ -12,9 +15,9 @@ import { type StatusDocument, withoutQuorum } from "../../views/status/mod.ts";
 import type { NodesRequest, SetupRequest } from "./pcs/cluster_request.ts";
 
 export interface ToolWorld {
-  /** One line to standard output, a line end added. */
+  /** Writes one line to standard output, and appends a newline. */
   readonly print: (line: string) => void;
-  /** The same to standard error. */
+  /** Writes one line to standard error, and appends a newline. */
   readonly complain: (line: string) => void;
   readonly environment: (name: string) => string | undefined;
   /**
@@ -23,19 +26,22 @@ export interface ToolWorld {
    */
   readonly status: (ifStopped?: string) => Promise<Result<StatusDocument, string>>;
   /**
-   * The text of the configuration in force, with its secrets; else why it cannot be had. Null
-   * inside the daemon: to parse a large file would delay its keepalives.
+   * Fetches the text of the active configuration, including secrets, or the reason why it is
+   * unavailable. Null inside the daemon, where parsing a large file would delay heartbeats.
    */
   readonly config: (() => Promise<Result<string, string>>) | null;
-  /** Asks the daemon for a change. @returns null: accepted; else the reason for the refusal. */
+  /**
+   * Sends a change request to the daemon.
+   * @returns null if the daemon accepted it, and otherwise the reason for the refusal.
+   */
   readonly ask: (path: string, body: unknown) => Promise<string | null>;
-  /** The output is a terminal, and may be updated in place. */
+  /** True if the output is a terminal, which may be updated in place. */
   readonly watched: boolean;
-  /** Absent inside the daemon. */
+  /** Access to the host's files, agents and SSH. Absent if the tool runs inside the daemon. */
   readonly host?: PcsHost;
   /** Reads the meta-data of the configured agents. Absent inside the daemon. */
   readonly describeAgents?: (config: ClusterConfig) => Promise<AgentsSay>;
-  /** Absent inside the daemon. */
+  /** The clock for retries. Absent inside the daemon, which must not wait. */
   readonly clock?: {
     readonly now: () => Millis;
     readonly pause: (length: Millis) => Promise<void>;
@@ -50,46 +56,54 @@ export interface PcsHost {
   readonly findAgents: (names: readonly string[]) => Promise<PcsAgents>;
   /** The full names of the installed agents, including systemd units and `stonith:fence_*`. */
   readonly listAgents: () => Promise<readonly string[]>;
-  /** Works on the hosts by SSH. Returns the exit status. */
+  /** Runs the request on the hosts over SSH. Returns the exit status. */
   readonly administer: (request: NodesRequest | SetupRequest) => Promise<number>;
-  /** Returns the exit status. */
+  /** Runs hb commands or applies a configuration edit. Returns the exit status. */
   readonly run: (request: HbCommands | EditRequest) => Promise<number>;
-  /** Waits until no action is pending, then checks that `started` runs. Returns the problem. */
+  /**
+   * Waits until no action is pending, then checks that the resource `started` is running. Returns
+   * an error message, or null on success.
+   */
   readonly awaitIdle: (timeout: number, started?: string) => Promise<string | null>;
 }
 
-/** Commands of hb to run instead, one after the other, until one fails. */
+/** hb commands to run in place of the tool. They run in order until one fails. */
 export interface HbCommands {
   readonly hb: readonly (readonly string[])[];
-  /** The exit status of any failure; absent: that of Pacemaker's tools. */
+  /** The exit status for any failure. If absent, the failure maps to a Pacemaker exit status. */
   readonly failed?: number;
 }
 
 /** An edit of cluster.toml that hb applies to all nodes. */
 export interface EditRequest extends Pick<HbCommands, "failed"> {
-  /** Completes "Cannot …". It contains no secret. */
+  /** Describes the edit, and follows "Cannot" in error messages. It contains no secret. */
   readonly what: string;
   readonly edit: ConfigEdit;
-  /** Commands of hb to run once the edit is active. */
+  /** hb commands to run once the edit is active. */
   readonly afterwards?: HbCommands["hb"];
 }
 
 export interface Call extends ToolWorld {
-  /** The name that the tool was called by. */
+  /** The name by which the tool was invoked. */
   readonly name: string;
   readonly args: readonly string[];
-  /** Makes every line printable, whatever an attribute or argument holds. */
+  /**
+   * Prints lines with control characters escaped, because attributes and arguments are untrusted.
+   */
   readonly print: (lines: Lines) => void;
-  /** Like `print`, but keeps tabs. The caller escapes those in foreign text. */
+  /** Like `print`, but keeps tabs. The caller must escape tabs in untrusted text. */
   readonly tabulate: (lines: readonly string[]) => void;
   readonly complain: (lines: Lines) => void;
 }
 
-/** The exit status; or commands of hb to run instead, before anything is printed or changed. */
+/**
+ * A tool's result: an exit status, or hb commands or an edit that the caller must run. A tool
+ * returns the latter two before it has printed or changed anything.
+ */
 export type Outcome = number | HbCommands | EditRequest;
 export type Tool = (call: Call) => Outcome | Promise<Outcome>;
 
-/** Pacemaker's: crm_exit_t, and OCF's 3. */
+/** Exit statuses from Pacemaker's crm_exit_t, plus OCF's 3 (unimplemented). */
 export const Exit = {
   ok: 0,
   error: 1,
@@ -112,7 +126,7 @@ export function fail({ name, complain }: Call, status: number, why: string): num
 export const noSuch = (call: Call): number =>
   fail(call, Exit.noSuch, "Error performing operation: No such device or address");
 
-/** Continues with the status, or fails where there is none. */
+/** Calls `next` with the cluster status, or fails if the status is unavailable. */
 export async function withStatus<End extends Outcome>(
   call: Call,
   goOn: (document: StatusDocument) => End | Promise<End>,
@@ -121,12 +135,15 @@ export async function withStatus<End extends Outcome>(
   return document.ok ? await goOn(document.value) : fail(call, Exit.disconnected, document.problem);
 }
 
-/** Repeats the call outside the daemon. */
+/** Returns an outcome that repeats the call as `hb tool`, in a process outside the daemon. */
 export const inOwnProcess = ({ name, args }: Call): HbCommands => ({
   hb: [["tool", name, ...args]],
 });
 
-/** Continues with the configuration in force; from inside the daemon in a process of its own. */
+/**
+ * Calls `next` with the active configuration. Inside the daemon, defers the whole call to a
+ * separate process instead.
+ */
 export async function withConfig(
   call: Call,
   goOn: (config: ClusterConfig, text: string, parsed: ParsedConfig) => Outcome | Promise<Outcome>,
@@ -140,7 +157,10 @@ export async function withConfig(
     : await goOn(parsed.config, text.value, parsed);
 }
 
-/** Asks for a change. @returns the exit status. */
+/**
+ * Sends a change request to the daemon, and prints any refusal or quorum warning.
+ * @returns the exit status.
+ */
 export async function change(call: Call, path: string, body: unknown): Promise<number> {
   const problem = await call.ask(path, body);
   if (problem !== null) return fail(call, Exit.error, problem);
@@ -150,13 +170,13 @@ export async function change(call: Call, path: string, body: unknown): Promise<n
   return Exit.ok;
 }
 
-/** An isolated node accepts these requests for itself. */
+/** A node without quorum accepts these requests if they concern only itself. */
 const ALLOWED_WITHOUT_QUORUM: readonly string[] = [
   "/control/standby",
   "/control/online",
   "/control/cleanup",
 ];
 
-/** Refuses, with an alternative. */
+/** Reports that hb does not support a feature, and names the alternative. */
 export const lacks = (call: Call, what: string, instead: string, status?: number): number =>
   fail(call, status ?? Exit.unimplemented, `hb does not support ${what}; use ${instead}`);

@@ -1,4 +1,4 @@
-/** XML as Pacemaker's tools print it. */
+/** Builds and prints XML in the style of Pacemaker's tools. */
 import type { Element } from "../../base/xml/mod.ts";
 import { printable } from "../../base/mod.ts";
 
@@ -16,21 +16,24 @@ export const element = (
   children,
 });
 
-/** An element with these children; nothing where there are none. */
+/**
+ * Returns a list with one element that has these children, or an empty list if there are no
+ * children.
+ */
 export const listUnlessEmpty = (
   name: string,
   attributes: Attributes,
   children: readonly Element[],
 ): readonly Element[] => children.length === 0 ? [] : [element(name, attributes, children)];
 
-/** `<nvpair id="ID-NAME" name="NAME" value="VALUE"/>` */
+/** Builds `<nvpair id="ID-NAME" name="NAME" value="VALUE"/>` for each pair. */
 export const nvpairs = (
   id: string,
   values: readonly (readonly [name: string, value: string])[],
 ): readonly Element[] =>
   values.map(([name, value]) => element("nvpair", { id: `${id}-${name}`, name, value }));
 
-/** One element on each line, because agents use grep. */
+/** Prints one element per line, because agents parse the output with grep. */
 export function printXml(
   { name, attributes, children, text }: Element,
   indent = "",
@@ -43,7 +46,9 @@ export function printXml(
   return [`${indent}<${name}${written}>`, ...inside, `${indent}</${name}>`];
 }
 
-/** Tabs and line ends become references, because XML would read them as spaces. */
+/**
+ * Tabs and line breaks become character references, because XML parsers normalize them to spaces.
+ */
 const escape = (text: string): string =>
   printable(
     text.replaceAll("&", "&amp;").replaceAll("<", "&lt;").replaceAll(">", "&gt;")

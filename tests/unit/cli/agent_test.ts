@@ -4,7 +4,10 @@ import type { World } from "../../../src/cli/world.ts";
 import { ok } from "../../../src/base/mod.ts";
 import { exited, fakeWorld } from "./fake_world.ts";
 
-/** An init script that keeps its word, unless `broken` says otherwise. */
+/**
+ * A fake LSB-compliant init script. `broken` makes a second stop fail, or starts with the service
+ * running.
+ */
 function service(broken: { readonly stopTwice?: number; readonly running?: boolean } = {}) {
   let running = broken.running ?? false;
   const steps: string[] = [];
@@ -29,13 +32,13 @@ async function tryOut(typed: string, changes: Partial<World>) {
   return { code, text: world.printed.join("\n"), complaints: world.complaints.join("\n") };
 }
 
-Deno.test("without --cycle nothing is started or stopped", async () => {
+Deno.test("hb agent test only probes unless --cycle is given", async () => {
   const { steps, runOperation } = service();
   assertEquals((await tryOut("lsb:x", { runOperation })).code, 0);
   assertEquals(steps, ["probe"]);
 });
 
-Deno.test("the cycle starts and stops twice and asks in between", async () => {
+Deno.test("hb agent test --cycle starts and stops twice, and checks the state after each step", async () => {
   const { steps, runOperation } = service();
   const { code, text } = await tryOut("lsb:x --cycle", { runOperation });
   assertEquals(code, 0);
@@ -43,14 +46,14 @@ Deno.test("the cycle starts and stops twice and asks in between", async () => {
   assertEquals(text.split("\n").length, 10);
 });
 
-Deno.test("a step that goes wrong is marked", async () => {
+Deno.test("hb agent test marks a failed step and exits with 1", async () => {
   const { runOperation } = service({ stopTwice: 1 });
   const { code, text, complaints } = await tryOut("lsb:x --cycle", { runOperation });
   assertEquals([code, complaints], [1, "1 of 9 steps failed"]);
   assertMatch(text, /stop again +1 .*← expected: ok/);
 });
 
-Deno.test("the built-in agent explains its parameters", async () => {
+Deno.test("hb agent meta lists the parameters of hb:vip within 80 columns", async () => {
   const world = fakeWorld({});
   assertEquals(await main(["agent", "meta", "hb:vip"], world), 0);
   const lines = world.printed.join("\n").split("\n");
@@ -70,21 +73,21 @@ Deno.test("the built-in agent explains its parameters", async () => {
   assertEquals(lines.filter((line) => line.length > 80), []);
 });
 
-Deno.test("what runs already is not put through the cycle", async () => {
+Deno.test("hb agent test skips the cycle if the resource is already running", async () => {
   const { steps, runOperation } = service({ running: true });
   const { code, text } = await tryOut("lsb:x --cycle", { runOperation });
   assertEquals([code, steps], [1, ["probe"]]);
   assertStringIncludes(text, "cycle skipped");
 });
 
-Deno.test("an agent that is not installed cannot run here", async () => {
+Deno.test("hb agent test fails if the agent is not installed", async () => {
   const runOperation = () => Promise.resolve({ kind: "notSpawned", why: "no such file" } as const);
   const { code, text } = await tryOut("lsb:x", { runOperation });
   assertEquals(code, 1);
   assertStringIncludes(text, "the resource cannot run on this host");
 });
 
-Deno.test("an agent that cannot validate has no wrong parameters", async () => {
+Deno.test("hb agent test passes if the agent does not implement validate-all", async () => {
   const runInquiry = () => Promise.resolve(exited(3, "usage"));
   const { code, text } = await tryOut("ocf:heartbeat:IPaddr2", {
     runOperation: () => Promise.resolve(exited(7)),
@@ -94,7 +97,7 @@ Deno.test("an agent that cannot validate has no wrong parameters", async () => {
   assertMatch(text, /validate +3 .*unimplemented feature/);
 });
 
-Deno.test("parameters reach the agent, and are validated where it can", async () => {
+Deno.test("hb agent test passes the parameters to validate-all and reports its failure", async () => {
   const seen: unknown[] = [];
   const runInquiry: World["runInquiry"] = (resource, inquiry, _host, timeout) => {
     seen.push(resource.params, inquiry, timeout);
@@ -109,7 +112,7 @@ Deno.test("parameters reach the agent, and are validated where it can", async ()
   assertMatch(text, /validate +6 .*ip is missing.*← parameter validation failed/);
 });
 
-Deno.test("list names the agents of this host as cluster.toml does, and no helper files", async () => {
+Deno.test("hb agent list prints installed agents in cluster.toml's syntax, without helper files", async () => {
   const files = {
     "/ocf/resource.d/heartbeat": "",
     "/ocf/resource.d/heartbeat/IPaddr2": "",
@@ -134,7 +137,7 @@ Deno.test("list names the agents of this host as cluster.toml does, and no helpe
   ]);
 });
 
-Deno.test("meta prints what an OCF agent says of itself; others cannot be asked", async () => {
+Deno.test("hb agent meta prints an OCF agent's meta-data, and fails for an LSB agent", async () => {
   const runInquiry: World["runInquiry"] = ({ agent }, inquiry) =>
     Promise.resolve(agent.class === "ocf" ? exited(0, `<${inquiry}/>\n`) : null);
   const world = fakeWorld({ changes: { runInquiry } });
@@ -147,7 +150,7 @@ Deno.test("meta prints what an OCF agent says of itself; others cannot be asked"
   );
 });
 
-Deno.test("validate asks an OCF agent about its parameters, and starts nothing", async () => {
+Deno.test("hb agent validate checks an OCF agent's parameters and starts nothing", async () => {
   const { steps, runOperation } = service();
   const validate = async (agent: string, status: number | null) => {
     const runInquiry = () =>

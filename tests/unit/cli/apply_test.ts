@@ -1,4 +1,7 @@
-/** `hb apply` and `hb set` before anything is given to a node; `e2e/config_change_test` has the rest. */
+/**
+ * The local part of `hb apply` and `hb set`. `e2e/config_change_test` covers the distribution to
+ * the nodes.
+ */
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import { documentOf } from "../views/status/documents.ts";
@@ -18,7 +21,7 @@ async function hb(args: readonly string[], scene: Scene = {}) {
   return { code, said: [...printed, ...complaints].join("\n"), requests };
 }
 
-Deno.test("a file with an error reaches no node", async () => {
+Deno.test("hb apply sends nothing if the file has an error", async () => {
   const files = { "/new.toml": BEFORE.replace("10s", "10 apples") };
   const { code, said, requests } = await hb(["apply", "/new.toml"], { files });
   assertEquals([code, requests], [78, []]);
@@ -26,7 +29,7 @@ Deno.test("a file with an error reaches no node", async () => {
   assertStringIncludes(said, "nothing was changed");
 });
 
-Deno.test("the file in force changes nothing, and --check tells scripts so", async () => {
+Deno.test("hb apply --check exits with 0 for an unchanged file and with 2 for a changed one", async () => {
   const files = { "/same.toml": BEFORE, "/new.toml": BEFORE.replace("10s", "20s") };
   const same = await hb(["apply", "/same.toml", "--check"], { files });
   assertEquals([same.code, same.requests], [0, []]);
@@ -37,7 +40,7 @@ Deno.test("the file in force changes nothing, and --check tells scripts so", asy
   assertEquals((await hb(["apply", "/new.toml", "--dry-run"], { files })).code, 0);
 });
 
-Deno.test("hb set gives the file with one value changed, a number or a text as the key wants it", async () => {
+Deno.test("hb set changes or removes one value, and writes it with the key's type", async () => {
   const given = async (...args: readonly string[]) => {
     const { requests } = await hb(["set", ...args, "--timeout=1ms"]);
     return requests.map((one) => one.kind === "changeConfig" ? one.text : one.kind);
@@ -51,7 +54,7 @@ Deno.test("hb set gives the file with one value changed, a number or a text as t
   ]);
 });
 
-Deno.test("what hb set cannot do is said", async () => {
+Deno.test("hb set reports a missing value, an unknown node and an unknown key", async () => {
   assertEquals((await hb(["set", "cluster.deadtime"])).code, 64);
   const wrong = await hb(["set", "node.n3.votes", "2"]);
   assertEquals(wrong.code, 1);

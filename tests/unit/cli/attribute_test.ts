@@ -22,7 +22,7 @@ async function typed(words: string) {
   return { code, said: world.printed, complaints: world.complaints, requests: world.requests };
 }
 
-Deno.test("hb attribute shows one, or all with their kinds", async () => {
+Deno.test("hb attribute prints one attribute, or all attributes with their kinds", async () => {
   assertEquals((await typed("attribute n1 site")).said, ["north"]);
   assertEquals((await typed("attribute n1 pingd -t")).said, ["100"]);
   assertEquals((await typed("attribute n1 cpu --utilization")).said, ["4"]);
@@ -33,7 +33,7 @@ Deno.test("hb attribute shows one, or all with their kinds", async () => {
   ]);
 });
 
-Deno.test("hb attribute sets and deletes, for good unless told otherwise", async () => {
+Deno.test("hb attribute sets and deletes attributes, which are permanent by default", async () => {
   const asked = async (words: string) => (await typed(words)).requests;
   const site = { kind: "attribute", node: "n2", name: "site" };
   assertEquals(await asked("attribute n2 site south") as unknown, [
@@ -47,7 +47,7 @@ Deno.test("hb attribute sets and deletes, for good unless told otherwise", async
   ]);
 });
 
-Deno.test("hb attribute says what is not there, and what makes no sense", async () => {
+Deno.test("hb attribute fails for an unknown attribute or node, and for invalid usage", async () => {
   const { code, complaints } = await typed("attribute n1 none");
   assertEquals(code, 1);
   assertStringIncludes(complaints[0]!, "no permanent attribute of this name is set");
@@ -56,7 +56,7 @@ Deno.test("hb attribute says what is not there, and what makes no sense", async 
   assertEquals((await typed("attribute n1 site south --delete")).code, 64);
 });
 
-Deno.test("hb tool hands on what it is given as it was typed, and knows its tools", async () => {
+Deno.test("hb tool passes its arguments unchanged to the tool, and rejects an unknown tool", async () => {
   assertEquals((await typed("tool crm_node -l")).said, ["1 n1 member", "2 n2 member"]);
   assertEquals((await typed("tool crm_attribute -N n1 -n site -Gq")).said, ["north"]);
   const set = await typed("tool crm_attribute -N n1 -n db -l reboot -v -INFINITY");

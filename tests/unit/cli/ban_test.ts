@@ -57,7 +57,7 @@ Deno.test("a ban of a group or any member moves the group and blocks a move back
   }
 });
 
-Deno.test("banning the last node warns, survives restarts and expires", async () => {
+Deno.test("banning the last eligible node warns; bans survive restarts and expire on time", async () => {
   const rig = web();
   await hb(rig, N1, "ban web n2");
   await hb(rig, N1, "tool crm_resource -B -r web -N n3 --lifetime PT10S");
@@ -94,7 +94,7 @@ Deno.test("a ban of the promoted role demotes, and an agent's ban stops the inst
   );
 });
 
-Deno.test("a ban with its own ID is saved and known to the DC, and only the ID lifts it", async () => {
+Deno.test("a ban with a custom ID is saved and reaches the DC, and only clear --id lifts it", async () => {
   const rig = database();
   assertEquals(submit(rig, N2, FENCE_PEER), null);
   assertEquals(bansIn(rig.host(N2).disk.saved?.settings ?? {}, rig.config).length, 1);

@@ -2,7 +2,7 @@ import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import { fakeWorld, type Scene } from "./fake_world.ts";
 
-/** A world in which reading a file is a bug. */
+/** A fake world whose `readFile` throws, to simulate an internal error. */
 const broken = (environment: Scene["environment"] = {}) =>
   fakeWorld({
     environment,
@@ -13,7 +13,7 @@ const broken = (environment: Scene["environment"] = {}) =>
     },
   });
 
-Deno.test("a bug is told in sentences, with what to report, and has an exit status of its own", async () => {
+Deno.test("an internal error prints how to report it, without a stack trace, and exits with 70", async () => {
   const world = broken();
   assertEquals(await main(["check", "my file.toml"], world), 70);
   assertEquals(world.printed, []);
@@ -28,7 +28,7 @@ Deno.test("a bug is told in sentences, with what to report, and has an exit stat
   assertMatch(advice, /HB_DEBUG=1/);
 });
 
-Deno.test("where it happened is said in full to those who ask", async () => {
+Deno.test("an internal error prints its stack trace if HB_DEBUG is set", async () => {
   const world = broken({ HB_DEBUG: "1" });
   assertEquals(await main(["check"], world), 70);
   assertMatch(world.complaints.join("\n"), /\n\s+at /);

@@ -1,4 +1,4 @@
-/** hb by another name: what a symlink to it is called decides what it answers as. */
+/** hb as a multi-call binary: the name of the symlink selects the tool that it emulates. */
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import { TOOL_NAMES } from "../../../src/interop/tools/mod.ts";
@@ -18,22 +18,22 @@ async function called(
   return { ...world, status };
 }
 
-Deno.test("by an old command's name hb is that command", async () => {
+Deno.test("hb acts as crm_mon or cl_status if it is invoked by that name", async () => {
   const mon = await called("crm_mon", "-1");
   assertEquals([mon.status, mon.complaints], [0, []]);
   assertStringIncludes(mon.printed.join("\n"), "Cluster Summary");
   assertEquals((await called("cl_status", "nodestatus n2")).printed, ["active"]);
-  // Its options are its own, those too that hb has for itself.
+  // The tool handles all options, including those that hb also has, such as --version.
   assertMatch((await called("crm_resource", "--version")).printed.join(), /^Pacemaker 2/);
 });
 
-Deno.test("by any other name it is hb", async () => {
+Deno.test("hb runs its own commands if it is invoked by a name that is not a tool", async () => {
   for (const name of ["hb", "deno", "hb-0.2", "constructor", ""]) {
     assertMatch((await called(name, "version")).printed.join(), /^hb \d/, name);
   }
 });
 
-Deno.test("what hb has a command for is done by it, and ends as the old one did", async () => {
+Deno.test("a tool delegates to hb commands, but keeps the original tool's exit statuses", async () => {
   const standby = await called("crm", "node standby n2");
   assertEquals(standby.requests, [{ kind: "standby", node: n2, on: true }]);
   assertEquals((await called("crm", "resource stop web", [])).status, 1);
@@ -52,13 +52,13 @@ Deno.test("crm_mon prints Pacemaker's error if hb is stopped, and otherwise the 
   }
 });
 
-Deno.test("crm_simulate -L is of the cluster as it runs", async () => {
+Deno.test("crm_simulate -L simulates the running cluster", async () => {
   const { status, printed, complaints } = await called("crm_simulate", "-sL");
   assertEquals([status, complaints], [0, []]);
   assertStringIncludes(printed.join("\n"), "Transition Summary:");
 });
 
-Deno.test("the help names all old commands, and how to have them", async () => {
+Deno.test("hb help lists every emulated tool and shows how to link it", async () => {
   const help = (await called("hb", "help")).printed.join("\n");
   for (const name of TOOL_NAMES) assertMatch(help, new RegExp(`^ .*\\b${name}\\b`, "m"));
   assertStringIncludes(help, "ln -s /usr/local/bin/hb /usr/local/sbin/crm_mon");

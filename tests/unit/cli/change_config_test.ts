@@ -13,7 +13,10 @@ const BEFORE = `[cluster]\nname = "shop"\ndeadtime = "10s"\n${TWO_NODES}`;
 const CONCURRENT = `# Another change.\n${BEFORE}`;
 const SET = ["set", "cluster.deadtime", "20s", "--timeout=1s"];
 
-/** The daemon answers each attempt with the next state, and has `CONCURRENT` after the first. */
+/**
+ * Runs a command against a fake daemon that gives each attempt the next of `states`. After the
+ * first attempt, the active configuration is `CONCURRENT`.
+ */
 async function run(
   args: readonly string[],
   states: readonly RevisionsView["changes"][number]["state"][],
@@ -48,20 +51,20 @@ async function run(
   return { code, sent, errors: world.complaints.join("\n") };
 }
 
-Deno.test("after a conflict, an edit is repeated on the new text", async () => {
+Deno.test("hb set retries its edit on the new configuration after a conflict", async () => {
   const { code, sent } = await run(SET, ["conflict", "committed"]);
   assertEquals(code, 0);
   assertEquals(sent.map(({ base }) => base), [BEFORE, CONCURRENT].map(hashOfText));
   assertEquals(sent[1]?.text, CONCURRENT.replace("10s", "20s"));
 });
 
-Deno.test("a whole file does not undo a concurrent change", async () => {
+Deno.test("hb apply fails after a conflict instead of undoing the concurrent change", async () => {
   const { code, sent, errors } = await run(["apply", "/new.toml"], ["conflict"]);
   assertEquals([code, sent.length], [1, 1]);
   assertMatch(errors, /changed in the meantime.*Nothing was changed/s);
 });
 
-Deno.test("only a refusal reports that nothing was changed", async () => {
+Deno.test('a failed change prints "Nothing was changed" only if the cluster refused it', async () => {
   assertMatch((await run(SET, ["refused"])).errors, /the reason\nNothing was changed/);
   for (const state of ["pending", "unknown", "committed"] as const) {
     const { code, errors } = await run(SET, [state], "failed");
@@ -71,7 +74,7 @@ Deno.test("only a refusal reports that nothing was changed", async () => {
   }
 });
 
-Deno.test("one node of two warns unless its peer has stopped cleanly", async () => {
+Deno.test("a change on one node of two warns unless the peer has shut down cleanly", async () => {
   for (const because of ["silent", "left"] as const) {
     const { snapshot: before, ...rest } = documentOf();
     const nodes = [before.nodes[0]!, { ...before.nodes[1]!, because }];
@@ -102,7 +105,7 @@ Deno.test("the --without-quorum preview accepts the removal of lost nodes, but n
   assertEquals<unknown>(await preview(BEFORE.replace("shop", "mall"), "--without-quorum"), unsafe);
 });
 
-Deno.test("a change and hb check warn of a peer that still has the two-node file", async () => {
+Deno.test("hb set and hb check warn if a peer still has the two-node configuration", async () => {
   const plain = documentOf();
   const loaded = { number: 1, digest: "0", parent: null, who: null, node: n2, when: 0, what: "" };
   const revisions = { loaded, installs: [], changes: [], discarded: null, twoNodePeer: n2 };

@@ -1,4 +1,7 @@
-/** Whether a change can be made on the running cluster, before it is made. */
+/**
+ * `hb check --against`: previews a configuration change, and whether a running cluster can apply it
+ * safely.
+ */
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import type { StatusDocument } from "../../../src/views/status/mod.ts";
@@ -18,7 +21,7 @@ interface Draft {
   readonly more?: string;
 }
 
-/** The cluster of `documents.ts`, and what is to be changed of it. */
+/** The cluster.toml of the cluster in `documents.ts`, with the changes in `draft`. */
 const toml = (draft: Draft = {}): string => {
   const members = draft.members ?? ["vip", "nginx"];
   return `[cluster]
@@ -63,12 +66,12 @@ async function check(before: string, after: string, scene: Scene = {}) {
 
 const running = (...documents: readonly StatusDocument[]): Scene => ({ documents });
 
-Deno.test("the same file is no difference", async () => {
+Deno.test("hb check --against reports no difference for an identical file", async () => {
   const { code, compared } = await check(toml(), toml());
   assertEquals([code, compared], [0, "No difference from /old.toml."]);
 });
 
-Deno.test("times that all nodes take together are safe, and nothing stops", async () => {
+Deno.test("a change of keepalive and deadtime is safe, applies cluster-wide and stops no resource", async () => {
   const after = toml().replace('deadtime = "10s"', 'deadtime = "5s"\nkeepalive = "500ms"');
   const { code, compared } = await check(toml(), after, running(documentOf()));
   assertEquals(code, 0);
@@ -82,7 +85,7 @@ Deno.test("times that all nodes take together are safe, and nothing stops", asyn
   assertEquals(/Resource actions|NOT safe/.test(compared), false, compared);
 });
 
-Deno.test("what each node takes by itself is told apart", async () => {
+Deno.test("changes that each node applies on its own reload are listed under their own heading", async () => {
   const after = toml({ cluster: "auto_failback = true", nginx: 'monitor = "3s"' });
   const { code, compared } = await check(toml(), after);
   assertEquals([code, compared], [
@@ -94,7 +97,7 @@ Deno.test("what each node takes by itself is told apart", async () => {
   ]);
 });
 
-Deno.test("a node may be added before or after; one is taken out only once hb there has stopped", async () => {
+Deno.test("adding a node is always safe, but removing one is safe only after hb has stopped on it", async () => {
   const three = toml({ nodes: ["n1", "n2", "n3"] });
   const added = await check(toml(), three, running(documentOf()));
   assertEquals(added.code, 0);
@@ -116,7 +119,7 @@ Deno.test("a node may be added before or after; one is taken out only once hb th
   assertStringIncludes(left.compared, "    n3 is removed: hb is already stopped on it\n");
 });
 
-Deno.test("what cannot be changed while hb runs is refused by the engine's own rules", async () => {
+Deno.test("renaming the cluster or changing a link's port is reported as unsafe while hb runs", async () => {
   const renamed = await check(toml(), toml({ name: "store" }));
   assertEquals(renamed.code, 75);
   assertStringIncludes(
@@ -131,7 +134,7 @@ Deno.test("what cannot be changed while hb runs is refused by the engine's own r
   );
 });
 
-Deno.test("which resources are restarted, started, stopped, and why, by what runs now", async () => {
+Deno.test("the preview lists the resource actions that the change causes in the current state", async () => {
   const scene = () => running(documentOf());
   const vip = await check(toml(), toml({ address: "10.0.0.10" }), scene());
   assertEquals(vip.code, 0);
@@ -153,7 +156,7 @@ Deno.test("which resources are restarted, started, stopped, and why, by what run
   assertMatch(away.compared, /vip: move n1 -> n2.*\n {4}nginx: move n1 -> n2/);
 });
 
-Deno.test("values of parameters, which may be secret, are not told", async () => {
+Deno.test("the preview does not print parameter values, which may be secret", async () => {
   const after = toml({ nginx: "", more: "" }).replace(
     'agent = "lsb:nginx"',
     [
@@ -180,7 +183,7 @@ Deno.test("the preview names a stopped resource whose agent or parameters change
   assertMatch(reordered.compared, /^No difference/);
 });
 
-Deno.test("fencing taken out: which promise is lost, and why", async () => {
+Deno.test("removing a fence device lists the weakened guarantees with their reasons", async () => {
   const fenced = toml({ more: '[[fence]]\nname = "hand"\nagent = "manual"\n' });
   const { code, compared } = await check(fenced, toml());
   assertEquals(code, 0);
@@ -194,7 +197,7 @@ Deno.test("fencing taken out: which promise is lost, and why", async () => {
   );
 });
 
-Deno.test("without a daemon, or with a bad file, that is what is said", async () => {
+Deno.test("hb check --against fails if the daemon is stopped or either configuration is invalid", async () => {
   const none = await check(toml(), toml(), { documents: [] });
   assertEquals([none.code, none.complaints], [69, "Cannot talk to the daemon on /run/hb/hb.sock"]);
   const strange = await check("[clutser]\n", toml(), running(documentOf()));
@@ -207,7 +210,7 @@ Deno.test("without a daemon, or with a bad file, that is what is said", async ()
   assertEquals((await check(toml(), "[clutser]\n")).code, 78);
 });
 
-Deno.test("what is down is no reason to promise moves of what rests", async () => {
+Deno.test("the preview predicts no resource action merely because a node is offline", async () => {
   const down = documentOf({
     nodes: [ownView(), peerView({ name: n2, standing: "offline", because: "silent" })],
   });
@@ -215,7 +218,7 @@ Deno.test("what is down is no reason to promise moves of what rests", async () =
   assertEquals(/Resource actions/.test(compared), false, compared);
 });
 
-Deno.test("a change that waits already is told", async () => {
+Deno.test("the preview lists a change that is already pending", async () => {
   const next = { changes: ["nodes", "deadtime"], awaited: [] };
   const waiting = documentOf({ config: { outdated: false, next, keyless: [] } });
   const { compared } = await check(toml(), toml(), running(waiting));

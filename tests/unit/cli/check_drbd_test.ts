@@ -75,7 +75,7 @@ Deno.test("hb check and the readiness verification warn unless DRBD can report a
   }
 });
 
-Deno.test("hb check names the settings that keep a secondary from missing its ban", async () => {
+Deno.test("hb check names the settings that prevent a DRBD secondary from missing its ban", async () => {
   const drbd = '[[resource]]\nname = "drbd"\nagent = "ocf:linbit:drbd"\n' +
     'params = { drbd_resource = "r0", drbdconf = "/dev/null" }\n';
   const fence = '[[fence]]\nname = "power"\nagent = "command"\ncommand = ["/bin/false"]\n';

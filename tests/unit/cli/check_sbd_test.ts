@@ -14,7 +14,7 @@ Deno.test("hb check warns of a stopped sbd, a shared watchdog and the onoff meth
   assertMatch(output, /warning: Unsafe SBD method/);
 });
 
-Deno.test("SBD covers neither a paused virtual machine nor the fencing of an unseen node", () => {
+Deno.test("SBD's guarantees exclude a paused virtual machine and power-up without the peer", () => {
   const text = example.replace("[cluster]", "[cluster]\nwait_for_all = false");
   const promises = guaranteesOf(parseConfig(text, "c.toml").config!);
   assertEquals(promises.filter((row) => !row.atMostOne).map((row) => row.fault), ["vmPause"]);

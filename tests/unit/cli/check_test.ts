@@ -24,13 +24,13 @@ async function check(text: string, ...more: readonly string[]) {
   return { code, text: world.printed.join("\n"), complaints: world.complaints.join("\n") };
 }
 
-Deno.test("a good file is called good, with what is in it", async () => {
+Deno.test("hb check reports a valid file as good and counts its nodes, links and resources", async () => {
   const { code, text } = await check(toml(["n1", "n2"]));
   assertEquals(code, 0);
   assertMatch(text, /\/c\.toml: good \(2 nodes, 1 link, 1 resource; \d warnings?\)$/);
 });
 
-Deno.test("--keys checks another keys file than the configured one", async () => {
+Deno.test("--keys checks the given keys file instead of the configured one", async () => {
   const text = toml(["n1", "n2"]).replace("/keys", "/not-installed");
   const world = fakeWorld({ files: { "/c.toml": text, "/keys": KEYS, "/bad": "key-1 07\n" } });
   assertEquals(await main(["check", "/c.toml", "--keys", "/keys"], world), 0);
@@ -70,7 +70,7 @@ Deno.test("--verbose shows each guarantee with its reason and remedies", async (
   assertEquals(invalid.text.includes("split brain possible"), false);
 });
 
-Deno.test("how long a failover takes is told by the timeouts, and as it was measured here", async () => {
+Deno.test("--verbose shows the worst-case failover time beside the last measured times", async () => {
   const started = { kind: "operation", resource: "vip", action: "start", good: true, took: 31 };
   const kept = [
     started,
@@ -98,11 +98,11 @@ Deno.test("how long a failover takes is told by the timeouts, and as it was meas
   assertEquals(alone.text.includes("Worst-case failover time"), false);
 });
 
-Deno.test("under --strict a warning is as bad as an error", async () => {
+Deno.test("--strict treats a warning as an error", async () => {
   assertEquals((await check(toml(["n1", "n2"]), "--strict")).code, 78);
 });
 
-Deno.test("every problem is told with its place, and the status is 78", async () => {
+Deno.test("hb check reports every error with its line and column, and exits with 78", async () => {
   const { code, text } = await check(toml(["n1", "n2"], "intreval = 3\n[satus]\n"));
   assertEquals(code, 78);
   assertMatch(text, /^\/c\.toml:\d+:\d+: error: .*intreval/m);
@@ -110,7 +110,7 @@ Deno.test("every problem is told with its place, and the status is 78", async ()
   assertMatch(text, /2 errors/);
 });
 
-Deno.test("on a host that is no node the host is not checked, and that is said", async () => {
+Deno.test("hb check reports that it skips the host checks on a host that is not a node", async () => {
   const { code, text } = await check(toml(["a", "b"]));
   assertEquals(code, 0);
   assertStringIncludes(text, "host checks skipped because this host is not a cluster node");
@@ -122,13 +122,13 @@ Deno.test("--node checks the host as that node", async () => {
   assertMatch(text, /error: Cannot find this node in the file: this host is called n1/);
 });
 
-Deno.test("a file that cannot be read is told with the reason", async () => {
+Deno.test("hb check reports why a file cannot be read", async () => {
   const world = fakeWorld();
   assertEquals(await main(["check"], world), 78);
   assertEquals(world.complaints, ["Cannot read /etc/hb/cluster.toml: there is no such file"]);
 });
 
-Deno.test("the keys that hb keygen prints are the keys that hb check accepts", async () => {
+Deno.test("hb check accepts the keys that hb keygen prints", async () => {
   const world = fakeWorld();
   assertEquals(await main(["keygen"], world), 0);
   const files = { "/c.toml": toml(["n1", "n2"]), "/keys": world.printed.join("\n") };
@@ -136,7 +136,7 @@ Deno.test("the keys that hb keygen prints are the keys that hb check accepts", a
   assertEquals(await main(["check", "/c.toml"], checked), 0);
 });
 
-Deno.test("the agents of promotable clones are asked whether they can promote", async () => {
+Deno.test("hb check warns if the agent of a promotable clone has no promote action", async () => {
   const text = toml(
     ["n1", "n2"],
     '[[clone]]\nname = "dbs"\nof = "db"\npromotable = true\n' +
@@ -161,7 +161,7 @@ Deno.test("the agents of promotable clones are asked whether they can promote", 
   assertMatch(world.printed.join("\n"), /warning: db can never be promoted: .* only start, stop/);
 });
 
-Deno.test("--print gives the configuration alone, with its defaults, and the rest as a complaint", async () => {
+Deno.test("--print writes the configuration with defaults to stdout and the verdict to stderr", async () => {
   const { code, text, complaints } = await check(toml(["n1", "n2"]), "--print");
   assertEquals(code, 0);
   assertStringIncludes(text, '\ndeadtime = "10s"\n');

@@ -1,4 +1,7 @@
-/** Commands try a new or changed health check on the nodes that run the resource. */
+/**
+ * Before a new or changed health check is committed, it runs once (a trial) on the nodes that run
+ * the resource.
+ */
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { ok } from "../../../src/base/mod.ts";
 import { type CheckResult, type NodeName, nodeName } from "../../../src/model/mod.ts";
@@ -20,7 +23,7 @@ const RESULTS: Readonly<Record<string, CheckResult>> = {
 };
 
 class TrialRig extends Rig {
-  /** The node of each trial. */
+  /** The node on which each trial ran, in order. */
   readonly triedOn: NodeName[] = [];
 
   override give(name: NodeName, daemon: Daemon, input: Input): void {
@@ -60,7 +63,7 @@ const setPort = (port: number): string => `set resource.app.check.http ${url(por
 const withFile = (rig: Rig, line: string, edit: (text: string) => string): Promise<string> =>
   hb(rig, n2, line, { readFile: () => Promise.resolve(ok(edit(textOf(rig.config)))) });
 
-Deno.test("a check that passes on the active node takes effect", async () => {
+Deno.test("a changed health check is applied if it passes on the active node", async () => {
   const rig = cluster();
   const output = await hb(rig, n2, setPort(8080));
   assertMatch(output, /^\[0\].*On n1, the new health check of app \(.*8080\/\) passed: HTTP/s);
@@ -68,7 +71,7 @@ Deno.test("a check that passes on the active node takes effect", async () => {
   assertEquals([rig.triedOn, rig.urls], [[n1], [url(8080), url(8080)]]);
 });
 
-Deno.test("a check that fails or cannot run is refused with its result", async () => {
+Deno.test("a changed health check is refused, with its result, if it fails or cannot run", async () => {
   const rig = cluster();
   for (const flag of ["", " --dry-run", " --check"]) {
     assertMatch(
@@ -83,7 +86,7 @@ Deno.test("a check that fails or cannot run is refused with its result", async (
   assertNotMatch(JSON.stringify(engineOf(rig, n2).snapshot(rig.now).revisions), /hunter2/);
 });
 
-Deno.test("a dry run tries the check and changes nothing", async () => {
+Deno.test("a dry run tries the changed health check and changes nothing", async () => {
   const rig = cluster();
   assertMatch(await hb(rig, n2, `${setPort(8080)} --dry-run`), /^\[0\].*passed/s);
   assertMatch(await hb(rig, n2, `${setPort(8080)} --check`), /^\[2\].*passed/s);
@@ -101,14 +104,14 @@ Deno.test("--force accepts a failing check with a warning", async () => {
   }
 });
 
-Deno.test("a failed trial is a warning if the same change restarts the service", async () => {
+Deno.test("a failing new health check only warns if the same change restarts the service", async () => {
   const rig = cluster();
   const edit = (text: string): string =>
     text.replace(ORIGINAL, url(81)).replaceAll("ocf:heartbeat:Dummy", "ocf:pacemaker:Dummy");
   assertMatch(await withFile(rig, "apply /new.toml", edit), /^\[0\].*Warning: .*restarts the/s);
 });
 
-Deno.test("a failed trial is a warning if the active check fails too", async () => {
+Deno.test("a failing new health check only warns if the current check fails too", async () => {
   const check = `check = { http = "${ORIGINAL}", interval = "1s" }`;
   const ignored = 'operation = [{ name = "monitor", interval = "1s", on_fail = "ignore" }]';
   const rig = cluster({ defaults: [], resource: { app: [AGENT, check, ignored] } });
@@ -117,7 +120,7 @@ Deno.test("a failed trial is a warning if the active check fails too", async () 
   assertMatch(await hb(rig, n2, setPort(81)), /^\[0\].*Warning: .*does not pass either/s);
 });
 
-Deno.test("a trial is a warning if it is inconclusive or the resource is unmanaged", async () => {
+Deno.test("a health check trial only warns if it is inconclusive or the resource is unmanaged", async () => {
   const rig = cluster();
   assertMatch(await hb(rig, n2, setPort(83)), /^\[0\].*did not finish.*inconclusive/s);
   await hb(rig, n2, "unmanage web");
@@ -131,7 +134,7 @@ Deno.test("the check of a stopped resource is accepted with a warning", async ()
   assertEquals(rig.triedOn, []);
 });
 
-Deno.test("only a change that can make a check fail causes a trial", async () => {
+Deno.test("a health check is tried only if the change could make it fail", async () => {
   const rig = cluster();
   await hb(rig, n2, setPort(8080));
   for (const setting of ["fall 3", "interval 2s", "timeout 1500ms", "timeout --unset"]) {
@@ -140,7 +143,7 @@ Deno.test("only a change that can make a check fail causes a trial", async () =>
   assertMatch(await hb(rig, n2, "set resource.app.check.timeout 1s"), /passed/);
 });
 
-Deno.test("pcs tries a check whose default timeout it shortens, unless it is forced", async () => {
+Deno.test("pcs refuses a shorter monitor interval if the health check then fails, unless forced", async () => {
   const resource = { app: [AGENT, 'monitor = "4s"', `check = { http = "${url(81)}" }`] };
   const rig = cluster({ resource });
   for (const key of ["timeout", "interval"]) {

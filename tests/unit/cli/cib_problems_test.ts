@@ -1,4 +1,4 @@
-/** What a Pacemaker's CIB has that is passed over, or cannot be used, is said. */
+/** `hb simulate --cib` reports the CIB elements that it ignores or cannot support. */
 import { assertEquals } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import { document, dummy } from "../interop/cib/small_cib.ts";
@@ -10,7 +10,7 @@ async function complaintsOf(cib: string) {
   return { code, lines: world.complaints.join("\n").split("\n") };
 }
 
-Deno.test("what is passed over is said, the like of it gathered", async () => {
+Deno.test("hb simulate --cib warns about ignored elements and groups similar warnings", async () => {
   const ghosts = Array.from(
     { length: 16 },
     (_, at) => `<rsc_location id="l${at}" rsc="ghost${at}" node="node1" score="1"/>`,
@@ -30,7 +30,7 @@ Deno.test("what is passed over is said, the like of it gathered", async () => {
   ]);
 });
 
-Deno.test("what cannot be used is refused", async () => {
+Deno.test("hb simulate --cib refuses an unsupported element and malformed XML", async () => {
   assertEquals(await complaintsOf(document({ resources: '<bundle id="b"/>' })), {
     code: 78,
     lines: ["/c.xml: bundle b is a bundle, which hb does not support"],

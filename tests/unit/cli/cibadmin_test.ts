@@ -16,7 +16,10 @@ const onlyOn = (...names: string[]): string =>
 const change = (operation: string, xml: string): string =>
   `<change operation="${operation}" path="/cib/configuration/constraints">${xml}</change>`;
 
-/** `hb` splits its command line at spaces. */
+/**
+ * Replaces the spaces in the XML by tabs, because the `hb` helper splits its command line at
+ * spaces.
+ */
 const cibadmin = (rig: Rig, node: NodeName, options: string, xml: string): Promise<string> =>
   hb(rig, node, `tool cibadmin ${options} -X ${xml.replaceAll(" ", "\t")}`);
 
@@ -56,7 +59,7 @@ Deno.test("cibadmin waits for a new DC, and retries until its timeout", async ()
   assertEquals(allowed(rig), [member]);
 });
 
-Deno.test("a silent node is neither reachable nor reported as down until it is fenced", async () => {
+Deno.test("an unreachable node fails crmadmin -S, and is not expected down until it is fenced", async () => {
   const rig = cluster();
   assertMatch(await hb(rig, N2, "tool crmadmin -t 3600ms -S n3"), /^\[0\].*: ok$/);
   isolate(rig, N3);

@@ -67,7 +67,7 @@ async function hb(args: readonly string[], files: Record<string, string> = {}) {
   return { lines: world.printed.join("\n").split("\n"), complaints: world.complaints.join("\n") };
 }
 
-Deno.test("hb why merges the nodes' events by one clock, without access to the files", async () => {
+Deno.test("hb why merges the nodes' events, corrected for clock offset, without reading files", async () => {
   const { lines: [header = "", ...steps], complaints } = await hb(["why"]);
   assertMatch(header, /as recorded on n1 and n2:$/);
   assertMatch(steps[0] ?? "", /On n1 and n2: .*DC/);
@@ -81,13 +81,13 @@ Deno.test("hb why merges the nodes' events by one clock, without access to the f
   assertMatch(complaints, /^Clock offset: n2 is 1m.* ahead/m);
 });
 
-Deno.test("hb history names each event's node, and a history that is incomplete", async () => {
+Deno.test("hb history shows the node of each event and warns if the history is incomplete", async () => {
   const { lines, complaints } = await hb(["history"]);
   assertEquals(lines.map((each) => each.slice(25, 27)).join(" "), "n2 n1 n2 n2 n2 n1 n2");
   assertMatch(complaints, /^Incomplete history: the events of n1 before .* as root on n1$/m);
 });
 
-Deno.test("root sees the older events of the file, and the recent ones that it lacks", async () => {
+Deno.test("hb history as root merges older events from the file with recent ones from the daemon", async () => {
   const old = line("n1", -5000, { kind: "leaving" });
   const files = { "/state/history.jsonl": `${old}\n${OWN[0]}\n{"at":15` };
   assertEquals(await hb(["history", "--local", "--json"], files), {
@@ -96,7 +96,7 @@ Deno.test("root sees the older events of the file, and the recent ones that it l
   });
 });
 
-Deno.test("without a daemon, hb history reads the file and reports that", async () => {
+Deno.test("hb history falls back to the local file, with a notice, if the daemon is stopped", async () => {
   const world = fakeWorld({ files: { "/var/lib/hb/history.jsonl": OWN.join("\n") } });
   assertEquals(await main(["history", "--json"], world), 0);
   assertEquals(world.printed, [OWN.join("\n")]);

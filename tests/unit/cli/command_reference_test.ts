@@ -63,7 +63,7 @@ Deno.test("the help and the man page list each command under its heading", async
   }
 });
 
-Deno.test("every example parses", async () => {
+Deno.test("every example in the help is a valid command line", async () => {
   for (const command of await allCommands()) {
     for (const { args } of command.examples) {
       const words = args === "" ? [] : args.split(" ");

@@ -39,12 +39,12 @@ async function edit(
   return { result: { code, kept, sent }, output };
 }
 
-Deno.test("VISUAL gets a private file, which is removed if unchanged", async () => {
+Deno.test("hb config edit opens a private file in $VISUAL, and removes it if unchanged", async () => {
   const VISUAL = `sh -c 'test $(stat -c %a "$0")$(stat -c %a "\${0%/*}") = 600700'`;
   assertEquals((await edit({ VISUAL, EDITOR })).result, { code: 0, kept: null, sent: [] });
 });
 
-Deno.test("an edit that the cluster refuses is kept", async () => {
+Deno.test("hb config edit keeps the draft if the cluster refuses the change", async () => {
   const { result, output } = await edit({ EDITOR });
   assertEquals(result, { code: 1, kept: AFTER, sent: [AFTER] });
   assertStringIncludes(output, '-deadtime = "10s"\n+deadtime = "20s"');
@@ -70,7 +70,7 @@ Deno.test("an edit does not overwrite a concurrent change", async () => {
   assertStringIncludes(output, "changed while you were editing");
 });
 
-Deno.test("the file of an editor that fails is kept, but not sent", async () => {
+Deno.test("hb config edit keeps the draft and sends nothing if the editor fails", async () => {
   const { result } = await edit({ EDITOR: `${EDITOR} "$1"; false` });
   assertEquals(result, { code: 1, kept: AFTER, sent: [] });
 });

@@ -1,4 +1,4 @@
-/** What is in force, as a cluster.toml, and what of it is told. */
+/** `hb config`: prints the active configuration as a cluster.toml, with its secrets redacted. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import { documentOf } from "../views/status/documents.ts";
@@ -48,7 +48,7 @@ async function config(...more: readonly string[]) {
   return { code, text: world.printed.join("\n"), complaints: world.complaints };
 }
 
-Deno.test("what is in force is printed with its defaults, and no secret", async () => {
+Deno.test("hb config prints the active configuration with defaults and redacts secrets", async () => {
   const { code, text } = await config();
   assertEquals(code, 0);
   assertStringIncludes(text, '\nkeepalive = "1s"\n');
@@ -65,7 +65,7 @@ Deno.test("what is in force is printed with its defaults, and no secret", async 
   assertStringIncludes(text, 'headers = { X-Token = "****" }');
 });
 
-Deno.test("with --secrets it is a file that says the same", async () => {
+Deno.test("hb config --secrets prints a file that is equivalent to the active configuration", async () => {
   const { text } = await config("--secrets");
   assertStringIncludes(text, 'password = "x", pin = "4711", url = "http://u:sesame@h/"');
   const world = fakeWorld({ files: { "/c.toml": text } });
@@ -73,7 +73,7 @@ Deno.test("with --secrets it is a file that says the same", async () => {
   assertEquals(world.printed.join("\n"), text);
 });
 
-Deno.test("what this hb does not understand is not printed in part", async () => {
+Deno.test("hb config prints nothing if the active configuration has an unknown key", async () => {
   const world = fakeWorld({ documents: [documentOf()], inForce: `${IN_FORCE}tomorrow = 1\n` });
   assertEquals(await main(["config"], world), 1);
   assertEquals(world.printed, []);

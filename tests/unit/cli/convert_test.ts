@@ -15,7 +15,7 @@ async function run(typed: string, files: Readonly<Record<string, string>>, more:
   return { world, status: await main(`convert ${typed}`.split(" "), world) };
 }
 
-Deno.test("a directory becomes cluster.toml on standard output, and nothing else is printed", async () => {
+Deno.test("hb convert prints only the cluster.toml for a Heartbeat directory", async () => {
   const { world, status } = await run("/etc/ha.d/", FILES);
   assertEquals([status, world.complaints.join("")], [0, ""]);
   const { config } = parseConfig(world.printed.join("\n"), "cluster.toml");
@@ -23,12 +23,12 @@ Deno.test("a directory becomes cluster.toml on standard output, and nothing else
   assertEquals(config?.groups.map(({ members }) => members.length), [2]);
 });
 
-Deno.test("-o writes both files, keys for root alone, and never over others' work", async () => {
+Deno.test("hb convert -o writes cluster.toml and a private keys file, and overwrites only with --force", async () => {
   const { world, status } = await run("/etc/ha.d -o /new", FILES);
   assertEquals([status, world.complaints.join("")], [0, ""]);
   const [toml, keys] = ["/new/cluster.toml", "/new/keys"].map((path) => world.written.get(path));
   assertEquals([toml?.mode, keys?.mode], [0o640, 0o600]);
-  // The old secret is there, and is taken from nobody.
+  // The Heartbeat secret is kept as a comment, so it is not an accepted key.
   assertStringIncludes(keys?.text ?? "", "# heartbeat-1 30313233343536373839616263646566");
   assertEquals(parseKeys(keys?.text ?? "", "keys").keys?.length, 1);
 
@@ -39,7 +39,7 @@ Deno.test("-o writes both files, keys for root alone, and never over others' wor
   assertEquals((await run("/etc/ha.d --force -o /new", there)).world.written.size, 2);
 });
 
-Deno.test("the exit status says whether all is there, and each remark where it is about", async () => {
+Deno.test("hb convert prints each remark with its position and exits with a matching status", async () => {
   const table: readonly (readonly [string, number, string])[] = [
     ["\trealtime off", 0, ""],
     ["  tipc eth0", 1, "/etc/ha.d/ha.cf:6:3: to be decided: tipc eth0: "],
@@ -54,7 +54,7 @@ Deno.test("the exit status says whether all is there, and each remark where it i
   }
 });
 
-Deno.test("what cannot be read or is nothing to convert is told by name", async () => {
+Deno.test("hb convert names an input that is unreadable or has nothing to convert", async () => {
   const table: readonly (readonly [string, RegExp])[] = [
     ["/etc/none", /^Cannot read \/etc\/none: there is no such file$/],
     ["/var", /^Cannot convert \/var: the directory contains no ha.cf, /],
@@ -67,7 +67,7 @@ Deno.test("what cannot be read or is nothing to convert is told by name", async 
   }
 });
 
-Deno.test("on one of two nodes the addresses of a ucast line are found", async () => {
+Deno.test("hb convert infers both ucast addresses if it runs on one of the two nodes", async () => {
   const files = { ...FILES, "/etc/ha.d/ha.cf": "node n1 n2\nucast eth0 10.0.0.2\n" };
   const links = async (lines: string, resources: string) => {
     const { world, status } = await run("/etc/ha.d", {
@@ -85,11 +85,11 @@ Deno.test("on one of two nodes the addresses of a ucast line are found", async (
     await links("node N1 n2\nucast eth0 10.0.0.1\nucast eth0 10.0.0.2\n", away),
     [0, "ucast", both.replace("n1", "N1")],
   );
-  // Elsewhere an address that moves on the same network shows that broadcasts do.
+  // On a host that is not a node, a virtual IP on the same network implies that broadcast works.
   assertEquals(await links("node a b\nucast eth0 10.0.0.2\n", here), [78, "bcast", undefined]);
   const { world } = await run("/etc/ha.d", { "/etc/ha.d/ha.cf": "bcast eth0\nnode a b\n" });
   assertMatch(world.complaints.join("\n"), /ha.cf:2:1: error: .* this host, whose name is n1/);
-  // Else it is left to be filled in.
+  // Otherwise the addresses are left for the administrator to fill in.
   assertEquals(await links("node a b\nucast eth0 10.0.0.2\n", away), [78, "ucast", undefined]);
 });
 

@@ -1,4 +1,6 @@
-/** `hb drill`: what is refused, what is measured, and that the group comes home whatever happens. */
+/**
+ * `hb drill`: its refusals, its downtime measurement, and the group's return to its original node.
+ */
 import { assertEquals, assertMatch } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import type { Outside } from "../../../src/cli/world.ts";
@@ -51,7 +53,7 @@ function rehearsal(changes: Partial<Outside> = {}, first: StatusDocument = ON_N1
   const world = fakeWorld({
     changes: {
       confirm: () => true,
-      // The client asks beside the command, so both have to get their turns.
+      // The probing client runs concurrently with the command, so yield to the event loop.
       pause: async (length) => {
         await clock.pause(length);
         await new Promise((resolve) => setTimeout(resolve, 0));
@@ -76,7 +78,7 @@ function rehearsal(changes: Partial<Outside> = {}, first: StatusDocument = ON_N1
   return { world, moves };
 }
 
-Deno.test("the group goes to another node and back, and a client measures both ways", async () => {
+Deno.test("hb drill moves the group away and back, and measures the downtime of both moves", async () => {
   const { world, moves } = rehearsal();
   assertEquals(await main(["drill"], world), 0, world.complaints.join("\n"));
   assertEquals(moves, ["/control/move null", "/control/move n1"]);
@@ -87,14 +89,14 @@ Deno.test("the group goes to another node and back, and a client measures both w
   );
 });
 
-Deno.test("without a port that answers the status is asked", async () => {
+Deno.test("hb drill polls the cluster status if no port accepts connections", async () => {
   const { world } = rehearsal({ answersOn: () => Promise.resolve(false) });
   assertEquals(await main(["drill", "web"], world), 0, world.complaints.join("\n"));
   assertMatch(world.printed[0] ?? "", /^Measuring downtime by polling the cluster status/);
   assertMatch(world.printed.at(-1) ?? "", /^Drill passed: .* Downtime: 0\.\d s during failover/);
 });
 
-Deno.test("after Ctrl-C it is brought home first", async () => {
+Deno.test("hb drill moves the group back before it exits on Ctrl-C", async () => {
   let interrupt = () => {};
   const { world, moves } = rehearsal({
     onInterrupt: (act) => {
@@ -114,7 +116,7 @@ Deno.test("after Ctrl-C it is brought home first", async () => {
   ]);
 });
 
-Deno.test("what is not safe is refused with the reason, and nothing moves", async () => {
+Deno.test("hb drill refuses an unsafe drill with the reason, and moves nothing", async () => {
   const alone = { nodes: [ownView(), peerView({ ...CALM, standing: "standby", standby: true })] };
   const cases: readonly (readonly [StatusDocument, RegExp])[] = [
     [documentOf({ ...NODES, maintenance: true }), /the cluster is in maintenance/],

@@ -90,7 +90,7 @@ nodes = ["n1", "n2"]
   );
 });
 
-Deno.test("group and clone commands keep the resources", async () => {
+Deno.test("adding and removing groups and clones keeps their resources", async () => {
   const grouped = await after(
     ABC,
     "group add old c",
@@ -108,7 +108,7 @@ Deno.test("group and clone commands keep the resources", async () => {
   assertEquals(await after(moved, "clone remove g", "group remove g"), ABC);
 });
 
-Deno.test("a removed resource leaves its tags and resource sets", async () => {
+Deno.test("hb resource remove also removes the resource from tags and resource sets", async () => {
   const text = await after(
     `order = [{ sets = [["a"], { resources = ["b", "c"] }] }]
 tag = [{ name = "one", members = ["a"] }, { name = "two", members = ["a", "b"] }]
@@ -172,7 +172,7 @@ Deno.test("hb set finds tables by number, and accepts lists", async () => {
   assertEquals(readValue(text, ["resource", "a", "prefer"]), ["n2"]);
 });
 
-Deno.test("a mistaken command names the cause, sends nothing and prints no password", async () => {
+Deno.test("an invalid edit command reports the cause, sends nothing and prints no password", async () => {
   const cases: readonly (readonly [string, number, string])[] = [
     ["resource create x", 64, "subcommands: list, add, remove"],
     [`resource add a ${AGENT} password=hunter2`, 1, "resource a already exists"],

@@ -3,7 +3,10 @@ import { assert } from "@std/assert";
 import { BUILD } from "../../../src/cli/build_info.ts";
 import type { RootShell } from "../../../src/host/mod.ts";
 
-/** The output, the exit status or the effect of the scripts that contain each key. */
+/**
+ * Maps a script fragment to the reply for any script that contains it: an output, an exit status or
+ * a callback.
+ */
 export type Replies = Readonly<Record<string, string | number | ((input: string) => void)>>;
 
 const bareHost = (number: string): Replies => ({

@@ -1,4 +1,7 @@
-/** A world for tests: what commands print is kept, and daemon and files are what the test says. */
+/**
+ * Fake I/O for command tests. It records the output, and simulates the daemon and files that the
+ * test specifies.
+ */
 import { type Outcome, parseMetadata } from "../../../src/engine/executor/mod.ts";
 import type { NewFile } from "../../../src/host/mod.ts";
 import { ok, refuse } from "../../../src/base/mod.ts";
@@ -11,24 +14,29 @@ import type { Request as NodeRequest } from "../../../src/engine/node/mod.ts";
 export interface FakeWorld extends Outside {
   readonly printed: string[];
   readonly complaints: string[];
-  /** What reached the engine. */
+  /** The requests that reached the engine. */
   readonly requests: NodeRequest[];
   /** Files that were written, by path. */
   readonly written: Map<string, NewFile>;
-  /** Files of bytes that were written, by path. */
+  /** Binary files that were written, by path. */
   readonly archives: Map<string, Uint8Array>;
-  /** Control sockets that were spoken to. */
+  /** The control sockets that the command connected to. */
   readonly sockets: Set<string>;
 }
 
 export interface Scene {
-  /** One for each look at the status; the last stays. None: no daemon. */
+  /**
+   * The status documents for successive queries; the last one repeats. If there are none, no daemon
+   * is running.
+   */
   readonly documents?: readonly StatusDocument[];
-  /** The text of the configuration in force. */
+  /** The text of the active configuration. */
   readonly inForce?: string;
-  /** What the daemon knows; absent: it makes no plans. */
+  /**
+   * The cluster state that the daemon provides for planning. If absent, the daemon provides none.
+   */
   readonly picture?: ClusterState;
-  /** Why the engine refuses. */
+  /** If set, the engine refuses every request with this reason. */
   readonly refusal?: string;
   readonly files?: Readonly<Record<string, string>>;
   readonly environment?: Readonly<Record<string, string>>;

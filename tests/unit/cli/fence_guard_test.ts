@@ -17,7 +17,7 @@ async function hb(inForce: string, command: string) {
   return { code, sent, output: [...world.printed, ...world.complaints].join("\n") };
 }
 
-Deno.test("a command that would create a shared plug or controller changes nothing", async () => {
+Deno.test("a command that would make two nodes share a fence plug or controller changes nothing", async () => {
   for (
     const [text, command] of [
       [EMPTY, ADD],

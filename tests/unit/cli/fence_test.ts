@@ -1,4 +1,4 @@
-/** `hb fence`: by hand, an operator's word, the list, and a device tried on this host. */
+/** `hb fence`: manual fencing and the subcommands confirm, list and test. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import type { FenceOutcome } from "../../../src/engine/fencing/mod.ts";
@@ -34,7 +34,7 @@ function fencing(changes: Partial<FencingView>, age = 0): StatusDocument {
 
 const before = fencing({});
 
-Deno.test("a node is fenced once the last call for it has ended and nothing more is wanted", async () => {
+Deno.test("hb fence succeeds once the last attempt has succeeded and no request is pending", async () => {
   const { code, said, requests } = await type("fence n2 --action off", {
     documents: [
       before,
@@ -49,7 +49,7 @@ Deno.test("a node is fenced once the last call for it has ended and nothing more
   assertEquals([code, said], [0, ["n2 is fenced (off) by ipmi-n2 on n1 after 0.2 s"]]);
 });
 
-Deno.test("what an earlier call achieved is not taken for this one's", async () => {
+Deno.test("hb fence does not mistake an earlier successful attempt for its own", async () => {
   const { code, complaints } = await type("fence n2 --timeout 200ms", { documents: [before] });
   assertEquals(code, 1);
   assertEquals(complaints, [
@@ -58,7 +58,7 @@ Deno.test("what an earlier call achieved is not taken for this one's", async () 
   ]);
 });
 
-Deno.test("why a node could not be fenced is told", async () => {
+Deno.test("hb fence reports why the fence device failed", async () => {
   const failed = attempt(2, { state: "failed", why: "no route" });
   const { code, complaints } = await type("fence n2", {
     documents: [before, fencing({ history: [failed, attempt(1)] })],
@@ -68,7 +68,7 @@ Deno.test("why a node could not be fenced is told", async () => {
   ]]);
 });
 
-Deno.test("where nothing is wanted any more and nothing was called, nothing could be", async () => {
+Deno.test("hb fence fails if the request ends without any device being called", async () => {
   const { code, complaints } = await type("fence n2", { documents: [before, fencing({}, 5000)] });
   const why = "Cannot fence n2: no fence device could be called; check hb fence list n2";
   assertEquals([code, complaints], [1, [why]]);
@@ -86,7 +86,7 @@ Deno.test("hb fence names the remedy if the devices would switch another node", 
   assertStringIncludes(complaints.join(), "also refers to n1. Correct the plug");
 });
 
-Deno.test("a node whose only device is an operator is not waited for", async () => {
+Deno.test("hb fence fails immediately if the node's only fence device is manual", async () => {
   const devices = FENCING.devices.map((device) => ({
     ...device,
     agent: { kind: "manual" } as const,
@@ -117,7 +117,7 @@ const offline = (changes: Partial<NodeView> = {}) =>
   unclean({ standing: "offline", state: "offline", unclean: null, ...changes });
 const clean = offline({ stopEvidence: "fenced" });
 
-Deno.test("that a node is off is taken from nobody who has not been told what it means", async () => {
+Deno.test("hb fence confirm explains the consequences and sends nothing without --yes", async () => {
   const { code, complaints, requests } = await type("fence confirm n2", { documents: [unclean()] });
   assertEquals([code, requests], [64, []]);
   for (
@@ -131,7 +131,7 @@ Deno.test("that a node is off is taken from nobody who has not been told what it
   }
 });
 
-Deno.test("a confirmation waits until the node counts as off", async () => {
+Deno.test("hb fence confirm waits until the cluster considers the node off", async () => {
   const { code, said, requests } = await type("fence confirm n2 --yes", {
     documents: [unclean(), unclean(), unclean(), clean],
   });
@@ -168,7 +168,7 @@ Deno.test("a confirmation succeeds with a daemon that reports no stop evidence",
   assertEquals(code, 0);
 });
 
-Deno.test("a node that is heard cannot be confirmed off", async () => {
+Deno.test("hb fence confirm fails for a node that is sending heartbeats", async () => {
   const refusal = "n2 is not off: it is heard at this moment";
   const { code, complaints } = await type("fence confirm n2 --yes", {
     documents: [documentOf()],
@@ -178,7 +178,7 @@ Deno.test("a node that is heard cannot be confirmed off", async () => {
   assertStringIncludes(complaints.join(), refusal);
 });
 
-Deno.test("the list tells of one node's devices and calls, or of all", async () => {
+Deno.test("hb fence list shows the devices and attempts of one node or of all nodes", async () => {
   const documents = [documentOf({ fencing: FENCING })];
   const all = (await type("fence list", { documents })).said.join();
   const own = (await type("fence list n1", { documents })).said.join();
@@ -222,7 +222,7 @@ async function tryOut(device: string, answers: Readonly<Record<string, FenceOutc
   return { ...result, asked };
 }
 
-Deno.test("a device is tried: whether it works, and whether each of its nodes is on", async () => {
+Deno.test("hb fence test monitors the device and queries the power state of each node", async () => {
   const { code, said, asked } = await tryOut("ipmi", { "status of n2": { kind: "isOff" } });
   assertEquals(asked, ["monitor", "status of n1", "status of n2"]);
   assertEquals([code, said.join().split("\n").map((line) => line.trim().split(/ {2,}/))], [0, [
@@ -233,7 +233,7 @@ Deno.test("a device is tried: whether it works, and whether each of its nodes is
   ]]);
 });
 
-Deno.test("a device that does not answer is told, and the exit status says so", async () => {
+Deno.test("hb fence test reports a failed step and exits with 1", async () => {
   const { code, said, complaints } = await tryOut("ipmi", {
     "status of n1": { kind: "failed", why: "no route" },
   });
@@ -241,18 +241,18 @@ Deno.test("a device that does not answer is told, and the exit status says so", 
   assertStringIncludes(said.join(), "failed: no route");
 });
 
-Deno.test("a plugin is not asked what it cannot know", async () => {
+Deno.test("hb fence test does not query the power state through a STONITH plugin", async () => {
   assertEquals((await tryOut("plugin", {})).asked, ["monitor"]);
 });
 
-Deno.test("what is no device is refused with those that there are", async () => {
+Deno.test("hb fence test rejects an unknown device and lists the configured ones", async () => {
   const { code, complaints } = await tryOut("ipmy", {});
   assertEquals([code, complaints], [1, [
     "Cannot test ipmy: c.toml has no such [[fence]] device; configured devices: ipmi, plugin",
   ]]);
 });
 
-Deno.test("hb fence refuses what it does not know", async () => {
+Deno.test("hb fence rejects an invalid action, a missing operand and an unknown subcommand", async () => {
   for (
     const [typed, why] of [
       ["fence n2 --action away", "--action must be reboot, off or on, not away"],

@@ -1,4 +1,7 @@
-/** Whatever a command is told, reads or is typed, a terminal gets text of it and nothing to obey. */
+/**
+ * Commands escape control characters in untrusted text from the daemon, files and arguments, to
+ * prevent terminal injection.
+ */
 import { assert, assertEquals, assertNotMatch } from "@std/assert";
 import fc from "fast-check";
 import { main } from "../../../src/cli/mod.ts";
@@ -23,7 +26,7 @@ const COMMANDS = [
   ...["simulate --cib", "check --node", "status --timeout", "move web", "agent test"],
 ];
 
-Deno.test("what is typed is quoted in complaints, and not obeyed", () => {
+Deno.test("error messages escape control characters in command-line arguments", () => {
   return fc.assert(
     fc.asyncProperty(fc.constantFrom(...COMMANDS), foreignText, async (command, text) => {
       const scene = { documents: [documentOf()], files: { "/etc/hb/cluster.toml": text } };
@@ -34,7 +37,7 @@ Deno.test("what is typed is quoted in complaints, and not obeyed", () => {
   );
 });
 
-Deno.test("an attribute's value is one line, whatever an agent has put into it", () => {
+Deno.test("an attribute value is printed on one line with its control characters escaped", () => {
   return fc.assert(fc.asyncProperty(foreignText, async (text) => {
     const attributes = { transient: { x: text }, permanent: { x: text, [text]: text } };
     const own = ownView({ attributes: { ...attributes, utilization: {} } });
@@ -51,7 +54,7 @@ Deno.test("an attribute's value is one line, whatever an agent has put into it",
   }));
 });
 
-Deno.test("on a terminal hb's colours are obeyed, and nobody else's", async () => {
+Deno.test("hb prints its own colours on a terminal, but escapes the sequences in attribute values", async () => {
   const attributes = { transient: { x: "\x1b[31mred\x1b[2J" }, permanent: {}, utilization: {} };
   const nodes = [ownView({ attributes }), peerView()];
   const world = fakeWorld({ documents: [documentOf({ nodes })], changes: { colour: true } });
@@ -61,11 +64,11 @@ Deno.test("on a terminal hb's colours are obeyed, and nobody else's", async () =
   assert(screen.includes("x                               : \\u001b[31mred\\u001b[2J"));
 });
 
-Deno.test("names from a Pacemaker's CIB are shown as text", () => {
+Deno.test("control characters in names from a CIB are escaped", () => {
   const xmlOf = (text: string) =>
     [...text].map((one) => `&#x${one.codePointAt(0)?.toString(16)};`).join("");
   return fc.assert(fc.asyncProperty(foreignText, async (text) => {
-    // What XML 1.0 cannot hold does not come from a CIB.
+    // Removes the characters that XML 1.0 forbids, because no CIB can contain them.
     // deno-lint-ignore no-control-regex -- these are what it is there for
     const name = xmlOf(text.toWellFormed().replace(/[\0-\x08\v\f\x0e-\x1f]/g, ""));
     const cib = `<cib validate-with="pacemaker-3.0"><configuration><crm_config/><nodes>
@@ -76,7 +79,7 @@ Deno.test("names from a Pacemaker's CIB are shown as text", () => {
     const scene = { files: { "/c.xml": cib } };
     for (const more of [[], ["--scores"], ["--json"]]) {
       const lines = await linesOf(["simulate", "--cib", "/c.xml", ...more], scene);
-      // crm_simulate's lines have tabs of their own.
+      // crm_simulate's output format itself contains tabs.
       assertPlain(lines.map((line) => line.replaceAll("\t", " ")));
       assert(lines.length > 10, lines.join("\n"));
     }
@@ -84,7 +87,7 @@ Deno.test("names from a Pacemaker's CIB are shown as text", () => {
   }));
 });
 
-Deno.test("an agent's words are shown as text", () => {
+Deno.test("control characters in an agent's output are escaped", () => {
   return fc.assert(fc.asyncProperty(foreignText, async (text) => {
     const runOperation = () => Promise.resolve(exited(1, `ocf-exit-reason:${text}`));
     const runFence = () => Promise.resolve({ kind: "failed", why: text } as const);

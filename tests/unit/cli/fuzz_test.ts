@@ -1,4 +1,4 @@
-/** Whatever stands in a file that a command reads: the command says so, and has no bug. */
+/** Fuzz tests: no file content or argument makes a command fail with an internal error. */
 import { assert, assertNotEquals } from "@std/assert";
 import fc from "fast-check";
 import { main } from "../../../src/cli/mod.ts";
@@ -16,7 +16,7 @@ async function run(args: readonly string[], files: Readonly<Record<string, strin
   return status;
 }
 
-Deno.test("any state that a simulation begins with is refused, or simulated", async () => {
+Deno.test("a mutated --state file is simulated or rejected, and never causes an internal error", async () => {
   const nodes = STATE.snapshot.nodes.map(({ name }) => name);
   const states = fc.oneof(
     mutatedData(STATE, [...nodes, "web", "vip", "started", "online"]).map((one) =>
@@ -36,7 +36,7 @@ Deno.test("any state that a simulation begins with is refused, or simulated", as
   assert(good > 0);
 });
 
-Deno.test("any words after hb are a command, or refused", async () => {
+Deno.test("arbitrary arguments never cause an internal error", async () => {
   const words = fc.oneof(
     fc.constantFrom("status", "check", "simulate", "explain", "tool", "fence", "attribute", "help"),
     fc.constantFrom(

@@ -35,7 +35,7 @@ const WORDS = [
   ...["--", "-", "", "true", "007", "-5", "--=", "a\nb"],
 ];
 
-Deno.test("every command line of three words is read as the getopt reader reads it", () => {
+Deno.test("parseArguments agrees with the getopt parser on every three-word command line", () => {
   let accepted = 0;
   for (const typed of WORDS.flatMap((a) => WORDS.flatMap((b) => WORDS.map((c) => [a, b, c])))) {
     const expected = readCommandLine(typed, GETOPT);

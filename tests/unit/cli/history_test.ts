@@ -3,7 +3,7 @@ import { main } from "../../../src/cli/mod.ts";
 import { fakeWorld } from "./fake_world.ts";
 
 const FILE = "/var/lib/hb/history.jsonl";
-/** As `fakeWorld` has it. */
+/** The wall-clock time of `fakeWorld`, in milliseconds. */
 const NOW = 1_600_000_000_000;
 
 const line = (minutesAgo: number, text: string, level = "info"): string =>
@@ -20,11 +20,11 @@ async function told(...args: readonly string[]): Promise<readonly string[]> {
   return world.printed.join("\n").split("\n").map((one) => one.replace(/^\S+ \S+ {2}/, ""));
 }
 
-Deno.test("both files, oldest first, without the line that a crash has cut off", async () => {
+Deno.test("hb history prints both files, oldest first, and skips a truncated last line", async () => {
   assertEquals(await told(), ["one", "error: two", "three"]);
 });
 
-Deno.test("since: so long ago, a time of the last day, or a date", async () => {
+Deno.test("hb history --since accepts a duration, a time of day or a date", async () => {
   assertEquals(await told("--since", "2h"), ["error: two", "three"]);
   const clock = new Date(NOW - 10 * 60_000).toTimeString().slice(0, 5);
   assertEquals(await told("--since", clock), ["three"]);
@@ -39,17 +39,17 @@ Deno.test("since: so long ago, a time of the last day, or a date", async () => {
   assertEquals(await main(["history", "--since", "soon"], world), 64);
 });
 
-Deno.test("as JSON an event is the line that was kept", async () => {
+Deno.test("hb history --json prints each event exactly as it is stored", async () => {
   assertEquals(await told("--json", "--since", "10m"), [line(5, "three")]);
 });
 
-Deno.test("without a file: the reason", async () => {
+Deno.test("hb history reports the reason if the history file is missing", async () => {
   const world = fakeWorld();
   assertEquals(await main(["history"], world), 1);
   assertMatch(world.complaints.join(), /Cannot read .*history\.jsonl: there is no such file/);
 });
 
-Deno.test("the state directory is --state, else $STATE_DIRECTORY, else the usual one", async () => {
+Deno.test("hb history prefers --state to $STATE_DIRECTORY for the state directory", async () => {
   const world = () =>
     fakeWorld({
       environment: { STATE_DIRECTORY: "/of/unit:/of/others" },

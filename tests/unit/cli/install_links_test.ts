@@ -35,7 +35,7 @@ function host(failure: string | null = null) {
   };
 }
 
-Deno.test("install links only free names, and uninstall removes only those links", async () => {
+Deno.test("hb install links only unused names, and uninstall removes only those links", async () => {
   const { links, world, job } = host();
   await createLinks(job);
   const names = ["hb", "cibadmin", "crmadmin", "pcs", "crm", "crm_node", "hb_standby"];

@@ -24,7 +24,7 @@ class Hosts {
 
   constructor(readonly rig: Rig) {}
 
-  /** All connections fail after `limit` writes and reloads. */
+  /** Runs `hb key rotate`. All connections fail after `limit` writes and reloads. */
   async rotate(
     { limit = Infinity, hosts = "", unreachable = "", status = {}, replies = {} as Replies } = {},
   ): Promise<string> {
@@ -67,7 +67,10 @@ class Hosts {
     return output;
   }
 
-  /** Any daemon may restart and load its file. */
+  /**
+   * Asserts that every node accepts every signing key. The files on disk count too, because any
+   * daemon may restart and load its file.
+   */
   #assertCompatible(): void {
     const all = [...this.disk.values(), ...this.loaded.values()].map(linesOf);
     for (const [signing] of all) assert(all.every((accepted) => accepted.includes(signing!)));

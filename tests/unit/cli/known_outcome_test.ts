@@ -1,4 +1,4 @@
-/** A command returns as soon as the cluster has nothing left to do for it. */
+/** A command stops waiting as soon as its outcome is known, instead of running into its timeout. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { nodeName } from "../../../src/model/mod.ts";
 import type { Shape } from "../../support/cluster_config.ts";
@@ -32,7 +32,7 @@ Deno.test("hb standby reports a failed stop immediately", async () => {
   assertMatch(output, /The request remains in effect/);
 });
 
-Deno.test("commands return if the failed stop of a dependent resource blocks them", async () => {
+Deno.test("a command fails promptly if the failed stop of a dependent resource blocks it", async () => {
   for (const line of ["stop web", "restart web", "move web n2", "takeover web", "ban web"]) {
     const rig = Rig.settled(ORDERED);
     rig.host(n1).mishaps.set("stop job", "fails");

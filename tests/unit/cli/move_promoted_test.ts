@@ -6,7 +6,10 @@ import { hb } from "./simulated_cluster.ts";
 
 const n1 = nodeName("n1");
 
-/** One node for each promotion score. The first has the highest score, and is promoted. */
+/**
+ * Builds a cluster with one node per promotion score. The first node has the highest score and is
+ * promoted.
+ */
 function cluster(...scores: readonly (string | null)[]): Rig {
   const more = [
     '[[clone]]\nname = "dbs"\nof = "db"\npromotable = true\nnotify = true',
@@ -40,7 +43,7 @@ Deno.test("hb move without a node promotes the instance with the next best score
   assertEquals(roleChanges(rig), ["demote on n1", "promote on n3"]);
 });
 
-Deno.test("hb move without a node promotes no instance that its agent rules out", () => {
+Deno.test("hb move without a node promotes no instance whose promotion score is negative or unset", () => {
   const rig = cluster("1001", "-1000", null);
   assertEquals(rig.ask(n1, { kind: "move", unit: rig.config.clones[0]!.name, to: null }), null);
   rig.run(3000);

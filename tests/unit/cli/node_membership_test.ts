@@ -16,7 +16,10 @@ const FENCING: readonly string[] = ['[[fence]]\nname = "operator"\nagent = "manu
 const members = (rig: Rig): readonly NodeName[] =>
   engineOf(rig, n1).snapshot(rig.now).nodes.map(({ name }) => name);
 
-/** Runs a command on n1. SSH fails unless `host` has the replies of the destination. */
+/**
+ * Runs a command on n1 and matches its output. SSH fails unless `host` provides the replies of the
+ * destination.
+ */
 async function expect(rig: Rig, line: string, pattern: RegExp, host?: Replies): Promise<void> {
   const output = await hb(rig, n1, line, {
     // Each transaction needs its own ID.
@@ -111,7 +114,7 @@ for (const [nodes, dead, active] of [[2, [], n1], [3, [n2], n1], [4, [n2], n3]] 
   });
 }
 
-Deno.test("with fencing, a second node gets a device and starts only after the commit", async () => {
+Deno.test("with fencing, hb node add gives the second node a device and starts it after the commit", async () => {
   const rig = Rig.settled({ ...WEB, nodes: 2, more: FENCING, cluster: ["wait_for_all = false"] });
   await expect(rig, "node remove n2 --yes", DONE, member(rig, n2));
   rig.host(n1).isConfigReadOnly = true;
@@ -136,7 +139,7 @@ Deno.test("with fencing, a second node gets a device and starts only after the c
   assertEquals(activeOn(rig, "vip"), [n1]);
 });
 
-Deno.test("hb node add resets a former member, but no node of another cluster", async () => {
+Deno.test("hb node add resets a former member, but refuses a node of another cluster", async () => {
   const rig = Rig.settled({ ...WEB, nodes: 2 });
   const former = { ...newHost(rig, n2), ...member(rig, n2) };
   await expect(rig, "node remove n2 --yes", DONE, former);
@@ -151,7 +154,7 @@ Deno.test("hb node add resets a former member, but no node of another cluster", 
   await expect(rig, "node add n2 --yes", /^\[0\].*n2: delete the saved state/s, former);
 });
 
-Deno.test("hb node warns of a single node, but not of a node that has never started", async () => {
+Deno.test("hb node warns if one node remains, but not about a node that has never started", async () => {
   const rig = Rig.settled({ ...WEB, nodes: 2 });
   await expect(rig, "node remove n2 --yes", /^\[0\].*No failover is possible/s, member(rig, n2));
   await expect(rig, "node add n2 --yes", /^\[0\](?!.*may still be running)/s, newHost(rig, n2));

@@ -37,7 +37,7 @@ const withNodes = (document: StatusDocument, nodes: readonly NodeView[]): Status
   snapshot: { ...document.snapshot, nodes },
 });
 
-Deno.test("standby without a node means this one, and waits until all runs elsewhere", async () => {
+Deno.test("hb standby defaults to the local node and waits until its resources have moved", async () => {
   const nodes = [ownView(set), peerView()];
   const documents = [
     onN1,
@@ -52,7 +52,7 @@ Deno.test("standby without a node means this one, and waits until all runs elsew
   assertEquals(requests, [{ kind: "standby", node: n1, on: true }]);
 });
 
-Deno.test("standby says what can run nowhere now", async () => {
+Deno.test("hb standby reports the resources that can no longer run on any node", async () => {
   const documents = [
     onN1,
     documentOf({
@@ -65,14 +65,14 @@ Deno.test("standby says what can run nowhere now", async () => {
   assertEquals(said, ["n1 is in standby after 0 ms; web is not running: no node may run it"]);
 });
 
-Deno.test("online waits until the order has spread", async () => {
+Deno.test("hb online waits until the node has left standby", async () => {
   const documents = [withNodes(onN2, [ownView(set), peerView()]), onN2];
   const { code, said, requests } = await order("online n1", { documents });
   assertEquals([code, said], [0, ["n1 is online and may run resources again after 0 ms"]]);
   assertEquals(requests, [{ kind: "standby", node: n1, on: false }]);
 });
 
-Deno.test("move takes the group of a resource, and says where it runs now", async () => {
+Deno.test("hb move of a resource moves its group and prints the new node", async () => {
   const { code, said, requests } = await order("move nginx n2", {
     documents: [onN1, onN1, moving, onN2],
   });
@@ -81,19 +81,19 @@ Deno.test("move takes the group of a resource, and says where it runs now", asyn
   assertEquals(requests, [{ kind: "move", unit: web, to: n2 }]);
 });
 
-Deno.test("move fails immediately if a stop fails and no fencing can follow", async () => {
+Deno.test("hb move fails immediately if a stop fails and no fencing can follow", async () => {
   const stuck = documentOf({ units: [unit(webOn(on(n1, "stopFailed")), { holder: null })] });
   const { code, complaints } = await order("move web n2", { documents: [onN1, stuck] });
   assertEquals(code, 1);
   assertMatch(complaints.join(), /^Cannot move web to n2: Stop failed: vip .* hb cleanup vip$/);
 });
 
-Deno.test("move to where it runs already is done at once", async () => {
+Deno.test("hb move succeeds without a request if the resource already runs on the target", async () => {
   const { code, said, requests } = await order("move web n1", { documents: [onN1] });
   assertEquals([code, said, requests], [0, ["web already runs on n1 (vip, nginx)"], []]);
 });
 
-Deno.test("move tells that it came back, and why", async () => {
+Deno.test("hb move reports that the resource moved back, and why", async () => {
   const failed = on(n2, "stopped", { failcount: 1, lastFailure: FAILED_MONITOR });
   const back = documentOf({ units: [unit(webOn(on(n1, "started"), failed))] });
   const { code, complaints } = await order("move web", { documents: [onN1, moving, back] });
@@ -104,7 +104,7 @@ Deno.test("move tells that it came back, and why", async () => {
   ]);
 });
 
-Deno.test("a move that follows another is not judged by what that one has left", async () => {
+Deno.test("hb move ignores the leftover state of a previous move", async () => {
   const late = documentOf({
     units: [unit(webOn(on(n1, "started"), on(n2, "started", { busy: "stop" })))],
   });
@@ -113,7 +113,7 @@ Deno.test("a move that follows another is not judged by what that one has left",
   assertEquals([code, said], [0, ["web now runs on n2 (vip, nginx) after 0.1 s"]]);
 });
 
-Deno.test("what the engine refuses is told with its reason", async () => {
+Deno.test("hb move prints the reason if the engine refuses the request", async () => {
   const { code, complaints } = await order("move web n2", {
     documents: [onN1],
     refusal: "auto_failback would bring it straight back",
@@ -124,20 +124,20 @@ Deno.test("what the engine refuses is told with its reason", async () => {
   ]);
 });
 
-Deno.test("a refusal that names what was asked is told as it is", async () => {
+Deno.test("a refusal that already names the action is printed without a second prefix", async () => {
   const refusal = "Cannot move web: n2 is in standby; first run: hb online n2";
   const { complaints } = await order("move web n2", { documents: [onN1], refusal });
   assertEquals(complaints, [refusal]);
 });
 
-Deno.test("unknown names are refused by the engine, with the known ones", async () => {
+Deno.test("hb standby reports an unknown node and lists the known nodes", async () => {
   const refusal = "There is no node n9; the nodes are n1, n2";
   assertEquals((await order("standby n9", { documents: [onN1], refusal })).complaints, [
     "Cannot set n9 to standby: there is no node n9; the nodes are n1, n2",
   ]);
 });
 
-Deno.test("after the time is up it says what stands in the way", async () => {
+Deno.test("hb move reports what blocks it if it times out", async () => {
   const blocked = documentOf({
     units: [unit(webOn(on(n1, "started")), { blocked: "n2 is late" })],
   });
@@ -148,12 +148,12 @@ Deno.test("after the time is up it says what stands in the way", async () => {
   ]);
 });
 
-Deno.test("--no-wait leaves at once", async () => {
+Deno.test("hb move --no-wait returns immediately", async () => {
   const { code, said } = await order("move web --no-wait", { documents: [onN1] });
   assertEquals([code, said], [0, ["move requested for web"]]);
 });
 
-Deno.test("cleanup waits until the failures are gone, and names them", async () => {
+Deno.test("hb cleanup waits until the failures are cleared, and names them", async () => {
   const failed = on(n2, "stopped", { failcount: 1, lastFailure: FAILED_MONITOR });
   const before = documentOf({ units: [unit(webOn(on(n1, "started"), failed))] });
   const { code, said, requests } = await order("cleanup nginx --node n2", {
@@ -164,7 +164,7 @@ Deno.test("cleanup waits until the failures are gone, and names them", async () 
   assertEquals(requests, [{ kind: "cleanup", resource: resourceId("nginx"), node: n2 }]);
 });
 
-Deno.test("a daemon that goes away while it is waited for is told", async () => {
+Deno.test("a waiting command exits with 69 if the daemon stops", async () => {
   const world = fakeWorld({ documents: [onN1] });
   let asked = 0;
   const request: typeof world.request = (...args) =>
@@ -175,7 +175,7 @@ Deno.test("a daemon that goes away while it is waited for is told", async () => 
   assertMatch(world.complaints.join(), /Cannot talk to it/);
 });
 
-Deno.test("takeover moves here what runs elsewhere, or what is named", async () => {
+Deno.test("hb takeover moves the named resources, or all on other nodes, to the local node", async () => {
   const all = await order("takeover --no-wait", { documents: [onN2] });
   assertEquals([all.code, all.requests], [0, [{ kind: "move", unit: web, to: n1 }]]);
   const named = await order("takeover nosuch --no-wait", { documents: [onN2], refusal: "no such" });

@@ -15,7 +15,7 @@ function alone(uptime: number, shape: Partial<Shape> = {}): Rig {
   return rig;
 }
 
-Deno.test("the status names the override, which restores the service and warns until it ends", async () => {
+Deno.test("hb status suggests --override-quorum, which starts resources and warns until a peer returns", async () => {
   for (const cluster of [[], ["wait_for_all = true"]]) {
     const rig = alone(6000, { cluster, more: ['[[fence]]\nname = "admin"\nagent = "manual"'] });
     const status = await hb(rig, n1, "status");
@@ -39,12 +39,12 @@ Deno.test("the status names the override, which restores the service and warns u
   }
 });
 
-Deno.test("the override waits for a daemon that has just started", async () => {
+Deno.test("--override-quorum waits for a daemon that has just started", async () => {
   const output = await hb(alone(10), n1, `${COMMAND} --yes`);
   assertMatch(output, /^\[0\] hb has just started.*web runs on n1/s);
 });
 
-Deno.test("the override fails if a resource cannot start, and says that it is in effect", async () => {
+Deno.test("--override-quorum fails if a resource cannot start, and reports that it stays in effect", async () => {
   const rig = alone(6000);
   await hb(rig, n1, "standby n1 --force --no-wait");
   const output = await hb(rig, n1, `${COMMAND} --yes`);

@@ -44,7 +44,7 @@ Deno.test("an isolated node refuses commands before and after it detects the par
   }
 });
 
-Deno.test("an isolated node accepts commands for itself and states what is unknown", async () => {
+Deno.test("an isolated node accepts commands for itself and warns that the others' state is unknown", async () => {
   const rig = Rig.settled({ nodes: 3, ...WEB });
   isolate(rig, N1);
   for (const line of ["standby", "online", "cleanup --node n1", "tool crm_standby -v on"]) {
@@ -53,7 +53,7 @@ Deno.test("an isolated node accepts commands for itself and states what is unkno
   assertEquals(rig.runsOn(N1), []);
 });
 
-Deno.test("a partition between storing and acknowledgement gives an unknown result", async () => {
+Deno.test("a command reports an unknown result if a partition precedes its acknowledgement", async () => {
   const rig = Rig.settled({ nodes: 3, ...WEB });
   rig.afterStep = () => {
     if (engineOf(rig, N3).snapshot(rig.now).wishes.targetRoles["web"] === undefined) return;

@@ -14,7 +14,10 @@ import { pushBatch, saveBatch } from "./batch.ts";
 import { STATUS_COMMANDS } from "./status.ts";
 
 export interface RuntimeCommand extends Syntax {
-  /** The command implements `--wait` with `timeout`, instead of waiting for an idle cluster. */
+  /**
+   * Set if the command implements `--wait` itself, using `timeout`. For other commands, pcs waits
+   * until the cluster is idle.
+   */
   readonly waitsItself?: true;
   readonly run: (
     command: Subcommand<Syntax>,
@@ -43,7 +46,10 @@ const unitOf = (id: string | undefined, { units }: Snapshot) =>
     [name, clone?.of, ...resources.flatMap(({ id }) => [id, stripNumber(id)])].includes(id)
   ) ?? reject(`resource '${id}' does not exist`);
 
-/** Checks all names first, so that a mistake changes nothing. */
+/**
+ * Builds a command that runs `hb VERB` for each resource. It checks all names first, so that a typo
+ * changes nothing.
+ */
 const forResources = (verb: string): RuntimeCommand =>
   withSnapshot("RESOURCE… [--wait]", ({ words }, snapshot) => {
     words.forEach((id) => unitOf(id, snapshot));
@@ -66,10 +72,12 @@ const forNodes = (...verb: readonly string[]): RuntimeCommand =>
         : words.length > 0
         ? words
         : [snapshot.node];
-      // With all nodes in standby, no node needs to be ready.
+      // `--all` implies `--force`: if every node enters standby, no node needs to be ready to take
+      // over.
       const isForced = options.has("--force") || options.has("--all");
       const force = verb[0] === "standby" && isForced ? ["--force"] : [];
-      // Waiting for each node would move resources to a node that is next in the list.
+      // Waits only after the last node. Otherwise resources would move to a node that is next in
+      // the list.
       return nodes.map((
         node,
         at,
@@ -119,7 +127,10 @@ const onFailures = (verb: string): RuntimeCommand =>
     return [[verb, ...names.slice(0, 1), ...node === undefined ? [] : ["--node", node]]];
   });
 
-/** Converts an ISO 8601 duration. Months and years have no fixed length. */
+/**
+ * Converts an ISO 8601 duration to seconds. Months and years are rejected, because they have no
+ * fixed length.
+ */
 function lifetimeOf(duration: string): string {
   const [, ...parts] =
     /^P?(?:(\d+)W)?(?:(\d+)D)?(?:T(?:(\d+)H)?(?:(\d+)M)?(?:(\d+)S)?)?$/.exec(duration) ?? [];
@@ -190,7 +201,7 @@ export const RUNTIME_COMMANDS: Readonly<Record<string, RuntimeCommand>> = {
   "node unmaintenance": forNodes("maintenance", "off"),
   "node attribute": nodeValues("permanent"),
   "node utilization": nodeValues("utilization"),
-  // Like pcs, this ends wait_for_all and does not give quorum to a minority.
+  // As in pcs, this only ends wait_for_all. It does not give quorum to a minority.
   "quorum unblock": withSnapshot("[--force]", ({ options }, { quorum: { waitsFor } }) => {
     if (waitsFor.length === 0) reject("cluster is not waiting for nodes to establish quorum");
     return [["fence", "confirm", ...waitsFor, ...options.has("--force") ? ["--yes"] : []]];

@@ -38,7 +38,7 @@ async function fullStatus({ options }: Command, call: Call): Promise<number> {
   if (view === null) return Exit.error;
   const detail = options.has("--full");
   const sections = new Set([...DEFAULT_SECTIONS, ...detail ? FULL : []]);
-  // One daemon does the work of all three.
+  // hb replaces corosync, pacemaker and pcsd, so all three are shown with the state of hb.service.
   const link = await hostOf(call).readFile(ENABLED_UNIT);
   const state = `active/${link.ok ? "enabled" : "disabled"}`;
   call.tabulate([
@@ -146,7 +146,7 @@ const resourceStatus = (isStonith: boolean): StatusCommand => ({
   },
 });
 
-/** pcs prints a failed result on standard error. */
+/** The XML goes to standard error if crm_mon fails, as in pcs. */
 async function xmlStatus(_: Command, call: Call): Promise<Outcome> {
   const args = ["--one-shot", "--inactive", "--output-as", "xml"];
   return await crmMon({ ...call, name: "/usr/sbin/crm_mon", args, print: call.complain });
