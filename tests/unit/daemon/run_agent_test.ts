@@ -1,4 +1,4 @@
-/** Agents run for real: those of the package resource-agents, and scripts that the test writes. */
+/** Runs real agents: those of the package resource-agents, and scripts that the tests write. */
 import { assert, assertEquals, assertLess, assertMatch, assertStringIncludes } from "@std/assert";
 import {
   type AgentHost,
@@ -22,7 +22,7 @@ if (!HAS_AGENTS) {
   );
 }
 
-/** A host whose scripts and state lie in a directory of the test's own. */
+/** Runs `act` with a host whose scripts and state are in a temporary directory. */
 async function onHost(act: (host: AgentHost, dir: string) => Promise<void>): Promise<void> {
   const dir = await Deno.makeTempDir();
   try {
@@ -47,7 +47,10 @@ async function run(operation: Operation, host: AgentHost): Promise<string> {
   return `${verdict} (${text}) ${reason}`.trim();
 }
 
-/** As systemd's OOMScoreAdjust does; without the right to, nothing changes. */
+/**
+ * Sets this process's OOM score, like systemd's OOMScoreAdjust. Does nothing without the
+ * permission.
+ */
 function protectSelf(score: string): void {
   try {
     Deno.writeTextFileSync("/proc/self/oom_score_adj", score);
@@ -83,8 +86,7 @@ Deno.test({
 });
 
 Deno.test({
-  name:
-    "agents are asked what timeouts they need and what they reload, and one that is not there says nothing",
+  name: "the catalog reads timeouts from real agents' meta-data, and reports a missing agent",
   ignore: !HAS_AGENTS,
   fn: () =>
     onHost(async (host) => {
@@ -116,7 +118,7 @@ Deno.test({
     }),
 });
 
-Deno.test("an agent without its script is not installed", () =>
+Deno.test("an agent whose script is missing is reported as not installed", () =>
   onHost(async (host, dir) => {
     assertEquals(
       await run(operation("lsb:nosuch", "probe"), host),
@@ -126,7 +128,7 @@ Deno.test("an agent without its script is not installed", () =>
 
 testInOwnProcess(
   import.meta,
-  "an init script gets an ordinary process: clean, unprotected, in a session of its own",
+  "an init script gets a clean environment, its own session and no OOM protection",
   () =>
     onHost(async (host, dir) => {
       await script(
@@ -146,7 +148,8 @@ testInOwnProcess(
       const [, cwd, oom, blocked, ignored, ids] = said.slice(said.indexOf("0022"));
       assertEquals([cwd, Number(oom) >= 0], ["/", true]);
       assertMatch(blocked!, /\t0{16}$/);
-      // 32 and 33 are the C library's own (signal(7)); Deno may hand them on.
+      // Signals 32 and 33 are reserved by the C library (signal(7)), and Deno may leave them
+      // ignored.
       const mask = BigInt(`0x${ignored!.split("\t")[1]}`);
       assertEquals(mask & ~0x180000000n, 0n);
       const [session, pid] = ids!.trim().split(/\s+/);
@@ -156,7 +159,7 @@ testInOwnProcess(
 
 testInOwnProcess(
   import.meta,
-  "a shell script is unprotected too, and keeps its operands and line numbers",
+  "an inline shell script has no OOM protection, and keeps its arguments and line numbers",
   async () => {
     const text = 'echo "$0 $1 $(umask) $PWD $(cat /proc/self/oom_score_adj)"\nno-such-program';
     Deno.umask(0o077);
@@ -170,7 +173,7 @@ testInOwnProcess(
   },
 );
 
-Deno.test("a Heartbeat script is taken from resource.d, else from init.d, with its arguments", () =>
+Deno.test("a Heartbeat script runs with its arguments from resource.d, or else from init.d", () =>
   onHost(async (host, dir) => {
     await script(`${dir}/both`, `echo "init $*"; exit 1`);
     assertEquals(
@@ -182,7 +185,7 @@ Deno.test("a Heartbeat script is taken from resource.d, else from init.d, with i
     assertEquals(await run(operation("heartbeat:both::a", "probe"), host), "running (ok)");
   }));
 
-Deno.test("a daemon that an agent leaves behind goes on running and keeps nothing waiting", () =>
+Deno.test("a service that an agent starts keeps running, and its open output does not block the operation", () =>
   onHost(async (host, dir) => {
     await script(
       `${dir}/svc`,
@@ -202,7 +205,7 @@ Deno.test("a daemon that an agent leaves behind goes on running and keeps nothin
     }
   }));
 
-Deno.test("when its time is up an agent and all its children are killed", () =>
+Deno.test("an agent and all its children are killed when it times out", () =>
   onHost(async (host, dir) => {
     await script(`${dir}/hang`, `sleep 60 & echo $! >${dir}/pid; echo waiting; wait`);
     const outcome = await runOperation(operation("lsb:hang", "start", { timeout: 300 }), host);
@@ -212,7 +215,7 @@ Deno.test("when its time is up an agent and all its children are killed", () =>
     await eventually(() => !alive(pid), "the child is gone");
   }));
 
-Deno.test("an operation can be cancelled, is reported once, and twice does no harm", () =>
+Deno.test("a cancelled operation is reported once, even if it is cancelled twice", () =>
   onHost(async (host, dir) => {
     await script(`${dir}/hang`, `sleep 60`);
     const { promise, resolve } = Promise.withResolvers<[number, Outcome]>();
@@ -229,7 +232,7 @@ Deno.test("an operation can be cancelled, is reported once, and twice does no ha
     assertEquals([id, outcome.kind, reports], [hanging.id, "timedOut", 1]);
   }));
 
-Deno.test("of what an agent says the end is kept, bounded", () =>
+Deno.test("only the last 4 KiB of an agent's output are kept", () =>
   onHost(async (host, dir) => {
     await script(
       `${dir}/chatty`,
@@ -241,7 +244,7 @@ Deno.test("of what an agent says the end is kept, bounded", () =>
     assert(outcome.output.endsWith("x\nthe end\n"));
   }));
 
-Deno.test("of what an agent says its secrets are blotted out, whole or cut", () =>
+Deno.test("secrets in an agent's output are redacted, even if they are truncated", () =>
   onHost(async (host, dir) => {
     const params = { user: "hb", password: "s3cret", pin: "4711" };
     const provider = `${dir}/ocf/resource.d/test`;
@@ -274,7 +277,7 @@ esac`,
 
 testInOwnProcess(
   import.meta,
-  "no descriptor is lost over many runs",
+  "repeated agent runs do not leak file descriptors",
   () =>
     onHost(async (host, dir) => {
       await script(`${dir}/ok`, `exit 0`);
@@ -288,7 +291,10 @@ testInOwnProcess(
     }),
 );
 
-/** What comes of an operation in a process that lacks file descriptors for so long. */
+/**
+ * Returns the outcome of an operation in a process that has no free file descriptor for `ms`
+ * milliseconds.
+ */
 async function lacking(ms: number, asked: Operation, host: AgentHost): Promise<Outcome> {
   const child = new URL("./scarce_child.ts", import.meta.url).pathname;
   const run = `ulimit -n 100; exec "$0" run -A ${child} "$@"`;
@@ -306,7 +312,7 @@ async function lacking(ms: number, asked: Operation, host: AgentHost): Promise<O
   return JSON.parse(said);
 }
 
-Deno.test("without descriptors an agent is begun as soon as there are some, and till then nothing is known", () =>
+Deno.test("an agent waits for a free file descriptor, and a timeout in that wait is a transient error", () =>
   onHost(async (host, dir) => {
     await script(`${dir}/well`, "echo it is well");
     const monitor = (agent: string, timeout: number): Operation => ({
@@ -324,7 +330,7 @@ Deno.test("without descriptors an agent is begun as soon as there are some, and 
     assertEquals([vip.kind, "status" in vip && vip.status], ["exited", 0]);
   }));
 
-/** An init script whose `action` begins something in a session of its own, and then hangs. */
+/** Writes an init script whose `action` starts a process in a new session and then hangs. */
 const straying = (dir: string, action: string) =>
   script(
     `${dir}/strayer`,
@@ -341,7 +347,7 @@ const strayOf = (dir: string): number => {
   }
 };
 
-Deno.test("a child that has left the agent's session is ended when the agent's time is up", () =>
+Deno.test("a child in another session is killed when its agent times out", () =>
   onHost(async (host, dir) => {
     await straying(dir, "status");
     const outcome = await runOperation(operation("lsb:strayer", "monitor", { timeout: 500 }), host);
@@ -350,7 +356,7 @@ Deno.test("a child that has left the agent's session is ended when the agent's t
     await eventually(() => !alive(strayOf(dir)), "it is dead");
   }));
 
-Deno.test("what a start that hung has left may be the service: it is ended after the stop", () =>
+Deno.test("a process from a timed-out start is killed only after the stop, because it may be the service", () =>
   onHost(async (host, dir) => {
     await straying(dir, "start");
     const ended: Outcome[] = [];

@@ -26,7 +26,7 @@ async function exchange(parts: Iterable<string>, options: Partial<CheckRequest> 
   try {
     for (const part of parts) await connection.write(new TextEncoder().encode(part));
   } catch {
-    // hb has read enough.
+    // hb has read enough and closed the connection.
   }
   return { ...await result, request };
 }
@@ -65,7 +65,7 @@ Deno.test("a frozen server passes a TCP check and fails HTTP and HTTPS checks", 
     const tcp = `127.0.0.1:${listener.addr.port}`;
     assertEquals((await runCheck({ tcp, timeout })).verdict, "passed");
     for (const http of [`http://${tcp}`, `https://${tcp}`]) {
-      // A stall of the test process gives another cause.
+      // Retry, because a stall of the test process would report a different cause.
       await eventually(async () =>
         (await runCheck({ http, caFile, timeout: 200 })).cause === "timeout"
       );
@@ -92,7 +92,7 @@ Deno.test("an HTTPS check closes its connection during an unanswered handshake",
     assertEquals(await within(timeout, readToEnd()), "closed");
   }));
 
-Deno.test("a response that drips does not extend the timeout", async () => {
+Deno.test("a slow, endless response body does not extend the timeout", async () => {
   const body = (): ReadableStream<Uint8Array> => {
     let timer: ReturnType<typeof setInterval>;
     return new ReadableStream({
@@ -102,7 +102,7 @@ Deno.test("a response that drips does not extend the timeout", async () => {
   };
   await using server = Deno.serve({ ...LOOPBACK, onListen() {} }, () => new Response(body()));
   const check = { http: `http://127.0.0.1:${server.addr.port}/`, body: "up", timeout: 200 };
-  // A stall of the test process gives another cause.
+  // Retry, because a stall of the test process would report a different cause.
   await eventually(async () => (await runCheck(check)).cause === "timeout");
 });
 

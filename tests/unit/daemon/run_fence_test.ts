@@ -1,4 +1,4 @@
-/** How fence agents are called: scripts of the test's own write down what they were given. */
+/** Tests how fence agents are called, with scripts that record their input. */
 import { assert, assertEquals, assertLess, assertMatch } from "@std/assert";
 import type { FenceOperation, FenceOutcome } from "../../../src/engine/fencing/mod.ts";
 import { FenceAgents } from "../../../src/daemon/fence/agents.ts";
@@ -29,7 +29,10 @@ const metadata = (parameters: readonly string[], actions: readonly string[]): st
 
 const ALL = ["on", "off", "reboot", "status", "monitor", "metadata"];
 
-/** An agent that answers with its meta-data, and for the rest notes its standard input. */
+/**
+ * Installs an agent that records its standard input and answers the metadata action with
+ * `metadataXml`.
+ */
 async function agent(dir: string, says: string): Promise<FenceDeviceConfig> {
   const body = `#!/bin/sh
 input=$(cat)
@@ -44,7 +47,7 @@ case $input in *action=metadata*) cat ${dir}/metadata ;; esac
 const calls = async (dir: string): Promise<readonly string[]> =>
   (await Deno.readTextFile(`${dir}/calls`)).trim().split("\n");
 
-Deno.test("an agent is given its options on standard input, the plug by the name that it knows", () =>
+Deno.test("a fence agent gets its options on standard input, with the plug under the name it declares", () =>
   inDirectory(async (dir, host) => {
     for (
       const [parameters, plugs] of [
@@ -67,14 +70,14 @@ Deno.test("an agent is given its options on standard input, the plug by the name
     }
   }));
 
-Deno.test("an agent whose meta-data cannot be read is told the plug by both names", () =>
+Deno.test("a fence agent with unreadable meta-data gets the plug as both plug and port", () =>
   inDirectory(async (dir, host) => {
     const device = await agent(dir, "no XML");
     assertEquals(await runFence(operationOf(device, "off"), host), DONE);
     assertEquals((await calls(dir)).slice(1, 4), ["nodename=n2", "plug=plug-7", "port=plug-7"]);
   }));
 
-Deno.test("the device itself is asked without any target", () =>
+Deno.test("a fence device's monitor passes no target", () =>
   inDirectory(async (dir, host) => {
     const device = await agent(dir, metadata(["action", "plug"], ALL));
     assertEquals(await runFence(operationOf(device, "monitor"), host), DONE);
@@ -82,7 +85,7 @@ Deno.test("the device itself is asked without any target", () =>
     assertEquals(await calls(dir), told);
   }));
 
-Deno.test("an agent is asked what it can do once, and again only where it did not say", () =>
+Deno.test("a fence agent's meta-data is cached once it has been read successfully", () =>
   inDirectory(async (dir, host) => {
     const device = await agent(dir, "no XML");
     const agents = new FenceAgents(host);
@@ -97,7 +100,7 @@ Deno.test("an agent is asked what it can do once, and again only where it did no
     assertEquals(await asked(), 3);
   }));
 
-Deno.test("what an agent cannot do is not asked of it", () =>
+Deno.test("an unsupported reboot falls back to off, and other unsupported actions fail", () =>
   inDirectory(async (dir, host) => {
     const cuts = await agent(dir, metadata(["plug"], ["on", "off", "monitor"]));
     assertEquals(await runFence(operationOf(cuts, "reboot"), host), DONE);
@@ -114,7 +117,7 @@ Deno.test("what an agent cannot do is not asked of it", () =>
     }
   }));
 
-Deno.test("of what an agent says its secrets are blotted out, a command's too", () =>
+Deno.test("secrets are redacted from the output of fence agents and fence commands", () =>
   inDirectory(async (dir, host) => {
     const device = await agent(dir, metadata(["plug"], ALL));
     await Deno.writeTextFile(
@@ -133,7 +136,7 @@ Deno.test("of what an agent says its secrets are blotted out, a command's too", 
     assert(outcome.kind === "failed" && outcome.why.startsWith("cannot log in: --password ****"));
   }));
 
-Deno.test("a parameter cannot smuggle in an option", () =>
+Deno.test("a parameter with a newline is rejected, because it could inject an option", () =>
   inDirectory(async (dir, host) => {
     const device = await agent(dir, metadata(["plug"], ALL));
     const params = { ip: "10.0.0.9\naction=monitor" };
@@ -145,7 +148,7 @@ Deno.test("a parameter cannot smuggle in an option", () =>
   }));
 
 Deno.test({
-  name: "a plugin that is a library is called by cluster-glue's own stonith",
+  name: "a STONITH library plugin is called through cluster-glue's stonith command",
   ignore: !await Deno.stat("/usr/lib/stonith/plugins/stonith2/null.so").then(
     () => true,
     () => false,
@@ -161,14 +164,14 @@ Deno.test({
     }),
 });
 
-Deno.test("neither an operator nor a watchdog can be called", () =>
+Deno.test("calling a manual or watchdog fence device fails", () =>
   inDirectory(async (_, host) => {
     for (const kind of ["manual", "watchdog"] as const) {
       assertEquals((await runFence(operationOf(deviceOf({ kind }), "off"), host)).kind, "failed");
     }
   }));
 
-Deno.test("a monitor that hangs does not hold up a fencing by the same device", () =>
+Deno.test("a hanging monitor is cancelled when its device must fence a node", () =>
   inDirectory(async (dir, host) => {
     const body = `#!/bin/sh
 case $1 in
@@ -189,7 +192,7 @@ esac
     assertLess(performance.now() - began, 5000);
   }));
 
-Deno.test("each operation is answered once, with the time that it took", () =>
+Deno.test("each fence operation is reported once, with its duration", () =>
   inDirectory(async (_, host) => {
     const { runner, next, took } = watched(host);
     const device = deviceOf({ kind: "command", command: ["true"] });

@@ -1,4 +1,7 @@
-/** The programs of [[run]] as real processes: as whom they run, how they end, and that there is one of each. */
+/**
+ * Tests the supervision of [[run]] programs with real processes: their user, their termination, and
+ * that only one copy runs.
+ */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { pauseAfter } from "../../../src/daemon/programs/kept_program.ts";
 import { KeptPrograms } from "../../../src/daemon/programs/kept_programs.ts";
@@ -17,7 +20,7 @@ const run = (name: string, script: string, user = SELF): RunConfig => ({
 
 interface Room {
   readonly said: string[];
-  /** A life of the daemon, which ends with the test. */
+  /** Creates a supervisor, as a newly started daemon would. It is closed when the test ends. */
   readonly life: () => KeptPrograms;
   readonly file: string;
   readonly read: () => readonly string[];
@@ -55,26 +58,29 @@ const inRoom = (name: string, act: (room: Room) => Promise<void>, ignore = false
 
 const isAlive = (pid: string | undefined): boolean => startTimeOf(Number(pid)) !== null;
 
-inRoom("what it says is in the log, and it ends with all that it has started", async (room) => {
-  const { said, life, file, read } = room;
-  const programs = life();
-  // Its child takes no notice of SIGTERM.
-  const script = `sh -c 'trap "" TERM; echo $$ >${file}; sleep 1000; sleep 1000' & echo up; wait`;
-  programs.start([run("watch", script)]);
-  await eventually(() => said.includes("watch: up") && read().length === 1, "both run");
-  assertEquals(programs.views.map(({ name, state, ends }) => [name, state, ends]), [[
-    "watch",
-    "runs",
-    0,
-  ]]);
-  const [child] = read();
-  assert(isAlive(child));
-  await programs.close();
-  assertEquals(isAlive(child), false);
-});
+inRoom(
+  "a program's output is logged, and closing the supervisor kills the program and its children",
+  async (room) => {
+    const { said, life, file, read } = room;
+    const programs = life();
+    // The program's child ignores SIGTERM.
+    const script = `sh -c 'trap "" TERM; echo $$ >${file}; sleep 1000; sleep 1000' & echo up; wait`;
+    programs.start([run("watch", script)]);
+    await eventually(() => said.includes("watch: up") && read().length === 1, "both run");
+    assertEquals(programs.views.map(({ name, state, ends }) => [name, state, ends]), [[
+      "watch",
+      "runs",
+      0,
+    ]]);
+    const [child] = read();
+    assert(isAlive(child));
+    await programs.close();
+    assertEquals(isAlive(child), false);
+  },
+);
 
 inRoom(
-  "of much that it says the log has a part, and always its last words",
+  "excessive output is truncated in the log, but the last lines are kept",
   async ({ said, life }) => {
     life().start([run("loud", "seq 20000; printf 'the end'; exit 100")]);
     await eventually(
@@ -89,7 +95,7 @@ inRoom(
   },
 );
 
-inRoom("one that ends is started again, unless it says that it is not wanted", async (room) => {
+inRoom("a program that exits is restarted, unless it exits with status 100", async (room) => {
   const { said, life, file, read } = room;
   const programs = life();
   programs.start([run("watch", `echo x >>${file}; [ $(wc -l <${file}) = 1 ] && exit 3; exit 100`)]);
@@ -123,48 +129,58 @@ inRoom("a program that exits leaves no abort listener", async ({ life }) => {
   }
 });
 
-inRoom("a change replaces it, and what is as before goes on", async ({ life, file, read }) => {
-  const programs = life();
-  const tell = (what: string) => `echo ${what} $$ >>${file}; exec sleep 1000`;
-  programs.start([run("one", tell("one")), run("two", tell("two"))]);
-  await eventually(() => read().length === 2, "both");
-  const before = new Map(read().map((line) => line.split(" ") as [string, string]));
-  programs.configure([run("one", tell("new")), run("two", tell("two"))]);
-  await eventually(() => read().length === 3, "the new one");
-  assertEquals([isAlive(before.get("one")), isAlive(before.get("two"))], [false, true]);
-  programs.configure([]);
-  await eventually(() => !isAlive(before.get("two")), "none");
-});
+inRoom(
+  "a reconfiguration restarts changed programs, keeps unchanged ones and stops removed ones",
+  async ({ life, file, read }) => {
+    const programs = life();
+    const tell = (what: string) => `echo ${what} $$ >>${file}; exec sleep 1000`;
+    programs.start([run("one", tell("one")), run("two", tell("two"))]);
+    await eventually(() => read().length === 2, "both");
+    const before = new Map(read().map((line) => line.split(" ") as [string, string]));
+    programs.configure([run("one", tell("new")), run("two", tell("two"))]);
+    await eventually(() => read().length === 3, "the new one");
+    assertEquals([isAlive(before.get("one")), isAlive(before.get("two"))], [false, true]);
+    programs.configure([]);
+    await eventually(() => !isAlive(before.get("two")), "none");
+  },
+);
 
-inRoom("the next life ends what the last one has left, before it starts its own", async (room) => {
-  const { life, file, read } = room;
-  const script = `trap 'echo end $$ >>${file}; exit' TERM; echo begin $$ >>${file}
+inRoom(
+  "a restarted daemon stops its predecessor's programs before it starts its own",
+  async (room) => {
+    const { life, file, read } = room;
+    const script = `trap 'echo end $$ >>${file}; exit' TERM; echo begin $$ >>${file}
     while :; do sleep 0.1; done`;
-  // The first life is not told that it is over.
-  life().start([run("watch", script), run("gone", "exec sleep 1000")]);
-  await eventually(() => read().length === 1, "it runs");
-  const second = life();
-  second.start([run("watch", script)]);
-  await eventually(() => read().length >= 3, "the new one runs");
-  const words = read().map((line) => line.split(" ")[0]);
-  assertEquals(words.slice(0, 3), ["begin", "end", "begin"]);
-});
+    // The first supervisor is never closed before the second starts, as after a crash.
+    life().start([run("watch", script), run("gone", "exec sleep 1000")]);
+    await eventually(() => read().length === 1, "it runs");
+    const second = life();
+    second.start([run("watch", script)]);
+    await eventually(() => read().length >= 3, "the new one runs");
+    const words = read().map((line) => line.split(" ")[0]);
+    assertEquals(words.slice(0, 3), ["begin", "end", "begin"]);
+  },
+);
 
-inRoom("it runs as its user, with its groups and home", async ({ life, said }) => {
-  const program = run("watch", 'id; echo "$HOME $USER"; exec sleep 1000', "daemon");
-  const nobody = run("typo", "exec sleep 1000", "no-such-user");
-  life().start([program, nobody]);
-  await eventually(() => said.length >= 4, "it says who it is");
-  const text = said.join("\n");
-  assertMatch(text, /uid=\d+\(daemon\) gid=\d+\(daemon\) groups=\d+\(daemon\)\n/);
-  assertMatch(text, /watch: \/usr\/sbin daemon/);
-  assertMatch(
-    text,
-    /\[\[run\]\] program typo exited: user no-such-user does not exist; restarting/,
-  );
-}, Deno.uid() !== 0);
+inRoom(
+  "a program runs as its configured user, with that user's groups and home",
+  async ({ life, said }) => {
+    const program = run("watch", 'id; echo "$HOME $USER"; exec sleep 1000', "daemon");
+    const nobody = run("typo", "exec sleep 1000", "no-such-user");
+    life().start([program, nobody]);
+    await eventually(() => said.length >= 4, "it says who it is");
+    const text = said.join("\n");
+    assertMatch(text, /uid=\d+\(daemon\) gid=\d+\(daemon\) groups=\d+\(daemon\)\n/);
+    assertMatch(text, /watch: \/usr\/sbin daemon/);
+    assertMatch(
+      text,
+      /\[\[run\]\] program typo exited: user no-such-user does not exist; restarting/,
+    );
+  },
+  Deno.uid() !== 0,
+);
 
-Deno.test("pauses grow to five minutes", () => {
+Deno.test("the restart delay doubles up to five minutes", () => {
   assertEquals(
     [1, 2, 3, 9, 10, 2000].map(pauseAfter),
     [1, 2, 4, 256, 300, 300].map((s) => s * 1000),

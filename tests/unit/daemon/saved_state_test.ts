@@ -1,4 +1,4 @@
-/** State files of other versions of hb, and numbers that no cluster counts to. */
+/** Tests state files from other versions of hb, and counters that are implausibly large. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { openState } from "../../../src/daemon/state/state.ts";
 import {
@@ -16,7 +16,7 @@ import type { SavedState } from "../../../src/engine/node/mod.ts";
 import { withMore } from "../../support/with_more.ts";
 
 const WALL = 1_700_000_000_000;
-/** Written by the hb of that format, and never again. */
+/** Files that real versions of hb wrote in this format. Never regenerate them. */
 const FORMAT_1 = Deno.readTextFileSync(new URL("saved/state.json.format1", import.meta.url));
 const EARLY = Deno.readTextFileSync(new URL("saved/state.json.format1-early", import.meta.url));
 
@@ -26,7 +26,10 @@ function read(text: string): SavedState {
   return state.value;
 }
 
-/** Opens a state directory with these files in it; `found` says what is in it afterwards. */
+/**
+ * Opens a state directory that contains these files. `found` holds the directory's files
+ * afterwards.
+ */
 async function start(files: Readonly<Record<string, string>>) {
   const directory = await Deno.makeTempDir();
   try {
@@ -48,15 +51,15 @@ async function start(files: Readonly<Record<string, string>>) {
   }
 }
 
-Deno.test("a file of format 1 is understood, to the last word", () => {
+Deno.test("every field of a format 1 state file is read", () => {
   const state = read(FORMAT_1);
-  // Which life has saved it was not said then.
+  // Format 1 did not yet record the generation that saved the file.
   assertEquals({ format: 1, ...state }, { ...JSON.parse(FORMAT_1), generation: 0 });
   assertEquals(read(printSavedState(state)), state);
   assertEquals(newerFormat(FORMAT_1), null);
 });
 
-Deno.test("an early file of format 1 has what it does not say by default", () => {
+Deno.test("fields that an early format 1 file lacks get their defaults", () => {
   const { fencing, attributes, resources } = read(EARLY);
   assertEquals([fencing, attributes], [[], {}]);
   for (const { failures, promoted, migration, running, meta } of Object.values(resources)) {
@@ -65,7 +68,7 @@ Deno.test("an early file of format 1 has what it does not say by default", () =>
   }
 });
 
-Deno.test("fields that this hb does not know are passed over, at every place", () => {
+Deno.test("unknown fields are ignored at every level of the state file", () => {
   const more = JSON.stringify(withMore(JSON.parse(FORMAT_1)));
   assert(more.split("news").length > 30);
   assertEquals(read(more), read(FORMAT_1));
@@ -76,7 +79,7 @@ const newer = (format: number, more: Readonly<Record<string, unknown>> = {}): st
   return JSON.stringify({ format, ...more, ...state, news: [1, 2] });
 };
 
-Deno.test("a newer hb's file that may not be read is kept, said, and gone on without", async () => {
+Deno.test("an incompatible newer state file is preserved and reported, and the daemon starts without it", async () => {
   for (const text of [newer(2), newer(3, { readableFrom: 2 }), newer(2).slice(0, 100)]) {
     const format = newerFormat(text);
     const { saved, problems, found } = await start({ "state.json": text });
@@ -96,7 +99,7 @@ Deno.test("a newer hb's file that may not be read is kept, said, and gone on wit
   );
 });
 
-Deno.test("of a newer hb's file that may be read all is kept, and what is known is used", async () => {
+Deno.test("a compatible newer state file is preserved, and its known fields are used", async () => {
   const text = newer(4, { readableFrom: 1 });
   const before = { "state.json": text, "state.json.format4": "an older one" };
   const { saved, problems, found } = await start(before);
@@ -109,7 +112,7 @@ Deno.test("of a newer hb's file that may be read all is kept, and what is known 
   ]);
 });
 
-Deno.test("what is no format at all is damage", async () => {
+Deno.test("a state file with an invalid format number is treated as corrupt", async () => {
   for (const format of ["0", "-1", "1.5", '"2"', "null", "1e9", "12345678901234567890"]) {
     const { saved, found } = await start({ "state.json": `{"format": ${format}, "boot": "b"}` });
     assertEquals([saved, "state.json.bad" in found], [null, true], format);
@@ -122,7 +125,7 @@ const put = (change: (state: Record<string, never>) => void): string => {
   return JSON.stringify(state);
 };
 
-Deno.test("a counter that has hardly a successor is damage, wherever it stands", async () => {
+Deno.test("a state file is treated as corrupt if any counter is close to overflow", async () => {
   const last = Number.MAX_SAFE_INTEGER;
   const texts = [
     put((state: { epoch?: number }) => state.epoch = last),
@@ -141,7 +144,7 @@ Deno.test("a counter that has hardly a successor is damage, wherever it stands",
   }
 });
 
-Deno.test("the largest counters that are believed are read, and counted on from", () => {
+Deno.test("counters at their maximum are read, and a state that exceeds it is saved in a readable form", () => {
   const { settings, ...rest } = read(FORMAT_1);
   const stamp = { counter: MAX_SAVED_STAMP, by: nodeName("n1") };
   const state = {
@@ -161,7 +164,7 @@ Deno.test("the largest counters that are believed are read, and counted on from"
   assertEquals([again.epoch, again.settings, again.cleaned], [MAX_SAVED_EPOCH, settings, {}]);
 });
 
-Deno.test("a generation of a clock that was wrong once is counted on from", async () => {
+Deno.test("a generation far in the future, from a wrong clock, is still incremented", async () => {
   for (const stored of [4 * WALL, 2 ** 47, MAX_GENERATION - 1]) {
     const { generation, problems, found } = await start({ generation: `${stored}\n` });
     assertEquals([generation, problems], [stored + 1, []]);
@@ -169,7 +172,7 @@ Deno.test("a generation of a clock that was wrong once is counted on from", asyn
   }
 });
 
-Deno.test("a generation that no clock can have said is set aside, and the clock gives the next", async () => {
+Deno.test("an impossibly large generation file is renamed, and the generation comes from the clock", async () => {
   for (const stored of [MAX_GENERATION, Number.MAX_SAFE_INTEGER, 2 ** 60, "9".repeat(400)]) {
     const { generation, problems, found } = await start({ generation: `${stored}\n` });
     assertEquals([generation, found["generation.bad"]], [WALL, `${stored}\n`]);

@@ -1,4 +1,4 @@
-/** The checks of sbd, on a directory that imitates /proc and the sbd command. */
+/** Tests the checks of sbd against a directory that imitates /proc and the sbd command. */
 import { assertEquals, assertLess, assertStringIncludes } from "@std/assert";
 import { runFence } from "../../../src/daemon/fence/run_fence.ts";
 import { checkSbd } from "../../../src/daemon/fence/sbd_check.ts";

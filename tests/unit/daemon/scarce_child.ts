@@ -1,6 +1,6 @@
 /**
- * A process that has no file descriptor left, for as long as it is told: arguments are the time and
- * an operation; what came of it is said in the end.
+ * A child process that runs an operation while it has no free file descriptor, and prints the
+ * outcome. Its arguments are the duration of the shortage, the operation and the host.
  */
 import { runOperation } from "../../../src/daemon/agent/run_agent.ts";
 import { libc } from "../../../src/host/system/libc.ts";
@@ -8,7 +8,8 @@ import { libc } from "../../../src/host/system/libc.ts";
 if (import.meta.main) {
   const [lacking = "", operation = "", host = ""] = Deno.args;
   libc();
-  // As a daemon that has begun has done before: the runtime's own first use needs descriptors.
+  // Initialize signal handling and spawning first, as a running daemon has. Their first use needs
+  // descriptors.
   Deno.addSignalListener("SIGCHLD", () => {});
   await new Deno.Command("/bin/true").output();
   const held: Deno.FsFile[] = [];

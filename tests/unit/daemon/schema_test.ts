@@ -1,14 +1,14 @@
-/** The form of the files that one hb leaves to the next, or to the one before. */
+/** Checks the schemas of the files that older and newer versions of hb must be able to read. */
 import { FORMAT } from "../../../src/daemon/state/saved_state.ts";
 import { LEASE_LEFT } from "../../../src/model/mod.ts";
 import { SAVED_STATE } from "../../../src/engine/node/mod.ts";
 import { assertSchema } from "../../support/schema_golden.ts";
 
-/** Raised where an earlier hb had better find no lease than this one. */
+/** Raise this version if an older hb should ignore the lease file instead of misreading it. */
 const LEASE_FORM = 1;
 
-Deno.test("the form of the saved state changes with its format, or by fields that have a default", () =>
+Deno.test("the saved state's schema changes only with a new format number, or by optional fields", () =>
   assertSchema("saved_state", "/var/lib/hb/state.json", `format ${FORMAT}`, SAVED_STATE));
 
-Deno.test("the form of the lease changes by fields that have a default", () =>
+Deno.test("the lease file's schema changes only by optional fields", () =>
   assertSchema("lease", "/run/hb/lease", `form ${LEASE_FORM}`, LEASE_LEFT));

@@ -1,4 +1,4 @@
-/** Serial links: what comes over a slow line, and what noise does to it. */
+/** Tests serial links on a slow and noisy line. */
 import { assert, assertEquals, assertLess } from "@std/assert";
 import fc from "fast-check";
 import { frame, FrameReader } from "../../../src/daemon/link/serial_frames.ts";
@@ -10,13 +10,16 @@ import { linkName, nodeName } from "../../../src/model/mod.ts";
 import { randomBytes, seededRandom } from "../../support/seed.ts";
 import { eventually } from "../../support/eventually.ts";
 
-/** It stays open until the process ends; opened within a test, it would be taken for a leak. */
+/**
+ * Load libc outside the tests. It stays open until the process exits, so a test would report it as
+ * a leak.
+ */
 libc();
 
 const bytes = fc.uint8Array({ minLength: 1, maxLength: 1400 });
 const text = (of: Uint8Array) => new TextDecoder("latin1").decode(of);
 
-Deno.test("what is framed comes out again, in whatever pieces it arrives", () => {
+Deno.test("framed datagrams are reassembled however the byte stream is split", () => {
   fc.assert(
     fc.property(
       fc.array(bytes, { maxLength: 5 }),
@@ -35,7 +38,7 @@ Deno.test("what is framed comes out again, in whatever pieces it arrives", () =>
   );
 });
 
-Deno.test("between the pieces of one others may go; of what lacks a piece nothing is taken", () => {
+Deno.test("whole frames may interleave with fragments, and a datagram with a lost fragment is dropped", () => {
   fc.assert(fc.property(bytes, bytes, fc.nat(), (long, short, which) => {
     const pieces = frame(long, 20);
     const [whole] = frame(short) as [Uint8Array];
@@ -52,7 +55,7 @@ Deno.test("between the pieces of one others may go; of what lacks a piece nothin
   }));
 });
 
-Deno.test("noise costs the datagram that it falls into, and never ends the reader", () => {
+Deno.test("the frame reader recovers from noise and loses at most one datagram", () => {
   fc.assert(fc.property(fc.uint8Array({ maxLength: 6000 }), bytes, (noise, datagram) => {
     const reader = new FrameReader();
     reader.take(noise);
@@ -93,7 +96,7 @@ async function onCable(
     await act(...ends, modem);
   } finally {
     for (const { link } of ends) link.close();
-    // The reading end has to notice that before its terminal goes.
+    // The reader must notice the close before its pseudo-terminal disappears.
     await new Promise((resolve) => setTimeout(resolve, 50));
     modem.close();
   }
@@ -103,13 +106,13 @@ const say = ({ link }: End, said: string, says: MessageKind = "report") =>
   link.send(new TextEncoder().encode(said), null, says);
 
 Deno.test({
-  name: "over a line of 9600 baud keepalives overtake all else, and the latest counts",
+  name: "at 9600 baud, the latest heartbeat overtakes queued reports and replaces older heartbeats",
   sanitizeOps: false,
   sanitizeResources: false,
   fn: () =>
     onCable(9600, async (one, other, modem) => {
       assertEquals([one.states, other.states], [["up"], ["up"]]);
-      // Random, so that nothing can be packed.
+      // The data is random, so that it cannot be compressed.
       const random = seededRandom();
       const long = () => text(randomBytes(random, 400)).replace(/[^ -~]/g, "x");
       for (let turn = 0; turn < 20; turn += 1) {
@@ -142,7 +145,7 @@ Deno.test({
     }),
 });
 
-Deno.test("a line that is not there is told, and its link waits for it", () => {
+Deno.test("a link with a missing serial device is reported as down and counts send errors", () => {
   const { link, states } = endOf("/dev/ttyNONE", 9600);
   assertEquals(states, ["down cannot open /dev/ttyNONE: No such file or directory (ENOENT)"]);
   say({ link, heard: [], states: [] }, "nothing");

@@ -1,10 +1,13 @@
-/** The death of a service that systemd knows nothing of is told at once, by the service's own pid file. */
+/**
+ * Without systemd, hb detects the exit of a service immediately by watching the process in its PID
+ * file.
+ */
 import { assertEquals } from "@std/assert";
 import { AgentRunner } from "../../../src/daemon/agent/run_agent.ts";
 import { ServiceDeaths } from "../../../src/daemon/agent/service_deaths.ts";
 import { HOST, operation } from "../engine/executor/agents.ts";
 
-/** An init script whose service is a sleep. */
+/** An init script that starts `sleep` as its service. */
 const SCRIPT = (pidFile: string) =>
   `#!/bin/sh
 [ "$1" = start ] || exit 0
@@ -12,10 +15,10 @@ sleep 600 >/dev/null 2>&1 &
 echo $! >${pidFile}
 `;
 
-// One thread waits for deaths for as long as the process lives.
+// The sanitizers are off because the thread that watches for exits runs until the process ends.
 const LASTING = { sanitizeOps: false, sanitizeResources: false };
 
-Deno.test("what the pid file names is watched, and once only", LASTING, async () => {
+Deno.test("the exit of the process in a PID file is reported once", LASTING, async () => {
   const dir = await Deno.makeTempDir();
   const pidFile = `${dir}/service.pid`;
   const pidFiles = [`${dir}/missing.pid`, pidFile];

@@ -1,9 +1,12 @@
-/** How long a daemon waits before it begins, by how its last lives ended. */
+/** Tests the crash-loop backoff, which delays a start depending on how the previous runs ended. */
 import { assertEquals } from "@std/assert";
 import { instant } from "../../../src/model/mod.ts";
 import { type LastLife, turnAfter } from "../../../src/daemon/state/crash_loop.ts";
 
-/** The waits, in seconds, of lives that each last so long and end with `why`. */
+/**
+ * Returns the delay in seconds before each of `runCount` runs, which all last `duration` ms and end
+ * with the reason `why`.
+ */
 function waits(lives: number, lasting: number, why: string | null): readonly number[] {
   const waited: number[] = [];
   let last: LastLife | null = null;
@@ -17,20 +20,20 @@ function waits(lives: number, lasting: number, why: string | null): readonly num
   return waited;
 }
 
-Deno.test("a start that fails is tried again at once, then more and more seldom", () => {
+Deno.test("a failing start is retried immediately at first, then with exponential backoff up to 30 s", () => {
   assertEquals(waits(14, 200, "Cannot start"), [0, 0, 0, 0, 0, 0, 1, 2, 4, 8, 16, 30, 30, 30]);
 });
 
-Deno.test("a daemon that ran for a while, or was killed, is back at once however often", () => {
+Deno.test("a daemon that runs long enough before it fails or is killed always restarts immediately", () => {
   assertEquals(new Set(waits(30, 10_000, "hb has a bug")), new Set([0]));
   assertEquals(new Set(waits(30, 2500, null)), new Set([0]));
 });
 
-Deno.test("one that is gone as soon as it begins, without a word, waits too", () => {
+Deno.test("a daemon that is killed right after each start also backs off", () => {
   assertEquals(waits(8, 300, null), [0, 0, 0, 0, 0, 0, 1, 2]);
 });
 
-Deno.test("one that ended while it waited has not run; what another boot left does not count", () => {
+Deno.test("a kill during the backoff counts as a failed run, and a record from another boot is ignored", () => {
   const killed = { begun: instant(20_000), count: 9, why: null };
   assertEquals(turnAfter(killed, instant(10_000)), { count: 10, wait: 16_000 });
   assertEquals(turnAfter({ ...killed, begun: instant(99_000) }, instant(10_000)).wait, 0);

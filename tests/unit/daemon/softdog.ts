@@ -1,15 +1,15 @@
 /**
- * A watchdog device without a watchdog: a file system in user space with one file, which opens, takes
- * ioctls and bytes, and closes as the kernel's softdog does (drivers/watchdog/softdog.c,
- * watchdog_dev.c), and says when it would have reset the host.
+ * A fake watchdog device: a FUSE file system with one file. The file handles open, ioctl, write and
+ * close like the kernel's softdog (drivers/watchdog/softdog.c, watchdog_dev.c), but only prints an
+ * event instead of resetting the host.
  *
- * Run as a program it serves the file `DIR/watchdog`, and lives in a mount namespace of its own.
+ * When this module runs as a program, it serves `DIR/watchdog` in its own mount namespace.
  */
 import { cString } from "../../../src/host/system/libc.ts";
 
 const DEVICE = "watchdog";
 
-/** One line of what it says. */
+/** An event of the fake device, which prints one per line. */
 export type SoftdogEvent =
   | "serving"
   | "open"
@@ -20,7 +20,7 @@ export type SoftdogEvent =
   | "left"
   | "reset";
 
-/** Null where this machine can have one; else why its tests are left out. */
+/** The reason why this machine cannot run the fake device, or null if it can. */
 export const whyNoSoftdog: string | null = await (async () => {
   if (Deno.uid() !== 0) return "mounting a file system needs root";
   const fuse = await Deno.open("/dev/fuse", { read: true, write: true }).catch(() => null);
@@ -28,7 +28,7 @@ export const whyNoSoftdog: string | null = await (async () => {
   return fuse === null ? "/dev/fuse is not there" : null;
 })();
 
-/** The test's side. */
+/** The test's handle on the process that serves the fake device. */
 export class Softdog implements AsyncDisposable {
   readonly #process: Deno.ChildProcess;
   readonly #lines: ReadableStreamDefaultReader<string>;
@@ -42,7 +42,10 @@ export class Softdog implements AsyncDisposable {
     this.#lines = process.stdout.pipeThrough(new TextDecoderStream()).getReader();
   }
 
-  /** `prefix`: what runs its process, in a mount namespace that ends with it or with a test. */
+  /**
+   * @param prefix a wrapper command that runs the server in a mount namespace, which must end with
+   * the server or with the test.
+   */
   static async open(prefix: readonly string[] = ["unshare", "--mount"]): Promise<Softdog> {
     const dir = await Deno.makeTempDir();
     const serve = [Deno.execPath(), "run", "--no-check", "-A", import.meta.filename!, dir];
@@ -65,12 +68,12 @@ export class Softdog implements AsyncDisposable {
     return `${this.#dir}/${DEVICE}`;
   }
 
-  /** What runs a program where the device is. */
+  /** A wrapper command that runs a program in the device's mount namespace. */
   get prefix(): readonly string[] {
     return ["nsenter", `--mount=/proc/${this.#process.pid}/ns/mnt`];
   }
 
-  /** Reads on until what it has said fits. */
+  /** Reads events until they satisfy the predicate. */
   async until(fits: (events: readonly SoftdogEvent[]) => boolean): Promise<void> {
     while (!fits(this.events)) {
       const { value, done } = await this.#lines.read();
@@ -97,7 +100,7 @@ const libc = () =>
     mount: { parameters: ["buffer", "buffer", "buffer", "u64", "buffer"], result: "i32" },
   }).symbols;
 
-/** Of linux/fuse.h. */
+/** Opcodes from linux/fuse.h, followed by error numbers. */
 const LOOKUP = 1;
 const FORGET = 2;
 const GETATTR = 3;
@@ -114,7 +117,7 @@ const EINVAL = 22;
 const ENOTTY = 25;
 const ENOSYS = 38;
 
-/** The program's side: the device's state, and the answers to the kernel's questions. */
+/** The state of the fake device in the server process. */
 class Device {
   #isOpen = false;
   #mayStop = false;
@@ -135,7 +138,7 @@ class Device {
     this.#wait();
   }
 
-  /** The error, or the int to give back. */
+  /** Returns the ioctl's output, or a negative error number. */
   ioctl(request: number, value: number): Uint8Array | number {
     switch (request) {
       case 0x80285700: {
@@ -186,7 +189,10 @@ function attributes(node: bigint): Uint8Array {
 const joined = (...parts: readonly Uint8Array[]) =>
   Uint8Array.from(parts.flatMap((part) => [...part]));
 
-/** What to answer, an error below 0, or null for no answer at all. */
+/**
+ * Returns the reply to a FUSE request, a negative error number, or null if the request needs no
+ * reply.
+ */
 function answer(device: Device, request: DataView<ArrayBuffer>): Uint8Array | number | null {
   const opcode = request.getUint32(4, true);
   const node = request.getBigUint64(16, true);

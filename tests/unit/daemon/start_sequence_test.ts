@@ -1,4 +1,6 @@
-/** The time before which a start treats a running systemd service as stale. */
+/**
+ * Tests `staleBefore`: a start treats a systemd service that was running before this time as stale.
+ */
 import { assertEquals } from "@std/assert";
 import type { Meaning } from "../../../src/engine/executor/mod.ts";
 import { StartSequence } from "../../../src/daemon/agent/start_sequence.ts";

@@ -69,7 +69,7 @@ const STATE: SavedState = {
 /** fcntl(2). */
 const F_DUPFD = 0;
 
-/** Null: the descriptor was closed meanwhile, by another test. */
+/** Returns null if the descriptor has been closed in the meantime. */
 function linkOf(path: string): string | null {
   try {
     return Deno.readLinkSync(path);
@@ -93,7 +93,7 @@ async function open(directory: string, wall = WALL) {
   return opened.value;
 }
 
-Deno.test("a first start makes the directory, and a generation no lower than the clock", () =>
+Deno.test("the first start creates the state directory and takes its generation from the clock", () =>
   inDirectory(async (directory) => {
     const { store, generation, saved, problems } = await open(directory);
     assertEquals([generation, saved, problems], [WALL, null, []]);
@@ -101,7 +101,7 @@ Deno.test("a first start makes the directory, and a generation no lower than the
     await store.close();
   }));
 
-Deno.test("every start has a greater generation, also when the clock was set back", () =>
+Deno.test("every start has a greater generation, even if the clock was set back", () =>
   inDirectory(async (directory) => {
     for (const [wall, expected] of [[WALL, WALL], [WALL, WALL + 1], [0, WALL + 2]]) {
       const { store, generation } = await open(directory, wall);
@@ -110,7 +110,7 @@ Deno.test("every start has a greater generation, also when the clock was set bac
     }
   }));
 
-Deno.test("a number kept free is on the disk, and whoever does not use it takes a greater one", () =>
+Deno.test("a reserved generation is saved, and a start that does not use it gets a greater one", () =>
   inDirectory(async (directory) => {
     const { store } = await open(directory);
     assertEquals(await store.keepFree(), WALL + 1);
@@ -123,7 +123,7 @@ Deno.test("a number kept free is on the disk, and whoever does not use it takes 
     await next.store.close();
   }));
 
-Deno.test("a life that has spoken goes on with its generation, and with what was saved", () =>
+Deno.test("a daemon that sent an early heartbeat keeps that generation and loads the saved state", () =>
   inDirectory(async (directory) => {
     const first = await open(directory);
     const generation = await first.store.keepFree();
@@ -140,7 +140,7 @@ Deno.test("a life that has spoken goes on with its generation, and with what was
     assertEquals(unlocked, 1);
   }));
 
-Deno.test("what was saved is given back at the next start", () =>
+Deno.test("the saved state is loaded at the next start", () =>
   inDirectory(async (directory) => {
     const first = await open(directory);
     assertEquals(await first.store.save(STATE), null);
@@ -150,7 +150,7 @@ Deno.test("what was saved is given back at the next start", () =>
     await second.store.close();
   }));
 
-Deno.test("of states that come quickly the last is on the disk, and each is answered", () =>
+Deno.test("all of many rapid saves complete, and the last state is on the disk", () =>
   inDirectory(async (directory) => {
     const { store } = await open(directory);
     const saves = Array.from({ length: 50 }, (_, epoch) => store.save({ ...STATE, epoch }));
@@ -161,7 +161,7 @@ Deno.test("of states that come quickly the last is on the disk, and each is answ
     await next.close();
   }));
 
-Deno.test("what is saved while the store is being closed is on the disk before it is", () =>
+Deno.test("a state that is saved while the store closes still reaches the disk", () =>
   inDirectory(async (directory) => {
     const { store } = await open(directory);
     const first = store.save(STATE);
@@ -174,7 +174,7 @@ Deno.test("what is saved while the store is being closed is on the disk before i
     await next.close();
   }));
 
-Deno.test("two daemons cannot have one state directory", () =>
+Deno.test("two daemons cannot use the same state directory", () =>
   inDirectory(async (directory) => {
     const { store } = await open(directory);
     const other = await openState(directory, WALL);
@@ -189,7 +189,7 @@ Deno.test("two daemons cannot have one state directory", () =>
 
 testInOwnProcess(
   import.meta,
-  "a directory is free once it is closed, also while a child between fork and exec shares it",
+  "closing the store releases its lock, even if a forked child still shares the descriptor",
   () =>
     inDirectory(async (directory) => {
       const { store } = await open(directory);
@@ -209,14 +209,17 @@ testInOwnProcess(
 
 for (
   const [fault, text] of [
-    ["cut off", '{"format":1,"boot":"b'],
-    ["of another format", '{"format":0}'],
-    ["of another shape", printSavedState({ ...STATE, epoch: "seven" as unknown as number })],
+    ["truncated", '{"format":1,"boot":"b'],
+    ["in an invalid format", '{"format":0}'],
+    [
+      "inconsistent with the schema",
+      printSavedState({ ...STATE, epoch: "seven" as unknown as number }),
+    ],
     ["empty", ""],
     ["binary", "\0\x01\x02"],
   ] as const
 ) {
-  Deno.test(`a state file that is ${fault} is set aside and said`, () =>
+  Deno.test(`a state file that is ${fault} is renamed and reported`, () =>
     inDirectory(async (directory) => {
       await Deno.mkdir(directory);
       await Deno.writeTextFile(`${directory}/state.json`, text);
@@ -230,7 +233,7 @@ for (
     }));
 }
 
-Deno.test("a damaged generation is set aside, and the clock gives the next", () =>
+Deno.test("a corrupt generation file is reported, and the generation comes from the clock", () =>
   inDirectory(async (directory) => {
     await Deno.mkdir(directory);
     await Deno.writeTextFile(`${directory}/generation`, "x");
@@ -239,13 +242,13 @@ Deno.test("a damaged generation is set aside, and the clock gives the next", () 
     await store.close();
   }));
 
-Deno.test("a state is read back as it was printed", () => {
+Deno.test("a saved state survives a round trip through its file format", () => {
   const read = readSavedState(printSavedState(STATE));
   assert(read.ok);
   assertEquals(read.value, STATE);
 });
 
-Deno.test("every name that is allowed is read back, and nothing in the file is for a terminal", () => {
+Deno.test("a name such as prototype survives a round trip, and the file has no control characters", () => {
   const [vip] = Object.values(STATE.resources);
   assert(vip !== undefined);
   const running = resource("ocf:x:y", { prototype: "1", length: "2" });
@@ -257,7 +260,10 @@ Deno.test("every name that is allowed is read back, and nothing in the file is f
   assertEquals(read, { ok: true, value: state as SavedState });
 });
 
-/** A file system of 64 KiB, filled to the brim; null where this user may not mount one. */
+/**
+ * Mounts a full 64 KiB file system and returns a function that unmounts it. Returns null if this
+ * user may not mount.
+ */
 async function fullDisk(directory: string): Promise<(() => Promise<void>) | null> {
   await Deno.mkdir(directory, { recursive: true });
   const run = (command: string, ...args: string[]) =>
@@ -268,7 +274,7 @@ async function fullDisk(directory: string): Promise<(() => Promise<void>) | null
   return async () => void await run("umount", "-l", directory);
 }
 
-Deno.test("a full disk is said, lived with, and written to once there is room", () =>
+Deno.test("a full disk is reported without preventing the start, and saves succeed once there is space", () =>
   inDirectory(async (directory) => {
     const unmount = await fullDisk(directory);
     if (unmount === null) {
@@ -288,7 +294,7 @@ Deno.test("a full disk is said, lived with, and written to once there is room", 
     }
   }));
 
-Deno.test("what was lost with the directory is known to the next life in this boot", () =>
+Deno.test("a lost or outdated state file is recovered from its runtime copy after a kill", () =>
   inDirectory(async (directory) => {
     const copies = `${directory}-copies`;
     const openWithCopies = async () => {

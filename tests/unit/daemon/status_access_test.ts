@@ -1,4 +1,7 @@
-/** The status port with a certificate and a token: who gets what, and that TLS takes no descriptors. */
+/**
+ * Tests the status port with TLS and a token: access control, reloads, and descriptor use during
+ * handshakes.
+ */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { StatusEndpoint } from "../../../src/daemon/http/status_endpoint.ts";
 import type { StatusConfig } from "../../../src/model/mod.ts";
@@ -44,7 +47,7 @@ const withPort = (act: (port: Port) => Promise<void>) =>
     }
   });
 
-/** The answer to whoever trusts the certificate that is in the file now. */
+/** Sends a request that trusts the current certificate file. Returns the status and the body. */
 async function ask(
   { made, url }: Port,
   path: string,
@@ -56,7 +59,7 @@ async function ask(
   return [answer.status, await answer.text()];
 }
 
-Deno.test("who has the token reads, load balancers get yes or no, and others nothing", () =>
+Deno.test("the status requires the token, but health endpoints answer without it", () =>
   withPort(async (port) => {
     assertMatch((await ask(port, "/", `Bearer ${TOKEN}`))[1], /Cluster Summary/);
     assertMatch((await ask(port, "/", `Basic ${btoa(`any:${TOKEN}`)}`))[1], /Cluster Summary/);
@@ -73,7 +76,7 @@ Deno.test("who has the token reads, load balancers get yes or no, and others not
     assertEquals(port.said, []);
   }));
 
-Deno.test("a reload takes a renewed certificate and token, and keeps the old ones where they do not do", () =>
+Deno.test("a reload loads a renewed certificate and token, and keeps the old ones if the new are invalid", () =>
   withPort(async (port) => {
     const { made, reload, said, tokenFile } = port;
     await made.renew();
@@ -106,7 +109,7 @@ const sockets = (): number =>
 
 testInOwnProcess(
   import.meta,
-  "those who do not finish their handshake keep no descriptor, and keep nobody out",
+  "unfinished TLS handshakes are evicted, so they leak no descriptors and block no client",
   () =>
     withPort(async (port) => {
       const before = sockets();
@@ -117,7 +120,8 @@ testInOwnProcess(
         idle.push(connection);
       }
       assertEquals((await ask(port, "/livez"))[0], 200);
-      // Eight of this host may stay; the other ends are this process's own.
+      // The server may keep eight connections from this host. The client ends are also in this
+      // process.
       await eventually(() => sockets() <= before + idle.length + 8, "the others are gone");
       assert(port.endpoint.rejected >= 32);
       for (const connection of idle) connection.close();

@@ -1,4 +1,7 @@
-/** The scan for virtual IPs, and the resources that it covers. tests/system/hosts covers systemd's units. */
+/**
+ * Tests the scan for stray virtual IPs, and which resources it covers. tests/system/hosts covers
+ * systemd's units.
+ */
 import { assertEquals } from "@std/assert";
 import type { Interface } from "../../../src/host/net/interfaces.ts";
 import { addressOwners, findAddresses } from "../../../src/daemon/checks/strays/addresses.ts";
@@ -52,7 +55,7 @@ Deno.test("a repeated scan needs one query for all units and their sockets", asy
   assertEquals(queries.slice(2), [["a.service", "b.service", "a.socket"]]);
 });
 
-Deno.test("clones have no strays", () => {
+Deno.test("the scan for stray copies skips clones", () => {
   const config = clusterConfig({
     nodes: 2,
     groups: ["web: vip nginx"],

@@ -1,9 +1,9 @@
-/** What comes faster than it may waits in line. */
+/** Tests the rate limiter, which delays requests that exceed the rate. */
 import { assertEquals } from "@std/assert";
 import { instant } from "../../../src/model/mod.ts";
 import { Throttle } from "../../../src/daemon/http/throttle.ts";
 
-Deno.test("after a burst each waits for its turn, and a silence allows another burst", () => {
+Deno.test("requests beyond the burst are delayed to the rate, and an idle period allows a new burst", () => {
   const throttle = new Throttle(10, 3);
   const take = (...times: readonly number[]) => times.map((now) => throttle.take(instant(now)));
   assertEquals(take(0, 0, 0, 0, 0, 50), [0, 0, 0, 100, 200, 250]);

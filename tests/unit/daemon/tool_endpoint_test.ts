@@ -1,11 +1,14 @@
-/** Whose word a tool's is, that somebody or an agent has called. */
+/** Tests which user a tool call is attributed to, and which calls the daemon handles itself. */
 import { assertEquals } from "@std/assert";
 import { type Asker, NOBODY } from "../../../src/daemon/http/server.ts";
 import { withTools } from "../../../src/daemon/http/tool_endpoint.ts";
 import { SCENE } from "../interop/tools/desk.ts";
 import { documentOf } from "../views/status/documents.ts";
 
-/** Who is said to have asked, where `asker` called attrd_updater for `instance`. */
+/**
+ * Returns the callers that the control handler sees when `asker` runs attrd_updater for the
+ * resource `instance`.
+ */
 async function saidBy(asker: Asker, instance: string): Promise<readonly Asker[]> {
   const askers: Asker[] = [];
   const handler = withTools((_, by) => {
@@ -18,7 +21,7 @@ async function saidBy(asker: Asker, instance: string): Promise<readonly Asker[]>
   return askers;
 }
 
-Deno.test("an agent's word is no operator's command; only root is believed to be an agent", async () => {
+Deno.test("an agent's tool call is not attributed to an operator, and only root counts as an agent", async () => {
   const root = { by: "root (uid 0)", uid: 0 };
   const alice = { by: "alice (uid 1001)", uid: 1001 };
   assertEquals(await saidBy(root, "db"), [NOBODY]);
@@ -26,7 +29,7 @@ Deno.test("an agent's word is no operator's command; only root is believed to be
   assertEquals(await saidBy(alice, "db"), [alice]);
 });
 
-Deno.test("what takes the whole configuration or a command of hb is left to the caller's own hb", async () => {
+Deno.test("the daemon returns 404 for tool calls that need the whole configuration or an hb command", async () => {
   const handler = withTools(() => Response.error(), () => documentOf(SCENE));
   for (
     const [typed, status] of [

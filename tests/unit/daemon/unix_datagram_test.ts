@@ -5,10 +5,13 @@ import { sendToSyslog } from "../../../src/daemon/log/syslog.ts";
 import { sendToUnixSocket } from "../../../src/host/net/socket.ts";
 import { testInOwnProcess } from "../../support/own_process.ts";
 
-/** It stays open until the process ends; opened within a test, it would be taken for a leak. */
+/**
+ * Load libc outside the tests. It stays open until the process exits, so a test would report it as
+ * a leak.
+ */
 libc();
 
-/** What arrives on a datagram socket at a path of its own while `run` sends. */
+/** Returns the first datagram that `run` sends to a temporary Unix socket. */
 async function received(run: (path: string) => void): Promise<string> {
   const directory = await Deno.makeTempDir();
   const path = `${directory}/socket`;
@@ -22,7 +25,7 @@ async function received(run: (path: string) => void): Promise<string> {
 
 testInOwnProcess(
   import.meta,
-  "systemd is told where it asked to be, one thing at a time whatever is in it",
+  "a systemd notification goes to NOTIFY_SOCKET as one escaped line",
   async () => {
     const said = await received((path) => {
       Deno.env.set("NOTIFY_SOCKET", path);
@@ -32,7 +35,7 @@ testInOwnProcess(
   },
 );
 
-Deno.test("an abstract socket begins with a zero byte and has no file", () => {
+Deno.test("a socket name that begins with @ is treated as abstract, not as a file", () => {
   assertEquals(sendToUnixSocket("@hb-test-nobody-listens", "x")?.name, "ECONNREFUSED");
 });
 
@@ -43,7 +46,7 @@ Deno.test("syslog gets facility, severity, time, program and one line", async ()
   assertMatch(said, /^<132>Mar {2}5 07:08:09 hb\[\d+\]: a \| b$/);
 });
 
-Deno.test("a syslog that is not there is a reason, not an error", () => {
+Deno.test("sendToSyslog returns the reason instead of throwing if the socket is missing", () => {
   assertEquals(
     sendToSyslog("local0", 0, "info", "x", "/nowhere/log"),
     "No such file or directory (ENOENT)",

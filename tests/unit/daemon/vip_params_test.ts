@@ -36,7 +36,7 @@ function vip(address: string, name?: string): Ipv4Vip {
   return first;
 }
 
-Deno.test("the interface with the narrowest network around the address is taken", () => {
+Deno.test("a virtual IP uses the interface with the most specific matching subnet", () => {
   const interfaces = host(["eth0", "10.0.0.1/8"], ["eth1", "10.1.2.3/24"]);
   assertEquals(findPlace(vip("10.1.2.99"), interfaces)?.name, "eth1");
   assertEquals(findPlace(vip("10.7.7.7"), interfaces)?.name, "eth0");
@@ -44,11 +44,11 @@ Deno.test("the interface with the narrowest network around the address is taken"
   assertEquals(findPlace(vip("172.16.0.1", "eth1"), interfaces)?.name, "eth1");
 });
 
-Deno.test("an address that has outlived its network is found where it is", () => {
+Deno.test("a virtual IP is found on its interface even if the host's own address is gone", () => {
   assertEquals(findPlace(vip("10.1.2.99"), host(["eth1", "10.1.2.99/24"]))?.name, "eth1");
 });
 
-Deno.test("the prefix is the one given, else the network's, else that of a lone host", () => {
+Deno.test("the prefix length is the configured one, else the subnet's, else 32", () => {
   const [eth0] = host(["eth0", "10.0.0.1/20"]).values();
   const added = (address: string) => {
     const { prefix, broadcast } = newAddress(vip(address), eth0!);
@@ -59,13 +59,13 @@ Deno.test("the prefix is the one given, else the network's, else that of a lone 
   assertEquals(added("172.16.0.1"), [32, null]);
 });
 
-Deno.test("of several addresses the first of IPv4 is the source", () => {
+Deno.test("the first IPv4 address of a list is the source address", () => {
   const read = readVipParams({ address: "fd00::5/64 10.0.0.5  10.0.0.6/24", source: "true" }, "n1");
   const told = read.ok ? read.value.map((vip) => [vip.version, vip.prefix, vip.isSource]) : [];
   assertEquals(told, [[6, 64, false], [4, null, true], [4, 24, false]]);
 });
 
-Deno.test("an address that is none is refused with what was found", () => {
+Deno.test("an invalid address is rejected, and the error quotes it", () => {
   for (const wrong of ["10.0.0.5/33", "10.0.0.5/", "10.0.0.5/24/1", "::1/129", "::1::2", "vip"]) {
     const read = readVipParams({ address: wrong }, "n1");
     assertEquals(read.ok, false, wrong);
@@ -73,7 +73,7 @@ Deno.test("an address that is none is refused with what was found", () => {
   }
 });
 
-Deno.test("what to do about another holder is one of two words, and a warning where none is said", () => {
+Deno.test("conflict accepts warn or refuse, and defaults to warn", () => {
   const conflict = (params: Record<string, string>) => {
     const read = readVipParams({ address: "10.0.0.5", ...params }, "n1");
     return read.ok ? read.value[0]?.conflict : read.problem;
@@ -83,7 +83,7 @@ Deno.test("what to do about another holder is one of two words, and a warning wh
   assertStringIncludes(conflict({ conflict: "deny" }) ?? "", 'got "deny"');
 });
 
-Deno.test("an IPv6 address is that of a lone host where nothing is said", () => {
+Deno.test("the prefix length of an IPv6 address defaults to 128", () => {
   const read = (params: Record<string, string>) => {
     const vip = readVipParams(params, "n1");
     if (!vip.ok) return vip.problem;
@@ -94,7 +94,7 @@ Deno.test("an IPv6 address is that of a lone host where nothing is said", () => 
   assertEquals(read({ address: "fd00::5" }), ["fd00::5", 128]);
 });
 
-Deno.test("its interface is found by the networks around it, as for IPv4", () => {
+Deno.test("an IPv6 virtual IP uses the interface with the most specific matching subnet", () => {
   const interfaces = host(["eth0", "fd00::1/48"], ["eth1", "10.0.0.1/8", "fd00:0:0:7::1/61"]);
   const at = (address: string) => {
     const read = readVipParams({ address }, "n1");

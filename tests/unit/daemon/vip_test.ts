@@ -4,7 +4,7 @@ import { Child } from "./child.ts";
 import { Namespaces, namespaceTest } from "./namespaces.ts";
 import { eventually } from "../../support/eventually.ts";
 
-/** Three hosts on one bridge, whose neighbours' locktime is the kernel's own. */
+/** Three hosts on one bridge, with the kernel's default locktime for neighbor entries. */
 const LAN = `
   ip link add bridge type bridge && ip link set bridge up
   for i in 1 2 3; do
@@ -19,7 +19,7 @@ const HOSTS = ["host1", "host2", "host3"];
 const ask = (child: Child, action: AgentAction, params: Record<string, string>) =>
   child.ask({ kind: "vip", action, params });
 
-/** What the first monitor that has noticed anything tells. */
+/** Repeats the monitor until it returns notes, and returns them. */
 async function notedBy(child: Child, params: Record<string, string>) {
   let { notes } = await ask(child, "monitor", params);
   await eventually(async () => {
@@ -32,26 +32,29 @@ async function notedBy(child: Child, params: Record<string, string>) {
 const addressesOf = (spaces: Namespaces, host: string) =>
   spaces.sh([`ip -n ${host} -4 -o addr show eth0 | awk '{print $4, $6, $7, $8, $9}'`]);
 
-namespaceTest("an address is started, seen, and stopped as `ip addr` has it", async () => {
-  await using spaces = await Namespaces.open(HOSTS, LAN);
-  await using host = new Child(spaces, "host1");
-  const params = { address: "10.9.0.100", interface: "eth0" };
+namespaceTest(
+  "start adds a virtual IP, monitor finds it and stop removes it, idempotently",
+  async () => {
+    await using spaces = await Namespaces.open(HOSTS, LAN);
+    await using host = new Child(spaces, "host1");
+    const params = { address: "10.9.0.100", interface: "eth0" };
 
-  assertEquals((await ask(host, "probe", params)).status, 7);
-  assertEquals((await ask(host, "start", params)).status, 0);
-  assertStringIncludes(
-    await addressesOf(spaces, "host1"),
-    "10.9.0.100/24 10.9.0.255 scope global secondary",
-  );
-  assertEquals((await ask(host, "monitor", params)).status, 0);
-  assertEquals((await ask(host, "start", params)).status, 0, "starting twice is no error");
-  assertEquals((await ask(host, "stop", params)).status, 0);
-  assertEquals((await ask(host, "monitor", params)).status, 7);
-  assertEquals((await ask(host, "stop", params)).status, 0, "stopping twice is no error");
-  assertEquals((await addressesOf(spaces, "host1")).includes("10.9.0.100"), false);
-});
+    assertEquals((await ask(host, "probe", params)).status, 7);
+    assertEquals((await ask(host, "start", params)).status, 0);
+    assertStringIncludes(
+      await addressesOf(spaces, "host1"),
+      "10.9.0.100/24 10.9.0.255 scope global secondary",
+    );
+    assertEquals((await ask(host, "monitor", params)).status, 0);
+    assertEquals((await ask(host, "start", params)).status, 0, "starting twice is no error");
+    assertEquals((await ask(host, "stop", params)).status, 0);
+    assertEquals((await ask(host, "monitor", params)).status, 7);
+    assertEquals((await ask(host, "stop", params)).status, 0, "stopping twice is no error");
+    assertEquals((await addressesOf(spaces, "host1")).includes("10.9.0.100"), false);
+  },
+);
 
-namespaceTest("an address taken away behind hb's back is noticed", async () => {
+namespaceTest("the monitor detects a virtual IP that was removed externally", async () => {
   await using spaces = await Namespaces.open(HOSTS, LAN);
   await using host = new Child(spaces, "host1");
   const params = { address: "10.9.0.100/24" };
@@ -61,7 +64,7 @@ namespaceTest("an address taken away behind hb's back is noticed", async () => {
 });
 
 namespaceTest(
-  "the interface is found by the address's network, and its loss is understood",
+  "the interface is chosen by subnet, and operations handle it being down or deleted",
   async () => {
     await using spaces = await Namespaces.open(HOSTS, LAN);
     await using host = new Child(spaces, "host1");
@@ -88,64 +91,73 @@ namespaceTest(
   },
 );
 
-namespaceTest("several addresses come and go together, under a label for old tools", async () => {
-  await using spaces = await Namespaces.open(HOSTS, LAN);
-  await using host = new Child(spaces, "host1");
-  const params = {
-    address: "10.9.0.100/24 10.9.0.101 fd00::5/64",
-    interface: "eth0",
-    label: "web",
-  };
-  const there = async () =>
-    (await spaces.sh(["ip -n host1 -o addr show eth0"])).match(/10.9.0.10[01]|fd00::5/g) ?? [];
+namespaceTest(
+  "the addresses of one resource start and stop together, with an optional label",
+  async () => {
+    await using spaces = await Namespaces.open(HOSTS, LAN);
+    await using host = new Child(spaces, "host1");
+    const params = {
+      address: "10.9.0.100/24 10.9.0.101 fd00::5/64",
+      interface: "eth0",
+      label: "web",
+    };
+    const there = async () =>
+      (await spaces.sh(["ip -n host1 -o addr show eth0"])).match(/10.9.0.10[01]|fd00::5/g) ?? [];
 
-  assertEquals((await ask(host, "probe", params)).status, 7);
-  assertEquals((await ask(host, "start", params)).status, 0);
-  assertEquals(await there(), ["10.9.0.100", "10.9.0.101", "fd00::5"]);
-  assertStringIncludes(await spaces.sh(["ip -n host1 addr show label eth0:web"]), "10.9.0.101/24");
-  assertEquals((await ask(host, "monitor", params)).status, 0);
+    assertEquals((await ask(host, "probe", params)).status, 7);
+    assertEquals((await ask(host, "start", params)).status, 0);
+    assertEquals(await there(), ["10.9.0.100", "10.9.0.101", "fd00::5"]);
+    assertStringIncludes(
+      await spaces.sh(["ip -n host1 addr show label eth0:web"]),
+      "10.9.0.101/24",
+    );
+    assertEquals((await ask(host, "monitor", params)).status, 0);
 
-  await spaces.sh(["ip -n host1 addr del 10.9.0.101/24 dev eth0"]);
-  const half = await ask(host, "monitor", params);
-  assertEquals(half.status, 1);
-  assertStringIncludes(half.output, "10.9.0.101 is not assigned to eth0; other addresses");
-  assertEquals((await ask(host, "start", params)).status, 0);
-  assertEquals((await ask(host, "monitor", params)).status, 0);
-  assertEquals((await ask(host, "stop", params)).status, 0);
-  assertEquals(await there(), []);
-  assertEquals((await ask(host, "monitor", params)).status, 7);
-});
-
-namespaceTest("what the host sends comes from the address while it is there", async () => {
-  await using spaces = await Namespaces.open(HOSTS, LAN);
-  await using host = new Child(spaces, "host1");
-  const params = { address: "10.9.0.100", interface: "eth0", source: "true" };
-  const sender = async () =>
-    /via (\S+) .* src (\S+)/.exec(await spaces.sh(["ip -n host1 route get 192.0.2.1"]))?.slice(1);
-
-  const alone = await ask(host, "start", params);
-  assertEquals(alone.status, 0);
-  assertStringIncludes(alone.output, "no default route uses eth0");
-
-  await spaces.sh(["ip -n host1 route add default via 10.9.0.2"]);
-  assertEquals((await ask(host, "monitor", params)).status, 0);
-  assertEquals(await sender(), ["10.9.0.2", "10.9.0.100"]);
-  await spaces.sh(["ip -n host1 route replace default via 10.9.0.3"]);
-  assertEquals((await ask(host, "monitor", params)).status, 0);
-  assertEquals(await sender(), ["10.9.0.3", "10.9.0.100"]);
-
-  assertEquals((await ask(host, "stop", params)).status, 0);
-  assertEquals((await sender())?.[1], "10.9.0.1", "the host keeps its own way out");
-});
+    await spaces.sh(["ip -n host1 addr del 10.9.0.101/24 dev eth0"]);
+    const half = await ask(host, "monitor", params);
+    assertEquals(half.status, 1);
+    assertStringIncludes(half.output, "10.9.0.101 is not assigned to eth0; other addresses");
+    assertEquals((await ask(host, "start", params)).status, 0);
+    assertEquals((await ask(host, "monitor", params)).status, 0);
+    assertEquals((await ask(host, "stop", params)).status, 0);
+    assertEquals(await there(), []);
+    assertEquals((await ask(host, "monitor", params)).status, 7);
+  },
+);
 
 namespaceTest(
-  "of a changed list what is new comes, what is old goes, and the rest stays",
+  "with source = true, outgoing traffic uses the virtual IP until it stops",
+  async () => {
+    await using spaces = await Namespaces.open(HOSTS, LAN);
+    await using host = new Child(spaces, "host1");
+    const params = { address: "10.9.0.100", interface: "eth0", source: "true" };
+    const sender = async () =>
+      /via (\S+) .* src (\S+)/.exec(await spaces.sh(["ip -n host1 route get 192.0.2.1"]))?.slice(1);
+
+    const alone = await ask(host, "start", params);
+    assertEquals(alone.status, 0);
+    assertStringIncludes(alone.output, "no default route uses eth0");
+
+    await spaces.sh(["ip -n host1 route add default via 10.9.0.2"]);
+    assertEquals((await ask(host, "monitor", params)).status, 0);
+    assertEquals(await sender(), ["10.9.0.2", "10.9.0.100"]);
+    await spaces.sh(["ip -n host1 route replace default via 10.9.0.3"]);
+    assertEquals((await ask(host, "monitor", params)).status, 0);
+    assertEquals(await sender(), ["10.9.0.3", "10.9.0.100"]);
+
+    assertEquals((await ask(host, "stop", params)).status, 0);
+    assertEquals((await sender())?.[1], "10.9.0.1", "the host keeps its own way out");
+  },
+);
+
+namespaceTest(
+  "a reload adds new addresses, removes old ones and leaves the others untouched",
   async () => {
     await using spaces = await Namespaces.open(HOSTS, LAN);
     await using host = new Child(spaces, "host1");
     const reload = (before: Record<string, string>, params: Record<string, string>) =>
       host.ask({ kind: "vip", action: "reload", params, before });
-    // The kernel lists them in the order in which they came.
+    // The kernel lists addresses in the order in which they were added.
     const there = async () =>
       (await addressesOf(spaces, "host1")).match(/(?<=10\.9\.0\.)1\d\d(?=\/)/g);
     const first = { address: "10.9.0.100 10.9.0.101/24 10.9.0.102", interface: "eth0" };
@@ -162,21 +174,24 @@ namespaceTest(
   },
 );
 
-namespaceTest("the other addresses of a network outlive the one that was first", async () => {
-  await using spaces = await Namespaces.open(HOSTS, LAN);
-  await using host = new Child(spaces, "host1");
-  await spaces.sh(["ip netns exec host1 sysctl -qw net.ipv4.conf.eth0.promote_secondaries=0"]);
-  const [first, second] = ["10.8.0.1/24", "10.8.0.2/24"].map((address) => (
-    { address, interface: "eth0" }
-  ));
-  await ask(host, "start", first!);
-  await ask(host, "start", second!);
-  assertEquals((await ask(host, "stop", first!)).status, 0);
-  assertEquals((await ask(host, "monitor", second!)).status, 0);
-});
+namespaceTest(
+  "stopping the primary address of a subnet keeps its secondary addresses",
+  async () => {
+    await using spaces = await Namespaces.open(HOSTS, LAN);
+    await using host = new Child(spaces, "host1");
+    await spaces.sh(["ip netns exec host1 sysctl -qw net.ipv4.conf.eth0.promote_secondaries=0"]);
+    const [first, second] = ["10.8.0.1/24", "10.8.0.2/24"].map((address) => (
+      { address, interface: "eth0" }
+    ));
+    await ask(host, "start", first!);
+    await ask(host, "start", second!);
+    assertEquals((await ask(host, "stop", first!)).status, 0);
+    assertEquals((await ask(host, "monitor", second!)).status, 0);
+  },
+);
 
 namespaceTest(
-  "a live holder of an address that was taken over is told of by a monitor",
+  "the monitor reports another host that still answers for the address, and the end of the conflict",
   async () => {
     await using spaces = await Namespaces.open(HOSTS, LAN);
     await using one = new Child(spaces, "host1");
@@ -195,7 +210,7 @@ namespaceTest(
 );
 
 namespaceTest(
-  "an address that another host answers for is refused where that is wished",
+  "with conflict = refuse, a start fails if another host answers for the address",
   async () => {
     await using spaces = await Namespaces.open(HOSTS, LAN);
     await using one = new Child(spaces, "host1");
@@ -220,7 +235,7 @@ namespaceTest(
 );
 
 namespaceTest(
-  "an address is refused where nobody can be asked for it, if that is wished",
+  "with conflict = refuse, a start fails if duplicate address detection is unavailable",
   async () => {
     await using spaces = await Namespaces.open(HOSTS, LAN);
     await using bare = new Child(spaces, "host1", ["setpriv", "--bounding-set=-net_raw"]);
@@ -232,14 +247,16 @@ namespaceTest(
   },
 );
 
-/** What `host3` believes: the MAC that has the address; undefined where it knows of none. */
+/**
+ * Returns the MAC address in host3's neighbor table for `address`, or undefined if there is none.
+ */
 const believedHolder = async (spaces: Namespaces, address: string) =>
   (await spaces.sh([`ip -n host3 neigh show ${address}`])).match(/lladdr (\S+)/)?.[1];
 
 const macOf = async (spaces: Namespaces, host: string) =>
   (await spaces.sh([`ip -n ${host} -o link show eth0`])).match(/ether (\S+)/)?.[1];
 
-namespaceTest("a third host's table follows the address from one holder to the next", async () => {
+namespaceTest("a third host's ARP table follows a virtual IP to its new node", async () => {
   await using spaces = await Namespaces.open(HOSTS, LAN);
   await using one = new Child(spaces, "host1");
   await using two = new Child(spaces, "host2");
@@ -256,14 +273,20 @@ namespaceTest("a third host's table follows the address from one holder to the n
   await eventually(async () => await believedHolder(spaces, "10.9.0.100") === second);
 });
 
-/** So that at host3 every announcement makes an entry, and nothing else does. */
+/**
+ * Makes host3 create an ARP entry for every gratuitous ARP. Nothing else in these tests creates
+ * one.
+ */
 const listen = (spaces: Namespaces) =>
   spaces.sh(["ip netns exec host3 sysctl -qw net.ipv4.conf.eth0.arp_accept=1"]);
 
 const forget = (spaces: Namespaces, address: string) =>
   spaces.sh([`ip -n host3 neigh del ${address} dev eth0 2>/dev/null || true`]);
 
-/** By the time that a later address has been announced so often, an earlier one would have been. */
+/**
+ * Starts a second address and waits for four of its gratuitous ARP packets. By then, any repeat for
+ * an earlier address would have arrived.
+ */
 async function hearLater(spaces: Namespaces, host: Child): Promise<void> {
   const address = "10.9.0.101";
   await ask(host, "start", { address });
@@ -273,7 +296,7 @@ async function hearLater(spaces: Namespaces, host: Child): Promise<void> {
   }
 }
 
-namespaceTest("a stop silences the announcements that a start has begun", async () => {
+namespaceTest("a stop cancels the remaining gratuitous ARP repeats of a start", async () => {
   await using spaces = await Namespaces.open(HOSTS, LAN);
   await using host = new Child(spaces, "host1");
   await listen(spaces);
@@ -285,7 +308,7 @@ namespaceTest("a stop silences the announcements that a start has begun", async 
 });
 
 namespaceTest(
-  "a process that was stopped in between announces no more when it goes on",
+  "a process that resumes after SIGSTOP does not send its overdue gratuitous ARP",
   async () => {
     await using spaces = await Namespaces.open(HOSTS, LAN);
     await using host = new Child(spaces, "host1");
@@ -301,7 +324,7 @@ namespaceTest(
   },
 );
 
-/** The same network with IPv6 on it. */
+/** The same network with IPv6 addresses. */
 const IPV6 = `${LAN}
   for i in 1 2 3; do
     ip -n host$i addr add fd00:9::$i/64 dev eth0 nodad
@@ -312,54 +335,60 @@ const FLOATING = { address: "fd00:9::100/64", interface: "eth0" };
 const ipv6On = (spaces: Namespaces, host: string) =>
   spaces.sh([`ip -n ${host} -6 -o addr show eth0 scope global | awk '{print $4, $7, $8}'`]);
 
-namespaceTest("an IPv6 address is started, usable at once, seen, and stopped", async () => {
-  await using spaces = await Namespaces.open(HOSTS, IPV6);
-  await using host = new Child(spaces, "host1");
-  assertEquals((await ask(host, "probe", FLOATING)).status, 7);
-  assertEquals((await ask(host, "start", FLOATING)).status, 0);
-  const shown = await ipv6On(spaces, "host1");
-  assertStringIncludes(shown, "fd00:9::100/64");
-  assertEquals(shown.includes("tentative"), false);
-  assertEquals((await ask(host, "monitor", FLOATING)).status, 0);
-  assertEquals((await ask(host, "start", FLOATING)).status, 0, "starting twice is no error");
-  assertEquals((await ask(host, "stop", FLOATING)).status, 0);
-  assertEquals((await ask(host, "stop", FLOATING)).status, 0, "stopping twice is no error");
-  assertEquals((await ipv6On(spaces, "host1")).includes("fd00:9::100"), false);
-  const elsewhere = await ask(host, "start", { ...FLOATING, interface: "eth7" });
-  assertEquals([elsewhere.status, elsewhere.output], [
-    1,
-    "Cannot start fd00:9::100: interface eth7 does not exist",
-  ]);
-});
-
-namespaceTest("who has an IPv6 address is found out, and it is taken or refused", async () => {
-  await using spaces = await Namespaces.open(HOSTS, IPV6);
-  await using one = new Child(spaces, "host1");
-  await using two = new Child(spaces, "host2");
-  const strict = { ...FLOATING, conflict: "refuse" };
-  assertEquals((await ask(one, "start", strict)).status, 0, "nobody has it");
-  const mac = await macOf(spaces, "host1");
-
-  const refused = await ask(two, "start", strict);
-  assertEquals(refused.status, 1);
-  assertStringIncludes(
-    refused.output,
-    `Cannot start fd00:9::100: the address is in use by ${mac};`,
-  );
-  assertEquals((await ipv6On(spaces, "host2")).includes("fd00:9::100"), false);
-
-  const taken = await ask(two, "start", FLOATING);
-  assertEquals(taken.status, 0);
-  const told = [{ kind: "addressAnswered", address: "fd00:9::100", mac }];
-  assertEquals(await notedBy(two, FLOATING), told);
-
-  await ask(two, "stop", FLOATING);
-  await ask(one, "stop", FLOATING);
-  assertEquals((await ask(two, "start", strict)).status, 0, "it has been given up");
-});
+namespaceTest(
+  "an IPv6 virtual IP is usable immediately after its start, and can be monitored and stopped",
+  async () => {
+    await using spaces = await Namespaces.open(HOSTS, IPV6);
+    await using host = new Child(spaces, "host1");
+    assertEquals((await ask(host, "probe", FLOATING)).status, 7);
+    assertEquals((await ask(host, "start", FLOATING)).status, 0);
+    const shown = await ipv6On(spaces, "host1");
+    assertStringIncludes(shown, "fd00:9::100/64");
+    assertEquals(shown.includes("tentative"), false);
+    assertEquals((await ask(host, "monitor", FLOATING)).status, 0);
+    assertEquals((await ask(host, "start", FLOATING)).status, 0, "starting twice is no error");
+    assertEquals((await ask(host, "stop", FLOATING)).status, 0);
+    assertEquals((await ask(host, "stop", FLOATING)).status, 0, "stopping twice is no error");
+    assertEquals((await ipv6On(spaces, "host1")).includes("fd00:9::100"), false);
+    const elsewhere = await ask(host, "start", { ...FLOATING, interface: "eth7" });
+    assertEquals([elsewhere.status, elsewhere.output], [
+      1,
+      "Cannot start fd00:9::100: interface eth7 does not exist",
+    ]);
+  },
+);
 
 namespaceTest(
-  "a third host's table follows an IPv6 address from one holder to the next",
+  "a duplicate IPv6 address is detected, and is refused or reported as configured",
+  async () => {
+    await using spaces = await Namespaces.open(HOSTS, IPV6);
+    await using one = new Child(spaces, "host1");
+    await using two = new Child(spaces, "host2");
+    const strict = { ...FLOATING, conflict: "refuse" };
+    assertEquals((await ask(one, "start", strict)).status, 0, "nobody has it");
+    const mac = await macOf(spaces, "host1");
+
+    const refused = await ask(two, "start", strict);
+    assertEquals(refused.status, 1);
+    assertStringIncludes(
+      refused.output,
+      `Cannot start fd00:9::100: the address is in use by ${mac};`,
+    );
+    assertEquals((await ipv6On(spaces, "host2")).includes("fd00:9::100"), false);
+
+    const taken = await ask(two, "start", FLOATING);
+    assertEquals(taken.status, 0);
+    const told = [{ kind: "addressAnswered", address: "fd00:9::100", mac }];
+    assertEquals(await notedBy(two, FLOATING), told);
+
+    await ask(two, "stop", FLOATING);
+    await ask(one, "stop", FLOATING);
+    assertEquals((await ask(two, "start", strict)).status, 0, "it has been given up");
+  },
+);
+
+namespaceTest(
+  "a third host's neighbor table follows an IPv6 virtual IP to its new node",
   async () => {
     await using spaces = await Namespaces.open(HOSTS, IPV6);
     await using one = new Child(spaces, "host1");

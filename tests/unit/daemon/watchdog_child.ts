@@ -1,4 +1,7 @@
-/** A process that opens and feeds a watchdog device as a test tells it: one word of a line each. */
+/**
+ * A child process that configures, feeds or disarms a watchdog device. It reads one command per
+ * line.
+ */
 import { instant } from "../../../src/model/mod.ts";
 import { Watchdog } from "../../../src/daemon/fence/watchdog.ts";
 

@@ -6,7 +6,7 @@ import { ok, refuse } from "../../../src/base/mod.ts";
 import { instant } from "../../../src/model/mod.ts";
 import { Softdog, whyNoSoftdog } from "./softdog.ts";
 
-/** A device that is another than softdog in some of its ways, and what was done with it. */
+/** A Watchdog on a fake device with adjustable traits. It logs every device call and event. */
 class Kennel {
   time = 0;
   problem: string | null = null;
@@ -33,7 +33,7 @@ class Kennel {
     return this;
   }
 
-  /** What was done since the last look. */
+  /** Returns the log entries since the previous call. */
   look(): unknown[] {
     return this.log.splice(0);
   }
@@ -58,7 +58,7 @@ class Kennel {
 
 const ARMED = { armed: true, timeout: 10_000, problem: null };
 
-Deno.test("it is armed by the first word that all is well, and said once", () => {
+Deno.test("the first feed arms the watchdog, which is reported once", () => {
   const kennel = new Kennel().configure();
   assertEquals(kennel.look(), []);
   kennel.watchdog.feed();
@@ -66,14 +66,14 @@ Deno.test("it is armed by the first word that all is well, and said once", () =>
   assertEquals(kennel.look(), ["open /dev/watchdog", "fed", ARMED, "fed"]);
 });
 
-Deno.test("without a configuration nothing is opened", () => {
+Deno.test("no watchdog device is opened without a configuration", () => {
   const kennel = new Kennel();
   kennel.watchdog.feed();
   kennel.watchdog.disarm();
   assertEquals(kennel.look(), []);
 });
 
-Deno.test("a device that cannot be opened is told of once, and tried again every ten seconds", () => {
+Deno.test("a device that cannot be opened is reported once and retried every ten seconds", () => {
   const kennel = new Kennel().configure();
   kennel.problem = "it is busy";
   kennel.watchdog.feed();
@@ -92,7 +92,7 @@ Deno.test("a device that cannot be opened is told of once, and tried again every
   assertEquals(kennel.look(), ["open /dev/watchdog", "fed", ARMED]);
 });
 
-Deno.test("a device that does not take the timeout is released, with the one it has", () => {
+Deno.test("a device that rejects the timeout is disarmed, and its current timeout is reported", () => {
   const kennel = new Kennel().configure();
   kennel.limit = 5;
   kennel.watchdog.feed();
@@ -102,7 +102,7 @@ Deno.test("a device that does not take the timeout is released, with the one it 
   assertEquals(kennel.look(), ["open /dev/watchdog", "disarmed", told]);
 });
 
-Deno.test("a device whose timeout cannot be set serves where it is the wanted one", () => {
+Deno.test("a device with a fixed timeout is used if that timeout equals the configured one", () => {
   const kennel = new Kennel().configure(60_000);
   kennel.limit = 0;
   kennel.watchdog.feed();
@@ -110,7 +110,7 @@ Deno.test("a device whose timeout cannot be set serves where it is the wanted on
   assertEquals(kennel.look(), ["open /dev/watchdog", "fed", told]);
 });
 
-Deno.test("a device that takes no food any more is fed on, and told of", () => {
+Deno.test("a failed feed is reported, and feeding continues until the device recovers", () => {
   const kennel = new Kennel().configure();
   kennel.watchdog.feed();
   kennel.broken = true;
@@ -124,7 +124,7 @@ Deno.test("a device that takes no food any more is fed on, and told of", () => {
   assertEquals(kennel.look(), ["fed", ARMED]);
 });
 
-Deno.test("a driver that lets nothing stop it is warned of, when it is armed and when hb stops", () => {
+Deno.test("a driver with nowayout causes a warning when it is armed and when it is disarmed", () => {
   const kennel = new Kennel().configure();
   kennel.traits.nowayout = true;
   kennel.watchdog.feed();
@@ -135,7 +135,7 @@ Deno.test("a driver that lets nothing stop it is warned of, when it is armed and
   assertMatch(String(warning), /^Cannot disarm watchdog Dog: .* within 10 s unless/);
 });
 
-Deno.test("a device that stops when hb dies is warned of", () => {
+Deno.test("a device that disarms itself when hb exits causes a warning", () => {
   const kennel = new Kennel().configure();
   kennel.traits.survivesClose = false;
   kennel.watchdog.feed();
@@ -145,7 +145,7 @@ Deno.test("a device that stops when hb dies is warned of", () => {
   );
 });
 
-Deno.test("a reload lets an old device go, and one that stayed as it is alone", () => {
+Deno.test("a reload disarms a replaced or removed device, and leaves an unchanged one armed", () => {
   const kennel = new Kennel().configure();
   kennel.watchdog.feed();
   kennel.look();
@@ -160,7 +160,7 @@ Deno.test("a reload lets an old device go, and one that stayed as it is alone", 
   assertEquals(kennel.look(), ["disarmed"]);
 });
 
-/** A process that feeds as it is told. */
+/** A child process that operates a watchdog device on the test's commands. */
 class Feeder implements AsyncDisposable {
   readonly #process: Deno.ChildProcess;
   readonly #input: WritableStreamDefaultWriter<Uint8Array>;
@@ -175,7 +175,7 @@ class Feeder implements AsyncDisposable {
     this.#lines = this.#process.stdout.pipeThrough(new TextDecoderStream()).getReader();
   }
 
-  /** What it says to `command`. */
+  /** Sends a command and returns the events that it causes. */
   async tell(command: string): Promise<unknown[]> {
     await this.#input.write(new TextEncoder().encode(`${command}\n`));
     let text = "";
@@ -207,7 +207,7 @@ function softdogTest(name: string, run: (softdog: Softdog) => Promise<void>): vo
   });
 }
 
-softdogTest("a softdog is set, fed, and stopped by the magic word", async (softdog) => {
+softdogTest("a softdog is configured and fed, and magic close disarms it", async (softdog) => {
   await using feeder = new Feeder(softdog);
   await feeder.tell(`configure ${softdog.path} 1000`);
   assertEquals(await feeder.tell("feed"), [{ armed: true, timeout: 1000, problem: null }]);
@@ -217,27 +217,30 @@ softdogTest("a softdog is set, fed, and stopped by the magic word", async (softd
   assertEquals(softdog.events, ["serving", "open", "set", "fed", "fed", "magic", "stopped"]);
 });
 
-softdogTest("a softdog that is fed no more resets the host", async (softdog) => {
+softdogTest("a softdog resets the host if it is no longer fed", async (softdog) => {
   await using feeder = new Feeder(softdog);
   await feeder.tell(`configure ${softdog.path} 1000`);
   await feeder.tell("feed");
   await softdog.until((events) => events.includes("reset"));
 });
 
-softdogTest("a softdog goes on when its process dies, and serves the next one", async (softdog) => {
-  await using first = new Feeder(softdog);
-  await first.tell(`configure ${softdog.path} 20000`);
-  await first.tell("feed");
-  await first.kill();
-  await softdog.until((events) => events.includes("left"));
-  await using second = new Feeder(softdog);
-  await second.tell(`configure ${softdog.path} 1000`);
-  assertEquals(await second.tell("feed"), [{ armed: true, timeout: 1000, problem: null }]);
-  await softdog.until((events) => events.includes("reset"));
-});
+softdogTest(
+  "a softdog stays armed when its process dies, and the next process can take it over",
+  async (softdog) => {
+    await using first = new Feeder(softdog);
+    await first.tell(`configure ${softdog.path} 20000`);
+    await first.tell("feed");
+    await first.kill();
+    await softdog.until((events) => events.includes("left"));
+    await using second = new Feeder(softdog);
+    await second.tell(`configure ${softdog.path} 1000`);
+    assertEquals(await second.tell("feed"), [{ armed: true, timeout: 1000, problem: null }]);
+    await softdog.until((events) => events.includes("reset"));
+  },
+);
 
 softdogTest(
-  "what another program has, what is no watchdog and what does not fit is said",
+  "a busy, missing or non-watchdog device and an invalid timeout are each reported",
   async (softdog) => {
     await using first = new Feeder(softdog);
     await using second = new Feeder(softdog);

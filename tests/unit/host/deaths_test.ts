@@ -1,4 +1,4 @@
-/** The end of processes that are no children of this one. */
+/** Tests detecting the exit of processes that need not be children of this one. */
 import { assert, assertEquals } from "@std/assert";
 import { libc } from "../../../src/host/system/libc.ts";
 import { Deaths } from "../../../src/host/process/deaths.ts";
@@ -7,7 +7,7 @@ import { testInOwnProcess } from "../../support/own_process.ts";
 
 const F_DUPFD = 0;
 
-/** The descriptors of this process that stand for processes. */
+/** Returns this process's open pidfds. */
 const watched = (): readonly number[] =>
   [...Deno.readDirSync("/proc/self/fd")].flatMap(({ name }) => {
     try {
@@ -19,7 +19,7 @@ const watched = (): readonly number[] =>
 
 testInOwnProcess(
   import.meta,
-  "an end is told once, and no other file is closed, though a child still holds the descriptor",
+  "an exit is reported once and closes no other file, even if a child shares the pidfd",
   async () => {
     const process = new Deno.Command("sleep", { args: ["60"] }).spawn();
     const deaths = new Deaths();
@@ -28,12 +28,12 @@ testInOwnProcess(
     deaths.watch(process.pid, () => ended += 1);
     const [own = -1] = watched().filter((fd) => !others.includes(fd));
     assert(own >= 0);
-    // As a child has it between fork and exec.
+    // Duplicate the descriptor, as a child holds it between fork and exec.
     const held = libc().fcntl(own, F_DUPFD, 0);
     process.kill("SIGKILL");
     await process.status;
     await until("the end is told", 10_000, () => ended > 0);
-    // Now the number is another file's.
+    // Reuse the descriptor's number for another open file.
     const next = libc().fcntl(held, F_DUPFD, own);
     assertEquals(next, own);
     const more = new Deno.Command("sleep", { args: ["60"] }).spawn();

@@ -6,14 +6,14 @@ const FILES = [
   { name: "b", text: "new b", mode: 0o600 },
 ];
 
-/** What is in a directory: names and texts, hidden files too. */
+/** Returns the text of every file in a directory by name, including hidden files. */
 const contentOf = (room: string): Readonly<Record<string, string>> =>
   Object.fromEntries(
     [...Deno.readDirSync(room)].map(({ name }) => name).toSorted()
       .map((name) => [name, Deno.readTextFileSync(`${room}/${name}`)]),
   );
 
-Deno.test("files are put into place together, in a directory that is made for them", async () => {
+Deno.test("writeTogether creates the directory and writes all files with their modes", async () => {
   const room = Deno.makeTempDirSync();
   await writeTogether(`${room}/x/y`, FILES, false);
   assertEquals(contentOf(`${room}/x/y`), { a: "new a", b: "new b" });
@@ -22,7 +22,7 @@ Deno.test("files are put into place together, in a directory that is made for th
   Deno.removeSync(room, { recursive: true });
 });
 
-Deno.test("where one cannot be, none is, and what was there stays", async () => {
+Deno.test("writeTogether writes no file if one exists, unless it may overwrite", async () => {
   const room = Deno.makeTempDirSync();
   Deno.writeTextFileSync(`${room}/b`, "old b");
   const failed = await writeTogether(room, FILES, false).catch(({ code }) => code);

@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { groupId, hostFacts, hostname } from "../../../src/host/facts/host.ts";
 
-Deno.test("this host's facts are those of its kernel", async () => {
+Deno.test("hostFacts reports this host's name, interfaces, files and commands", async () => {
   const keys = await Deno.makeTempFile();
   await Deno.chmod(keys, 0o640);
   const facts = hostFacts(keys);
@@ -21,7 +21,7 @@ Deno.test("this host's facts are those of its kernel", async () => {
   assertEquals(facts.commandPath("no-such-command"), null);
 });
 
-Deno.test("keys that are not there are a fact, not a failure", () => {
+Deno.test("hostFacts reports a missing keys file instead of throwing", () => {
   const { keysFile } = hostFacts("/no/such/keys");
   assertEquals(keysFile, {
     exists: false,
@@ -31,7 +31,7 @@ Deno.test("keys that are not there are a fact, not a failure", () => {
   });
 });
 
-Deno.test("groups have numbers, or are not there", () => {
+Deno.test("groupId returns the ID of a group, or null if it does not exist", () => {
   assertEquals(groupId("root"), 0);
   assertEquals(groupId("no-such-group"), null);
 });

@@ -1,8 +1,8 @@
-/** The way to a file over folders and links. */
+/** Tests resolving a path through its directories and symbolic links. */
 import { assertEquals } from "@std/assert";
 import { wayTo } from "../../../src/host/facts/path.ts";
 
-Deno.test("each folder and link on the way is seen, and that of what a link leads to", async () => {
+Deno.test("path resolution lists every directory and symbolic link, including those in link targets", async () => {
   const room = await Deno.realPath(await Deno.makeTempDir());
   try {
     for (const path of ["a/b", "c", "d"]) await Deno.mkdir(`${room}/${path}`, { recursive: true });
@@ -24,7 +24,7 @@ Deno.test("each folder and link on the way is seen, and that of what a link lead
   }
 });
 
-Deno.test("there is no way to what is not there, or to a link that leads to itself", async () => {
+Deno.test("path resolution returns nothing for a missing file or a symbolic link loop", async () => {
   const room = await Deno.makeTempDir();
   try {
     await Deno.symlink(`${room}/circle`, `${room}/circle`);

@@ -3,10 +3,13 @@ import { bootId, bootNow } from "../../../src/host/system/clock.ts";
 import { libc } from "../../../src/host/system/libc.ts";
 import { lockableRanges } from "../../../src/host/system/realtime.ts";
 
-/** It stays open until the process ends; opened within a test, it would be taken for a leak. */
+/**
+ * Load libc outside the tests. It stays open until the process exits, so a test would report it as
+ * a leak.
+ */
 libc();
 
-Deno.test("files, the heap and the stack are locked; V8's own memory and guards are not", () => {
+Deno.test("mapped files, the heap and the stack are locked in memory, but V8's memory and guard pages are not", () => {
   const maps = `1000-3000 r-xp 00002000 fe:00 12 /usr/local/bin/hb
 3000-4000 ---p 00000000 fe:00 12 /usr/lib/libc.so.6
 4000-6000 rw-p 00000000 00:00 0
@@ -79,7 +82,7 @@ Deno.test("agents do not keep real-time priority without CAP_SYS_NICE", async ()
   assertEquals((await policies(wasRefused ? [] : prefix)).agents, "0\n0\n");
 });
 
-Deno.test("the whole program is in memory, used or not", async () => {
+Deno.test("readWholeProgram loads every page of the executable into memory", async () => {
   const script = `
     import { readWholeProgram } from "${
     import.meta.resolve("../../../src/host/system/realtime.ts")

@@ -1,4 +1,4 @@
-/** Programs that hb needs besides agents. */
+/** Tests running helper programs other than agents. */
 import { assertEquals } from "@std/assert";
 import { runTool } from "../../../src/host/process/run_tool.ts";
 

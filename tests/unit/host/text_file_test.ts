@@ -8,7 +8,7 @@ import {
 
 const MIB = 1024 * 1024;
 
-Deno.test("a file that cannot be read says why, and is never waited for", async () => {
+Deno.test("reading a missing, special, oversized or non-UTF-8 file returns the reason without blocking", async () => {
   const directory = await Deno.makeTempDir();
   const problem = async (path: string) => {
     const [text, now] = [await readText(path, 4), readTextSync(path, 4)];
@@ -39,7 +39,7 @@ Deno.test("a file of /proc, which has no size, is read to its end", async () => 
   assert(text.ok && text.value.length > 100);
 });
 
-Deno.test("what bzip2 has packed is unpacked, up to the size that is worth reading", async () => {
+Deno.test("a bzip2 file is decompressed, unless it is corrupt or exceeds the size limit", async () => {
   const file = await Deno.makeTempFile();
   const read = async (packed: string) => {
     await Deno.writeFile(file, Uint8Array.from(atob(packed), (byte) => byte.charCodeAt(0)));
@@ -61,7 +61,7 @@ Deno.test("what bzip2 has packed is unpacked, up to the size that is worth readi
   }
 });
 
-Deno.test("a file older than UTF-8 is read line by line, whatever its comments are in", async () => {
+Deno.test("a legacy text file keeps its lines whatever the encoding of its comments, and UTF-16 is decoded", async () => {
   const file = await Deno.makeTempFile();
   const read = async (...bytes: number[]) => {
     await Deno.writeFile(file, new Uint8Array(bytes));
@@ -69,7 +69,7 @@ Deno.test("a file older than UTF-8 is read line by line, whatever its comments a
     return text.ok ? text.value : text.problem;
   };
   try {
-    // GBK: 4 bytes for two letters; then a line of its own.
+    // Two GBK characters (four bytes) in a comment, followed by another line.
     assertEquals(
       await read(0x61, 0x23, 0xbc, 0xaf, 0xc8, 0xba, 0x0a, 0x62),
       "a#\ufffd\ufffd\u023a\nb",
