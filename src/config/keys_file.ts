@@ -1,6 +1,6 @@
 /**
- * The file with the cluster's shared keys: a key a line, `ID SECRET`, the secret in hexadecimal.
- * Nothing here ever puts a secret into a message.
+ * Parses and prints the file with the cluster's shared keys. Each line has the form `ID SECRET`,
+ * with the secret in hexadecimal. Error messages never include a secret.
  */
 import { type Key, keyLines, type Keys, keyWords, secretOf } from "../model/mod.ts";
 import { type Problem, ProblemList } from "./toml/problem.ts";
@@ -11,15 +11,18 @@ const HEADER = `\
 # accepted. To replace the key on all nodes without downtime, run: hb key rotate
 `;
 
-/** Bytes of a secret: HMAC-SHA256 is weak with fewer, and gains nothing from more. */
+/**
+ * Limits on a secret's length in bytes. HMAC-SHA256 is weak with a shorter key and gains nothing
+ * from a longer one.
+ */
 const MIN_BYTES = 16;
 const MAX_BYTES = 64;
-/** A secret in the place of an ID must not be quoted. */
+/** Matches an ID that is probably a misplaced secret, which an error message must not quote. */
 const SECRET_LIKE = /^[0-9A-Fa-f]{16,}$/;
 const ID = /^[A-Za-z0-9._-]{1,32}$/;
 
 export interface ParsedKeys {
-  /** Null where there is any error. */
+  /** Null if the file has any error. */
   readonly keys: Keys | null;
   readonly problems: readonly Problem[];
 }
@@ -51,24 +54,27 @@ export function parseKeys(text: string, file: string): ParsedKeys {
   return { keys: isGood ? [first, ...others] : null, problems: problems.inOrder() };
 }
 
-/** The file's text, with a header that says how to use it. */
+/** Returns the text of a keys file, with a header that explains its use. */
 export function printKeys(keys: Keys): string {
   return [HEADER, ...keys.map((key) => `${printKey(key)}\n`)].join("");
 }
 
-/** The line of one key. */
+/** Formats a key as a line of the keys file. */
 export const printKey = ({ id, secret }: Key): string => `${id} ${toHex(secret)}`;
 
-/** What HMAC-SHA256 makes the best use of. */
+/** The length of a generated secret in bytes, which equals the output size of HMAC-SHA256. */
 const NEW_BYTES = 32;
 
-/** A new key with a name of its own. @param randomBytes from a good source. */
+/**
+ * Generates a key with a random ID.
+ * @param randomBytes must be cryptographically secure.
+ */
 export const generateKey = (randomBytes: (count: number) => Uint8Array): Key => ({
   id: `key-${toHex(randomBytes(4))}`,
   secret: randomBytes(NEW_BYTES),
 });
 
-/** A new file with one key. */
+/** Returns the text of a new keys file with one key. */
 export const generateKeys = (randomBytes: (count: number) => Uint8Array): string =>
   printKeys([generateKey(randomBytes)]);
 
@@ -77,7 +83,7 @@ function explainKey(words: readonly string[]): string | null {
   if (words.length !== 2) {
     return `Cannot read this line: expected 2 fields (ID SECRET), found ${words.length}`;
   }
-  // A word in the place of the ID may be a secret, so it is never quoted.
+  // The first field may be a misplaced secret, so no message quotes it.
   if (SECRET_LIKE.test(id)) {
     return `Cannot use this key's ID: it looks like a secret (${id.length} hexadecimal digits); ` +
       "put the ID before the SECRET";

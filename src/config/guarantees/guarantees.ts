@@ -1,4 +1,7 @@
-/** What a configuration guarantees under each fault, why, and what would make it more. */
+/**
+ * Derives the guarantee that a configuration gives for each kind of fault, the reason for it, and
+ * the changes that would strengthen it.
+ */
 import {
   type ClusterConfig,
   formatMillis,
@@ -11,8 +14,8 @@ import { type FenceProof, type Grounds, groundsOf } from "./promise_grounds.ts";
 import { timelyStopCondition } from "./slow_stops.ts";
 
 /**
- * What can go wrong, of one node or between any, in the order in which people ask. "Goes on": after more
- * than deadtime.
+ * Descriptions of the node and network faults, in display order. "Resumes" means after more than
+ * deadtime.
  */
 export const FAULT_WORDS = {
   crash: "a node crashes",
@@ -29,25 +32,29 @@ export const FAULT_WORDS = {
 export type Fault = keyof typeof FAULT_WORDS;
 export const FAULTS = Object.keys(FAULT_WORDS) as readonly Fault[];
 
-/** A resource that is no clone runs on so many nodes at once, while and after the fault lasts. */
+/**
+ * Bounds on the number of nodes that run an uncloned resource at the same time, during and after a
+ * fault.
+ */
 interface PromisedHolders {
   readonly atMostOne: boolean;
-  /** It goes on, or is taken over by itself. */
+  /** True if the resource keeps running or fails over automatically. */
   readonly atLeastOne: boolean;
   /**
-   * A clause that goes on after "if"; null: it needs nothing. Without it there is no holder. There may
-   * be two only with a watchdog that is not armed, a slow stop, or one-way links between two nodes.
+   * The condition for the guarantee, as a clause that follows "if". Null if the guarantee is
+   * unconditional. A violated condition usually causes an outage. It can cause a split brain only
+   * with an unarmed watchdog, a slow stop, or one-way links between two nodes.
    */
   readonly provided: string | null;
-  /** A clause that goes on after "because". */
+  /** The reason for the guarantee, as a clause that follows "because". */
   readonly because: string;
-  /** Each would promise more, alone or with others. */
+  /** Configuration changes that would strengthen the guarantee, alone or in combination. */
   readonly strengthen: readonly string[];
 }
 
 export type Guarantee = PromisedHolders & { readonly fault: Fault };
 
-/** One for each fault that can befall this cluster, in the order of `FAULTS`. */
+/** Returns a guarantee for each fault that applies to this cluster, in the order of `FAULTS`. */
 export function guaranteesOf(config: ClusterConfig): readonly Guarantee[] {
   const grounds = groundsOf(config);
   const hasArbiter = grounds.arbiter && config.heartbeat === null;
@@ -61,7 +68,10 @@ export function guaranteesOf(config: ClusterConfig): readonly Guarantee[] {
     );
 }
 
-/** Storage fencing protects the disks. For running processes, the guarantee without fencing applies. */
+/**
+ * Derives the guarantee for one fault. Storage fencing protects only the disks, so the node's
+ * running services get the guarantee that applies without fencing.
+ */
 function judge(fault: Fault, grounds: Grounds, { fencing }: ClusterConfig): PromisedHolders {
   const fenced = JUDGES[fault](grounds);
   const survivors = grounds.runners.filter((node) => survivesFencing(fencing, node));
@@ -85,7 +95,10 @@ function judge(fault: Fault, grounds: Grounds, { fencing }: ClusterConfig): Prom
   };
 }
 
-/** How many holders there are, in words. */
+/**
+ * Summarizes how many nodes can run a resource, for example "exactly one" or "split brain
+ * possible".
+ */
 export function holdersIn({ atMostOne, atLeastOne }: PromisedHolders): string {
   if (atMostOne) return atLeastOne ? "exactly one" : "at most one";
   return atLeastOne ? "split brain possible" : "split brain or outage possible";
@@ -136,7 +149,10 @@ function crash(grounds: Grounds): PromisedHolders {
   return one(silence, grounds.needsArbiter ? "the arbiter is reachable" : ping);
 }
 
-/** What its resources do meanwhile nobody knows: those of a stopped hb go on. */
+/**
+ * The state of a hung node's resources is unknown. If only the daemon is stopped, they keep
+ * running.
+ */
 function hang(grounds: Grounds): PromisedHolders {
   const { watchdogInTime, latestWatchdog, fencing } = grounds;
   if (watchdogInTime && fencing.kind === "none" && grounds.runners.length > 1) {
@@ -155,7 +171,7 @@ function hang(grounds: Grounds): PromisedHolders {
   return asleep(grounds, [...fencingFor(grounds), watchdog]);
 }
 
-/** A virtual watchdog sleeps with its host. */
+/** A paused virtual machine is like a hung node, except that its watchdog and sbd pause too. */
 function vmPause(grounds: Grounds): PromisedHolders {
   const { fencing } = grounds;
   const isAsleep = fencing.kind === "covers" && fencing.proof === "watchdog";
@@ -214,7 +230,10 @@ function stopFails(grounds: Grounds): PromisedHolders {
   );
 }
 
-/** No part of the cluster hears the other. */
+/**
+ * The guarantee for a full network partition, in which neither side receives the other's
+ * heartbeats.
+ */
 function cut(grounds: Grounds): PromisedHolders {
   const { nodes, runners, fencing, releases, ignoresQuorum, twoNodes } = grounds;
   if (nodes === 1) return one("the cluster has only one node", null);
@@ -241,7 +260,10 @@ function cut(grounds: Grounds): PromisedHolders {
   return majority(grounds);
 }
 
-/** Only one node ever holds anything; the question is whether it keeps the quorum that it needs. */
+/**
+ * The guarantee if only one node can run resources. A split brain is impossible, but that node may
+ * lose quorum.
+ */
 function alone(grounds: Grounds): PromisedHolders {
   const because = `only ${grounds.runners[0]} can run resources`;
   return grounds.halvable && grounds.releases
@@ -249,7 +271,7 @@ function alone(grounds: Grounds): PromisedHolders {
     : one(because, null);
 }
 
-/** Whoever fences the other first is the survivor. */
+/** The guarantee for a partition with fencing: the side that fences the other first survives. */
 function fenceRace(grounds: Grounds): PromisedHolders {
   if (grounds.halvable) return halves(grounds);
   if (!grounds.twoNodes && !grounds.ignoresQuorum) {
@@ -291,7 +313,10 @@ const needOfVotes = ({ votes, nodes, arbiter }: Grounds): string | null =>
     ? null
     : `one partition has ${Math.floor(votes / 2) + 1} of ${votes} votes`;
 
-/** The one that hears but is not heard knows it by the echoes. */
+/**
+ * The guarantee for one-way links. A node whose heartbeats are lost detects this because its peers
+ * stop echoing them.
+ */
 function oneWayCut(grounds: Grounds): PromisedHolders {
   const { nodes, runners, fencing, releases, twoNodes, ignoresQuorum } = grounds;
   if (nodes === 1 || runners.length === 1 || fencing.kind === "covers") return cut(grounds);
@@ -307,7 +332,10 @@ function oneWayCut(grounds: Grounds): PromisedHolders {
   return oneWayPair(grounds);
 }
 
-/** A node that receives nothing cannot distinguish that from a crash of its peer, except by ping nodes. */
+/**
+ * With two nodes, one that receives no heartbeats cannot distinguish a one-way link from a crash of
+ * its peer, except through ping nodes.
+ */
 function oneWayPair(grounds: Grounds): PromisedHolders {
   const { detectsIsolation, waitForAll } = grounds;
   const because = detectsIsolation
@@ -335,7 +363,10 @@ function oneWayPair(grounds: Grounds): PromisedHolders {
 const needOfPing = ({ detectsIsolation }: Grounds): string | null =>
   detectsIsolation ? "a node reaches a ping node" : null;
 
-/** A node that must release all does not stop before the others take over. */
+/**
+ * The guarantee if a node that lost quorum is still stopping its resources when its peers may take
+ * over.
+ */
 function slowStop(grounds: Grounds): PromisedHolders {
   const apart = cut(grounds);
   const { fencing, panics, runners } = grounds;
@@ -370,7 +401,10 @@ function arbiterLost({ votes }: Grounds): PromisedHolders {
     : none(`the nodes have only ${own} of ${votes} votes without the arbiter`, SECOND_NODE);
 }
 
-/** After a start nobody knows what the others have been doing. */
+/**
+ * The guarantee if nodes boot during a partition, and so do not know which resources their peers
+ * run.
+ */
 function powerUp(grounds: Grounds): PromisedHolders {
   const { nodes, runners, fencing, waitForAll, twoNodes, ignoresQuorum } = grounds;
   if (nodes === 1) return cut(grounds);
@@ -399,7 +433,10 @@ function powerUp(grounds: Grounds): PromisedHolders {
   return one("no resource starts without quorum", needOfVotes(grounds));
 }
 
-/** An arbiter is of no use to it. */
+/**
+ * The guarantees in Heartbeat 3 mode. That mode does not use an arbiter, so `arbiterLost` has no
+ * entry.
+ */
 function promisesOfHeartbeat(
   deadtime: Millis,
 ): Readonly<Partial<Record<Fault, PromisedHolders>>> {
@@ -428,33 +465,35 @@ function promisesOfHeartbeat(
   };
 }
 
-/** What would give more. */
+/** The change that strengthens the guarantees of Heartbeat 3 mode. */
 const HB = "hb on both nodes, without heartbeat3 in [compat]";
 
-/** Exactly one holder. */
 const one = (because: string, provided: string | null): PromisedHolders => (
   { atMostOne: true, atLeastOne: true, provided, because, strengthen: [] }
 );
 
-/** At most one. */
+/** Guarantees at most one active node, but the resource may run nowhere. */
 const none = (because: string, ...strengthen: readonly string[]): PromisedHolders => (
   { atMostOne: true, atLeastOne: false, provided: null, because, strengthen }
 );
 
-/** At least one. */
+/** Guarantees at least one active node, but the resource may run on several. */
 const several = (because: string, ...strengthen: readonly string[]): PromisedHolders => (
   { atMostOne: false, atLeastOne: true, provided: null, because, strengthen }
 );
 
-/** Clauses that must all be true. */
+/** Joins two optional conditions with "and". */
 const both = (one: string | null, other: string | null): string | null =>
   [one, other].filter((clause) => clause !== null).join(", and ") || null;
 
-/** What would make fencing count. */
+/** Returns the change that would make fencing effective, or an empty list if it already is. */
 const fencingFor = ({ fencing }: Grounds): readonly string[] =>
   fencing.kind === "none" ? [fencing.remedy] : [];
 
-/** The condition under which what was fenced is taken over; null: nothing is fenced. */
+/**
+ * Returns the condition that fencing must meet before a failover, or null if the cluster has no
+ * effective fencing.
+ */
 const confirmed = ({ fencing }: Grounds): string | null =>
   fencing.kind === "none" ? null : CONFIRMED[fencing.proof];
 

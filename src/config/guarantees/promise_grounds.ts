@@ -1,4 +1,4 @@
-/** The properties of a configuration that decide on its promises. */
+/** Extracts the properties of a configuration that determine its guarantees. */
 import {
   type ClusterConfig,
   detectsIsolation,
@@ -15,53 +15,76 @@ import {
 } from "../../model/mod.ts";
 
 export interface Grounds {
-  /** Nodes that may run anything. */
+  /** The nodes that can run resources, which are all except witnesses. */
   readonly runners: readonly NodeName[];
   readonly nodes: number;
-  /** All votes, the arbiter's included. */
+  /** The total number of votes, including the arbiter's. */
   readonly votes: number;
   readonly arbiter: boolean;
-  /** With one node gone the arbiter's vote is needed for a quorum. */
+  /** True if the loss of some node leaves a quorum only with the arbiter's vote. */
   readonly needsArbiter: boolean;
-  /** Of two nodes with a vote each the survivor goes on (corosync: two_node). */
+  /**
+   * True for two nodes with one vote each, of which the survivor keeps quorum (corosync's
+   * two_node).
+   */
   readonly twoNodes: boolean;
-  /** Of two nodes, one that reaches neither its peer nor a ping node has no quorum. */
+  /**
+   * True if, in a two-node cluster, a node that reaches neither its peer nor a ping node gives up
+   * quorum.
+   */
   readonly detectsIsolation: boolean;
-  /** Without a quorum a node releases what it runs before the others may take over. */
+  /** True if a node that loses quorum stops its resources before its peers may take over. */
   readonly releases: boolean;
-  /** Every part of the cluster may start what it does not hear elsewhere. */
+  /**
+   * True if every partition may start resources, with or without quorum (`no_quorum = "ignore"`).
+   */
   readonly ignoresQuorum: boolean;
-  /** A node without a quorum resets itself at once, however its stops end. */
+  /** True if a node that loses quorum resets itself immediately, without waiting for its stops. */
   readonly panics: boolean;
-  /** The first node whose loss leaves no quorum; null: there is none such. */
+  /**
+   * The first node whose loss leaves no quorum, and the number of votes that remain. Null if there
+   * is no such node.
+   */
   readonly indispensable: { readonly node: NodeName; readonly left: number } | null;
-  /** A cut in two may leave no part with a quorum that can run anything. */
+  /**
+   * True if a two-way partition can leave neither side with both quorum and a node that runs
+   * resources.
+   */
   readonly halvable: boolean;
   readonly fencing: FencingGrounds;
-  /** The watchdog resets a node that hangs before the others take over. */
+  /** True if the watchdog resets a hung node before its peers take over. */
   readonly watchdogInTime: boolean;
-  /** The reset is in time even if the hung daemon is killed. */
+  /** True if the watchdog resets the node before the takeover even if the hung daemon is killed. */
   readonly watchdogInTimeAfterKill: boolean;
-  /** Its timeout has to be shorter: the last keepalive may be as old as one interval. */
+  /**
+   * The exclusive upper bound for the watchdog timeout: deadtime minus keepalive, because the last
+   * heartbeat can be one interval old.
+   */
   readonly latestWatchdog: Millis;
   readonly waitForAll: boolean;
   readonly deadtime: Millis;
-  /** A resource of which a failed stop is passed over. */
+  /** The first resource whose stop has `on_fail = "ignore"`, or null. */
   readonly ignoresStop: string | null;
 }
 
-/** `covers`: no node's resources are started elsewhere before it is confirmed off. */
+/**
+ * How effective fencing is. With `covers`, a lost node's resources fail over only after its fencing
+ * is confirmed.
+ */
 export type FencingGrounds =
   | {
     readonly kind: "covers";
     readonly proof: FenceProof;
     readonly startup: boolean;
-    /** Two nodes do not fence each other at the same moment. */
+    /** True if a delay prevents two nodes from fencing each other simultaneously. */
     readonly delayed: boolean;
   }
   | { readonly kind: "none"; readonly why: string; readonly remedy: string };
 
-/** What confirms it, the weakest way that there is for any node. */
+/**
+ * How fencing is confirmed. A cluster is rated by the weakest method that any of its nodes relies
+ * on.
+ */
 export type FenceProof = "device" | "operator" | "sbd" | "watchdog";
 
 export function groundsOf(config: ClusterConfig): Grounds {
@@ -100,8 +123,8 @@ function indispensableOf({ nodes }: ClusterConfig, votes: number): Grounds["indi
 }
 
 /**
- * Whether the nodes can be cut in two so that neither part has a quorum, or only one that runs nothing.
- * The arbiter's vote goes to one of the parts, and nobody knows to which.
+ * Returns true if the nodes can split in two so that neither side has quorum, or only a side of
+ * witnesses has it. The arbiter's vote can go to either side.
  */
 function isHalvable({ nodes, arbiter }: ClusterConfig, votes: number): boolean {
   if (nodes.length < 2) return false;
@@ -148,7 +171,10 @@ function fencingOf(config: ClusterConfig): FencingGrounds {
   };
 }
 
-/** Whether a node that is cut off releases all, or else is fed no more. */
+/**
+ * Returns true if a partitioned node loses quorum, and so either stops all resources or stops
+ * feeding its watchdog.
+ */
 const lapses = (config: ClusterConfig): boolean => !isPair(config) && isQuorumBound(config);
 
 function weakest(proofs: readonly FenceProof[]): FenceProof {
@@ -157,7 +183,7 @@ function weakest(proofs: readonly FenceProof[]): FenceProof {
   return proofs.includes("operator") ? "operator" : "device";
 }
 
-/** The first resource that is started elsewhere before its node is fenced; null: none is. */
+/** Returns the first resource that can start elsewhere before its node is fenced, or null. */
 function startedUnfenced(config: ClusterConfig): string | null {
   const parts = partsOf(config);
   const hasty = config.resources.find(({ id }) => {
@@ -168,7 +194,10 @@ function startedUnfenced(config: ClusterConfig): string | null {
   return hasty?.id ?? null;
 }
 
-/** By level: of several devices on one level, all must confirm, so the best of them counts. */
+/**
+ * Returns the confirmation method of each fencing level of the node. All devices on a level must
+ * succeed, so the strongest one rates the level.
+ */
 function proofsOf(node: NodeName, devices: readonly FenceDeviceConfig[]): readonly FenceProof[] {
   const levels = Map.groupBy(
     devices.filter(({ targets }) => node in targets),

@@ -26,11 +26,17 @@ const DATABASES =
 /** Matches a whole word, as in `postgresql@15-main`, `LVM-activate` and `srv-data.mount`. */
 const STATEFUL = new RegExp(`(?<![a-z])(${STORAGE}|${DATABASES})(?![a-z])`, "i");
 
-/** The time between the start of a release and the earliest takeover. */
+/**
+ * The time that a node has to stop its resources after it loses quorum, before its peers may take
+ * over.
+ */
 export const timeToStop = ({ deadtime }: ClusterConfig): Millis =>
   Math.floor(deadtime * (1 - LEASE_PART));
 
-/** The resources whose data is at risk. Empty if the takeover does not rely on a timely stop. */
+/**
+ * Returns the resources whose data a slow stop puts at risk. The list is empty if the takeover does
+ * not rely on a timely stop.
+ */
 export function slowStops(config: ClusterConfig, grounds: Grounds): readonly ResourceId[] {
   const { fencing, panics, releases, runners } = grounds;
   if (fencing.kind === "covers" || panics || !releases || runners.length < 2) return [];
@@ -43,7 +49,10 @@ export function slowStops(config: ClusterConfig, grounds: Grounds): readonly Res
     .map(({ id }) => id);
 }
 
-/** The condition that the guarantee for a network partition depends on, or null. */
+/**
+ * Returns the condition that slow stops add to the guarantee for a network partition, or null if
+ * there are none.
+ */
 export function timelyStopCondition(config: ClusterConfig, grounds: Grounds): string | null {
   const slow = slowStops(config, grounds);
   if (slow.length === 0) return null;
@@ -58,7 +67,7 @@ function isExclusiveData({ id, agent, overlap }: ResourceConfig, { clone }: Unit
   return STATEFUL.test(agent.type) || STATEFUL.test(id);
 }
 
-/** The sum of the configured timeouts. Without a timeout, the file sets no bound. */
+/** Returns the sum of the units' stop and demote timeouts, or Infinity if one is not configured. */
 function longestStop(units: readonly Unit[]): Millis {
   return units.flatMap(({ clone, members }) =>
     members.filter(({ agent }) => !runsInProcess(agent)).flatMap(({ timeouts }) =>

@@ -1,20 +1,20 @@
-/** Where the scripts of resource agents are looked for, and what to say when none is there. */
+/** Locates resource agents on this host, and explains why a missing one cannot run. */
 import { type AgentRef, isBuiltIn, wholeUnit } from "../../model/mod.ts";
 
-/** Sources: systemd.unit(5), in its order. */
+/** The unit search path, in the order of systemd.unit(5). */
 const UNIT_FOLDERS = ["/etc/systemd/system", "/run/systemd/system", "/usr/lib/systemd/system"];
 
 /** Old distributions have their units below /lib. */
 const MORE_UNIT_FOLDERS = ["/lib/systemd/system", "/run/systemd/generator.late"];
 
-/** The facts about the host that are needed here. */
+/** Functions that look up files and commands on the local host. */
 export interface Installed {
   readonly fileExists: (path: string) => boolean;
-  /** Where a command is found on the PATH; null: nowhere. */
+  /** Returns a command's location on the PATH, or null if it is not found. */
   readonly commandPath: (name: string) => string | null;
 }
 
-/** Why an agent cannot run on this host; null: it can. */
+/** Returns the reason why an agent cannot run on this host, or null if it can. */
 export function explainAgent(
   agent: AgentRef,
   { fileExists, commandPath }: Installed,
@@ -28,7 +28,7 @@ export function explainAgent(
     : `cannot find ${paths.slice(0, 2).join(" or ")}; install it, or correct the name`;
 }
 
-/** The agent's script or systemd unit; null: there is none. */
+/** Returns the path of the agent's script or systemd unit file, or null if there is none. */
 export const agentPath = (agent: AgentRef, { fileExists }: Installed): string | null =>
   pathsOf(agent).find(fileExists) ?? null;
 
@@ -50,7 +50,10 @@ function pathsOf(agent: AgentRef): readonly string[] {
   }
 }
 
-/** `nginx` is nginx.service; an instance, `getty@tty1`, is made from its template. */
+/**
+ * Returns a unit's file name: `nginx` gives `nginx.service`, and the instance `getty@tty1` gives
+ * its template, `getty@.service`.
+ */
 function unitFile({ type }: { readonly type: string }): string {
   return wholeUnit(type).replace(/@.+(?=\.)/, "@");
 }

@@ -1,4 +1,4 @@
-/** Whether a configuration fits what the agents of this host say of themselves (their meta-data). */
+/** Checks a configuration against the meta-data of the agents on this host. */
 import { type Result, suggestion } from "../../base/mod.ts";
 import {
   type ClusterConfig,
@@ -13,35 +13,36 @@ import { type HostProblem, warning } from "./host_safety.ts";
 import { USUAL_MONITOR } from "../schema/resource_schema.ts";
 import type { Path } from "../toml/tree.ts";
 
-/** The part of an agent's meta-data that is needed here. */
+/** The part of an agent's meta-data that these checks use. */
 export interface AgentDescription {
   readonly parameters: readonly {
     readonly name: string;
     readonly required: boolean;
-    /** Null or empty: it has none. */
+    /** The default value. Null or empty if the parameter has none. */
     readonly default: string | null;
     readonly deprecated: boolean;
-    /** Its value is not to be told. */
+    /** True if the value must not be printed or logged. */
     readonly secret: boolean;
-    /** An old name of it that is still taken; empty: none. */
+    /** A former name of the parameter that the agent still accepts, or an empty string. */
     readonly oldName: string;
   }[];
   readonly actions: readonly {
     readonly name: string;
-    /** The least that its author advises; null: nothing. */
+    /** The minimum timeout that the agent recommends, or null. */
     readonly timeout: Millis | null;
     readonly interval: Millis | null;
     readonly depth: number;
-    /** Of a fence agent's `on`: to be called at each start of a node. */
+    /** True for a fence agent's `on` action if it must run whenever a node starts (unfencing). */
     readonly automatic: boolean;
   }[];
-  /** Present for a systemd unit. */
+  /** The unit's type. Present only if the agent is a systemd unit. */
   readonly unitType?: string;
 }
 
 /**
- * By what the configuration calls them: `ocf:heartbeat:IPaddr2`, `fence_ipmilan`. The problem is a
- * clause: why one cannot be run, or understood. Those that were not asked are not there.
+ * The meta-data of each queried agent, keyed by its name in the configuration:
+ * `ocf:heartbeat:IPaddr2`, `fence_ipmilan`. A failed entry explains why the agent could not be run
+ * or its output not parsed.
  */
 export type AgentsSay = ReadonlyMap<string, Result<AgentDescription, string>>;
 
@@ -85,7 +86,7 @@ export function fitOfAgents(
   ];
 }
 
-/** What ocf-shellfuncs and Pacemaker take of every resource. */
+/** Returns true for parameters that ocf-shellfuncs and Pacemaker accept for every resource. */
 const isForAnyAgent = (param: string): boolean =>
   /^(OCF_CHECK_LEVEL|trace_ra|trace_file|CRM_meta_.*)$/.test(param);
 
@@ -120,7 +121,7 @@ function checkParameters(
   ];
 }
 
-/** Timeouts and intervals of the file that are shorter than the agent advises. */
+/** Warns of configured timeouts and intervals that are shorter than the agent recommends. */
 function checkTimes(
   path: Path,
   { id, timeouts, monitors }: ResourceConfig,
@@ -174,7 +175,10 @@ function checkUnitTimeouts(
   });
 }
 
-/** The least of several, e.g. one for each role; 0: nothing is advised. */
+/**
+ * Returns the smallest recommendation among the actions, of which there may be one for each role.
+ * Returns 0 if there is none.
+ */
 const least = (
   actions: AgentDescription["actions"],
   key: "timeout" | "interval",
@@ -183,7 +187,10 @@ const least = (
   return advised.length === 0 ? 0 : Math.min(...advised);
 };
 
-/** Those that hb adds keep a little apart from each other: see `monitorsOf`. */
+/**
+ * Returns true if the interval is within 10% of the default, because `buildMonitors` slightly
+ * offsets the monitors that it adds.
+ */
 const isUsual = (interval: Millis): boolean =>
   Math.abs(interval - USUAL_MONITOR) <= USUAL_MONITOR / 10;
 

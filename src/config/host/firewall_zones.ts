@@ -49,7 +49,9 @@ const accepts = ({ acceptsAll, ports }: Zone, port: number): boolean =>
 export const closedScopes = (firewall: Firewall, { zone, port }: ZonePort): readonly Scope[] =>
   SCOPES.filter((scope) => !firewall[scope].some((one) => one.name === zone && accepts(one, port)));
 
-/** The zones and ports on which this node receives heartbeats, with the index of each link. */
+/**
+ * Returns the zones and ports on which this node receives heartbeats, with the index of each link.
+ */
 export function linkPorts(
   firewall: Firewall,
   config: ClusterConfig,
@@ -72,8 +74,9 @@ export function linkPorts(
 }
 
 /**
- * firewalld selects a zone by the source address, then by the interface. A source that only may
- * match the sender (an ipset, or part of a broadcast subnet) counts if its zone accepts the port.
+ * Returns the zone that receives a link's traffic. firewalld selects a zone by source address, then
+ * by interface. A source that might match the sender (an ipset, or part of a broadcast subnet)
+ * counts if its zone accepts the port.
  */
 function zoneOf(
   firewall: Firewall,
@@ -90,8 +93,8 @@ function zoneOf(
 }
 
 /**
- * The zones of a service's clients: that of the interface, and one whose source covers the whole
- * subnet. A zone for single hosts, such as the peers, admits no clients.
+ * Returns the zones through which clients reach a service: the interface's zone, and a zone whose
+ * source covers the whole subnet. A zone for single hosts, such as the peers, admits no clients.
  */
 export function clientZones(firewall: Firewall, name: string, subnet: string): readonly string[] {
   const local = firewall.runtime.find(({ sources }) =>

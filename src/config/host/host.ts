@@ -1,4 +1,4 @@
-/** Whether the configuration fits the host that it is on. */
+/** Checks a configuration against the local host. */
 import { sharePrefix, suggestion } from "../../base/mod.ts";
 import {
   isVirtualIp,
@@ -18,13 +18,13 @@ import { trustOfHost } from "./host_trust.ts";
 import type { ParsedConfig } from "../parse.ts";
 import { type Problem, ProblemList } from "../toml/problem.ts";
 
-/** What `io` found out about this host. */
+/** Facts about the local host, which the caller collects. */
 export interface HostFacts extends Guarded {
-  /** As uname -n gives it. */
+  /** The host name, as printed by `uname -n`. */
   readonly hostname: string;
   readonly interfaces: readonly InterfaceFacts[];
   readonly keysFile: KeysFileFacts;
-  /** What agents say of themselves; absent: nobody has asked them. */
+  /** The agents' meta-data. Absent if the agents were not queried. */
   readonly agents?: AgentsSay;
 }
 
@@ -32,21 +32,24 @@ export interface InterfaceFacts {
   readonly name: string;
   readonly up: boolean;
   readonly broadcast: boolean;
-  /** With their prefix: `10.0.0.1/24`. */
+  /** The interface's addresses, each with its prefix length: `10.0.0.1/24`. */
   readonly addresses: readonly string[];
 }
 
 export interface KeysFileFacts {
   readonly exists: boolean;
-  /** Permission bits, e.g. 0o600; null: not known. */
+  /** The permission bits, such as 0o600, or null if unknown. */
   readonly mode: number | null;
-  /** User id; null: not known. */
+  /** The owner's user ID, or null if unknown. */
   readonly owner: number | null;
-  /** Why it could not be read or used; null: it could. */
+  /** The reason why the file could not be read or used, or null if it is usable. */
   readonly problem: string | null;
 }
 
-/** All problems of this host; none while the file itself has errors. */
+/**
+ * Returns the configuration's problems on this host. The list is empty if the file itself has
+ * errors.
+ */
 export function checkHost(
   parsed: ParsedConfig,
   node: NodeName,
@@ -101,7 +104,10 @@ function explainStranger(node: string, names: readonly string[], hostname: strin
     `add it, or select a node with --node${suggestion(node, names)}`;
 }
 
-/** Source of the rule: authkeys(5), which Heartbeat refuses in the same way. */
+/**
+ * Rejects a keys file that is missing, unusable or accessible to other users. Heartbeat applies the
+ * same rule (authkeys(5)).
+ */
 function explainKeysFile(path: string, keys: KeysFileFacts): string | null {
   const thing = `Cannot use keys = "${path}"`;
   if (!keys.exists) {
@@ -160,7 +166,10 @@ function explainAbsent(name: string, interfaces: readonly InterfaceFacts[]): str
   return `this host has no interface ${name}; it has ${names.join(", ")}${suggestion(name, names)}`;
 }
 
-/** An address needs an interface: the one that is named, or one whose network it is in. */
+/**
+ * Returns a problem if a virtual IP has no interface on this host: the named one is missing, or
+ * none is in the address's subnet.
+ */
 export function explainVip(
   { agent, params }: ResourceConfig,
   node: NodeName,

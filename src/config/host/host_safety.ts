@@ -1,4 +1,7 @@
-/** Whether this host has the programs, files and devices for fencing, watchdog and arbiter. */
+/**
+ * Checks that this host has the programs, files and devices that the configuration needs for
+ * fencing, the watchdog, the arbiter and other integrations.
+ */
 import {
   type ArbiterConfig,
   type ClusterConfig,
@@ -13,9 +16,12 @@ import type { Installed } from "./agent_files.ts";
 import { explainOpenSecret, isOpen, type PathFacts, type Self } from "./path_trust.ts";
 import type { Path } from "../toml/tree.ts";
 
-/** The facts about the host that are needed here and in `host_trust.ts`. */
+/** The host facts for checking file permissions, here and in `host_trust.ts`. */
 export interface Guarded extends Installed {
-  /** The folders from the root to a file, and the file; empty: there is none, or it is not known. */
+  /**
+   * Returns each component of a path, from the root directory to the file. The list is empty if the
+   * file is missing or was not examined.
+   */
   readonly wayTo: (path: string) => readonly PathFacts[];
   /** The user that hb runs as. */
   readonly self: Self;
@@ -86,7 +92,10 @@ function checkDevice(
 
 const GLUE = ["/usr/lib", "/usr/lib64"].map((folder) => `${folder}/stonith/plugins`);
 
-/** The program that the device calls on this host; null: none, or it does not exist. */
+/**
+ * Returns the path of the program that a fence device runs on this host. Null if the device runs no
+ * program or the program is missing.
+ */
 export function fenceProgram(agent: FenceAgentRef, host: Installed): string | null {
   switch (agent.kind) {
     case "fence":
@@ -103,7 +112,7 @@ export function fenceProgram(agent: FenceAgentRef, host: Installed): string | nu
   }
 }
 
-/** Why this host cannot call the device; null: it can. */
+/** Returns the reason why this host cannot run the device's agent, or null if it can. */
 function explainAbsent(agent: FenceAgentRef, host: Installed): string | null {
   if (agent.kind === "manual" || agent.kind === "watchdog") return null;
   if (agent.kind === "command") return explainProgram(agent.command[0] ?? "", host);
@@ -117,7 +126,7 @@ function explainAbsent(agent: FenceAgentRef, host: Installed): string | null {
     : "cannot find the stonith command; install cluster-glue";
 }
 
-/** The path of a program that the file names; null: it does not exist. */
+/** Resolves a program that the configuration names to its path, or to null if it does not exist. */
 export const programPath = (program: string, host: Installed): string | null => {
   if (!program.includes("/")) return host.commandPath(program);
   return host.fileExists(program) ? program : null;
@@ -182,7 +191,10 @@ function checkStatus({ tls, tokenFile }: StatusConfig, host: Guarded): readonly 
   });
 }
 
-/** Heartbeat refuses such a file, too: authkeys(5). */
+/**
+ * Rejects an authkeys file that is missing or that other users can read, as Heartbeat does
+ * (authkeys(5)).
+ */
 function checkAuthkeys({ authkeys }: HeartbeatConfig, host: Guarded): readonly HostProblem[] {
   const why = !host.fileExists(authkeys)
     ? "there is no such file; copy it from a node that runs Heartbeat"

@@ -1,4 +1,6 @@
-/** Whether users other than root could change programs that hb runs here, or read its secrets. */
+/**
+ * Warns if non-root users can modify the programs that hb runs on this host, or read its secrets.
+ */
 import {
   type ClusterConfig,
   formatAgentRef,
@@ -17,7 +19,7 @@ import {
 import { explainDistrust, isOpen } from "./path_trust.ts";
 import type { Path } from "../toml/tree.ts";
 
-/** @param file the configuration's own path. */
+/** @param file the path of the configuration file. */
 export function trustOfHost(
   config: ClusterConfig,
   node: NodeName,
@@ -91,7 +93,7 @@ const FILES = [
   ["key_file", "keyFile"],
 ] as const;
 
-/** Each agent once, where it is first named. */
+/** Checks each agent once, and reports at the first resource that uses it. */
 function checkAgents(
   resources: readonly ResourceConfig[],
   host: Guarded,
@@ -137,7 +139,10 @@ function distrust(
 
 const folderOf = (path: string): string => path.replace(/\/[^/]*$/, "") || "/";
 
-/** Any node may need a resource's parameters. A fence device's are for the nodes in `from`. */
+/**
+ * Warns if non-root users can read secret parameters in the file. It checks every resource, but a
+ * fence device only if this node is in its `from`.
+ */
 function openSecrets(
   { resources, fencing: { devices } }: ClusterConfig,
   node: NodeName,
@@ -171,7 +176,9 @@ function openSecrets(
   ];
 }
 
-/** Who knows a webhook's address can write to it. */
+/**
+ * Warns if non-root users can read a webhook URL, because anyone who knows the URL can post to it.
+ */
 const openWebhooks = (
   { alerts }: ClusterConfig,
   { wayTo, self }: Guarded,

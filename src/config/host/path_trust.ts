@@ -1,19 +1,19 @@
 /**
- * Who could change what hb runs as root: whoever may write a file, or a folder on the way to it, may
- * put something else in its place.
+ * Finds out whether a non-root user could replace a file that hb runs as root. Write access to the
+ * file or to any of its parent directories is enough.
  */
 
-/** A file, folder or link on the way to a file. */
+/** The permissions and owner of one path component: a file, directory or symbolic link. */
 export interface PathFacts {
   readonly path: string;
-  /** Permission bits; of a link, which has none, 0. */
+  /** The permission bits. A symbolic link has none, so its mode is 0. */
   readonly mode: number;
-  /** Null: not known. */
+  /** The owner's user ID, or null if unknown. */
   readonly uid: number | null;
   readonly gid: number | null;
 }
 
-/** The user that hb runs as. Files of this user and of root are safe. */
+/** The user that hb runs as. Files owned by this user or by root are trusted. */
 export interface Self {
   readonly uid: number;
   readonly gid: number;
@@ -22,8 +22,9 @@ export interface Self {
 const STICKY = 0o1000;
 
 /**
- * Who else could change the file at the end of `way`, and the remedy; null: nobody.
- * @param way from the root folder to the file, links followed.
+ * Explains how an untrusted user could modify the file, and how to fix it. Returns null if no such
+ * user can.
+ * @param way the path components from the root directory to the file, with symbolic links followed.
  */
 export function explainDistrust(way: readonly PathFacts[], self: Self): string | null {
   for (const each of way) {
@@ -37,7 +38,7 @@ function explainOne({ path, mode, uid, gid }: PathFacts, self: Self): string | n
   if (uid !== null && uid !== 0 && uid !== self.uid) {
     return `${path} belongs to user ${uid}; chown root ${path}`;
   }
-  // In a sticky folder, e.g. /tmp, nobody can replace what is another's (chmod(1)).
+  // In a sticky directory such as /tmp, users cannot replace each other's files (chmod(1)).
   if ((mode & STICKY) !== 0) return null;
   const shown = (mode & 0o7777).toString(8).padStart(4, "0");
   if ((mode & 0o002) !== 0) return `${path} is world-writable (mode ${shown}); chmod o-w ${path}`;
@@ -46,7 +47,7 @@ function explainOne({ path, mode, uid, gid }: PathFacts, self: Self): string | n
     : null;
 }
 
-/** Whether others than root, or hb's own user, can read the file that `way` leads to. */
+/** Returns true if a user other than root or hb's own can read the file at the end of `way`. */
 export function isOpen(way: readonly PathFacts[], self: Self): boolean {
   const { mode, gid } = way.at(-1) ?? { mode: 0, gid: null };
   return (mode & 0o004) !== 0 || ((mode & 0o040) !== 0 && isForeignGroup(gid, self));
@@ -55,7 +56,10 @@ export function isOpen(way: readonly PathFacts[], self: Self): boolean {
 const isForeignGroup = (gid: number | null, self: Self): boolean =>
   gid !== null && gid !== 0 && gid !== self.gid;
 
-/** Why a file is no place for a secret; null: only root can read it. @param mode null: not known. */
+/**
+ * Returns the reason why a file is unsafe for a secret, or null if only root can read it.
+ * @param mode null if unknown.
+ */
 export function explainOpenSecret(
   path: string,
   mode: number | null,
