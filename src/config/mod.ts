@@ -2,7 +2,7 @@
  * Parses and validates cluster.toml and the keys file.
  *
  *     text ─ toml ─► tree ─ schema ─► draft ─ check, build ─► ClusterConfig ─ print ─► text
- *              │ syntax     │ keys, values    │ conflicts            └─► promises, host, change
+ *              │ syntax     │ keys, values    │ conflicts            └─► guarantees, host, change
  *              └────────────┴─────────────────┴─► Problem[] (file:line:column)
  *
  * - `toml/`: converts between text and a tree with source positions.
@@ -15,7 +15,7 @@
  * - `secrets/`: redacts the values that the schema marks as sensitive.
  * - `change/`: edits the file, and compares two valid configurations.
  *
- * Invariants
+ * Invariants:
  * - Any error rejects the whole file. The parser guesses no value and ignores no key.
  * - One mistake produces one problem: a rejected value is undefined in the draft, and later stages
  *   skip it.

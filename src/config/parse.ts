@@ -1,4 +1,6 @@
-/** The text of cluster.toml → its configuration, or all its problems. */
+/**
+ * Parses the text of cluster.toml into a configuration, and collects all its errors and warnings.
+ */
 import type { ClusterConfig } from "../model/mod.ts";
 import { buildConfig } from "./build/build.ts";
 import { checkAlerts } from "./check/alerts.ts";
@@ -61,15 +63,21 @@ const CHECKS: readonly Check[] = [
 ];
 
 export interface ParsedConfig {
-  /** Null where there is any error. */
+  /** Null if the file has any error. */
   readonly config: ClusterConfig | null;
-  /** In the order of the file. */
+  /** The errors and warnings, sorted by position in the file. */
   readonly problems: readonly Problem[];
-  /** Where the value at a path of the file's own keys stands, e.g. `["link", 0, "interface"]`. */
+  /**
+   * Returns the source position of the value at a path of TOML keys, such as `["link", 0,
+   * "interface"]`.
+   */
   readonly locate: (path: Path) => Position;
 }
 
-/** Syntax, schema, and all that can be checked without a host. `file` is for messages only. */
+/**
+ * Parses the text and runs every check that does not depend on the host. `file` is used only in
+ * messages.
+ */
 export function parseConfig(text: string, file: string): ParsedConfig {
   const list = new ProblemList(file);
   const root = readToml(text, list);
@@ -88,7 +96,8 @@ export function parseConfig(text: string, file: string): ParsedConfig {
     : null;
   if (built !== null) checkHealthChecks(checking, built);
   const config = list.hasErrors ? null : built;
-  // Risks are reported for a file without errors only: a mistyped key may be the remedy.
+  // Report risks only for a file without errors, because a misspelled key may be the setting that
+  // removes the risk.
   if (config !== null) {
     checkFenceConflicts(checking, config);
     checkRisks(checking, config);

@@ -1,4 +1,4 @@
-/** The inverse of parsing, with every default written out. */
+/** Prints a configuration as cluster.toml, with every default written out. */
 import {
   type ClusterConfig,
   type FenceDeviceConfig,
@@ -11,8 +11,8 @@ import { writeFile } from "./schema/cluster_schema.ts";
 import { tomlFile } from "./toml/toml_text.ts";
 
 /**
- * TOML that `parseConfig` reads as the same configuration. The schema writes each key. Here is only
- * what has another place in the file than in the configuration.
+ * Returns TOML that `parseConfig` parses to the same configuration. The schema writes each key;
+ * this function only rearranges values whose location differs between the model and the file.
  */
 export const printConfig = (config: ClusterConfig): string =>
   tomlFile(writeFile({
@@ -35,7 +35,8 @@ export const printConfig = (config: ClusterConfig): string =>
     fence: config.fencing.devices.map(fenceTable),
     watchdog: config.watchdog,
     arbiter: config.arbiter,
-    // An IPv6 address is no name that a file may give, but what a ping node is called without one.
+    // Omit a default name, which is the first address, because an IPv6 address is not valid as an
+    // explicit name.
     ping: config.pings.map((ping) =>
       ping.name as string === ping.addresses[0] ? { ...ping, name: null } : ping
     ),
@@ -88,5 +89,7 @@ function resourceTable(resource: ResourceConfig) {
   };
 }
 
-/** The interval of this one is the resource's own key. */
+/**
+ * Returns true for the plain monitor, whose interval is printed as the resource's `monitor` key.
+ */
 const isPlain = ({ depth, role }: MonitorConfig): boolean => depth === 0 && role === null;

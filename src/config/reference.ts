@@ -1,10 +1,10 @@
-/** Every key that cluster.toml may have, with its meaning, as the schema that reads the file has it. */
+/** Generates the reference of all keys of cluster.toml from the schema that parses the file. */
 import { FILE_FORM } from "./schema/cluster_schema.ts";
 import { type Field, type Form, type Schema, write } from "./schema/decode.ts";
 import { type TomlValue, tomlValue } from "./toml/toml_text.ts";
 
 export interface TableReference {
-  /** As a file has it: `[[resource.operation]]`. */
+  /** The table's header as written in a file, such as `[[resource.operation]]`. */
   readonly header: string;
   readonly about: string;
   readonly keys: readonly KeyReference[];
@@ -14,19 +14,23 @@ export interface KeyReference {
   readonly key: string;
   /** The key's purpose and the effect of each value. */
   readonly about: string;
-  /** What may stand there, as a noun. */
+  /** A noun phrase that describes the valid values. */
   readonly form: string;
-  /** The value without which there would be none: TOML, or in words; null: the key has no default. */
+  /**
+   * The default, as a TOML value (`isValue`) or as a description. Null if the key has no default.
+   */
   readonly usual: { readonly text: string; readonly isValue: boolean } | null;
-  /** What to add where the key is missing; null: it may be missing. */
+  /** For a required key, the line to add if it is missing. Null if the key is optional. */
   readonly needed: string | null;
-  /** Undefined: the schema has none, which a test refuses. */
+  /** An example value. A test fails if the schema provides none. */
   readonly example: TomlValue | undefined;
-  /** The first table that has this same key; null: this one. */
+  /**
+   * The header of an earlier table that has the identical key, or null if this table is the first.
+   */
   readonly like: string | null;
 }
 
-/** In the order of the file. */
+/** Returns the reference of every table, in the order of the schema. */
 export function configReference(): readonly TableReference[] {
   const first = new Map<unknown, string>();
   const refer = (form: Form, path: string, about: string): readonly TableReference[] => {
@@ -34,7 +38,8 @@ export function configReference(): readonly TableReference[] {
     const fields = Object.entries(form.keys ?? {});
     const keys = fields.flatMap(([key, field]) => {
       const { is } = field.read.form ?? {};
-      // A table has its own place, and a reader without a form is told as one without words.
+      // Skip a nested table, which gets its own section. A reader without a form is listed with an
+      // empty description.
       if (is === undefined && field.read.form?.keys !== undefined) return [];
       const like = first.get(field) ?? null;
       if (like === null) first.set(field, header);

@@ -1,7 +1,7 @@
-/** Rules on names of nodes, which can be decided before the cluster runs. */
+/** Evaluates location rules statically, as far as they depend only on node names. */
 import type { Rule } from "../../model/mod.ts";
 
-/** Null: it depends on attributes or the time. */
+/** Returns whether the rule matches the node, or null if that depends on attributes or the time. */
 export function decidedFor(rule: Rule, node: string): boolean | null {
   switch (rule.kind) {
     case "all":
@@ -10,7 +10,7 @@ export function decidedFor(rule: Rule, node: string): boolean | null {
       return combine(rule.of, node, true);
     case "attribute": {
       if (rule.attribute !== "#uname" || (rule.valueSource ?? "literal") !== "literal") return null;
-      // Names are compared as Pacemaker compares strings, whatever their case.
+      // Like Pacemaker, compare strings case-insensitively.
       const isIt = rule.value?.toLowerCase() === node.toLowerCase();
       if (rule.operation === "eq") return isIt;
       if (rule.operation === "ne") return !isIt;
@@ -24,14 +24,17 @@ export function decidedFor(rule: Rule, node: string): boolean | null {
   }
 }
 
-/** Joins by "and" (false decides) or by "or" (true decides). */
+/**
+ * Combines rules with three-valued logic. `decisive` is the value that short-circuits: false for
+ * "and", true for "or".
+ */
 function combine(rules: readonly Rule[], node: string, decisive: boolean): boolean | null {
   const each = rules.map((rule) => decidedFor(rule, node));
   if (each.includes(decisive)) return decisive;
   return each.includes(null) ? null : !decisive;
 }
 
-/** Nodes whose name the rule asks for. */
+/** Returns the node names that the rule compares with `#uname`. */
 export function nodesNamedIn(rule: Rule): readonly string[] {
   if (rule.kind === "all" || rule.kind === "any") return rule.of.flatMap(nodesNamedIn);
   const isName = rule.kind === "attribute" && rule.attribute === "#uname" &&

@@ -46,7 +46,7 @@ function printDateRule({ operation, start = 0, end = 0, spec = {} }: DateRule): 
   }
 }
 
-/** In quotes where it could be read as another word of a rule. */
+/** Quotes the text if the parser could mistake it for a keyword or other syntax. */
 const word = (text: string): string =>
   /^[^\s()"'\\]+$/.test(text) && !RULE_WORDS.includes(text) && !/^(param|meta):/.test(text)
     ? text

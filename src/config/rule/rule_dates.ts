@@ -1,6 +1,6 @@
-/** Dates of rules, and ranges of hours, weekdays and the like. */
+/** Parses the dates in rules, and validates ranges of hours, weekdays and other date units. */
 
-/** What a range of each may hold (Pacemaker Explained, "Date Specifications"). */
+/** The valid range of each date unit (Pacemaker Explained, "Date Specifications"). */
 export const DATE_UNITS: Readonly<Record<string, readonly [low: number, high: number]>> = {
   seconds: [0, 59],
   minutes: [0, 59],
@@ -16,7 +16,7 @@ export const DATE_UNITS: Readonly<Record<string, readonly [low: number, high: nu
 
 export const isDateUnit = (word: string): boolean => Object.hasOwn(DATE_UNITS, word);
 
-/** Why `range` is none of `unit`; null where it is one. */
+/** Returns the reason why `range` is invalid for `unit`, or null if it is valid. */
 export function explainRange(unit: string, range: string): string | null {
   const [low, high] = DATE_UNITS[unit] ?? [0, 0];
   const [, from, to = from] = /^(\d{1,4})(?:-(\d{1,4}))?$/.exec(range) ?? [];
@@ -32,7 +32,10 @@ export function explainRange(unit: string, range: string): string | null {
     : null;
 }
 
-/** Seconds since 1970; null where `text` is no date. Without a zone it is UTC. */
+/**
+ * Returns seconds since the Unix epoch, or null if `text` is not a valid date. The default time
+ * zone is UTC.
+ */
 export function parseDate(text: string): number | null {
   const found = /^(\d{4}-\d\d-\d\d)(?:T(\d\d:\d\d(?::\d\d)?)(?:Z|([+-]\d\d):?(\d\d))?)?$/.exec(
     text,
@@ -41,7 +44,7 @@ export function parseDate(text: string): number | null {
   const [, day = "", clock = "00:00", hours, minutes = "0"] = found;
   const time = `${day}T${clock.length === 5 ? `${clock}:00` : clock}`;
   const moment = Date.parse(`${time}Z`);
-  // 31 February and 25 o'clock would be read as the day after.
+  // Reject dates such as 31 February, which `Date.parse` would roll over to a later day.
   if (Number.isNaN(moment) || !new Date(moment).toISOString().startsWith(time)) return null;
   const zone = hours === undefined
     ? 0
@@ -49,6 +52,6 @@ export function parseDate(text: string): number | null {
   return moment / 1000 - zone;
 }
 
-/** As `parseDate` reads it; a midnight is its day. */
+/** The inverse of `parseDate`. It omits a time of midnight. */
 export const printDate = (seconds: number): string =>
   new Date(seconds * 1000).toISOString().replace(/\.\d+Z$/, "Z").replace("T00:00:00Z", "");

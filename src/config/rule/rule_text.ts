@@ -1,5 +1,6 @@
 /**
- * Rules as people write them, and back: `pingd lt 1 or not_defined pingd`. The words are crmsh's.
+ * A recursive-descent parser for rules in crmsh's syntax, such as `pingd lt 1 or not_defined
+ * pingd`.
  *
  *     any   := all { "or" all }            all := one { "and" one }         one := "(" any ")"
  *      | ("defined" | "not_defined") ATTRIBUTE
@@ -7,23 +8,23 @@
  *      | "date" ("lt" | "gt") DATE  |  "date" "in" DATE "to" DATE
  *      | UNIT RANGE { UNIT RANGE }         e.g. hours 9-16 weekdays 1-5
  *
- * What is in quotes is never one of these words. What does not fit is told with its offset.
+ * A quoted token is never a keyword. A syntax error is reported with its offset.
  */
 import { ok, refuse, type Result, suggestion } from "../../base/mod.ts";
 import type { AttributeRule, DateRule, Rule } from "../../model/mod.ts";
 import { DATE_UNITS, explainRange, isDateUnit, parseDate } from "./rule_dates.ts";
 
 export interface RuleFault {
-  /** Where in the text it stands, from 0. */
+  /** The zero-based offset of the error in the rule's text. */
   readonly offset: number;
-  /** The rest of a sentence "Cannot use this rule: …". */
+  /** A clause that completes the message "Cannot use this rule: …". */
   readonly reason: string;
 }
 
 const COMPARISONS = ["lt", "gt", "lte", "gte", "eq", "ne"] as const;
 const TYPES = ["string", "integer", "number", "version"] as const;
 
-/** Words that an attribute or a value can be only in quotes. */
+/** The keywords, which must be quoted to serve as an attribute name or a value. */
 export const RULE_WORDS: readonly string[] = [
   "and",
   "or",
@@ -34,7 +35,7 @@ export const RULE_WORDS: readonly string[] = [
   ...Object.keys(DATE_UNITS),
 ];
 
-/** Other languages' words for ours. */
+/** Maps operators from other languages to the keywords that error messages suggest instead. */
 const MEANT: ReadonlyMap<string, string> = new Map(Object.entries({
   "=": "eq",
   "==": "eq",
@@ -48,7 +49,7 @@ const MEANT: ReadonlyMap<string, string> = new Map(Object.entries({
   "!": "not_defined, or ne",
 }));
 
-/** Brackets in brackets: nobody needs more. */
+/** The maximum nesting depth of parentheses. */
 const DEEPEST = 20;
 
 export function parseRule(text: string): Result<Rule, RuleFault> {
@@ -63,7 +64,7 @@ export function parseRule(text: string): Result<Rule, RuleFault> {
   }
 }
 
-/** Leaves the parser from however deep; never leaves this file. */
+/** Unwinds the recursive parser after a syntax error. `parseRule` always catches it. */
 class Fault extends Error {
   constructor(readonly told: RuleFault) {
     super(told.reason);
@@ -203,7 +204,10 @@ class RuleParser {
     return { kind: "date", operation: "date_spec", spec };
   }
 
-  /** Whether the word before is an attribute that is called like a unit. */
+  /**
+   * Returns true if the next token is a comparison operator, so that a preceding `hours` or similar
+   * is an attribute name and not a date unit.
+   */
   #comparisonFollows(): boolean {
     const operation = this.#peek()?.text.split(":").at(-1) ?? "";
     return COMPARISONS.some((known) => known === operation);
@@ -262,14 +266,17 @@ function explainComparison(text: string): string {
 
 export interface RuleWord {
   readonly text: string;
-  /** From 0. */
+  /** The token's zero-based offset in the rule. */
   readonly at: number;
   readonly quoted: boolean;
 }
 
 const BARE = /[^\s()"']+/y;
 
-/** Brackets stand alone; in quotes a backslash takes the next character as it is. */
+/**
+ * Splits a rule into tokens. Each parenthesis is a token, and inside quotes a backslash escapes the
+ * next character.
+ */
 function splitRule(text: string): Result<readonly RuleWord[], RuleFault> {
   const words: RuleWord[] = [];
   for (let at = 0; at < text.length;) {

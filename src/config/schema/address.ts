@@ -1,4 +1,4 @@
-/** Addresses of hosts, and the networks around them. */
+/** Parses IPv4 and IPv6 addresses and networks. */
 import {
   bitLength,
   broadcastOf,
@@ -17,7 +17,9 @@ export function parseAddress(text: string): Cidr<number> | null {
   return typeof address === "number" && !/\/\d{3}/.test(text) ? { address, prefix } : null;
 }
 
-/** Source: RFC 4291, 2.2, and of the zone after `%` RFC 4007, 11. */
+/**
+ * Returns true for an IPv6 address (RFC 4291, 2.2), with an optional zone after `%` (RFC 4007, 11).
+ */
 export function isIpv6(text: string): boolean {
   const [address = "", zone, ...rest] = text.split("%");
   if (rest.length > 0 || (zone !== undefined && !/^[^\s/:]{1,15}$/.test(zone))) return false;
@@ -31,7 +33,7 @@ export function shortIpv6(text: string): string {
   return zone === undefined ? short : `${short}%${zone}`;
 }
 
-/** Why no host can have this address; null where one can. */
+/** Returns the reason why the address cannot be assigned to a host, or null if it can. */
 export function explainUnusable({ address, prefix }: Cidr<number>): string | null {
   const first = address >>> 24;
   if (first === 0) return "addresses in 0.0.0.0/8 are reserved";
@@ -44,7 +46,11 @@ export function explainUnusable({ address, prefix }: Cidr<number>): string | nul
   return null;
 }
 
-/** Why a text is no IPv4 address of one host, without a prefix. @param wanted what it must be. */
+/**
+ * Returns the reason why the text is not an IPv4 host address without a prefix length, or null if
+ * it is one.
+ * @param wanted the message for a text that is not an IPv4 address at all.
+ */
 export function explainLoneIpv4(value: string, wanted: string): string | null {
   const address = parseAddress(value);
   if (address === null) return wanted;
@@ -84,5 +90,5 @@ export function isInNetwork(text: string, { address, prefix }: Network): boolean
   return host !== null && sharePrefix(host.address, address, prefix);
 }
 
-/** fe80::/10, with or without a zone or a prefix length. */
+/** Returns true for an address in fe80::/10, with or without a zone or a prefix length. */
 export const isLinkLocalIpv6 = (text: string): boolean => /^fe[89ab][\da-f]:/i.test(text);

@@ -1,4 +1,4 @@
-/** Every table and key that cluster.toml may have, its range and its default. */
+/** The schema of cluster.toml: every table and key, with its range and default. */
 import { DEFAULT_OPTIONS, INFINITY } from "../../model/mod.ts";
 import { COLOCATION, LOCATION, ORDER } from "./constraint_schema.ts";
 import { explainAttributeName } from "./constraint_values.ts";
@@ -64,7 +64,7 @@ const NODE_HEALTH = {
   ),
 };
 
-/** The shortest and the longest. */
+/** The minimum and maximum of each heartbeat timer. */
 export const CLUSTER_TIMES = {
   keepalive: ["10ms", "1m"],
   deadtime: ["50ms", "1h"],
@@ -153,7 +153,7 @@ export const CLUSTER = {
   ),
 };
 
-/** Of [cluster] too: Pacemaker's cluster options. */
+/** Further keys of [cluster], which correspond to Pacemaker's cluster options. */
 export const OPTIONS = {
   symmetric_cluster: optional(
     boolean,
@@ -319,7 +319,7 @@ const LOG = {
   ),
 };
 
-/** PEM files. */
+/** The keys of [status.tls], which name PEM files. */
 const TLS = {
   certificate: required(
     path,
@@ -472,13 +472,16 @@ const FILE = {
   status: withDefaults(STATUS, "[status]", "The read-only status page and HTTP API."),
 };
 
-/** The whole file, for its reference. */
+/** The schema of the whole file, for generating the reference and resolving key paths. */
 export const FILE_FORM: Form = { keys: FILE };
 
 export const readFile = table(FILE, "this file");
 export const writeFile = (tables: Readonly<Partial<Record<keyof typeof FILE, unknown>>>) =>
   writeTable(FILE, tables) ?? {};
 
-/** The file as read. Undefined is what was refused; null is what is absent and has no default. */
+/**
+ * The decoded file, before the checks between keys. An invalid value is undefined; an absent key
+ * without a default is null.
+ */
 export type Draft = Decoded<typeof FILE>;
 export type LinkDraft = Decoded<typeof LINK>;

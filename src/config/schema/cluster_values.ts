@@ -1,4 +1,7 @@
-/** Readers of the cluster's own words: names, addresses, agents, where the status listens. */
+/**
+ * Readers for hb's own value types: names, addresses, agents, parameters and the status port's
+ * listen address.
+ */
 import { isPrototypeKey } from "../../base/mod.ts";
 import {
   type AgentRef,
@@ -13,13 +16,18 @@ import type { ArrayTree } from "../toml/tree.ts";
 import { parseNetwork } from "./address.ts";
 import { text } from "./values.ts";
 
-/** Names stand in paths, addresses of pages and environments, so they are kept plain. */
+/**
+ * Names appear in file paths, URLs and environment variables, so only safe characters are allowed.
+ */
 const NAME = /^[A-Za-z0-9]([A-Za-z0-9_.-]{0,62}[A-Za-z0-9_])?$/;
 
-/** Of groups, resources and nodes; Linux allows as many characters in a host's name. */
+/**
+ * Reads the name of a group, resource or node. The limit of 64 characters is Linux's for host
+ * names.
+ */
 export const name = text(explainName, "name", "web");
 
-/** Names of what the file itself has. */
+/** Readers for references to objects that the file defines. */
 export const nodeNamed = formed(name, { is: "node name", example: "node1" });
 export const unitNamed = formed(name, { is: "name of a resource, group or clone" });
 export const resourceNamed = formed(name, { is: "resource name", example: "vip" });
@@ -29,11 +37,11 @@ export function explainName(value: string): string | null {
     return "a name must have 1 to 64 characters from A-Z a-z 0-9 _ . -, begin with a letter or " +
       "digit, and not end with . or -";
   }
-  // Every object of JavaScript has a property of such a name.
+  // Reserve the names of `Object.prototype`'s properties, which every JavaScript object has.
   return isPrototypeKey(value) ? "this name is reserved; choose another" : null;
 }
 
-/** Linux allows 15 bytes. */
+/** Reads an interface name, which Linux limits to 15 bytes. */
 export const interfaceName = text(
   (value) =>
     /^[^\s/:]{1,15}$/.test(value) && value !== "." && value !== ".."
@@ -43,7 +51,10 @@ export const interfaceName = text(
   "eth0",
 );
 
-/** Of a ping node. Names are refused: a failed name server would look like a broken cable. */
+/**
+ * Reads the address of a ping node. Host names are rejected, because a DNS failure would look like
+ * a link failure.
+ */
 export const hostAddress = text(
   (value) => {
     if (isIpv6(value)) {
@@ -57,7 +68,7 @@ export const hostAddress = text(
   "192.168.1.254",
 );
 
-/** A host's name as browsers send it, without a port. */
+/** Reads a host name as it appears in an HTTP Host header, without a port. */
 export const hostName = text(
   (value) =>
     /^[A-Za-z0-9]([A-Za-z0-9.-]{0,251}[A-Za-z0-9])?$/.test(value)
@@ -77,7 +88,7 @@ export const network = text(
   "192.168.1.0/24",
 );
 
-/** `http://10.0.0.1:2379`, without a path. */
+/** Reads an etcd endpoint URL without a path, such as `http://10.0.0.1:2379`. */
 export const endpoint: Reader<string> = formed((tree, reading) => {
   const found = tree.kind === "string" ? tree.value.replace(/\/$/, "") : "";
   const url = URL.canParse(found) ? new URL(found) : null;
@@ -88,7 +99,7 @@ export const endpoint: Reader<string> = formed((tree, reading) => {
     : complain(tree, reading, 'it must be "http://HOST:PORT" or "https://HOST:PORT"');
 }, { is: '"http://HOST:PORT" or "https://HOST:PORT"', example: "https://etcd1:2379" });
 
-/** A file's path; relative ones would depend on where the daemon was started. */
+/** Reads an absolute path. A relative one would depend on the daemon's working directory. */
 export const path = text(
   (value) => value.startsWith("/") && !value.includes("\0") ? null : "it must be an absolute path",
   "absolute path",
@@ -117,7 +128,10 @@ const writeFenceAgent = (agent: FenceAgentRef): string =>
     ? `stonith:${agent.name}`
     : agent.kind;
 
-/** A fence agent. `command` is filled in later, from the key of that name. */
+/**
+ * Reads a fence agent. For agent = "command", `buildDevice` later fills in the program from the
+ * `command` key.
+ */
 export const fenceAgent = writtenBy<FenceAgentRef>(writeFenceAgent, (tree, reading) => {
   if (tree.kind !== "string") return complain(tree, reading, FENCE_AGENT);
   const { value } = tree;
@@ -136,7 +150,10 @@ export const fenceAgent = writtenBy<FenceAgentRef>(writeFenceAgent, (tree, readi
   example: "fence_ipmilan",
 });
 
-/** A device's name for a node: the number of an outlet, the name of a virtual machine. */
+/**
+ * Reads a fence device's name for a node, such as an outlet number or the name of a virtual
+ * machine.
+ */
 export const plug: Reader<string> = formed((tree, reading) => {
   const value = param(tree, reading);
   return value === undefined || (value !== "" && !/[\r\n]/.test(value))
@@ -144,7 +161,7 @@ export const plug: Reader<string> = formed((tree, reading) => {
     : complain(tree, reading, "it must be the node's plug or port name on the device, on one line");
 }, { is: "single-line string", example: "7" });
 
-/** A word of a command. */
+/** Reads one element of a command: the program or an argument. */
 export const commandWord = text(
   (value) =>
     value !== "" && !value.includes("\0")
@@ -156,7 +173,10 @@ export const commandWord = text(
 
 const PARAM = "a string, a number, a boolean, or a list of these";
 
-/** Parameters reach agents through their environment, so each is text in the end. */
+/**
+ * Reads an agent parameter. Every value becomes a string, because agents receive parameters in
+ * environment variables.
+ */
 export const param: Reader<string> = formed((tree, reading) => {
   switch (tree.kind) {
     case "string":
@@ -177,7 +197,7 @@ export const param: Reader<string> = formed((tree, reading) => {
   }
 }, { is: PARAM, example: "value" });
 
-/** Agents take a list as one text, with spaces between its parts. */
+/** Joins a list into the space-separated string that agents expect. */
 function listParam(tree: ArrayTree, reading: Reading): string | undefined {
   const parts = tree.items.map((item) =>
     item.kind === "array"
@@ -201,7 +221,10 @@ export const paramName = (key: string): string | null =>
     ? null
     : "a parameter name must begin with a letter and contain only A-Z a-z 0-9 _ . -";
 
-/** The name of a capacity: `cpu`, `memory`. */
+/**
+ * Validates the name of a utilization attribute, such as `cpu` or `memory`. Returns an error
+ * message, or null.
+ */
 export const capacityName = (key: string): string | null =>
   /^[A-Za-z_][A-Za-z0-9_.-]*$/.test(key) && !isPrototypeKey(key)
     ? null
@@ -215,7 +238,10 @@ const writeListen = (listen: NonNullable<Listen> | "off"): string => {
   return `${hostname.includes(":") ? `[${hostname}]` : hostname}:${port}`;
 };
 
-/** "127.0.0.1:7694"; ":7694" on every IPv4 address; null for "off". */
+/**
+ * Reads a listen address: "127.0.0.1:7694", ":7694" for all IPv4 addresses, or "off", which gives
+ * null.
+ */
 export const listen = writtenBy<Listen>(writeListen, (tree, reading) => {
   const found = tree.kind === "string" ? tree.value : tree.text;
   if (found === "off") return null;
