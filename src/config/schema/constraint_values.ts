@@ -19,13 +19,15 @@ import { boolean, text } from "./values.ts";
 import { shorten, type Tree } from "../toml/tree.ts";
 import { name, unitNamed } from "./cluster_values.ts";
 
-/** The resource of a constraint: `db`, or `db:promoted` with a role or an action. */
+/**
+ * A constraint's reference to a resource: `db`, or `db:promoted` with a role or action in `word`.
+ */
 export interface Target<Word extends string> {
   readonly name: string;
   readonly word: Word | null;
 }
 
-/** @param word reads what follows the colon. */
+/** @param word reads the role or action after the colon. */
 export function target<Word extends string>(word: Reader<Word>): Reader<Target<Word>> {
   return formed((tree, reading) => {
     if (tree.kind !== "string") {
@@ -49,7 +51,7 @@ const part = (tree: Tree, value: string): Tree => ({
   value,
 });
 
-/** A set of resources. A list alone is a set with every default. */
+/** A resource set in a constraint. A plain list of names is a set with default options. */
 export interface SetDraft {
   readonly resources: readonly (string | undefined)[] | undefined;
   readonly sequential: boolean | undefined;
@@ -57,7 +59,7 @@ export interface SetDraft {
   readonly role: Role | null | undefined;
   readonly action: OrderedAction | null | undefined;
   readonly score: Score | null | undefined;
-  /** Written as a list alone. */
+  /** True if the set was written as a plain list and not as a table. */
   readonly isList: boolean;
 }
 
@@ -67,7 +69,7 @@ interface SetWords {
   readonly score?: Reader<Score>;
 }
 
-/** `[["a", "b"], { resources = ["c", "d"], sequential = false }]`. */
+/** Reads resource sets, such as `[["a", "b"], { resources = ["c", "d"], sequential = false }]`. */
 export function sets({ role, action, score }: SetWords): Reader<readonly (SetDraft | undefined)[]> {
   const schema = {
     resources: required(list(unitNamed), 'resources = ["a", "b"]', "The members of the set."),
@@ -98,7 +100,7 @@ export function sets({ role, action, score }: SetWords): Reader<readonly (SetDra
   };
   const asTable = table(schema, "a set");
   const names = list(name);
-  /** Defaults are left out; if nothing else remains, the set is a list. */
+  /** Omits default options, and writes a set without any other option as a plain list. */
   const write = ({ sequential, requireAll, ...set }: ResourceSet) => {
     const written = writeTable(schema, {
       ...set,
@@ -122,7 +124,7 @@ export function sets({ role, action, score }: SetWords): Reader<readonly (SetDra
 
 const NOTHING = { role: null, action: null, score: null, isList: false };
 
-/** A rule. Its problems are reported at their own columns. */
+/** Reads a rule expression, and reports a syntax error at its column inside the string. */
 export const rule = writtenBy<Rule>(printRule, (tree, reading) => {
   if (tree.kind !== "string") {
     return complain(
@@ -142,7 +144,10 @@ export const rule = writtenBy<Rule>(printRule, (tree, reading) => {
   );
 }, { is: "rule expression", example: "pingd lt 1 or not_defined pingd" });
 
-/** Longer than other names, because hb makes names of constraints from two others. */
+/**
+ * Reads a constraint name. It may be longer than other names, because a generated one combines two
+ * resource names.
+ */
 export const constraintName = text(
   (value) =>
     /^[A-Za-z0-9][A-Za-z0-9_.-]{0,254}$/.test(value) && !isPrototypeKey(value)
@@ -152,7 +157,10 @@ export const constraintName = text(
   "web-near-db",
 );
 
-/** Attributes of nodes; `#uname` and `#health-…` are Pacemaker's own. */
+/**
+ * Returns the reason why a node attribute name is invalid, or null. `#` is allowed for Pacemaker's
+ * `#uname` and `#health-…`.
+ */
 export function explainAttributeName(value: string): string | null {
   if (!/^[A-Za-z0-9_#][A-Za-z0-9_.:#-]{0,254}$/.test(value)) {
     return "an attribute name must begin with a letter, a digit, _ or #; the rest may also " +

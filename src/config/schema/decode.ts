@@ -1,6 +1,7 @@
 /**
- * A table's schema is a record of fields. It reads the file's tree into a draft, and it writes a
- * configuration as tables.
+ * Combinators for the schema of cluster.toml. A table's schema is a record of fields. It works in
+ * both directions: it decodes the parsed TOML into a draft, and encodes a configuration as TOML
+ * tables.
  */
 import { nearest, suggestion } from "../../base/mod.ts";
 import type { ProblemList } from "../toml/problem.ts";
@@ -10,37 +11,46 @@ import { notSupported } from "./not_supported.ts";
 import type { TomlTable, TomlValue } from "../toml/toml_text.ts";
 import { shorten, type TableTree, type Tree } from "../toml/tree.ts";
 
-/** Reads a value, or complains and gives undefined. */
+/** Decodes a TOML value. For an invalid value, it reports a problem and returns undefined. */
 export interface Reader<Value> {
   (tree: Tree, reading: Reading): Value | undefined;
-  /** Absent: the file and the configuration have the same value. */
+  /**
+   * Encodes the value for the file. Absent if the value has the same representation in the file and
+   * in the model.
+   */
   readonly write?: Writer;
   readonly form?: Form;
 }
 
-/** What may stand there, as `hb help config` says it. */
+/** Describes the valid values of a key, for `hb help config`. */
 export interface Form {
-  /** A noun, e.g. `time from 10ms to 1m`; absent: a table of its own, and no value. */
+  /** A noun phrase, such as `time from 10ms to 1m`. Absent for a nested table. */
   readonly is?: string;
-  /** A value that is taken. */
+  /** A valid example value. */
   readonly example?: TomlValue;
-  /** Of a table, or of each in a list of tables. */
+  /** The schema of the table, or of each table in a list of tables. */
   readonly keys?: Schema;
   readonly isMany?: boolean;
 }
 
-/** A value of the configuration → the value in the file; undefined: the key is left out. */
+/** Converts a value of the model to its TOML value. A result of undefined omits the key. */
 // deno-lint-ignore no-explicit-any -- each key's value has a type of its own
 type Writer = (value: any) => TomlValue | undefined;
 
-/** A reader of values that the configuration has in another form than the file. */
+/**
+ * Attaches a writer to a reader, for a value whose representation differs between the model and the
+ * file.
+ */
 export const writtenBy = <Value>(
   write: Writer,
   read: Reader<Value>,
   form: Form = {},
 ): Reader<Value> => Object.assign(read, { write, form });
 
-/** The same reader where the value has a narrower meaning: a name that is a node's. */
+/**
+ * Copies a reader with a more specific description or example, such as "node name" in place of
+ * "name".
+ */
 export const formed = <Value>(read: Reader<Value>, form: Form): Reader<Value> =>
   Object.assign(
     (tree: Tree, reading: Reading) => read(tree, reading),
@@ -48,20 +58,26 @@ export const formed = <Value>(read: Reader<Value>, form: Form): Reader<Value> =>
     { form: { ...read.form, ...form } },
   );
 
-/** What is being read, so that a complaint can name it. */
+/**
+ * The context of a reader: the key that an error message names, and the list that collects the
+ * problems.
+ */
 export interface Reading {
-  /** The key, or the table's header. */
+  /** The key or table header that is being read. */
   readonly what: string;
   readonly problems: ProblemList;
 }
 
 export interface Field<Value> {
   readonly read: Reader<Value>;
-  /** Where the key is absent: its default, or a line to add because it has to be there. */
+  /**
+   * Applies if the key is absent: the default value or, for a required key, the line that the error
+   * message suggests adding.
+   */
   readonly absent: { readonly value: Value } | { readonly add: string };
   /** The description in `hb help config`. */
   readonly about: string;
-  /** What holds where the key is absent and its default follows from other keys. */
+  /** A description of the default, if it is derived from other keys. */
   readonly otherwise?: string;
   /** Present if the value can contain a secret. */
   readonly mark?: Sensitivity;
@@ -87,19 +103,25 @@ export const sensitive = <Value>(mark: Sensitivity, field: Field<Value>): Field<
 // deno-lint-ignore no-explicit-any -- a schema's fields have types of their own
 export type Schema = Readonly<Record<string, Field<any>>>;
 
-/** A table as read; undefined is what was refused, so that nothing more is said of it. */
+/** A decoded table. An invalid value is undefined, so that later checks skip it. */
 export type Decoded<S extends Schema> = {
   readonly [Key in keyof S]: (S[Key] extends Field<infer Value> ? Value : never) | undefined;
 };
 
-/** @param about a test refuses a key without it. */
+/**
+ * Declares a required key.
+ * @param about the key's help text; a test fails if it is empty.
+ */
 export const required = <Value>(read: Reader<Value>, add: string, about = ""): Field<Value> => ({
   read,
   absent: { add },
   about,
 });
 
-/** @param otherwise the default in words, where `value` cannot say it. */
+/**
+ * Declares an optional key, whose default is `value`.
+ * @param otherwise a description of the default, if `value` cannot express it.
+ */
 export const optional = <Value, Default>(
   read: Reader<Value>,
   value: Default,
@@ -112,7 +134,7 @@ export const optional = <Value, Default>(
   ...otherwise === undefined ? {} : { otherwise },
 });
 
-/** Reports why the value cannot be used. */
+/** Reports an invalid value with the reason, and returns undefined. */
 export function complain(tree: Tree, { what, problems }: Reading, reason: string): undefined {
   if (tree.kind === "unreadable") return;
   // `hb convert` writes `<…>` for values that the old files do not have.
@@ -134,7 +156,8 @@ export function table<S extends Schema>(schema: S, title: string): Reader<Decode
     const values = Object.entries(schema).map(([key, field]) => {
       const entry = tree.entries.get(key);
       if (entry !== undefined) return [key, field.read(entry.value, { what: key, problems })];
-      // A mistyped key has been refused above, so its default is not compared with the other values.
+      // The key is probably misspelled, which was reported above. Treat it as invalid, so that its
+      // default causes no further errors.
       if (meant.has(key)) return [key, undefined];
       if ("value" in field.absent) return [key, field.absent.value];
       problems.error(tree.at, `Cannot use ${title}: ${key} is missing; add ${field.absent.add}`);
@@ -144,7 +167,10 @@ export function table<S extends Schema>(schema: S, title: string): Reader<Decode
   }, { keys: schema });
 }
 
-/** Writes the keys of `schema`, which `values` has by the model's names; undefined: it has none. */
+/**
+ * Encodes the keys of `schema` from `values`, which uses the model's field names. Returns undefined
+ * if no key has a value.
+ */
 export function writeTable(schema: Schema, values: object): TomlTable | undefined {
   const known = new Map<string, unknown>(Object.entries(values));
   const pairs = Object.entries(schema).flatMap(([key, { read }]) => {
@@ -154,7 +180,7 @@ export function writeTable(schema: Schema, values: object): TomlTable | undefine
   return pairs.length === 0 ? undefined : Object.fromEntries(pairs);
 }
 
-/** A value as the file has it. */
+/** Encodes one value for the file. Null and undefined both give undefined, which omits the key. */
 export const write = (read: Reader<unknown>, value: unknown): TomlValue | undefined =>
   value === undefined || value === null
     ? undefined
@@ -165,7 +191,7 @@ export const write = (read: Reader<unknown>, value: unknown): TomlValue | undefi
 const writeAll = (read: Reader<unknown>, values: readonly unknown[]): readonly TomlValue[] =>
   values.map((value) => write(read, value)).filter((value) => value !== undefined);
 
-/** A table that may be absent. Each of its keys has a default. */
+/** Declares an optional table whose keys all have defaults. */
 export const withDefaults = <S extends Schema>(
   schema: S,
   title: string,
@@ -180,7 +206,10 @@ function defaultsOf<S extends Schema>(schema: S): Decoded<S> {
   return Object.fromEntries(values);
 }
 
-/** Tables of one name, `[[node]]`. What was refused stays as a gap, so that indices still fit. */
+/**
+ * Reads an array of tables, such as `[[node]]`. An invalid entry becomes undefined, so that indices
+ * still match the file.
+ */
 export function tables<Value>(read: Reader<Value>): Reader<readonly (Value | undefined)[]> {
   const writeTables = (values: readonly unknown[]) =>
     values.length === 0 ? undefined : writeAll(read, values);
@@ -197,7 +226,9 @@ export function tables<Value>(read: Reader<Value>): Reader<readonly (Value | und
   }, { ...read.form, isMany: true });
 }
 
-/** A table whose keys the administrator chooses. `read` gets each key's own name as `what`. */
+/**
+ * Reads a table with arbitrary keys. `refusal` validates each key, and `read` decodes each value.
+ */
 export function record<Value>(
   read: Reader<Value>,
   refusal: (key: string) => string | null,
@@ -224,7 +255,7 @@ export function record<Value>(
   }, { is: `table; each value: ${read.form?.is}`, example: { name: read.form?.example ?? "" } });
 }
 
-/** Such a table; empty where it is absent. */
+/** Declares an optional table with arbitrary keys, which is empty by default. */
 export const optionalRecord = <Value>(
   read: Reader<Value>,
   refusal: (key: string) => string | null,
@@ -233,7 +264,7 @@ export const optionalRecord = <Value>(
 ): Field<Readonly<Record<string, Value | undefined>>> =>
   optional(formed(record(read, refusal), { example }), {}, about);
 
-/** A list of values, each reported where it stands. */
+/** Reads a list, and reports each invalid item at its own position. */
 export function list<Value>(read: Reader<Value>): Reader<readonly (Value | undefined)[]> {
   return writtenBy(
     (values) => writeAll(read, values),
@@ -276,7 +307,10 @@ function refuseKey(
   problems.error(at, `Cannot use ${shorten(thing)}: ${reason}`);
 }
 
-/** The name here of another program's key; else a similar key of this table. */
+/**
+ * Returns a hint for an unknown key: hb's name for another program's key, or else a similarly
+ * spelled key of this table.
+ */
 function hintFor(key: string, known: readonly string[]): string {
   const foreign = known.includes(key.toLowerCase()) ? null : foreignWord(key);
   return foreign ?? suggestion(key, known);

@@ -28,7 +28,7 @@ const OFF_OR_REBOOT = choice(["reboot", "off"]);
 const DELAY = time("0s", "10m");
 const TIMEOUT = time("1s", "1h");
 
-/** A word, or a command with its arguments. */
+/** Reads `panic`: "reboot", "off", or a command with its arguments. */
 const panic: Reader<"reboot" | "off" | readonly (string | undefined)[]> = formed(
   (tree, reading) =>
     tree.kind === "array" ? list(commandWord)(tree, reading) : OFF_OR_REBOOT(tree, reading),
@@ -74,7 +74,10 @@ export const FENCING = {
   ),
 };
 
-/** `["n1", "n2"]`: each by its own name; `{ n1 = "3" }`: as the device calls it. */
+/**
+ * The targets of a fence device: a list of node names (`["n1", "n2"]`), or a map from node to plug
+ * (`{ n1 = "3" }`).
+ */
 export type FencedNodes =
   | { readonly kind: "names"; readonly names: readonly (string | undefined)[] }
   | { readonly kind: "plugs"; readonly plugs: Readonly<Record<string, string | undefined>> };
@@ -93,7 +96,10 @@ const fencedNodes: Reader<FencedNodes> = formed((tree, reading) => {
 
 const DELAYS = record(DELAY, () => null);
 
-/** One for all, or by node; so the configuration has it. */
+/**
+ * Reads either one delay for all targets or a table of delays by node. The model always stores the
+ * table.
+ */
 const delays = writtenBy<Millis | Readonly<Record<string, Millis | undefined>>>(
   (delays) => DELAYS.write?.(delays),
   (tree, reading) => (tree.kind === "table" ? DELAYS : DELAY)(tree, reading),
@@ -225,7 +231,7 @@ export const WATCHDOG = {
   ),
 };
 
-/** What hb tells agents of fence-agents itself, in each call. */
+/** The parameters that hb itself passes in each call of a fence agent. */
 export const OWN_PARAMS: readonly string[] = ["action", "nodename", "plug", "port"];
 
 export type FencingDraft = Decoded<typeof FENCING>;

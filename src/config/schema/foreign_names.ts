@@ -3,10 +3,13 @@ import { own } from "../../base/mod.ts";
 
 const PCMK_ACTIONS = ["reboot", "off", "on", "status", "monitor", "list"];
 
-/** A key, with its table if there is only one; or the end of a sentence. */
+/**
+ * hb's equivalent of a foreign key: a key, with its table if that is unambiguous, or a phrase that
+ * completes "in hb this is …".
+ */
 type Here = string | readonly [key: string, table?: string];
 
-/** hb's own keys by the tables that have them, for whoever wrote them in another. */
+/** Maps hb's own keys to the tables that they belong in, for the hint about a misplaced key. */
 const IN_OTHER_TABLES = Object.fromEntries(
   Object.entries({
     "a key of [cluster]":
@@ -25,7 +28,7 @@ const IN_OTHER_TABLES = Object.fromEntries(
 );
 
 const AS_CALLED_HERE: Readonly<Record<string, Here>> = {
-  // ha.cf and haresources
+  // Keys from ha.cf and haresources.
   bcast: '[[link]] with kind = "bcast"',
   ucast: '[[link]] with kind = "ucast"',
   logfile: ["file", "log"],
@@ -33,7 +36,7 @@ const AS_CALLED_HERE: Readonly<Record<string, Here>> = {
   logfacility: ["facility", "log"],
   nice_failback: ["auto_failback", "cluster"],
   authkeys: "keys in [cluster], the path of the keys file",
-  // cib.xml, crmsh and pcs
+  // Keys from cib.xml, crmsh and pcs.
   primitive: "[[resource]]",
   rsc: ["resource"],
   rsc_id: ["resource"],
@@ -119,7 +122,7 @@ const AS_CALLED_HERE: Readonly<Record<string, Here>> = {
   respawn: "[[run]]",
   expression: 'rule = "pingd gt 0"',
   date_expression: 'rule = "date gt 2026-01-31"',
-  // keepalived.conf
+  // Keys from keepalived.conf.
   vrrp_instance: "[[group]]",
   virtual_ipaddress: 'a [[resource]] with agent = "hb:vip"',
   vip: 'a [[resource]] with agent = "hb:vip"',
@@ -132,21 +135,24 @@ const AS_CALLED_HERE: Readonly<Record<string, Here>> = {
   address: 'one of the params of a [[resource]] with agent = "hb:vip"',
 };
 
-/** Foreign values, and their names here. */
+/** Maps other programs' values to hb's. */
 const VALUES: Readonly<Record<string, string>> = {
   master: "promoted",
   slave: "unpromoted",
   suicide: "fence",
 };
 
-/** The one of `words` that another program's value stands for. */
+/** Returns hb's equivalent of another program's value if it is among `words`, otherwise null. */
 export function foreignValue(value: string, words: readonly string[]): string | null {
   const key = value.toLowerCase().replaceAll("-", "_");
   const here = Object.hasOwn(VALUES, key) ? VALUES[key] : undefined;
   return here !== undefined && words.includes(here) ? here : null;
 }
 
-/** `; here it is …`, or null for a word that is none of theirs. */
+/**
+ * Returns the hint `; in hb this is …` for a foreign or misplaced key, or null if the key is
+ * unknown.
+ */
 export function foreignWord(word: string): string | null {
   const here = hereOf(word);
   if (here === null) return null;
@@ -155,7 +161,10 @@ export function foreignWord(word: string): string | null {
   return `; in hb this is ${key}${table === undefined ? "" : ` in [${table}]`}`;
 }
 
-/** The key that stands for one of theirs; null: it has the same name, or is more than one key. */
+/**
+ * Returns hb's key for another program's key. Null if the name is the same, or if no single key
+ * corresponds to it.
+ */
 export function keyHere(word: string): { readonly key: string; readonly table?: string } | null {
   const here = hereOf(word);
   if (here === null || typeof here === "string") return null;

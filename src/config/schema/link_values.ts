@@ -1,9 +1,12 @@
-/** Readers for [[link]]: the nodes' addresses, a group's address, a line's speed. */
+/** Readers for [[link]]: node addresses, the multicast group and the baud rate. */
 import { explainLoneIpv4, isIpv6, parseAddress } from "./address.ts";
 import { complain, formed, type Reader } from "./decode.ts";
 import { text } from "./values.ts";
 
-/** Of a node on a link, without a prefix. The link's own interface is the zone of an fe80 address. */
+/**
+ * Reads a node's address on a link, without a prefix length. A link-local IPv6 address uses the
+ * link's interface as its zone.
+ */
 export const linkAddress = text(
   (value) => {
     if (isIpv6(value)) {
@@ -18,7 +21,7 @@ export const linkAddress = text(
   "192.168.1.1",
 );
 
-/** Of the addresses that an organization may use as it likes (RFC 2365). */
+/** The default multicast group, from the organization-local scope (RFC 2365). */
 export const DEFAULT_GROUP = "239.192.6.94";
 
 export const multicastGroup = text(

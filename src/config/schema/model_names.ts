@@ -1,7 +1,10 @@
-/** Keys of cluster.toml and their names in `ClusterConfig`: `auto_failback`, `autoFailback`. */
+/**
+ * Converts between the keys of cluster.toml and the field names of `ClusterConfig`, such as
+ * `auto_failback` and `autoFailback`.
+ */
 import { own } from "../../base/mod.ts";
 
-/** Names that are not only spelled otherwise. */
+/** The keys whose field name is not simply their camel-case form. */
 const OTHERWISE = {
   keys: "keysFile",
   max: "cloneMax",

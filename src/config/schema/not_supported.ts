@@ -1,15 +1,16 @@
 /**
- * Tables, keys and values that belong to the format, but are not supported yet. The message says so
- * instead of calling them unknown. They are never ignored: a setting without effect is worse.
+ * Tables, keys and values that belong to the format but are not supported yet. They are rejected as
+ * unsupported, not as unknown. They are never ignored, because a setting that silently has no
+ * effect is worse than an error.
  */
 import { own } from "../../base/mod.ts";
 
-/** By the table as messages name it. */
+/** The unsupported keys, by the title that messages use for their table. */
 const NOT_SUPPORTED: Readonly<Record<string, readonly string[]>> = {
   "this file": ["ticket"],
 };
 
-/** Values that are refused in the same way, by key. */
+/** The unsupported values of each key. */
 export const UNSUPPORTED_VALUES = {
   requires: ["unfencing"],
 } as const;

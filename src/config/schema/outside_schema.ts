@@ -1,4 +1,7 @@
-/** The keys of [arbiter], [[ping]], [[alert]], [[run]] and [compat]: things outside of the cluster. */
+/**
+ * The keys of the tables for external systems: [arbiter], [[ping]], [[alert]], [[run]] and
+ * [compat].
+ */
 import { ALERT_KINDS } from "../../model/mod.ts";
 import { type Decoded, formed, list, optional, record, required, sensitive } from "./decode.ts";
 import { boolean, choice, text, time } from "./values.ts";
@@ -11,7 +14,10 @@ import {
   webhook,
 } from "./outside_values.ts";
 
-/** Of the store's names; visible, so that the administrator finds it there. */
+/**
+ * Reads an etcd key. Only printable characters are allowed, so that an administrator can find the
+ * key in etcd.
+ */
 const key = text(
   (value) =>
     /^[\x21-\x7e]{1,255}$/.test(value)
@@ -118,7 +124,10 @@ export const PING = {
   ),
 };
 
-/** [[alert]]: who is told of events: a program as Pacemaker's alert agents are, a webhook, or people by mail. */
+/**
+ * The keys of [[alert]], which sends events to a program (compatible with Pacemaker's alert
+ * agents), a webhook or email recipients.
+ */
 export const ALERT = {
   name: required(name, 'name = "mail"', "The alert's name in the log."),
   command: optional(
@@ -160,7 +169,7 @@ export const ALERT = {
   timeout: optional(time("1s", "10m"), 30_000, "The timeout for each delivery."),
 };
 
-/** [[run]]: a program that hb keeps running beside itself on each node (ha.cf: respawn). */
+/** The keys of [[run]]: a program that hb keeps running on each node, like `respawn` in ha.cf. */
 export const RUN = {
   name: optional(
     formed(name, { example: "exporter" }),

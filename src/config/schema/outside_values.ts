@@ -1,8 +1,8 @@
-/** Readers for [[alert]] and [[run]]: web addresses, header fields, mail addresses, users. */
+/** Readers for [[alert]] and [[run]]: URLs, HTTP headers, email addresses and user names. */
 import { formed, type Reader } from "./decode.ts";
 import { text } from "./values.ts";
 
-/** As `text`, for a value that is a secret: no message repeats it. */
+/** Like `text`, but for a secret: error messages never include the value. */
 const secret = (
   refusal: (value: string) => string | null,
   is: string,
@@ -16,7 +16,10 @@ const secret = (
     return undefined;
   }, { is, example });
 
-/** The path of a chat system's webhook is its password. */
+/**
+ * Reads a webhook URL as a secret, because the path of a chat system's webhook serves as its
+ * password.
+ */
 export const webhook = secret(
   (value) => {
     const url = URL.canParse(value) ? new URL(value) : null;
@@ -32,7 +35,7 @@ export const webhook = secret(
   "https://chat.example.org/hooks/x7",
 );
 
-/** Visible characters and blanks (RFC 9110, 5.5). */
+/** Reads an HTTP header value, which may contain visible characters and spaces (RFC 9110, 5.5). */
 export const headerValue = secret(
   (value) =>
     /^[\x21-\x7e]([\x20-\x7e]*[\x21-\x7e])?$/.test(value)
@@ -42,7 +45,10 @@ export const headerValue = secret(
   "Bearer x7",
 );
 
-/** A token of RFC 9110, 5.1. What frames the request is not to be chosen. */
+/**
+ * Validates an HTTP header name (RFC 9110, 5.1), and rejects the headers that hb sets to frame the
+ * request.
+ */
 export const explainHeaderName = (key: string): string | null =>
   !/^[A-Za-z0-9][A-Za-z0-9_-]*$/.test(key)
     ? "a header name can contain only A-Z a-z 0-9 - _"
@@ -50,7 +56,10 @@ export const explainHeaderName = (key: string): string | null =>
     ? "hb sets this header field itself"
     : null;
 
-/** Plain enough to stand in a header line, and never an option of sendmail. */
+/**
+ * Reads an email address that is safe in a header line and cannot be mistaken for a sendmail
+ * option.
+ */
 export const mailAddress = text(
   (value) =>
     /^[A-Za-z0-9][A-Za-z0-9._%+=-]{0,63}(@[A-Za-z0-9]([A-Za-z0-9.-]{0,252}[A-Za-z0-9])?)?$/.test(
@@ -62,7 +71,7 @@ export const mailAddress = text(
   "ops@example.org",
 );
 
-/** As useradd(8) takes them, and a directory service may have them. */
+/** Reads a user name in the forms that useradd(8) and directory services use. */
 export const userName = text(
   (value) =>
     /^[A-Za-z_][A-Za-z0-9_.-]{0,63}$/.test(value)

@@ -29,7 +29,7 @@ import {
   unitNamed,
 } from "./cluster_values.ts";
 
-/** Between two monitors, where the file says nothing. */
+/** The default interval between monitors. */
 export const USUAL_MONITOR: Millis = 10_000;
 
 const OPERATION_TIME = formed(time("100ms", "24h"), { example: "2m" });
@@ -64,14 +64,16 @@ const STAYS =
   "It applies only with auto_failback = true. Otherwise stickiness is infinite.";
 const INHERITED = "inherited from the group, the clone or [defaults]";
 
-/** Of every resource in the end, its own or inherited. */
+/**
+ * The keys for failure handling and stickiness. A resource that does not set them inherits them.
+ */
 export const FAILURES = {
   migration_threshold: optional(THRESHOLD, null, MOVES, INHERITED),
   failure_timeout: optional(FAILURE_TIMEOUT, null, FORGETS, INHERITED),
   stickiness: optional(STICKINESS, null, STAYS, INHERITED),
 };
 
-/** Of resources, templates, groups, clones and [defaults]. */
+/** The meta attributes that resources, templates, groups, clones and [defaults] share. */
 export const META = {
   target_role: optional(
     formed(choice(["started", "stopped", "unpromoted", "promoted"]), { example: "stopped" }),
@@ -401,14 +403,14 @@ export const RESOURCE = {
   ),
 };
 
-/** Meta attributes as the keys that set them. */
+/** Converts meta attributes to the TOML keys that set them. */
 export const writeMeta = (meta: ResourceMeta): TomlTable =>
   writeTable({ ...FAILURES, ...META, ...CLONING }, meta) ?? {};
 
-/** Whether one of them is for clones only. */
+/** Returns true if any of the meta attributes applies only to clones. */
 export const isOfClones = (meta: ResourceMeta): boolean => writeTable(CLONING, meta) !== undefined;
 
-/** What several resources have in common. */
+/** The keys of [[template]], which holds settings that several resources share. */
 export const TEMPLATE = {
   name: required(name, 'name = "web-server"', "The name that resources use in their template key."),
   ...SETTINGS,
@@ -419,7 +421,7 @@ export const TEMPLATE = {
   ),
 };
 
-/** One name for several, in constraints. */
+/** The keys of [[tag]], which gives constraints one name for several resources. */
 export const TAG = {
   name: required(name, 'name = "front"', "The tag's name in constraints."),
   members: required(

@@ -1,12 +1,13 @@
-/** Readers of single values, with the reasons for which they refuse. */
+/** Readers for scalar values: strings, booleans, integers, scores, choices and durations. */
 import { suggestion } from "../../base/mod.ts";
 import { formatMillis, formatScore, INFINITY, type Millis, type Score } from "../../model/mod.ts";
 import { complain, formed, type Reader, writtenBy } from "./decode.ts";
 import { foreignValue } from "./foreign_names.ts";
 
 /**
- * A text. `refusal` gives the reason why it cannot be used, or null.
- * @param is what it is called in the help; `example` is one that is taken.
+ * Reads a string. `refusal` returns the reason why a value is invalid, or null.
+ * @param is the description of the value in the help.
+ * @param example a valid value for the help.
  */
 export function text(
   refusal: (value: string) => string | null,
@@ -42,11 +43,11 @@ export function whole(low: number, high: number): Reader<number> {
   );
 }
 
-/** A score as the file has it: a number, or "INFINITY". */
+/** Encodes a score for the file: a number, "INFINITY" or "-INFINITY". */
 export const writeScore = (score: Score): string | number =>
   Math.abs(score) >= INFINITY ? formatScore(score) : score;
 
-/** A whole number, or "INFINITY" as Pacemaker writes it. */
+/** Reads a score: an integer, or "INFINITY" as in Pacemaker. */
 export function score(low: number): Reader<Score> {
   const is = `whole number from ${low} to ${INFINITY}, or "INFINITY"`;
   return writtenBy(writeScore, (tree, reading) => {
@@ -58,7 +59,7 @@ export function score(low: number): Reader<Score> {
   }, { is, example: 100 });
 }
 
-/** One of `words`. Those in `unsupported` are refused as not supported yet. */
+/** Reads one of `words`. A value in `unsupported` is rejected as not supported yet. */
 export function choice<const Word extends string>(
   words: readonly Word[],
   unsupported: readonly string[] = [],
@@ -87,8 +88,8 @@ const UNITS: Readonly<Record<string, Millis>> = {
 const USUAL_TIMES = ["5s", "1s"];
 
 /**
- * A time from `low` to `high`, e.g. "200ms", "0.5s", "10s", "1m", "1h".
- * @param words that are allowed besides, with their values: `{ off: 0 }`.
+ * Reads a duration from `low` to `high`, such as "200ms", "0.5s", "10s", "1m" or "1h".
+ * @param words keywords that are also accepted, with their values: `{ off: 0 }`.
  */
 export function time(
   low: string,
@@ -121,7 +122,9 @@ export function time(
   }, { is, example: USUAL_TIMES.find(isWithin) ?? low });
 }
 
-/** "10 sec" and the like are plain enough to say what to write instead. */
+/**
+ * Explains an invalid duration, and suggests the correct spelling for a near miss such as "10 sec".
+ */
 function explainTime(found: string, words: readonly string[]): string {
   const [, number, unit] = /^\s*([\d.]+)\s*(ms|s|m|h)[a-z]*\s*$/i.exec(found) ?? [];
   const meant = `${number}${unit?.toLowerCase()}`;
@@ -130,7 +133,7 @@ function explainTime(found: string, words: readonly string[]): string {
   return hint === "" ? 'it must be a number with a unit, e.g. "200ms", "10s", "1m"' : hint.slice(2);
 }
 
-/** Milliseconds, or null where `value` is no time. */
+/** Parses a duration into milliseconds. Returns null if `value` is not a valid duration. */
 export function parseTime(value: string): Millis | null {
   const [, number, unit = ""] = /^(\d+(?:\.\d+)?)(ms|s|m|h)$/.exec(value) ?? [];
   return number === undefined ? null : Math.round(Number(number) * (UNITS[unit] ?? 0));

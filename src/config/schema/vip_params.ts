@@ -7,11 +7,14 @@ import { parseRoutes } from "./vip_routes.ts";
 
 export interface VipParam {
   readonly help: string;
-  /** Why hb:vip cannot use the text; null: it can. @param all the resource's parameters. */
+  /**
+   * Returns the reason why the value is invalid, or null if it is valid.
+   * @param all all parameters of the resource.
+   */
   readonly explain: (text: string, all: Readonly<Record<string, unknown>>) => string | null;
 }
 
-/** Linux takes no longer name of an interface, nor a longer label (IFNAMSIZ). */
+/** Linux's maximum length for an interface name or an address label (IFNAMSIZ). */
 const MAX_LABEL = 15;
 
 export const VIP_PARAMS = {
@@ -111,7 +114,7 @@ export const VIP_PARAMS = {
   },
 } satisfies Readonly<Record<string, VipParam>>;
 
-/** A list in the file is a text with spaces. */
+/** Splits a list parameter into its items. A TOML list is stored as one space-separated string. */
 export const addressWords = (text: string): readonly string[] => text.split(/\s+/).filter(Boolean);
 
 /** Parses the `interfaces` parameter into interface names by node. */
