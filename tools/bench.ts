@@ -2,9 +2,9 @@
  * `deno task bench`: measures the built executable and prints a table. A slow result does not fail
  * the task.
  */
-import { run } from "./command.ts";
-import { needBinary, ROOT } from "./suite.ts";
+import { runCommand } from "./command.ts";
+import { requireBinary, ROOT } from "./suite.ts";
 
-await needBinary();
+await requireBinary();
 const bench = [Deno.execPath(), "run", "-A", "tests/bench/main.ts", ...Deno.args] as const;
-Deno.exit((await run([...bench], { cwd: ROOT, shown: true })).code);
+Deno.exit((await runCommand([...bench], { cwd: ROOT, inheritOutput: true })).code);

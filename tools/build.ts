@@ -4,33 +4,33 @@
  */
 import { parseArgs } from "@std/cli";
 import type { BuildInfo } from "../src/cli/build_info.ts";
-import { giveUp, run } from "./command.ts";
+import { exitWithError, runCommand } from "./command.ts";
 import { makeExecutable } from "./executable.ts";
 import { ROOT } from "./suite.ts";
-import { suffixOf, targetNamed } from "./target.ts";
+import { crossBuildSuffixOf, targetNamed } from "./target.ts";
 
 const options = parseArgs(Deno.args, {
   string: ["target"],
   unknown: (argument) =>
-    giveUp(`Invalid argument: ${argument}\nUsage: deno task build [--target=ARCHITECTURE]`),
+    exitWithError(`Invalid argument: ${argument}\nUsage: deno task build [--target=ARCHITECTURE]`),
 });
 const target = targetNamed(options.target);
-const name = `hb${suffixOf(target)}`;
+const name = `hb${crossBuildSuffixOf(target)}`;
 const binary = `${ROOT}/dist/${name}`;
 
 const way = await makeExecutable({ name, sources: ROOT, info: await buildInfo(), target });
 
 const megabytes = ((await Deno.stat(binary)).size / 1e6).toFixed(1);
-const { code, output } = suffixOf(target) === ""
-  ? await run([binary, "version"])
+const { code, output } = crossBuildSuffixOf(target) === ""
+  ? await runCommand([binary, "version"])
   : { code: 0, output: `Not started, because this host is not ${target.name}` };
-if (code !== 0) giveUp(`dist/${name} was built but does not run:\n${output}`);
+if (code !== 0) exitWithError(`dist/${name} was built but does not run:\n${output}`);
 console.log(`Built dist/${name} (${megabytes} MB)\nRuntime: ${way}\n${output.trim()}`);
 
 async function buildInfo(): Promise<BuildInfo> {
   const { version } = JSON.parse(await Deno.readTextFile(`${ROOT}/deno.json`));
-  const head = await run(["git", "-C", ROOT, "rev-parse", "--short=10", "HEAD"]);
-  const changes = await run(["git", "-C", ROOT, "status", "--porcelain", "src", "main.ts"]);
+  const head = await runCommand(["git", "-C", ROOT, "rev-parse", "--short=10", "HEAD"]);
+  const changes = await runCommand(["git", "-C", ROOT, "status", "--porcelain", "src", "main.ts"]);
   const commit = head.code === 0 ? head.output.trim() : "unknown";
   return {
     version,

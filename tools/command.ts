@@ -1,6 +1,6 @@
 /** Runs external programs for the project's tasks. */
 
-export interface Ended {
+export interface ProgramResult {
   readonly code: number;
   readonly output: string;
 }
@@ -9,18 +9,18 @@ export interface CommandOptions {
   readonly env?: Record<string, string>;
   readonly cwd?: string;
   /** The timeout in milliseconds, after which the program is killed with SIGKILL. */
-  readonly bound?: number;
+  readonly timeoutMs?: number;
   /** If true, the output goes to the terminal instead of being returned. */
-  readonly shown?: boolean;
+  readonly inheritOutput?: boolean;
 }
 
 /** Runs `argv` and waits for it to exit. The exit code is 127 if the program cannot be started. */
-export async function run(
+export async function runCommand(
   argv: readonly [string, ...string[]],
   options: CommandOptions = {},
-): Promise<Ended> {
+): Promise<ProgramResult> {
   const [program, ...args] = argv;
-  const channel = options.shown ? "inherit" : "piped";
+  const channel = options.inheritOutput ? "inherit" : "piped";
   let child: Deno.ChildProcess;
   try {
     child = new Deno.Command(program, {
@@ -34,10 +34,10 @@ export async function run(
   } catch (cause) {
     return { code: 127, output: `Cannot run ${program}: ${(cause as Error).message}` };
   }
-  const timer = options.bound === undefined ? null : setTimeout(() => {
+  const timer = options.timeoutMs === undefined ? null : setTimeout(() => {
     child.kill("SIGKILL");
-  }, options.bound);
-  const ended = options.shown
+  }, options.timeoutMs);
+  const ended = options.inheritOutput
     ? { code: (await child.status).code, output: "" }
     : await child.output().then(({ code, stdout, stderr }) => ({
       code,
@@ -48,7 +48,7 @@ export async function run(
 }
 
 /** Prints an error message without a stack trace, and exits with status 1. */
-export function giveUp(sentence: string): never {
-  console.error(sentence);
+export function exitWithError(message: string): never {
+  console.error(message);
   Deno.exit(1);
 }

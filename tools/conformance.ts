@@ -16,21 +16,21 @@
  */
 import { parseArgs } from "node:util";
 import {
-  type Contender,
-  modules,
-  oracle,
-  program,
+  type CibSimulator,
+  executableSimulator,
+  runCrmSimulate,
+  simulateInProcess,
 } from "../tests/contracts/conformance/contenders.ts";
-import { frequencies, fuzz } from "../tests/contracts/conformance/fuzz.ts";
+import { featureFrequencies, fuzzAgainstPacemaker } from "../tests/contracts/conformance/fuzz.ts";
 import { compareWithPcs, PCS_SCRIPTS } from "../tests/contracts/conformance/pcs_oracle.ts";
 import {
-  compare,
-  differences,
+  compareSections,
+  diffSections,
   parseSections,
-  type Sections,
+  type SimulationSections,
 } from "../tests/contracts/conformance/sections.ts";
-import { writeTree } from "../tests/contracts/conformance/tree.ts";
-import { giveUp } from "./command.ts";
+import { formatXmlTree } from "../tests/contracts/conformance/tree.ts";
+import { exitWithError } from "./command.ts";
 
 interface Case {
   readonly name: string;
@@ -56,15 +56,17 @@ const text = (name: "binary" | "diff" | "fuzz" | "keep"): string | null => given
 if (text("fuzz") !== null) Deno.exit(await fuzzAll(text("fuzz") as string));
 if (given.pcs) Deno.exit(await comparePcs(directory === undefined ? PCS_SCRIPTS : [directory]));
 if (directory === undefined) {
-  giveUp("Cannot compare: specify a directory (deno task conformance DIR), --pcs or --fuzz SEEDS");
+  exitWithError(
+    "Cannot compare: specify a directory (deno task conformance DIR), --pcs or --fuzz SEEDS",
+  );
 }
 const binary = text("binary");
-const ours: Contender = binary === null
-  ? modules
-  : program(binary.endsWith(".ts") ? [Deno.execPath(), "run", "-A", binary] : [binary]);
+const ours: CibSimulator = binary === null
+  ? simulateInProcess
+  : executableSimulator(binary.endsWith(".ts") ? [Deno.execPath(), "run", "-A", binary] : [binary]);
 const only = text("diff");
 const cases = (await readIndex(directory)).filter(({ name }) => only === null || name === only);
-if (cases.length === 0) giveUp(`Cannot compare: no matching case in ${directory}`);
+if (cases.length === 0) exitWithError(`Cannot compare: no matching case in ${directory}`);
 Deno.exit(await compareAll(directory, cases));
 
 async function compareAll(directory: string, cases: readonly Case[]): Promise<number> {
@@ -80,13 +82,13 @@ async function compareAll(directory: string, cases: readonly Case[]): Promise<nu
       if (only !== null) console.log(found);
       continue;
     }
-    const verdict = compare(...found);
+    const verdict = compareSections(...found);
     if (verdict.current) counts.current += 1;
     if (verdict.plan) counts.plan += 1;
     if (verdict.revised) counts.revised += 1;
     const parts = (["current", "plan", "revised"] as const).filter((part) => !verdict[part]);
     if (parts.length > 0) wrong.push(`${one.name} (${one.tier}): ${parts.join(", ")}`);
-    if (only !== null) console.log(differences(...found).join("\n"));
+    if (only !== null) console.log(diffSections(...found).join("\n"));
   }
   if (only === null) {
     for (const [tier, { all, plan, revised, current }] of tiers) {
@@ -103,15 +105,15 @@ async function compareAll(directory: string, cases: readonly Case[]): Promise<nu
 async function compareOne(
   directory: string,
   { name, now }: Case,
-): Promise<readonly [Sections, Sections] | string> {
+): Promise<readonly [SimulationSections, SimulationSections] | string> {
   const file = `${directory}/${name}.xml`;
   const expected = given.oracle === true
-    ? await oracle(file, now)
+    ? await runCrmSimulate(file, now)
     : { kind: "text", text: await Deno.readTextFile(`${directory}/${name}.summary`) } as const;
   if (expected.kind === "none") return `no reference output: ${expected.why}`;
-  const said = await ours(file, now);
-  if (said.kind === "none") return said.why;
-  return [parseSections(said.text), parseSections(expected.text)];
+  const actual = await ours(file, now);
+  if (actual.kind === "none") return actual.why;
+  return [parseSections(actual.text), parseSections(expected.text)];
 }
 
 async function readIndex(directory: string): Promise<readonly Case[]> {
@@ -145,23 +147,27 @@ async function fuzzAll(range: string): Promise<number> {
     ? range.split("-").map(Number)
     : [1, Number(range)];
   const seeds = Array.from({ length: high - low + 1 }, (_, at) => low + at);
-  const { compared, skipped, odd } = await fuzz(seeds, given.whole !== true, (line) => {
-    console.log(`${line}\n`);
-  });
+  const { compared, skipped, mismatches } = await fuzzAgainstPacemaker(
+    seeds,
+    given.whole !== true,
+    (line) => {
+      console.log(`${line}\n`);
+    },
+  );
   const keep = text("keep");
   if (keep !== null) {
     await Deno.mkdir(keep, { recursive: true });
-    for (const { seed, cib } of odd) {
-      await Deno.writeTextFile(`${keep}/${seed}.xml`, writeTree(cib));
+    for (const { seed, cib } of mismatches) {
+      await Deno.writeTextFile(`${keep}/${seed}.xml`, formatXmlTree(cib));
     }
   }
   console.log(
-    `${compared} compared, ${skipped} skipped (no reference plan), ${odd.length} differ`,
+    `${compared} compared, ${skipped} skipped (no reference plan), ${mismatches.length} differ`,
   );
-  for (const [feature, count] of frequencies(odd).slice(0, 30)) {
+  for (const [feature, count] of featureFrequencies(mismatches).slice(0, 30)) {
     console.log(`  ${count} ${feature}`);
   }
-  return odd.length === 0 ? 0 : 1;
+  return mismatches.length === 0 ? 0 : 1;
 }
 
 async function comparePcs(scripts: readonly string[]): Promise<number> {

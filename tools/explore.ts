@@ -4,8 +4,8 @@
  */
 import { parseArgs } from "node:util";
 import { readSources } from "../tests/contracts/sources.ts";
-import { giveUp } from "./command.ts";
-import { needBinary, runSuite } from "./suite.ts";
+import { exitWithError } from "./command.ts";
+import { requireBinary, runSuite } from "./suite.ts";
 
 /** Returns the test files outside tests/system that import the seed, even indirectly. */
 async function randomizedTests(): Promise<readonly string[]> {
@@ -23,10 +23,10 @@ const { values, positionals } = parseArgs({
   options: { for: { type: "string", default: "0" } },
   allowPositionals: true,
 });
-if (!/^\d+$/.test(values.for)) giveUp("Usage: deno task explore [--for SECONDS] [FILE…]");
+if (!/^\d+$/.test(values.for)) exitWithError("Usage: deno task explore [--for SECONDS] [FILE…]");
 
 const tests = positionals.length > 0 ? positionals : await randomizedTests();
-if (tests.some((path) => path.includes("tests/system"))) await needBinary();
+if (tests.some((path) => path.includes("tests/system"))) await requireBinary();
 
 const deadline = Date.now() + Number(values.for) * 1000;
 do {
@@ -36,7 +36,9 @@ do {
   if (tally.failed > 0) {
     const fuzz = Deno.env.has("FUZZ") ? `FUZZ=${Deno.env.get("FUZZ")} ` : "";
     const failed = tally.failedFiles.length > 0 ? tally.failedFiles : tests;
-    giveUp(`Repeat the failure with:\n  ${fuzz}SEED=${seed} deno test -A ${failed.join(" ")}`);
+    exitWithError(
+      `Repeat the failure with:\n  ${fuzz}SEED=${seed} deno test -A ${failed.join(" ")}`,
+    );
   }
-  console.log(`SEED=${seed}: ${tally.passed} passed, ${tally.leftOut.length} skipped`);
+  console.log(`SEED=${seed}: ${tally.passed} passed, ${tally.skippedTests.length} skipped`);
 } while (Date.now() < deadline);

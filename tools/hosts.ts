@@ -3,11 +3,13 @@
  * systemd.
  */
 import { prepareDebian13 } from "../tests/support/lab/debian_13.ts";
-import { close, HOSTS, needBinary, runSuite } from "./suite.ts";
+import { HOST_TEST_ARGS, printSummaryAndExit, requireBinary, runSuite } from "./suite.ts";
 
 const DEBIAN_13 = "--debian-13";
 
-await needBinary();
+await requireBinary();
 const env = Deno.args.includes(DEBIAN_13) ? await prepareDebian13() : {};
 const selected = Deno.args.filter((argument) => argument !== DEBIAN_13);
-close([await runSuite("hosts", selected.length > 0 ? selected : HOSTS, env)]);
+printSummaryAndExit([
+  await runSuite("hosts", selected.length > 0 ? selected : HOST_TEST_ARGS, env),
+]);

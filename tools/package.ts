@@ -2,12 +2,12 @@
 import { parseArgs } from "@std/cli";
 import { basename } from "node:path";
 import project from "../deno.json" with { type: "json" };
-import { must } from "../src/cli/demo/lab/command.ts";
-import { giveUp, run } from "./command.ts";
+import { runOrThrow } from "../src/cli/demo/lab/command.ts";
+import { exitWithError, runCommand } from "./command.ts";
 import { buildDeb } from "./package/deb.ts";
 import { buildRpm } from "./package/rpm.ts";
 import { ROOT } from "./suite.ts";
-import { suffixOf, targetNamed } from "./target.ts";
+import { crossBuildSuffixOf, targetNamed } from "./target.ts";
 
 const FORMATS = [
   { name: "rpm", build: buildRpm, tool: "rpmbuild", from: "rpm-build (RHEL) or rpm (Debian)" },
@@ -15,7 +15,8 @@ const FORMATS = [
 ] as const;
 const USAGE = "Usage: deno task package [rpm|deb] [--release=N] [--target=ARCHITECTURE]";
 
-const refuse = (argument: string): never => giveUp(`Invalid argument: ${argument}\n${USAGE}`);
+const refuse = (argument: string): never =>
+  exitWithError(`Invalid argument: ${argument}\n${USAGE}`);
 const given = parseArgs(Deno.args, {
   string: ["release", "target"],
   unknown: (argument) => FORMATS.some(({ name }) => name === argument) || refuse(argument),
@@ -28,20 +29,29 @@ const target = targetNamed(given.target);
 const named = FORMATS.filter(({ name }) => Deno.args.includes(name));
 const formats = named.length > 0 ? named : FORMATS;
 for (const { name, tool, from } of formats) {
-  if ((await run([tool, "--version"])).code === 0) continue;
-  giveUp(`Cannot build the ${name} package: ${tool} is missing; install ${from}\n${USAGE}`);
+  if ((await runCommand([tool, "--version"])).code === 0) continue;
+  exitWithError(`Cannot build the ${name} package: ${tool} is missing; install ${from}\n${USAGE}`);
 }
 
 // Always rebuild, so that the executable and the support files come from the same sources.
-const built = await run([Deno.execPath(), "task", "--quiet", "build", `--target=${target.name}`], {
+const built = await runCommand([
+  Deno.execPath(),
+  "task",
+  "--quiet",
+  "build",
+  `--target=${target.name}`,
+], {
   cwd: ROOT,
-  shown: true,
+  inheritOutput: true,
 });
 if (built.code !== 0) Deno.exit(built.code);
 
 const directory = `${ROOT}/dist`;
 const { version } = project;
-const [executable, checksums] = [`hb${suffixOf(target)}`, `SHA256SUMS${suffixOf(target)}`];
+const [executable, checksums] = [
+  `hb${crossBuildSuffixOf(target)}`,
+  `SHA256SUMS${crossBuildSuffixOf(target)}`,
+];
 const options = {
   executable: `${directory}/${executable}`,
   version,
@@ -51,8 +61,8 @@ const options = {
 };
 const names: string[] = [];
 for (const { build } of formats) {
-  names.push(basename(await build(options).catch((error: Error) => giveUp(error.message))));
+  names.push(basename(await build(options).catch((error: Error) => exitWithError(error.message))));
 }
-const sums = await must(["env", "-C", directory, "sha256sum", executable, ...names]);
+const sums = await runOrThrow(["env", "-C", directory, "sha256sum", executable, ...names]);
 await Deno.writeTextFile(`${directory}/${checksums}`, sums);
 for (const name of [...names, checksums]) console.log(`Built dist/${name}`);

@@ -1,35 +1,35 @@
 /** Runs test suites and counts their results. */
-import { giveUp, run } from "./command.ts";
+import { exitWithError, runCommand } from "./command.ts";
 
 export const ROOT: string = new URL("..", import.meta.url).pathname.replace(/\/$/, "");
 
-export interface Tally {
+export interface TestCounts {
   readonly passed: number;
   readonly failed: number;
   readonly failedFiles: readonly string[];
   /** The names of the skipped tests. Each test gives the reason in its name or in its output. */
-  readonly leftOut: readonly string[];
+  readonly skippedTests: readonly string[];
 }
 
 /**
  * The arguments for the tests that need only Deno. None needs the host exclusively, so the files
  * run in parallel.
  */
-export const UNIT = [
+export const UNIT_TEST_ARGS = [
   "--parallel",
   "tests",
   "--ignore=tests/system,tests/bench",
 ] as const;
 /** The arguments for the tests that need chromium. */
-export const BROWSER = ["tests/system/browser"] as const;
+export const BROWSER_TEST_ARGS = ["tests/system/browser"] as const;
 /** The arguments for the tests that need root and systemd-nspawn. */
-export const HOSTS = ["--parallel", "tests/system/hosts"] as const;
+export const HOST_TEST_ARGS = ["--parallel", "tests/system/hosts"] as const;
 
 /** This test runs alone, because its five real-time daemons would starve a parallel test. */
 const EXCLUSIVE = "tests/system/e2e/many_test.ts";
 
 /** Runs the tests that need namespaces and `dist/hb`. */
-export const runEndToEnd = async (env: Record<string, string>): Promise<readonly Tally[]> => [
+export const runEndToEnd = async (env: Record<string, string>): Promise<readonly TestCounts[]> => [
   await runSuite("e2e", ["--parallel", "tests/system/e2e", `--ignore=${EXCLUSIVE}`], env),
   await runSuite("e2e-exclusive", [EXCLUSIVE], env),
 ];
@@ -39,11 +39,11 @@ export async function runSuite(
   name: string,
   what: readonly string[],
   env: Record<string, string> = {},
-): Promise<Tally> {
+): Promise<TestCounts> {
   const report = `${ROOT}/.cache/junit-${name}.xml`;
   await Deno.mkdir(`${ROOT}/.cache`, { recursive: true });
   await Deno.remove(report).catch(() => {});
-  const { code } = await run([
+  const { code } = await runCommand([
     Deno.execPath(),
     "test",
     "-A",
@@ -53,25 +53,25 @@ export async function runSuite(
   ], {
     cwd: ROOT,
     env,
-    shown: true,
+    inheritOutput: true,
   });
   const xml = await Deno.readTextFile(report).catch(() => "");
-  const tally = tallyOf(xml);
+  const tally = parseJunitCounts(xml);
   // A file that does not compile, or a test that leaks, fails the run without a failed test case.
   return code !== 0 && tally.failed === 0 ? { ...tally, failed: 1 } : tally;
 }
 
 /** Counts the results in a JUnit report. Steps count as tests, and ignored tests as skipped. */
-export function tallyOf(xml: string): Tally {
+export function parseJunitCounts(xml: string): TestCounts {
   const cases = [...xml.matchAll(/<testcase name="([^"]*)"[^>]*>([\s\S]*?)<\/testcase>/g)];
-  const leftOut = cases.filter(([, , body]) => body?.includes("<skipped"));
+  const skippedTests = cases.filter(([, , body]) => body?.includes("<skipped"));
   const failed = cases.filter(hasFailure);
   const suites = [...xml.matchAll(/<testsuite name="([^"]*)"[^>]*>([\s\S]*?)<\/testsuite>/g)];
   return {
-    passed: cases.length - leftOut.length - failed.length,
+    passed: cases.length - skippedTests.length - failed.length,
     failed: failed.length,
     failedFiles: suites.filter(hasFailure).map(([, path = ""]) => unescape(path)),
-    leftOut: leftOut.map(([, name]) => unescape(name ?? "")),
+    skippedTests: skippedTests.map(([, name]) => unescape(name ?? "")),
   };
 }
 
@@ -84,13 +84,13 @@ const unescape = (text: string): string =>
   );
 
 /** Prints the summary line that CI reads, and exits with status 1 if any test failed, or else 0. */
-export function close(tallies: readonly Tally[]): never {
+export function printSummaryAndExit(tallies: readonly TestCounts[]): never {
   const passed = tallies.reduce((sum, tally) => sum + tally.passed, 0);
   const failed = tallies.reduce((sum, tally) => sum + tally.failed, 0);
-  const leftOut = tallies.flatMap((tally) => tally.leftOut);
+  const skippedTests = tallies.flatMap((tally) => tally.skippedTests);
   console.log("");
-  for (const name of leftOut) console.log(`skipped: ${name}`);
-  const skipped = leftOut.length === 0 ? "" : `, ${leftOut.length} skipped`;
+  for (const name of skippedTests) console.log(`skipped: ${name}`);
+  const skipped = skippedTests.length === 0 ? "" : `, ${skippedTests.length} skipped`;
   console.log(`${passed} passed, ${failed} failed${skipped}`);
   Deno.exit(failed === 0 ? 0 : 1);
 }
@@ -99,10 +99,10 @@ export function close(tallies: readonly Tally[]): never {
  * Builds `dist/hb` unless it is newer than its sources. Returns null on success, or an error
  * message.
  */
-export async function freshBinary(): Promise<string | null> {
-  if (await isNewer(`${ROOT}/dist/hb`)) return null;
+export async function buildIfOutdated(): Promise<string | null> {
+  if (await isNewerThanSources(`${ROOT}/dist/hb`)) return null;
   console.log("Building dist/hb …");
-  const { code, output } = await run([Deno.execPath(), "run", "-A", "tools/build.ts"], {
+  const { code, output } = await runCommand([Deno.execPath(), "run", "-A", "tools/build.ts"], {
     cwd: ROOT,
   });
   console.log(output.trim());
@@ -110,27 +110,30 @@ export async function freshBinary(): Promise<string | null> {
 }
 
 /** Builds `dist/hb` if it is outdated, and exits if the build fails. */
-export async function needBinary(): Promise<void> {
-  const problem = await freshBinary();
-  if (problem !== null) giveUp(problem);
+export async function requireBinary(): Promise<void> {
+  const problem = await buildIfOutdated();
+  if (problem !== null) exitWithError(problem);
 }
 
 /** Returns true if an executable is newer than the sources and the files in `besides`. */
-export async function isNewer(path: string, besides: readonly string[] = []): Promise<boolean> {
+export async function isNewerThanSources(
+  path: string,
+  besides: readonly string[] = [],
+): Promise<boolean> {
   const times = await Promise.all([newestSource(), ...besides.map(modified)]);
   return await modified(path) > Math.max(...times);
 }
 
 async function newestSource(): Promise<number> {
   let newest = 0;
-  const rooms = [`${ROOT}/src`, `${ROOT}/tools`];
+  const directories = [`${ROOT}/src`, `${ROOT}/tools`];
   for (const file of ["main.ts", "deno.json"]) {
     newest = Math.max(newest, await modified(`${ROOT}/${file}`));
   }
-  for (let room = rooms.pop(); room !== undefined; room = rooms.pop()) {
-    for await (const entry of Deno.readDir(room)) {
-      if (entry.isDirectory) rooms.push(`${room}/${entry.name}`);
-      else newest = Math.max(newest, await modified(`${room}/${entry.name}`));
+  for (let directory = directories.pop(); directory !== undefined; directory = directories.pop()) {
+    for await (const entry of Deno.readDir(directory)) {
+      if (entry.isDirectory) directories.push(`${directory}/${entry.name}`);
+      else newest = Math.max(newest, await modified(`${directory}/${entry.name}`));
     }
   }
   return newest;

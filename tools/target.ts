@@ -1,8 +1,8 @@
 /** The architectures that hb can be built for. */
 import { ARCHITECTURE, type Architecture } from "../src/host/system/architecture.ts";
-import { giveUp } from "./command.ts";
+import { exitWithError } from "./command.ts";
 
-export interface Target {
+export interface BuildTarget {
   /** The name in `uname -m` and in RPM. */
   readonly name: Architecture;
   readonly debianName: string;
@@ -12,21 +12,24 @@ export interface Target {
   readonly machine: number;
 }
 
-const TARGETS: readonly Target[] = [
+const TARGETS: readonly BuildTarget[] = [
   { name: "x86_64", debianName: "amd64", triple: "x86_64-unknown-linux-gnu", machine: 62 },
   { name: "aarch64", debianName: "arm64", triple: "aarch64-unknown-linux-gnu", machine: 183 },
 ];
 
 /** Accepts each of a target's names. The default is this host's architecture. */
-export const targetNamed = (given: string = ARCHITECTURE): Target =>
+export const targetNamed = (given: string = ARCHITECTURE): BuildTarget =>
   TARGETS.find(({ name, debianName, triple }) => [name, debianName, triple].includes(given)) ??
-    giveUp(`Invalid target: ${given}; expected ${TARGETS.map(({ name }) => name).join(" or ")}`);
+    exitWithError(
+      `Invalid target: ${given}; expected ${TARGETS.map(({ name }) => name).join(" or ")}`,
+    );
 
 /** The suffix that distinguishes a cross-build's files in dist. */
-export const suffixOf = ({ name }: Target): string => name === ARCHITECTURE ? "" : `-${name}`;
+export const crossBuildSuffixOf = ({ name }: BuildTarget): string =>
+  name === ARCHITECTURE ? "" : `-${name}`;
 
 /** Undefined if the file is not an ELF executable for one of the targets. */
-export function targetOf(executable: string): Target | undefined {
+export function targetOfExecutable(executable: string): BuildTarget | undefined {
   using file = Deno.openSync(executable);
   const header = new DataView(new ArrayBuffer(20));
   file.readSync(new Uint8Array(header.buffer));

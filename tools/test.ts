@@ -5,10 +5,23 @@
  * end-to-end tests need namespaces and `dist/hb`, and the tests on booted hosts also need root and
  * systemd-nspawn.
  */
-import { BROWSER, close, freshBinary, HOSTS, runEndToEnd, runSuite, UNIT } from "./suite.ts";
+import {
+  BROWSER_TEST_ARGS,
+  buildIfOutdated,
+  HOST_TEST_ARGS,
+  printSummaryAndExit,
+  runEndToEnd,
+  runSuite,
+  UNIT_TEST_ARGS,
+} from "./suite.ts";
 
-const unit = await runSuite("unit", UNIT);
-const browser = await runSuite("browser", BROWSER);
-const problem = await freshBinary();
+const unit = await runSuite("unit", UNIT_TEST_ARGS);
+const browser = await runSuite("browser", BROWSER_TEST_ARGS);
+const problem = await buildIfOutdated();
 const env: Record<string, string> = problem === null ? {} : { HB_NO_BINARY: problem };
-close([unit, browser, ...await runEndToEnd(env), await runSuite("hosts", HOSTS, env)]);
+printSummaryAndExit([
+  unit,
+  browser,
+  ...await runEndToEnd(env),
+  await runSuite("hosts", HOST_TEST_ARGS, env),
+]);

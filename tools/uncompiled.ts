@@ -6,7 +6,7 @@
  * therefore takes its place, and starts a copy of Deno that is named hb.
  */
 import { shellWord } from "../src/base/mod.ts";
-import { giveUp, run } from "./command.ts";
+import { exitWithError, runCommand } from "./command.ts";
 import { bundleDirectory, RUNTIME_FLAGS } from "./executable.ts";
 import { ROOT } from "./suite.ts";
 
@@ -37,18 +37,25 @@ await import("./bundle/main.js");
 
 /** Writes the launcher for the last build. @returns the environment that makes the tests use it. */
 export async function prepareUncompiled(): Promise<Record<string, string>> {
-  await run(["rm", "-rf", UNCOMPILED_DIRECTORY]);
+  await runCommand(["rm", "-rf", UNCOMPILED_DIRECTORY]);
   await Deno.mkdir(`${UNCOMPILED_DIRECTORY}/runtime`, { recursive: true });
-  const copied = await run(["cp", "-r", bundleDirectory("hb"), `${UNCOMPILED_DIRECTORY}/bundle`]);
-  if (copied.code !== 0) giveUp(`Cannot copy the bundle; run deno task build.\n${copied.output}`);
+  const copied = await runCommand([
+    "cp",
+    "-r",
+    bundleDirectory("hb"),
+    `${UNCOMPILED_DIRECTORY}/bundle`,
+  ]);
+  if (copied.code !== 0) {
+    exitWithError(`Cannot copy the bundle; run deno task build.\n${copied.output}`);
+  }
   await Deno.copyFile(Deno.execPath(), RUNTIME);
   await Deno.writeTextFile(ENTRY, ENTRY_SCRIPT);
   await Deno.writeTextFile(LAUNCHER, LAUNCHER_SCRIPT, { mode: 0o755 });
   // Otherwise the first daemons stall while Deno analyzes each module that they load on demand.
-  const cached = await run([RUNTIME, "cache", "--no-config", "--no-lock", ENTRY]);
-  if (cached.code !== 0) giveUp(`Cannot cache the bundle:\n${cached.output}`);
-  const { code, output } = await run([LAUNCHER, "version"]);
-  if (code !== 0) giveUp(`The bundle does not run on Deno ${Deno.version.deno}:\n${output}`);
+  const cached = await runCommand([RUNTIME, "cache", "--no-config", "--no-lock", ENTRY]);
+  if (cached.code !== 0) exitWithError(`Cannot cache the bundle:\n${cached.output}`);
+  const { code, output } = await runCommand([LAUNCHER, "version"]);
+  if (code !== 0) exitWithError(`The bundle does not run on Deno ${Deno.version.deno}:\n${output}`);
   console.log(`Testing the uncompiled bundle: ${output.trim()}`);
   return { HB_UNCOMPILED: "1" };
 }

@@ -1,7 +1,7 @@
 /** `deno task vms [FILE…] [--filter=TEXT]`: tests the built executable on emulated virtual machines. */
 import { prepareImage } from "../tests/system/vms/lab/image.ts";
-import { giveUp, run } from "./command.ts";
-import { close, needBinary, runSuite } from "./suite.ts";
+import { exitWithError, runCommand } from "./command.ts";
+import { printSummaryAndExit, requireBinary, runSuite } from "./suite.ts";
 
 /** Debian packages for the host: the emulator, the image builder, and the scenarios' clients. */
 const PACKAGES: readonly string[] = (
@@ -10,20 +10,27 @@ const PACKAGES: readonly string[] = (
 ).split(" ");
 
 async function installPackages(): Promise<void> {
-  const { code, output } = await run(["dpkg-query", "-Wf", "${db:Status-Status} ", ...PACKAGES]);
-  if (code === 127) giveUp("The virtual machine tests need a Debian host");
+  const { code, output } = await runCommand([
+    "dpkg-query",
+    "-Wf",
+    "${db:Status-Status} ",
+    ...PACKAGES,
+  ]);
+  if (code === 127) exitWithError("The virtual machine tests need a Debian host");
   if (output === "installed ".repeat(PACKAGES.length)) return;
   // RUNLEVEL keeps the packages from starting their services.
   const env = { DEBIAN_FRONTEND: "noninteractive", RUNLEVEL: "1" };
   for (const step of [["update"], ["install", "-y", "--no-install-recommends", ...PACKAGES]]) {
-    const result = await run(["apt-get", "-qq", ...step], { env });
-    if (result.code !== 0) giveUp(`Cannot install the packages: ${result.output}`);
+    const result = await runCommand(["apt-get", "-qq", ...step], { env });
+    if (result.code !== 0) exitWithError(`Cannot install the packages: ${result.output}`);
   }
 }
 
-if (Deno.uid() !== 0) giveUp("The virtual machine tests need root");
+if (Deno.uid() !== 0) exitWithError("The virtual machine tests need root");
 await installPackages();
-await needBinary();
+await requireBinary();
 await prepareImage();
 const hasFiles = Deno.args.some((argument) => argument.startsWith("tests/"));
-close([await runSuite("vms", [...Deno.args, ...hasFiles ? [] : ["tests/system/vms"]])]);
+printSummaryAndExit([
+  await runSuite("vms", [...Deno.args, ...hasFiles ? [] : ["tests/system/vms"]]),
+]);

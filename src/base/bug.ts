@@ -7,21 +7,22 @@ export class Bug extends Error {
 }
 
 /** Checks an invariant. @throws {Bug} if the condition is false. */
-export function assert(holds: unknown, what: string): asserts holds {
-  if (!holds) throw new Bug(what);
+export function assert(condition: unknown, message: string): asserts condition {
+  if (!condition) throw new Bug(message);
 }
 
 /** Formats an error and its top stack frame on one line. */
 export function describeBug(error: unknown): string {
-  if (!(error instanceof Error)) return plain(`a ${typeof error} was thrown: ${String(error)}`);
+  if (!(error instanceof Error)) return sanitize(`a ${typeof error} was thrown: ${String(error)}`);
   const place = /^\s*at (.*)$/m.exec(error.stack ?? "")?.[1];
-  return plain(`${error.name}: ${error.message}`) + (place === undefined ? "" : ` at ${place}`);
+  return sanitize(`${error.name}: ${error.message}`) + (place === undefined ? "" : ` at ${place}`);
 }
 
-const LONGEST = 300;
+const MAX_MESSAGE_LENGTH = 300;
 
 /**
  * Truncates an error message and removes unprintable characters, because it may quote untrusted
  * text.
  */
-const plain = (text: string): string => text.slice(0, LONGEST).replace(/[^\x20-\x7e]+/g, " ");
+const sanitize = (text: string): string =>
+  text.slice(0, MAX_MESSAGE_LENGTH).replace(/[^\x20-\x7e]+/g, " ");

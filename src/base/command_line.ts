@@ -2,7 +2,7 @@
  * Parses command-line options as GLib and getopt do: short options can be bundled, and a value is
  * either attached or the next argument.
  */
-import { own } from "./own.ts";
+import { getOwn } from "./own.ts";
 import { ok, refuse, type Result } from "./result.ts";
 
 /**
@@ -21,7 +21,7 @@ export interface CommandLine {
 }
 
 /** An unknown option, or an option that lacks its required value. `word` includes the dashes. */
-export type OptionFault =
+export type OptionError =
   | { readonly kind: "unknown"; readonly word: string }
   | { readonly kind: "noValue"; readonly word: string; readonly meaning: string };
 
@@ -32,7 +32,7 @@ export type OptionFault =
 export function readCommandLine(
   args: readonly string[],
   known: KnownOptions,
-): Result<CommandLine, OptionFault> {
+): Result<CommandLine, OptionError> {
   const given: [string, string | null][] = [];
   const operands: string[] = [];
   for (let at = 0; at < args.length; at++) {
@@ -48,7 +48,7 @@ export function readCommandLine(
       const [spelling, attached, more] = dashes === "--"
         ? splitLong(rest)
         : splitLetter(rest, known);
-      const option = own(known, spelling);
+      const option = getOwn(known, spelling);
       if (option === undefined) return refuse({ kind: "unknown", word: `${dashes}${spelling}` });
       const [meaning, kind] = option;
       rest = more;
@@ -57,10 +57,10 @@ export function readCommandLine(
         continue;
       }
       const next = args[at + 1];
-      const isThere = next !== undefined && (kind === "value" || !next.startsWith("-"));
-      if (kind === "value" && !isThere) return refuse({ kind: "noValue", word, meaning });
-      given.push([meaning, isThere ? next : null]);
-      if (isThere) at += 1;
+      const hasValue = next !== undefined && (kind === "value" || !next.startsWith("-"));
+      if (kind === "value" && !hasValue) return refuse({ kind: "noValue", word, meaning });
+      given.push([meaning, hasValue ? next : null]);
+      if (hasValue) at += 1;
     }
   }
   return ok({ given, operands });
@@ -76,7 +76,7 @@ function splitLong(word: string): Split {
 function splitLetter(word: string, known: KnownOptions): Split {
   const [letter = ""] = word;
   const rest = word.slice(letter.length);
-  const takesRest = rest !== "" && (own(known, letter)?.[1] ?? "flag") !== "flag";
+  const takesRest = rest !== "" && (getOwn(known, letter)?.[1] ?? "flag") !== "flag";
   return takesRest ? [letter, rest, ""] : [letter, null, rest];
 }
 

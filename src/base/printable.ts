@@ -6,7 +6,7 @@
  */
 
 /** One line of text, or several. A newline within a line is printed as `\n`. */
-export type Lines = string | readonly string[];
+export type TextLines = string | readonly string[];
 
 /**
  * C0, DEL and C1 control codes, line and paragraph separators, bidirectional controls, and lone
@@ -24,28 +24,28 @@ export const printable = (text: string): string =>
   PLAIN.test(text) ? text : text.replace(UNPRINTABLE, (code) => SHORT.get(code) ?? escaped(code));
 
 /** Strips colours and other terminal escape sequences from a line of a program's output. */
-export const withoutCodes = (line: string): string =>
+export const stripControlCodes = (line: string): string =>
   // deno-lint-ignore no-control-regex -- ECMA-48's commands begin with it
   line.replace(/\x1b\[[0-9;?]*[A-Za-z]/g, "").replace(UNPRINTABLE, " ").replace(/ +/g, " ").trim();
 
 /** Applies `printable` to each line. */
-export const printableLines = (lines: Lines): readonly string[] =>
+export const printableLines = (lines: TextLines): readonly string[] =>
   (typeof lines === "string" ? [lines] : lines).map(printable);
 
 /** Applies `printable` to every string in the data, including property names. */
 export function printableData<Data>(data: Data): Data {
-  return shown(data) as Data;
+  return escapeDeep(data) as Data;
 }
 
 /**
  * Returns the same object if nothing needs escaping, because a status can be large and rarely does.
  */
-function shown(data: unknown): unknown {
+function escapeDeep(data: unknown): unknown {
   if (typeof data === "string") return printable(data);
   if (typeof data !== "object" || data === null || isPrintable(data)) return data;
-  if (Array.isArray(data)) return data.map(shown);
+  if (Array.isArray(data)) return data.map(escapeDeep);
   return Object.fromEntries(
-    Object.entries(data).map(([name, value]) => [printable(name), shown(value)]),
+    Object.entries(data).map(([name, value]) => [printable(name), escapeDeep(value)]),
   );
 }
 

@@ -1,10 +1,10 @@
 /** Parses the arguments of one of hb's own commands. */
 import { parseArgs } from "@std/cli";
-import { nearest, ok, refuse, type Result, splitPair } from "../base/mod.ts";
-import type { Command, Option, ParsedArgs } from "./command.ts";
+import { closestMatch, ok, refuse, type Result, splitPair } from "../base/mod.ts";
+import type { Command, CommandOption, ParsedArgs } from "./command.ts";
 
 /** The --help option, which every command accepts. */
-const HELP: Option = { name: "help", letter: "h", help: "Show help for this command" };
+const HELP: CommandOption = { name: "help", letter: "h", help: "Show help for this command" };
 
 /**
  * Parses and validates the arguments. An error is a complete message, and the caller adds a pointer
@@ -64,7 +64,7 @@ export function parseArguments(
   });
 }
 
-const isFlag = ({ value }: Option): boolean => value === undefined;
+const isFlag = ({ value }: CommandOption): boolean => value === undefined;
 
 /**
  * Marks a word that `parseArgs` must not interpret. It would read `007` as a number, `-100` as
@@ -78,7 +78,7 @@ const unmark = (word: string): string => word.replace(LITERAL, "");
  * Splits `--out=dir` and `-fodir` into one word for each option and value. `parseArgs` would read
  * `-odir` as four flags, `-f1` as `-f 1`, and `--no-out=dir` as `--out=dir`.
  */
-function separate(word: string, valued: readonly Option[]): readonly string[] {
+function separate(word: string, valued: readonly CommandOption[]): readonly string[] {
   // A bare `--`, as from `-f-`, would end the options.
   const spell = (option: string): string => option === "--" ? option + LITERAL : option;
   const [, long, attached] = /^(--[^=]*)=(.*)$/s.exec(word) ?? [];
@@ -90,9 +90,9 @@ function separate(word: string, valued: readonly Option[]): readonly string[] {
   return [...letters.map((letter) => spell(`-${letter}`)), ...value ? [LITERAL + value] : []];
 }
 
-function explainUnknown(spelling: string, options: readonly Option[]): string {
+function explainUnknown(spelling: string, options: readonly CommandOption[]): string {
   const meant = spelling.startsWith("--")
-    ? nearest(spelling, options.map(({ name }) => name))
+    ? closestMatch(spelling, options.map(({ name }) => name))
     : null;
   return `unknown option ${spelling}${meant === null ? "" : `; did you mean --${meant}?`}`;
 }

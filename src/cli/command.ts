@@ -4,7 +4,7 @@ import type { World } from "./world.ts";
 /** The default path of the configuration file. */
 export const CONFIG_FILE = "/etc/hb/cluster.toml";
 
-export interface Option {
+export interface CommandOption {
   /** The long name without its dashes, e.g. `node`. */
   readonly name: string;
   /** The short form, e.g. `f` for `-f`. */
@@ -39,7 +39,7 @@ export interface Command {
   /** Further paragraphs of `hb help COMMAND`. */
   readonly details: string;
   readonly examples: readonly [Example, ...Example[]];
-  readonly options: readonly Option[];
+  readonly options: readonly CommandOption[];
   /**
    * The arguments after the first operand belong to another program, and are passed on unparsed.
    */
@@ -78,5 +78,8 @@ export interface ParsedArgs {
  * Formats the named options as `--name=value` arguments for `Commands.run`, skipping those that are
  * not set.
  */
-export const passOn = ({ values }: ParsedArgs, ...names: readonly string[]): readonly string[] =>
+export const forwardOptions = (
+  { values }: ParsedArgs,
+  ...names: readonly string[]
+): readonly string[] =>
   names.flatMap((name) => values.has(name) ? [`--${name}=${values.get(name)}`] : []);

@@ -1,9 +1,9 @@
 /** Reads a configuration from a file or from the running daemon. */
 import { formatProblem, parseConfig } from "../config/mod.ts";
-import { type Lines, ok, refuse, type Result } from "../base/mod.ts";
+import { ok, refuse, type Result, type TextLines } from "../base/mod.ts";
 import type { ClusterConfig } from "../model/mod.ts";
 import type { ParsedArgs } from "./command.ts";
-import { askConfig, type Failure } from "./daemon_client.ts";
+import { type CommandFailure, fetchConfigText } from "./daemon_client.ts";
 import { ExitCode } from "./exit_code.ts";
 import type { World } from "./world.ts";
 
@@ -31,24 +31,24 @@ export async function readConfigText(file: string, world: World): Promise<Result
 export async function readConfig(
   file: string,
   world: World,
-): Promise<Result<ClusterConfig, Failure<Lines>>> {
+): Promise<Result<ClusterConfig, CommandFailure<TextLines>>> {
   const text = await readConfigText(file, world);
-  if (!text.ok) return bad(`Cannot read ${file}: ${text.problem}`);
+  if (!text.ok) return badConfigFailure(`Cannot read ${file}: ${text.problem}`);
   const { config, problems } = parseConfig(text.value, file);
-  return config === null ? bad(problems.map(formatProblem)) : ok(config);
+  return config === null ? badConfigFailure(problems.map(formatProblem)) : ok(config);
 }
 
 /**
  * Fetches and parses the daemon's active configuration. The value is null if this version of hb
  * cannot parse it.
  */
-export async function configInForce(
+export async function fetchActiveConfig(
   given: ParsedArgs,
   world: World,
-): Promise<Result<ClusterConfig | null, Failure>> {
-  const text = await askConfig(given, world);
+): Promise<Result<ClusterConfig | null, CommandFailure>> {
+  const text = await fetchConfigText(given, world);
   return text.ok ? ok(parseConfig(text.value, "active configuration").config) : text;
 }
 
 /** Returns the failure for a missing or invalid file. */
-export const bad = (text: Lines) => refuse({ text, code: ExitCode.badConfig });
+export const badConfigFailure = (text: TextLines) => refuse({ text, code: ExitCode.badConfig });

@@ -1,22 +1,22 @@
 /** The HTTP client that commands use to reach the local daemon through its control socket. */
-import type { NoAnswer } from "../daemon/mod.ts";
-import { type Lines, ok, refuse, type Result } from "../base/mod.ts";
+import type { ControlRequestError } from "../daemon/mod.ts";
+import { ok, refuse, type Result, type TextLines } from "../base/mod.ts";
 import type { ClusterState } from "../model/mod.ts";
 import { CONFIG_PATH, PICTURE_PATH, type StatusDocument } from "../views/status/mod.ts";
-import type { Option, ParsedArgs } from "./command.ts";
+import type { CommandOption, ParsedArgs } from "./command.ts";
 import { ExitCode } from "./exit_code.ts";
 import type { World } from "./world.ts";
 
 const DEFAULT_SOCKET = "/run/hb/hb.sock";
 
-export const SOCKET: Option = {
+export const SOCKET_OPTION: CommandOption = {
   name: "socket",
   value: "PATH",
   help: `Control socket (default: $HB_SOCKET or ${DEFAULT_SOCKET})`,
 };
 
 /** A command's error message and exit status. */
-export interface Failure<Text extends Lines = string> {
+export interface CommandFailure<Text extends TextLines = string> {
   readonly code: ExitCode;
   /** The message, in the form "Cannot …: …", with a remedy if there is one. */
   readonly text: Text;
@@ -25,36 +25,38 @@ export interface Failure<Text extends Lines = string> {
 }
 
 /** Fetches the daemon's full status document. */
-export async function askStatus(
+export async function fetchDaemonStatus(
   given: ParsedArgs,
   world: World,
   path = "/api/v1/status",
-): Promise<Result<StatusDocument, Failure>> {
-  const body = await askText(path, given, world);
+): Promise<Result<StatusDocument, CommandFailure>> {
+  const body = await fetchDaemonText(path, given, world);
   if (!body.ok) return body;
-  const document = readStatus(body.value);
+  const document = parseStatusDocument(body.value);
   return document === null
     ? refuse({
       code: ExitCode.couldNot,
-      text: `Cannot read the daemon's status: unexpected response from ${socketOf(given, world)}`,
+      text: `Cannot read the daemon's status: unexpected response from ${
+        controlSocketPath(given, world)
+      }`,
     })
     : ok(document);
 }
 
 /** The text of the active configuration, or of the loaded revision, which a change builds on. */
-export async function askConfig(
+export async function fetchConfigText(
   given: ParsedArgs,
   world: World,
   which: "inForce" | "loaded" = "inForce",
-): Promise<Result<string, Failure>> {
-  const body = await askText(CONFIG_PATH, given, world);
+): Promise<Result<string, CommandFailure>> {
+  const body = await fetchDaemonText(CONFIG_PATH, given, world);
   if (!body.ok) return body;
   const texts = (read(body.value) ?? {}) as Readonly<Record<string, unknown>>;
   const text = texts[which] ?? texts.inForce;
   return typeof text === "string" ? ok(text) : refuse({
     code: ExitCode.couldNot,
     text: `Cannot read the active configuration: unexpected response from ${
-      socketOf(given, world)
+      controlSocketPath(given, world)
     }`,
   });
 }
@@ -63,35 +65,37 @@ export async function askConfig(
  * Fetches the cluster state that the planner uses as input. The value is null in Heartbeat 3 mode,
  * which has no planner.
  */
-export async function askPicture(
+export async function fetchClusterState(
   given: ParsedArgs,
   world: World,
-): Promise<Result<ClusterState | null, Failure>> {
-  const body = await askText(PICTURE_PATH, given, world);
+): Promise<Result<ClusterState | null, CommandFailure>> {
+  const body = await fetchDaemonText(PICTURE_PATH, given, world);
   if (!body.ok) return body;
   const { picture } = (read(body.value) ?? {}) as { readonly picture?: ClusterState | null };
   return picture === undefined
     ? refuse({
       code: ExitCode.couldNot,
-      text: `Cannot read the cluster state: unexpected response from ${socketOf(given, world)}`,
+      text: `Cannot read the cluster state: unexpected response from ${
+        controlSocketPath(given, world)
+      }`,
     })
     : ok(picture);
 }
 
 /** Parses a status document. Returns null if the text is not one. */
-export function readStatus(json: string): StatusDocument | null {
+export function parseStatusDocument(json: string): StatusDocument | null {
   const document = read(json) as Partial<StatusDocument> | null | undefined;
   const whole = document?.snapshot !== undefined && document.madeAt !== undefined;
   return whole ? document as StatusDocument : null;
 }
 
 /** Sends a GET request and returns the response body. */
-export async function askText(
+export async function fetchDaemonText(
   path: string,
   given: ParsedArgs,
   world: World,
-): Promise<Result<string, Failure>> {
-  const socket = socketOf(given, world);
+): Promise<Result<string, CommandFailure>> {
+  const socket = controlSocketPath(given, world);
   const answer = await world.request(socket, "GET", path);
   if (!answer.ok) return refuse(failureOf(answer.problem));
   if (answer.value.status === 200) return ok(answer.value.body);
@@ -100,13 +104,13 @@ export async function askText(
 }
 
 /** The JSON body of a GET that an older daemon may not support. @param what completes "Cannot …". */
-export async function askJson<Body>(
+export async function fetchDaemonJson<Body>(
   what: string,
   path: string,
   given: ParsedArgs,
   world: World,
-): Promise<Result<Body, Failure>> {
-  const answer = await world.request(socketOf(given, world), "GET", path);
+): Promise<Result<Body, CommandFailure>> {
+  const answer = await world.request(controlSocketPath(given, world), "GET", path);
   if (!answer.ok) return refuse(failureOf(answer.problem));
   const { status } = answer.value;
   const body = read(answer.value.body) as (Body & { readonly problem?: string }) | null | undefined;
@@ -122,18 +126,18 @@ export async function askJson<Body>(
  * Sends a POST request to the daemon and prints any warning in the response. @param what completes
  * "Cannot …", e.g. `move web`.
  */
-export async function ask(
+export async function postToDaemon(
   what: string,
   path: string,
   body: unknown,
   given: ParsedArgs,
   world: World,
-): Promise<Result<null, Failure>> {
-  const socket = socketOf(given, world);
+): Promise<Result<null, CommandFailure>> {
+  const socket = controlSocketPath(given, world);
   const answer = await world.request(socket, "POST", path, body);
   if (!answer.ok) return refuse(failureOf(answer.problem));
   if (answer.value.status !== 200) {
-    return refuse({ code: ExitCode.couldNot, text: sentence(what, problemIn(answer.value)) });
+    return refuse({ code: ExitCode.couldNot, text: sentence(what, errorReasonOf(answer.value)) });
   }
   const { warning } = (read(answer.value.body) ?? {}) as { readonly warning?: string };
   if (warning !== undefined) world.complain(`Warning: ${warning}`);
@@ -141,7 +145,7 @@ export async function ask(
 }
 
 /** The reason in an error response. */
-export const problemIn = ({ status, body }: { status: number; body: string }): string =>
+export const errorReasonOf = ({ status, body }: { status: number; body: string }): string =>
   (read(body) as { problem?: string } | undefined)?.problem ??
     `the daemon returned HTTP status ${status}`;
 
@@ -150,16 +154,16 @@ const sentence = (what: string, problem: string): string =>
   problem.startsWith("Cannot ") ? problem : `Cannot ${what}: ${problem.replace(/^There/, "there")}`;
 
 /** Prints a failure and returns its exit status. */
-export function fail(failure: Failure<Lines>, world: World): ExitCode {
+export function reportFailure(failure: CommandFailure<TextLines>, world: World): ExitCode {
   world.complain(failure.text);
   return failure.code;
 }
 
-export const socketOf = (given: ParsedArgs, world: World): string =>
+export const controlSocketPath = (given: ParsedArgs, world: World): string =>
   given.values.get("socket") ?? world.environment("HB_SOCKET") ?? DEFAULT_SOCKET;
 
 /** Converts a connection error, whose `why` is already a complete message. */
-const failureOf = ({ kind, why }: NoAnswer): Failure => ({
+const failureOf = ({ kind, why }: ControlRequestError): CommandFailure => ({
   code: kind === "broken" ? ExitCode.couldNot : ExitCode.noDaemon,
   text: why,
   isStopped: kind === "noDaemon",

@@ -1,4 +1,4 @@
-import type { Option } from "./command.ts";
+import type { CommandOption } from "./command.ts";
 import type { World } from "./world.ts";
 
 /** The exit statuses of hb's commands. Those from 64 to 78 follow sysexits(3). */
@@ -19,13 +19,13 @@ export const ExitCode = {
 
 export type ExitCode = (typeof ExitCode)[keyof typeof ExitCode];
 
-export const CHECK_OPTION: Option = {
+export const CHECK_OPTION: CommandOption = {
   name: "check",
   help: `Like --dry-run, but exit with status ${ExitCode.wouldChange} if anything would change`,
 };
 
 /** Prints a usage error with a pointer to the help, and returns the exit status. */
-export function misused(command: string, why: string, world: World): ExitCode {
+export function reportUsageError(command: string, why: string, world: World): ExitCode {
   world.complain([`Cannot run hb ${command}: ${why}`, `Try: hb help ${command}`]);
   return ExitCode.usage;
 }

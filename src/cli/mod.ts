@@ -14,11 +14,11 @@
  * Commands load on demand. Loading all of hb would take longer than most commands run, and would
  * delay the daemon's first heartbeat.
  */
-import { nearest, ok } from "../base/mod.ts";
+import { closestMatch, ok } from "../base/mod.ts";
 import { parseArguments } from "./arguments.ts";
-import { tellBug } from "./bug.ts";
+import { reportBug } from "./bug.ts";
 import type { Command, ListedCommand, ParsedArgs } from "./command.ts";
-import { ExitCode, misused } from "./exit_code.ts";
+import { ExitCode, reportUsageError } from "./exit_code.ts";
 import { helpOn, helpOnAll } from "./help/help.ts";
 import { realWorld } from "./real_world.ts";
 import { type Outside, withPrintableWords, type World } from "./world.ts";
@@ -40,7 +40,7 @@ const help: Command = {
     if (name !== "config") {
       return key === undefined
         ? await explain(name, world)
-        : misused("help", `too many arguments: ${JSON.stringify(key)}`, world);
+        : reportUsageError("help", `too many arguments: ${JSON.stringify(key)}`, world);
     }
     const { helpOnKey, helpOnKeys } = await import("./help/config_help.ts");
     if (key === undefined) {
@@ -156,7 +156,7 @@ export async function main(
   try {
     return await runCommand(await withCalledName(args, world), world);
   } catch (error) {
-    return tellBug(error, args, world);
+    return reportBug(error, args, world);
   }
 }
 
@@ -185,13 +185,13 @@ async function runCommand(args: readonly string[], world: World): Promise<number
     const verbs = subcommandsOf(name).map((each) => each.slice(name.length + 1));
     if (verbs.length === 0) return refuseName(name, world);
     if (rest[0] === "--help" || rest[0] === "-h") return await explain(name, world);
-    return misused(name, `expected one of these subcommands: ${verbs.join(", ")}`, world);
+    return reportUsageError(name, `expected one of these subcommands: ${verbs.join(", ")}`, world);
   }
   const given = isForOthers(command, rest) ? ok(untouched(rest)) : parseArguments(command, rest);
-  if (!given.ok) return misused(name, given.problem, world);
+  if (!given.ok) return reportUsageError(name, given.problem, world);
   if (given.value.flags.has("help")) return await explain(name, world);
   // The daemon has its own way to end.
-  if (name !== "run") world.onStray((error) => tellBug(error, args, world));
+  if (name !== "run") world.onStray((error) => reportBug(error, args, world));
   return await command.run(given.value, world, { all: allCommands, run: runCommand });
 }
 
@@ -238,7 +238,9 @@ async function explain(name: string | undefined, world: World): Promise<number> 
 }
 
 function refuseName(name: string, world: World): number {
-  const meant = name === "uninstall" ? "install --uninstall" : nearest(name, Object.keys(COMMANDS));
+  const meant = name === "uninstall"
+    ? "install --uninstall"
+    : closestMatch(name, Object.keys(COMMANDS));
   const question = meant === null ? "" : `; did you mean "${meant}"?`;
   world.complain([`Cannot run hb ${name}: there is no such command${question}`, "Try: hb help"]);
   return ExitCode.usage;

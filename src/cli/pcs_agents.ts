@@ -1,5 +1,5 @@
 /** Resolves the agent names in pcs commands, and queries the agents' meta-data. */
-import { METADATA_TIMEOUT, metadataFrom } from "../engine/executor/mod.ts";
+import { METADATA_TIMEOUT, metadataFromOutcome } from "../engine/executor/mod.ts";
 import type { PcsAgent, PcsAgents } from "../interop/convert/mod.ts";
 import { COMMAND_PATH } from "../host/mod.ts";
 import { nodeName, parseAgentRef } from "../model/mod.ts";
@@ -44,7 +44,7 @@ export async function findAgents(names: readonly string[], world: World): Promis
 
 async function metadataOf(name: string, world: World): Promise<PcsAgent["metadata"]> {
   const fenceAgent = /^stonith:(fence_[\w-]+)$/.exec(name)?.[1];
-  if (fenceAgent !== undefined) return await world.askFenceAgent(fenceAgent, METADATA_TIMEOUT);
+  if (fenceAgent !== undefined) return await world.queryFenceMetadata(fenceAgent, METADATA_TIMEOUT);
   const agent = parseAgentRef(name);
   if (!agent.ok || agent.value.class !== "ocf") return null;
   const host = world.agentHost(nodeName(world.hostname()));
@@ -54,5 +54,5 @@ async function metadataOf(name: string, world: World): Promise<PcsAgent["metadat
     host,
     METADATA_TIMEOUT,
   );
-  return outcome && metadataFrom(agent.value, outcome);
+  return outcome && metadataFromOutcome(agent.value, outcome);
 }

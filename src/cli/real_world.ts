@@ -4,33 +4,33 @@ import { readlink, symlink, unlink } from "node:fs/promises";
 import process from "node:process";
 import {
   agentHost,
-  askFenceAgent,
   checkSbd,
   fenceHost,
-  request,
+  queryFenceMetadata,
   runDaemon,
   runFence,
   runInquiry,
   runOperation,
+  sendControlRequest,
 } from "../daemon/mod.ts";
 import {
-  answersOn,
+  acceptsTcpConnection,
   COMMAND_PATH,
   createDraft,
+  describeReadError,
   execProblem,
-  getText,
+  fetchText,
   hostFacts,
   hostname,
-  namesIn,
+  installStateOf,
+  listDirectoryNames,
   openRootShell,
-  putInPlace,
-  readOldText,
+  readLegacyText,
   readPackedText,
   runTool,
   terminal,
-  whatIsInPlace,
-  whyUnread,
   writeDurably,
+  writeInstalledFile,
   writeTogether,
 } from "../host/mod.ts";
 import { ok, refuse } from "../base/mod.ts";
@@ -55,15 +55,16 @@ export const realWorld: Outside = {
   pause: (length) => new Promise((resolve) => setTimeout(resolve, length)),
   randomBytes: (count) => crypto.getRandomValues(new Uint8Array(count)),
   readFile: readPackedText,
-  readOldFile: readOldText,
-  namesIn,
+  readOldFile: readLegacyText,
+  namesIn: listDirectoryNames,
   writeFiles: (directory, files, replace) =>
     writeTogether(directory, files, replace).then(() => null, (error) => ({
       why: whyNotWritten(error),
       exists: error.code === "EEXIST",
     })),
-  whatIsInPlace: (file) => whatIsInPlace(file).then(ok, (error) => refuse(whyUnread(error))),
-  putInPlace: (file) => putInPlace(file).then(() => null, whyNotWritten),
+  whatIsInPlace: (file) =>
+    installStateOf(file).then(ok, (error) => refuse(describeReadError(error))),
+  putInPlace: (file) => writeInstalledFile(file).then(() => null, whyNotWritten),
   removeFile: (path) => unlink(path).then(() => null, whyNotWritten),
   readLink: (path) => readlink(path).catch(() => null),
   createLink: (target, path) => symlink(target, path).then(() => null, whyNotWritten),
@@ -74,23 +75,23 @@ export const realWorld: Outside = {
   runTool: (argv, keptBytes) => runTool(argv, undefined, keptBytes),
   createDraft,
   openRootShell,
-  getText: (url) => getText(url, 5000),
+  getText: (url) => fetchText(url, 5000),
   // A first packet that was lost is sent again after a second: that is another try.
-  answersOn: (address, port) => answersOn(address, port, 500),
+  answersOn: (address, port) => acceptsTcpConnection(address, port, 500),
   confirm: (question) => process.stdin.isTTY ? globalThis.confirm(question) : null,
   onInterrupt: (act) => {
     process.on("SIGINT", act);
     return () => void process.off("SIGINT", act);
   },
   hostFacts,
-  request,
+  request: sendControlRequest,
   runDaemon,
   agentHost: (node) => agentHost("test", node, null),
   runOperation,
   runInquiry,
   whyNotRun: async (file) => (await execProblem(file, COMMAND_PATH.join(":")))?.why ?? null,
-  askFenceAgent: (name, timeout) =>
-    askFenceAgent(name, fenceHost("test", nodeName(hostname())), timeout),
+  queryFenceMetadata: (name, timeout) =>
+    queryFenceMetadata(name, fenceHost("test", nodeName(hostname())), timeout),
   checkSbd,
   runFence: (operation, cluster) => runFence(operation, fenceHost(cluster, nodeName(hostname()))),
 };

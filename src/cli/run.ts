@@ -1,7 +1,7 @@
 /** `hb run`: the daemon. */
 import { BUILD } from "./build_info.ts";
 import { type Command, CONFIG_FILE } from "./command.ts";
-import { misused } from "./exit_code.ts";
+import { reportUsageError } from "./exit_code.ts";
 
 export const run: Command = {
   name: "run",
@@ -38,7 +38,7 @@ export const run: Command = {
     const [node, state, socket] = ["node", "state", "socket"].map((name) => values.get(name));
     const cleanup = values.get("cleanup");
     if (cleanup !== undefined && cleanup !== "handover" && cleanup !== "local") {
-      return Promise.resolve(misused("run", "--cleanup must be handover or local", world));
+      return Promise.resolve(reportUsageError("run", "--cleanup must be handover or local", world));
     }
     return world.runDaemon({
       config: values.get("config") ?? CONFIG_FILE,

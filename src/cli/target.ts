@@ -1,5 +1,5 @@
 /** What an operator names: a resource, group or clone, or what is cloned, as a node sees it. */
-import { isHeld, type NodeName, stripNumber, type UnitName } from "../model/mod.ts";
+import { isFullyActive, type NodeName, stripInstanceSuffix, type UnitName } from "../model/mod.ts";
 import type { ResourceView, UnitView } from "../engine/node/mod.ts";
 import {
   namesUp,
@@ -23,7 +23,7 @@ export function targetOf(name: string, { snapshot }: StatusDocument): Target | n
   for (const unit of snapshot.units) {
     const whole = unit.name as string === name || unit.clone?.of as string | undefined === name;
     if (whole) return { name, unit, resources: unit.resources };
-    const resources = unit.resources.filter(({ id }) => stripNumber(id) === name);
+    const resources = unit.resources.filter(({ id }) => stripInstanceSuffix(id) === name);
     if (resources.length > 0) return { name, unit, resources };
   }
   return null;
@@ -34,7 +34,7 @@ export function runsOn(target: Target, { snapshot }: StatusDocument): readonly N
   const { unit: { clone }, resources } = target;
   const groups = clone?.unique === true ? resources.map((resource) => [resource]) : [resources];
   return possiblyActiveOn(target, snapshot).filter((node) =>
-    groups.some((group) => isHeld(reportsOf(group, node), false))
+    groups.some((group) => isFullyActive(reportsOf(group, node), false))
   );
 }
 
@@ -75,7 +75,7 @@ export function whyLeftAlone(target: Target, { snapshot }: StatusDocument): stri
 
 /** ` (vip, nginx)`; nothing for a lone resource, which goes by its own name. */
 export function membersOf({ name, resources }: Target): string {
-  const ids = [...new Set(resources.map(({ id }) => stripNumber(id)))];
+  const ids = [...new Set(resources.map(({ id }) => stripInstanceSuffix(id)))];
   return ids.length === 1 && ids[0] === name ? "" : ` (${ids.join(", ")})`;
 }
 

@@ -12,8 +12,13 @@ import {
 import { ok, refuse, type Result } from "../base/mod.ts";
 import { nodeName } from "../model/mod.ts";
 import type { Command, Commands, ParsedArgs } from "./command.ts";
-import { ask, askConfig, askStatus, type Failure } from "./daemon_client.ts";
-import { ExitCode, misused } from "./exit_code.ts";
+import {
+  type CommandFailure,
+  fetchConfigText,
+  fetchDaemonStatus,
+  postToDaemon,
+} from "./daemon_client.ts";
+import { ExitCode, reportUsageError } from "./exit_code.ts";
 import { inLines } from "./help/help.ts";
 import type { World } from "./world.ts";
 
@@ -61,7 +66,7 @@ async function emulateForAgent(
   const status = await emulate(given, { ...world, complain }, commands);
   if (status !== DISCONNECTED && isRefusal(status, errors)) {
     const call = { resource, command: given.operands, status, errors };
-    await ask("log the refusal", REFUSAL_PATH, call, given, world);
+    await postToDaemon("log the refusal", REFUSAL_PATH, call, given, world);
   }
   return status;
 }
@@ -71,7 +76,7 @@ async function emulate(given: ParsedArgs, world: World, commands: Commands): Pro
   const outcome = await runTool(name ?? "", args, toolWorld(given, world, commands));
   if (typeof outcome === "number") return outcome;
   if (outcome !== null) return await runInstead(outcome, given, world, commands);
-  return misused(
+  return reportUsageError(
     "tool",
     name === undefined ? "missing command name" : `unknown command ${name}`,
     world,
@@ -109,23 +114,28 @@ const toolWorld = (given: ParsedArgs, world: World, commands: Commands): ToolWor
   complain: world.complain,
   environment: world.environment,
   status: async (ifStopped) => {
-    const answer = await askStatus(given, world);
+    const answer = await fetchDaemonStatus(given, world);
     return ifStopped !== undefined && !answer.ok && answer.problem.isStopped
       ? refuse(ifStopped)
       : reasonOnly(answer);
   },
-  config: async () => reasonOnly(await askConfig(given, world)),
+  config: async () => reasonOnly(await fetchConfigText(given, world)),
   ask: async (path, body) => {
     const query = world.environment("OCF_RESOURCE_INSTANCE") ? AGENT_QUERY : "";
-    const taken = await ask("apply the change", path + query, body, given, world);
+    const taken = await postToDaemon("apply the change", path + query, body, given, world);
     return taken.ok ? null : taken.problem.text;
   },
   // A terminal. Who wants no colours has what is printed once.
   watched: world.colour,
   clock: world,
   describeAgents: async (config) => {
-    const { askAgents } = await import("./check/agent_metadata.ts");
-    return askAgents(config, nodeName(world.hostname()), world.hostFacts(config.keysFile), world);
+    const { queryAgentMetadata } = await import("./check/agent_metadata.ts");
+    return queryAgentMetadata(
+      config,
+      nodeName(world.hostname()),
+      world.hostFacts(config.keysFile),
+      world,
+    );
   },
   host: {
     readFile: (path) => world.readFile(path, MAX_BATCH),
@@ -145,5 +155,5 @@ const toolWorld = (given: ParsedArgs, world: World, commands: Commands): ToolWor
 /** In MiB. A CIB is about ten times as large as its cluster.toml. */
 const MAX_BATCH = 128;
 
-const reasonOnly = <Value>(answer: Result<Value, Failure>): Result<Value, string> =>
+const reasonOnly = <Value>(answer: Result<Value, CommandFailure>): Result<Value, string> =>
   answer.ok ? ok(answer.value) : refuse(answer.problem.text);

@@ -1,30 +1,37 @@
 /** All that a command touches outside itself, so that tests can put something else in its place. */
 import type {
   AgentHost,
+  AgentInquiry,
   AgentMetadata,
-  Inquiry,
   Operation,
   Outcome,
 } from "../engine/executor/mod.ts";
 import type { HostFacts } from "../config/mod.ts";
 import type { FenceOperation, FenceOutcome } from "../engine/fencing/mod.ts";
-import type { Answer, DaemonOptions, NoAnswer } from "../daemon/mod.ts";
-import type { Draft, InPlace, InstalledFile, NewFile, RootShell, ToolEnd } from "../host/mod.ts";
+import type { ControlRequestError, ControlResponse, DaemonOptions } from "../daemon/mod.ts";
+import type {
+  EditorDraft,
+  InstalledFile,
+  InstallState,
+  NewFile,
+  RootShell,
+  ToolResult,
+} from "../host/mod.ts";
 import {
-  type Lines,
   printable,
   printableInColour,
   printableLines,
   type Result,
+  type TextLines,
 } from "../base/mod.ts";
 import type { FenceDeviceConfig, Millis, NodeName, ResourceConfig } from "../model/mod.ts";
 
 /** What a command says is made printable on its way out: see `withPrintableWords`. */
 export interface World extends Outside {
-  readonly print: (lines: Lines) => void;
-  readonly complain: (lines: Lines) => void;
+  readonly print: (lines: TextLines) => void;
+  readonly complain: (lines: TextLines) => void;
   /** Lines with colours of their own: what `renderText` and `renderFencing` give. */
-  readonly draw: (lines: Lines) => void;
+  readonly draw: (lines: TextLines) => void;
   /** Lines with columns, as crm_simulate has them: their tabs stay. */
   readonly tabulate: (lines: readonly string[]) => void;
   /** Leaves an empty screen to print on. */
@@ -66,7 +73,7 @@ export interface Outside {
     replace: boolean,
   ) => Promise<{ readonly why: string; readonly exists: boolean } | null>;
   /** The problem is a reason alone, as in `readFile`. */
-  readonly whatIsInPlace: (file: InstalledFile) => Promise<Result<InPlace, string>>;
+  readonly whatIsInPlace: (file: InstalledFile) => Promise<Result<InstallState, string>>;
   /** @returns why it could not; null: done. */
   readonly putInPlace: (file: InstalledFile) => Promise<string | null>;
   /** The same. */
@@ -84,11 +91,11 @@ export interface Outside {
   readonly runTool: (
     argv: readonly [string, ...string[]],
     keptBytes?: number,
-  ) => Promise<ToolEnd>;
+  ) => Promise<ToolResult>;
   /** Connects by SSH, or to this host if the destination is null. May prompt for passwords. */
   readonly openRootShell: (destination: string | null) => Promise<Result<RootShell, string>>;
   /** Creates a private temporary file for editing. The problem is the reason alone. */
-  readonly createDraft: (name: string, text: string) => Promise<Result<Draft, string>>;
+  readonly createDraft: (name: string, text: string) => Promise<Result<EditorDraft, string>>;
   /** The text at a URL, if it comes within a few seconds. The problem is a clause. */
   readonly getText: (url: string) => Promise<Result<string, string>>;
   /** Whether a TCP port takes a connection at once. */
@@ -104,7 +111,7 @@ export interface Outside {
     method: "GET" | "POST",
     path: string,
     body?: unknown,
-  ) => Promise<Result<Answer, NoAnswer>>;
+  ) => Promise<Result<ControlResponse, ControlRequestError>>;
   /** The daemon, until it ends. @returns its exit status. */
   readonly runDaemon: (options: DaemonOptions) => Promise<number>;
   readonly agentHost: (node: NodeName) => AgentHost;
@@ -112,14 +119,14 @@ export interface Outside {
   /** Null: agents of that class cannot be asked. */
   readonly runInquiry: (
     resource: ResourceConfig,
-    inquiry: Inquiry,
+    inquiry: AgentInquiry,
     host: AgentHost,
     timeout: Millis,
   ) => Promise<Outcome | null>;
   /** Why a file cannot be executed, as a clause; null: nothing speaks against it. */
   readonly whyNotRun: (file: string) => Promise<string | null>;
   /** What an agent of fence-agents says of itself; the problem is a clause. */
-  readonly askFenceAgent: (
+  readonly queryFenceMetadata: (
     name: string,
     timeout: Millis,
   ) => Promise<Result<AgentMetadata, string>>;

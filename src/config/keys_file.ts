@@ -2,7 +2,13 @@
  * Parses and prints the file with the cluster's shared keys. Each line has the form `ID SECRET`,
  * with the secret in hexadecimal. Error messages never include a secret.
  */
-import { type Key, keyLines, type Keys, keyWords, secretOf } from "../model/mod.ts";
+import {
+  type ClusterKey,
+  type ClusterKeys,
+  decodeHexSecret,
+  keyFileLines,
+  keyLineFields,
+} from "../model/mod.ts";
 import { type Problem, ProblemList } from "./toml/problem.ts";
 
 const HEADER = `\
@@ -23,17 +29,17 @@ const ID = /^[A-Za-z0-9._-]{1,32}$/;
 
 export interface ParsedKeys {
   /** Null if the file has any error. */
-  readonly keys: Keys | null;
+  readonly keys: ClusterKeys | null;
   readonly problems: readonly Problem[];
 }
 
 export function parseKeys(text: string, file: string): ParsedKeys {
   const problems = new ProblemList(file);
-  const keys: Key[] = [];
+  const keys: ClusterKey[] = [];
   const seen = new Map<string, number>();
-  keyLines(text).forEach((content, index) => {
+  keyFileLines(text).forEach((content, index) => {
     const line = index + 1;
-    const words = keyWords(content);
+    const words = keyLineFields(content);
     if (words.length === 0) return;
     const [id = "", secret = ""] = words;
     const reason = explainKey(words) ?? explainRepetition(id, secret.toLowerCase(), seen);
@@ -41,7 +47,7 @@ export function parseKeys(text: string, file: string): ParsedKeys {
       return problems.error({ line, column: content.search(/\S/) + 1 }, reason);
     }
     seen.set(id, line).set(secret.toLowerCase(), line);
-    keys.push({ id, secret: secretOf(secret) });
+    keys.push({ id, secret: decodeHexSecret(secret) });
   });
   const [first, ...others] = keys;
   if (first === undefined && !problems.hasErrors) {
@@ -55,12 +61,12 @@ export function parseKeys(text: string, file: string): ParsedKeys {
 }
 
 /** Returns the text of a keys file, with a header that explains its use. */
-export function printKeys(keys: Keys): string {
+export function printKeys(keys: ClusterKeys): string {
   return [HEADER, ...keys.map((key) => `${printKey(key)}\n`)].join("");
 }
 
 /** Formats a key as a line of the keys file. */
-export const printKey = ({ id, secret }: Key): string => `${id} ${toHex(secret)}`;
+export const printKey = ({ id, secret }: ClusterKey): string => `${id} ${toHex(secret)}`;
 
 /** The length of a generated secret in bytes, which equals the output size of HMAC-SHA256. */
 const NEW_BYTES = 32;
@@ -69,7 +75,7 @@ const NEW_BYTES = 32;
  * Generates a key with a random ID.
  * @param randomBytes must be cryptographically secure.
  */
-export const generateKey = (randomBytes: (count: number) => Uint8Array): Key => ({
+export const generateKey = (randomBytes: (count: number) => Uint8Array): ClusterKey => ({
   id: `key-${toHex(randomBytes(4))}`,
   secret: randomBytes(NEW_BYTES),
 });

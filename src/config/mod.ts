@@ -24,25 +24,41 @@
  *
  * The module uses no schema library, because an error must give the line and the correction.
  */
-export { agentPath, explainAgent } from "./host/agent_files.ts";
+export { agentPath, explainMissingAgent } from "./host/agent_files.ts";
 export { pingTimes } from "./build/outside.ts";
-export type { AgentsSay } from "./host/agents.ts";
+export type { AgentDescriptions } from "./host/agents.ts";
 export {
   checkHost,
-  explainVip,
+  explainMissingVipInterface,
   type HostFacts,
   type InterfaceFacts,
   type KeysFileFacts,
 } from "./host/host.ts";
 export { explainAttributeName } from "./schema/constraint_values.ts";
 export { type ChangedCheck, changedChecks, virtualIpsOf } from "./change/changed_checks.ts";
-export { changesOf, type Difference, differenceOf, problemOf } from "./change/difference.ts";
-export { digestOfDefinition, digestOfTerms, Digests, fingerprintOf } from "./change/digest.ts";
+export {
+  changedQuorumKeys,
+  type ConfigDifference,
+  diffConfigs,
+  liveChangeProblem,
+} from "./change/difference.ts";
+export {
+  ConfigDigests,
+  digestOfDefinition,
+  digestOfQuorumConfig,
+  keyFingerprintOf,
+} from "./change/digest.ts";
 export type { ConfigEdit } from "./change/config_edit.ts";
-export { editToml, setTyped } from "./change/set_typed.ts";
-export { digestOfSealed, hashOfText, MAX_FILE, openText, sealText } from "./change/sealed_text.ts";
-export { explainOpenSecret } from "./host/path_trust.ts";
-export { foreignWord, keyHere } from "./schema/foreign_names.ts";
+export { editToml, setValueFromInput } from "./change/set_typed.ts";
+export {
+  decryptConfigText,
+  digestOfEncryptedText,
+  encryptConfigText,
+  hashOfText,
+  MAX_DISTRIBUTED_FILE_LENGTH,
+} from "./change/sealed_text.ts";
+export { explainExposedSecretFile } from "./host/path_trust.ts";
+export { equivalentKeyOf, foreignKeyHint } from "./schema/foreign_names.ts";
 export {
   generateKey,
   generateKeys,
@@ -51,7 +67,7 @@ export {
   printKey,
   printKeys,
 } from "./keys_file.ts";
-export { isOfClones, writeMeta } from "./schema/resource_schema.ts";
+export { hasCloneOnlyMeta, writeMeta } from "./schema/resource_schema.ts";
 export {
   isInNetwork,
   isLinkLocalIpv6,
@@ -63,11 +79,11 @@ export { allowsOnFail } from "./build/monitors.ts";
 export { parseConfig, type ParsedConfig } from "./parse.ts";
 export {
   type Fault,
-  FAULT_WORDS,
+  FAULT_DESCRIPTIONS,
   FAULTS,
   type Guarantee,
   guaranteesOf,
-  holdersIn,
+  summarizeGuarantee,
 } from "./guarantees/guarantees.ts";
 export { redactAgent, redactConfig } from "./secrets/redact_config.ts";
 export { redactForReport, secretsForReport } from "./secrets/redact_report.ts";
@@ -89,10 +105,10 @@ export type { PathFacts } from "./host/path_trust.ts";
 export { formatProblem, type Position, type Problem } from "./toml/problem.ts";
 export { parseRule } from "./rule/rule_text.ts";
 export { explainCorosyncAgent } from "./check/corosync_agents.ts";
-export { CLUSTER_TIMES, LOG_FACILITIES } from "./schema/cluster_schema.ts";
-export { KEEPALIVES, timesOf } from "./build/times.ts";
+export { CLUSTER_TIME_RANGES, LOG_FACILITIES } from "./schema/cluster_schema.ts";
+export { heartbeatTimesOf, MIN_KEEPALIVES_PER_DEADTIME } from "./build/times.ts";
 export { parseTime, writeScore } from "./schema/values.ts";
-export { capacityName, paramName } from "./schema/cluster_values.ts";
+export { explainInvalidCapacityName, explainInvalidParamName } from "./schema/cluster_values.ts";
 export { spansOf } from "./toml/spans.ts";
 export { readValue } from "./toml/document.ts";
 export { inSequence, insertItem, setValue, unsetValue } from "./toml/edits.ts";
@@ -100,24 +116,24 @@ export {
   addObject,
   CONSTRAINT_KINDS,
   isConstraint,
-  listObjects,
+  listConfigObjects,
   type ObjectKind,
 } from "./change/objects.ts";
-export { dissolve, removeObject, removeObjects } from "./change/remove_object.ts";
+export { dissolveContainer, removeObject, removeObjects } from "./change/remove_object.ts";
 export { addToGroup, removeFromGroup } from "./change/group_members.ts";
 export { addClone, moveToClone, redirectConstraints, removeClone } from "./change/clones.ts";
-export { addressesOf } from "./check/addresses.ts";
+export { resourceAddressesOf } from "./check/addresses.ts";
 export {
   clientZones,
   closedScopes,
-  commandLine,
   type Firewall,
+  FIREWALL_SCOPES,
+  firewallCmdLine,
+  type FirewallProtocol,
+  type FirewallScope,
+  type FirewallZone,
   linkPorts,
   portOptions,
-  type Protocol,
-  type Scope,
-  SCOPES,
-  type Zone,
   type ZonePort,
 } from "./host/firewall_zones.ts";
 export {

@@ -4,7 +4,7 @@
 import type { ClusterConfig } from "../model/mod.ts";
 import { buildConfig } from "./build/build.ts";
 import { checkAlerts } from "./check/alerts.ts";
-import { checkAddressesOnce, checkVips } from "./check/addresses.ts";
+import { checkDuplicateAddresses, checkVips } from "./check/addresses.ts";
 import { checkNotify } from "./check/notify.ts";
 import { checkCompat } from "./check/compat.ts";
 import { checkClones } from "./check/clones.ts";
@@ -15,7 +15,7 @@ import { checkLinks, checkNodes } from "./check/links.ts";
 import { checkOperations } from "./check/operations.ts";
 import { checkOrderLoops } from "./check/order_loops.ts";
 import { checkArbiter, checkPings, checkWatchdog } from "./check/outside.ts";
-import { checkPlaces } from "./check/places.ts";
+import { checkPlacement } from "./check/places.ts";
 import { checkRuns } from "./check/runs.ts";
 import { checkRisks } from "./check/risks.ts";
 import { checkSafety } from "./check/safety.ts";
@@ -25,13 +25,13 @@ import { checkTags, checkTemplates } from "./check/templates.ts";
 import { checkMembers, checkNames, checkPrefer } from "./check/units.ts";
 import { checkTimes } from "./check/times.ts";
 import { checkVotes } from "./check/votes.ts";
-import { type Check, Checking } from "./check/checking.ts";
+import { CheckContext, type ConfigCheck } from "./check/checking.ts";
 import { type Position, type Problem, ProblemList } from "./toml/problem.ts";
-import { readFile } from "./schema/cluster_schema.ts";
+import { readDraft } from "./schema/cluster_schema.ts";
 import { readToml } from "./toml/syntax.ts";
 import { locateIn, type Path } from "./toml/tree.ts";
 
-const CHECKS: readonly Check[] = [
+const CHECKS: readonly ConfigCheck[] = [
   checkTimes,
   checkNodes,
   checkVotes,
@@ -48,10 +48,10 @@ const CHECKS: readonly Check[] = [
   checkLocations,
   checkColocations,
   checkOrders,
-  checkPlaces,
+  checkPlacement,
   checkOrderLoops,
   checkVips,
-  checkAddressesOnce,
+  checkDuplicateAddresses,
   checkFencing,
   checkWatchdog,
   checkArbiter,
@@ -84,12 +84,12 @@ export function parseConfig(text: string, file: string): ParsedConfig {
   if (root === null) {
     return { config: null, problems: list.inOrder(), locate: () => ({ line: 1, column: 1 }) };
   }
-  const draft = readFile(root, { what: "this file", problems: list });
+  const draft = readDraft(root, { what: "this file", problems: list });
   const locate = (path: Path) => locateIn(root, path);
   if (draft === undefined || !checkSizes(draft, root, list)) {
     return { config: null, problems: list.inOrder(), locate };
   }
-  const checking = new Checking(draft, root, list);
+  const checking = new CheckContext(draft, root, list);
   for (const check of CHECKS) check(checking);
   const built = !list.hasErrors
     ? buildConfig(draft, checking.directory, checking.constraints)

@@ -7,7 +7,7 @@ import {
   type ResourceConfig,
   TIMED_ACTIONS,
 } from "../model/mod.ts";
-import { writeFile } from "./schema/cluster_schema.ts";
+import { writeFileTables } from "./schema/cluster_schema.ts";
 import { tomlFile } from "./toml/toml_text.ts";
 
 /**
@@ -15,7 +15,7 @@ import { tomlFile } from "./toml/toml_text.ts";
  * this function only rearranges values whose location differs between the model and the file.
  */
 export const printConfig = (config: ClusterConfig): string =>
-  tomlFile(writeFile({
+  tomlFile(writeFileTables({
     cluster: { ...config, ...config.options },
     node: config.nodes,
     link: config.links.map((link) =>
@@ -75,13 +75,15 @@ function resourceTable(resource: ResourceConfig) {
     operation: [
       ...TIMED_ACTIONS.flatMap((name) => {
         const { startDelay, enabled } = (name === "monitor" ? plain : undefined) ?? {};
-        const said = {
+        const settings = {
           timeout: resource.timeouts[name],
           onFail: resource.onFail[name],
           startDelay,
           enabled,
         };
-        return Object.values(said).every((value) => value === undefined) ? [] : { name, ...said };
+        return Object.values(settings).every((value) => value === undefined)
+          ? []
+          : { name, ...settings };
       }),
       ...resource.monitors.filter((each) => !isPlain(each))
         .map((each) => ({ ...each, name: "monitor" })),

@@ -1,6 +1,11 @@
 /** Generates the reference of all keys of cluster.toml from the schema that parses the file. */
 import { FILE_FORM } from "./schema/cluster_schema.ts";
-import { type Field, type Form, type Schema, write } from "./schema/decode.ts";
+import {
+  encodeValue,
+  type SchemaField,
+  type TableSchema,
+  type ValueForm,
+} from "./schema/decode.ts";
 import { type TomlValue, tomlValue } from "./toml/toml_text.ts";
 
 export interface TableReference {
@@ -33,7 +38,7 @@ export interface KeyReference {
 /** Returns the reference of every table, in the order of the schema. */
 export function configReference(): readonly TableReference[] {
   const first = new Map<unknown, string>();
-  const refer = (form: Form, path: string, about: string): readonly TableReference[] => {
+  const refer = (form: ValueForm, path: string, about: string): readonly TableReference[] => {
     const header = form.isMany ? `[[${path}]]` : `[${path}]`;
     const fields = Object.entries(form.keys ?? {});
     const keys = fields.flatMap(([key, field]) => {
@@ -52,17 +57,20 @@ export function configReference(): readonly TableReference[] {
 }
 
 const tablesIn = (
-  schema: Schema = {},
+  schema: TableSchema = {},
   before: string,
-  refer: (form: Form, path: string, about: string) => readonly TableReference[],
+  refer: (form: ValueForm, path: string, about: string) => readonly TableReference[],
 ): readonly TableReference[] =>
   Object.entries(schema).flatMap(([key, { read: { form }, about }]) =>
     form?.keys === undefined ? [] : refer(form, `${before}${key}`, about)
   );
 
-function keyReference(key: string, field: Field<unknown>): Omit<KeyReference, "form" | "like"> {
+function keyReference(
+  key: string,
+  field: SchemaField<unknown>,
+): Omit<KeyReference, "form" | "like"> {
   const { read, absent, about, otherwise } = field;
-  const value = "value" in absent ? write(read, absent.value) : undefined;
+  const value = "value" in absent ? encodeValue(read, absent.value) : undefined;
   const isNothing = value === undefined || (typeof value === "object" && isEmpty(value));
   const usual = otherwise !== undefined
     ? { text: otherwise, isValue: false }

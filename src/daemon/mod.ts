@@ -36,12 +36,16 @@
  * This file imports little. Most of the daemon loads after the first heartbeat
  * (`core/run_daemon.ts`), and rarely used functions load on their first call (`on_demand.ts`).
  */
-export { type Answer, type NoAnswer, request } from "./http/control_client.ts";
+export {
+  type ControlRequestError,
+  type ControlResponse,
+  sendControlRequest,
+} from "./http/control_client.ts";
 export { agentHost, type DaemonOptions, fenceHost } from "./core/paths.ts";
 export { TOOL_CLIENT_DIRECTORY } from "./agent/client_directory.ts";
 export {
-  askFenceAgent,
   checkSbd,
+  queryFenceMetadata,
   runFence,
   runInquiry,
   runOperation,

@@ -14,16 +14,21 @@
 export { COMMAND_PATH, hostFacts, hostname, type Terminal, terminal } from "./facts/host.ts";
 export { type NewFile, writeDurably, writeTogether } from "./file/durable_file.ts";
 export {
-  type InPlace,
   type InstalledFile,
-  putInPlace,
-  whatIsInPlace,
+  type InstallState,
+  installStateOf,
+  writeInstalledFile,
 } from "./file/installed_file.ts";
-export { namesIn, readOldText, readPackedText, whyUnread } from "./file/text_file.ts";
-export { answersOn, getText } from "./net/client.ts";
-export { createDraft, type Draft } from "./process/editor.ts";
+export {
+  describeReadError,
+  listDirectoryNames,
+  readLegacyText,
+  readPackedText,
+} from "./file/text_file.ts";
+export { acceptsTcpConnection, fetchText } from "./net/client.ts";
+export { createDraft, type EditorDraft } from "./process/editor.ts";
 export { execProblem } from "./process/exec_problem.ts";
-export type { ToolEnd } from "./process/run_tool.ts";
+export type { ToolResult } from "./process/run_tool.ts";
 export type { RootShell, ScriptInput, ScriptResult } from "./process/root_shell.ts";
 export { ARCHITECTURE, type Architecture } from "./system/architecture.ts";
 export { closedLinkPorts, firewallCmd, openRootShell, readFirewall, runTool } from "./on_demand.ts";

@@ -4,17 +4,17 @@ import type * as linkPorts from "./facts/closed_link_ports.ts";
 import type * as shells from "./process/root_shell.ts";
 import type * as tools from "./process/run_tool.ts";
 
-export const runTool: typeof tools.runTool = async (...given) =>
-  await (await import("./process/run_tool.ts")).runTool(...given);
+export const runTool: typeof tools.runTool = async (...args) =>
+  await (await import("./process/run_tool.ts")).runTool(...args);
 
-export const firewallCmd: typeof firewalld.firewallCmd = async (...given) =>
-  await (await import("./facts/firewalld.ts")).firewallCmd(...given);
+export const firewallCmd: typeof firewalld.firewallCmd = async (...args) =>
+  await (await import("./facts/firewalld.ts")).firewallCmd(...args);
 
-export const readFirewall: typeof firewalld.readFirewall = async (...given) =>
-  await (await import("./facts/firewalld.ts")).readFirewall(...given);
+export const readFirewall: typeof firewalld.readFirewall = async (...args) =>
+  await (await import("./facts/firewalld.ts")).readFirewall(...args);
 
-export const closedLinkPorts: typeof linkPorts.closedLinkPorts = async (...given) =>
-  await (await import("./facts/closed_link_ports.ts")).closedLinkPorts(...given);
+export const closedLinkPorts: typeof linkPorts.closedLinkPorts = async (...args) =>
+  await (await import("./facts/closed_link_ports.ts")).closedLinkPorts(...args);
 
-export const openRootShell: typeof shells.openRootShell = async (...given) =>
-  await (await import("./process/root_shell.ts")).openRootShell(...given);
+export const openRootShell: typeof shells.openRootShell = async (...args) =>
+  await (await import("./process/root_shell.ts")).openRootShell(...args);

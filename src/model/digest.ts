@@ -1,8 +1,8 @@
 /** Digests that let nodes detect whether they have the same configuration. */
-import { type ResourceId, stripNumber } from "./names.ts";
+import { type ResourceId, stripInstanceSuffix } from "./names.ts";
 
 /** Separates the digests of one text under several keys. */
-export const DIGEST_JOINT = ".";
+export const DIGEST_SEPARATOR = ".";
 
 /**
  * True if two digests are of the same text. A node sends one digest per cluster key, and during a
@@ -10,20 +10,20 @@ export const DIGEST_JOINT = ".";
  */
 export function sameDigest(one: string, other: string): boolean {
   if (one === other) return true;
-  const parts = one.split(DIGEST_JOINT);
-  return other.split(DIGEST_JOINT).some((part) => parts.includes(part));
+  const parts = one.split(DIGEST_SEPARATOR);
+  return other.split(DIGEST_SEPARATOR).some((part) => parts.includes(part));
 }
 
 /**
  * The possible new names of a reported resource that is no longer configured.
  * @param definitions the digest of each configured resource.
  */
-export const successorsOf = (
+export const renameCandidatesOf = (
   id: string,
   digest: string | null | undefined,
   definitions: Readonly<Record<string, string>>,
 ): readonly ResourceId[] =>
-  !digest || Object.hasOwn(definitions, stripNumber(id))
+  !digest || Object.hasOwn(definitions, stripInstanceSuffix(id))
     ? []
     : Object.entries(definitions).flatMap(([name, other]) =>
       sameDigest(other, digest) ? name as ResourceId : []

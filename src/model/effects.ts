@@ -7,14 +7,14 @@ export interface ReportEffect {
   readonly event: Event;
 }
 
-export class Effects<Effect> {
+export class EffectQueue<Effect> {
   readonly #waiting: (Effect | ReportEffect)[] = [];
 
   push(...effects: readonly (Effect | ReportEffect)[]): void {
     this.#waiting.push(...effects);
   }
 
-  tell(...events: readonly Event[]): void {
+  emit(...events: readonly Event[]): void {
     for (const event of events) this.#waiting.push({ kind: "report", event });
   }
 

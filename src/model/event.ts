@@ -18,7 +18,7 @@ import type { Stray } from "./state/stray.ts";
 export type Event = OneOf<Events>;
 
 /** Why a resource's failures were cleared. */
-export type ForgottenWhy =
+export type FailureClearReason =
   | "cleanup"
   | "expired"
   | "interfaceUp"
@@ -105,7 +105,7 @@ interface Events {
   adopted: { resource: ResourceId };
   failures: { resource: ResourceId; count: number; threshold: number };
   renamed: { resource: ResourceId; from: ResourceId };
-  failuresForgotten: { resource: ResourceId; why: ForgottenWhy };
+  failuresForgotten: { resource: ResourceId; why: FailureClearReason };
   /** The DC has ordered an action. */
   action: { node: NodeName; resource: ResourceId; action: string; because: string };
   blocked: { unit: UnitName; why: string };

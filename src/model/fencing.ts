@@ -1,22 +1,22 @@
 /** Fencing types: the configuration of devices, and the orders, attempts and reports. */
 import * as v from "valibot";
-import { instructionId } from "./state/epoch.ts";
+import { orderIdSchema } from "./state/epoch.ts";
 import type { FenceDeviceName, NodeName } from "./names.ts";
 import {
+  BOUNDED_TEXT,
   GENERATION,
-  named,
-  ON_WIRE,
-  type Read,
-  SENTENCE,
-  type Strictness,
+  type Infer,
+  nameSchema,
+  type SchemaStrictness,
   WALL_TIME,
-  WHOLE,
+  WHOLE_NUMBER,
+  WIRE_STRICTNESS,
 } from "./schema.ts";
 import type { Millis } from "./time.ts";
 
 /** `on` powers a fenced node back on. */
 export const FENCE_ACTION = v.picklist(["off", "reboot", "on"]);
-export type FenceAction = Read<typeof FENCE_ACTION>;
+export type FenceAction = Infer<typeof FENCE_ACTION>;
 
 /** The actions that a fence device supports. */
 const DEVICE_ACTION = v.picklist([...FENCE_ACTION.options, "status"]);
@@ -100,7 +100,7 @@ export interface FencingConfig {
 }
 
 /** True if hb fences nodes automatically. */
-export const fencesNodes = ({ enabled, devices }: FencingConfig): boolean =>
+export const isFencingEnabled = ({ enabled, devices }: FencingConfig): boolean =>
   enabled && devices.length > 0;
 
 /** The defaults for a cluster.toml without fencing. */
@@ -118,21 +118,21 @@ export type PanicAction = "reboot" | "off" | readonly string[];
 
 /** The DC's order to a node to call a fence device's agent. */
 export const FENCE_ORDER = v.object({
-  serial: WHOLE,
-  target: named<NodeName>(),
+  serial: WHOLE_NUMBER,
+  target: nameSchema<NodeName>(),
   /** The generation to fence: the latest known generation of the target. */
   targetGeneration: GENERATION,
-  device: named<FenceDeviceName>(),
+  device: nameSchema<FenceDeviceName>(),
   action: DEVICE_ACTION,
   /** The reason, as a clause that follows "because". */
-  because: SENTENCE,
+  because: BOUNDED_TEXT,
 });
-export interface FenceOrder extends Read<typeof FENCE_ORDER> {}
+export interface FenceOrder extends Infer<typeof FENCE_ORDER> {}
 
 /** The schema of one call of a fence agent, in progress or finished. */
-export const fenceAttempt = (strictness: Strictness) =>
+export const fenceAttemptSchema = (strictness: SchemaStrictness) =>
   v.object({
-    id: instructionId(strictness),
+    id: orderIdSchema(strictness),
     target: strictness.name<NodeName>(),
     /** The generation of the target that the call fences. */
     generation: GENERATION,
@@ -148,41 +148,41 @@ export const fenceAttempt = (strictness: Strictness) =>
     wall: WALL_TIME,
     took: strictness.number,
   });
-export interface FenceAttempt extends Read<ReturnType<typeof fenceAttempt>> {}
+export interface FenceAttempt extends Infer<ReturnType<typeof fenceAttemptSchema>> {}
 
 /** A fence device's health, as seen from one node that may use it. */
 const FENCE_DEVICE_REPORT = v.object({
-  device: named<FenceDeviceName>(),
+  device: nameSchema<FenceDeviceName>(),
   state: v.picklist(["unknown", "works", "failed"]),
-  why: SENTENCE,
+  why: BOUNDED_TEXT,
 });
-export interface FenceDeviceReport extends Read<typeof FENCE_DEVICE_REPORT> {}
+export interface FenceDeviceReport extends Infer<typeof FENCE_DEVICE_REPORT> {}
 
 /** A fencing that the DC has not completed yet. */
 export const FENCE_PENDING = v.object({
-  node: named<NodeName>(),
+  node: nameSchema<NodeName>(),
   action: FENCE_ACTION,
-  because: SENTENCE,
+  because: BOUNDED_TEXT,
   /** The failure so far, or null if there was none. */
-  problem: v.nullable(SENTENCE),
+  problem: v.nullable(BOUNDED_TEXT),
 });
-export interface FencePending extends Read<typeof FENCE_PENDING> {}
+export interface FencePending extends Infer<typeof FENCE_PENDING> {}
 
 /** A node's access to shared storage. `blocked` may need an administrator; `pending` ends soon. */
 const UNFENCING_REPORT = v.object({
   state: v.picklist(["done", "pending", "blocked"]),
-  why: SENTENCE,
+  why: BOUNDED_TEXT,
 });
-export interface UnfencingReport extends Read<typeof UNFENCING_REPORT> {}
+export interface UnfencingReport extends Infer<typeof UNFENCING_REPORT> {}
 
 /** A node's report of its fencing activity. Only that node writes it. */
 export const FENCING_REPORT = v.object({
   /** The most recent attempts, oldest first. */
-  attempts: v.array(fenceAttempt(ON_WIRE)),
+  attempts: v.array(fenceAttemptSchema(WIRE_STRICTNESS)),
   devices: v.array(FENCE_DEVICE_REPORT),
   /** Absent if no device with unfencing targets the node. */
   unfencing: v.optional(UNFENCING_REPORT),
 });
-export interface FencingReport extends Read<typeof FENCING_REPORT> {}
+export interface FencingReport extends Infer<typeof FENCING_REPORT> {}
 
 export const NO_FENCING_REPORT: FencingReport = { attempts: [], devices: [] };

@@ -30,7 +30,7 @@ export const pingName = (text: string): PingName => text as PingName;
 const INSTANCE_SUFFIX = /:(\d+)$/;
 
 /** Removes a clone instance suffix: `rsc:2` becomes `rsc`. */
-export const stripNumber = (id: string): string =>
+export const stripInstanceSuffix = (id: string): string =>
   id.includes(":") ? id.replace(INSTANCE_SUFFIX, "") : id;
 
 /** Returns the number of a clone instance, or undefined if the id has none: `2` for `rsc:2`. */

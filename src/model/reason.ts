@@ -12,9 +12,9 @@ import type { NodeState } from "./state/node_state.ts";
 export type Reason =
   | UncleanReason
   | WaitingReason
-  | StandingReason
+  | ExclusionReason
   | ActionReason
-  | ApartReason;
+  | NoDcReason;
 
 /** Why a node must be fenced. */
 export type UncleanReason = OneOf<UncleanReasons>;
@@ -85,14 +85,14 @@ interface WaitingReasons {
 }
 
 /** Why a resource cannot run on a node. */
-export type StandingReason = OneOf<StandingReasons>;
+export type ExclusionReason = OneOf<ExclusionReasons>;
 
 interface Retried {
   /** When hb will try the node again. Absent if no attempt is planned. */
   retryAt?: WallTime;
 }
 
-interface StandingReasons {
+interface ExclusionReasons {
   standing: { node: NodeName; standing: Exclude<NodeState, "online"> };
   otherConfig: { node: NodeName };
   failures: Retried & { resource: ResourceId; node: NodeName; count: number; threshold: number };
@@ -141,9 +141,9 @@ interface ActionReasons {
 }
 
 /** Why a node has no DC. */
-export type ApartReason = OneOf<ApartReasons>;
+export type NoDcReason = OneOf<NoDcReasons>;
 
-interface ApartReasons {
+interface NoDcReasons {
   started: null;
   starting: null;
   releasing: null;
@@ -155,5 +155,5 @@ interface ApartReasons {
   awaitsClaim: { node: NodeName };
   /** A peer follows a DC that this node cannot reach. */
   stranger: { follower: NodeName; coordinator: NodeName };
-  apart: { because: ApartReason };
+  apart: { because: NoDcReason };
 }

@@ -4,9 +4,9 @@ import type { Reason } from "./reason.ts";
 import { formatMillis, formatUtcTime, type WallTime } from "./time.ts";
 
 export const reasonText = (reason: Reason): string =>
-  (WORDS[reason.kind] as (reason: Reason) => string)(reason);
+  (FORMATTERS[reason.kind] as (reason: Reason) => string)(reason);
 
-const WORDS: {
+const FORMATTERS: {
   readonly [Kind in Reason["kind"]]: (reason: Extract<Reason, { kind: Kind }>) => string;
 } = {
   silent: () => "it stopped sending heartbeats",
@@ -54,7 +54,7 @@ const WORDS: {
   unsafePlan: ({ action, node }) =>
     `unsafe action withheld: ${action} conflicts with a possible instance on ${node}. ` +
     "This is a bug in hb; collect the details with: hb report",
-  standing: ({ node, standing }) => `${node} ${STANDINGS[standing]}`,
+  standing: ({ node, standing }) => `${node} ${NODE_STATE_TEXTS[standing]}`,
   notUnfenced: ({ node }) => `${node} is not unfenced yet`,
   otherConfig: ({ node }) => `${node} has a different configuration`,
   failures: ({ resource, node, count, threshold, retryAt }) =>
@@ -117,7 +117,7 @@ const cleanup = (resource: string): string =>
 const nextAttempt = (at: WallTime | undefined): string =>
   at === undefined ? "" : `, next attempt at ${formatUtcTime(at)}`;
 
-const STANDINGS = {
+const NODE_STATE_TEXTS = {
   standby: "is in standby",
   leaving: "is shutting down",
   maintenance: "is in maintenance",

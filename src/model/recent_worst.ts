@@ -3,23 +3,23 @@ import { type Instant, type Millis, NEVER, since } from "./time.ts";
 
 const A_DAY: Millis = 86_400_000;
 
-export class RecentWorst {
+export class RecentMaximum {
   #today: Millis = 0;
   #yesterday: Millis = 0;
   #dayBegan: Instant = NEVER;
 
   note(value: Millis, now: Instant): void {
-    this.#turnDay(now);
+    this.#rollOver(now);
     this.#today = Math.max(this.#today, value);
   }
 
   /** Returns the maximum, or 0 if no value was recorded. */
   at(now: Instant): Millis {
-    this.#turnDay(now);
+    this.#rollOver(now);
     return Math.max(this.#today, this.#yesterday);
   }
 
-  #turnDay(now: Instant): void {
+  #rollOver(now: Instant): void {
     if (this.#dayBegan === NEVER) this.#dayBegan = now;
     const age = since(this.#dayBegan, now);
     if (age < A_DAY) return;

@@ -6,18 +6,18 @@
 import * as v from "valibot";
 import type { FenceDeviceConfig, FencingConfig } from "./fencing.ts";
 import type { FenceDeviceName, NodeName } from "./names.ts";
-import { named, type Read, SENTENCE } from "./schema.ts";
+import { BOUNDED_TEXT, type Infer, nameSchema } from "./schema.ts";
 
 /** A node's check of its own sbd daemon against one fence device. */
 export const SBD_REPORT = v.object({
-  device: named<FenceDeviceName>(),
+  device: nameSchema<FenceDeviceName>(),
   /** The node's definition of the device, which can differ from the DC's during a reload. */
-  disks: v.array(SENTENCE),
-  slot: SENTENCE,
+  disks: v.array(BOUNDED_TEXT),
+  slot: BOUNDED_TEXT,
   /** Null if a poison pill would reset the node. */
-  problem: v.nullable(SENTENCE),
+  problem: v.nullable(BOUNDED_TEXT),
 });
-export interface SbdReport extends Read<typeof SBD_REPORT> {}
+export interface SbdReport extends Infer<typeof SBD_REPORT> {}
 
 export const isSbdAgent = (name: string): boolean =>
   name === "fence_sbd" || name === "external/sbd";

@@ -3,11 +3,17 @@
  * it on input and from which its type is inferred (`Infer`).
  */
 import * as v from "valibot";
-import { clip, MAX_GENERATION, MAX_NAME, MAX_REASON, MAX_TEXT } from "./config/bounds.ts";
+import {
+  MAX_GENERATION,
+  MAX_NAME_LENGTH,
+  MAX_REASON_LENGTH,
+  MAX_TEXT_LENGTH,
+  truncate,
+} from "./config/bounds.ts";
 import { isPrototypeKey } from "../base/mod.ts";
 
 /** The deeply readonly output type of a schema. */
-export type Read<Schema extends v.GenericSchema> = ReadOnly<v.InferOutput<Schema>>;
+export type Infer<Schema extends v.GenericSchema> = ReadOnly<v.InferOutput<Schema>>;
 
 type ReadOnly<Data> = Data extends string | number | boolean | null | undefined ? Data
   : { readonly [Key in keyof Data]: ReadOnly<Data[Key]> };
@@ -16,17 +22,17 @@ type ReadOnly<Data> = Data extends string | number | boolean | null | undefined 
  * Narrows a schema's type beyond what it validates, for example to a branded string or a union of
  * literals.
  */
-export const typed = <Type>(schema: v.GenericSchema): v.GenericSchema<Type> =>
+export const narrowSchema = <Type>(schema: v.GenericSchema): v.GenericSchema<Type> =>
   schema as v.GenericSchema<Type>;
 
-export const NAME = v.pipe(v.string(), v.minLength(1), v.maxLength(MAX_NAME));
+export const NAME = v.pipe(v.string(), v.minLength(1), v.maxLength(MAX_NAME_LENGTH));
 /** The schema of a branded name: `nameSchema<NodeName>()`. */
-export const named = <Name extends string>() => typed<Name>(NAME);
-export const SENTENCE = v.pipe(v.string(), v.maxLength(MAX_TEXT));
+export const nameSchema = <Name extends string>() => narrowSchema<Name>(NAME);
+export const BOUNDED_TEXT = v.pipe(v.string(), v.maxLength(MAX_TEXT_LENGTH));
 
-export const WHOLE = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
-export const upTo = (most: number) => v.pipe(WHOLE, v.maxValue(most));
-export const GENERATION = upTo(MAX_GENERATION);
+export const WHOLE_NUMBER = v.pipe(v.number(), v.safeInteger(), v.minValue(0));
+export const wholeNumberUpTo = (max: number) => v.pipe(WHOLE_NUMBER, v.maxValue(max));
+export const GENERATION = wholeNumberUpTo(MAX_GENERATION);
 /** A timestamp within the range of `Date` (ECMA-262, 21.4.1.1), so that it can be formatted. */
 export const WALL_TIME = v.pipe(v.number(), v.minValue(-8.64e15), v.maxValue(8.64e15));
 
@@ -34,9 +40,9 @@ export const WALL_TIME = v.pipe(v.number(), v.minValue(-8.64e15), v.maxValue(8.6
  * A record keyed by name. Valibot's `record` silently drops the key `prototype`. This one keeps
  * every name that cluster.toml allows, and rejects the names that JavaScript objects inherit.
  */
-export const byName = <Value, Name extends string = string>(
+export const recordByName = <Value, Name extends string = string>(
   value: v.GenericSchema<unknown, Value>,
-  name: v.GenericSchema<string, Name> = named<Name>(),
+  name: v.GenericSchema<string, Name> = nameSchema<Name>(),
 ) =>
   v.pipe(
     v.custom<Record<string, unknown>>((input) =>
@@ -51,7 +57,7 @@ export const byName = <Value, Name extends string = string>(
  * The schemas that differ between the wire and the saved state. An invalid message from a peer is
  * rejected, but as much as possible of the saved state is recovered.
  */
-export interface Strictness {
+export interface SchemaStrictness {
   readonly name: <Name extends string>() => v.GenericSchema<Name>;
   /** Human-readable text. */
   readonly sentence: v.GenericSchema<unknown, string>;
@@ -63,9 +69,9 @@ export interface Strictness {
   ) => v.GenericSchema<unknown, Value | null>;
 }
 
-export const ON_WIRE: Strictness = {
-  name: named,
-  sentence: SENTENCE,
+export const WIRE_STRICTNESS: SchemaStrictness = {
+  name: nameSchema,
+  sentence: BOUNDED_TEXT,
   number: v.number(),
   duration: v.number(),
   addedLater: (schema) => v.nullable(schema),
@@ -73,11 +79,11 @@ export const ON_WIRE: Strictness = {
 
 const finite = v.pipe(v.number(), v.finite());
 
-export const SAVED: Strictness = {
+export const SAVED_STRICTNESS: SchemaStrictness = {
   // These names are sent to peers, which use them as object keys.
   name: <Name extends string>() =>
-    typed<Name>(v.pipe(NAME, v.check((name) => !isPrototypeKey(name), "a reserved name"))),
-  sentence: v.pipe(v.string(), v.transform((whole) => clip(whole, MAX_REASON))),
+    narrowSchema<Name>(v.pipe(NAME, v.check((name) => !isPrototypeKey(name), "a reserved name"))),
+  sentence: v.pipe(v.string(), v.transform((whole) => truncate(whole, MAX_REASON_LENGTH))),
   number: finite,
   duration: v.pipe(finite, v.minValue(0)),
   addedLater: (schema) => v.optional(v.nullable(schema), null),

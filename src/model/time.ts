@@ -73,4 +73,4 @@ export function formatLocalTime(wall: WallTime): string {
  * The lease as a fraction of deadtime. A node without echoes for this long stops its resources. The
  * remainder of deadtime is the stop budget, after which another node may take over.
  */
-export const LEASE_PART = 0.75;
+export const LEASE_FRACTION = 0.75;

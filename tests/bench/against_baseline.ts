@@ -3,12 +3,17 @@
  * nginx set-up on booted hosts. The executables alternate, so that load affects both equally.
  */
 import type { HbCommand } from "../../src/cli/demo/lab/mod.ts";
-import { giveUp } from "../../tools/command.ts";
+import { exitWithError } from "../../tools/command.ts";
 import { ADDRESS, UNIT } from "../system/e2e/scenario.ts";
 import { bothSee, setUp } from "../system/hosts/stage.ts";
 import { type BootedHost, bootProblem } from "../support/lab/booted_host.ts";
 import { BootedLab } from "../support/lab/booted_lab.ts";
-import { gapOf, type Gaps, printGaps, server } from "./side_by_side.ts";
+import {
+  awaitServingNode,
+  measureTakeover,
+  type MoveAndCrashDowntime,
+  printDowntimes,
+} from "./side_by_side.ts";
 
 /**
  * A round averages this many moves, because single moves vary more than two builds differ. The last
@@ -16,20 +21,20 @@ import { gapOf, type Gaps, printGaps, server } from "./side_by_side.ts";
  */
 const MOVES = 7;
 
-async function measure(hb: HbCommand, executable: string): Promise<Gaps> {
+async function measure(hb: HbCommand, executable: string): Promise<MoveAndCrashDowntime> {
   const lab = await BootedLab.open(hb, 2);
   try {
     const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
     await setUp(lab.hosts, {}, executable);
     await bothSee({ n1, n2 }, "n1");
     const probe = lab.probe(ADDRESS);
-    await server(probe);
+    await awaitServingNode(probe);
     let planned = 0;
     for (let move = 0; move < MOVES; move += 1) {
       const to = move % 2 === 0 ? "n2" : "n1";
-      planned += await gapOf(probe, to, () => n1.shell(`hb move ${UNIT} ${to}`)) / MOVES;
+      planned += await measureTakeover(probe, to, () => n1.shell(`hb move ${UNIT} ${to}`)) / MOVES;
     }
-    const crash = await gapOf(probe, "n1", () => n2.powerOff());
+    const crash = await measureTakeover(probe, "n1", () => n2.powerOff());
     return { planned, crash };
   } finally {
     await lab.close();
@@ -43,11 +48,13 @@ export async function againstBaseline(
   note: (text: string) => void,
 ): Promise<void> {
   const problem = await bootProblem();
-  if (problem !== null) giveUp(`Cannot boot hosts: ${problem}`);
-  const path = await Deno.realPath(baseline).catch(() => giveUp(`No such file: ${baseline}`));
+  if (problem !== null) exitWithError(`Cannot boot hosts: ${problem}`);
+  const path = await Deno.realPath(baseline).catch(() =>
+    exitWithError(`No such file: ${baseline}`)
+  );
   const results = [
-    { name: "dist/hb", executable: hb[0], gaps: [] as Gaps[] },
-    { name: "baseline", executable: path, gaps: [] as Gaps[] },
+    { name: "dist/hb", executable: hb[0], gaps: [] as MoveAndCrashDowntime[] },
+    { name: "baseline", executable: path, gaps: [] as MoveAndCrashDowntime[] },
   ];
   for (let round = 1; round <= rounds; round += 1) {
     for (const { name, executable, gaps } of round % 2 === 1 ? results : results.toReversed()) {
@@ -57,5 +64,5 @@ export async function againstBaseline(
   }
   note("");
   console.log("Client downtime for hb move (planned) and a power loss (crash); deadtime 1 s\n");
-  printGaps(results, rounds);
+  printDowntimes(results, rounds);
 }

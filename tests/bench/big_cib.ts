@@ -2,10 +2,10 @@
  * Builds the clusters of `big_cluster.ts` as Pacemaker CIBs, for `hb simulate --cib` and
  * crm_simulate.
  */
-import { shapeOf, type State } from "./big_cluster.ts";
+import { bigClusterLayout, type BigClusterState } from "./big_cluster.ts";
 
-export function bigCib(nodeCount: number, resourceCount: number, state: State): string {
-  const { nodes, groups, homes } = shapeOf(nodeCount, resourceCount);
+export function bigCib(nodeCount: number, resourceCount: number, state: BigClusterState): string {
+  const { nodes, groups, homes } = bigClusterLayout(nodeCount, resourceCount);
   const parts: string[] = [
     '<cib admin_epoch="0" epoch="1" num_updates="1" have-quorum="1" validate-with="pacemaker-3.7">',
     '<configuration><crm_config><cluster_property_set id="cps">',

@@ -17,23 +17,23 @@ import {
   aFact,
   aNode,
   aPrimitive,
-  OPTIONS,
+  DEFAULT_CLUSTER_OPTIONS,
 } from "../unit/engine/scheduler/small_cluster.ts";
-import { readStory } from "../unit/engine/scheduler/story.ts";
+import { parseScheduleScenario } from "../unit/engine/scheduler/story.ts";
 
-export type State = "started" | "failed" | "cold";
+export type BigClusterState = "started" | "failed" | "cold";
 
 const GROUP = 3;
 const MONITOR = 10_000;
 
-export interface Shape {
+export interface BigClusterLayout {
   readonly nodes: readonly string[];
   readonly groups: readonly { readonly name: string; readonly members: readonly string[] }[];
   /** The preferred node of each group, in the order of `groups`. */
   readonly homes: readonly string[];
 }
 
-export function shapeOf(nodeCount: number, resourceCount: number): Shape {
+export function bigClusterLayout(nodeCount: number, resourceCount: number): BigClusterLayout {
   const nodes = Array.from({ length: nodeCount }, (_, index) => `n${pad(index + 1, 3)}`);
   const groups = Array.from({ length: Math.ceil(resourceCount / GROUP) }, (_, index) => ({
     name: `g${pad(index, 5)}`,
@@ -48,8 +48,12 @@ export function shapeOf(nodeCount: number, resourceCount: number): Shape {
 
 const pad = (value: number, width: number) => String(value).padStart(width, "0");
 
-export function bigCluster(nodes: number, resources: number, state: State): SchedulerInput {
-  const shape = shapeOf(nodes, resources);
+export function bigCluster(
+  nodes: number,
+  resources: number,
+  state: BigClusterState,
+): SchedulerInput {
+  const shape = bigClusterLayout(nodes, resources);
   const up = (index: number) => state !== "failed" || index > 0;
   return aCluster(
     shape.nodes.map((name, index) => aNode(name, { online: up(index) })),
@@ -63,14 +67,21 @@ export function bigCluster(nodes: number, resources: number, state: State): Sche
       ),
     })),
     state === "cold" ? [] : factsOf(shape),
-    { options: { ...OPTIONS, noQuorumPolicy: "ignore" }, constraints: constraintsOf(shape) },
+    {
+      options: { ...DEFAULT_CLUSTER_OPTIONS, noQuorumPolicy: "ignore" },
+      constraints: constraintsOf(shape),
+    },
   );
 }
 
 /** Builds the cluster of `bigCluster` as the input of the DC's planner. */
-export function runningCluster(nodes: number, resources: number, state: State): ScheduleInput {
-  const shape = shapeOf(nodes, resources);
-  const input = readStory([
+export function bigPlannerInput(
+  nodes: number,
+  resources: number,
+  state: BigClusterState,
+): ScheduleInput {
+  const shape = bigClusterLayout(nodes, resources);
+  const input = parseScheduleScenario([
     ...shape.groups.map(({ name, members }) => `group ${name}: ${members.join(" ")}`),
     ...shape.nodes.map((name, index) => {
       const gone = state === "failed" && index === 0;
@@ -84,7 +95,7 @@ export function runningCluster(nodes: number, resources: number, state: State): 
   return { ...input, config: { ...input.config, locations, colocations, orders } };
 }
 
-const factsOf = ({ nodes, groups, homes }: Shape): readonly ResourceFact[] =>
+const factsOf = ({ nodes, groups, homes }: BigClusterLayout): readonly ResourceFact[] =>
   nodes.flatMap((node) =>
     groups.flatMap(({ members }, index) =>
       members.map((id) =>
@@ -97,7 +108,7 @@ const factsOf = ({ nodes, groups, homes }: Shape): readonly ResourceFact[] =>
     )
   );
 
-function constraintsOf({ groups, homes }: Shape): Constraints {
+function constraintsOf({ groups, homes }: BigClusterLayout): Constraints {
   const pairs = groups.flatMap(({ name }, index) => {
     const partner = groups[index + 1];
     return index % 2 === 0 && partner !== undefined ? [[name, partner.name] as const] : [];

@@ -3,14 +3,14 @@
  * duration.
  */
 import {
-  clusterFile,
   type HbCommand,
+  type HttpProbe,
   Lab,
   type LabCluster,
+  labClusterToml,
   type LabNode,
   labNow,
   pause,
-  type Probe,
   until,
 } from "../../src/cli/demo/lab/mod.ts";
 import { Listener } from "../support/lab/datagrams.ts";
@@ -19,13 +19,13 @@ import { type Holding, watchHolding } from "../support/lab/holding.ts";
 const ADDRESS = "10.77.0.200";
 const UNIT = "web";
 const PORT = 694;
-const BOUND = 30_000;
+const TIMEOUT = 30_000;
 /**
  * The idle time before and after an event, so that only the event can cause the measured downtime.
  */
 const QUIET = 1500;
 
-export interface Case {
+export interface BenchmarkCase {
   readonly what: string;
   readonly aim: string;
   readonly peers: string;
@@ -37,11 +37,11 @@ interface Stage {
   readonly lab: Lab;
   readonly n1: LabNode;
   readonly n2: LabNode;
-  readonly probe: Probe;
+  readonly probe: HttpProbe;
   readonly holding: Holding;
 }
 
-export const CASES: readonly Case[] = [
+export const BENCHMARK_CASES: readonly BenchmarkCase[] = [
   {
     what: "cold start of two: to the first answer",
     aim: "≤ 1500 ms",
@@ -50,7 +50,7 @@ export const CASES: readonly Case[] = [
       staged(hb, {}, async ({ lab, probe }) => {
         const began = labNow();
         lab.nodes.forEach((node) => node.start());
-        await until("an answer", BOUND, () => probe.last !== null);
+        await until("an answer", TIMEOUT, () => probe.last !== null);
         return (probe.answers[0]?.at ?? began) - began;
       }),
   },
@@ -76,20 +76,20 @@ export const CASES: readonly Case[] = [
     what: "nginx killed, restarted in place: client's gap",
     aim: "",
     peers: "Pacemaker 1144; the others never restart it",
-    measure: (hb) => gapOf(hb, { defaults: WATCHED }, "n1", killNginx),
+    measure: (hb) => gapOf(hb, { defaults: MONITOR_EVERY_SECOND }, "n1", killNginx),
   },
   {
     what: "nginx killed, moved: client's gap",
     aim: "",
     peers: "Pacemaker 1339",
     measure: (hb) =>
-      gapOf(hb, { defaults: `${WATCHED}\nmigration_threshold = 1` }, "n2", killNginx),
+      gapOf(hb, { defaults: `${MONITOR_EVERY_SECOND}\nmigration_threshold = 1` }, "n2", killNginx),
   },
   {
     what: "daemon killed: from its next start to its first word",
     aim: "≤ 150 ms",
     peers: "",
-    measure: (hb) => running(hb, {}, hearFirstWord),
+    measure: (hb) => running(hb, {}, timeFirstHeartbeat),
   },
   {
     what: "cut and healed: client's gap after the heal",
@@ -98,7 +98,7 @@ export const CASES: readonly Case[] = [
       "keepalived 25–35 s in a third of the cases, Heartbeat 16 300, Pacemaker 1842 and it moves",
     measure: (hb) =>
       running(hb, {}, async (stage) => {
-        const { healed } = await cutAndHeal(stage);
+        const { healed } = await partitionAndRepair(stage);
         await pause(QUIET);
         return stage.probe.longestGap(healed);
       }),
@@ -109,7 +109,7 @@ export const CASES: readonly Case[] = [
     peers: "",
     measure: (hb) =>
       running(hb, {}, async (stage) => {
-        const { healed, alone } = await cutAndHeal(stage);
+        const { healed, alone } = await partitionAndRepair(stage);
         return alone - healed;
       }),
   },
@@ -144,12 +144,12 @@ END
   lab.nodes.forEach((node) => node.start());
   await until(
     "all run",
-    4 * BOUND,
+    4 * TIMEOUT,
     async () => {
       const units = (await n1.status())?.snapshot.units ?? [];
       return units.length > MANY.length && units.every(({ holders }) => holders.length > 0);
     },
-    () => n1.lastWords(),
+    () => n1.diagnostics(),
     250,
   );
   return labNow() - began;
@@ -159,25 +159,25 @@ END
  * Times a daemon from its launch, including the shell, to its first heartbeat. A listener replaces
  * the peer's daemon.
  */
-async function hearFirstWord({ n1, n2 }: Stage): Promise<number> {
+async function timeFirstHeartbeat({ n1, n2 }: Stage): Promise<number> {
   await n2.killDaemon();
   const listener = new Listener(n2.space, PORT);
   n2.spared.add(listener.pid);
   try {
-    await until("it is heard", BOUND, () => listener.firstAfter(0) !== null);
+    await until("it is heard", TIMEOUT, () => listener.firstAfter(0) !== null);
     await n1.killDaemon();
     await pause(QUIET);
     const began = labNow();
     n1.start();
     const first = () => listener.firstAfter(began);
-    return await until("it is heard again", BOUND, first, () => n1.lastWords(), 2) - began;
+    return await until("it is heard again", TIMEOUT, first, () => n1.diagnostics(), 2) - began;
   } finally {
     await listener.end();
   }
 }
 
 /** The monitor interval with which Pacemaker was measured. */
-const WATCHED = 'monitor = "1s"';
+const MONITOR_EVERY_SECOND = 'monitor = "1s"';
 
 function killNginx({ n1 }: Stage): Promise<void> {
   n1.killAll("nginx");
@@ -188,16 +188,16 @@ function killNginx({ n1 }: Stage): Promise<void> {
  * Partitions n1 and repairs the link. Returns the time of the repair and the time at which the
  * split brain ended.
  */
-async function cutAndHeal(
+async function partitionAndRepair(
   { n1, probe, holding }: Stage,
 ): Promise<{ readonly healed: number; readonly alone: number }> {
   const cut = labNow();
   await n1.cutSilently();
-  await until("n2 answers", BOUND, () => probe.firstFrom("n2", cut) !== null);
+  await until("n2 answers", TIMEOUT, () => probe.firstFrom("n2", cut) !== null);
   await pause(QUIET);
   const healed = labNow();
   await n1.mendSilently();
-  await until("one holder", BOUND, () => holding.holders(ADDRESS).length === 1, () => "", 2);
+  await until("one holder", TIMEOUT, () => holding.holders(ADDRESS).length === 1, () => "", 2);
   return { healed, alone: labNow() };
 }
 
@@ -213,11 +213,11 @@ function gapOf(
     await event(stage);
     await until(
       `${then} answers`,
-      BOUND,
+      TIMEOUT,
       () =>
         stage.probe.last?.from === then && stage.probe.longestGap(labNow() - 200) < 150 &&
         labNow() - began > QUIET,
-      () => stage.n2.lastWords(),
+      () => stage.n2.diagnostics(),
     );
     return stage.probe.longestGap(began);
   });
@@ -231,8 +231,8 @@ function running(
 ): Promise<number> {
   return staged(hb, cluster, async (stage) => {
     stage.lab.nodes.forEach((node) => node.start());
-    await Promise.all(stage.lab.nodes.map((node) => node.sees(UNIT, "n1", BOUND)));
-    await until("n1 answers", BOUND, () => stage.probe.last?.from === "n1");
+    await Promise.all(stage.lab.nodes.map((node) => node.sees(UNIT, "n1", TIMEOUT)));
+    await until("n1 answers", TIMEOUT, () => stage.probe.last?.from === "n1");
     await pause(QUIET);
     return await measure(stage);
   });
@@ -245,7 +245,7 @@ async function staged(
 ): Promise<number> {
   const lab = await Lab.open({ hb, nodes: 2 });
   try {
-    await lab.configure(clusterFile({
+    await lab.configure(labClusterToml({
       nodes: lab.names,
       room: lab.room,
       groups: [{ name: UNIT, address: ADDRESS, agent: `lsb:${lab.service}`, prefer: ["n1"] }],

@@ -3,7 +3,7 @@
  * virtual IP. The timers are the shortest that each manager's manual or users consider safe. A
  * contender's name lists its settings.
  */
-import { clusterFile, type Lab, type LabNode } from "../../src/cli/demo/lab/mod.ts";
+import { type Lab, labClusterToml, type LabNode } from "../../src/cli/demo/lab/mod.ts";
 import { HeartbeatNode, installHeartbeat } from "../system/e2e/heartbeat_node.ts";
 import { OwnProcesses } from "../system/e2e/own_processes.ts";
 
@@ -11,7 +11,7 @@ export const ADDRESS = "10.77.0.200";
 const UNIT = "web";
 
 /** Controls a cluster manager that has been set up in a lab. */
-export interface Running {
+export interface ContenderControls {
   readonly start: (node: LabNode) => Promise<void>;
   /** Moves the service off the node, as an administrator would. */
   readonly handOver: (node: LabNode) => Promise<unknown>;
@@ -26,7 +26,7 @@ export interface Contender {
    * program.
    */
   readonly needs: string | null;
-  readonly setUp: (lab: Lab) => Promise<Running>;
+  readonly setUp: (lab: Lab) => Promise<ContenderControls>;
 }
 
 /** @param everywhere If true, the service runs on both nodes and only the virtual IP moves. */
@@ -35,7 +35,7 @@ const hb = (keepalive: string, deadtime: string, everywhere: boolean): Contender
   needs: null,
   setUp: async (lab) => {
     const agent = everywhere ? {} : { agent: `lsb:${lab.service}` };
-    await lab.configure(clusterFile({
+    await lab.configure(labClusterToml({
       nodes: lab.names,
       room: lab.room,
       keepalive,
@@ -123,21 +123,21 @@ const pacemaker: Contender = {
     const its = new Map<LabNode, OwnProcesses>();
     for (const node of lab.nodes) {
       its.set(node, new OwnProcesses(node));
-      await Deno.writeTextFile(`${node.room}/corosync.conf`, COROSYNC);
-      await Deno.writeTextFile(`${node.room}/cib.xml`, cib("lsb", lab.service));
+      await Deno.writeTextFile(`${node.room}/corosync.conf`, COROSYNC_CONF);
+      await Deno.writeTextFile(`${node.room}/cib.xml`, vipAndServiceCib("lsb", lab.service));
     }
     const standby = (node: LabNode, value: "on" | "off") =>
       its.get(node)?.run("crm_attribute", "-N", node.name, "-n", "standby", "-v", value) ??
         Promise.resolve();
     return {
-      start: (node) => Promise.resolve(its.get(node)?.start(pacemakerOn(node))),
+      start: (node) => Promise.resolve(its.get(node)?.start(pacemakerStartScript(node))),
       handOver: (node) => standby(node, "on"),
       takeBack: (node) => standby(node, "off"),
     };
   },
 };
 
-export const COROSYNC = `totem {
+export const COROSYNC_CONF = `totem {
   version: 2
   cluster_name: lab
   transport: knet
@@ -157,7 +157,7 @@ logging {
 }
 `.replace(/\{ (ring0_addr: \S+) (name: \S+) (nodeid: \d) \}/g, "{\n    $1\n    $2\n    $3\n  }");
 
-export const pacemakerOn = ({ room }: LabNode): string => `
+export const pacemakerStartScript = ({ room }: LabNode): string => `
 set -e
 mount -t tmpfs tmpfs /dev/shm
 for kept in /var/lib/corosync /var/lib/pacemaker /var/log/corosync /var/log/pacemaker; do
@@ -185,7 +185,7 @@ export const virtualIpXml = (operations: string): string =>
   }</instance_attributes>${operations}</primitive>`;
 
 /** A CIB with the group `web`. `members` is XML. */
-export const cibOf = (
+export const webGroupCib = (
   properties: Readonly<Record<string, string>>,
   members: string,
   defaults: Readonly<Record<string, string>>,
@@ -208,8 +208,8 @@ ${members}
 </cib>
 `;
 
-export const cib = (agentClass: "lsb" | "systemd", service: string): string =>
-  cibOf(
+export const vipAndServiceCib = (agentClass: "lsb" | "systemd", service: string): string =>
+  webGroupCib(
     { "stonith-enabled": "false", "no-quorum-policy": "ignore", "dc-deadtime": "2s" },
     `${virtualIpXml("")}\n<primitive id="service" class="${agentClass}" type="${service}"/>`,
     { "resource-stickiness": "100" },

@@ -42,13 +42,13 @@ function timeMoves(count: number): readonly number[] {
   const watch = new Stopwatch(rig, (effects, watch) => {
     if (starts(effects, "nginx")) watch.isRunning = false;
   });
-  rig.telling = false;
+  rig.logging = false;
   rig.onAgent = (_, { action, resource }, outcome) => {
     if (action === "stop" && resource.id === "nginx" && outcome !== null) watch.isRunning = true;
   };
   return Array.from({ length: count }, (_, move) => {
     watch.total = rig.steps.length = 0;
-    rig.ask(N1, { kind: "move", unit: unitName("web"), to: move % 2 === 0 ? N2 : N1 });
+    rig.sendRequest(N1, { kind: "move", unit: unitName("web"), to: move % 2 === 0 ? N2 : N1 });
     rig.run(400);
     return watch.total;
   });

@@ -3,18 +3,18 @@
  * and the downtime after a removed virtual IP and a frozen service. See docs/reference/benchmarks.md.
  */
 import {
-  clusterFile,
   type HbCommand,
+  type HttpProbe,
   Lab,
+  labClusterToml,
   type LabNode,
   labNow,
   pause,
-  type Probe,
   until,
 } from "../../src/cli/demo/lab/mod.ts";
 import { ADDRESS } from "./contenders.ts";
-import { server } from "./side_by_side.ts";
-import { spread } from "./table.ts";
+import { awaitServingNode } from "./side_by_side.ts";
+import { formatMedianAndRange } from "./table.ts";
 import { seededRandom } from "../support/seed.ts";
 
 const random = seededRandom();
@@ -73,7 +73,7 @@ vrrp_instance web {
 `;
 
 async function startHb(lab: Lab): Promise<void> {
-  await lab.configure(clusterFile({
+  await lab.configure(labClusterToml({
     nodes: lab.names,
     room: lab.room,
     keepalive: "1s",
@@ -104,7 +104,7 @@ const activeNode = ({ nodes }: Lab): Promise<LabNode> =>
       }
       return null;
     },
-    () => nodes[0]?.lastWords() ?? "",
+    () => nodes[0]?.diagnostics() ?? "",
     200,
   );
 
@@ -139,8 +139,8 @@ const FAULTS = {
     node.shell(`kill -STOP ${node.processes("nginx").join(" ")}`),
 } as const;
 
-async function downtime(lab: Lab, probe: Probe, fault: keyof typeof FAULTS): Promise<number> {
-  await server(probe);
+async function downtime(lab: Lab, probe: HttpProbe, fault: keyof typeof FAULTS): Promise<number> {
+  await awaitServingNode(probe);
   const node = await activeNode(lab);
   // The fault must not have a fixed phase relative to the checks.
   await pause(random.next() * 1000);
@@ -151,7 +151,7 @@ async function downtime(lab: Lab, probe: Probe, fault: keyof typeof FAULTS): Pro
     "the client is served again",
     DEADLINE,
     () => (probe.last?.at ?? 0) > drained,
-    () => node.lastWords(),
+    () => node.diagnostics(),
   );
   return probe.longestGap(began);
 }
@@ -209,7 +209,10 @@ export async function compareChecks(
   console.log("| Median (range) | hb | keepalived |\n| --- | --- | --- |");
   for (const name of selected) {
     const cells = candidates.map(({ results }) =>
-      spread(results.flatMap(({ benchmark, value }) => benchmark === name ? [value] : []), rounds)
+      formatMedianAndRange(
+        results.flatMap(({ benchmark, value }) => benchmark === name ? [value] : []),
+        rounds,
+      )
     );
     const unit = name === "check-cpu" ? "CPU time per minute" : "downtime";
     console.log(`| ${name}, ${unit} | ${cells.join(" | ")} |`);

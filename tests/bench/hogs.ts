@@ -1,17 +1,17 @@
 /** Generates background load during a measurement. */
 
 /** An endless shell loop that occupies one processor. */
-export const PROCESSOR = "while :; do :; done";
+export const CPU_HOG = "while :; do :; done";
 
 /**
  * Runs the shell `scripts` concurrently until `act` finishes. They receive `directory` as `$ROOM`.
  */
-export async function besideHogs<Value>(
+export async function withBackgroundLoad<Value>(
   scripts: readonly string[],
   act: () => Promise<Value>,
-  room = "",
+  directory = "",
 ): Promise<Value> {
-  const hogs = scripts.map((script) => begin(script, room));
+  const hogs = scripts.map((script) => spawnHog(script, directory));
   try {
     return await act();
   } finally {
@@ -21,13 +21,13 @@ export async function besideHogs<Value>(
 }
 
 /** The setpriv(1) arguments that kill a child process when this process exits, for any reason. */
-export const ENDING_WITH_THIS = ["--pdeathsig", "KILL"] as const;
+export const DIE_WITH_PARENT = ["--pdeathsig", "KILL"] as const;
 
 /** Spawns the script in its own process group, so that its children can be killed with it. */
-const begin = (script: string, room: string): Deno.ChildProcess =>
+const spawnHog = (script: string, directory: string): Deno.ChildProcess =>
   new Deno.Command("setpriv", {
-    args: [...ENDING_WITH_THIS, "setsid", "sh", "-c", script],
-    env: { ROOM: room },
+    args: [...DIE_WITH_PARENT, "setsid", "sh", "-c", script],
+    env: { ROOM: directory },
     stdin: "null",
     stdout: "null",
     stderr: "null",

@@ -1,13 +1,13 @@
 /** Measures the CPU time, memory and network traffic of an idle daemon. */
 import {
-  clusterFile,
   type HbCommand,
   Lab,
+  labClusterToml,
   type LabNode,
   labNow,
   pause,
 } from "../../src/cli/demo/lab/mod.ts";
-import type { Row } from "./table.ts";
+import type { BenchmarkRow } from "./table.ts";
 
 const MEASURED = 20_000;
 const SETTLED = 5000;
@@ -15,10 +15,10 @@ const SETTLED = 5000;
 const TICKS = 100;
 
 /** Measures both daemons of a two-node cluster while no client sends requests. */
-export async function idle(hb: HbCommand): Promise<readonly Row[]> {
+export async function measureIdleCost(hb: HbCommand): Promise<readonly BenchmarkRow[]> {
   const lab = await Lab.open({ hb, nodes: 2 });
   try {
-    await lab.configure(clusterFile({
+    await lab.configure(labClusterToml({
       nodes: lab.names,
       room: lab.room,
       defaults: 'monitor = "1s"',
@@ -40,7 +40,7 @@ export async function idle(hb: HbCommand): Promise<readonly Row[]> {
   }
 }
 
-async function costs(node: LabNode): Promise<readonly Row[]> {
+async function costs(node: LabNode): Promise<readonly BenchmarkRow[]> {
   const { pid } = node.daemon;
   const role = node.name === "n1" ? "idle, active node, monitors every 1 s" : "idle, standby node";
   const [before, began] = [await used(pid), labNow()];

@@ -16,22 +16,22 @@
  * - `memory [MINUTES]` samples the memory of two busy daemons. `memory-uncompiled` does the same
  *   with the bundle of dist/hb, on the Deno that runs this task.
  */
-import { type HbCommand, labProblem } from "../../src/cli/demo/lab/mod.ts";
+import { checkLabSupport, type HbCommand } from "../../src/cli/demo/lab/mod.ts";
 import { LAUNCHER, prepareUncompiled } from "../../tools/uncompiled.ts";
 import { againstBaseline } from "./against_baseline.ts";
 import { CHECK_BENCHMARKS, compareChecks } from "./health_checks.ts";
 import { measureEngine } from "./engine_time.ts";
-import { idle } from "./idle.ts";
+import { measureIdleCost } from "./idle.ts";
 import { compareIncidents } from "./incidents/compare.ts";
-import { CASES } from "./cases.ts";
-import { longestStages, scheduling, simulating } from "./scheduler.ts";
+import { BENCHMARK_CASES } from "./cases.ts";
+import { measureLongestStages, measureScheduler, measureSimulate } from "./scheduler.ts";
 import { measureMemory } from "./memory.ts";
-import { overload } from "./overload.ts";
+import { measureOverload } from "./overload.ts";
 import { compareRouted } from "./routed.ts";
-import { sideBySide } from "./side_by_side.ts";
-import { starting } from "./starting.ts";
+import { compareSideBySide } from "./side_by_side.ts";
+import { measureSpawnDelay } from "./starting.ts";
 import { compareSystemdMoves } from "./systemd_move.ts";
-import { printTable, type Row, spread } from "./table.ts";
+import { type BenchmarkRow, formatMedianAndRange, printTable } from "./table.ts";
 import { compareVirtualIps, countFalseDeaths } from "./virtual_ips.ts";
 
 const HB: HbCommand = [new URL("../../dist/hb", import.meta.url).pathname];
@@ -43,7 +43,7 @@ const BOOTED_ROUNDS = 3;
 const MOVES = 15;
 const MEMORY_MINUTES = 3;
 
-const problem = await labProblem();
+const problem = await checkLabSupport();
 if (problem !== null) {
   console.error(`Cannot measure: ${problem}.`);
   Deno.exit(1);
@@ -70,7 +70,7 @@ if (first === "engine") {
   Deno.exit(0);
 }
 if (first === "side-by-side") {
-  await sideBySide(HB, Number(second ?? ROUNDS), note);
+  await compareSideBySide(HB, Number(second ?? ROUNDS), note);
   Deno.exit(0);
 }
 const checks = CHECK_BENCHMARKS.filter((name) => first === "checks" || first === name);
@@ -97,7 +97,7 @@ if ((first === "memory" || isUncompiled) && Number(second ?? MEMORY_MINUTES) > 0
   Deno.exit(0);
 }
 if (first === "overload") {
-  await overload(HB, second === undefined ? null : Number(second));
+  await measureOverload(HB, second === undefined ? null : Number(second));
   Deno.exit(0);
 }
 const rounds = Number(first ?? ROUNDS);
@@ -110,8 +110,8 @@ if (!(rounds >= 1)) {
   );
   Deno.exit(2);
 }
-const rows: Row[] = [];
-for (const { what, aim, peers, measure } of CASES) {
+const rows: BenchmarkRow[] = [];
+for (const { what, aim, peers, measure } of BENCHMARK_CASES) {
   const found: number[] = [];
   for (let round = 1; round <= rounds; round += 1) {
     note(`${what}: ${round} of ${rounds}`);
@@ -121,14 +121,18 @@ for (const { what, aim, peers, measure } of CASES) {
       note(`${what}: ${(cause as Error).message}\n`);
     }
   }
-  rows.push({ what, hb: spread(found, rounds), aim, peers });
+  rows.push({ what, hb: formatMedianAndRange(found, rounds), aim, peers });
 }
 note("idle");
-rows.push(...await idle(HB));
+rows.push(...await measureIdleCost(HB));
 note("agents begun on a busy host");
-rows.push(...await starting(rounds));
+rows.push(...await measureSpawnDelay(rounds));
 note("the scheduler");
-rows.push(...scheduling(rounds), ...longestStages(rounds), ...simulating(HB, rounds));
+rows.push(
+  ...measureScheduler(rounds),
+  ...measureLongestStages(rounds),
+  ...measureSimulate(HB, rounds),
+);
 note("");
 printTable(rows, rounds);
 

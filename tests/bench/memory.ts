@@ -1,9 +1,9 @@
 /** Samples the daemons' memory during continuous moves, status requests and health checks. */
-import { request } from "../../src/daemon/mod.ts";
+import { sendControlRequest } from "../../src/daemon/mod.ts";
 import {
-  clusterFile,
   type HbCommand,
   Lab,
+  labClusterToml,
   type LabNode,
   labNow,
   pause,
@@ -43,7 +43,7 @@ export async function measureMemory(hb: HbCommand, minutes: number): Promise<voi
 }
 
 async function startCluster(lab: Lab): Promise<void> {
-  await lab.configure(clusterFile({
+  await lab.configure(labClusterToml({
     nodes: lab.names,
     room: lab.room,
     keepalive: "50ms",
@@ -66,7 +66,7 @@ async function startCluster(lab: Lab): Promise<void> {
 /** Uses the control socket, because starting `hb move` costs more than the move. */
 async function moveTo(node: LabNode): Promise<void> {
   const body = { resource: "web", node: node.name };
-  const answer = await request(node.socket, "POST", "/control/move", body);
+  const answer = await sendControlRequest(node.socket, "POST", "/control/move", body);
   if (!answer.ok || answer.value.status >= 300) {
     throw new Error(`Cannot move web to ${node.name}: ${JSON.stringify(answer)}`);
   }

@@ -3,14 +3,14 @@
  * often a live node is declared dead, and measures the client's downtime.
  */
 import {
-  clusterFile,
   type HbCommand,
   Lab,
+  labClusterToml,
   labNow,
   pause,
   until,
 } from "../../src/cli/demo/lab/mod.ts";
-import { besideHogs, ENDING_WITH_THIS, PROCESSOR } from "./hogs.ts";
+import { CPU_HOG, DIE_WITH_PARENT, withBackgroundLoad } from "./hogs.ts";
 
 const ADDRESS = "10.77.0.200";
 
@@ -25,27 +25,27 @@ interface Trial {
 
 const DISK = "while :; do dd if=/dev/zero of=$ROOM/hog bs=1M count=512 conv=fsync; done";
 /** Drops the page cache every second, to imitate a host that is short of memory. */
-const FORGETTING = "while sleep 1; do echo 1 >/proc/sys/vm/drop_caches; done";
+const DROP_CACHES = "while sleep 1; do echo 1 >/proc/sys/vm/drop_caches; done";
 
 const TRIALS: readonly Trial[] = [
   {
     what: "4 busy processes, a busy disk, no file kept in memory",
     keepalive: "100ms",
     deadtime: "400ms",
-    hogs: [PROCESSOR, PROCESSOR, PROCESSOR, PROCESSOR, DISK, FORGETTING],
+    hogs: [CPU_HOG, CPU_HOG, CPU_HOG, CPU_HOG, DISK, DROP_CACHES],
     minutes: 5,
   },
   {
     what: "2 busy processes",
     keepalive: "20ms",
     deadtime: "100ms",
-    hogs: [PROCESSOR, PROCESSOR],
+    hogs: [CPU_HOG, CPU_HOG],
     minutes: 10,
   },
 ];
 
 /** @param length If not null, replaces each trial's duration, in minutes. */
-export async function overload(hb: HbCommand, length: number | null): Promise<void> {
+export async function measureOverload(hb: HbCommand, length: number | null): Promise<void> {
   for (const trial of TRIALS) {
     const { what, keepalive, deadtime } = trial;
     const minutes = length ?? trial.minutes;
@@ -63,9 +63,9 @@ async function tryOut(
   try {
     const groups = [{ name: "web", address: ADDRESS, agent: `lsb:${lab.service}`, prefer: ["n1"] }];
     await lab.configure(
-      clusterFile({ nodes: lab.names, room: lab.room, keepalive, deadtime, groups }),
+      labClusterToml({ nodes: lab.names, room: lab.room, keepalive, deadtime, groups }),
     );
-    return await besideHogs(hogs, () => watch(lab, length), lab.room);
+    return await withBackgroundLoad(hogs, () => watch(lab, length), lab.room);
   } finally {
     await lab.close();
   }
@@ -80,22 +80,24 @@ async function watch(lab: Lab, length: number): Promise<string> {
   const began = labNow();
   await pause(length);
   control.kill("SIGTERM");
-  const stoodStill = Number(new TextDecoder().decode((await control.output()).stdout));
-  const told = await Promise.all(lab.nodes.map((node) => node.status()));
-  const falseDeaths = told.flatMap((document) =>
+  const longestStall = Number(new TextDecoder().decode((await control.output()).stdout));
+  const statuses = await Promise.all(lab.nodes.map((node) => node.status()));
+  const falseDeaths = statuses.flatMap((document) =>
     document?.events.filter(({ event }) => event.kind === "peerDead") ?? []
   );
-  const peers = told.flatMap((document) => document?.snapshot.nodes ?? []);
+  const peers = statuses.flatMap((document) => document?.snapshot.nodes ?? []);
   const worst = Math.max(...peers.map(({ worstSilence }) => worstSilence));
-  const late = Math.max(...told.map((document) => document?.snapshot.pace.worstLateness ?? NaN));
+  const late = Math.max(
+    ...statuses.map((document) => document?.snapshot.pace.worstLateness ?? NaN),
+  );
   return `${falseDeaths.length} false deaths, worst silence ${Math.round(worst)} ms, ` +
     `a daemon late by ${Math.round(late)} ms, the client waited ` +
     `${Math.round(probe.longestGap(began))} ms at most; ` +
-    `the machine itself stood still for ${Math.round(stoodStill)} ms`;
+    `the machine itself stood still for ${Math.round(longestStall)} ms`;
 }
 
 function startControl(): Deno.ChildProcess {
   const script = new URL("./standstill.ts", import.meta.url).pathname;
-  const args = [...ENDING_WITH_THIS, Deno.execPath(), "run", "--no-check", "-A", script];
+  const args = [...DIE_WITH_PARENT, Deno.execPath(), "run", "--no-check", "-A", script];
   return new Deno.Command("setpriv", { args, stdout: "piped" }).spawn();
 }

@@ -3,15 +3,15 @@
  * with the same timers in one subnet.
  */
 import {
-  clusterFile,
   type HbCommand,
   Lab,
+  labClusterToml,
   labNow,
   pause,
   until,
 } from "../../src/cli/demo/lab/mod.ts";
 import { buildRoutedNetwork, ROUTED_ADDRESS, ROUTED_LAB } from "../support/lab/routed_network.ts";
-import { spread } from "./table.ts";
+import { formatMedianAndRange } from "./table.ts";
 import { seededRandom } from "../support/seed.ts";
 
 const random = seededRandom();
@@ -31,7 +31,7 @@ const NETWORKS: readonly Network[] = [
     name: "One subnet, gratuitous ARP",
     address: FLAT_ADDRESS,
     build: (lab) =>
-      lab.configure(clusterFile({
+      lab.configure(labClusterToml({
         nodes: ["n1", "n2"],
         room: lab.room,
         keepalive: "1s",
@@ -80,7 +80,9 @@ export async function compareRouted(hb: HbCommand, rounds: number): Promise<void
   console.log(`Client downtime, median (range) of ${rounds} rounds, keepalive 1 s, deadtime 3 s\n`);
   console.log("| Network | Planned move | Power loss |\n| --- | --- | --- |");
   for (const [{ name }, found] of results) {
-    const cells = [0, 1].map((column) => spread(found.map((row) => row[column] ?? NaN), rounds));
+    const cells = [0, 1].map((column) =>
+      formatMedianAndRange(found.map((row) => row[column] ?? NaN), rounds)
+    );
     console.log(`| ${name} | ${cells.join(" | ")} |`);
   }
 }

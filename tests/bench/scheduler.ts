@@ -4,8 +4,8 @@
 import type { HbCommand } from "../../src/cli/demo/lab/mod.ts";
 import { runScheduler, scheduleInStages } from "../../src/engine/scheduler/mod.ts";
 import { bigCib } from "./big_cib.ts";
-import { bigCluster, runningCluster, type State } from "./big_cluster.ts";
-import { type Row, spread } from "./table.ts";
+import { bigCluster, type BigClusterState, bigPlannerInput } from "./big_cluster.ts";
+import { type BenchmarkRow, formatMedianAndRange } from "./table.ts";
 
 /**
  * Each row has the node count, the resource count and the times of Pacemaker 2.1.5's `crm_simulate
@@ -20,16 +20,16 @@ const SIZES: readonly (readonly [number, number, readonly string[]])[] = [
   [32, 2000, ["436 s", "21.6 s", "22.5 s"]],
   [32, 10_000, ["", "", ""]],
 ];
-const STATES: readonly State[] = ["cold", "started", "failed"];
+const STATES: readonly BigClusterState[] = ["cold", "started", "failed"];
 /** With fewer resources than this, every planning stage is too short to matter. */
 const LARGE = 1000;
 /**
  * `hb simulate` is not timed with more resources than this, because the CIB is too large to process
  * in every round.
  */
-const LARGEST_CIB = 2000;
+const MAX_CIB_RESOURCES = 2000;
 
-export const scheduling = (rounds: number): readonly Row[] =>
+export const measureScheduler = (rounds: number): readonly BenchmarkRow[] =>
   forEachSize((nodes, resources, state, peer) => {
     const input = bigCluster(nodes, resources, state);
     const found = Array.from({ length: rounds }, () => {
@@ -38,17 +38,22 @@ export const scheduling = (rounds: number): readonly Row[] =>
       return performance.now() - begun;
     });
     const aim = resources === 1000 ? "100 ms" : resources === 2000 ? "300 ms" : "";
-    return { what: `plan ${nodes} × ${resources}, ${state}`, hb: spread(found, rounds), aim, peer };
+    return {
+      what: `plan ${nodes} × ${resources}, ${state}`,
+      hb: formatMedianAndRange(found, rounds),
+      aim,
+      peer,
+    };
   });
 
 /** Times the longest planning stage, which is how long planning can delay a heartbeat. */
-export const longestStages = (rounds: number): readonly Row[] =>
+export const measureLongestStages = (rounds: number): readonly BenchmarkRow[] =>
   forEachSize((nodes, resources, state) => {
     if (resources < LARGE) return null;
-    const input = runningCluster(nodes, resources, state);
+    const input = bigPlannerInput(nodes, resources, state);
     const found = Array.from({ length: rounds }, () => longestOf(scheduleInStages(input)));
     const what = `longest stage in a running cluster, ${nodes} × ${resources}, ${state}`;
-    return { what, hb: spread(found, rounds), aim: "", peer: "" };
+    return { what, hb: formatMedianAndRange(found, rounds), aim: "", peer: "" };
   });
 
 function longestOf(stages: Generator<void, unknown>): number {
@@ -62,9 +67,9 @@ function longestOf(stages: Generator<void, unknown>): number {
 }
 
 /** Times the whole `hb simulate --cib` command, from reading the file to printing the result. */
-export const simulating = (hb: HbCommand, rounds: number): readonly Row[] =>
+export const measureSimulate = (hb: HbCommand, rounds: number): readonly BenchmarkRow[] =>
   forEachSize((nodes, resources, state, peer) => {
-    if (resources > LARGEST_CIB) return null;
+    if (resources > MAX_CIB_RESOURCES) return null;
     const file = Deno.makeTempFileSync({ suffix: ".xml" });
     Deno.writeTextFileSync(file, bigCib(nodes, resources, state));
     const found: number[] = [];
@@ -80,7 +85,7 @@ export const simulating = (hb: HbCommand, rounds: number): readonly Row[] =>
     }
     Deno.removeSync(file);
     const what = `hb simulate ${nodes} × ${resources}, ${state}`;
-    return { what, hb: spread(found, rounds), aim: "", peer };
+    return { what, hb: formatMedianAndRange(found, rounds), aim: "", peer };
   });
 
 interface Measured {
@@ -91,8 +96,13 @@ interface Measured {
 }
 
 const forEachSize = (
-  measure: (nodes: number, resources: number, state: State, peer: string) => Measured | null,
-): readonly Row[] =>
+  measure: (
+    nodes: number,
+    resources: number,
+    state: BigClusterState,
+    peer: string,
+  ) => Measured | null,
+): readonly BenchmarkRow[] =>
   SIZES.flatMap(([nodes, resources, peers]) =>
     STATES.flatMap((state, index) => {
       const measured = measure(nodes, resources, state, peers[index] ?? "");

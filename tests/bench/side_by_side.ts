@@ -7,38 +7,38 @@
 import {
   findProgram,
   type HbCommand,
+  type HttpProbe,
   Lab,
   labNow,
   pause,
-  type Probe,
   until,
 } from "../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, type Contender, CONTENDERS } from "./contenders.ts";
-import { spread } from "./table.ts";
+import { formatMedianAndRange } from "./table.ts";
 
-const BOUND = 60_000;
+const TIMEOUT = 60_000;
 /**
  * The idle time before and after an event, so that only the event can cause the measured downtime.
  */
 const QUIET = 2000;
 
-export interface Gaps {
+export interface MoveAndCrashDowntime {
   readonly planned: number;
   readonly crash: number;
 }
 
-async function play(hb: HbCommand, { setUp }: Contender): Promise<Gaps> {
+async function play(hb: HbCommand, { setUp }: Contender): Promise<MoveAndCrashDowntime> {
   const lab = await Lab.open({ hb, nodes: 2 });
   try {
     const running = await setUp(lab);
     const probe = lab.probe(ADDRESS);
     for (const node of lab.nodes) await running.start(node);
-    const first = await server(probe);
+    const first = await awaitServingNode(probe);
     const [from, to] = first === "n1" ? [lab.node(1), lab.node(2)] : [lab.node(2), lab.node(1)];
-    const planned = await gapOf(probe, to.name, () => running.handOver(from));
+    const planned = await measureTakeover(probe, to.name, () => running.handOver(from));
     await running.takeBack(from);
     await pause(2 * QUIET);
-    const crash = await gapOf(probe, from.name, () => to.crash());
+    const crash = await measureTakeover(probe, from.name, () => to.crash());
     return { planned, crash };
   } finally {
     await lab.close();
@@ -49,34 +49,34 @@ async function play(hb: HbCommand, { setUp }: Contender): Promise<Gaps> {
  * Waits until the client has been served without interruption for `QUIET`, and returns the serving
  * node's name.
  */
-export const server = (probe: Probe): Promise<string> =>
-  until("one node serves", BOUND, () => {
+export const awaitServingNode = (probe: HttpProbe): Promise<string> =>
+  until("one node serves", TIMEOUT, () => {
     const from = probe.last?.from ?? null;
     const isQuiet = (probe.answers.at(0)?.at ?? Infinity) < labNow() - QUIET &&
       probe.longestGap(labNow() - QUIET) < 200;
     return isQuiet ? from : null;
   });
 
-export async function gapOf(
-  probe: Probe,
+export async function measureTakeover(
+  probe: HttpProbe,
   then: string,
   event: () => Promise<unknown>,
 ): Promise<number> {
   const began = labNow();
   const done = event();
-  await until(`${then} serves`, BOUND, () => probe.firstFrom(then, began) !== null);
+  await until(`${then} serves`, TIMEOUT, () => probe.firstFrom(then, began) !== null);
   await pause(QUIET);
   await done;
   return probe.longestGap(began);
 }
 
 /** Runs the comparison and prints the results in the format of the README's table. */
-export async function sideBySide(
+export async function compareSideBySide(
   hb: HbCommand,
   rounds: number,
   note: (text: string) => void,
 ): Promise<void> {
-  const found = new Map<Contender, Gaps[]>();
+  const found = new Map<Contender, MoveAndCrashDowntime[]>();
   for (const contender of CONTENDERS) {
     const { name, needs } = contender;
     if (needs === null || findProgram(needs) !== null) found.set(contender, []);
@@ -93,17 +93,17 @@ export async function sideBySide(
     }
   }
   note("");
-  printGaps([...found].map(([{ name }, gaps]) => ({ name, gaps })), rounds);
+  printDowntimes([...found].map(([{ name }, gaps]) => ({ name, gaps })), rounds);
 }
 
-export function printGaps(
-  results: readonly { name: string; gaps: readonly Gaps[] }[],
+export function printDowntimes(
+  results: readonly { name: string; gaps: readonly MoveAndCrashDowntime[] }[],
   rounds: number,
 ): void {
   console.log("| median (least–most) | planned | crash |\n| --- | --- | --- |");
   for (const { name, gaps } of results) {
     const [planned, crash] = (["planned", "crash"] as const)
-      .map((what) => spread(gaps.map((one) => one[what]), rounds));
+      .map((what) => formatMedianAndRange(gaps.map((one) => one[what]), rounds));
     console.log(`| ${name} | ${planned} | ${crash} |`);
   }
 }

@@ -1,19 +1,19 @@
 /** Measures how much spawning many agents delays the daemon's event loop on a busy host. */
 import { V8_FLAGS } from "../../tools/v8_flags.ts";
-import { besideHogs, PROCESSOR } from "./hogs.ts";
-import type { Row } from "./table.ts";
-import { spread } from "./table.ts";
+import { CPU_HOG, withBackgroundLoad } from "./hogs.ts";
+import type { BenchmarkRow } from "./table.ts";
+import { formatMedianAndRange } from "./table.ts";
 
 const HOGS = 20;
 
-export async function starting(rounds: number): Promise<readonly Row[]> {
+export async function measureSpawnDelay(rounds: number): Promise<readonly BenchmarkRow[]> {
   const found: number[] = [];
-  await besideHogs(Array(HOGS).fill(PROCESSOR), async () => {
+  await withBackgroundLoad(Array(HOGS).fill(CPU_HOG), async () => {
     for (let round = 0; round < rounds; round += 1) found.push(await measure());
   });
   return [{
     what: `worst delay of the loop while 200 agents are begun, ${HOGS} busy processes beside`,
-    hb: spread(found, rounds),
+    hb: formatMedianAndRange(found, rounds),
     aim: "≤ 20 ms",
     peers: "",
   }];

@@ -5,16 +5,16 @@
  */
 import { assert } from "@std/assert";
 import { findProgram, type HbCommand, labNow, pause, until } from "../../src/cli/demo/lab/mod.ts";
-import { giveUp } from "../../tools/command.ts";
+import { exitWithError } from "../../tools/command.ts";
 import { codeBlocks } from "../contracts/docs/markdown.ts";
 import { installCluster } from "../system/hosts/install_cluster.ts";
 import { readmeSteps } from "../system/hosts/readme_steps.ts";
 import { serveHostName } from "../system/hosts/stage.ts";
 import { type BootedHost, bootProblem } from "../support/lab/booted_host.ts";
 import { BootedLab } from "../support/lab/booted_lab.ts";
-import { ADDRESS, cib, COROSYNC } from "./contenders.ts";
+import { ADDRESS, COROSYNC_CONF, vipAndServiceCib } from "./contenders.ts";
 import { startPacemaker } from "./pacemaker_host.ts";
-import { spread } from "./table.ts";
+import { formatMedianAndRange } from "./table.ts";
 
 interface Variant {
   readonly name: string;
@@ -57,7 +57,11 @@ const PACEMAKER: Variant = {
   name: "Pacemaker and Corosync",
   hostCount: 2,
   setUp: (hosts) =>
-    Promise.all(hosts.map((host) => startPacemaker(host, COROSYNC, cib("systemd", "nginx")))),
+    Promise.all(
+      hosts.map((host) =>
+        startPacemaker(host, COROSYNC_CONF, vipAndServiceCib("systemd", "nginx"))
+      ),
+    ),
   move: (target) => `crm_resource --move --resource web --node ${target}`,
   settle: `crm_resource --wait --timeout ${TIMEOUT}ms`,
 };
@@ -68,7 +72,7 @@ async function measureMove({ move, settle }: Variant, lab: BootedLab): Promise<n
   const probe = lab.probe(ADDRESS);
   try {
     const isWarm = (): boolean => probe.answers.length >= WARM_UP_REQUESTS;
-    await until("nginx responds", TIMEOUT, isWarm, () => n1.lastWords());
+    await until("nginx responds", TIMEOUT, isWarm, () => n1.diagnostics());
     if (settle !== undefined) await n1.shell(settle);
     const target = lab.hosts.find(({ name }) => name !== probe.last?.from) ?? n1;
     const began = labNow();
@@ -91,8 +95,8 @@ export async function compareSystemdMoves(
   note: (text: string) => void,
 ): Promise<void> {
   const problem = await bootProblem();
-  if (problem !== null) giveUp(`Cannot boot hosts: ${problem}`);
-  if (findProgram("pacemakerd") === null) giveUp("Install pacemaker to run this benchmark");
+  if (problem !== null) exitWithError(`Cannot boot hosts: ${problem}`);
+  if (findProgram("pacemakerd") === null) exitWithError("Install pacemaker to run this benchmark");
   const runs: { variant: Variant; lab: BootedLab; gaps: number[] }[] = [];
   try {
     for (const variant of [BARE, hbCluster(false), hbCluster(true), PACEMAKER]) {
@@ -115,6 +119,6 @@ export async function compareSystemdMoves(
   console.log(`Client downtime in ${moves} planned moves of systemd:nginx\n`);
   console.log("| Software | Median (range) | Mean |\n| --- | --- | --- |");
   for (const { variant, gaps } of runs) {
-    console.log(`| ${variant.name} | ${spread(gaps, moves)} | ${mean(gaps)} ms |`);
+    console.log(`| ${variant.name} | ${formatMedianAndRange(gaps, moves)} | ${mean(gaps)} ms |`);
   }
 }

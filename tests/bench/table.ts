@@ -1,6 +1,6 @@
 /** Formats benchmark results as a text table. */
 
-export interface Row {
+export interface BenchmarkRow {
   readonly what: string;
   readonly hb: string;
   readonly aim: string;
@@ -10,7 +10,7 @@ export interface Row {
 /**
  * Formats `median (min–max)` in whole milliseconds, with the number of rounds that gave no result.
  */
-export function spread(found: readonly number[], rounds: number): string {
+export function formatMedianAndRange(found: readonly number[], rounds: number): string {
   const sorted = found.toSorted((one, other) => one - other).map(Math.round);
   const lost = rounds - found.length;
   const failed = lost === 0 ? "" : `, ${lost} of ${rounds} failed`;
@@ -19,8 +19,8 @@ export function spread(found: readonly number[], rounds: number): string {
   return `${median} ms (${sorted[0]}–${sorted.at(-1)})${failed}`;
 }
 
-export function printTable(rows: readonly Row[], rounds: number): void {
-  const columns: readonly (keyof Row)[] = ["what", "hb", "aim", "peers"];
+export function printTable(rows: readonly BenchmarkRow[], rounds: number): void {
+  const columns: readonly (keyof BenchmarkRow)[] = ["what", "hb", "aim", "peers"];
   const all = [
     { what: "", hb: "hb", aim: "aim", peers: "measured before, same scenario" },
     ...rows,

@@ -1,8 +1,8 @@
 /** Moves many virtual IPs with hb and with keepalived. See docs/reference/benchmarks.md. */
 import {
-  clusterFile,
   type HbCommand,
   Lab,
+  labClusterToml,
   type LabNode,
   pause,
 } from "../../src/cli/demo/lab/mod.ts";
@@ -59,7 +59,7 @@ params = { address = "${address}", interface = "eth0" }
 prefer = ["n1"]`).join("");
   const { names: nodes, room } = lab;
   await lab.configure(
-    clusterFile({ nodes, room, deadtime, initdead: "30s", defaults: "", more, groups: [] }),
+    labClusterToml({ nodes, room, deadtime, initdead: "30s", defaults: "", more, groups: [] }),
   );
   for (const node of lab.nodes) node.start();
 }
@@ -239,7 +239,7 @@ export async function compareVirtualIps(hb: HbCommand, sizes: readonly number[])
         print([...row, ...COLUMNS.map((column) => figures[column]?.toFixed(0) ?? "")]);
       } catch (cause) {
         print([...row, `failed: ${(cause as Error).message}`]);
-        if (name === "hb") console.error((await lab.node(1).lastWords()).slice(-4000));
+        if (name === "hb") console.error((await lab.node(1).diagnostics()).slice(-4000));
       } finally {
         await lab.close();
       }

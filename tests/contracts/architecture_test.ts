@@ -3,7 +3,7 @@ import { assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { SEED } from "../support/seed.ts";
 import { mayImport, moduleOf, MODULES } from "./modules.ts";
-import { type Name, readSources, type SourceFile } from "./sources.ts";
+import { type ImportedName, readSources, type SourceFile } from "./sources.ts";
 
 /** Files that may use Deno's API, clocks and timers. */
 const WITH_IO = /^src\/(host|daemon|cli\/demo)\/|^main\.ts$/;
@@ -13,13 +13,13 @@ const PURE =
 const AMBIENT = /\b(Date\.now|new Date\(\)|Math\.random|performance\.now|set(Timeout|Interval)\()/;
 
 const VAGUE = /(^|_)(utils?|helpers?|managers?|misc|common|stuff|things?)(_|\.|$)/;
-const LONGEST_GOLDEN = 150;
+const MAX_GOLDEN_LINES = 150;
 
 /**
  * The only import cycles that are allowed. Type imports count, because a reader has to follow them
  * too. Elsewhere, code that two files share belongs in a third file.
  */
-const CIRCLES: readonly { readonly files: readonly string[]; readonly because: string }[] = [
+const ALLOWED_CYCLES: readonly { readonly files: readonly string[]; readonly because: string }[] = [
   {
     files: ["action", "node", "resource"].map((name) => `src/engine/scheduler/state/${name}.ts`),
     because: "one graph of data: a resource has actions, an action its node, a node its resources",
@@ -81,13 +81,13 @@ Deno.test("the folders of host and daemon have no import cycle", () => {
 });
 
 Deno.test("every module is listed in MODULES and has a mod.ts with a header comment", () => {
-  const rooms = new Set(sources.map(({ path }) => moduleOf(path)));
-  const wrong = [...rooms].flatMap((room) => {
-    if (MODULES[room] === undefined) return [`src/${room} is not in the table`];
-    if (room === "base/std") return [];
-    const face = sources.find(({ path }) => path === `src/${room}/mod.ts`);
-    if (face === undefined) return [`src/${room} has no mod.ts`];
-    return face.text.startsWith("/**") ? [] : [`src/${room}/mod.ts has no header`];
+  const moduleNames = new Set(sources.map(({ path }) => moduleOf(path)));
+  const wrong = [...moduleNames].flatMap((moduleName) => {
+    if (MODULES[moduleName] === undefined) return [`src/${moduleName} is not in the table`];
+    if (moduleName === "base/std") return [];
+    const entryFile = sources.find(({ path }) => path === `src/${moduleName}/mod.ts`);
+    if (entryFile === undefined) return [`src/${moduleName} has no mod.ts`];
+    return entryFile.text.startsWith("/**") ? [] : [`src/${moduleName}/mod.ts has no header`];
   });
   assertEquals(wrong, []);
 });
@@ -153,14 +153,14 @@ Deno.test("no file contains a marker for unfinished work", () => {
 Deno.test("golden files are short enough to review", () => {
   const lines = ({ text }: SourceFile) => text.split("\n").length - 1;
   const goldens = files.filter((file) =>
-    file.path.startsWith("tests/golden/") && lines(file) > LONGEST_GOLDEN
+    file.path.startsWith("tests/golden/") && lines(file) > MAX_GOLDEN_LINES
   );
   assertEquals(goldens.map((file) => `${file.path}: ${lines(file)} lines`), []);
 });
 
 Deno.test("hb run loads the early heartbeat without loading the large modules", () => {
   const early = ["base", "base/std", "model", "engine/wire", "cli", "host", "daemon"];
-  const now = reach(["main.ts", "src/cli/run.ts"], ({ importsNow }) => importsNow);
+  const now = reach(["main.ts", "src/cli/run.ts"], ({ eagerImports }) => eagerImports);
   const heavy = [...now].filter((path) =>
     path.startsWith("src/") && !early.includes(moduleOf(path))
   );
@@ -174,8 +174,8 @@ Deno.test("every source file is reached from main.ts", () => {
 });
 
 Deno.test("the only import cycles are the listed ones", () => {
-  const known = CIRCLES.map(({ files }) => files.join(" "));
-  assertEquals(circles().toSorted(), known.toSorted());
+  const known = ALLOWED_CYCLES.map(({ files }) => files.join(" "));
+  assertEquals(importCycles().toSorted(), known.toSorted());
 });
 
 Deno.test("every export is imported by another source file or by a test", () => {
@@ -211,8 +211,8 @@ Deno.test("no file contains a path or registry of the development machine", () =
   const own = new RegExp(
     ["/wo" + "rk/", "/ro" + "ot/\\.", "regis" + "try\\.", "jsr\\.i" + "o"].join("|"),
   );
-  const knowing = files.filter(({ path, text }) => path !== "deno.lock" && own.test(text));
-  assertEquals(paths(knowing), []);
+  const offending = files.filter(({ path, text }) => path !== "deno.lock" && own.test(text));
+  assertEquals(paths(offending), []);
 });
 
 Deno.test("tests take their random values from the shared seed", () => {
@@ -232,7 +232,7 @@ const paths = (found: readonly SourceFile[]): readonly string[] => found.map(({ 
 /**
  * Returns the names that a file declares and exports, and the values that it re-exports by name.
  */
-function exportsOf({ path, code, links }: SourceFile): readonly Name[] {
+function exportsOf({ path, code, links }: SourceFile): readonly ImportedName[] {
   const declared = code.matchAll(
     /^export (?:async |abstract )*(function|const|class|type|interface) (\w+)/gm,
   );
@@ -241,7 +241,7 @@ function exportsOf({ path, code, links }: SourceFile): readonly Name[] {
       ...{ original: name, name },
       isType: kind === "type" || kind === "interface",
     })),
-    ...links.filter(({ isHandedOn }) => isHandedOn)
+    ...links.filter(({ isReexport }) => isReexport)
       .flatMap(({ names }) => names?.filter(({ isType }) => !isType) ?? []),
   ];
 }
@@ -256,14 +256,14 @@ function usedExports(): ReadonlySet<string> {
   const use = (path: string, name: string): void => {
     if (used.has(`${path} ${name}`)) return;
     used.add(`${path} ${name}`);
-    for (const { target, names, isHandedOn } of linksOf.get(path) ?? []) {
-      const handedOn = names === null ? name : names.find((each) => each.name === name)?.original;
-      if (isHandedOn && handedOn !== undefined) use(target, handedOn);
+    for (const { target, names, isReexport } of linksOf.get(path) ?? []) {
+      const reexported = names === null ? name : names.find((each) => each.name === name)?.original;
+      if (isReexport && reexported !== undefined) use(target, reexported);
     }
   };
   for (const { code, links } of typescript) {
-    for (const { target, names, isHandedOn } of links) {
-      if (isHandedOn) continue;
+    for (const { target, names, isReexport } of links) {
+      if (isReexport) continue;
       const all = names?.map(({ original }) => original) ?? code.match(/\b\w+\b/g) ?? [];
       for (const name of new Set(all)) use(target, name);
     }
@@ -289,7 +289,7 @@ function reach(
 }
 
 /** Returns each import cycle (strongly connected component) as a space-separated list of files. */
-function circles(): readonly string[] {
+function importCycles(): readonly string[] {
   const reached = new Map(sources.map(({ path, imports }) => [path, reach(imports)]));
   const found = sources.map(({ path }) =>
     [...reached.get(path) ?? []].filter((other) => reached.get(other)?.has(path)).toSorted()

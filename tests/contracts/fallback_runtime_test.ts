@@ -1,9 +1,9 @@
 import { assertStringIncludes } from "@std/assert";
-import { CARRIER, fallbackWarning } from "../../tools/denort.ts";
+import { FALLBACK_NPM_PACKAGE, fallbackWarning } from "../../tools/denort.ts";
 
 Deno.test("the fallback warning names the runtime's source, its age and the alternative", () => {
   const warning = fallbackWarning(new Date("2026-07-16T23:00:00Z"));
-  assertStringIncludes(warning, `third-party npm package ${CARRIER}`);
+  assertStringIncludes(warning, `third-party npm package ${FALLBACK_NPM_PACKAGE}`);
   assertStringIncludes(warning, "released on 2025-07-16, 365 days ago");
   assertStringIncludes(warning, "DENORT_BIN");
 });

@@ -4,29 +4,29 @@
  * and of event, and supports one more protocol level. Its behaviour is otherwise the same.
  */
 import { makeExecutable } from "../../tools/executable.ts";
-import { isNewer, ROOT } from "../../tools/suite.ts";
+import { isNewerThanSources, ROOT } from "../../tools/suite.ts";
 
-export const TOMORROW = "9.9.9-tomorrow";
+export const FUTURE_VERSION = "9.9.9-tomorrow";
 const NAME = "hb-tomorrow";
 const COPY = `${ROOT}/.cache/tomorrow`;
 const OWN = ["tests/contracts/future_version.ts", "tests/support/with_more.ts"].map((file) =>
   `${ROOT}/${file}`
 );
 
-export interface Patch {
+export interface SourcePatch {
   readonly file: string;
   /** The text to replace. It must occur exactly once in the file. */
   readonly find: string;
   readonly put: string;
 }
 
-const withMoreIn = (file: string): Patch => {
+const withMoreIn = (file: string): SourcePatch => {
   const up = "../".repeat(file.split("/").length - 2);
   const more = `import { withMore } from "${up}model/with_more.ts";`;
   return { file, find: "import * as v", put: `${more}\nimport * as v` };
 };
 
-export const PATCHES: readonly Patch[] = [
+export const FUTURE_PATCHES: readonly SourcePatch[] = [
   {
     file: "src/engine/wire/levels.ts",
     find: "LEVELS: Levels = { lowest: 1, highest: 3,",
@@ -74,15 +74,15 @@ export const PATCHES: readonly Patch[] = [
 ];
 
 /** Returns the patched text, or null unless the text to replace occurs exactly once. */
-export function apply({ find, put }: Patch, text: string): string | null {
+export function applyPatch({ find, put }: SourcePatch, text: string): string | null {
   const [before, after, ...more] = text.split(find);
   return after === undefined || more.length > 0 ? null : `${before}${put}${after}`;
 }
 
 /** Builds dist/hb-tomorrow, unless it is newer than all its sources. @returns its path. */
-export async function makeTomorrow(): Promise<string> {
+export async function buildFutureVersion(): Promise<string> {
   const path = `${ROOT}/dist/${NAME}`;
-  if (await isNewer(path, OWN)) return path;
+  if (await isNewerThanSources(path, OWN)) return path;
   console.log(`Building dist/${NAME} …`);
   await Deno.remove(COPY, { recursive: true }).catch(() => {});
   await copy("src");
@@ -91,21 +91,21 @@ export async function makeTomorrow(): Promise<string> {
     await Deno.copyFile(`${ROOT}/${file}`, `${COPY}/${file}`);
   }
   await Deno.copyFile(`${ROOT}/tests/support/with_more.ts`, `${COPY}/src/model/with_more.ts`);
-  for (const patch of PATCHES) {
+  for (const patch of FUTURE_PATCHES) {
     const file = `${COPY}/${patch.file}`;
-    const changed = apply(patch, await Deno.readTextFile(file));
+    const changed = applyPatch(patch, await Deno.readTextFile(file));
     if (changed === null) throw new Error(`Cannot patch ${file}: not once in it: ${patch.find}`);
     await Deno.writeTextFile(file, changed);
   }
-  const info = { version: TOMORROW, commit: "tomorrow" };
+  const info = { version: FUTURE_VERSION, commit: "tomorrow" };
   await makeExecutable({ name: NAME, sources: COPY, info });
   return path;
 }
 
-async function copy(room: string): Promise<void> {
-  await Deno.mkdir(`${COPY}/${room}`, { recursive: true });
-  for await (const { name, isDirectory } of Deno.readDir(`${ROOT}/${room}`)) {
-    const path = `${room}/${name}`;
+async function copy(directory: string): Promise<void> {
+  await Deno.mkdir(`${COPY}/${directory}`, { recursive: true });
+  for await (const { name, isDirectory } of Deno.readDir(`${ROOT}/${directory}`)) {
+    const path = `${directory}/${name}`;
     if (isDirectory) await copy(path);
     else await Deno.copyFile(`${ROOT}/${path}`, `${COPY}/${path}`);
   }

@@ -1,22 +1,22 @@
 /** Checks that the patches for the future version still apply, without building it. */
 import { assertEquals } from "@std/assert";
-import { apply, PATCHES } from "./future_version.ts";
+import { applyPatch, FUTURE_PATCHES } from "./future_version.ts";
 
 Deno.test("every future-version patch matches the current sources exactly once", () => {
   const texts = new Map<string, string>();
-  const homeless = PATCHES.filter((patch) => {
+  const unmatched = FUTURE_PATCHES.filter((patch) => {
     const { file } = patch;
     const text = texts.get(file) ??
       Deno.readTextFileSync(new URL(`../../${file}`, import.meta.url));
-    const changed = apply(patch, text);
+    const changed = applyPatch(patch, text);
     texts.set(file, changed ?? text);
     return changed === null;
   });
-  assertEquals(homeless, []);
+  assertEquals(unmatched, []);
 });
 
 Deno.test("the imports that the patches add resolve to src/model/with_more.ts", () => {
-  const found = PATCHES.flatMap(({ file, put }) =>
+  const found = FUTURE_PATCHES.flatMap(({ file, put }) =>
     [...put.matchAll(/from "(\.[^"]+)"/g)].map(([, path = ""]) =>
       new URL(path, `file:///${file}`).pathname
     )
@@ -26,5 +26,5 @@ Deno.test("the imports that the patches add resolve to src/model/with_more.ts", 
 
 Deno.test("applyPatch returns null if the text to replace is missing or occurs twice", () => {
   const patch = { file: "f", find: "b", put: "c" };
-  assertEquals(["abd", "ad", "abbd"].map((text) => apply(patch, text)), ["acd", null, null]);
+  assertEquals(["abd", "ad", "abbd"].map((text) => applyPatch(patch, text)), ["acd", null, null]);
 });

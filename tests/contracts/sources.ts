@@ -19,10 +19,10 @@ export interface SourceFile {
   readonly links: readonly Link[];
   readonly imports: readonly string[];
   /** The imports that are loaded before the file runs, which excludes type and dynamic imports. */
-  readonly importsNow: readonly string[];
+  readonly eagerImports: readonly string[];
 }
 
-export interface Name {
+export interface ImportedName {
   /** The name in the exporting file, before any `as`. */
   readonly original: string;
   /** The local name, after `as`. It equals `original` if there is no `as`. */
@@ -34,12 +34,12 @@ export interface Name {
 export async function readSources(): Promise<readonly SourceFile[]> {
   const map = JSON.parse(await Deno.readTextFile(`${ROOT}deno.json`)).imports;
   const found: SourceFile[] = [];
-  const rooms = [""];
-  for (let room = rooms.pop(); room !== undefined; room = rooms.pop()) {
-    for await (const { name, isDirectory, isFile } of Deno.readDir(`${ROOT}${room}`)) {
-      const path = `${room}${name}`;
+  const directories = [""];
+  for (let directory = directories.pop(); directory !== undefined; directory = directories.pop()) {
+    for await (const { name, isDirectory, isFile } of Deno.readDir(`${ROOT}${directory}`)) {
+      const path = `${directory}${name}`;
       if (isDirectory && ![".git", ".cache", "dist", "coverage"].includes(name)) {
-        rooms.push(`${path}/`);
+        directories.push(`${path}/`);
       }
       // In a linked git worktree, `.git` is a file.
       if (!isFile || name === ".git" || name.endsWith(".png")) continue;
@@ -52,7 +52,7 @@ export async function readSources(): Promise<readonly SourceFile[]> {
         code: codeOf(text),
         links,
         imports: links.map(({ target }) => target),
-        importsNow: linksOf(path, now, map).map(({ target }) => target),
+        eagerImports: linksOf(path, now, map).map(({ target }) => target),
       });
     }
   }
@@ -66,9 +66,9 @@ function codeOf(text: string): string {
 interface Link {
   readonly target: string;
   /** True for a re-export (`export … from`). */
-  readonly isHandedOn: boolean;
+  readonly isReexport: boolean;
   /** The imported names. Null if the statement lists none, as in `import *`. */
-  readonly names: readonly Name[] | null;
+  readonly names: readonly ImportedName[] | null;
 }
 
 /**
@@ -80,7 +80,7 @@ function linksOf(
   text: string,
   map: Readonly<Record<string, string>>,
 ): readonly Link[] {
-  return [...text.matchAll(LINKS)].flatMap(([, word, type, list, from, late, types]) => {
+  return [...text.matchAll(LINKS)].flatMap(([, keyword, type, list, from, late, types]) => {
     const name = from ?? late ?? types ?? "";
     const target = map[name] ?? name;
     if (!target.startsWith(".")) return [];
@@ -93,7 +93,7 @@ function linksOf(
       target: target === name
         ? new URL(target, `file:///${path}`).pathname.slice(1)
         : target.slice(2),
-      isHandedOn: word === "export",
+      isReexport: keyword === "export",
       names: names ?? null,
     }];
   });

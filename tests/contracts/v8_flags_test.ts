@@ -1,5 +1,5 @@
 import { assertMatch, assertStringIncludes } from "@std/assert";
-import { run } from "../../tools/command.ts";
+import { runCommand } from "../../tools/command.ts";
 import { V8_FLAGS } from "../../tools/v8_flags.ts";
 
 /** Fills the old generation in small steps, and returns to the event loop after each. */
@@ -12,7 +12,7 @@ const ALLOCATE = `
 
 async function outputOf(flags: string, script: string): Promise<string> {
   const argv = [Deno.execPath(), "eval", "--no-config", `${V8_FLAGS},${flags}`, script] as const;
-  return (await run(argv)).output;
+  return (await runCommand(argv)).output;
 }
 
 Deno.test("V8 marks the heap between events, so garbage does not accumulate", async () => {

@@ -4,22 +4,22 @@
  */
 import { Random } from "../../src/base/mod.ts";
 import type { NodeName } from "../../src/model/mod.ts";
-import type { Cluster } from "./cluster.ts";
-import type { Struck } from "./fault.ts";
-import { drawFocused } from "./focus.ts";
-import type { Story } from "./story.ts";
+import type { SimulatedCluster } from "./cluster.ts";
+import type { ScheduledFault } from "./fault.ts";
+import { generateFocusedRun } from "./focus.ts";
+import type { RunSpec } from "./story.ts";
 
 /**
  * Generates a run that removes addresses during network partitions, moves, pauses and daemon
  * restarts.
  */
-export function drawRemovals(seed: number): Story {
+export function generateAddressRemovalRun(seed: number): RunSpec {
   const random = new Random(seed).fork();
-  const story = drawFocused(seed, random.pick(["cuts", "late", "busy", "fencing"] as const));
-  const { nodes, deadtime } = story.config;
-  const others = story.faults.filter(({ at }) => at < 24 * deadtime);
+  const spec = generateFocusedRun(seed, random.pick(["cuts", "late", "busy", "fencing"] as const));
+  const { nodes, deadtime } = spec.config;
+  const others = spec.faults.filter(({ at }) => at < 24 * deadtime);
   const removals = others.flatMap(({ at }) =>
-    nodes.map(({ name: node }): Struck => ({
+    nodes.map(({ name: node }): ScheduledFault => ({
       at: at + random.between(0, deadtime),
       fault: {
         kind: "removeAddress",
@@ -30,14 +30,19 @@ export function drawRemovals(seed: number): Story {
     }))
   );
   const faults = [...others, ...removals].toSorted((one, other) => one.at - other.at);
-  return { ...story, load: "removals", faults };
+  return { ...spec, load: "removals", faults };
 }
 
 /**
  * Removes a running resource, which stands in for a virtual IP, and attempts a repair after
  * `delay`. Unlike in the daemon, a stop does not cancel the repair.
  */
-export function removeAddress(cluster: Cluster, node: NodeName, nth: number, delay: number): void {
+export function removeAddress(
+  cluster: SimulatedCluster,
+  node: NodeName,
+  nth: number,
+  delay: number,
+): void {
   const { running, clock } = cluster.host(node);
   const resource = [...running][nth % Math.max(1, running.size)];
   if (resource === undefined) return;
@@ -50,7 +55,7 @@ export function removeAddress(cluster: Cluster, node: NodeName, nth: number, del
     const isAllowed = daemon.node.mayClaimAddress(resource, clock.at(cluster.now));
     cluster.note(node, `${resource} is ${isAllowed ? "" : "not "}restored`);
     if (isAllowed) running.add(resource);
-    else cluster.give(node, daemon, { kind: "addressInterface", resource, state: "down" });
+    else cluster.deliver(node, daemon, { kind: "addressInterface", resource, state: "down" });
   };
   cluster.onHost(node, delay, repair);
 }

@@ -1,17 +1,17 @@
 /** Simulates resource agents: their duration, their results, and the effect of killing one. */
 import type { Operation, Outcome } from "../../src/engine/executor/mod.ts";
 import { later, type NodeName } from "../../src/model/mod.ts";
-import type { Cluster, Daemon } from "./cluster.ts";
-import { attemptOn } from "./frozen_services.ts";
+import type { SimulatedCluster, SimulatedDaemon } from "./cluster.ts";
+import { simulateHealthCheck } from "./frozen_services.ts";
 
-export class AgentRuns {
-  constructor(private readonly cluster: Cluster) {}
+export class SimulatedAgents {
+  constructor(private readonly cluster: SimulatedCluster) {}
 
-  run(name: NodeName, daemon: Daemon, operation: Operation): void {
+  run(name: NodeName, daemon: SimulatedDaemon, operation: Operation): void {
     const { cluster } = this;
     const host = cluster.host(name);
     if (operation.attempt !== undefined) {
-      const [checkResult, took] = attemptOn(host, operation, cluster.now);
+      const [checkResult, took] = simulateHealthCheck(host, operation, cluster.now);
       const outcome: Outcome = { kind: "exited", status: 0, output: "", notes: [], checkResult };
       return cluster.onHost(
         name,
@@ -20,7 +20,7 @@ export class AgentRuns {
       );
     }
     const { id } = operation.resource;
-    const hangs = host.mishapOf(operation.action, id) === "hangs";
+    const hangs = host.agentFaultOf(operation.action, id) === "hangs";
     // Wait for an agent that an earlier generation of the daemon left running.
     const begins = Math.max(cluster.now, host.busyUntil.get(id) ?? 0);
     const took = begins - cluster.now + (hangs ? operation.timeout : host.duration(operation));
@@ -34,7 +34,7 @@ export class AgentRuns {
         ? { kind: "timedOut", after: took, output: "" }
         : host.perform(operation, cluster.now);
       cluster.onAgent(name, operation, outcome);
-      this.#score(name, daemon, operation, outcome);
+      this.#setPromotionScore(name, daemon, operation, outcome);
       const failure = hangs ? "hangs and is killed" : "is not installed";
       const end = outcome.kind === "exited" ? `exits ${outcome.status}` : failure;
       cluster.note(name, `${operation.action} ${id} ${end}`);
@@ -42,7 +42,7 @@ export class AgentRuns {
     });
   }
 
-  cancel(name: NodeName, daemon: Daemon, id: number): void {
+  cancel(name: NodeName, daemon: SimulatedDaemon, id: number): void {
     const operation = daemon.agents.get(id);
     if (operation === undefined) return;
     const host = this.cluster.host(name);
@@ -53,12 +53,17 @@ export class AgentRuns {
   }
 
   /** Sets the promotion score, as the agent of a promotable clone does after a start. */
-  #score(name: NodeName, daemon: Daemon, operation: Operation, outcome: Outcome): void {
+  #setPromotionScore(
+    name: NodeName,
+    daemon: SimulatedDaemon,
+    operation: Operation,
+    outcome: Outcome,
+  ): void {
     const { cluster } = this;
     const value = cluster.host(name).scoreAfter(operation, outcome);
     if (value === null) return;
     const attribute = `master-${operation.resource.id.replace(/:\d+$/, "")}`;
-    cluster.give(name, daemon, {
+    cluster.deliver(name, daemon, {
       kind: "request",
       id: 0,
       request: { kind: "attribute", node: name, name: attribute, value, scope: "reboot" },
@@ -68,13 +73,13 @@ export class AgentRuns {
 
   #finish(
     name: NodeName,
-    daemon: Daemon,
+    daemon: SimulatedDaemon,
     operation: number,
     outcome: Outcome,
     took: number,
   ): void {
     this.cluster.onHost(name, 0, () => {
-      this.cluster.give(name, daemon, {
+      this.cluster.deliver(name, daemon, {
         kind: "agentFinished",
         operation,
         outcome,

@@ -3,26 +3,28 @@
  * guarantee.
  */
 import {
-  casesOf,
-  type Column,
-  COLUMNS,
-  describeCase,
+  describePairCase,
+  GUARANTEE_COLUMNS,
+  type GuaranteeColumn,
   type PairCase,
-  sampleOf,
+  pairCasesOf,
+  samplePairCases,
 } from "./pair_cases.ts";
-import { playPair } from "./play_pair.ts";
+import { runFaultPair } from "./play_pair.ts";
 
 /**
  * Returns the exit status. `named` is a column, `all`, or `COLUMN:N` to print the trace of one
  * case.
  */
-export function playAllPairs(named: string, sampled: number | null): number {
+export function runAllFaultPairs(named: string, sampled: number | null): number {
   const [column, number] = named.split(":");
-  if (number !== undefined) return tellCase(casesOf(column as Column)[Number(number)]);
+  if (number !== undefined) {
+    return printCaseTrace(pairCasesOf(column as GuaranteeColumn)[Number(number)]);
+  }
   let bad = 0, runs = 0, missed = 0;
   const tally: string[] = [];
-  for (const each of COLUMNS.filter((one) => named === "all" || one === named)) {
-    const cases = sampled === null ? casesOf(each) : sampleOf(each, sampled);
+  for (const each of GUARANTEE_COLUMNS.filter((one) => named === "all" || one === named)) {
+    const cases = sampled === null ? pairCasesOf(each) : samplePairCases(each, sampled);
     const outcomes = cases.map(outcomeOf);
     const count = (of: Outcome) => outcomes.filter((outcome) => outcome === of).length;
     tally.push(
@@ -40,17 +42,21 @@ export function playAllPairs(named: string, sampled: number | null): number {
 type Outcome = "kept" | "broken" | "not placed";
 
 function outcomeOf(one: PairCase): Outcome {
-  const { placed, violation } = playPair(one);
+  const { placed, violation } = runFaultPair(one);
   if (!placed) return "not placed";
   if (violation === null) return "kept";
-  const number = casesOf(one.column).findIndex((each) => describeCase(each) === describeCase(one));
-  console.log(`${describeCase(one)}: ${violation}\n  deno task sim pairs ${one.column}:${number}`);
+  const number = pairCasesOf(one.column).findIndex((each) =>
+    describePairCase(each) === describePairCase(one)
+  );
+  console.log(
+    `${describePairCase(one)}: ${violation}\n  deno task sim pairs ${one.column}:${number}`,
+  );
   return "broken";
 }
 
-function tellCase(one: PairCase | undefined): number {
+function printCaseTrace(one: PairCase | undefined): number {
   if (one === undefined) return 1;
-  const { log, violation } = playPair(one, true);
-  console.log([...log, describeCase(one), violation ?? "as promised"].join("\n"));
+  const { log, violation } = runFaultPair(one, true);
+  console.log([...log, describePairCase(one), violation ?? "as promised"].join("\n"));
   return violation === null ? 0 : 1;
 }

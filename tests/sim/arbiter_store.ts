@@ -4,18 +4,18 @@ import type { Instant, NodeName } from "../../src/model/mod.ts";
 import { SimulatedStore } from "../unit/engine/arbiter/simulated_store.ts";
 
 export class ArbiterStore {
-  readonly unreachedBy = new Set<NodeName>();
+  readonly unreachableFrom = new Set<NodeName>();
   /** Nodes that cannot reach the store even after `repair`. */
-  readonly neverReachedBy = new Set<NodeName>();
+  readonly permanentlyUnreachableFrom = new Set<NodeName>();
   isUp = true;
   readonly #votes = new Map<string, SimulatedStore>();
 
   /** @param rate the speed of the store's clock relative to simulation time. */
   constructor(private readonly rate: number = 1) {}
 
-  mend(): void {
+  repair(): void {
     this.isUp = true;
-    this.unreachedBy.clear();
+    this.unreachableFrom.clear();
   }
 
   /** The node that holds the vote of the first held key. Null if no key is held. */
@@ -23,12 +23,13 @@ export class ArbiterStore {
     return [...this.#votes.values()].find(({ holder }) => holder !== null)?.holder ?? null;
   }
 
-  reachedBy(name: NodeName): boolean {
-    return this.isUp && !this.unreachedBy.has(name) && !this.neverReachedBy.has(name);
+  isReachableFrom(name: NodeName): boolean {
+    return this.isUp && !this.unreachableFrom.has(name) &&
+      !this.permanentlyUnreachableFrom.has(name);
   }
 
   /** Expires all leases early, as a rollback of the store would. */
-  forget(): void {
+  expireLeases(): void {
     for (const vote of this.#votes.values()) vote.endLeaseTooEarly();
   }
 

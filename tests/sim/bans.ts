@@ -2,28 +2,28 @@
 import type { Random } from "../../src/base/mod.ts";
 import {
   bansNode,
+  configPartsByName,
   type Instant,
   type NodeName,
-  partsOf,
   type ResourceId,
 } from "../../src/model/mod.ts";
 import type { Request } from "../../src/engine/node/mod.ts";
-import type { Cluster } from "./cluster.ts";
-import type { Fault, Struck } from "./fault.ts";
+import type { SimulatedCluster } from "./cluster.ts";
+import type { Fault, ScheduledFault } from "./fault.ts";
 import { Violation } from "./violation.ts";
 
 type BanCommand = Request & { readonly kind: "ban" | "clear" };
 
 /** Each ban has its own ID, and is submitted close to one of the faults. */
-export const drawBans = (
+export const generateBans = (
   random: Random,
   names: readonly NodeName[],
-  faults: readonly Struck[],
-): Struck[] =>
+  faults: readonly ScheduledFault[],
+): ScheduledFault[] =>
   faults.filter(() => random.chance(0.2)).flatMap((fault, index) => {
     const at = fault.at + random.pick([-500, -20, -1, 1, 300, 1500]);
     const ban = { name: random.pick(["g0", "r1_0"]), id: `ban${index}`, promoted: false };
-    const ask = (after: number, request: Request): Struck => ({
+    const ask = (after: number, request: Request): ScheduledFault => ({
       at: at + after,
       fault: { kind: "ask", node: random.pick(names), request },
     });
@@ -45,12 +45,12 @@ export const drawBans = (
 /** Keeps these requests apart from those of other parts of the simulator. */
 const FIRST_ID = 1_000_000_000;
 
-export class BanWatch {
+export class BanChecker {
   readonly #commands: { request: BanCommand; problem?: string | null }[] = [];
   /** When each node logged its latest setting. */
   readonly #changedAt = new Map<NodeName, Instant>();
 
-  constructor(private readonly cluster: Cluster) {
+  constructor(private readonly cluster: SimulatedCluster) {
     const next = cluster.onEffect;
     cluster.onEffect = (name, effect) => {
       next(name, effect);
@@ -73,7 +73,13 @@ export class BanWatch {
     if (daemon === undefined) return true;
     const id = FIRST_ID + this.#commands.push({ request }) - 1;
     cluster.note(node, `command ${JSON.stringify(request)}`);
-    cluster.give(node, daemon, { kind: "request", id, request, confirm: true, wall: cluster.now });
+    cluster.deliver(node, daemon, {
+      kind: "request",
+      id,
+      request,
+      confirm: true,
+      wall: cluster.now,
+    });
     return true;
   }
 
@@ -112,7 +118,8 @@ export class BanWatch {
   #checkAllowed(node: NodeName, resource: ResourceId): void {
     const { daemons, config, now } = this.cluster;
     const ban = daemons.get(node)?.node.snapshot(now).bans?.find((one) =>
-      bansNode(one, node) && partsOf(config).get(one.resource)?.resources.includes(resource)
+      bansNode(one, node) &&
+      configPartsByName(config).get(one.resource)?.resources.includes(resource)
     );
     if (ban !== undefined) throw new Violation(`${resource} runs on ${node} despite ${ban.id}`);
   }

@@ -1,11 +1,13 @@
 /** No node may be declared dead while the stalls of a busy host are shorter than its lease. */
 import { assertEquals } from "@std/assert";
-import { drawFocused } from "./focus.ts";
-import { playStory } from "./play_story.ts";
+import { generateFocusedRun } from "./focus.ts";
+import { executeRun } from "./play_story.ts";
 
 for (let seed = 1; seed <= 8; seed += 1) {
   Deno.test(`simulator: busy hosts cause no false node death and no resource stop (seed ${seed})`, () => {
-    const { summary, violation, log } = playStory(drawFocused(seed, "busy"), { telling: true });
+    const { summary, violation, log } = executeRun(generateFocusedRun(seed, "busy"), {
+      logging: true,
+    });
     assertEquals(violation, null, summary);
     assertEquals(
       log.filter((line) =>

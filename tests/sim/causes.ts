@@ -1,11 +1,11 @@
 /** The scope of each fault and command: the stops and the fencing that it can require. */
-import { LEASE_PART } from "../../src/engine/membership/mod.ts";
+import { LEASE_FRACTION } from "../../src/engine/membership/mod.ts";
 import type { Millis, NodeName } from "../../src/model/mod.ts";
 import type { Request } from "../../src/engine/node/mod.ts";
-import type { Cluster } from "./cluster.ts";
+import type { SimulatedCluster } from "./cluster.ts";
 import type { Fault } from "./fault.ts";
 
-export interface Cause {
+export interface DisruptionCause {
   /** These nodes may lose their lease, or be fenced. */
   readonly unreliable?: readonly NodeName[];
   /** The resources of these nodes may move away. */
@@ -25,15 +25,19 @@ export interface Cause {
 }
 
 /** The longest restart that the inherited lease covers. The lease file lags behind the last echo. */
-const longestRestart = ({ config: { deadtime, keepalive, watchdog } }: Cluster): Millis =>
-  Math.min(deadtime * LEASE_PART - 3 * keepalive, (watchdog?.timeout ?? Infinity) / 2);
+const maxCoveredRestart = (
+  { config: { deadtime, keepalive, watchdog } }: SimulatedCluster,
+): Millis =>
+  Math.min(deadtime * LEASE_FRACTION - 3 * keepalive, (watchdog?.timeout ?? Infinity) / 2);
 
 /** Returns null if the fault requires nothing. A cause without a scope can only change scores. */
-export function causeOf(fault: Fault, cluster: Cluster): Cause | null {
+export function disruptionCauseOf(fault: Fault, cluster: SimulatedCluster): DisruptionCause | null {
   const lasts = "for" in fault ? { for: fault.for } : {};
   switch (fault.kind) {
     case "kill":
-      return fault.for <= longestRestart(cluster) ? null : { unreliable: [fault.node], ...lasts };
+      return fault.for <= maxCoveredRestart(cluster)
+        ? null
+        : { unreliable: [fault.node], ...lasts };
     // `HarmChecker` observes absent daemons, failed agents and dead services directly on the hosts.
     case "crash":
     case "mishap":
@@ -93,7 +97,7 @@ export function causeOf(fault: Fault, cluster: Cluster): Cause | null {
   }
 }
 
-function causeOfRequest(request: Request): Cause {
+function causeOfRequest(request: Request): DisruptionCause {
   switch (request.kind) {
     case "standby":
       return { evacuated: request.on ? [request.node] : [], for: request.lasts ?? 0 };

@@ -7,56 +7,56 @@ import {
   type NodeName,
   reasonText,
 } from "../../src/model/mod.ts";
-import { verify } from "../unit/engine/scheduler/verify.ts";
-import type { Daemon } from "./cluster.ts";
-import { NoticeWatch } from "./notices.ts";
-import { Operator } from "./operator.ts";
-import { Promises, Sequence } from "./promises.ts";
-import type { Stage } from "./scene.ts";
-import { isWholeOn, unsettled } from "./settled.ts";
+import { planViolations } from "../unit/engine/scheduler/verify.ts";
+import type { SimulatedDaemon } from "./cluster.ts";
+import { NotificationChecker } from "./notices.ts";
+import { SimulatedOperator } from "./operator.ts";
+import { ExclusionChecker, StartOrderChecker } from "./promises.ts";
+import type { RunContext } from "./scene.ts";
+import { findConvergenceProblem, isUnitFullyActiveOn } from "./settled.ts";
 import { Violation } from "./violation.ts";
 
 export { Violation };
 
 /** Observes a cluster from outside, and throws a `Violation` if an invariant fails. */
-export class Watch {
-  readonly operator: Operator;
-  readonly #epochs = new WeakMap<Daemon, Epoch>();
+export class InvariantChecker {
+  readonly operator: SimulatedOperator;
+  readonly #epochs = new WeakMap<SimulatedDaemon, Epoch>();
   readonly #plans = new Map<NodeName, unknown>();
-  readonly #promises: Promises;
-  readonly #sequence: Sequence;
-  readonly #notices = new NoticeWatch();
-  #calmSince: Instant | null = null;
-  #still = false;
+  readonly #exclusion: ExclusionChecker;
+  readonly #startOrder: StartOrderChecker;
+  readonly #notifications = new NotificationChecker();
+  #faultsEndedAt: Instant | null = null;
+  #expectsIdle = false;
 
-  constructor(private readonly scene: Stage) {
-    this.operator = new Operator(scene);
-    this.#promises = new Promises(scene);
-    this.#sequence = new Sequence(scene);
+  constructor(private readonly context: RunContext) {
+    this.operator = new SimulatedOperator(context);
+    this.#exclusion = new ExclusionChecker(context);
+    this.#startOrder = new StartOrderChecker(context);
   }
 
-  afterStep(name: NodeName, daemon: Daemon): void {
+  afterStep(name: NodeName, daemon: SimulatedDaemon): void {
     // Check the epoch only every 20 events, because a snapshot costs more than a step.
-    if (this.scene.cluster.events % 20 === 0) this.#epochsNeverGoBack(name, daemon);
-    this.#plansAreSound(name, daemon);
-    this.#sequence.afterStep();
-    if (this.scene.strict) this.#promises.check();
+    if (this.context.cluster.events % 20 === 0) this.#checkEpochMonotonic(name, daemon);
+    this.#checkPlan(name, daemon);
+    this.#startOrder.afterStep();
+    if (this.context.strict) this.#exclusion.check();
   }
 
   /** Called when an agent starts, with a null outcome, and again when it exits. */
   onAgent(name: NodeName, operation: Operation, outcome: Outcome | null): void {
     const { id } = operation.resource;
-    if (operation.action === "start" && outcome === null && this.scene.strict) {
-      this.#sequence.atStart(id, name);
-      if (this.scene.load === "world") this.#promises.atStart(id, name);
+    if (operation.action === "start" && outcome === null && this.context.strict) {
+      this.#startOrder.atStart(id, name);
+      if (this.context.load === "world") this.#exclusion.atStart(id, name);
     }
-    if (outcome === null) this.#releaseKeepsOrder(name, operation);
+    if (outcome === null) this.#checkLocalStopOrder(name, operation);
     else this.operator.onAgent(name, operation, outcome);
-    this.#notices.onAgent(name, operation, outcome, this.scene.cluster.now);
+    this.#notifications.onAgent(name, operation, outcome, this.context.cluster.now);
   }
 
-  #releaseKeepsOrder(name: NodeName, operation: Operation): void {
-    const { cluster } = this.scene;
+  #checkLocalStopOrder(name: NodeName, operation: Operation): void {
+    const { cluster } = this.context;
     const blocker = cluster.host(name).blockerOf(operation);
     if (blocker === null) return;
     if (cluster.daemons.get(name)?.node.snapshot(cluster.now).phase !== "releasing") return;
@@ -64,64 +64,64 @@ export class Watch {
     throw new Violation(`${action} of ${resource.id} begins while ${blocker} runs on ${name}`);
   }
 
-  #epochsNeverGoBack(name: NodeName, daemon: Daemon): void {
-    const { epoch } = daemon.node.snapshot(this.scene.cluster.now);
+  #checkEpochMonotonic(name: NodeName, daemon: SimulatedDaemon): void {
+    const { epoch } = daemon.node.snapshot(this.context.cluster.now);
     if (epoch === null) return;
     const before = this.#epochs.get(daemon) ?? null;
     if (compareEpochs(epoch, before) < 0) throw new Violation(`${name}: its epoch went back`);
     this.#epochs.set(daemon, epoch);
   }
 
-  #plansAreSound(name: NodeName, { node }: Daemon): void {
+  #checkPlan(name: NodeName, { node }: SimulatedDaemon): void {
     const plan = node.lastPlan;
     if (plan === null || plan === this.#plans.get(name)) return;
     this.#plans.set(name, plan);
-    const wrong = verify(plan.transition, plan.input);
+    const wrong = planViolations(plan.transition, plan.input);
     if (wrong.length > 0) throw new Violation(`${name}: ${wrong.join("; ")}`);
     const [first] = plan.transition.actions;
-    if (this.#still && first !== undefined) {
+    if (this.#expectsIdle && first !== undefined) {
       throw new Violation(`not settled any more: ${first.id} because ${reasonText(first.because)}`);
     }
   }
 
   /** Marks the end of the faults. Agents no longer fail from now on. */
-  calm(): void {
-    for (const host of this.scene.cluster.hosts.values()) host.reliable = true;
-    this.#calmSince = this.scene.cluster.now;
+  endFaults(): void {
+    for (const host of this.context.cluster.hosts.values()) host.reliable = true;
+    this.#faultsEndedAt = this.context.cluster.now;
   }
 
   /** Makes any further planned action a violation. */
-  nothingMore(): void {
-    this.#still = true;
+  expectIdle(): void {
+    this.#expectsIdle = true;
   }
 
   /** Returns the reason why the cluster has not converged, or null if it has. */
-  settled(): string | null {
-    const problem = unsettled(this.scene);
-    if (problem !== null || this.#calmSince === null) return problem;
-    const [missing] = this.#notices.missing(
-      this.#calmSince,
-      (id, name) => isWholeOn(id, name, this.scene),
+  convergenceProblem(): string | null {
+    const problem = findConvergenceProblem(this.context);
+    if (problem !== null || this.#faultsEndedAt === null) return problem;
+    const [missing] = this.#notifications.missing(
+      this.#faultsEndedAt,
+      (id, name) => isUnitFullyActiveOn(id, name, this.context),
     );
     return missing === undefined ? null : `no notice after the ${missing}`;
   }
 }
 
 /** Repairs all temporary faults, powers the hosts on and starts their daemons. */
-export function mend({ cluster }: Stage): void {
+export function repairAllFaults({ cluster }: RunContext): void {
   cluster.network.heal();
-  cluster.network.clearUp();
-  cluster.mail.mishandlings.clear();
-  cluster.outside.mend();
+  cluster.network.restoreUsualConditions();
+  cluster.transport.datagramFaults.clear();
+  cluster.external.repair();
   cluster.readiness.repairAll();
   for (const name of cluster.names) {
     const host = cluster.host(name);
     // Peers reject a daemon whose generation is older than its clone's, so restart it.
-    if (host.hadTwin) cluster.kill(name);
-    host.hadTwin = false;
+    if (host.wasCloned) cluster.kill(name);
+    host.wasCloned = false;
     host.powered = true;
-    host.disk.refuses = null;
-    host.mishaps.clear();
+    host.disk.writeError = null;
+    host.agentFaults.clear();
     host.faults.clear();
     cluster.thaw(name);
     cluster.resume(name);

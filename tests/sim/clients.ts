@@ -12,12 +12,12 @@ import {
   unitsOf,
 } from "../../src/model/mod.ts";
 import type { Operation, Outcome } from "../../src/engine/executor/mod.ts";
-import type { Cluster } from "./cluster.ts";
-import { RETRY_LIMIT } from "./draw_outages.ts";
+import type { SimulatedCluster } from "./cluster.ts";
+import { MAX_RETRY_WAIT } from "./draw_outages.ts";
 import { Violation } from "./violation.ts";
-import type { Host } from "./world.ts";
+import type { SimulatedHost } from "./world.ts";
 
-export interface Clients {
+export interface ClientExpectation {
   /** The service that the clients use. Its whole group must run. */
   readonly resource: ResourceId;
   /** When the observation ends, relative to the start of the run. */
@@ -30,7 +30,7 @@ const RECOVERY: Millis = 3000;
 /** The check intervals that hb may need beyond `fall`. */
 const SPARE_INTERVALS = 2;
 
-export class ClientWatch {
+export class AvailabilityChecker {
   readonly #service: ResourceConfig;
   readonly #group: readonly ResourceId[];
   /** The last sample at which each condition was met, or could not be met. */
@@ -38,7 +38,7 @@ export class ClientWatch {
   #startFailedAt = -Infinity;
   #startsDuringOutage = 0;
 
-  constructor(private readonly cluster: Cluster, { resource, until }: Clients) {
+  constructor(private readonly cluster: SimulatedCluster, { resource, until }: ClientExpectation) {
     const members = unitsOf(cluster.config).map((unit) => unit.members)
       .find((each) => each.some(({ id }) => id === resource)) ?? [];
     this.#service = members.find(({ id }) => id === resource) as ResourceConfig;
@@ -66,7 +66,7 @@ export class ClientWatch {
     return this.cluster.hosts.values().every((host) => !this.#hasBackend(host));
   }
 
-  #hasBackend({ faults }: Host): boolean {
+  #hasBackend({ faults }: SimulatedHost): boolean {
     return faults.find("backendDown", this.#service.id) === undefined;
   }
 
@@ -81,7 +81,7 @@ export class ClientWatch {
       .filter(({ running }) => this.#group.every((member) => running.has(member)));
     this.#expect(`${id} runs nowhere`, active.length > 0 || able.length === 0);
     // A slow start ends by itself, so it counts as service.
-    const serves = (host: Host): boolean => this.#hasBackend(host);
+    const serves = (host: SimulatedHost): boolean => this.#hasBackend(host);
     this.#expect(`${id} serves no client`, active.some(serves) || !able.some(serves));
     cluster.at(later(cluster.now, SAMPLE_INTERVAL), () => this.#sample(until));
   }
@@ -92,7 +92,7 @@ export class ClientWatch {
     this.#metAt.set(problem, metAt);
     const { interval = 0, fall = 0 } = this.#service.check ?? {};
     const detection = Math.max(deadtime, (fall + SPARE_INTERVALS) * interval);
-    const from = Math.max(metAt, Math.min(this.#startFailedAt, metAt) + RETRY_LIMIT);
+    const from = Math.max(metAt, Math.min(this.#startFailedAt, metAt) + MAX_RETRY_WAIT);
     if (now <= from + detection + RECOVERY) return;
     throw new Violation(
       `unavailable: ${problem} for ${Math.round(now - metAt)} ms, although a host could`,

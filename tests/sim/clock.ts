@@ -27,7 +27,7 @@ export class HostClock {
   }
 
   /** Accounts for a pause of the virtual machine, during which the clock did not advance. */
-  stand(length: Millis): void {
+  pauseFor(length: Millis): void {
     this.#since += length;
   }
 

@@ -14,62 +14,75 @@ import {
 } from "../../src/model/mod.ts";
 import type { Operation, Outcome } from "../../src/engine/executor/mod.ts";
 import type { Effect, Input } from "../../src/engine/node/mod.ts";
-import { AgentRuns } from "./agent_runs.ts";
+import { SimulatedAgents } from "./agent_runs.ts";
 import { HostClock } from "./clock.ts";
 import { ConfigAdmin } from "./config_admin.ts";
-import { begin, type Daemon, KEYS, type Make, PLAIN } from "./daemon.ts";
-import { lookAtFile, textOf } from "./given_file.ts";
-import { Mail } from "./mail.ts";
-import { Network, type Weather } from "./network.ts";
-import { Outside } from "./outside.ts";
-import { Queue } from "./queue.ts";
+import {
+  type HardwareProfile,
+  IDEAL_HARDWARE,
+  type SimulatedDaemon,
+  startDaemon,
+  TEST_KEYS,
+} from "./daemon.ts";
+import { configTextOf, executeFileEffect } from "./given_file.ts";
+import { DatagramTransport } from "./mail.ts";
+import { type NetworkConditions, SimulatedNetwork } from "./network.ts";
+import { ExternalDevices } from "./outside.ts";
+import { EventQueue } from "./queue.ts";
 import { SimulatedReadiness } from "./readiness.ts";
-import type { Told } from "./told.ts";
-import { reworded } from "./versions.ts";
+import type { TraceEntry } from "./told.ts";
+import { rewriteForVersion } from "./versions.ts";
 import { Violation } from "./violation.ts";
-import { type AgentTemper, Host, write } from "./world.ts";
+import { type AgentProfile, SimulatedHost, writeSavedState } from "./world.ts";
 
-export { type Daemon, KEYS, LINK, type Make, PLAIN, randomOf } from "./daemon.ts";
-export { RELEASE } from "./versions.ts";
+export {
+  type HardwareProfile,
+  IDEAL_HARDWARE,
+  randomForGeneration,
+  type SimulatedDaemon,
+  TEST_KEYS,
+  TEST_LINK,
+} from "./daemon.ts";
+export { CURRENT_RELEASE } from "./versions.ts";
 
 /** More events than this at a single instant indicate a livelock in the engine. */
-const BUSIEST = 2000;
+const MAX_EVENTS_PER_INSTANT = 2000;
 /**
  * The event rate that counts as a message storm, per second and per node pair or resource. It is
  * ten times the usual rate.
  */
-const STORM = 100;
+const STORM_RATE = 100;
 /**
  * The rate is averaged over this many seconds, because several configuration changes on five nodes
  * exceed it for about a second.
  */
 const STORM_WINDOW = 3;
 
-export class Cluster {
+export class SimulatedCluster {
   now = instant(1000);
   events = 0;
-  readonly hosts = new Map<NodeName, Host>();
-  readonly daemons = new Map<NodeName, Daemon>();
+  readonly hosts = new Map<NodeName, SimulatedHost>();
+  readonly daemons = new Map<NodeName, SimulatedDaemon>();
   readonly names: readonly NodeName[];
   /** Maps the name of each cloned host to the node whose identity it duplicates. */
   readonly clones = new Map<NodeName, NodeName>();
-  readonly network: Network;
-  readonly mail: Mail;
-  readonly outside: Outside;
+  readonly network: SimulatedNetwork;
+  readonly transport: DatagramTransport;
+  readonly external: ExternalDevices;
   readonly admin: ConfigAdmin = new ConfigAdmin(this);
   readonly readiness: SimulatedReadiness = new SimulatedReadiness(this);
   /** The trace of the run. Entries are added only while `logging` is true. */
-  readonly log: Told[] = [];
-  telling = true;
+  readonly log: TraceEntry[] = [];
+  logging = true;
   /** If true, each daemon records its inputs, so that a snapshot rollback can replay them. */
-  recording = false;
-  readonly #agents = new AgentRuns(this);
-  readonly #queue = new Queue();
+  recordsInputs = false;
+  readonly #agents = new SimulatedAgents(this);
+  readonly #queue = new EventQueue();
   /** The end of the current storm detection window, and the event count at its start. */
   #window = { until: instant(0), events: 0 };
   readonly #random: Random;
   /** Called after every step of a node. */
-  afterStep: (name: NodeName, daemon: Daemon) => void = () => {};
+  afterStep: (name: NodeName, daemon: SimulatedDaemon) => void = () => {};
   /** Called when an agent begins its work, and when it has ended. */
   onAgent: (name: NodeName, operation: Operation, outcome: Outcome | null) => void = () => {};
   /** Called when a fault ends a running resource. */
@@ -82,9 +95,9 @@ export class Cluster {
   constructor(
     readonly config: ClusterConfig,
     random: Random,
-    weather: Weather,
-    temper: AgentTemper,
-    private readonly make: Make = PLAIN,
+    networkConditions: NetworkConditions,
+    agentProfile: AgentProfile,
+    private readonly hardware: HardwareProfile = IDEAL_HARDWARE,
     /**
      * The versions of cluster.toml that hosts can have. All hosts start with the first, or with
      * `config` if the list is empty.
@@ -92,32 +105,32 @@ export class Cluster {
     readonly files: readonly ClusterConfig[] = [],
   ) {
     this.names = config.nodes.map(({ name }) => name);
-    this.network = new Network(random.fork(), weather);
-    this.mail = new Mail(this);
+    this.network = new SimulatedNetwork(random.fork(), networkConditions);
+    this.transport = new DatagramTransport(this);
     for (const { name } of config.nodes) {
-      const clock = new HostClock(make.rates[name]);
-      const host = new Host(random.fork(), temper, clock);
+      const clock = new HostClock(hardware.rates[name]);
+      const host = new SimulatedHost(random.fork(), agentProfile, clock);
       host.file = files[0] ?? null;
       this.hosts.set(name, host);
     }
     this.#random = random.fork();
-    this.outside = new Outside(this, random.fork(), make);
+    this.external = new ExternalDevices(this, random.fork(), hardware);
     for (const host of this.hosts.values()) this.#setClock(host);
   }
 
   /**
    * Returns the node name that a host uses. It differs from the host's name only for a cloned host.
    */
-  selfOf(host: NodeName): NodeName {
+  nodeNameOf(host: NodeName): NodeName {
     return this.clones.get(host) ?? host;
   }
 
-  host(name: NodeName): Host {
-    return this.hosts.get(name) as Host;
+  host(name: NodeName): SimulatedHost {
+    return this.hosts.get(name) as SimulatedHost;
   }
 
   /** Gives a drifting clock a new random value for each boot. */
-  #setClock({ clock }: Host): void {
+  #setClock({ clock }: SimulatedHost): void {
     if (clock.rate !== 1) clock.restart(this.#random.between(1000, 100_000), this.now);
   }
 
@@ -128,32 +141,32 @@ export class Cluster {
     if (!this.#isNode(name)) return;
     host.disk.generation += 1;
     this.admin.onStart(name);
-    const daemon = begin(this.config, this.selfOf(name), host, this.now, {
-      ...this.make,
-      recorded: this.recording,
+    const daemon = startDaemon(this.config, this.nodeNameOf(name), host, this.now, {
+      ...this.hardware,
+      recorded: this.recordsInputs,
     });
     this.daemons.set(name, daemon);
     this.note(name, `daemon starts, generation ${host.disk.generation}`);
-    this.give(name, daemon, { kind: "wake" });
-    this.outside.start(name, daemon);
+    this.deliver(name, daemon, { kind: "wake" });
+    this.external.start(name, daemon);
     this.readiness.start(name, daemon);
   }
 
   /** Returns true if the host's own cluster.toml lists it. Otherwise hb refuses to start. */
   #isNode(name: NodeName): boolean {
     const { nodes } = this.host(name).file ?? this.config;
-    return nodes.some((node) => node.name === this.selfOf(name));
+    return nodes.some((node) => node.name === this.nodeNameOf(name));
   }
 
   /**
    * Resumes a daemon after a snapshot rollback, and executes again the effects whose results it had
    * not received.
    */
-  goOn(name: NodeName, daemon: Daemon, asked: readonly Effect[]): void {
+  resumeSnapshot(name: NodeName, daemon: SimulatedDaemon, pendingEffects: readonly Effect[]): void {
     this.daemons.set(name, daemon);
-    this.outside.start(name, daemon);
-    for (const effect of asked) this.#carryOut(name, daemon, effect);
-    this.give(name, daemon, { kind: "wake" });
+    this.external.start(name, daemon);
+    for (const effect of pendingEffects) this.#execute(name, daemon, effect);
+    this.deliver(name, daemon, { kind: "wake" });
   }
 
   /** Kills the daemon with SIGKILL. Its resources keep running. */
@@ -167,7 +180,7 @@ export class Cluster {
   }
 
   /** Crashes the host permanently. */
-  lose(name: NodeName): void {
+  crashPermanently(name: NodeName): void {
     this.note(name, "host is lost");
     this.#end(name);
     this.host(name).isLost = true;
@@ -194,7 +207,7 @@ export class Cluster {
 
   restorePower(name: NodeName): void {
     this.host(name).powered = true;
-    this.onHost(name, this.make.boot, () => this.start(name));
+    this.onHost(name, this.hardware.boot, () => this.start(name));
   }
 
   pause(name: NodeName): void {
@@ -211,13 +224,13 @@ export class Cluster {
     this.note(name, "daemon goes on");
     const waiting = daemon.waiting.splice(0);
     const heard = waiting.filter((input) => input.kind === "datagram");
-    this.give(name, daemon, { kind: "wake", heard });
+    this.deliver(name, daemon, { kind: "wake", queued: heard });
     const inputs = waiting.filter(({ kind }) => kind === "agentFinished" || kind === "persisted");
     for (const input of waiting) {
-      if (input.kind !== "datagram" && !inputs.includes(input)) this.give(name, daemon, input);
+      if (input.kind !== "datagram" && !inputs.includes(input)) this.deliver(name, daemon, input);
     }
     // As in the daemon, results share a step and other inputs overtake them.
-    if (inputs.length > 0) this.give(name, daemon, { kind: "batch", inputs });
+    if (inputs.length > 0) this.deliver(name, daemon, { kind: "batch", inputs });
   }
 
   /**
@@ -227,7 +240,7 @@ export class Cluster {
   freeze(name: NodeName, clock: "stands" | "goes on"): void {
     const host = this.host(name);
     if (host.frozen !== null || !host.powered) return;
-    host.frozen = { since: this.now, clock, work: [], mail: [] };
+    host.frozen = { since: this.now, clock, work: [], datagrams: [] };
     this.note(name, `host stands still, its clock ${clock}`);
   }
 
@@ -238,13 +251,13 @@ export class Cluster {
   thaw(name: NodeName): void {
     const host = this.host(name);
     if (host.frozen === null) return;
-    const { since: from, clock, work, mail } = host.frozen;
+    const { since: from, clock, work, datagrams } = host.frozen;
     host.frozen = null;
-    if (clock === "stands") host.clock.stand(this.now - from);
+    if (clock === "stands") host.clock.pauseFor(this.now - from);
     this.note(name, "host goes on");
     this.#wakeIfLate(name);
     for (const { after, run } of work) this.onHost(name, after, run);
-    for (const run of mail) run();
+    for (const run of datagrams) run();
   }
 
   jumpClock(name: NodeName, by: Millis): void {
@@ -257,11 +270,12 @@ export class Cluster {
     const daemon = this.daemons.get(name);
     if (daemon === undefined || daemon.paused) return;
     const deadline = daemon.node.deadline();
-    if (deadline <= this.host(name).clock.at(this.now)) this.give(name, daemon, { kind: "wake" });
-    else this.#queueWake(name, daemon, deadline);
+    if (deadline <= this.host(name).clock.at(this.now)) {
+      this.deliver(name, daemon, { kind: "wake" });
+    } else this.#queueWake(name, daemon, deadline);
   }
 
-  give(name: NodeName, daemon: Daemon, input: Input): void {
+  deliver(name: NodeName, daemon: SimulatedDaemon, input: Input): void {
     if (this.daemons.get(name) !== daemon) return;
     if (daemon.paused) {
       daemon.waiting.push(input);
@@ -270,12 +284,12 @@ export class Cluster {
     this.#step(name, daemon, input, this.host(name).clock.at(this.now));
   }
 
-  #step(name: NodeName, daemon: Daemon, input: Input, now: Instant): void {
+  #step(name: NodeName, daemon: SimulatedDaemon, input: Input, now: Instant): void {
     this.events += 1;
-    daemon.life?.push({ input, now });
+    daemon.recordedInputs?.push({ input, now });
     for (const effect of daemon.node.step(input, now)) {
       this.onEffect(name, effect);
-      this.#carryOut(name, daemon, effect);
+      this.#execute(name, daemon, effect);
     }
     const deadline = daemon.node.deadline();
     if (deadline <= now) {
@@ -287,7 +301,7 @@ export class Cluster {
     this.afterStep(name, daemon);
   }
 
-  #queueWake(name: NodeName, daemon: Daemon, deadline: Instant): void {
+  #queueWake(name: NodeName, daemon: SimulatedDaemon, deadline: Instant): void {
     const host = this.host(name);
     daemon.wakeAt = deadline;
     this.at(host.clock.momentOf(deadline), () => {
@@ -305,11 +319,16 @@ export class Cluster {
     });
   }
 
-  #carryOut(name: NodeName, daemon: Daemon, effect: Effect): void {
+  #execute(name: NodeName, daemon: SimulatedDaemon, effect: Effect): void {
     switch (effect.kind) {
       case "send": {
-        const said = reworded(this.make.versions, this.config, KEYS, effect.datagram);
-        return this.mail.send(name, effect.to, said);
+        const datagram = rewriteForVersion(
+          this.hardware.versions,
+          this.config,
+          TEST_KEYS,
+          effect.datagram,
+        );
+        return this.transport.send(name, effect.to, datagram);
       }
       case "runAgent":
         return this.#agents.run(name, daemon, effect.operation);
@@ -320,7 +339,7 @@ export class Cluster {
       case "feedWatchdog":
       case "ping":
       case "pingVirtualIps":
-        return this.outside.carryOut(name, daemon, effect);
+        return this.external.execute(name, daemon, effect);
       case "verifyReadiness":
         return this.readiness.verify(name, daemon, effect.resources);
       case "panic":
@@ -328,9 +347,9 @@ export class Cluster {
       case "persist":
         return this.#persist(name, daemon, effect);
       case "config":
-        return this.#keepConfig(name, daemon, effect);
+        return this.#saveConfig(name, daemon, effect);
       case "file":
-        return lookAtFile(this, name, daemon, effect);
+        return executeFileEffect(this, name, daemon, effect);
       case "revision":
         return this.admin.onLoad(name, effect.text);
       case "lease":
@@ -363,34 +382,34 @@ export class Cluster {
    * Saves the state atomically after the disk's delay. If the daemon dies earlier, the old state
    * remains on disk.
    */
-  #persist(name: NodeName, daemon: Daemon, { state }: Effect & { kind: "persist" }): void {
+  #persist(name: NodeName, daemon: SimulatedDaemon, { state }: Effect & { kind: "persist" }): void {
     const { disk, runtime } = this.host(name);
-    const { slowestWrite } = this.make;
+    const { slowestWrite } = this.hardware;
     runtime.saved = state;
-    if (slowestWrite === 0) write(disk, state);
+    if (slowestWrite === 0) writeSavedState(disk, state);
     const took = slowestWrite === 0 ? 0 : this.#random.next() * slowestWrite;
     disk.busyUntil = later(Math.max(this.now, disk.busyUntil) as Instant, took);
     this.onHost(name, disk.busyUntil - this.now, () => {
       if (this.daemons.get(name) !== daemon) return;
-      if (took > 0) write(disk, state);
-      this.give(name, daemon, { kind: "persisted", problem: disk.refuses });
+      if (took > 0) writeSavedState(disk, state);
+      this.deliver(name, daemon, { kind: "persisted", problem: disk.writeError });
     });
   }
 
-  #keepConfig(name: NodeName, daemon: Daemon, effect: Effect & { kind: "config" }): void {
+  #saveConfig(name: NodeName, daemon: SimulatedDaemon, effect: Effect & { kind: "config" }): void {
     const { inForce, number, next, serial, working } = effect;
     const { disk } = this.host(name);
     daemon.working = working;
     const keep = () => {
-      if (disk.refuses === null) disk.config = { inForce, number, next };
+      if (disk.writeError === null) disk.config = { inForce, number, next };
     };
-    const { slowestWrite } = this.make;
+    const { slowestWrite } = this.hardware;
     if (slowestWrite === 0) keep();
     disk.busyUntil = later(Math.max(this.now, disk.busyUntil) as Instant, slowestWrite / 2);
     this.onHost(name, disk.busyUntil - this.now, () => {
       if (this.daemons.get(name) !== daemon) return;
       if (slowestWrite > 0) keep();
-      this.give(name, daemon, { kind: "configKept", serial, problem: disk.refuses });
+      this.deliver(name, daemon, { kind: "configKept", serial, problem: disk.writeError });
     });
   }
 
@@ -404,8 +423,8 @@ export class Cluster {
     if (isNew) return this.start(name);
     const daemon = this.daemons.get(name);
     if (daemon === undefined || !this.#isNode(name)) return;
-    const read = { config: file, keys: KEYS, agents: new Map(), text: textOf(file) };
-    this.give(name, daemon, { kind: "reconfigure", ...read });
+    const read = { config: file, keys: TEST_KEYS, agents: new Map(), text: configTextOf(file) };
+    this.deliver(name, daemon, { kind: "reconfigure", ...read });
   }
 
   /**
@@ -434,9 +453,11 @@ export class Cluster {
     let busy = 0;
     while (this.#queue.nextAt <= end) {
       const { at, run } = this.#queue.take();
-      this.#noStorm(at);
+      this.#checkEventRate(at);
       busy = at > this.now ? 0 : busy + 1;
-      if (busy > BUSIEST) throw new Violation(`no end of events at ${this.now.toFixed(0)}`);
+      if (busy > MAX_EVENTS_PER_INSTANT) {
+        throw new Violation(`no end of events at ${this.now.toFixed(0)}`);
+      }
       this.now = Math.max(this.now, at) as Instant;
       run();
     }
@@ -444,16 +465,17 @@ export class Cluster {
   }
 
   /** Throws if the event rate indicates that nodes are answering each other in an endless loop. */
-  #noStorm(at: Instant): void {
-    const most = STORM_WINDOW * STORM * ((2 + this.hosts.size) ** 2 + this.config.resources.length);
+  #checkEventRate(at: Instant): void {
+    const maxEvents = STORM_WINDOW * STORM_RATE *
+      ((2 + this.hosts.size) ** 2 + this.config.resources.length);
     if (at >= this.#window.until) {
       this.#window = { until: later(at, STORM_WINDOW * 1000), events: this.events };
-    } else if (this.events - this.#window.events > most) {
+    } else if (this.events - this.#window.events > maxEvents) {
       throw new Violation(`a storm of messages at ${this.now.toFixed(0)}`);
     }
   }
 
-  note(who: string, what: Told["what"]): void {
-    if (this.telling) this.log.push({ at: this.now, who, what });
+  note(who: string, what: TraceEntry["what"]): void {
+    if (this.logging) this.log.push({ at: this.now, who, what });
   }
 }

@@ -6,10 +6,10 @@ import { hashOfText } from "../../src/config/mod.ts";
 import { type ClusterConfig, later, type Millis, type NodeName } from "../../src/model/mod.ts";
 import type { Event } from "../../src/engine/node/mod.ts";
 import { ChangeLedger, markersIn } from "../support/lab/change_ledger.ts";
-import type { Cluster } from "./cluster.ts";
-import type { ChangeFault } from "./fault.ts";
-import { textOf } from "./given_file.ts";
-import { wipe } from "./other_lives.ts";
+import type { SimulatedCluster } from "./cluster.ts";
+import type { ConfigChangeFault } from "./fault.ts";
+import { configTextOf } from "./given_file.ts";
+import { wipeSavedState } from "./other_lives.ts";
 import { Violation } from "./violation.ts";
 
 const POLL: Millis = 25;
@@ -40,9 +40,9 @@ export class ConfigAdmin {
   /** The backup of each node that has lost a fork and has not logged the loss yet. */
   readonly #unreportedForks = new Map<NodeName, string>();
 
-  constructor(private readonly cluster: Cluster) {}
+  constructor(private readonly cluster: SimulatedCluster) {}
 
-  perform(fault: ChangeFault): void {
+  perform(fault: ConfigChangeFault): void {
     if (this.#divergence() === null) this.#mayConflict = this.#hasUnsavedInstall = false;
     switch (fault.kind) {
       case "set":
@@ -148,7 +148,7 @@ export class ConfigAdmin {
       const before = this.#loaded.get(name) ?? "";
       const source = force ? cluster.names.map((each) => this.#fileOf(each)).join() : before;
       if (force) this.#forced.set(id, markersIn(source));
-      const text = textOf(this.#configWith([...markersIn(source), id]));
+      const text = configTextOf(this.#configWith([...markersIn(source), id]));
       const options = { what: id, login: null, force, withoutQuorum: false };
       const request = {
         kind: "changeConfig" as const,
@@ -159,7 +159,7 @@ export class ConfigAdmin {
       };
       next(() => {
         this.#ledger.finish(id, "unknown");
-        cluster.give(name, daemon, { kind: "request", id: 0, request, wall: cluster.now });
+        cluster.deliver(name, daemon, { kind: "request", id: 0, request, wall: cluster.now });
         next(poll);
       });
     };
@@ -177,14 +177,14 @@ export class ConfigAdmin {
     return id;
   }
 
-  #edit({ node, edit, then }: ChangeFault & { kind: "edit" }): void {
+  #edit({ node, edit, then }: ConfigChangeFault & { kind: "edit" }): void {
     const { cluster } = this;
     const marker = this.#edits.get(edit) ?? this.#ledger.begin();
     this.#edits.set(edit, marker);
     this.#mayConflict = true;
     const file = this.#configWith([...markersIn(this.#fileOf(node)), marker]);
     cluster.host(node).file = file;
-    this.#edited.set(node, textOf(file));
+    this.#edited.set(node, configTextOf(file));
     if (then === "reload") cluster.reload(node, file);
     if (then === "restart" && cluster.daemons.has(node)) {
       cluster.kill(node);
@@ -208,9 +208,9 @@ export class ConfigAdmin {
       missingFrom(one, other).length > 0 && missingFrom(other, one).length > 0;
   }
 
-  #reinstall({ node, stale, for: downtime }: ChangeFault & { kind: "reinstall" }): void {
+  #reinstall({ node, stale, for: downtime }: ConfigChangeFault & { kind: "reinstall" }): void {
     const { cluster } = this;
-    wipe(cluster, node, "disk");
+    wipeSavedState(cluster, node, "disk");
     const host = cluster.host(node);
     host.hasStagedFile = false;
     if (stale) host.file = cluster.config;
@@ -218,7 +218,7 @@ export class ConfigAdmin {
   }
 
   #fileOf(name: NodeName): string {
-    return textOf(this.cluster.host(name).file ?? this.cluster.config);
+    return configTextOf(this.cluster.host(name).file ?? this.cluster.config);
   }
 
   #configWith(markers: readonly string[]): ClusterConfig {

@@ -3,13 +3,13 @@
  * tested.
  */
 import type { Operation } from "../../src/engine/executor/mod.ts";
-import { digestOfTerms } from "../../src/config/mod.ts";
+import { digestOfQuorumConfig } from "../../src/config/mod.ts";
 import { compareEpochs, type Event, type NodeName } from "../../src/model/mod.ts";
 import type { Effect, Snapshot } from "../../src/engine/node/mod.ts";
-import type { Cluster } from "./cluster.ts";
-import type { Letter } from "./mail.ts";
+import type { SimulatedCluster } from "./cluster.ts";
+import type { DatagramInFlight } from "./mail.ts";
 
-export const SIGHTS = [
+export const COVERAGE_POINTS = [
   "two coordinators at once",
   "two coordinators with quorum at once",
   "an order refused: of another epoch",
@@ -43,40 +43,43 @@ export const SIGHTS = [
   "a life begun while joint",
   "a life begun with another file",
 ] as const;
-export type Sight = typeof SIGHTS[number];
+export type CoveragePoint = typeof COVERAGE_POINTS[number];
 
-export class Coverage {
-  readonly #counts = new Map<Sight, number>(SIGHTS.map((sight) => [sight, 0]));
+export class CoverageCounts {
+  readonly #counts = new Map<CoveragePoint, number>(COVERAGE_POINTS.map((point) => [point, 0]));
 
-  add(sight: Sight, times = 1): void {
-    this.#counts.set(sight, (this.#counts.get(sight) ?? 0) + times);
+  add(point: CoveragePoint, times = 1): void {
+    this.#counts.set(point, (this.#counts.get(point) ?? 0) + times);
   }
 
-  of(sight: Sight): number {
-    return this.#counts.get(sight) ?? 0;
+  of(point: CoveragePoint): number {
+    return this.#counts.get(point) ?? 0;
   }
 
   /** Returns one line per situation, the rarest first. */
   lines(): readonly string[] {
     return [...this.#counts].sort(([, one], [, other]) => one - other)
-      .map(([sight, count]) => `${String(count).padStart(9)}  ${sight}`);
+      .map(([point, count]) => `${String(count).padStart(9)}  ${point}`);
   }
 }
 
 /** Nodes are sampled once in this many events, because a snapshot costs more than a step. */
-const LOOKED_AT = 20;
+const SAMPLE_PERIOD = 20;
 
 /** Observes one run and adds the situations that it reaches to the coverage counts. */
-export class Lookout {
-  readonly #atWork = new Map<string, number>();
+export class CoverageObserver {
+  readonly #runningAgents = new Map<string, number>();
   /** The highest datagram number that has arrived, by path and kind. */
   readonly #last = new Map<string, number>();
   readonly #epochs = new Map<NodeName, NonNullable<Snapshot["epoch"]>>();
   #voteOf: string | null = null;
   #seenReplays = new Map<NodeName, number>();
 
-  constructor(private readonly cluster: Cluster, private readonly coverage: Coverage) {
-    cluster.mail.onArrival = (addressed) => this.#onArrival(addressed);
+  constructor(
+    private readonly cluster: SimulatedCluster,
+    private readonly coverage: CoverageCounts,
+  ) {
+    cluster.transport.onArrival = (addressed) => this.#onArrival(addressed);
     cluster.onEffect = (name, effect) => this.#onEffect(name, effect);
   }
 
@@ -88,11 +91,14 @@ export class Lookout {
       );
     if (isOutrun) this.coverage.add("started beside itself while it moves");
     const key = `${action} ${name}`;
-    this.#atWork.set(key, Math.max(0, (this.#atWork.get(key) ?? 0) + (begins ? 1 : -1)));
+    this.#runningAgents.set(
+      key,
+      Math.max(0, (this.#runningAgents.get(key) ?? 0) + (begins ? 1 : -1)),
+    );
   }
 
   afterStep(name: NodeName): void {
-    if (this.cluster.events % LOOKED_AT !== 0) return;
+    if (this.cluster.events % SAMPLE_PERIOD !== 0) return;
     const { coverage, cluster } = this;
     const leads = [...cluster.daemons].filter(([, { node }]) => node.lastPlan !== null);
     if (leads.length > 1) {
@@ -100,17 +106,17 @@ export class Lookout {
       const held = leads.filter(([, { node }]) => node.snapshot(cluster.now).quorum.held);
       if (held.length > 1) coverage.add("two coordinators with quorum at once");
     }
-    const holder = cluster.outside.arbiter.holder;
+    const holder = cluster.external.arbiter.holder;
     if (holder !== null && holder !== this.#voteOf) {
       if (this.#voteOf !== null) coverage.add("the arbiter's vote handed over");
       this.#voteOf = holder;
     }
-    this.#lookAtTerms(name);
+    this.#sampleQuorumConfig(name);
     const seen = cluster.daemons.get(name)?.node.snapshot(cluster.now);
-    if (seen !== undefined) this.#look(name, seen);
+    if (seen !== undefined) this.#sampleSnapshot(name, seen);
   }
 
-  #lookAtTerms(name: NodeName): void {
+  #sampleQuorumConfig(name: NodeName): void {
     const { cluster, coverage } = this;
     const own = cluster.host(name).disk.config;
     if (cluster.files.length < 2 || own === null || own.next !== null) return;
@@ -120,7 +126,7 @@ export class Lookout {
     if (isBehind) coverage.add("a node left behind by a change");
   }
 
-  #look(name: NodeName, { epoch, nodes, counters }: Snapshot): void {
+  #sampleSnapshot(name: NodeName, { epoch, nodes, counters }: Snapshot): void {
     const { coverage, cluster } = this;
     const before = this.#epochs.get(name);
     if (epoch !== null) {
@@ -148,7 +154,7 @@ export class Lookout {
     this.#seenReplays.set(name, replays);
   }
 
-  #onArrival({ from, to, kind, nth, bytes }: Letter): void {
+  #onArrival({ from, to, kind, nth, bytes }: DatagramInFlight): void {
     const { coverage, cluster } = this;
     const way = `${from}>${to}`;
     const latest = (of: string) => this.#last.get(`${way} ${of}`) ?? 0;
@@ -164,7 +170,7 @@ export class Lookout {
     if (kind === "instruct") {
       if (latest("instruct") > 0) coverage.add("an order repeated");
       const seen = cluster.daemons.get(to)?.node.snapshot(cluster.now);
-      const order = orderOf(bytes);
+      const order = parseOrderHeader(bytes);
       if (seen !== undefined && order !== null) {
         if (order.generation !== seen.generation) {
           coverage.add("an order refused: for another life");
@@ -183,12 +189,12 @@ export class Lookout {
       if (silent) coverage.add("a start elsewhere while a node is silent");
     }
     if (effect.kind !== "report") return;
-    const isAtWork = (action: string) => (this.#atWork.get(`${action} ${name}`) ?? 0) > 0;
+    const isRunning = (action: string) => (this.#runningAgents.get(`${action} ${name}`) ?? 0) > 0;
     switch (effect.event.kind) {
       case "releasing":
         coverage.add("a lease ended");
-        if (isAtWork("stop")) coverage.add("a lease ended while stopping");
-        if (isAtWork("start")) coverage.add("a lease ended while starting");
+        if (isRunning("stop")) coverage.add("a lease ended while stopping");
+        if (isRunning("start")) coverage.add("a lease ended while starting");
         return;
       case "paused":
         return coverage.add("a long sleep noticed");
@@ -201,8 +207,8 @@ export class Lookout {
       case "started":
         return this.#onStart(name);
       default: {
-        const sight = CHANGES[effect.event.kind];
-        if (sight !== undefined) coverage.add(sight);
+        const point = CHANGES[effect.event.kind];
+        if (point !== undefined) coverage.add(point);
       }
     }
   }
@@ -215,13 +221,13 @@ export class Lookout {
     const { disk: { config: kept }, file } = this.cluster.host(name);
     if (kept === null || file === null || kept.number === 0) return;
     if (kept.next !== null) this.coverage.add("a life begun while joint");
-    if (digestOfTerms(kept.inForce) !== digestOfTerms(file)) {
+    if (digestOfQuorumConfig(kept.inForce) !== digestOfQuorumConfig(file)) {
       this.coverage.add("a life begun with another file");
     }
   }
 }
 
-const CHANGES: Partial<Record<Event["kind"], Sight>> = {
+const CHANGES: Partial<Record<Event["kind"], CoveragePoint>> = {
   configProposed: "a change proposed",
   configJoint: "a change joint",
   reconfigured: "a change taken",
@@ -240,15 +246,15 @@ const ascii = new TextDecoder("latin1");
  * Extracts an order's epoch and target generation from a datagram. Returns null if they are in
  * another fragment.
  */
-export function orderOf(bytes: Uint8Array): Order | null {
+export function parseOrderHeader(bytes: Uint8Array): Order | null {
   const head = ascii.decode(bytes);
   // The patterns allow further fields, which a later version of hb may append.
   const epoch = /"epoch":\{"counter":(\d+),"node":"([^"]+)","generation":(\d+)/.exec(head);
-  const life = /"to":\{"node":"[^"]+","generation":(\d+)/.exec(head);
-  if (epoch === null || life === null) return null;
+  const target = /"to":\{"node":"[^"]+","generation":(\d+)/.exec(head);
+  if (epoch === null || target === null) return null;
   const [, counter, node, generation] = epoch;
   return {
     epoch: { counter: Number(counter), node: node as NodeName, generation: Number(generation) },
-    generation: Number(life[1]),
+    generation: Number(target[1]),
   };
 }

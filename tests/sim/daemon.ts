@@ -3,19 +3,19 @@ import type { Operation } from "../../src/engine/executor/mod.ts";
 import { Random } from "../../src/base/mod.ts";
 import {
   type ClusterConfig,
+  type ClusterKeys,
   type Instant,
-  type Keys,
   linkName,
   type Millis,
   type NodeName,
 } from "../../src/model/mod.ts";
 import { type Input, Node, resumeConfig } from "../../src/engine/node/mod.ts";
-import { textOf } from "./given_file.ts";
-import { type Pace, PROMPT } from "./outside.ts";
+import { configTextOf } from "./given_file.ts";
+import { type DeviceTiming, INSTANT_DEVICES } from "./outside.ts";
 import { releaseOf } from "./versions.ts";
-import type { Host } from "./world.ts";
+import type { SimulatedHost } from "./world.ts";
 
-export interface Daemon {
+export interface SimulatedDaemon {
   readonly node: Node;
   /** True while the daemon is stopped by SIGSTOP. Inputs then queue in `waiting`. */
   paused: boolean;
@@ -31,20 +31,20 @@ export interface Daemon {
    * Every input that the daemon has received, for a snapshot rollback. Null if inputs are not
    * recorded.
    */
-  readonly life: Told[] | null;
+  readonly recordedInputs: RecordedInput[] | null;
   /**
    * Creates a new engine in this generation's initial state, on which the inputs can be replayed.
    */
-  readonly again: () => Node;
+  readonly recreate: () => Node;
 }
 
-interface Told {
+interface RecordedInput {
   readonly input: Input;
   readonly now: Instant;
 }
 
 /** The clock rates, latencies and hb versions of the simulated hosts. */
-export interface Make extends Pace {
+export interface HardwareProfile extends DeviceTiming {
   /** The speed of each host's clock relative to simulation time. The default is 1. */
   readonly rates: Readonly<Record<NodeName, number>>;
   /** The maximum duration of a disk write. */
@@ -57,56 +57,61 @@ export interface Make extends Pace {
   readonly versions?: number;
 }
 
-export const PLAIN: Make = { ...PROMPT, rates: {}, slowestWrite: 0, boot: 0 };
+export const IDEAL_HARDWARE: HardwareProfile = {
+  ...INSTANT_DEVICES,
+  rates: {},
+  slowestWrite: 0,
+  boot: 0,
+};
 
-export const KEYS: Keys = [{ id: "sim", secret: new Uint8Array(32).fill(7) }];
+export const TEST_KEYS: ClusterKeys = [{ id: "sim", secret: new Uint8Array(32).fill(7) }];
 /**
  * Returns a separate random stream for one daemon generation, so that it does not shift the
  * simulator's other random values.
  */
-export const randomOf = (name: NodeName, generation: number): Random =>
+export const randomForGeneration = (name: NodeName, generation: number): Random =>
   new Random(generation * 1009 + Number(name.slice(1)));
 
-export const LINK = linkName("bcast:eth0");
+export const TEST_LINK = linkName("bcast:eth0");
 
 /** Creates a new daemon generation from the state that the previous one saved. */
-export function begin(
+export function startDaemon(
   config: ClusterConfig,
   self: NodeName,
-  { disk: { generation, saved, config: kept }, file, release, runtime, boot, clock }: Host,
+  { disk: { generation, saved, config: kept }, file, release, runtime, boot, clock }: SimulatedHost,
   moment: Instant,
-  { recorded, versions }: Pick<Make, "versions"> & { readonly recorded: boolean },
-): Daemon {
+  { recorded, versions }: Pick<HardwareProfile, "versions"> & { readonly recorded: boolean },
+): SimulatedDaemon {
   const now = clock.at(moment);
   // Capture the saved state now, because `recreate` must not see this generation's own writes.
   const [left, lease] = [runtime.saved ?? saved, runtime.lease];
-  const again = () =>
+  const recreate = () =>
     new Node({
       ...resumeConfig(file ?? config, kept),
       self,
       generation,
-      keys: KEYS,
-      text: textOf(file ?? config),
+      keys: TEST_KEYS,
+      text: configTextOf(file ?? config),
       release: release ?? releaseOf(versions, self, generation),
       saved: left,
       lease,
       boot,
       agents: new Map(),
       processors: 2,
-      random: randomOf(self, generation),
+      random: randomForGeneration(self, generation),
       now,
       wall: moment,
     });
-  return daemonOf(again(), again, file ?? config, now, recorded ? [] : null);
+  return createDaemon(recreate(), recreate, file ?? config, now, recorded ? [] : null);
 }
 
-export const daemonOf = (
+export const createDaemon = (
   node: Node,
-  again: () => Node,
+  recreate: () => Node,
   working: ClusterConfig,
   now: Instant,
-  life: Daemon["life"],
-): Daemon => ({
+  recordedInputs: SimulatedDaemon["recordedInputs"],
+): SimulatedDaemon => ({
   node,
   paused: false,
   waiting: [],
@@ -114,6 +119,6 @@ export const daemonOf = (
   agents: new Map(),
   working,
   wakeAt: now,
-  life,
-  again,
+  recordedInputs,
+  recreate,
 });

@@ -1,22 +1,22 @@
 /** The load `deaf`: one node of a pair receives nothing, while hosts reboot and daemons restart. */
-import { LEASE_PART } from "../../src/engine/membership/mod.ts";
+import { LEASE_FRACTION } from "../../src/engine/membership/mod.ts";
 import { Random } from "../../src/base/mod.ts";
 import { detectsIsolation, later, type NodeName, nodeName } from "../../src/model/mod.ts";
-import type { Cluster } from "./cluster.ts";
-import { drawGroups, readConfig } from "./draw_config.ts";
-import type { Fault, Struck } from "./fault.ts";
-import type { Story } from "./story.ts";
+import type { SimulatedCluster } from "./cluster.ts";
+import { generateGroupsToml, parseConfigLines } from "./draw_config.ts";
+import type { Fault, ScheduledFault } from "./fault.ts";
+import type { RunSpec } from "./story.ts";
 import { Violation } from "./violation.ts";
 
 const DEADTIME = 1000;
 const EPISODE = 25 * DEADTIME;
 /** The duration of a long fault: enough for a reboot, initdead and a takeover. */
-const LASTING = 15 * DEADTIME;
+const LONG_FAULT = 15 * DEADTIME;
 const NAMES = [nodeName("n1"), nodeName("n2")] as const;
 
 const peerOf = (node: NodeName): NodeName => node === NAMES[0] ? NAMES[1] : NAMES[0];
 
-export function drawDeaf(seed: number): Story {
+export function generateReceiveLossRun(seed: number): RunSpec {
   const random = new Random(seed);
   const keepalive = random.pick([100, 200, 300]);
   const shape = { nodes: 2, units: 2, keepalive, deadtime: DEADTIME, failback: true };
@@ -26,10 +26,13 @@ export function drawDeaf(seed: number): Story {
   return {
     load: "deaf",
     seed,
-    config: readConfig([...drawGroups(random, shape, NAMES), ...hasPing ? [ping] : []]),
-    weather: { loss: 0, doubling: 0.02, slowest: random.pick([1, 25]) },
-    temper: { slowestStart: 20, slowestStop: 40, startFails: 0 },
-    make: {
+    config: parseConfigLines([
+      ...generateGroupsToml(random, shape, NAMES),
+      ...hasPing ? [ping] : [],
+    ]),
+    networkConditions: { loss: 0, doubling: 0.02, slowest: random.pick([1, 25]) },
+    agentProfile: { slowestStart: 20, slowestStop: 40, startFails: 0 },
+    hardware: {
       rates: Object.fromEntries(NAMES.map((name) => [name, 1 + skew * (random.next() * 2 - 1)])),
       slowestWrite: 0,
       boot: DEADTIME,
@@ -44,12 +47,12 @@ export function drawDeaf(seed: number): Story {
   };
 }
 
-function drawEpisode(random: Random, hasPing: boolean, at: number): readonly Struck[] {
+function drawEpisode(random: Random, hasPing: boolean, at: number): readonly ScheduledFault[] {
   const node = random.pick(NAMES);
-  const length = random.chance(0.3) ? random.between(DEADTIME / 2, DEADTIME * 2) : LASTING;
+  const length = random.chance(0.3) ? random.between(DEADTIME / 2, DEADTIME * 2) : LONG_FAULT;
   const pingsFor = hasPing ? random.pick([0, random.between(1, length), length, length]) : 0;
-  const deaf: Struck = { at, fault: { kind: "deaf", node, pingsFor, for: length } };
-  if (length < LASTING || random.chance(0.3)) return [deaf];
+  const deaf: ScheduledFault = { at, fault: { kind: "deaf", node, pingsFor, for: length } };
+  if (length < LONG_FAULT || random.chance(0.3)) return [deaf];
   // A reboot is safe only if the node that receives nothing does not gain quorum after it.
   const mayReboot = pingsFor === length ? NAMES : pingsFor === 0 ? [peerOf(node)] : [];
   const fault = random.pick<Fault>([
@@ -63,8 +66,11 @@ function drawEpisode(random: Random, hasPing: boolean, at: number): readonly Str
 }
 
 /** Checks that the peer of an isolated node stops nothing, and runs all resources in the end. */
-export function expectPeerToServe(cluster: Cluster, fault: Fault & { kind: "deaf" }): void {
-  if (!detectsIsolation(cluster.config) || fault.pingsFor < LASTING) return;
+export function expectPeerToServe(
+  cluster: SimulatedCluster,
+  fault: Fault & { kind: "deaf" },
+): void {
+  if (!detectsIsolation(cluster.config) || fault.pingsFor < LONG_FAULT) return;
   const peer = peerOf(fault.node);
   const daemon = cluster.daemons.get(peer);
   const before = [...cluster.host(peer).running];
@@ -75,14 +81,16 @@ export function expectPeerToServe(cluster: Cluster, fault: Fault & { kind: "deaf
   // A daemon that ends within the first lease may not have reported its isolation.
   const deaf = cluster.daemons.get(fault.node);
   let hasReported = false;
-  cluster.at(later(cluster.now, DEADTIME * LEASE_PART), () => {
+  cluster.at(later(cluster.now, DEADTIME * LEASE_FRACTION), () => {
     hasReported = cluster.daemons.get(fault.node) === deaf;
   });
   const hasStopped = (): boolean =>
     hasReported &&
     before.some((id) => !cluster.host(peer).running.has(id)) &&
     cluster.daemons.get(peer) === daemon && daemon?.node.snapshot(cluster.now).phase !== "leaving";
-  for (let after = 0; after < LASTING; after += 10) check(after, hasStopped, "stopped a resource");
+  for (let after = 0; after < LONG_FAULT; after += 10) {
+    check(after, hasStopped, "stopped a resource");
+  }
   const lacksAny = (): boolean => cluster.host(peer).running.size < cluster.config.resources.length;
-  check(LASTING - 1, lacksAny, "does not run all resources");
+  check(LONG_FAULT - 1, lacksAny, "does not run all resources");
 }

@@ -2,14 +2,16 @@
 import type { Random } from "../../src/base/mod.ts";
 import { type ClusterConfig, later, type NodeName, unitsOf } from "../../src/model/mod.ts";
 import type { Request } from "../../src/engine/node/mod.ts";
-import type { Cluster } from "./cluster.ts";
-import { SITES } from "./draw_mixture.ts";
-import type { Scene } from "./scene.ts";
+import type { SimulatedCluster } from "./cluster.ts";
+import { SITE_ATTRIBUTE_VALUES } from "./draw_mixture.ts";
+import type { UnscheduledRun } from "./scene.ts";
 
 /**
  * Picks and injects one fault. Faults do not end by themselves, but a later call may repair one.
  */
-export function disturb({ cluster, random, profile, config, load }: Scene): void {
+export function injectRandomFault(
+  { cluster, random, profile, config, load }: UnscheduledRun,
+): void {
   const name = random.pick(cluster.names);
   const roll = random.next();
   if (roll < 0.25) return toggleHost(cluster, name);
@@ -22,12 +24,12 @@ export function disturb({ cluster, random, profile, config, load }: Scene): void
   if (profile === "stalls") return stall(cluster, name, random);
 }
 
-function toggleHost(cluster: Cluster, name: NodeName): void {
+function toggleHost(cluster: SimulatedCluster, name: NodeName): void {
   if (cluster.daemons.has(name)) cluster.crash(name);
   else cluster.start(name);
 }
 
-function failResource(cluster: Cluster, name: NodeName, random: Random): void {
+function failResource(cluster: SimulatedCluster, name: NodeName, random: Random): void {
   const running = [...cluster.host(name).running];
   if (running.length === 0) return;
   const victim = random.pick(running);
@@ -36,7 +38,12 @@ function failResource(cluster: Cluster, name: NodeName, random: Random): void {
   cluster.note(name, `${victim} dies`);
 }
 
-function command(cluster: Cluster, name: NodeName, random: Random, config: ClusterConfig): void {
+function command(
+  cluster: SimulatedCluster,
+  name: NodeName,
+  random: Random,
+  config: ClusterConfig,
+): void {
   if (!cluster.daemons.has(name)) return;
   const node = random.pick(cluster.names);
   const unit = random.pick(unitsOf(config)).name;
@@ -50,24 +57,24 @@ function command(cluster: Cluster, name: NodeName, random: Random, config: Clust
       { kind: "cleanup", resource: null, node: null },
     ] as const,
   );
-  ask(cluster, name, request);
+  submitRequest(cluster, name, request);
 }
 
-function ask(cluster: Cluster, name: NodeName, request: Request): void {
+function submitRequest(cluster: SimulatedCluster, name: NodeName, request: Request): void {
   const daemon = cluster.daemons.get(name);
   if (daemon === undefined) return;
   cluster.note(name, `command ${JSON.stringify(request)}`);
-  cluster.give(name, daemon, { kind: "request", id: 0, request, wall: cluster.now });
+  cluster.deliver(name, daemon, { kind: "request", id: 0, request, wall: cluster.now });
 }
 
 /** Changes a random runtime setting or node attribute, or restarts a resource. */
-function change(cluster: Cluster, random: Random, config: ClusterConfig): void {
+function change(cluster: SimulatedCluster, random: Random, config: ClusterConfig): void {
   const asked = random.pick(cluster.names);
   const node = random.pick(cluster.names);
   const { name } = random.pick(unitsOf(config));
-  const value = random.pick(SITES);
+  const value = random.pick(SITE_ATTRIBUTE_VALUES);
   const on = random.chance(0.5);
-  ask(
+  submitRequest(
     cluster,
     asked,
     random.pick<Request>([
@@ -82,11 +89,11 @@ function change(cluster: Cluster, random: Random, config: ClusterConfig): void {
   );
 }
 
-function leave(cluster: Cluster, name: NodeName): void {
+function leave(cluster: SimulatedCluster, name: NodeName): void {
   const daemon = cluster.daemons.get(name);
   if (daemon === undefined) return cluster.start(name);
   cluster.note(name, "told to leave");
-  cluster.give(name, daemon, { kind: "leave" });
+  cluster.deliver(name, daemon, { kind: "leave" });
 }
 
 /**
@@ -94,7 +101,7 @@ function leave(cluster: Cluster, name: NodeName): void {
  * resources.
  */
 function restart(
-  cluster: Cluster,
+  cluster: SimulatedCluster,
   name: NodeName,
   random: Random,
   { deadtime }: ClusterConfig,
@@ -105,12 +112,12 @@ function restart(
   cluster.at(later(cluster.now, back), () => cluster.start(name));
 }
 
-function cut(cluster: Cluster, random: Random): void {
+function cut(cluster: SimulatedCluster, random: Random): void {
   if (random.chance(0.4)) {
     cluster.note("net", "heals");
     return cluster.network.heal();
   }
-  if (random.chance(0.2)) return flicker(cluster, random);
+  if (random.chance(0.2)) return cutRandomPaths(cluster, random);
   const pair = random.chance(0.3);
   const side = pair ? [random.pick(cluster.names)] : cluster.names.filter(() => random.chance(0.5));
   const others = cluster.names.filter((name) => !side.includes(name));
@@ -126,14 +133,14 @@ function cut(cluster: Cluster, random: Random): void {
 }
 
 /** Blocks random one-way paths throughout the cluster. */
-function flicker(cluster: Cluster, random: Random): void {
+function cutRandomPaths(cluster: SimulatedCluster, random: Random): void {
   cluster.note("net", "flickers");
   for (const from of cluster.names) {
     for (const to of cluster.names) if (random.chance(0.35)) cluster.network.cut(from, to);
   }
 }
 
-function stall(cluster: Cluster, name: NodeName, random: Random): void {
+function stall(cluster: SimulatedCluster, name: NodeName, random: Random): void {
   const daemon = cluster.daemons.get(name);
   if (daemon === undefined) return cluster.start(name);
   if (daemon.paused) return cluster.resume(name);

@@ -6,12 +6,12 @@
 import { Random } from "../../src/base/mod.ts";
 import { type NodeName, nodeName, resourceId } from "../../src/model/mod.ts";
 import type { Request } from "../../src/engine/node/mod.ts";
-import { drawBans } from "./bans.ts";
-import { PLAIN } from "./cluster.ts";
-import { drawGroups, readConfig } from "./draw_config.ts";
-import type { Fault, Struck } from "./fault.ts";
-import { cutOff, SAFEGUARD } from "./focus.ts";
-import type { Story } from "./story.ts";
+import { generateBans } from "./bans.ts";
+import { IDEAL_HARDWARE } from "./cluster.ts";
+import { generateGroupsToml, parseConfigLines } from "./draw_config.ts";
+import type { Fault, ScheduledFault } from "./fault.ts";
+import { isolationFault, SAFEGUARD_TOML } from "./focus.ts";
+import type { RunSpec } from "./story.ts";
 
 const DEADTIME = 1000;
 const ADOPTED = resourceId("adopted");
@@ -20,19 +20,19 @@ const SHAPES = [
   [3, []],
   [4, []],
   [5, []],
-  [2, SAFEGUARD.arbiter],
-  [3, SAFEGUARD.arbiter],
-  [2, SAFEGUARD.fencing],
-  [3, SAFEGUARD.fencing],
+  [2, SAFEGUARD_TOML.arbiter],
+  [3, SAFEGUARD_TOML.arbiter],
+  [2, SAFEGUARD_TOML.fencing],
+  [3, SAFEGUARD_TOML.fencing],
 ] as const;
 
-export function drawAdministration(seed: number): Story {
+export function generateAdministrationRun(seed: number): RunSpec {
   const random = new Random(seed);
   const [nodes, safeguard] = random.pick(SHAPES);
   const names = Array.from({ length: nodes }, (_, index) => nodeName(`n${index + 1}`));
   const shape = { nodes, units: 2, keepalive: 100, deadtime: DEADTIME, failback: false };
-  const lines = [...drawGroups(random, shape, names), ...safeguard];
-  const config = readConfig([
+  const lines = [...generateGroupsToml(random, shape, names), ...safeguard];
+  const config = parseConfigLines([
     ...lines,
     `[[resource]]\nname = "${ADOPTED}"\nagent = "ocf:heartbeat:Dummy"`,
   ]);
@@ -44,23 +44,32 @@ export function drawAdministration(seed: number): Story {
     load: "administration",
     seed,
     config,
-    files: [readConfig(lines), config],
-    weather: { loss: random.pick([0, 0.03]), doubling: 0.02, slowest: random.pick([1, 25]) },
-    temper: { slowestStart: 50, slowestStop: 30, startFails: 0 },
-    make: { ...PLAIN, boot: DEADTIME, slowestDevice: 100, slowestWrite: random.pick([0, 20]) },
+    files: [parseConfigLines(lines), config],
+    networkConditions: {
+      loss: random.pick([0, 0.03]),
+      doubling: 0.02,
+      slowest: random.pick([1, 25]),
+    },
+    agentProfile: { slowestStart: 50, slowestStop: 30, startFails: 0 },
+    hardware: {
+      ...IDEAL_HARDWARE,
+      boot: DEADTIME,
+      slowestDevice: 100,
+      slowestWrite: random.pick([0, 20]),
+    },
     starts: {},
     faults: [
       ...adoption(random, names, DEADTIME * 4),
       ...episodes.flat(),
-      ...drawBans(random, names, episodes.flat()),
+      ...generateBans(random, names, episodes.flat()),
     ]
       .toSorted((one, other) => one.at - other.at),
   };
 }
 
-const adoption = (random: Random, names: readonly NodeName[], at: number): Struck[] => [
+const adoption = (random: Random, names: readonly NodeName[], at: number): ScheduledFault[] => [
   { at, fault: { kind: "manualStart", node: random.pick(names), resource: ADOPTED } },
-  ...names.filter(() => random.chance(0.15)).map((node): Struck => ({
+  ...names.filter(() => random.chance(0.15)).map((node): ScheduledFault => ({
     at,
     fault: {
       kind: "mishap",
@@ -71,13 +80,17 @@ const adoption = (random: Random, names: readonly NodeName[], at: number): Struc
       for: 2 * DEADTIME,
     },
   })),
-  ...names.map((node): Struck => ({
+  ...names.map((node): ScheduledFault => ({
     at: at + random.between(1, 2 * DEADTIME),
     fault: { kind: "reload", node, file: 1 },
   })),
 ];
 
-function stopDuringStartup(random: Random, names: readonly NodeName[], at: number): Struck[] {
+function stopDuringStartup(
+  random: Random,
+  names: readonly NodeName[],
+  at: number,
+): ScheduledFault[] {
   const node = random.pick(names);
   return [
     { at, fault: { kind: "kill", node, for: 20 } },
@@ -85,7 +98,11 @@ function stopDuringStartup(random: Random, names: readonly NodeName[], at: numbe
   ];
 }
 
-function maintenanceWindow(random: Random, names: readonly NodeName[], at: number): Struck[] {
+function maintenanceWindow(
+  random: Random,
+  names: readonly NodeName[],
+  at: number,
+): ScheduledFault[] {
   const target = random.pick(names);
   const length = random.between(100, 4 * DEADTIME);
   const request = random.pick<(on: boolean) => Request>([
@@ -102,8 +119,8 @@ function maintenanceWindow(random: Random, names: readonly NodeName[], at: numbe
   });
   const trouble = (node: NodeName, wait: number): Fault =>
     random.pick<Fault>([
-      cutOff(node, names, false, wait),
-      cutOff(node, names, random.chance(0.5), wait),
+      isolationFault(node, names, false, wait),
+      isolationFault(node, names, random.chance(0.5), wait),
       { kind: "leave", node, for: wait },
       { kind: "crash", node, for: wait },
     ]);

@@ -2,15 +2,15 @@
  * Generates runs in which the configuration changes during faults. A new file reaches the hosts one
  * by one or misses some, and may be reverted or changed again during the rollout.
  */
-import { votesOf } from "../../src/engine/membership/mod.ts";
+import { totalVotesOf } from "../../src/engine/membership/mod.ts";
 import { type Fault as PromisedFault, guaranteesOf } from "../../src/config/mod.ts";
 import { Random } from "../../src/base/mod.ts";
 import { type ClusterConfig, type NodeName, nodeName } from "../../src/model/mod.ts";
-import { drawGroups, readConfig } from "./draw_config.ts";
-import { drawFile, withoutNode } from "./draw_files.ts";
-import { type Fault, promisedFaults, type Struck } from "./fault.ts";
-import { has } from "./files.ts";
-import type { Story } from "./story.ts";
+import { generateGroupsToml, parseConfigLines } from "./draw_config.ts";
+import { randomlyEditConfig, withoutNode } from "./draw_files.ts";
+import { type Fault, guaranteeRowsOf, type ScheduledFault } from "./fault.ts";
+import { hasNode } from "./files.ts";
+import type { RunSpec } from "./story.ts";
 
 const DEADTIME = 1000;
 
@@ -35,30 +35,30 @@ const SHAPES: readonly (readonly [hosts: number, nodes: number, lines: readonly 
   ]],
 ];
 
-export function drawChanges(seed: number): Story {
+export function generateConfigChangeRun(seed: number): RunSpec {
   const random = new Random(seed);
   const [hosts, nodes, lines] = random.pick(SHAPES);
   const names = Array.from({ length: hosts }, (_, index) => nodeName(`n${index + 1}`));
   const failback = random.chance(0.3);
   const shape = { nodes: hosts, units: 2, keepalive: 100, deadtime: DEADTIME, failback };
-  const ground = readConfig([...drawGroups(random, shape, names), ...lines]);
-  const files = drawFiles(random, ground, names.slice(nodes));
+  const base = parseConfigLines([...generateGroupsToml(random, shape, names), ...lines]);
+  const files = drawFiles(random, base, names.slice(nodes));
   const longest = (key: "deadtime" | "initdead") => Math.max(...files.map((file) => file[key]));
   const shortest = Math.min(...files.map(({ deadtime }) => deadtime));
   // A lease of only three keepalives correctly expires after two lost heartbeats, so such runs get
   // no packet loss.
   const isTight = files.some(({ keepalive, deadtime }) => keepalive * 8 > deadtime);
   const loss = random.pick([0, 0, 0.02]);
-  const story: Story = {
+  const spec: RunSpec = {
     load: "changes",
     seed,
-    config: { ...ground, deadtime: longest("deadtime"), initdead: longest("initdead") },
+    config: { ...base, deadtime: longest("deadtime"), initdead: longest("initdead") },
     files,
-    weather: { loss: isTight ? 0 : loss, doubling: 0.02, slowest: random.pick([1, 25]) },
+    networkConditions: { loss: isTight ? 0 : loss, doubling: 0.02, slowest: random.pick([1, 25]) },
     // Three stops, each four times slower on a busy host, must fit into a quarter of the shortest
     // deadtime.
-    temper: { slowestStart: 50, slowestStop: shortest / 100, startFails: 0 },
-    make: {
+    agentProfile: { slowestStart: 50, slowestStop: shortest / 100, startFails: 0 },
+    hardware: {
       rates: {},
       slowestWrite: random.pick([0, 20, 200, 400]),
       boot: DEADTIME,
@@ -69,22 +69,22 @@ export function drawChanges(seed: number): Story {
     starts: {},
     faults: [],
   };
-  return { ...story, faults: new Rollout(random.fork(), story, files).draw() };
+  return { ...spec, faults: new Rollout(random.fork(), spec, files).draw() };
 }
 
 function drawFiles(
   random: Random,
-  ground: ClusterConfig,
+  base: ClusterConfig,
   later: readonly NodeName[],
 ): readonly ClusterConfig[] {
-  const first = later.reduce(withoutNode, ground);
+  const first = later.reduce(withoutNode, base);
   const files = [first];
   for (let count = random.pick([1, 1, 2, 3]); count > 0; count -= 1) {
-    files.push(drawFile(random, random.pick(files), ground));
+    files.push(randomlyEditConfig(random, random.pick(files), base));
   }
   const isReached = (last: ClusterConfig) => files.every((file) => isStepFrom(file, last));
   if (isReached(files.at(-1) ?? first)) return files;
-  return [...files, files.find(isReached) ?? { ...first, nodes: ground.nodes }];
+  return [...files, files.find(isReached) ?? { ...first, nodes: base.nodes }];
 }
 
 /**
@@ -92,18 +92,18 @@ function drawFiles(
  * `file`.
  */
 function isStepFrom(file: ClusterConfig, last: ClusterConfig): boolean {
-  const votes = file.nodes.filter(({ name }) => has(last, name))
+  const votes = file.nodes.filter(({ name }) => hasNode(last, name))
     .reduce((sum, node) => sum + node.votes, 0);
-  return last.name === "sim" && votes * 2 > votesOf(file);
+  return last.name === "sim" && votes * 2 > totalVotesOf(file);
 }
 
 class Rollout {
   readonly #names: readonly NodeName[];
-  readonly #isFair: (fault: Fault) => boolean;
+  readonly #isAllowed: (fault: Fault) => boolean;
 
   constructor(
     private readonly random: Random,
-    { config }: Story,
+    { config }: RunSpec,
     private readonly files: readonly ClusterConfig[],
   ) {
     this.#names = config.nodes.map(({ name }) => name);
@@ -114,38 +114,38 @@ class Rollout {
       ),
     );
     const deadtime = Math.min(...files.map((file) => file.deadtime));
-    this.#isFair = (fault) =>
-      !careful || promisedFaults(fault, deadtime).every((one) => kept.has(one));
+    this.#isAllowed = (fault) =>
+      !careful || guaranteeRowsOf(fault, deadtime).every((one) => kept.has(one));
   }
 
-  draw(): readonly Struck[] {
+  draw(): readonly ScheduledFault[] {
     const { random, files } = this;
-    const struck: Struck[] = [];
+    const scheduled: ScheduledFault[] = [];
     let at = DEADTIME * 4;
     for (let nth = 1; nth < files.length; nth += 1) {
       const pace = DEADTIME * random.pick([0, 0.3, 1, 3]);
-      struck.push(...this.#roll(nth, at, pace));
-      if (random.chance(0.3)) struck.push(...this.#roll(nth - 1, at + pace / 2, pace));
-      const read = Math.max(at, ...struck.map((each) => each.at));
+      scheduled.push(...this.#roll(nth, at, pace));
+      if (random.chance(0.3)) scheduled.push(...this.#roll(nth - 1, at + pace / 2, pace));
+      const read = Math.max(at, ...scheduled.map((each) => each.at));
       for (let count = random.pick([1, 1, 2, 3]); count > 0; count -= 1) {
         // The riskiest time is after all nodes have read the file, but before all have entered
         // joint consensus.
         const when = random.chance(0.5)
           ? read + 300 * random.next()
           : at + (pace + DEADTIME) * (1.2 * random.next() - 0.2);
-        const fault = this.#trouble();
-        if (this.#isFair(fault)) struck.push({ at: when, fault });
+        const fault = this.#randomFault();
+        if (this.#isAllowed(fault)) scheduled.push({ at: when, fault });
       }
       at += pace * 2 + DEADTIME * random.pick([0, 1, 4, 8]);
     }
-    return struck.toSorted((one, other) => one.at - other.at);
+    return scheduled.toSorted((one, other) => one.at - other.at);
   }
 
   /**
    * Returns the steps that roll out file `nth`. On a host that the file removes, hb is only
    * stopped.
    */
-  #roll(nth: number, at: number, pace: number): readonly Struck[] {
+  #roll(nth: number, at: number, pace: number): readonly ScheduledFault[] {
     const { random, files } = this;
     const file = files[nth];
     // Use `hb apply` on one node, or else edit the file on each host.
@@ -153,17 +153,17 @@ class Rollout {
       return [{ at, fault: { kind: "apply", node: random.pick(this.#names), file: nth } }];
     }
     const reached = random.chance(0.6) ? 1 : 0.6;
-    return this.#names.flatMap((node): readonly Struck[] => {
+    return this.#names.flatMap((node): readonly ScheduledFault[] => {
       const when = at + pace * random.next();
       if (file === undefined || !random.chance(reached)) return [];
-      if (has(file, node)) return [{ at: when, fault: { kind: "reload", node, file: nth } }];
+      if (hasNode(file, node)) return [{ at: when, fault: { kind: "reload", node, file: nth } }];
       // The administrator sometimes stops the removed node late.
       const late = random.pick([0, 0, 3, 6]) * DEADTIME;
       return [{ at: when + late, fault: { kind: "leave", node, for: this.#span(20) } }];
     });
   }
 
-  #trouble(): Fault {
+  #randomFault(): Fault {
     const { random } = this;
     const node = random.pick(this.#names);
     const short = random.between(1, DEADTIME / 8);
@@ -191,8 +191,8 @@ class Rollout {
     }
   }
 
-  #span(most: number): number {
-    return Math.round(DEADTIME * (0.3 + this.random.next() * most));
+  #span(maxDeadtimes: number): number {
+    return Math.round(DEADTIME * (0.3 + this.random.next() * maxDeadtimes));
   }
 
   /** Isolates a node. With `oneWay`, the node still receives, but cannot send. */

@@ -2,15 +2,15 @@
 import { parseConfig } from "../../src/config/mod.ts";
 import type { Random } from "../../src/base/mod.ts";
 import type { ClusterConfig } from "../../src/model/mod.ts";
-import { drawMixture } from "./draw_mixture.ts";
-import { clusterTable, LINK, type Shape } from "./shape.ts";
+import { generateMixtureToml } from "./draw_mixture.ts";
+import { clusterTable, type GeneratedClusterShape, LINK_TOML } from "./shape.ts";
 
 /**
  * The loads that choose each fault during the run. `groups` has only groups of plain resources.
  * `mixture` adds clones, constraints, attributes and options.
  */
-export type OldLoad = "groups" | "mixture";
-export type Load = OldLoad | StoryLoad;
+export type UnscheduledLoad = "groups" | "mixture";
+export type SimulatorLoad = UnscheduledLoad | ScheduledLoad;
 
 /**
  * The loads whose faults are scheduled before the run:
@@ -35,7 +35,7 @@ export type Load = OldLoad | StoryLoad;
  * - unexpiring: like `world`, but no failure expires (`by_load.ts`).
  * - overlaps: resources that may run on two nodes while they move (`by_load.ts`).
  */
-export const STORY_LOADS = [
+export const SCHEDULED_LOADS = [
   "world",
   "cuts",
   "late",
@@ -67,27 +67,31 @@ export const STORY_LOADS = [
   "restarts",
   "unexpiring",
 ] as const;
-export const ALL_LOADS: readonly Load[] = ["groups", "mixture", ...STORY_LOADS];
+export const ALL_LOADS: readonly SimulatorLoad[] = ["groups", "mixture", ...SCHEDULED_LOADS];
 
-export type StoryLoad = typeof STORY_LOADS[number];
+export type ScheduledLoad = typeof SCHEDULED_LOADS[number];
 
-export function drawConfig(random: Random, shape: Shape, load: OldLoad): ClusterConfig {
+export function generateConfig(
+  random: Random,
+  shape: GeneratedClusterShape,
+  load: UnscheduledLoad,
+): ClusterConfig {
   const names = Array.from({ length: shape.nodes }, (_, index) => `n${index + 1}`);
   const lines = load === "groups"
-    ? drawGroups(random, shape, names)
-    : drawMixture(random, shape, names);
-  return readConfig(lines);
+    ? generateGroupsToml(random, shape, names)
+    : generateMixtureToml(random, shape, names);
+  return parseConfigLines(lines);
 }
 
-export function readConfig(lines: readonly string[]): ClusterConfig {
+export function parseConfigLines(lines: readonly string[]): ClusterConfig {
   const { config, problems } = parseConfig(lines.join("\n"), "sim.toml");
   if (config === null) throw new Error(problems.map((each) => each.message).join("\n"));
   return config;
 }
 
-export function drawGroups(
+export function generateGroupsToml(
   random: Random,
-  shape: Shape,
+  shape: GeneratedClusterShape,
   names: readonly string[],
 ): readonly string[] {
   const groups = Array.from({ length: shape.units }, (_, index) => {
@@ -98,7 +102,7 @@ export function drawGroups(
   return [
     ...clusterTable(shape),
     ...names.map((name) => `[[node]]\nname = "${name}"`),
-    LINK,
+    LINK_TOML,
     `[defaults]\nmigration_threshold = ${random.pick(["1", "3", '"INFINITY"'])}`,
     `failure_timeout = "${shape.deadtime * 2}ms"\nmonitor = "${shape.keepalive * 2}ms"`,
     ...groups.map(({ name, members, prefer }) =>

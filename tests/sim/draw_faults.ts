@@ -6,16 +6,24 @@ import { type Fault as PromisedFault, guaranteesOf } from "../../src/config/mod.
 import type { Random } from "../../src/base/mod.ts";
 import { type ClusterConfig, type Millis, type NodeName, unitsOf } from "../../src/model/mod.ts";
 import type { Request } from "../../src/engine/node/mod.ts";
-import { SITES } from "./draw_mixture.ts";
-import type { Fault, Struck, Way } from "./fault.ts";
-import { BEHAVIOURS } from "./power.ts";
+import { SITE_ATTRIBUTE_VALUES } from "./draw_mixture.ts";
+import type { Fault, NetworkPath, ScheduledFault } from "./fault.ts";
+import { FENCE_BEHAVIOURS } from "./power.ts";
 
 /** The fault categories. Each run enables a random subset (swarm testing). */
-const TROUBLES = ["crashes", "cuts", "stalls", "kills", "agents", "stops", "wishes"] as const;
-type Trouble = typeof TROUBLES[number];
+const FAULT_CATEGORIES = [
+  "crashes",
+  "cuts",
+  "stalls",
+  "kills",
+  "agents",
+  "stops",
+  "wishes",
+] as const;
+type FaultCategory = typeof FAULT_CATEGORIES[number];
 
 /** The probability that a run enables each category. */
-const LIKELY: Readonly<Record<Trouble, number>> = {
+const CATEGORY_PROBABILITY: Readonly<Record<FaultCategory, number>> = {
   crashes: 0.7,
   cuts: 0.6,
   stalls: 0.35,
@@ -29,7 +37,7 @@ const LIKELY: Readonly<Record<Trouble, number>> = {
  * The guarantees that each category needs, if a run is restricted to the faults that its
  * configuration covers.
  */
-const NEEDED: Readonly<Record<Trouble, readonly PromisedFault[]>> = {
+const REQUIRED_GUARANTEES: Readonly<Record<FaultCategory, readonly PromisedFault[]>> = {
   crashes: ["crash"],
   cuts: ["cut", "powerUp"],
   stalls: ["hang", "vmPause"],
@@ -39,38 +47,42 @@ const NEEDED: Readonly<Record<Trouble, readonly PromisedFault[]>> = {
   wishes: [],
 };
 
-export function drawFaults(random: Random, config: ClusterConfig, most: number): readonly Struck[] {
-  const promised = new Set(
+export function generateFaultSchedule(
+  random: Random,
+  config: ClusterConfig,
+  limit: number,
+): readonly ScheduledFault[] {
+  const guaranteed = new Set(
     guaranteesOf(config).filter(({ atMostOne }) => atMostOne).map(({ fault }) => fault),
   );
   const careful = random.chance(0.7);
-  const isFair = (fault: PromisedFault) => !careful || promised.has(fault);
-  const troubles = TROUBLES.filter((trouble) =>
-    random.chance(LIKELY[trouble]) && NEEDED[trouble].every(isFair)
+  const isFair = (fault: PromisedFault) => !careful || guaranteed.has(fault);
+  const categories = FAULT_CATEGORIES.filter((category) =>
+    random.chance(CATEGORY_PROBABILITY[category]) && REQUIRED_GUARANTEES[category].every(isFair)
   );
-  const draw = new Draw(random, config, isFair);
+  const draw = new FaultGenerator(random, config, isFair);
   const pace = config.deadtime * random.pick([0.3, 1, 1, 3]);
-  const struck: Struck[] = [];
+  const scheduled: ScheduledFault[] = [];
   let at = config.deadtime * 2;
-  for (let count = random.between(3, most); count > 0; count -= 1) {
+  for (let count = random.between(3, limit); count > 0; count -= 1) {
     at += Math.round(pace * random.next() * 2);
-    const trouble = random.chance(0.25) || troubles.length === 0 ? null : random.pick(troubles);
-    const fault = draw.besides(trouble);
-    if (fault !== null) struck.push({ at, fault });
+    const trouble = random.chance(0.25) || categories.length === 0 ? null : random.pick(categories);
+    const fault = draw.faultOf(trouble);
+    if (fault !== null) scheduled.push({ at, fault });
   }
   // Generated last, so that the other faults of each known seed stay the same.
-  if (!random.chance(0.1)) return struck;
+  if (!random.chance(0.1)) return scheduled;
   const [asked, node] = [random.pick(config.nodes).name, random.pick(config.nodes).name];
   const lasts = Math.round(pace * random.between(1, 5));
   const kind = random.pick(["standby", "maintenance"] as const);
-  const limited: Struck = {
+  const limited: ScheduledFault = {
     at: random.between(config.deadtime * 2, at),
     fault: { kind: "ask", node: asked, request: { kind, node, on: true, lasts } },
   };
-  return [...struck, limited].toSorted((one, other) => one.at - other.at);
+  return [...scheduled, limited].toSorted((one, other) => one.at - other.at);
 }
 
-class Draw {
+class FaultGenerator {
   constructor(
     private readonly random: Random,
     private readonly config: ClusterConfig,
@@ -81,14 +93,14 @@ class Draw {
    * Returns a fault of this category. For null, returns a device, host or service fault that cannot
    * cause a split brain.
    */
-  besides(trouble: Trouble | null): Fault | null {
-    switch (trouble) {
+  faultOf(category: FaultCategory | null): Fault | null {
+    switch (category) {
       case null:
-        return this.#outside();
+        return this.#externalFault();
       case "crashes":
         return { kind: "crash", node: this.#node, for: this.#span(4) };
       case "cuts":
-        return { kind: "cut", ways: this.#ways(), for: this.#span(4) };
+        return { kind: "cut", ways: this.#partitionPaths(), for: this.#span(4) };
       case "stalls":
         return this.#stall();
       case "kills":
@@ -107,19 +119,19 @@ class Draw {
   }
 
   /** Returns a random duration, often close to deadtime. */
-  #span(most: number): Millis {
+  #span(limit: number): Millis {
     const { random, config: { deadtime } } = this;
-    return Math.round(deadtime * (0.3 + random.next()) * random.pick([0.2, 1, 2, most]));
+    return Math.round(deadtime * (0.3 + random.next()) * random.pick([0.2, 1, 2, limit]));
   }
 
-  #outside(): Fault | null {
+  #externalFault(): Fault | null {
     const { random, config } = this;
     const { arbiter, fencing: { devices }, pings } = config;
     const device = devices.length === 0 ? null : random.pick(devices).name;
     const roll = random.next();
     if (device !== null && roll < 0.4) {
       return random.chance(0.7)
-        ? { kind: "device", device, behaviour: random.pick(BEHAVIOURS), for: this.#span(8) }
+        ? { kind: "device", device, behaviour: random.pick(FENCE_BEHAVIOURS), for: this.#span(8) }
         : { kind: "deviceCut", device, node: this.#node, for: this.#span(8) };
     }
     if (arbiter !== null && roll < 0.7) return this.#arbiter();
@@ -169,17 +181,17 @@ class Draw {
     };
   }
 
-  #ways(): readonly Way[] {
+  #partitionPaths(): readonly NetworkPath[] {
     const { random } = this;
     const names = this.config.nodes.map(({ name }) => name);
     const mayBeOneWay = this.isFair("oneWayCut");
     if (mayBeOneWay && random.chance(0.15)) {
-      return waysOf(names, names).filter(() => random.chance(0.35));
+      return pathsBetween(names, names).filter(() => random.chance(0.35));
     }
     const side = random.chance(0.3) ? [random.pick(names)] : names.filter(() => random.chance(0.5));
     const others = names.filter((name) => !side.includes(name));
     const oneWay = mayBeOneWay && random.chance(0.3);
-    return [...waysOf(side, others), ...oneWay ? [] : waysOf(others, side)];
+    return [...pathsBetween(side, others), ...oneWay ? [] : pathsBetween(others, side)];
   }
 
   #request(): Request {
@@ -193,7 +205,13 @@ class Draw {
       { kind: "move", unit: name, to: node },
       { kind: "move", unit: name, to: null },
       { kind: "cleanup", resource: null, node: null },
-      { kind: "attribute", node, name: "site", value: random.pick(SITES), scope: "forever" },
+      {
+        kind: "attribute",
+        node,
+        name: "site",
+        value: random.pick(SITE_ATTRIBUTE_VALUES),
+        scope: "forever",
+      },
       { kind: "target", name, role: on ? "started" : "stopped" },
       { kind: "restart", name },
       { kind: "manage", name, on: !on },
@@ -204,5 +222,8 @@ class Draw {
   }
 }
 
-const waysOf = (here: readonly NodeName[], there: readonly NodeName[]): readonly Way[] =>
+const pathsBetween = (
+  here: readonly NodeName[],
+  there: readonly NodeName[],
+): readonly NetworkPath[] =>
   here.flatMap((from) => there.filter((to) => to !== from).map((to) => ({ from, to })));

@@ -1,18 +1,18 @@
 /** Generates random edits of cluster.toml for a running cluster. */
-import { ETCD } from "../support/cluster_config.ts";
+import { ETCD_ARBITER } from "../support/cluster_config.ts";
 import type { Random } from "../../src/base/mod.ts";
 import type { ClusterConfig, Millis, NodeName } from "../../src/model/mod.ts";
 
 type Change = (file: ClusterConfig) => ClusterConfig;
 
 /** A different cluster name, which a running cluster must refuse. */
-const WRONG = "another";
+const OTHER_CLUSTER_NAME = "another";
 
 /** Returns `file` with one or two random changes. `base` lists all nodes that may be added. */
-export function drawFile(
+export function randomlyEditConfig(
   random: Random,
   file: ClusterConfig,
-  ground: ClusterConfig,
+  base: ClusterConfig,
 ): ClusterConfig {
   const changes: readonly Change[] = [
     (one) => withTimes(random, one),
@@ -20,13 +20,13 @@ export function drawFile(
     (one) => withVotes(random, one),
     (one) => withWitness(random, one),
     (one) => withoutOne(random, one),
-    (one) => withOneMore(random, one, ground),
+    (one) => withOneMore(random, one, base),
     (one) => withArbiter(random, one),
     (one) => ({ ...one, waitForAll: !one.waitForAll }),
     (one) => ({ ...one, noQuorum: one.noQuorum === "stop" ? "demote" : "stop" }),
     (one) => withParameter(random, one),
   ];
-  if (random.chance(0.03)) return { ...file, name: WRONG };
+  if (random.chance(0.03)) return { ...file, name: OTHER_CLUSTER_NAME };
   const first = random.pick(changes)(file);
   return random.chance(0.3) ? random.pick(changes)(first) : first;
 }
@@ -69,14 +69,14 @@ function withoutOne(random: Random, file: ClusterConfig): ClusterConfig {
   return file.nodes.length <= fewest ? file : withoutNode(file, random.pick(file.nodes).name);
 }
 
-function withOneMore(random: Random, file: ClusterConfig, ground: ClusterConfig): ClusterConfig {
-  const absent = ground.nodes.filter(({ name }) => !file.nodes.some((node) => node.name === name));
+function withOneMore(random: Random, file: ClusterConfig, base: ClusterConfig): ClusterConfig {
+  const absent = base.nodes.filter(({ name }) => !file.nodes.some((node) => node.name === name));
   if (absent.length === 0) return file;
   return { ...file, nodes: [...file.nodes, random.pick(absent)] };
 }
 
 const ARBITER = {
-  ...ETCD,
+  ...ETCD_ARBITER,
   endpoints: ["http://10.0.0.9:2379"],
   key: "/hb/sim",
   ttl: 2000,

@@ -4,17 +4,17 @@
  */
 import { Random } from "../../src/base/mod.ts";
 import { linkName, type Millis, nodeName } from "../../src/model/mod.ts";
-import { drawGroups, readConfig } from "./draw_config.ts";
-import type { Fault, Struck } from "./fault.ts";
-import { drawStory, type Story } from "./story.ts";
+import { generateGroupsToml, parseConfigLines } from "./draw_config.ts";
+import type { Fault, ScheduledFault } from "./fault.ts";
+import { generateWorldRun, type RunSpec } from "./story.ts";
 
 /** The largest clock drift that hb tolerates. */
 const SKEW = 0.05;
 
-export function drawHarsh(seed: number): Story {
-  const story = drawStory(seed);
+export function generateHarshRun(seed: number): RunSpec {
+  const spec = generateWorldRun(seed);
   const random = new Random(seed + 1);
-  const { config, weather, temper, make } = story;
+  const { config, networkConditions, agentProfile, hardware } = spec;
   const [link] = config.links;
   const second = linkName("bcast:eth1");
   const links = link === undefined || random.chance(0.3)
@@ -26,23 +26,23 @@ export function drawHarsh(seed: number): Story {
       ? { ...fault, link: random.pick(links).name }
       : fault;
   return {
-    ...story,
+    ...spec,
     load: "harsh",
     config: { ...config, links },
-    weather: { ...weather, loss: random.pick([0, 0.1, 0.2, 0.3]) },
+    networkConditions: { ...networkConditions, loss: random.pick([0, 0.1, 0.2, 0.3]) },
     // Three stops must fit into the shorter time that this clock drift leaves after a loss of
     // quorum.
-    temper: { ...temper, slowestStop: Math.floor(temper.slowestStop * 4 / 5) },
-    make: {
-      ...make,
+    agentProfile: { ...agentProfile, slowestStop: Math.floor(agentProfile.slowestStop * 4 / 5) },
+    hardware: {
+      ...hardware,
       rates: Object.fromEntries(config.nodes.map(({ name }) => [name, skewed()])),
       arbiterRate: skewed(),
     },
-    faults: story.faults.map(({ at, fault }) => ({ at, fault: onOne(fault) })),
+    faults: spec.faults.map(({ at, fault }) => ({ at, fault: onOne(fault) })),
   };
 }
 
-export function drawMany(seed: number): Story {
+export function generateLargeClusterRun(seed: number): RunSpec {
   const random = new Random(seed);
   const count = random.between(8, 32);
   const names = Array.from({ length: count }, (_, index) => nodeName(`n${index + 1}`));
@@ -51,10 +51,10 @@ export function drawMany(seed: number): Story {
   return {
     load: "many",
     seed,
-    config: readConfig(drawGroups(random, shape, names)),
-    weather: { loss: 0, doubling: 0, slowest: 5 },
-    temper: { slowestStart: 50, slowestStop: deadtime / 20, startFails: 0 },
-    make: {
+    config: parseConfigLines(generateGroupsToml(random, shape, names)),
+    networkConditions: { loss: 0, doubling: 0, slowest: 5 },
+    agentProfile: { slowestStart: 50, slowestStop: deadtime / 20, startFails: 0 },
+    hardware: {
       rates: {},
       slowestWrite: 0,
       boot: deadtime,
@@ -63,7 +63,7 @@ export function drawMany(seed: number): Story {
       arbiterRate: 1,
     },
     starts: Object.fromEntries(names.map((name) => [name, random.between(0, deadtime)])),
-    faults: Array.from({ length: 3 }, (_, index): Struck => {
+    faults: Array.from({ length: 3 }, (_, index): ScheduledFault => {
       const side = names.filter(() => random.chance(0.3));
       const ways = side.flatMap((from) =>
         names.filter((to) => !side.includes(to)).flatMap((
@@ -81,12 +81,12 @@ export function drawMany(seed: number): Story {
 }
 
 /** Repeats the fault schedule until the run lasts about `length`. */
-export function prolonged(story: Story, length: Millis): Story {
-  const { faults, config: { deadtime } } = story;
+export function repeatFaultsFor(spec: RunSpec, length: Millis): RunSpec {
+  const { faults, config: { deadtime } } = spec;
   const round = (faults.at(-1)?.at ?? 0) + deadtime * 20;
   const rounds = Math.max(1, Math.ceil(length / round));
   return {
-    ...story,
+    ...spec,
     faults: Array.from(
       { length: rounds },
       (_, index) => faults.map(({ at, fault }) => ({ at: at + index * round, fault })),

@@ -10,10 +10,10 @@ import {
   nodeName,
   unitsOf,
 } from "../../src/model/mod.ts";
-import { drawGroups, readConfig } from "./draw_config.ts";
-import type { Fault, Struck, Way } from "./fault.ts";
-import { coreOf, type Lasting } from "./lasting.ts";
-import type { Story } from "./story.ts";
+import { generateGroupsToml, parseConfigLines } from "./draw_config.ts";
+import type { Fault, NetworkPath, ScheduledFault } from "./fault.ts";
+import { type PermanentFaults, quorateCoreOf } from "./lasting.ts";
+import type { RunSpec } from "./story.ts";
 
 const DEADTIME = 1000;
 
@@ -31,7 +31,7 @@ const GUARDS = {
 } as const;
 type Guard = keyof typeof GUARDS;
 
-export function drawLasting(seed: number): Story {
+export function generatePermanentFaultRun(seed: number): RunSpec {
   const random = new Random(seed);
   const count = random.pick([2, 3, 3, 3, 4, 5, 5]);
   const guard: Guard = count === 2
@@ -40,15 +40,19 @@ export function drawLasting(seed: number): Story {
   const config = drawCluster(random, count, guard);
   const names = config.nodes.map(({ name }) => name);
   const skew = random.pick([0, 0, 0.005, 0.05]);
-  const lasting = drawBroken(random.fork(), config);
+  const lasting = generatePermanentFaults(random.fork(), config);
   return {
     load: "lasting",
     seed,
     config,
-    weather: { loss: random.pick([0, 0, 0.02]), doubling: 0.02, slowest: random.pick([1, 25]) },
+    networkConditions: {
+      loss: random.pick([0, 0, 0.02]),
+      doubling: 0.02,
+      slowest: random.pick([1, 25]),
+    },
     // Three stops must fit into the time that 5% clock drift leaves after a loss of quorum.
-    temper: { slowestStart: 50, slowestStop: 40, startFails: 0 },
-    make: {
+    agentProfile: { slowestStart: 50, slowestStop: 40, startFails: 0 },
+    hardware: {
       rates: Object.fromEntries(names.map((name) => [name, 1 + skew * (random.next() * 2 - 1)])),
       slowestWrite: 0,
       boot: DEADTIME,
@@ -57,23 +61,23 @@ export function drawLasting(seed: number): Story {
       arbiterRate: 1 + skew * (random.next() * 2 - 1),
     },
     starts: Object.fromEntries(names.map((name) => [name, random.between(0, DEADTIME)])),
-    faults: drawPassing(random.fork(), config),
-    lasting,
+    faults: generateTemporaryFaults(random.fork(), config),
+    permanentFaults: lasting,
   };
 }
 
 function drawCluster(random: Random, count: number, guard: Guard): ClusterConfig {
   const names = Array.from({ length: count }, (_, index) => nodeName(`n${index + 1}`));
   const shape = { nodes: count, units: 2, keepalive: 100, deadtime: DEADTIME, failback: false };
-  const lines = drawGroups(random, { ...shape, failback: random.chance(0.3) }, names);
-  if (guard !== "witness") return readConfig([...lines, ...GUARDS[guard]]);
-  const runners = drawGroups(random, shape, names.slice(0, -1));
+  const lines = generateGroupsToml(random, { ...shape, failback: random.chance(0.3) }, names);
+  if (guard !== "witness") return parseConfigLines([...lines, ...GUARDS[guard]]);
+  const runners = generateGroupsToml(random, shape, names.slice(0, -1));
   const last = `name = "${names.at(-1)}"`;
-  return readConfig([...runners, `[[node]]\n${last}\n${GUARDS.witness}`]);
+  return parseConfigLines([...runners, `[[node]]\n${last}\n${GUARDS.witness}`]);
 }
 
 /** Picks permanent faults that leave a connected majority. */
-function drawBroken(random: Random, config: ClusterConfig): Lasting {
+function generatePermanentFaults(random: Random, config: ClusterConfig): PermanentFaults {
   const names = config.nodes.map(({ name }) => name);
   const at = random.pick([0, DEADTIME * 6]);
   for (;;) {
@@ -85,11 +89,11 @@ function drawBroken(random: Random, config: ClusterConfig): Lasting {
       dead: random.chance(0.1) ? [outside] : [],
       withoutArbiter: config.arbiter !== null && random.chance(0.5) ? [random.pick(names)] : [],
     };
-    if (coreOf(config, lasting) !== null) return lasting;
+    if (quorateCoreOf(config, lasting) !== null) return lasting;
   }
 }
 
-type Pattern = (random: Random, names: readonly NodeName[]) => readonly Way[];
+type Pattern = (random: Random, names: readonly NodeName[]) => readonly NetworkPath[];
 
 const others = (one: NodeName, names: readonly NodeName[]): readonly NodeName[] =>
   names.filter((name) => name !== one);
@@ -135,16 +139,16 @@ const PATTERNS: readonly Pattern[] = [
 ];
 
 /** Generates the temporary faults that occur in addition to the permanent ones. */
-function drawPassing(random: Random, config: ClusterConfig): readonly Struck[] {
+function generateTemporaryFaults(random: Random, config: ClusterConfig): readonly ScheduledFault[] {
   const count = random.pick([0, 1, 3, 6]);
   let at = DEADTIME * 4;
   return Array.from({ length: count }, () => {
     at += Math.round(DEADTIME * random.pick([0.5, 2, 8]) * (0.5 + random.next()));
-    return { at, fault: passing(random, config) };
+    return { at, fault: temporaryFault(random, config) };
   });
 }
 
-function passing(random: Random, config: ClusterConfig): Fault {
+function temporaryFault(random: Random, config: ClusterConfig): Fault {
   const names = config.nodes.map(({ name }) => name);
   const node = random.pick(names);
   const length: Millis = Math.round(DEADTIME * random.pick([0.5, 2, 5]) * (0.5 + random.next()));

@@ -9,12 +9,12 @@
  */
 import { Random } from "../../src/base/mod.ts";
 import { type ClusterConfig, type NodeName, nodeName, unitsOf } from "../../src/model/mod.ts";
-import { drawGroups, readConfig } from "./draw_config.ts";
-import { type Fault, type Struck, type Way, WIPED } from "./fault.ts";
-import { MAIL_KINDS } from "./mail.ts";
-import type { Story } from "./story.ts";
+import { generateGroupsToml, parseConfigLines } from "./draw_config.ts";
+import { type Fault, type NetworkPath, type ScheduledFault, WIPE_SCOPES } from "./fault.ts";
+import { DATAGRAM_KINDS } from "./mail.ts";
+import type { RunSpec } from "./story.ts";
 
-export type LivesLoad = "replays" | "astray" | "wipes" | "reverts" | "twins" | "sleeps";
+export type GenerationFaultLoad = "replays" | "astray" | "wipes" | "reverts" | "twins" | "sleeps";
 
 const DEADTIME = 1000;
 
@@ -35,7 +35,7 @@ const GUARDS: readonly (readonly [nodes: number, lines: readonly string[]])[] = 
 /** The three-node layouts, for loads that need a third node between two others. */
 const THREE = GUARDS.slice(0, 2);
 
-export function drawLives(seed: number, load: LivesLoad): Story {
+export function generateGenerationFaultRun(seed: number, load: GenerationFaultLoad): RunSpec {
   const random = new Random(seed);
   const [count, guards] = random.pick(load === "astray" || load === "sleeps" ? THREE : GUARDS);
   const names = Array.from({ length: count }, (_, index) => nodeName(`n${index + 1}`));
@@ -43,15 +43,15 @@ export function drawLives(seed: number, load: LivesLoad): Story {
   const failback = random.chance(0.5);
   const runners = load === "sleeps" ? names.slice(0, 2) : names;
   const witness = load === "sleeps" ? ['[[node]]\nname = "n3"\nwitness = true'] : [];
-  const groups = drawGroups(random, { ...shape, failback }, runners);
-  const config = readConfig([...groups, ...guards, ...witness]);
+  const groups = generateGroupsToml(random, { ...shape, failback }, runners);
+  const config = parseConfigLines([...groups, ...guards, ...witness]);
   const skew = random.pick([0, 0, 0.05]);
   const rate = () =>
     load === "sleeps" ? random.pick([0.95, 1, 1.05]) : 1 + skew * (random.next() * 2 - 1);
-  const trouble = new Trouble(random.fork(), config);
+  const bursts = new FaultBursts(random.fork(), config);
   let at = DEADTIME * 4;
   const rounds = Array.from({ length: random.pick([2, 4, 8]) }, () => {
-    const round = trouble.round(load, at);
+    const round = bursts.round(load, at);
     at = Math.max(...round.map((each) => each.at)) + DEADTIME * random.pick([1, 4, 10]);
     return round;
   });
@@ -59,14 +59,14 @@ export function drawLives(seed: number, load: LivesLoad): Story {
     load,
     seed,
     config,
-    weather: {
+    networkConditions: {
       loss: random.pick([0, 0, 0.05, 0.3]),
       doubling: 0.02,
       slowest: random.pick([1, 25]),
     },
     // Three stops must fit into the time that 5% clock drift leaves after a loss of quorum.
-    temper: { slowestStart: 50, slowestStop: 40, startFails: 0 },
-    make: {
+    agentProfile: { slowestStart: 50, slowestStop: 40, startFails: 0 },
+    hardware: {
       rates: Object.fromEntries(names.map((name) => [name, rate()])),
       slowestWrite: random.pick([0, 20]),
       boot: DEADTIME,
@@ -80,27 +80,29 @@ export function drawLives(seed: number, load: LivesLoad): Story {
 }
 
 /** Generates bursts of related faults. */
-class Trouble {
+class FaultBursts {
   readonly #names: readonly NodeName[];
 
   constructor(private readonly random: Random, private readonly config: ClusterConfig) {
     this.#names = config.nodes.map(({ name }) => name);
   }
 
-  round(load: LivesLoad, at: number): readonly Struck[] {
+  round(load: GenerationFaultLoad, at: number): readonly ScheduledFault[] {
     switch (load) {
       case "replays":
-        return this.random.chance(0.5) ? this.#farewell(at) : this.#again(at);
+        return this.random.chance(0.5)
+          ? this.#replayFinalHeartbeat(at)
+          : this.#replayAnyMessages(at);
       case "astray":
-        return this.#astray(at);
+        return this.#loseMessagesDuringHeal(at);
       case "wipes":
-        return this.#lost(at);
+        return this.#wipeState(at);
       case "reverts":
-        return this.#putBack(at);
+        return this.#rollBack(at);
       case "twins":
-        return this.#twice(at);
+        return this.#cloneHost(at);
       case "sleeps":
-        return this.#asleep(at);
+        return this.#suspendWitness(at);
     }
   }
 
@@ -120,29 +122,29 @@ class Trouble {
    * One node shuts down and returns. Another node restarts while partitioned from it, and receives
    * a replay of its final heartbeat.
    */
-  #farewell(at: number): readonly Struck[] {
+  #replayFinalHeartbeat(at: number): readonly ScheduledFault[] {
     const gone = this.#node;
-    const told = this.#other(gone);
+    const recipient = this.#other(gone);
     const back = at + DEADTIME * 4;
     const length = this.#within(3);
     return [
       { at, fault: { kind: "leave", node: gone, for: DEADTIME + this.#within(1) } },
-      { at: back, fault: this.#wish(gone) },
-      { at: back + DEADTIME, fault: this.#cutBetween(gone, told, length) },
-      { at: back + DEADTIME + this.#within(0.3), fault: this.#newLife(told) },
-      ...this.#replays(told, back + DEADTIME, 2, ["farewell"]),
+      { at: back, fault: this.#randomCommand(gone) },
+      { at: back + DEADTIME, fault: this.#cutBetween(gone, recipient, length) },
+      { at: back + DEADTIME + this.#within(0.3), fault: this.#restart(recipient) },
+      ...this.#replays(recipient, back + DEADTIME, 2, ["farewell"]),
     ];
   }
 
   /** Replays messages of any kind around a restart or a partition. */
-  #again(at: number): readonly Struck[] {
+  #replayAnyMessages(at: number): readonly ScheduledFault[] {
     const node = this.#node;
-    const others = this.random.chance(0.5) ? [{ at, fault: this.#wish(this.#node) }] : [];
+    const others = this.random.chance(0.5) ? [{ at, fault: this.#randomCommand(this.#node) }] : [];
     const next = at + this.#within(0.5);
     return [
       ...others,
-      { at: next, fault: this.random.chance(0.7) ? this.#newLife(node) : this.#cutOff(node) },
-      ...this.#replays(this.random.chance(0.7) ? node : this.#node, next, 2.5, MAIL_KINDS),
+      { at: next, fault: this.random.chance(0.7) ? this.#restart(node) : this.#cutOff(node) },
+      ...this.#replays(this.random.chance(0.7) ? node : this.#node, next, 2.5, DATAGRAM_KINDS),
     ];
   }
 
@@ -150,47 +152,47 @@ class Trouble {
    * A node is isolated, and regains one peer earlier than the other. As it returns, single messages
    * are lost or delayed, usually those from the peer that reaches it to the peer that does not.
    */
-  #astray(at: number): readonly Struck[] {
+  #loseMessagesDuringHeal(at: number): readonly ScheduledFault[] {
     const { random } = this;
     const back = this.#node;
     const still = this.#other(back);
     const between = random.pick(this.#names.filter((name) => name !== back && name !== still));
     const off = DEADTIME * 2 + this.#within(3);
-    const mended = at + off + this.#within(0.05);
+    const healedAt = at + off + this.#within(0.05);
     const way = random.chance(0.8) ? { from: between, to: still } : null;
     return [
       { at, fault: this.#cutOff(back, off) },
       { at, fault: this.#cutBetween(back, still, off + DEADTIME * random.pick([3, 6])) },
       ...Array.from({ length: random.between(1, 3) }, () => ({
-        at: mended - this.#within(0.05),
-        fault: this.#astrayMail(way),
+        at: healedAt - this.#within(0.05),
+        fault: this.#datagramFault(way),
       })),
       {
-        at: mended + this.#within(0.2),
-        fault: this.#wish(random.chance(0.8) ? between : this.#node),
+        at: healedAt + this.#within(0.2),
+        fault: this.#randomCommand(random.chance(0.8) ? between : this.#node),
       },
-      ...random.chance(0.3) ? [{ at: mended, fault: this.#newLife(between) }] : [],
+      ...random.chance(0.3) ? [{ at: healedAt, fault: this.#restart(between) }] : [],
     ];
   }
 
-  #lost(at: number): readonly Struck[] {
+  #wipeState(at: number): readonly ScheduledFault[] {
     const node = this.#node;
     const short = this.random.between(1, DEADTIME / 4);
     const next = at + this.#within(0.5);
     return [
-      { at, fault: this.random.chance(0.5) ? this.#cutOff(this.#node) : this.#wish(node) },
-      { at: next, fault: { kind: "wipe", node, what: this.random.pick(WIPED), for: short } },
+      { at, fault: this.random.chance(0.5) ? this.#cutOff(this.#node) : this.#randomCommand(node) },
+      { at: next, fault: { kind: "wipe", node, what: this.random.pick(WIPE_SCOPES), for: short } },
       ...this.random.chance(0.4) ? [{ at: next + short, fault: this.#cutOff(this.#node) }] : [],
     ];
   }
 
   /** Rolls a host back to a snapshot, which may predate a takeover by the other nodes. */
-  #putBack(at: number): readonly Struck[] {
+  #rollBack(at: number): readonly ScheduledFault[] {
     const length = this.random.pick([0.5, 3, 10, 60]) * DEADTIME;
     return [{ at, fault: { kind: "revert", node: this.#node, for: Math.round(length) } }];
   }
 
-  #twice(at: number): readonly Struck[] {
+  #cloneHost(at: number): readonly ScheduledFault[] {
     const length = this.random.pick([1, 5, 20]) * DEADTIME;
     return [{ at, fault: { kind: "twin", node: this.#node, for: length } }];
   }
@@ -199,7 +201,7 @@ class Trouble {
    * Two nodes are partitioned from each other. The witness, which reaches both, is suspended and
    * then reaches only one of them.
    */
-  #asleep(at: number): readonly Struck[] {
+  #suspendWitness(at: number): readonly ScheduledFault[] {
     const { random } = this;
     const witness = this.config.nodes.find((node) => node.witness)?.name ?? this.#node;
     const one = this.#other(witness);
@@ -217,13 +219,13 @@ class Trouble {
     ];
   }
 
-  #newLife(node: NodeName): Fault {
+  #restart(node: NodeName): Fault {
     return this.random.chance(0.7)
       ? { kind: "kill", node, for: this.random.between(1, DEADTIME / 4) }
       : { kind: "crash", node, for: DEADTIME };
   }
 
-  #wish(node: NodeName): Fault {
+  #randomCommand(node: NodeName): Fault {
     const { name: unit } = this.random.pick(unitsOf(this.config));
     return this.random.pick<Fault>([
       { kind: "ask", node, request: { kind: "move", unit, to: this.#node } },
@@ -238,20 +240,20 @@ class Trouble {
     node: NodeName,
     from: number,
     span: number,
-    kinds: typeof MAIL_KINDS | readonly ["farewell"],
-  ): readonly Struck[] {
+    kinds: typeof DATAGRAM_KINDS | readonly ["farewell"],
+  ): readonly ScheduledFault[] {
     return Array.from({ length: this.random.between(3, 20) }, () => ({
       at: from + this.#within(span),
       fault: {
         kind: "replay",
         node,
-        what: this.random.pick<typeof MAIL_KINDS[number]>(kinds),
+        what: this.random.pick<typeof DATAGRAM_KINDS[number]>(kinds),
         nth: this.random.between(0, 59),
       },
     }));
   }
 
-  #astrayMail(way: Way | null): Fault {
+  #datagramFault(way: NetworkPath | null): Fault {
     const { random } = this;
     const from = this.#node;
     return {
@@ -275,7 +277,7 @@ class Trouble {
     return { kind: "cut", ways, for: length };
   }
 
-  #bothWays(one: NodeName, other: NodeName): readonly Way[] {
+  #bothWays(one: NodeName, other: NodeName): readonly NetworkPath[] {
     return [{ from: one, to: other }, { from: other, to: one }];
   }
 }

@@ -4,11 +4,11 @@
  */
 import type { Random } from "../../src/base/mod.ts";
 import type { ClusterConfig } from "../../src/model/mod.ts";
-import { clusterTable, LINK, type Shape } from "./shape.ts";
+import { clusterTable, type GeneratedClusterShape, LINK_TOML } from "./shape.ts";
 
 type Kind = "lone" | "group" | "clone" | "promotable" | "unique" | "cloned group";
 
-interface Drawn {
+interface GeneratedUnit {
   readonly name: string;
   readonly kind: Kind;
   readonly members: readonly string[];
@@ -29,7 +29,7 @@ const KINDS: readonly Kind[] = [
  * Optional additions to a generated file. The defaults keep the results of the load `mixture`
  * stable for known seeds.
  */
-export interface Spice {
+export interface MixtureOptions {
   readonly policies: readonly string[];
   readonly onFail: readonly string[];
   /**
@@ -41,7 +41,7 @@ export interface Spice {
   readonly more: readonly string[];
 }
 
-const PLAIN: Spice = {
+const DEFAULT_MIXTURE_OPTIONS: MixtureOptions = {
   policies: ["stop", "stop", "freeze", "demote"],
   onFail: ["restart", "restart", "stop", "block", "standby", "ignore"],
   cluster: [],
@@ -53,11 +53,11 @@ const PLAIN: Spice = {
  * Returns the lines of a random cluster.toml. Location constraints name only the nodes in
  * `runners`.
  */
-export function drawMixture(
+export function generateMixtureToml(
   random: Random,
-  shape: Shape,
+  shape: GeneratedClusterShape,
   names: readonly string[],
-  spice: Spice = PLAIN,
+  options: MixtureOptions = DEFAULT_MIXTURE_OPTIONS,
   runners: readonly string[] = names,
 ): readonly string[] {
   const units = Array.from({ length: shape.units }, (_, index) => drawUnit(random, index));
@@ -65,36 +65,36 @@ export function drawMixture(
   const scarce = strategy !== "default";
   return [
     ...clusterTable(shape),
-    `no_quorum = "${random.pick(spice.policies)}"`,
+    `no_quorum = "${random.pick(options.policies)}"`,
     `batch_limit = ${random.pick([0, 0, 0, 1, 3])}`,
     `node_action_limit = ${random.pick([0, 0, 0, 1])}`,
     `placement_strategy = "${strategy}"`,
-    ...spice.cluster,
+    ...options.cluster,
     ...names.flatMap((name) => [
-      `[[node]]\nname = "${name}"\nattributes = { site = "${random.pick(SITES)}" }`,
-      ...spice.nodes[name] ?? [],
+      `[[node]]\nname = "${name}"\nattributes = { site = "${random.pick(SITE_ATTRIBUTE_VALUES)}" }`,
+      ...options.nodes[name] ?? [],
       ...scarce ? [`utilization = { cpu = ${random.between(1, 6)} }`] : [],
     ]),
-    LINK,
+    LINK_TOML,
     `[defaults]\nmigration_threshold = ${random.pick(["1", "3", '"INFINITY"'])}`,
     `failure_timeout = "${shape.deadtime * 2}ms"\nmonitor = "${shape.keepalive * 2}ms"`,
     ...units.flatMap((unit) => unitTables(random, unit)),
     ...units.flatMap((unit) =>
-      unit.members.flatMap((id) => resourceTable(random, id, unit, shape, scarce, spice.onFail))
+      unit.members.flatMap((id) => resourceTable(random, id, unit, shape, scarce, options.onFail))
     ),
     ...units.flatMap((unit) => random.chance(0.4) ? locationTable(random, unit, runners) : []),
     ...pairsOf(units).flatMap(([former, latter]) => [
       ...random.chance(0.3) ? colocationTable(random, latter, former) : [],
       ...random.chance(0.3) ? orderTable(random, former, latter) : [],
     ]),
-    ...spice.more,
+    ...options.more,
   ];
 }
 
 const STRATEGIES = ["utilization", "minimal", "balanced"] as const;
-export const SITES = ["a", "b", "c"] as const;
+export const SITE_ATTRIBUTE_VALUES = ["a", "b", "c"] as const;
 
-function drawUnit(random: Random, index: number): Drawn {
+function drawUnit(random: Random, index: number): GeneratedUnit {
   const kind = random.pick(KINDS);
   const several = kind === "group" || kind === "cloned group";
   const size = several ? random.between(2, 3) : 1;
@@ -102,7 +102,7 @@ function drawUnit(random: Random, index: number): Drawn {
   return { name: kind === "lone" ? `r${index}_0` : `u${index}`, kind, members };
 }
 
-function unitTables(random: Random, { name, kind, members }: Drawn): readonly string[] {
+function unitTables(random: Random, { name, kind, members }: GeneratedUnit): readonly string[] {
   const [first = ""] = members;
   switch (kind) {
     case "lone":
@@ -155,8 +155,8 @@ const drawMeta = (random: Random): readonly string[] => [
 function resourceTable(
   random: Random,
   id: string,
-  { kind, members }: Drawn,
-  { keepalive }: Shape,
+  { kind, members }: GeneratedUnit,
+  { keepalive }: GeneratedClusterShape,
   scarce: boolean,
   onFail: readonly string[],
 ): readonly string[] {
@@ -189,7 +189,7 @@ const ON_FAIL_PROMOTED = ["restart", "restart", "restart", "demote"] as const;
 
 function locationTable(
   random: Random,
-  { name, kind }: Drawn,
+  { name, kind }: GeneratedUnit,
   names: readonly string[],
 ): readonly string[] {
   const role = kind === "promotable" && random.chance(0.5) ? ':promoted"' : '"';
@@ -197,12 +197,16 @@ function locationTable(
     `[[location]]\nresource = "${name}${role}`,
     random.chance(0.5)
       ? `node = "${random.pick(names)}"`
-      : `rule = "site eq ${random.pick(SITES)}"`,
+      : `rule = "site eq ${random.pick(SITE_ATTRIBUTE_VALUES)}"`,
     `score = ${random.pick(["100", "5000", "-100", '"-INFINITY"', '"INFINITY"'])}`,
   ];
 }
 
-function colocationTable(random: Random, one: Drawn, other: Drawn): readonly string[] {
+function colocationTable(
+  random: Random,
+  one: GeneratedUnit,
+  other: GeneratedUnit,
+): readonly string[] {
   const role = other.kind === "promotable" && random.chance(0.7) ? ":promoted" : "";
   return [
     `[[colocation]]\nresource = "${one.name}"\nwith = "${other.name}${role}"`,
@@ -210,7 +214,7 @@ function colocationTable(random: Random, one: Drawn, other: Drawn): readonly str
   ];
 }
 
-function orderTable(random: Random, first: Drawn, then: Drawn): readonly string[] {
+function orderTable(random: Random, first: GeneratedUnit, then: GeneratedUnit): readonly string[] {
   const step = first.kind === "promotable" && random.chance(0.7) ? "promote" : "start";
   return [
     `[[order]]\nfirst = "${first.name}:${step}"\nthen = "${then.name}:start"`,
@@ -218,7 +222,9 @@ function orderTable(random: Random, first: Drawn, then: Drawn): readonly string[
   ];
 }
 
-const pairsOf = (units: readonly Drawn[]): readonly (readonly [Drawn, Drawn])[] =>
+const pairsOf = (
+  units: readonly GeneratedUnit[],
+): readonly (readonly [GeneratedUnit, GeneratedUnit])[] =>
   units.flatMap((latter, index) =>
     units.slice(0, index).map((former) => [former, latter] as const)
   );

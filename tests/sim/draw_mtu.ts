@@ -3,16 +3,16 @@
  * reports.
  */
 import { Random } from "../../src/base/mod.ts";
-import type { Struck } from "./fault.ts";
-import { drawFocused } from "./focus.ts";
-import type { Story } from "./story.ts";
+import type { ScheduledFault } from "./fault.ts";
+import { generateFocusedRun } from "./focus.ts";
+import type { RunSpec } from "./story.ts";
 
 /** A node that rejoins after a partition must exchange full reports, which are the largest. */
-export function drawMtu(seed: number): Story {
+export function generateMtuRun(seed: number): RunSpec {
   const random = new Random(seed).fork();
-  const story = drawFocused(seed, random.pick(["cuts", "cuts", "late", "fencing"] as const));
-  const names = story.config.nodes.map(({ name }) => name);
-  const holes = story.faults.flatMap(({ at }): readonly Struck[] => {
+  const spec = generateFocusedRun(seed, random.pick(["cuts", "cuts", "late", "fencing"] as const));
+  const names = spec.config.nodes.map(({ name }) => name);
+  const holes = spec.faults.flatMap(({ at }): readonly ScheduledFault[] => {
     const node = random.pick(names);
     const inbound = names.filter((name) => name !== node).map((from) => ({ from, to: node }));
     const outbound = inbound.map(({ from }) => ({ from: node, to: from }));
@@ -20,6 +20,6 @@ export function drawMtu(seed: number): Story {
     return random.pick([inbound, outbound, [...inbound, ...outbound]])
       .map((way) => ({ at, fault: { kind: "mtu", way, ...limit } }));
   });
-  const faults = [...story.faults, ...holes].toSorted((one, other) => one.at - other.at);
-  return { ...story, load: "mtu", faults };
+  const faults = [...spec.faults, ...holes].toSorted((one, other) => one.at - other.at);
+  return { ...spec, load: "mtu", faults };
 }

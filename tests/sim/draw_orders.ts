@@ -3,11 +3,11 @@
  * quorum.
  */
 import { Random } from "../../src/base/mod.ts";
-import { readConfig } from "./draw_config.ts";
-import { drawFocused } from "./focus.ts";
-import { clusterTable, LINK } from "./shape.ts";
+import { parseConfigLines } from "./draw_config.ts";
+import { generateFocusedRun } from "./focus.ts";
+import { clusterTable, LINK_TOML } from "./shape.ts";
 import { slowestStopFor } from "./stop_time.ts";
-import type { Story } from "./story.ts";
+import type { RunSpec } from "./story.ts";
 
 type Kind = "resource" | "group" | "clone" | "promotable";
 
@@ -18,24 +18,24 @@ interface Layer {
 }
 
 /** A stack of layers, each of which uses all layers below it. Only neighbors have a constraint. */
-export function drawOrders(seed: number): Story {
-  const story = drawFocused(seed, "cuts");
-  const { nodes, keepalive, deadtime } = story.config;
+export function generateStopOrderRun(seed: number): RunSpec {
+  const spec = generateFocusedRun(seed, "cuts");
+  const { nodes, keepalive, deadtime } = spec.config;
   const random = new Random(seed).fork();
   const layers = Array.from({ length: random.between(2, 4) }, (_, at) => drawLayer(random, at));
-  const config = readConfig([
+  const config = parseConfigLines([
     ...clusterTable({ nodes: 3, units: layers.length, keepalive, deadtime, failback: false }),
     `no_quorum = "${random.pick(["stop", "stop", "demote"])}"`,
     ...nodes.map(({ name }) => `[[node]]\nname = "${name}"`),
-    LINK,
+    LINK_TOML,
     ...layers.flatMap(tablesOf),
     ...layers.slice(1).flatMap((upper, at) => drawConstraints(random, layers[at]!, upper)),
   ]);
   const stack = layers.flatMap(({ members }) => members);
   const dependents = Object.fromEntries(stack.map((id, at) => [id, stack.slice(at + 1)]));
-  const slowestStop = slowestStopFor(config, story.temper.slowestStop);
-  const temper = { ...story.temper, slowestStop, scores: [5, 10], dependents };
-  return { ...story, load: "orders", config, temper };
+  const slowestStop = slowestStopFor(config, spec.agentProfile.slowestStop);
+  const agentProfile = { ...spec.agentProfile, slowestStop, scores: [5, 10], dependents };
+  return { ...spec, load: "orders", config, agentProfile };
 }
 
 function drawLayer(random: Random, at: number): Layer {

@@ -10,11 +10,11 @@ import {
   nodeName,
   resourceId,
 } from "../../src/model/mod.ts";
-import { PLAIN } from "./cluster.ts";
-import { readConfig } from "./draw_config.ts";
-import type { Fault, Struck } from "./fault.ts";
-import { LINK } from "./shape.ts";
-import type { Story } from "./story.ts";
+import { IDEAL_HARDWARE } from "./cluster.ts";
+import { parseConfigLines } from "./draw_config.ts";
+import type { Fault, ScheduledFault } from "./fault.ts";
+import { LINK_TOML } from "./shape.ts";
+import type { RunSpec } from "./story.ts";
 
 const DEADTIME: Millis = 2000;
 const INITDEAD: Millis = 6000;
@@ -22,7 +22,7 @@ const START_TIMEOUT: Millis = 10_000;
 /** Separates two incidents, so that the first cannot explain a stop during the second. */
 const PAUSE: Millis = 30_000;
 /** The longest back-off before hb retries a failed start, and a margin. */
-export const RETRY_LIMIT: Millis = 65_000;
+export const MAX_RETRY_WAIT: Millis = 65_000;
 
 const WEB = resourceId("web");
 
@@ -33,39 +33,46 @@ const PING = '[[ping]]\naddress = "10.0.0.1"';
 const ARBITER = '[arbiter]\nkind = "etcd"\nendpoints = ["http://10.0.0.9:2379"]';
 
 /** Faults with times relative to the beginning of the incident. */
-type Incident = (random: Random, nodes: readonly NodeName[]) => readonly Struck[];
+type Incident = (random: Random, nodes: readonly NodeName[]) => readonly ScheduledFault[];
 
-export function drawOutages(seed: number): Story {
+export function generateOutageRun(seed: number): RunSpec {
   const random = new Random(seed);
   const incidents = Array.from({ length: 2 }, () => random.pick(OUTAGES));
   const isLate = random.chance(0.25);
-  const story = drawStory(random, seed, isLate ? [powerLoss, ...incidents] : incidents);
+  const spec = generateIncidentRun(random, seed, isLate ? [powerLoss, ...incidents] : incidents);
   // The agent is missing from the first probe on, and is installed before the active node fails.
-  const nodes = story.config.nodes.slice(1).map(({ name }) => name);
+  const nodes = spec.config.nodes.slice(1).map(({ name }) => name);
   const missing: Fault = { kind: "agentMissing", nodes, resource: WEB, for: PAUSE / 2 };
   const faults = [
     ...isLate ? [{ at: 0, fault: missing }] : [],
-    ...story.faults,
-    ...story.faults.flatMap((struck) => restartDuringRecovery(random, struck)),
+    ...spec.faults,
+    ...spec.faults.flatMap((scheduled) => restartDuringRecovery(random, scheduled)),
   ];
-  return { ...story, faults: faults.toSorted((one, other) => one.at - other.at) };
+  return { ...spec, faults: faults.toSorted((one, other) => one.at - other.at) };
 }
 
-function restartDuringRecovery(random: Random, { at, fault }: Struck): readonly Struck[] {
+function restartDuringRecovery(
+  random: Random,
+  { at, fault }: ScheduledFault,
+): readonly ScheduledFault[] {
   if ((fault.kind !== "slowStart" && fault.kind !== "startsFail") || random.chance(0.5)) return [];
   return [{ at: at + random.between(1, 6000), fault: restart(random, random.pick(fault.nodes)) }];
 }
 
 /** For the engine, a restart, a crash and an upgrade of the daemon are the same. */
-export function drawRestarts(seed: number): Story {
-  const story = drawStory(new Random(seed), seed, [rollingRestart, restartWithoutPeer]);
-  return { ...story, load: "restarts" };
+export function generateRestartRun(seed: number): RunSpec {
+  const spec = generateIncidentRun(new Random(seed), seed, [rollingRestart, restartWithoutPeer]);
+  return { ...spec, load: "restarts" };
 }
 
-function drawStory(random: Random, seed: number, incidents: readonly Incident[]): Story {
+function generateIncidentRun(
+  random: Random,
+  seed: number,
+  incidents: readonly Incident[],
+): RunSpec {
   const config = drawCluster(random);
   const nodes = config.nodes.map(({ name }) => name);
-  const faults: Struck[] = [];
+  const faults: ScheduledFault[] = [];
   let begin = PAUSE;
   for (const incident of incidents) {
     const drawn = incident(random, nodes).map(({ at, fault }) => ({ at: begin + at, fault }));
@@ -76,9 +83,14 @@ function drawStory(random: Random, seed: number, incidents: readonly Incident[])
     load: "outages",
     seed,
     config,
-    weather: { loss: 0, doubling: 0.02, slowest: random.pick([1, 25]) },
-    temper: { slowestStart: 100, slowestStop: 50, startFails: 0 },
-    make: { ...PLAIN, boot: 10_000, slowestDevice: 500, slowestWrite: random.pick([0, 20]) },
+    networkConditions: { loss: 0, doubling: 0.02, slowest: random.pick([1, 25]) },
+    agentProfile: { slowestStart: 100, slowestStop: 50, startFails: 0 },
+    hardware: {
+      ...IDEAL_HARDWARE,
+      boot: 10_000,
+      slowestDevice: 500,
+      slowestWrite: random.pick([0, 20]),
+    },
     starts: Object.fromEntries(nodes.map((name) => [name, 1])),
     faults: faults.toSorted((one, other) => one.at - other.at),
     clients: { resource: WEB, until: begin },
@@ -86,16 +98,16 @@ function drawStory(random: Random, seed: number, incidents: readonly Incident[])
 }
 
 const durationOf = (fault: Fault): Millis =>
-  ("for" in fault ? fault.for : 0) + (fault.kind === "startsFail" ? RETRY_LIMIT : 0);
+  ("for" in fault ? fault.for : 0) + (fault.kind === "startsFail" ? MAX_RETRY_WAIT : 0);
 
 function drawCluster(random: Random): ClusterConfig {
   const count = random.pick([2, 2, 2, 3]);
   const safeguards = random.pick([[], [], [PING], [FENCING], [ARBITER], [FENCING, PING]]);
-  return readConfig([
+  return parseConfigLines([
     `[cluster]\nname = "sim"\nkeepalive = "250ms"\ndeadtime = "${DEADTIME}ms"`,
     `initdead = "${INITDEAD}ms"`,
     ...Array.from({ length: count }, (_, index) => `[[node]]\nname = "n${index + 1}"`),
-    LINK,
+    LINK_TOML,
     ...random.chance(0.3) ? [`[defaults]\nmigration_threshold = ${random.pick([1, 3])}`] : [],
     '[[group]]\nname = "site"\nprefer = ["n1"]\nmembers = ["vip", "web"]',
     '[[resource]]\nname = "vip"\nagent = "ocf:sim:vip"',
@@ -118,13 +130,13 @@ const restart = (random: Random, node: NodeName): Fault => ({
   for: random.between(100, 700),
 });
 
-const backendDown = (random: Random, nodes: readonly NodeName[]): Struck => ({
+const backendDown = (random: Random, nodes: readonly NodeName[]): ScheduledFault => ({
   at: 0,
   fault: { kind: "backendDown", nodes, resource: WEB, for: random.between(4, 9) * START_TIMEOUT },
 });
 
 /** The service's process exits wherever it runs. */
-const processExit = (nodes: readonly NodeName[]): readonly Struck[] =>
+const processExit = (nodes: readonly NodeName[]): readonly ScheduledFault[] =>
   nodes.map((node) => ({ at: 1, fault: { kind: "die", node, nth: 0, resource: WEB } }));
 
 const powerLoss: Incident = () => [{ at: 0, fault: { kind: "crash", node: FIRST, for: 20_000 } }];

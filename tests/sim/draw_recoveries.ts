@@ -4,25 +4,25 @@
  */
 import { Random } from "../../src/base/mod.ts";
 import { type ClusterConfig, type Millis, unitsOf } from "../../src/model/mod.ts";
-import type { Struck } from "./fault.ts";
-import { cutOff, drawFocused } from "./focus.ts";
-import type { Story } from "./story.ts";
+import type { ScheduledFault } from "./fault.ts";
+import { generateFocusedRun, isolationFault } from "./focus.ts";
+import type { RunSpec } from "./story.ts";
 
-export function drawRecoveries(seed: number): Story {
-  const story = drawFocused(seed, "cuts");
+export function generateRecoveryRun(seed: number): RunSpec {
+  const spec = generateFocusedRun(seed, "cuts");
   const random = new Random(seed).fork();
   const config: ClusterConfig = {
-    ...story.config,
+    ...spec.config,
     autoFailback: random.chance(0.3),
     // Only a cleanup resets fail counts.
-    resources: story.config.resources.map((one) => ({ ...one, failureTimeout: 0 })),
+    resources: spec.config.resources.map((one) => ({ ...one, failureTimeout: 0 })),
   };
   const faults = Array.from(
     { length: 8 },
     (_, round) => config.deadtime * (4 + 6 * round + random.next()),
   )
     .flatMap((at) => (random.chance(0.5) ? shortPartition : failureAndCleanup)(random, config, at));
-  return { ...story, load: "recoveries", config, faults };
+  return { ...spec, load: "recoveries", config, faults };
 }
 
 /** Long enough for the node's lease to expire, and mostly too short for it to be declared dead. */
@@ -30,18 +30,22 @@ function shortPartition(
   random: Random,
   { nodes, deadtime }: ClusterConfig,
   at: Millis,
-): readonly Struck[] {
+): readonly ScheduledFault[] {
   const names = nodes.map(({ name }) => name);
   const length = random.between(deadtime * 0.6, deadtime * 0.95);
-  return [{ at, fault: cutOff(random.pick(names), names, random.chance(0.3), length) }];
+  return [{ at, fault: isolationFault(random.pick(names), names, random.chance(0.3), length) }];
 }
 
 /** A member fails to start on every node. An operator cleans up one node and, a moment later, all nodes. */
-function failureAndCleanup(random: Random, config: ClusterConfig, at: Millis): readonly Struck[] {
+function failureAndCleanup(
+  random: Random,
+  config: ClusterConfig,
+  at: Millis,
+): readonly ScheduledFault[] {
   const names = config.nodes.map(({ name }) => name);
   const { name, members } = random.pick(unitsOf(config));
   const broken = config.deadtime * 2;
-  const mishap = {
+  const startFailure = {
     kind: "mishap",
     action: "start",
     resource: random.pick(members).id,
@@ -52,7 +56,7 @@ function failureAndCleanup(random: Random, config: ClusterConfig, at: Millis): r
   const cleanup = { kind: "cleanup", resource: null, node: null } as const;
   const fixed = at + broken + 1;
   return [
-    ...names.map((node) => ({ at, fault: { ...mishap, node } })),
+    ...names.map((node) => ({ at, fault: { ...startFailure, node } })),
     { at, fault: { ...ask, request: { kind: "restart", name } } },
     { at: fixed, fault: { ...ask, request: { ...cleanup, node: random.pick(names) } } },
     { at: fixed + random.between(0, 60), fault: { ...ask, request: cleanup } },

@@ -3,21 +3,21 @@
  * nodes.
  */
 import type { Random } from "../../src/base/mod.ts";
-import type { Spice } from "./draw_mixture.ts";
-import type { Shape } from "./shape.ts";
+import type { MixtureOptions } from "./draw_mixture.ts";
+import type { GeneratedClusterShape } from "./shape.ts";
 
 /**
  * The safeguards' configuration lines, and the nodes that location constraints may name, which
  * excludes a witness.
  */
 export interface Safeguards {
-  readonly spice: Spice;
+  readonly mixtureOptions: MixtureOptions;
   readonly runners: readonly string[];
 }
 
-export function drawSafeguards(
+export function generateSafeguards(
   random: Random,
-  { deadtime, keepalive }: Shape,
+  { deadtime, keepalive }: GeneratedClusterShape,
   names: readonly string[],
 ): Safeguards {
   const witness = names.length > 2 && random.chance(0.2) ? names.at(-1) : undefined;
@@ -33,7 +33,7 @@ export function drawSafeguards(
   ];
   return {
     runners,
-    spice: {
+    mixtureOptions: {
       policies,
       onFail: [
         "restart",

@@ -1,12 +1,12 @@
 /** Adds failing readiness verifications around the faults of another run. */
 import { Random } from "../../src/base/mod.ts";
-import type { Struck } from "./fault.ts";
-import type { Story } from "./story.ts";
+import type { ScheduledFault } from "./fault.ts";
+import type { RunSpec } from "./story.ts";
 
-export function withUnreadyNodes(story: Story): Story {
-  const random = new Random(story.seed).fork();
-  const { nodes, resources } = story.config;
-  const added = story.faults.map(({ at }): Struck => ({
+export function withUnreadyNodes(spec: RunSpec): RunSpec {
+  const random = new Random(spec.seed).fork();
+  const { nodes, resources } = spec.config;
+  const added = spec.faults.map(({ at }): ScheduledFault => ({
     at: Math.max(0, at - random.between(0, 500)),
     fault: {
       kind: "unready",
@@ -15,6 +15,6 @@ export function withUnreadyNodes(story: Story): Story {
       for: random.between(500, 20_000),
     },
   }));
-  const faults = [...story.faults, ...added].toSorted((one, other) => one.at - other.at);
-  return { ...story, load: "unready", faults };
+  const faults = [...spec.faults, ...added].toSorted((one, other) => one.at - other.at);
+  return { ...spec, load: "unready", faults };
 }

@@ -1,12 +1,17 @@
 /** Runs a fixed part of the enumeration. `deno task sim enumerate` runs all of it. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { allSequences, replay, type Result, sampled } from "./enumeration/explore.ts";
-import { SHAPES } from "./enumeration/shapes.ts";
-import { type Mutation, runMutated } from "./planted.ts";
+import {
+  allSequences,
+  type NamedSequenceResult,
+  replaySequence,
+  runRandomSequence,
+} from "./enumeration/explore.ts";
+import { INITIAL_CLUSTERS } from "./enumeration/shapes.ts";
+import { runMutated, type SourceMutation } from "./planted.ts";
 
 const SAMPLES = 8;
 
-const failuresIn = (results: readonly Result[]): readonly string[] =>
+const failuresIn = (results: readonly NamedSequenceResult[]): readonly string[] =>
   results.flatMap(({ name, violation }) => violation === null ? [] : `${name}: ${violation}`);
 
 Deno.test("enumeration: half of the sequences of two steps pass on two fenced nodes", () => {
@@ -16,8 +21,8 @@ Deno.test("enumeration: half of the sequences of two steps pass on two fenced no
 });
 
 Deno.test("enumeration: a sample of four steps passes on every shape", () => {
-  const results = Object.keys(SHAPES).flatMap((shape) =>
-    Array.from({ length: SAMPLES }, (_, seed) => sampled(shape, 4, seed))
+  const results = Object.keys(INITIAL_CLUSTERS).flatMap((shape) =>
+    Array.from({ length: SAMPLES }, (_, seed) => runRandomSequence(shape, 4, seed))
   );
   assertEquals(failuresIn(results), []);
 });
@@ -33,43 +38,44 @@ Deno.test("enumeration: sequences that once failed now pass", () => {
     "two-fenced/crash:n2,reboot:n1,confirm:n2",
     "three/stop:n1,copy",
   ];
-  assertEquals(failuresIn(names.map((name) => replay(name))), []);
+  assertEquals(failuresIn(names.map((name) => replaySequence(name))), []);
 });
 
-const PLANTED: readonly (Mutation & { readonly sequence: string; readonly finds: RegExp })[] = [
-  {
-    bug: "a node starts a resource from a superseded configuration",
-    file: "src/engine/node/node_states.ts",
-    guards: [["parts.transactions.installationOn(name)", "null"]],
-    sequence: "three/stop:n1,fill:n1,set",
-    finds: /^lost: .* a later revision$/m,
-  },
-  {
-    bug: "a node that missed an addition assumes that the new node runs nothing",
-    file: "src/engine/node/node.ts",
-    guards: [["added: isJoint ? added : [],", "added: config.nodes.map(({ name }) => name),"]],
-    sequence: "two-fenced/stop:n1,add:n3,move:n3",
-    finds: /^split brain:/m,
-  },
-  {
-    bug: "a restarted daemon forgets a clean shutdown",
-    file: "src/engine/node/node_entries.ts",
-    guards: [["this.#entries = saved;", "this.#entries = {};"]],
-    sequence: "two-fenced/maintenance:n1,stop:n1,upgrade",
-    finds: /^needless: .* known to be off$/m,
-  },
-  {
-    bug: "node maintenance ends without new probes",
-    file: "src/engine/node/resources/manual_control.ts",
-    guards: [["active.length === 0 && !this.#inMaintenance.has(node)", "true"]],
-    sequence: "three-fenced/maintenance:all,manual-move:n2",
-    finds: /^split brain:/m,
-  },
-];
+const PLANTED: readonly (SourceMutation & { readonly sequence: string; readonly finds: RegExp })[] =
+  [
+    {
+      bug: "a node starts a resource from a superseded configuration",
+      file: "src/engine/node/node_states.ts",
+      guards: [["parts.transactions.installationOn(name)", "null"]],
+      sequence: "three/stop:n1,fill:n1,set",
+      finds: /^lost: .* a later revision$/m,
+    },
+    {
+      bug: "a node that missed an addition assumes that the new node runs nothing",
+      file: "src/engine/node/node.ts",
+      guards: [["added: isJoint ? added : [],", "added: config.nodes.map(({ name }) => name),"]],
+      sequence: "two-fenced/stop:n1,add:n3,move:n3",
+      finds: /^split brain:/m,
+    },
+    {
+      bug: "a restarted daemon forgets a clean shutdown",
+      file: "src/engine/node/node_entries.ts",
+      guards: [["this.#entries = saved;", "this.#entries = {};"]],
+      sequence: "two-fenced/maintenance:n1,stop:n1,upgrade",
+      finds: /^needless: .* known to be off$/m,
+    },
+    {
+      bug: "node maintenance ends without new probes",
+      file: "src/engine/node/resources/manual_control.ts",
+      guards: [["active.length === 0 && !this.#inMaintenance.has(node)", "true"]],
+      sequence: "three-fenced/maintenance:all,manual-move:n2",
+      finds: /^split brain:/m,
+    },
+  ];
 
 for (const { sequence, finds, ...mutation } of PLANTED) {
   Deno.test(`enumeration: detects the planted bug that ${mutation.bug}`, async () => {
     assertMatch(await runMutated(mutation, ["tests/sim/main.ts", "enumerate", sequence]), finds);
-    assertEquals(replay(sequence).violation, null);
+    assertEquals(replaySequence(sequence).violation, null);
   });
 }

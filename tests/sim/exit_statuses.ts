@@ -9,7 +9,11 @@ const STATUSES: readonly number[] = [1, 2, 3, 4, 5, 6, 7, 8, 9, 99, 190, 191];
  * Picks a failure status that does not misreport the resource's state. The agent fault `lies`
  * covers false reports.
  */
-export function drawFailureStatus(random: Random, action: AgentAction, isRunning: boolean): number {
+export function randomFailureStatus(
+  random: Random,
+  action: AgentAction,
+  isRunning: boolean,
+): number {
   const misleading = misleadingStatuses(action, isRunning);
   return random.pick(STATUSES.filter((status) => !misleading.includes(status)));
 }

@@ -3,16 +3,16 @@
  * monitors.
  */
 import { assert, assertEquals } from "@std/assert";
-import { playStory } from "./play_story.ts";
-import { drawStory, type Story } from "./story.ts";
+import { executeRun } from "./play_story.ts";
+import { generateWorldRun, type RunSpec } from "./story.ts";
 
 /** Small clusters whose faults include a failing stop. */
 const SEEDS: readonly number[] = [119, 174, 248, 304, 421, 450, 506, 744];
 
 /** Keeps only the failing stops, and extends them to the monitors of all resources on all nodes. */
-function withBrokenAgents(story: Story): Story {
-  const { nodes, resources } = story.config;
-  const faults = story.faults.flatMap(({ at, fault }) => {
+function withBrokenAgents(spec: RunSpec): RunSpec {
+  const { nodes, resources } = spec.config;
+  const faults = spec.faults.flatMap(({ at, fault }) => {
     if (fault.kind !== "mishap" || fault.action !== "stop" || fault.how !== "fails") return [];
     return nodes.flatMap(({ name: node }) =>
       resources.flatMap(({ id: resource }) =>
@@ -23,13 +23,13 @@ function withBrokenAgents(story: Story): Story {
       )
     );
   });
-  return { ...story, faults };
+  return { ...spec, faults };
 }
 
 Deno.test("simulator: the guarantees hold whichever status a stop fails with", () => {
   const blocks = SEEDS.flatMap((seed) => {
-    const { violation, summary, log } = playStory(withBrokenAgents(drawStory(seed)), {
-      telling: true,
+    const { violation, summary, log } = executeRun(withBrokenAgents(generateWorldRun(seed)), {
+      logging: true,
     });
     assertEquals(violation, null, summary);
     return log.flatMap((line, at) => {

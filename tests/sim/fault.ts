@@ -13,13 +13,13 @@ import type {
   ResourceId,
 } from "../../src/model/mod.ts";
 import type { Request } from "../../src/engine/node/mod.ts";
-import type { MailKind } from "./mail.ts";
-import type { Behaviour } from "./power.ts";
+import type { DatagramKind } from "./mail.ts";
+import type { FenceBehaviour } from "./power.ts";
 import { describeServiceFault, type ServiceFault } from "./service_faults.ts";
-import type { Mishap } from "./world.ts";
+import type { AgentFault } from "./world.ts";
 
 /** The actions of `config_admin.ts`. */
-export type ChangeFault =
+export type ConfigChangeFault =
   /** `hb set` adds a value. */
   | { readonly kind: "set"; readonly node: NodeName }
   /** A manual edit of cluster.toml. Edits with the same number add the same value. */
@@ -40,7 +40,7 @@ export type ChangeFault =
   };
 
 export type Fault =
-  | ChangeFault
+  | ConfigChangeFault
   | ServiceFault
   /** The directory of cluster.toml is read-only. */
   | { readonly kind: "readOnlyConfig"; readonly node: NodeName; readonly for: Millis }
@@ -68,7 +68,7 @@ export type Fault =
   /** The listed one-way paths fail on `link`, or on all links if it is absent. */
   | {
     readonly kind: "cut";
-    readonly ways: readonly Way[];
+    readonly ways: readonly NetworkPath[];
     readonly link?: LinkName;
     readonly for: Millis;
   }
@@ -80,7 +80,7 @@ export type Fault =
     readonly for: Millis;
   }
   /** The path silently drops larger packets. */
-  | { readonly kind: "mtu"; readonly way: Way; readonly mtu: number; readonly for: Millis }
+  | { readonly kind: "mtu"; readonly way: NetworkPath; readonly mtu: number; readonly for: Millis }
   /** The node receives no heartbeats, and during the first `pingsFor` no ping replies either. */
   | {
     readonly kind: "deaf";
@@ -94,14 +94,14 @@ export type Fault =
   | {
     readonly kind: "replay";
     readonly node: NodeName;
-    readonly what: MailKind;
+    readonly what: DatagramKind;
     readonly nth: number;
   }
   /** The next `count` datagrams of one kind are delayed by `by`, or dropped if `by` is null. */
   | {
     readonly kind: "mail";
-    readonly way: Way;
-    readonly what: MailKind;
+    readonly way: NetworkPath;
+    readonly what: DatagramKind;
     readonly count: number;
     readonly by: Millis | null;
     readonly for: Millis;
@@ -114,7 +114,7 @@ export type Fault =
   | {
     readonly kind: "wipe";
     readonly node: NodeName;
-    readonly what: Wiped;
+    readonly what: WipeScope;
     readonly for: Millis;
   }
   /**
@@ -150,7 +150,7 @@ export type Fault =
     readonly action: AgentAction;
     /** The resource's id without an instance number. */
     readonly resource: string;
-    readonly how: Mishap;
+    readonly how: AgentFault;
     readonly for: Millis;
   }
   | { readonly kind: "disk"; readonly node: NodeName; readonly for: Millis }
@@ -167,7 +167,7 @@ export type Fault =
   | {
     readonly kind: "device";
     readonly device: FenceDeviceName;
-    readonly behaviour: Behaviour;
+    readonly behaviour: FenceBehaviour;
     readonly for: Millis;
   }
   | {
@@ -189,16 +189,16 @@ export type Fault =
   /** An administrator runs `hb fence confirm`, but only if nothing runs on the host. */
   | { readonly kind: "confirm"; readonly node: NodeName };
 
-export const WIPED = ["run", "disk", "all", "last state"] as const;
-export type Wiped = typeof WIPED[number];
+export const WIPE_SCOPES = ["run", "disk", "all", "last state"] as const;
+export type WipeScope = typeof WIPE_SCOPES[number];
 
-export interface Way {
+export interface NetworkPath {
   readonly from: NodeName;
   readonly to: NodeName;
 }
 
 /** A fault and its time, relative to the start of the run. */
-export interface Struck {
+export interface ScheduledFault {
   readonly at: Millis;
   readonly fault: Fault;
 }
@@ -207,7 +207,7 @@ export interface Struck {
  * Returns the rows of the guarantee table that must cover this fault. A stall of up to a quarter of
  * `deadtime` does not count as a hang.
  */
-export function promisedFaults(
+export function guaranteeRowsOf(
   fault: Fault,
   deadtime: Millis,
 ): readonly (PromisedFault | "unpromised")[] {
@@ -220,14 +220,14 @@ export function promisedFaults(
     case "stop":
       return fault.for <= deadtime / 4 ? [] : ["hang"];
     case "busy":
-      return fault.stall * MOST_AT_WORK <= deadtime / 4 ? [] : ["hang"];
+      return fault.stall * MAX_STALL_FACTOR <= deadtime / 4 ? [] : ["hang"];
     case "freeze":
       return ["vmPause"];
     // A rollback revives resources that now run elsewhere, even if the node was fenced.
     case "revert":
       return ["unpromised"];
     case "cut":
-      return isBothWays(fault.ways) ? ["cut", "powerUp"] : ["cut", "oneWayCut", "powerUp"];
+      return isBidirectional(fault.ways) ? ["cut", "powerUp"] : ["cut", "oneWayCut", "powerUp"];
     case "deaf":
       return ["oneWayCut"];
     case "mishap":
@@ -273,9 +273,9 @@ export function promisedFaults(
  * The largest multiple of `stall` for which a busy daemon stalls: one for itself and one for each
  * of four agents.
  */
-const MOST_AT_WORK = 5;
+const MAX_STALL_FACTOR = 5;
 
-export const isBothWays = (ways: readonly Way[]): boolean =>
+export const isBidirectional = (ways: readonly NetworkPath[]): boolean =>
   ways.every(({ from, to }) => ways.some((way) => way.from === to && way.to === from));
 
 export function describeFault(fault: Fault): string {
@@ -299,18 +299,18 @@ export function describeFault(fault: Fault): string {
     case "jump":
       return `the clock of ${fault.node} jumps by ${Math.round(fault.by)} ms`;
     case "cut":
-      return `cut ${listWays(fault.ways)}${fault.link ? ` on ${fault.link}` : ""}${until}`;
+      return `cut ${formatPaths(fault.ways)}${fault.link ? ` on ${fault.link}` : ""}${until}`;
     case "deaf":
       return `${fault.node} receives no heartbeats${until}, no pings for ${fault.pingsFor} ms`;
     case "replay":
       return `${fault.what} number ${fault.nth} comes to ${fault.node} once more`;
     case "mtu":
-      return `${listWays([fault.way])} has an MTU of ${fault.mtu}${until}`;
+      return `${formatPaths([fault.way])} has an MTU of ${fault.mtu}${until}`;
     case "unready":
       return `${fault.node} is not ready for ${fault.resource}${until}`;
     case "mail": {
       const fate = fault.by === null ? "lost" : `late by ${Math.round(fault.by)} ms`;
-      return `the next ${fault.count} ${fault.what} on ${listWays([fault.way])} are ${fate}`;
+      return `the next ${fault.count} ${fault.what} on ${formatPaths([fault.way])} are ${fate}`;
     }
     case "wipe":
       return `hb on ${fault.node} is killed and loses its ${fault.what}, is back after ${
@@ -371,13 +371,13 @@ export function describeFault(fault: Fault): string {
   }
 }
 
-export const listWays = (ways: readonly Way[]): string =>
+export const formatPaths = (ways: readonly NetworkPath[]): string =>
   ways.map(({ from, to }) => `${from}>${to}`).join(" ");
 
 /**
  * Returns the nodes that a fault refers to. The shrinker drops the fault if it removes one of them.
  */
-export function nodesOf(fault: Fault): readonly NodeName[] {
+export function nodesInFault(fault: Fault): readonly NodeName[] {
   if ("way" in fault) return [fault.way.from, fault.way.to];
   const own = "node" in fault ? [fault.node] : "nodes" in fault ? fault.nodes : [];
   return fault.kind === "ask" && "node" in fault.request && fault.request.node !== null

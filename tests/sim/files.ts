@@ -1,12 +1,12 @@
 /** Compares the configuration files that one run uses. */
-import { isPair, votesOf } from "../../src/engine/membership/mod.ts";
-import { type ClusterConfig, type NodeName, sharedTerms } from "../../src/model/mod.ts";
-import type { Struck } from "./fault.ts";
+import { isTwoNodeCluster, totalVotesOf } from "../../src/engine/membership/mod.ts";
+import { type ClusterConfig, type NodeName, quorumDigestInput } from "../../src/model/mod.ts";
+import type { ScheduledFault } from "./fault.ts";
 
-interface Changing {
+interface RunWithFiles {
   readonly config: ClusterConfig;
   readonly files?: readonly ClusterConfig[];
-  readonly faults: readonly Struck[];
+  readonly faults: readonly ScheduledFault[];
 }
 
 /**
@@ -16,10 +16,12 @@ interface Changing {
  * removed, or has another cluster's file. It then follows its own file, and only a lack of votes
  * keeps it from starting resources while it is isolated.
  */
-export function isKept({ config, files, faults }: Changing): boolean {
+export function staysOneCluster({ config, files, faults }: RunWithFiles): boolean {
   if (files === undefined) return true;
   const loose = new Set<NodeName>(
-    config.nodes.map(({ name }) => name).filter((name) => !files.every((file) => has(file, name))),
+    config.nodes.map(({ name }) => name).filter((name) =>
+      !files.every((file) => hasNode(file, name))
+    ),
   );
   for (const { fault } of faults) {
     const isForgetting = fault.kind === "wipe" && (fault.what === "disk" || fault.what === "all");
@@ -29,20 +31,23 @@ export function isKept({ config, files, faults }: Changing): boolean {
   return files.every((file) => {
     const nodes = file.nodes.filter(({ name }) => loose.has(name));
     const votes = nodes.reduce((sum, node) => sum + node.votes, file.arbiter === null ? 0 : 1);
-    return nodes.length === 0 || (votes * 2 <= votesOf(file) && !isPair(file));
+    return nodes.length === 0 || (votes * 2 <= totalVotesOf(file) && !isTwoNodeCluster(file));
   });
 }
 
-export const has = ({ nodes }: ClusterConfig, name: NodeName): boolean =>
+export const hasNode = ({ nodes }: ClusterConfig, name: NodeName): boolean =>
   nodes.some((node) => node.name === name);
 
 /**
  * Describes the quorum configuration of `file`. If `than` is given, lists only the keys that differ
  * from it.
  */
-export function describeFile(file: ClusterConfig, than: ClusterConfig | null = null): string {
-  const before = than === null ? {} : sharedTerms(than);
-  const changed = Object.entries(sharedTerms(file)).filter(([key, value]) =>
+export function describeQuorumConfig(
+  file: ClusterConfig,
+  than: ClusterConfig | null = null,
+): string {
+  const before = than === null ? {} : quorumDigestInput(than);
+  const changed = Object.entries(quorumDigestInput(file)).filter(([key, value]) =>
     JSON.stringify(value) !== JSON.stringify(before[key])
   );
   return changed.length === 0

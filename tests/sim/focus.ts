@@ -1,9 +1,9 @@
 /** Generates focused runs: small clusters that repeatedly suffer one kind of fault. */
 import { Random } from "../../src/base/mod.ts";
 import { type ClusterConfig, type NodeName, nodeName, unitsOf } from "../../src/model/mod.ts";
-import { drawGroups, readConfig } from "./draw_config.ts";
-import type { Fault, Struck } from "./fault.ts";
-import type { Story } from "./story.ts";
+import { generateGroupsToml, parseConfigLines } from "./draw_config.ts";
+import type { Fault, ScheduledFault } from "./fault.ts";
+import type { RunSpec } from "./story.ts";
 
 /**
  * The focused loads:
@@ -13,12 +13,12 @@ import type { Story } from "./story.ts";
  * - fencing: two nodes with fencing are partitioned, or one daemon hangs.
  * - arbiter: one of two nodes loses its peer, and then the arbiter.
  */
-export const FOCUSES = ["cuts", "late", "busy", "fencing", "arbiter"] as const;
-export type Focus = typeof FOCUSES[number];
+export const FOCUSED_LOADS = ["cuts", "late", "busy", "fencing", "arbiter"] as const;
+export type FocusedLoad = typeof FOCUSED_LOADS[number];
 
 const DEADTIME = 1000;
 
-export const SAFEGUARD: Readonly<Record<Focus, readonly string[]>> = {
+export const SAFEGUARD_TOML: Readonly<Record<FocusedLoad, readonly string[]>> = {
   cuts: [],
   late: [],
   busy: [],
@@ -31,17 +31,20 @@ export const SAFEGUARD: Readonly<Record<Focus, readonly string[]>> = {
   ],
 };
 
-export function drawFocused(seed: number, focus: Focus): Story {
+export function generateFocusedRun(seed: number, focus: FocusedLoad): RunSpec {
   const random = new Random(seed);
   const count = focus === "fencing" || focus === "arbiter" ? 2 : 3;
   const names = Array.from({ length: count }, (_, index) => nodeName(`n${index + 1}`));
   const shape = { nodes: count, units: 2, keepalive: 100, deadtime: DEADTIME, failback: true };
-  const config = readConfig([...drawGroups(random, shape, names), ...SAFEGUARD[focus]]);
+  const config = parseConfigLines([
+    ...generateGroupsToml(random, shape, names),
+    ...SAFEGUARD_TOML[focus],
+  ]);
   return {
     load: focus,
     seed,
     config,
-    weather: {
+    networkConditions: {
       loss: 0,
       doubling: 0.02,
       slowest: 25,
@@ -49,8 +52,8 @@ export function drawFocused(seed: number, focus: Focus): Story {
       latest: DEADTIME * 2,
     },
     // Three stops use most of the quarter of deadtime that a node has after a loss of quorum.
-    temper: { slowestStart: 20, slowestStop: 70, startFails: 0 },
-    make: {
+    agentProfile: { slowestStart: 20, slowestStop: 70, startFails: 0 },
+    hardware: {
       rates: {},
       slowestWrite: 0,
       boot: DEADTIME,
@@ -67,16 +70,16 @@ export function drawFocused(seed: number, focus: Focus): Story {
 /** Returns one burst of faults that begins at `at`. */
 function drawFaults(
   random: Random,
-  focus: Focus,
+  focus: FocusedLoad,
   config: ClusterConfig,
   at: number,
-): readonly Struck[] {
+): readonly ScheduledFault[] {
   const names = config.nodes.map(({ name }) => name);
   const one = random.pick(names);
   const length = Math.round(DEADTIME * (1 + 4 * random.next()));
   switch (focus) {
     case "cuts":
-      return [{ at, fault: cutOff(one, names, random.chance(0.5), length) }];
+      return [{ at, fault: isolationFault(one, names, random.chance(0.5), length) }];
     case "late": {
       const { name: unit } = random.pick(unitsOf(config));
       const request = { kind: "move", unit, to: random.pick(names) } as const;
@@ -84,7 +87,7 @@ function drawFaults(
       return [
         { at, fault: { kind: "ask", node: one, request } },
         random.chance(0.5)
-          ? { at: next, fault: cutOff(random.pick(names), names, false, length) }
+          ? { at: next, fault: isolationFault(random.pick(names), names, false, length) }
           : { at: next, fault: { kind: "kill", node: random.pick(names), for: 20 } },
       ];
     }
@@ -94,7 +97,7 @@ function drawFaults(
       const next = at + random.between(20, length);
       return [
         ...names.filter(() => random.chance(0.8)).map((node) => {
-          const stall = random.between(5, BUSIEST_STALL);
+          const stall = random.between(5, MAX_STALL);
           return { at, fault: { kind: "busy", node, stall, for: length } } as const;
         }),
         random.chance(0.5)
@@ -105,12 +108,12 @@ function drawFaults(
     case "fencing":
       return [
         random.chance(0.5)
-          ? { at, fault: cutOff(one, names, false, length) }
+          ? { at, fault: isolationFault(one, names, false, length) }
           : { at, fault: { kind: "stop", node: one, for: length } },
       ];
     case "arbiter":
       return [
-        { at, fault: cutOff(one, names, false, DEADTIME * 10) },
+        { at, fault: isolationFault(one, names, false, DEADTIME * 10) },
         { at: at + DEADTIME * 2, fault: { kind: "arbiterCut", node: one, for: DEADTIME * 8 } },
       ];
   }
@@ -119,12 +122,12 @@ function drawFaults(
 /**
  * With four agents running, the daemon stalls five times as long, which is a quarter of deadtime.
  */
-const BUSIEST_STALL = 50;
+const MAX_STALL = 50;
 
 /**
  * Returns a fault that isolates a node. With `oneWay`, the node still receives, but cannot send.
  */
-export const cutOff = (
+export const isolationFault = (
   one: NodeName,
   names: readonly NodeName[],
   oneWay: boolean,

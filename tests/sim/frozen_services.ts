@@ -1,32 +1,32 @@
 /** Services that freeze: their agent's monitor succeeds, and only a health check fails. */
-import { baseOf, type Operation } from "../../src/engine/executor/mod.ts";
+import { baseResourceId, type Operation } from "../../src/engine/executor/mod.ts";
 import { Random } from "../../src/base/mod.ts";
 import type { CheckResult, Instant, Millis, ResourceConfig } from "../../src/model/mod.ts";
-import type { Struck } from "./fault.ts";
-import type { Stage } from "./scene.ts";
-import { drawStory, type Story } from "./story.ts";
-import type { Host } from "./world.ts";
+import type { ScheduledFault } from "./fault.ts";
+import type { RunContext } from "./scene.ts";
+import { generateWorldRun, type RunSpec } from "./story.ts";
+import type { SimulatedHost } from "./world.ts";
 
 /** Adds a check to every resource, and freezes services shortly before the other faults. */
-export function drawFrozen(seed: number): Story {
+export function generateFrozenServiceRun(seed: number): RunSpec {
   const random = new Random(seed).fork();
-  const story = drawStory(seed);
-  const resources = story.config.resources.map((resource) => {
+  const spec = generateWorldRun(seed);
+  const resources = spec.config.resources.map((resource) => {
     const times = { interval: random.between(200, 1000), timeout: random.between(50, 1000) };
     const counts = { rise: random.pick([1, 2]), fall: random.pick([1, 2, 3]) };
     return { ...resource, check: { http: "http://127.0.0.1/", ...times, ...counts } };
   });
   const victims = resources.filter(isRestartedOnFailure);
-  const freezes = victims.length === 0 ? [] : story.faults.map(({ at }): Struck => ({
+  const freezes = victims.length === 0 ? [] : spec.faults.map(({ at }): ScheduledFault => ({
     at: Math.max(0, at - random.between(0, 2000)),
     fault: {
       kind: "freezeService",
-      node: random.pick(story.config.nodes).name,
+      node: random.pick(spec.config.nodes).name,
       resource: random.pick(victims).id,
     },
   }));
-  const faults = [...story.faults, ...freezes].toSorted((one, other) => one.at - other.at);
-  return { ...story, load: "frozen", config: { ...story.config, resources }, faults };
+  const faults = [...spec.faults, ...freezes].toSorted((one, other) => one.at - other.at);
+  return { ...spec, load: "frozen", config: { ...spec.config, resources }, faults };
 }
 
 const isRestartedOnFailure = ({ onFail, monitors }: ResourceConfig): boolean =>
@@ -34,13 +34,13 @@ const isRestartedOnFailure = ({ onFail, monitors }: ResourceConfig): boolean =>
     each === "restart"
   );
 
-export function freezeService(host: Host, resource: string): void {
-  for (const id of host.running) if (baseOf(id) === resource) host.frozenServices.add(id);
+export function freezeService(host: SimulatedHost, resource: string): void {
+  for (const id of host.running) if (baseResourceId(id) === resource) host.frozenServices.add(id);
 }
 
 /** Returns the result of a health check attempt, and its duration. */
-export function attemptOn(
-  host: Host,
+export function simulateHealthCheck(
+  host: SimulatedHost,
   { resource: { id, check }, timeout }: Operation,
   now: Instant,
 ): readonly [CheckResult, Millis] {
@@ -56,7 +56,7 @@ export function attemptOn(
     : [{ verdict: "passed", cause: null, detail: "HTTP status 200" }, 2];
 }
 
-export function stillFrozen({ cluster }: Stage): string | null {
+export function frozenServiceProblem({ cluster }: RunContext): string | null {
   for (const [name, { frozenServices, running }] of cluster.hosts) {
     for (const id of frozenServices) if (running.has(id)) return `${id} is still frozen on ${name}`;
   }

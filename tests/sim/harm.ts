@@ -6,15 +6,15 @@
  * not explain a stop on a node that keeps quorum. A quick restart of a daemon explains nothing.
  * Causes expire once the cluster has had time to react to the last of them.
  */
-import { baseOf, type Operation, type Outcome } from "../../src/engine/executor/mod.ts";
-import { isPair } from "../../src/engine/membership/mod.ts";
+import { baseResourceId, type Operation, type Outcome } from "../../src/engine/executor/mod.ts";
+import { isTwoNodeCluster } from "../../src/engine/membership/mod.ts";
 import { type Millis, type NodeName, type ResourceId, unitsOf } from "../../src/model/mod.ts";
 import type { Effect } from "../../src/engine/node/mod.ts";
-import { type Cause, causeOf } from "./causes.ts";
-import type { Cluster } from "./cluster.ts";
+import { type DisruptionCause, disruptionCauseOf } from "./causes.ts";
+import type { SimulatedCluster } from "./cluster.ts";
 import type { Fault } from "./fault.ts";
-import type { Story } from "./story.ts";
-import { type Ties, tiesOf } from "./ties.ts";
+import type { RunSpec } from "./story.ts";
+import { type DependencyGraph, dependencyGraphOf } from "./ties.ts";
 import { Violation } from "./violation.ts";
 
 /**
@@ -29,11 +29,11 @@ const REACTION = 6;
  */
 const MAX_LOSS = 0.055;
 
-export class HarmWatch {
-  readonly #ties: Ties;
+export class HarmChecker {
+  readonly #dependencies: DependencyGraph;
   readonly #reaction: Millis;
   #isActive: boolean;
-  #causes: Cause[] = [];
+  #causes: DisruptionCause[] = [];
   #expiresAt = -Infinity;
   /** Nodes without a daemon, except during a quick restart, and since when. */
   readonly #absent = new Map<NodeName, number>();
@@ -47,18 +47,21 @@ export class HarmWatch {
   readonly #failed = new Set<string>();
 
   constructor(
-    private readonly cluster: Cluster,
-    private readonly story: Pick<Story, "config" | "weather" | "make" | "lasting">,
+    private readonly cluster: SimulatedCluster,
+    private readonly spec: Pick<
+      RunSpec,
+      "config" | "networkConditions" | "hardware" | "permanentFaults"
+    >,
   ) {
-    const { config, weather: { loss, late = 0 } } = story;
+    const { config, networkConditions: { loss, late = 0 } } = spec;
     const expiry = Math.max(...config.resources.map(({ failureTimeout }) => failureTimeout));
-    this.#ties = tiesOf(config);
+    this.#dependencies = dependencyGraphOf(config);
     this.#reaction = config.initdead + expiry + REACTION * config.deadtime;
     // Mixed versions replace some messages, and their retransmissions, with unknown ones.
-    this.#isActive = loss + late <= MAX_LOSS && story.make.versions === undefined;
+    this.#isActive = loss + late <= MAX_LOSS && spec.hardware.versions === undefined;
     for (const name of cluster.names) this.#absent.set(name, cluster.now);
-    if (story.lasting === undefined) return;
-    const { at, ways, withoutArbiter } = story.lasting;
+    if (spec.permanentFaults === undefined) return;
+    const { at, ways, withoutArbiter } = spec.permanentFaults;
     const unreliable = ways.flatMap(({ from, to }) => [from, to]);
     const arbiter = withoutArbiter.length > 0 ? { arbiter: true } as const : {};
     cluster.at(
@@ -79,7 +82,7 @@ export class HarmWatch {
 
   /** Must be called before the fault is injected. */
   onFault(fault: Fault): void {
-    const cause = causeOf(fault, this.cluster);
+    const cause = disruptionCauseOf(fault, this.cluster);
     if (cause !== null) this.#add(cause);
     else if (fault.kind === "kill") this.#noteRestart(fault.node, fault.for);
     if (fault.kind === "leave") this.#leaving.add(fault.node);
@@ -128,9 +131,9 @@ export class HarmWatch {
   #noteFailure(node: NodeName, { resource, action }: Pick<Operation, "resource" | "action">): void {
     const policies = [...Object.values(resource.onFail), ...resource.monitors.map((m) => m.onFail)];
     const mayFence = action === "stop" || action === "demote" || policies.includes("fence");
-    this.#failed.add(baseOf(resource.id));
+    this.#failed.add(baseResourceId(resource.id));
     this.#add({
-      resources: [baseOf(resource.id)],
+      resources: [baseResourceId(resource.id)],
       unreliable: mayFence ? [node] : [],
       evacuated: policies.includes("standby") ? [node] : [],
     });
@@ -150,8 +153,8 @@ export class HarmWatch {
 
   #hasFailed(name: NodeName, { action, role, resource }: Operation, outcome: Outcome): boolean {
     if (outcome.kind !== "exited") return true;
-    const { running, ghosts } = this.cluster.host(name);
-    if (ghosts.has(resource.id)) return true;
+    const { running, misreported } = this.cluster.host(name);
+    if (misreported.has(resource.id)) return true;
     if (action === "probe") return ![0, 7, 8].includes(outcome.status);
     if (action === "start" && !running.has(resource.id)) return true;
     return outcome.status !== (action === "monitor" && role === "promoted" ? 8 : 0);
@@ -159,7 +162,7 @@ export class HarmWatch {
 
   /** A service has died or lost its address. */
   onLoss(name: NodeName, id: ResourceId): void {
-    const resource = this.story.config.resources.find((each) => each.id === baseOf(id));
+    const resource = this.spec.config.resources.find((each) => each.id === baseResourceId(id));
     if (resource !== undefined) this.#noteFailure(name, { resource, action: "monitor" });
   }
 
@@ -178,7 +181,7 @@ export class HarmWatch {
     throw new Violation(`needless: ${name} fences itself: ${why}`);
   }
 
-  #add(cause: Cause): void {
+  #add(cause: DisruptionCause): void {
     this.#expire();
     this.#causes.push(cause);
     const end = this.cluster.now + (cause.for ?? 0) + this.#reaction;
@@ -191,7 +194,7 @@ export class HarmWatch {
     this.#missed.clear();
   }
 
-  #any(holds: (cause: Cause) => boolean | undefined): boolean {
+  #any(holds: (cause: DisruptionCause) => boolean | undefined): boolean {
     this.#expire();
     return this.#causes.some(holds);
   }
@@ -215,23 +218,23 @@ export class HarmWatch {
   }
 
   #mayLoseLease(node: NodeName): boolean {
-    const { config, make } = this.story;
+    const { config, hardware } = this.spec;
     if (this.#isUnreliable(node)) return true;
     const others = config.nodes.filter(({ name }) => name !== node);
-    if (isPair(config)) return others.some(({ name }) => this.#isUnreliable(name));
+    if (isTwoNodeCluster(config)) return others.some(({ name }) => this.#isUnreliable(name));
     const lost = others.filter(({ name }) => this.#isUnreliable(name) || this.#wasAbsent(name));
     const votesOf = (nodes: typeof config.nodes): number =>
       nodes.reduce((sum, { votes }) => sum + votes, 0);
     const arbiter = config.arbiter === null ? 0 : 1;
     // A slow store loses requests, and an unreliable node can take the vote.
-    const mayLackArbiter = make.slowestArbiter > 0 ||
+    const mayLackArbiter = hardware.slowestArbiter > 0 ||
       this.#any((cause) => cause.arbiter || (cause.unreliable ?? []).length > 0);
     const missing = votesOf(lost) + (mayLackArbiter ? arbiter : 0);
     return missing * 2 >= votesOf(config.nodes) + arbiter;
   }
 
   #mayStop(id: ResourceId, node: NodeName): boolean {
-    const { tied, isPinned } = this.#ties.of(baseOf(id));
+    const { tied, isPinned } = this.#dependencies.of(baseResourceId(id));
     if (!isPinned && this.#any(() => true)) return true;
     if (this.#any(({ resources }) => resources?.some((name) => tied.has(name)))) return true;
     if (this.#any(({ evacuated }) => evacuated?.includes(node))) return true;

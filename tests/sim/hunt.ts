@@ -2,19 +2,19 @@
  * `hunt.ts LOAD FROM SEEDS` prints the first seed that violates safety or availability, or nothing
  * if none does.
  */
-import { STORY_LOADS } from "./draw_config.ts";
-import { playStory } from "./play_story.ts";
-import { drawStoryOf } from "./stories.ts";
+import { SCHEDULED_LOADS } from "./draw_config.ts";
+import { executeRun } from "./play_story.ts";
+import { generateRun } from "./stories.ts";
 
 const [named, from = "1", seeds = "10"] = Deno.args;
-const load = STORY_LOADS.find((each) => each === named) ?? "cuts";
+const load = SCHEDULED_LOADS.find((each) => each === named) ?? "cuts";
 const UNSAFE =
   /runs on|is promoted on|is started on|too many|change (lost|present)|overwritten|Fork lost/;
 /** In all other loads, a needless stop must not stand in for the safety check under test. */
 const expected = load === "outages" || load === "restarts" ? /^(needless|unavailable):/ : UNSAFE;
 
 for (let seed = Number(from); seed < Number(from) + Number(seeds); seed += 1) {
-  const { violation } = playStory(drawStoryOf(load, seed), { short: true });
+  const { violation } = executeRun(generateRun(load, seed), { short: true });
   if (violation === null || !expected.test(violation)) continue;
   console.log(seed);
   break;

@@ -1,24 +1,27 @@
 /** Permanent network faults, and the part of the cluster that must keep running despite them. */
-import { isPair } from "../../src/engine/membership/mod.ts";
+import { isTwoNodeCluster } from "../../src/engine/membership/mod.ts";
 import type { ClusterConfig, Millis, NodeName } from "../../src/model/mod.ts";
 import { guaranteesOf } from "../../src/config/mod.ts";
-import type { Cluster } from "./cluster.ts";
-import { isBothWays, listWays, type Way } from "./fault.ts";
+import type { SimulatedCluster } from "./cluster.ts";
+import { formatPaths, isBidirectional, type NetworkPath } from "./fault.ts";
 
-export interface Lasting {
+export interface PermanentFaults {
   /** When the faults begin, relative to the start of the run. */
   readonly at: Millis;
-  readonly ways: readonly Way[];
+  readonly ways: readonly NetworkPath[];
   /** Hosts that crash at that time and never return. */
   readonly dead: readonly NodeName[];
   /** Nodes that do not reach the arbiter. */
   readonly withoutArbiter: readonly NodeName[];
 }
 
-export function breakFor(cluster: Cluster, { ways, dead, withoutArbiter }: Lasting): void {
+export function injectPermanentFaults(
+  cluster: SimulatedCluster,
+  { ways, dead, withoutArbiter }: PermanentFaults,
+): void {
   for (const { from, to } of ways) cluster.network.break(from, to);
-  for (const name of dead) cluster.lose(name);
-  for (const name of withoutArbiter) cluster.outside.arbiter.neverReachedBy.add(name);
+  for (const name of dead) cluster.crashPermanently(name);
+  for (const name of withoutArbiter) cluster.external.arbiter.permanentlyUnreachableFrom.add(name);
 }
 
 /**
@@ -29,9 +32,9 @@ export function breakFor(cluster: Cluster, { ways, dead, withoutArbiter }: Lasti
  * In a two-node cluster without an arbiter, the result is both nodes, or the node that receives no
  * heartbeats from its peer.
  */
-export function coreOf(
+export function quorateCoreOf(
   config: ClusterConfig,
-  lasting: Omit<Lasting, "at">,
+  lasting: Omit<PermanentFaults, "at">,
   unfit: readonly NodeName[] = [],
 ): readonly NodeName[] | null {
   const alive = config.nodes.filter(({ name }) => !lasting.dead.includes(name));
@@ -50,17 +53,18 @@ export function coreOf(
     const reached = names.some((name) => !lasting.withoutArbiter.includes(name));
     const lent = isFree && reached ? arbiter : 0;
     const votes = part.reduce((sum, one) => sum + one.votes, lent);
-    const isCore = votes * 2 > all || (isPair(config) && isLeft(names[0], config, lasting, broken));
+    const isCore = votes * 2 > all ||
+      (isTwoNodeCluster(config) && hasLostPeer(names[0], config, lasting, broken));
     if (isCore && votes > (best?.votes ?? 0)) best = { names, votes };
   }
   return best?.names ?? null;
 }
 
 /** Returns true if the node's only peer is dead or cannot send to it. */
-function isLeft(
+function hasLostPeer(
   one: NodeName | undefined,
   { nodes }: ClusterConfig,
-  { dead }: Omit<Lasting, "at">,
+  { dead }: Omit<PermanentFaults, "at">,
   broken: ReadonlySet<string>,
 ): boolean {
   const other = nodes.find(({ name }) => name !== one)?.name ?? ("" as NodeName);
@@ -71,12 +75,12 @@ function isLeft(
  * Returns the guarantees that hold under these faults: that a resource runs on at most one node,
  * and on at least one. `boots` is true if hosts may also reboot.
  */
-export function promisedUnder(
+export function guaranteesUnder(
   config: ClusterConfig,
-  { ways }: Pick<Lasting, "ways">,
+  { ways }: Pick<PermanentFaults, "ways">,
   boots = true,
 ): { readonly atMostOne: boolean; readonly atLeastOne: boolean } {
-  const cut = isBothWays(ways) ? "cut" : "oneWayCut";
+  const cut = isBidirectional(ways) ? "cut" : "oneWayCut";
   const kinds = ways.length === 0 ? ["crash"] : ["crash", cut, ...boots ? ["powerUp"] : []];
   const kept = guaranteesOf(config).filter(({ fault }) => kinds.includes(fault));
   return {
@@ -85,11 +89,13 @@ export function promisedUnder(
   };
 }
 
-export function describeLasting({ at, ways, dead, withoutArbiter }: Lasting): string {
-  const words = [
-    ...ways.length === 0 ? [] : [`broken ${listWays(ways)}`],
+export function describePermanentFaults(
+  { at, ways, dead, withoutArbiter }: PermanentFaults,
+): string {
+  const parts = [
+    ...ways.length === 0 ? [] : [`broken ${formatPaths(ways)}`],
     ...dead.length === 0 ? [] : [`${dead.join(" ")} gone`],
     ...withoutArbiter.length === 0 ? [] : [`${withoutArbiter.join(" ")} without the arbiter`],
   ];
-  return `for good, from ${Math.round(at)} on: ${words.join(", ")}`;
+  return `for good, from ${Math.round(at)} on: ${parts.join(", ")}`;
 }

@@ -1,15 +1,15 @@
 /** Checks where the resource runs after a permanent network fault and one further event. */
 import { assert, assertEquals } from "@std/assert";
-import { COLUMNS, describeCase, sampleOf } from "./pair_cases.ts";
-import { playPair } from "./play_pair.ts";
+import { describePairCase, GUARANTEE_COLUMNS, samplePairCases } from "./pair_cases.ts";
+import { runFaultPair } from "./play_pair.ts";
 
 /** The number of cases per column. `deno task sim pairs` runs all of them. */
 const SAMPLED = 35;
 
-for (const column of COLUMNS) {
+for (const column of GUARANTEE_COLUMNS) {
   Deno.test(`simulator: the guarantees hold after a permanent fault and one further event (${column})`, () => {
-    const cases = sampleOf(column, SAMPLED);
-    const runs = cases.map((one) => ({ ...playPair(one), what: describeCase(one) }));
+    const cases = samplePairCases(column, SAMPLED);
+    const runs = cases.map((one) => ({ ...runFaultPair(one), what: describePairCase(one) }));
     const wrong = runs.filter(({ violation }) => violation !== null);
     assertEquals(wrong.map(({ what, violation }) => `${what}: ${violation}`), []);
     assert(

@@ -13,19 +13,24 @@
  *     deno task sim --planted [SEEDS]           searches SEEDS seeds for each planted bug
  */
 import { printConfig } from "../../src/config/mod.ts";
-import { playAllPairs } from "./all_pairs.ts";
-import { Coverage } from "./coverage.ts";
-import { ALL_LOADS, type Load, STORY_LOADS, type StoryLoad } from "./draw_config.ts";
-import { enumerate } from "./enumeration/command.ts";
-import { hunt, PLANTED } from "./planted.ts";
-import { playStory } from "./play_story.ts";
-import { shrink } from "./shrink.ts";
-import { simulate } from "./simulate.ts";
-import { drawStoryOf } from "./stories.ts";
-import { listFaults, type Story } from "./story.ts";
+import { runAllFaultPairs } from "./all_pairs.ts";
+import { CoverageCounts } from "./coverage.ts";
+import {
+  ALL_LOADS,
+  SCHEDULED_LOADS,
+  type ScheduledLoad,
+  type SimulatorLoad,
+} from "./draw_config.ts";
+import { runEnumerateCommand } from "./enumeration/command.ts";
+import { findDetectingSeed, PLANTED_BUGS } from "./planted.ts";
+import { executeRun } from "./play_story.ts";
+import { shrinkRun } from "./shrink.ts";
+import { simulateSeed } from "./simulate.ts";
+import { generateRun } from "./stories.ts";
+import { listFaults, type RunSpec } from "./story.ts";
 
 /** The loads that successive seeds use. The loads that can find the most bugs appear twice. */
-const LOADS: readonly Load[] = [
+const LOADS: readonly SimulatorLoad[] = [
   "world",
   "harsh",
   "lasting",
@@ -58,22 +63,22 @@ const LOADS: readonly Load[] = [
 ];
 
 /** The time limit for shrinking a failure, in seconds. */
-const PATIENCE = 60;
+const SHRINK_SECONDS = 60;
 
 /** The number of trace lines that are printed before a violation. */
 const TAIL = 60;
 
 const [first = "--for", second, third] = Deno.args;
 const code = first === "enumerate"
-  ? enumerate(Deno.args.slice(1))
+  ? runEnumerateCommand(Deno.args.slice(1))
   : first === "pairs"
-  ? playAllPairs(second ?? "all", third === undefined ? null : Number(third))
+  ? runAllFaultPairs(second ?? "all", third === undefined ? null : Number(third))
   : first === "--planted"
-  ? await huntAll(Number(second ?? 300))
+  ? await findAllPlantedBugs(Number(second ?? 300))
   : first === "--for"
   ? runMany(Number(second ?? 60), third?.startsWith("--") ? undefined : third)
   : third === "--shrunk"
-  ? showShrunk(Number(first), second as StoryLoad)
+  ? showShrunk(Number(first), second as ScheduledLoad)
   : replay(Number(first), loadOf(second ?? "world"));
 Deno.exit(code);
 
@@ -82,19 +87,19 @@ function runMany(limit: number, load: string | undefined): number {
   const from = option("--from") ?? Math.floor(Math.random() * 2 ** 31);
   const length = (option("--hours") ?? 0) * 3_600_000;
   const begin = performance.now();
-  const coverage = new Coverage();
+  const coverage = new CoverageCounts();
   const left = () => limit * 1000 - (performance.now() - begin);
   let runs = 0, events = 0, seconds = 0, bad = 0;
   for (let seed = from; left() > 0; seed += 1) {
-    const drawn = loads[seed % loads.length] as Load;
-    const run = simulate(seed, drawn, { length, coverage });
+    const drawn = loads[seed % loads.length] as SimulatorLoad;
+    const run = simulateSeed(seed, drawn, { length, coverage });
     runs += 1;
     events += run.events;
     seconds += run.seconds;
     if (run.violation === null) continue;
     bad += 1;
     console.log(`${run.summary}\n  ${run.violation}`);
-    if (isStory(drawn)) showSmaller(drawStoryOf(drawn, seed), run.violation);
+    if (isScheduledLoad(drawn)) showSmaller(generateRun(drawn, seed), run.violation);
   }
   const took = (performance.now() - begin) / 1000;
   console.log(
@@ -105,7 +110,7 @@ function runMany(limit: number, load: string | undefined): number {
   return bad === 0 ? 0 : 1;
 }
 
-function loadOf(word: string): Load {
+function loadOf(word: string): SimulatorLoad {
   const load = ALL_LOADS.find((each) => each === word);
   if (load !== undefined) return load;
   console.error(`There is no load ${word}; there are ${ALL_LOADS.join(", ")}`);
@@ -122,54 +127,54 @@ function option(name: string): number | null {
  * Searches for each planted bug from a random seed, so that repeated runs go beyond the known
  * seeds.
  */
-async function huntAll(seeds: number): Promise<number> {
+async function findAllPlantedBugs(seeds: number): Promise<number> {
   let missed = 0;
-  for (const planted of PLANTED) {
-    const seed = await hunt(planted, Math.floor(Math.random() * 2 ** 31), seeds);
+  for (const planted of PLANTED_BUGS) {
+    const seed = await findDetectingSeed(planted, Math.floor(Math.random() * 2 ** 31), seeds);
     if (seed === null) missed += 1;
     console.log(`${planted.bug}: ${seed === null ? "NOT FOUND" : `found by seed ${seed}`}`);
   }
-  console.log(`${PLANTED.length - missed} passed, ${missed} failed`);
+  console.log(`${PLANTED_BUGS.length - missed} passed, ${missed} failed`);
   return missed === 0 ? 0 : 1;
 }
 
-function replay(seed: number, load: Load): number {
-  if (isStory(load)) show(drawStoryOf(load, seed));
-  const run = simulate(seed, load, { telling: true });
+function replay(seed: number, load: SimulatorLoad): number {
+  if (isScheduledLoad(load)) show(generateRun(load, seed));
+  const run = simulateSeed(seed, load, { logging: true });
   console.log(run.log.join("\n"));
   console.log(run.summary);
   console.log(run.violation ?? "no violation");
   return run.violation === null ? 0 : 1;
 }
 
-function isStory(load: Load): load is StoryLoad {
-  return STORY_LOADS.some((each) => each === load);
+function isScheduledLoad(load: SimulatorLoad): load is ScheduledLoad {
+  return SCHEDULED_LOADS.some((each) => each === load);
 }
 
-function show(story: Story): void {
-  console.log(printConfig(story.config));
-  console.log(listFaults(story).join("\n"));
+function show(spec: RunSpec): void {
+  console.log(printConfig(spec.config));
+  console.log(listFaults(spec).join("\n"));
 }
 
-function showShrunk(seed: number, load: StoryLoad): number {
-  const story = drawStoryOf(load, seed);
-  const { violation } = playStory(story);
+function showShrunk(seed: number, load: ScheduledLoad): number {
+  const spec = generateRun(load, seed);
+  const { violation } = executeRun(spec);
   if (violation === null) return replay(seed, load);
-  const small = smaller(story, violation);
+  const small = smaller(spec, violation);
   show(small);
-  const run = playStory(small, { telling: true });
+  const run = executeRun(small, { logging: true });
   console.log([...run.log, run.summary, run.violation].join("\n"));
   return 1;
 }
 
-function showSmaller(story: Story, violation: string): void {
-  const small = smaller(story, violation);
-  const run = playStory(small, { telling: true });
+function showSmaller(spec: RunSpec, violation: string): void {
+  const small = smaller(spec, violation);
+  const run = executeRun(small, { logging: true });
   console.log(["shrunk:", run.summary, ...listFaults(small), ...run.log.slice(-TAIL)].join("\n"));
-  console.log(`${run.violation}\n  all of it: deno task sim ${story.seed} ${story.load} --shrunk`);
+  console.log(`${run.violation}\n  all of it: deno task sim ${spec.seed} ${spec.load} --shrunk`);
 }
 
-function smaller(story: Story, violation: string): Story {
-  const end = performance.now() + PATIENCE * 1000;
-  return shrink(story, violation, () => performance.now() < end);
+function smaller(spec: RunSpec, violation: string): RunSpec {
+  const end = performance.now() + SHRINK_SECONDS * 1000;
+  return shrinkRun(spec, violation, () => performance.now() < end);
 }

@@ -5,7 +5,7 @@
 import type { Random } from "../../src/base/mod.ts";
 import type { LinkName } from "../../src/model/mod.ts";
 
-export interface Weather {
+export interface NetworkConditions {
   readonly loss: number;
   readonly doubling: number;
   readonly slowest: number;
@@ -21,7 +21,7 @@ const USUAL_LOSS = 0.05;
 const MTU = 1280;
 const IPV6_AND_UDP_HEADERS = 48;
 
-export class Network {
+export class SimulatedNetwork {
   /** The number of active link failures on each path. */
   readonly #cut = new Map<string, number>();
   /** Paths that have failed permanently. */
@@ -29,19 +29,19 @@ export class Network {
   /** Paths with an MTU below `MTU`. */
   readonly #mtus = new Map<string, number>();
 
-  constructor(private readonly random: Random, private weather: Weather) {}
+  constructor(private readonly random: Random, private conditions: NetworkConditions) {}
 
   /**
    * Blocks one direction on one link, or on all links if `link` is null. Returns a function that
    * undoes only this failure.
    */
   cut(from: string, to: string, link: LinkName | null = null): () => void {
-    const way = link === null ? `${from}>${to}` : `${from}>${to} ${link}`;
-    this.#cut.set(way, (this.#cut.get(way) ?? 0) + 1);
+    const path = link === null ? `${from}>${to}` : `${from}>${to} ${link}`;
+    this.#cut.set(path, (this.#cut.get(path) ?? 0) + 1);
     return () => {
-      const left = (this.#cut.get(way) ?? 0) - 1;
-      if (left > 0) this.#cut.set(way, left);
-      else this.#cut.delete(way);
+      const left = (this.#cut.get(path) ?? 0) - 1;
+      if (left > 0) this.#cut.set(path, left);
+      else this.#cut.delete(path);
     };
   }
 
@@ -66,11 +66,11 @@ export class Network {
   }
 
   /** Reduces the rates of lost and late datagrams to the usual level. */
-  clearUp(): void {
-    const { loss, late = 0 } = this.weather;
+  restoreUsualConditions(): void {
+    const { loss, late = 0 } = this.conditions;
     // A datagram that arrives after deadtime is as good as lost.
-    this.weather = {
-      ...this.weather,
+    this.conditions = {
+      ...this.conditions,
       loss: Math.min(loss, USUAL_LOSS),
       late: Math.min(late, USUAL_LOSS),
     };
@@ -79,9 +79,9 @@ export class Network {
   /**
    * Returns the delay of each copy of a datagram: none if it is lost, and two if it is duplicated.
    */
-  carry(from: string, to: string, link: LinkName): readonly number[] {
+  deliveryDelays(from: string, to: string, link: LinkName): readonly number[] {
     if (this.#cut.size + this.#broken.size > 0 && this.#isCut(`${from}>${to}`, link)) return [];
-    const { loss, doubling, slowest, late = 0, latest = 0 } = this.weather;
+    const { loss, doubling, slowest, late = 0, latest = 0 } = this.conditions;
     const copies = this.random.chance(loss) ? 0 : this.random.chance(doubling) ? 2 : 1;
     return Array.from({ length: copies }, () => {
       const isLate = late > 0 && this.random.chance(late);
@@ -89,7 +89,7 @@ export class Network {
     });
   }
 
-  #isCut(way: string, link: LinkName): boolean {
-    return this.#broken.has(way) || this.#cut.has(way) || this.#cut.has(`${way} ${link}`);
+  #isCut(path: string, link: LinkName): boolean {
+    return this.#broken.has(path) || this.#cut.has(path) || this.#cut.has(`${path} ${link}`);
   }
 }

@@ -6,15 +6,15 @@ import type { Operation, Outcome } from "../../src/engine/executor/mod.ts";
 import type { Instant, NodeName, ResourceId } from "../../src/model/mod.ts";
 import { Violation } from "./violation.ts";
 
-const TOLD = ["start", "stop", "promote", "demote"] as const;
+const NOTIFIED_ACTIONS = ["start", "stop", "promote", "demote"] as const;
 
-export class NoticeWatch {
+export class NotificationChecker {
   /**
    * The pre-notifications whose operation has not finished yet, by operation, resource and host.
    */
   readonly #pre = new Set<string>();
   /** The finished operations whose post-notification is still missing. */
-  readonly #owed = new Map<string, Owed>();
+  readonly #awaitingPost = new Map<string, AwaitedNotification>();
 
   onAgent(
     name: NodeName,
@@ -27,10 +27,10 @@ export class NoticeWatch {
     if (action === "notify" && outcome !== null) {
       const operation = meta["notify_operation"] ?? "";
       if (meta["notify_type"] === "pre") this.#pre.add(key(operation));
-      else this.#owed.delete(key(operation));
+      else this.#awaitingPost.delete(key(operation));
       return;
     }
-    if (!TOLD.some((one) => one === action)) return;
+    if (!NOTIFIED_ACTIONS.some((one) => one === action)) return;
     // A node sends no notifications for an operation that it starts without a DC's order.
     const ordered = Object.keys(meta).some((each) => each.startsWith("notify_"));
     if (outcome === null) {
@@ -40,10 +40,14 @@ export class NoticeWatch {
       return;
     }
     this.#pre.delete(key(action));
-    if (action === "stop") { for (const one of TOLD) this.#owed.delete(key(one)); }
+    if (action === "stop") {
+      for (const one of NOTIFIED_ACTIONS) {
+        this.#awaitingPost.delete(key(one));
+      }
+    }
     if (!ordered || outcome.kind !== "exited" || outcome.status !== 0) return;
     // A stopped instance cannot receive a post-notification.
-    if (action !== "stop") this.#owed.set(key(action), { name, id: resource.id, at: now });
+    if (action !== "stop") this.#awaitingPost.set(key(action), { name, id: resource.id, at: now });
   }
 
   /**
@@ -51,12 +55,12 @@ export class NoticeWatch {
    * none, so it is skipped.
    */
   missing(since: Instant, isWhole: (id: ResourceId, name: NodeName) => boolean): readonly string[] {
-    return [...this.#owed].filter(([, { name, id, at }]) => at > since && isWhole(id, name))
+    return [...this.#awaitingPost].filter(([, { name, id, at }]) => at > since && isWhole(id, name))
       .map(([what]) => what);
   }
 }
 
-interface Owed {
+interface AwaitedNotification {
   readonly name: NodeName;
   readonly id: ResourceId;
   readonly at: Instant;

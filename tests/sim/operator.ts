@@ -1,5 +1,5 @@
 /** The commands that an operator must run after the faults, according to the manual. */
-import { baseOf, type Operation, type Outcome } from "../../src/engine/executor/mod.ts";
+import { baseResourceId, type Operation, type Outcome } from "../../src/engine/executor/mod.ts";
 import {
   type NodeName,
   type OnFail,
@@ -8,7 +8,7 @@ import {
   unitsOf,
 } from "../../src/model/mod.ts";
 import type { Request } from "../../src/engine/node/mod.ts";
-import type { Stage } from "./scene.ts";
+import type { RunContext } from "./scene.ts";
 
 /** These policies keep a failed resource down until a cleanup. */
 const HOLDING: readonly (OnFail | undefined)[] = ["block", "stop", "standby"];
@@ -17,22 +17,22 @@ const isHeldOnFailure = ({ onFail, monitors }: ResourceConfig): boolean =>
   [...Object.values(onFail), ...monitors.map((each) => each.onFail)]
     .some((policy) => HOLDING.includes(policy));
 
-export class Operator {
+export class SimulatedOperator {
   /** The resources of each node whose stop has failed, or was reported falsely. */
   readonly #unstopped = new Map<NodeName, Set<ResourceId>>();
 
-  constructor(private readonly stage: Stage) {}
+  constructor(private readonly context: RunContext) {}
 
   onAgent(name: NodeName, { action, resource: { id } }: Operation, outcome: Outcome): void {
     const hasFailed = action === "stop" && (outcome.kind !== "exited" || outcome.status !== 0);
-    if (!hasFailed && !this.stage.cluster.host(name).ghosts.has(id)) return;
-    this.#unstopped.set(name, (this.#unstopped.get(name) ?? new Set()).add(baseOf(id)));
+    if (!hasFailed && !this.context.cluster.host(name).misreported.has(id)) return;
+    this.#unstopped.set(name, (this.#unstopped.get(name) ?? new Set()).add(baseResourceId(id)));
   }
 
   /** Undoes standby, maintenance and unmanage, and cleans up only the failures that require it. */
   intervene(at?: NodeName): void {
-    const { config, load, last } = this.stage;
-    const ask = (request: Request): void => this.#ask(request, at);
+    const { config, load, last } = this.context;
+    const ask = (request: Request): void => this.#submit(request, at);
     for (const { name: node } of config.nodes) {
       // A node must stop its resources before it becomes a witness.
       const on = last?.nodes.some(({ name, witness }) => name === node && witness) ?? false;
@@ -55,14 +55,14 @@ export class Operator {
   }
 
   cleanUpAll(): void {
-    this.#ask({ kind: "cleanup", resource: null, node: null });
+    this.#submit({ kind: "cleanup", resource: null, node: null });
   }
 
-  #ask(request: Request, at?: NodeName): void {
-    const { cluster } = this.stage;
+  #submit(request: Request, at?: NodeName): void {
+    const { cluster } = this.context;
     const name = at ?? [...cluster.daemons.keys()][0];
     const daemon = name === undefined ? undefined : cluster.daemons.get(name);
     if (name === undefined || daemon === undefined) return;
-    cluster.give(name, daemon, { kind: "request", id: 0, request, wall: cluster.now });
+    cluster.deliver(name, daemon, { kind: "request", id: 0, request, wall: cluster.now });
   }
 }

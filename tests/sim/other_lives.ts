@@ -6,13 +6,13 @@ import { Random } from "../../src/base/mod.ts";
 import { type Millis, type NodeName, nodeName } from "../../src/model/mod.ts";
 import type { Effect } from "../../src/engine/node/mod.ts";
 import { HostClock } from "./clock.ts";
-import type { Cluster } from "./cluster.ts";
-import { type Daemon, daemonOf } from "./daemon.ts";
-import type { Wiped } from "./fault.ts";
-import { Host } from "./world.ts";
+import type { SimulatedCluster } from "./cluster.ts";
+import { createDaemon, type SimulatedDaemon } from "./daemon.ts";
+import type { WipeScope } from "./fault.ts";
+import { SimulatedHost } from "./world.ts";
 
 /** Kills the daemon, and deletes its saved state or reverts it to an older one. */
-export function wipe(cluster: Cluster, name: NodeName, what: Wiped): void {
+export function wipeSavedState(cluster: SimulatedCluster, name: NodeName, what: WipeScope): void {
   if (what === "disk") cluster.crash(name);
   else cluster.kill(name);
   const host = cluster.host(name);
@@ -30,18 +30,18 @@ export function wipe(cluster: Cluster, name: NodeName, what: Wiped): void {
 }
 
 /** Takes a snapshot of the host now. After `wait`, crashes the host and restores the snapshot. */
-export function revert(cluster: Cluster, name: NodeName, wait: Millis): void {
+export function scheduleRollback(cluster: SimulatedCluster, name: NodeName, wait: Millis): void {
   const host = cluster.host(name);
   const daemon = cluster.daemons.get(name);
-  if (!daemon?.life || daemon.paused || host.frozen !== null) return;
-  const told = daemon.life.length;
+  if (!daemon?.recordedInputs || daemon.paused || host.frozen !== null) return;
+  const inputCount = daemon.recordedInputs.length;
   const { boot, runtime: { lease, saved: runtimeSaved }, disk: { saved, config } } = host;
   const [running, promoted] = [[...host.running], [...host.promoted]];
   const reading = host.clock.at(cluster.now);
   cluster.at((cluster.now + wait) as typeof cluster.now, () => {
     cluster.cutPower(name, "whoever puts it back");
     host.powered = true;
-    host.putBackTo = boot;
+    host.imposedBootId = boot;
     host.runtime.lease = lease;
     // The generation counter is not restored, because the next generation comes from the wall
     // clock.
@@ -51,9 +51,9 @@ export function revert(cluster: Cluster, name: NodeName, wait: Millis): void {
     for (const id of running) host.running.add(id);
     for (const id of promoted) host.promoted.add(id);
     host.clock.restart(reading, cluster.now);
-    const { twin, asked } = relive(daemon, told);
+    const { twin, asked } = replayInputs(daemon, inputCount);
     cluster.note(name, "is put back to a snapshot");
-    cluster.goOn(name, twin, asked);
+    cluster.resumeSnapshot(name, twin, asked);
   });
 }
 
@@ -61,14 +61,14 @@ export function revert(cluster: Cluster, name: NodeName, wait: Millis): void {
  * Rebuilds a daemon by replaying its first inputs. Also returns the effects whose results it had
  * not yet received.
  */
-function relive(
-  { again, life, working }: Daemon,
-  told: number,
-): { twin: Daemon; asked: readonly Effect[] } {
-  const node = again();
-  const lived = (life ?? []).slice(0, told);
+function replayInputs(
+  { recreate, recordedInputs, working }: SimulatedDaemon,
+  inputCount: number,
+): { twin: SimulatedDaemon; asked: readonly Effect[] } {
+  const node = recreate();
+  const replayed = (recordedInputs ?? []).slice(0, inputCount);
   const open = new Map<string, Effect>();
-  for (const { input, now } of lived) {
+  for (const { input, now } of replayed) {
     for (const each of input.kind === "batch" ? input.inputs : [input]) {
       if (each.kind === "agentFinished") open.delete(`runAgent ${each.operation}`);
       if (each.kind === "persisted") open.delete("persist");
@@ -84,27 +84,27 @@ function relive(
       if (effect.kind === "config") open.set("config", effect);
     }
   }
-  const last = lived.at(-1)?.now ?? (0 as (typeof lived)[number]["now"]);
-  return { twin: daemonOf(node, again, working, last, lived), asked: [...open.values()] };
+  const last = replayed.at(-1)?.now ?? (0 as (typeof replayed)[number]["now"]);
+  return { twin: createDaemon(node, recreate, working, last, replayed), asked: [...open.values()] };
 }
 
-const CLONES_TEMPER = { slowestStart: 20, slowestStop: 20, startFails: 0 };
+const CLONE_AGENT_PROFILE = { slowestStart: 20, slowestStop: 20, startFails: 0 };
 
 /**
  * Starts a clone of the host under the same node name, and removes it after `wait`. The clone has a
  * copy of the disk and no running resources.
  */
-export function twin(cluster: Cluster, name: NodeName, wait: Millis): void {
+export function startClonedHost(cluster: SimulatedCluster, name: NodeName, wait: Millis): void {
   const clone = nodeName(`${name}-clone`);
   if (cluster.clones.has(clone)) return;
-  const host = new Host(new Random(1), CLONES_TEMPER, new HostClock());
+  const host = new SimulatedHost(new Random(1), CLONE_AGENT_PROFILE, new HostClock());
   const { disk } = cluster.host(name);
-  cluster.host(name).hadTwin = true;
+  cluster.host(name).wasCloned = true;
   Object.assign(host.disk, disk);
   host.file = cluster.host(name).file;
   // Generations follow the wall clock, so the original's next one must be higher than the clone's.
   disk.generation += 1;
-  host.putBackTo = "boot of the clone";
+  host.imposedBootId = "boot of the clone";
   cluster.clones.set(clone, name);
   cluster.hosts.set(clone, host);
   cluster.start(clone);

@@ -8,19 +8,19 @@ import type { Random } from "../../src/base/mod.ts";
 import { later, type NodeName, type PingName, type ResourceConfig } from "../../src/model/mod.ts";
 import type { Effect } from "../../src/engine/node/mod.ts";
 import { ArbiterStore } from "./arbiter_store.ts";
-import type { Cluster, Daemon } from "./cluster.ts";
-import { Devices } from "./power.ts";
+import type { SimulatedCluster, SimulatedDaemon } from "./cluster.ts";
+import { SimulatedFenceDevices } from "./power.ts";
 import { SharedDisk } from "./shared_disk.ts";
 
 /** The latencies of the external devices, and the speed of the arbiter's clock. */
-export interface Pace {
+export interface DeviceTiming {
   /** The maximum duration of a successful call to a fence device. */
   readonly slowestDevice: number;
   readonly slowestArbiter: number;
   readonly arbiterRate: number;
 }
 
-type OutsideEffect = Extract<
+type ExternalEffect = Extract<
   Effect,
   { kind: "runFence" | "askArbiter" | "feedWatchdog" | "ping" | "pingVirtualIps" }
 >;
@@ -28,55 +28,59 @@ type OutsideEffect = Extract<
 /** The daemon reads ping replies after this many milliseconds. */
 const PING_REPLY = 50;
 
-const GONE: ArbiterAnswer = { kind: "failed", why: "the connection broke" };
+const CONNECTION_BROKEN: ArbiterAnswer = { kind: "failed", why: "the connection broke" };
 
-export const PROMPT: Pace = { slowestDevice: 0, slowestArbiter: 0, arbiterRate: 1 };
+export const INSTANT_DEVICES: DeviceTiming = {
+  slowestDevice: 0,
+  slowestArbiter: 0,
+  arbiterRate: 1,
+};
 
-export class Outside {
-  readonly devices: Devices;
+export class ExternalDevices {
+  readonly devices: SimulatedFenceDevices;
   readonly disk = new SharedDisk();
   readonly arbiter: ArbiterStore;
   /** The ping nodes that a host cannot reach, as keys such as `10.0.0.1<n1`. */
-  readonly silentPings = new Set<string>();
+  readonly unreachablePings = new Set<string>();
   /** Off by default, because the guarantees must hold if a firewall drops the pings. */
   virtualIpsAnswer = false;
 
   constructor(
-    private readonly cluster: Cluster,
+    private readonly cluster: SimulatedCluster,
     private readonly random: Random,
-    private readonly pace: Pace,
+    private readonly timing: DeviceTiming,
   ) {
-    this.devices = new Devices(random.fork(), pace.slowestDevice);
-    this.arbiter = new ArbiterStore(pace.arbiterRate);
+    this.devices = new SimulatedFenceDevices(random.fork(), timing.slowestDevice);
+    this.arbiter = new ArbiterStore(timing.arbiterRate);
   }
 
-  mend(): void {
-    this.devices.mend();
-    this.arbiter.mend();
-    this.silentPings.clear();
+  repair(): void {
+    this.devices.repair();
+    this.arbiter.repair();
+    this.unreachablePings.clear();
   }
 
   /** Reports the watchdog's state to a daemon that has just started, and starts its pings. */
-  start(name: NodeName, daemon: Daemon): void {
+  start(name: NodeName, daemon: SimulatedDaemon): void {
     const { watchdog, pings } = this.cluster.config;
     if (watchdog !== null) {
-      this.#tellWatchdog(name, daemon, this.cluster.host(name).resetAt !== null);
+      this.#reportWatchdog(name, daemon, this.cluster.host(name).resetAt !== null);
     }
     for (const { name: ping, interval } of pings) this.#ping(name, daemon, ping, interval);
   }
 
-  #ping(name: NodeName, daemon: Daemon, ping: PingName, interval: number): void {
+  #ping(name: NodeName, daemon: SimulatedDaemon, ping: PingName, interval: number): void {
     if (this.cluster.daemons.get(name) !== daemon) return;
     this.#reply(name, daemon, ping);
     this.cluster.onHost(name, interval, () => this.#ping(name, daemon, ping, interval));
   }
 
-  #reply(name: NodeName, daemon: Daemon, ping: PingName): void {
-    if (this.silentPings.has(`${ping}<${name}`)) return;
-    this.cluster.give(name, daemon, { kind: "pingAnswered", ping });
+  #reply(name: NodeName, daemon: SimulatedDaemon, ping: PingName): void {
+    if (this.unreachablePings.has(`${ping}<${name}`)) return;
+    this.cluster.deliver(name, daemon, { kind: "pingAnswered", ping });
   }
 
-  carryOut(name: NodeName, daemon: Daemon, effect: OutsideEffect): void {
+  execute(name: NodeName, daemon: SimulatedDaemon, effect: ExternalEffect): void {
     switch (effect.kind) {
       case "runFence":
         return this.runFence(name, daemon, effect.operation);
@@ -93,24 +97,26 @@ export class Outside {
     }
   }
 
-  #pingVirtualIp(name: NodeName, daemon: Daemon, { id, params }: ResourceConfig): void {
-    const holders = this.cluster.names.filter((node) => this.cluster.host(node).running.has(id));
-    if (!this.virtualIpsAnswer || holders.length === 0 || holders.includes(name)) return;
+  #pingVirtualIp(name: NodeName, daemon: SimulatedDaemon, { id, params }: ResourceConfig): void {
+    const activeNodes = this.cluster.names.filter((node) =>
+      this.cluster.host(node).running.has(id)
+    );
+    if (!this.virtualIpsAnswer || activeNodes.length === 0 || activeNodes.includes(name)) return;
     const reply = { kind: "virtualIpAnswered", address: params["address"] ?? "" } as const;
-    this.cluster.onHost(name, PING_REPLY, () => this.cluster.give(name, daemon, reply));
+    this.cluster.onHost(name, PING_REPLY, () => this.cluster.deliver(name, daemon, reply));
   }
 
-  #tellWatchdog(name: NodeName, daemon: Daemon, armed: boolean): void {
+  #reportWatchdog(name: NodeName, daemon: SimulatedDaemon, armed: boolean): void {
     const timeout = this.cluster.config.watchdog?.timeout ?? 0;
     const problem = armed ? null : "not fed yet";
-    this.cluster.give(name, daemon, { kind: "watchdog", state: { armed, timeout, problem } });
+    this.cluster.deliver(name, daemon, { kind: "watchdog", state: { armed, timeout, problem } });
   }
 
   /**
    * Feeds the watchdog. The first call arms it, and it then resets a host that does not feed it in
    * time.
    */
-  feed(name: NodeName, daemon: Daemon): void {
+  feed(name: NodeName, daemon: SimulatedDaemon): void {
     const { watchdog } = this.cluster.config;
     if (watchdog === null) return;
     const host = this.cluster.host(name);
@@ -118,7 +124,7 @@ export class Outside {
     host.resetAt = later(this.cluster.now, watchdog.timeout);
     if (wasArmed) return;
     this.#watch(name, watchdog.timeout);
-    this.cluster.onHost(name, 0, () => this.#tellWatchdog(name, daemon, true));
+    this.cluster.onHost(name, 0, () => this.#reportWatchdog(name, daemon, true));
   }
 
   /**
@@ -135,9 +141,9 @@ export class Outside {
     });
   }
 
-  runFence(name: NodeName, daemon: Daemon, operation: FenceOperation): void {
+  runFence(name: NodeName, daemon: SimulatedDaemon, operation: FenceOperation): void {
     const { id, device } = operation;
-    const { actsAfter, endsAfter, answer } = this.devices.course(operation, name);
+    const { actsAfter, endsAfter, answer } = this.devices.planCall(operation, name);
     let outcome: FenceOutcome = { kind: "failed", why: "the device did not act" };
     if (actsAfter !== null) {
       this.cluster.onHost(name, actsAfter, () => {
@@ -148,7 +154,7 @@ export class Outside {
     }
     this.cluster.onHost(name, endsAfter, () => {
       const wall = this.cluster.now;
-      this.cluster.give(name, daemon, {
+      this.cluster.deliver(name, daemon, {
         kind: "fenceFinished",
         operation: id,
         outcome: answer ?? outcome,
@@ -181,30 +187,37 @@ export class Outside {
    * Sends a request to the arbiter. The store executes it on arrival, even if the response is then
    * lost or late.
    */
-  askArbiter(name: NodeName, daemon: Daemon, request: ArbiterRequest): void {
+  askArbiter(name: NodeName, daemon: SimulatedDaemon, request: ArbiterRequest): void {
     const { timeout = 0, key = "" } = daemon.working.arbiter ?? {};
     const [there, back] = [this.#delay(), this.#delay()];
-    const tell = (after: number, answer: ArbiterAnswer) =>
+    const respond = (after: number, answer: ArbiterAnswer) =>
       this.cluster.onHost(name, after, () => {
-        this.cluster.give(name, daemon, { kind: "arbiterAnswered", request: request.id, answer });
+        this.cluster.deliver(name, daemon, {
+          kind: "arbiterAnswered",
+          request: request.id,
+          answer,
+        });
       });
-    const isTimely = this.arbiter.reachedBy(name) && !this.#isLost() && there + back < timeout;
-    if (!isTimely) tell(timeout, { kind: "failed", why: `no answer within ${timeout} ms` });
+    const isTimely = this.arbiter.isReachableFrom(name) && !this.#isLost() &&
+      there + back < timeout;
+    if (!isTimely) respond(timeout, { kind: "failed", why: `no answer within ${timeout} ms` });
     this.cluster.at(later(this.cluster.now, there), () => {
-      if (!this.arbiter.reachedBy(name)) return isTimely ? tell(back, GONE) : undefined;
+      if (!this.arbiter.isReachableFrom(name)) {
+        return isTimely ? respond(back, CONNECTION_BROKEN) : undefined;
+      }
       const answer = this.arbiter.answer(key, request, this.cluster.now);
-      if (isTimely) tell(back, answer);
+      if (isTimely) respond(back, answer);
     });
   }
 
   /** Returns a one-way delay to the arbiter, which is occasionally 20 times longer than usual. */
   #delay(): number {
-    const { slowestArbiter } = this.pace;
+    const { slowestArbiter } = this.timing;
     if (slowestArbiter === 0) return 0;
     return slowestArbiter * this.random.next() * (this.random.chance(0.03) ? 20 : 1);
   }
 
   #isLost(): boolean {
-    return this.pace.slowestArbiter > 0 && this.random.chance(0.02);
+    return this.timing.slowestArbiter > 0 && this.random.chance(0.02);
   }
 }

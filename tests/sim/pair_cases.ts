@@ -3,12 +3,12 @@
  * guarantee table (docs/operate/split-brain.md).
  */
 import type { ClusterConfig, NodeName } from "../../src/model/mod.ts";
-import { readConfig } from "./draw_config.ts";
-import type { Way } from "./fault.ts";
+import { parseConfigLines } from "./draw_config.ts";
+import type { NetworkPath } from "./fault.ts";
 
 export const DEADTIME = 1000;
 
-export const COLUMNS = [
+export const GUARANTEE_COLUMNS = [
   "two",
   "two+fencing",
   "two+arbiter",
@@ -19,13 +19,13 @@ export const COLUMNS = [
   "three+fencing",
   "five",
 ] as const;
-export type Column = typeof COLUMNS[number];
+export type GuaranteeColumn = typeof GUARANTEE_COLUMNS[number];
 
 /**
  * The further events. "holder" is the active node, "lead" is the DC, and "back" means that the node
  * returns after three deadtimes.
  */
-export const EVENTS = [
+export const PAIR_EVENTS = [
   "nothing",
   "holder crashes, back",
   "holder lost",
@@ -38,27 +38,27 @@ export const EVENTS = [
   "holder leaves, back",
   "lead leaves, back",
 ] as const;
-export type PairEvent = typeof EVENTS[number];
+export type PairEvent = typeof PAIR_EVENTS[number];
 
 /**
  * The times of the event, in deadtimes after the fault: as the fault is detected, and after the
  * cluster has settled.
  */
-export const MOMENTS = [0.9, 6] as const;
+export const EVENT_DELAYS = [0.9, 6] as const;
 
 export interface PairCase {
-  readonly column: Column;
+  readonly column: GuaranteeColumn;
   readonly lead: NodeName;
   readonly holder: NodeName;
-  readonly fault: Broken;
+  readonly fault: LinkFailure;
   readonly event: PairEvent;
   /** The time of the event, in deadtimes after the fault. */
-  readonly moment: typeof MOMENTS[number];
+  readonly moment: typeof EVENT_DELAYS[number];
 }
 
-interface Broken {
+interface LinkFailure {
   readonly what: string;
-  readonly ways: readonly Way[];
+  readonly ways: readonly NetworkPath[];
 }
 
 const FENCING = [
@@ -71,12 +71,12 @@ const ARBITER = [
 /** The watchdog's timeout is in whole seconds, so its column needs a longer deadtime. */
 const WATCHDOG = ['[watchdog]\ntimeout = "1s"'];
 
-export function configOf(column: Column): ClusterConfig {
+export function configForColumn(column: GuaranteeColumn): ClusterConfig {
   const [count = "", guard = ""] = column.split("+");
   const runners = { two: 2, three: 3, five: 5 }[count] ?? 2;
   const names = Array.from({ length: runners }, (_, index) => `n${index + 1}`);
   const deadtime = guard === "watchdog" ? 2 * DEADTIME : DEADTIME;
-  return readConfig([
+  return parseConfigLines([
     `[cluster]\nname = "sim"\nkeepalive = "${deadtime / 5}ms"\nwarntime = "${deadtime / 2}ms"`,
     `deadtime = "${deadtime}ms"\ninitdead = "${deadtime * 2}ms"`,
     ...names.map((name) => `[[node]]\nname = "${name}"`),
@@ -90,17 +90,19 @@ export function configOf(column: Column): ClusterConfig {
 }
 
 /** Returns all cases of a column, in a stable order. */
-export function casesOf(column: Column): readonly PairCase[] {
-  const { nodes } = configOf(column);
+export function pairCasesOf(column: GuaranteeColumn): readonly PairCase[] {
+  const { nodes } = configForColumn(column);
   const names = nodes.map(({ name }) => name);
-  const holders = nodes.filter(({ witness }) => !witness).map(({ name }) => name);
+  const runners = nodes.filter(({ witness }) => !witness).map(({ name }) => name);
   // By symmetry, two of five nodes are enough as the DC and as the active node.
   const few = <What>(all: readonly What[]) => column === "five" ? all.slice(0, 2) : all;
   return few(names).flatMap((lead) =>
-    few(holders).flatMap((holder) =>
+    few(runners).flatMap((holder) =>
       faultsOf(names).flatMap((fault) =>
-        EVENTS.filter((event) => lead !== holder || !event.startsWith("lead")).flatMap((event) =>
-          MOMENTS.filter((moment) => event !== "nothing" || moment === MOMENTS[0])
+        PAIR_EVENTS.filter((event) => lead !== holder || !event.startsWith("lead")).flatMap((
+          event,
+        ) =>
+          EVENT_DELAYS.filter((moment) => event !== "nothing" || moment === EVENT_DELAYS[0])
             .map((moment) => ({ column, lead, holder, fault, event, moment }))
         )
       )
@@ -109,7 +111,7 @@ export function casesOf(column: Column): readonly PairCase[] {
 }
 
 /** Every single one-way and two-way fault, of a link and of a node. */
-function faultsOf(names: readonly NodeName[]): readonly Broken[] {
+function faultsOf(names: readonly NodeName[]): readonly LinkFailure[] {
   const both = (one: NodeName, two: NodeName) => [{ from: one, to: two }, { from: two, to: one }];
   return names.flatMap((one, index) => {
     const others = names.filter((name) => name !== one);
@@ -133,7 +135,9 @@ function faultsOf(names: readonly NodeName[]): readonly Broken[] {
   });
 }
 
-export const describeCase = ({ column, lead, holder, fault, event, moment }: PairCase): string =>
+export const describePairCase = (
+  { column, lead, holder, fault, event, moment }: PairCase,
+): string =>
   `${column}: ${holder} holds, ${lead} leads; ${fault.what}; ${event}` +
   (event === "nothing" ? "" : ` ${moment} deadtimes later`);
 
@@ -141,9 +145,9 @@ export const describeCase = ({ column, lead, holder, fault, event, moment }: Pai
  * Returns at least `count` cases, spread evenly over a column. The stride is prime, so that it does
  * not keep selecting the same event or fault.
  */
-export function sampleOf(column: Column, count: number): readonly PairCase[] {
-  const all = casesOf(column);
-  const most = Math.max(1, Math.floor(all.length / count));
-  const step = [61, 41, 23, 13, 7, 5, 3].find((each) => each <= most) ?? 1;
+export function samplePairCases(column: GuaranteeColumn, count: number): readonly PairCase[] {
+  const all = pairCasesOf(column);
+  const maxStride = Math.max(1, Math.floor(all.length / count));
+  const step = [61, 41, 23, 13, 7, 5, 3].find((each) => each <= maxStride) ?? 1;
   return all.filter((_, index) => index % step === 0);
 }

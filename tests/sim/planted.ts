@@ -13,22 +13,22 @@
  *   removal of a running node;
  * - in a transaction: the wait until a quorum has saved the accepted entry.
  */
-import type { StoryLoad } from "./draw_config.ts";
+import type { ScheduledLoad } from "./draw_config.ts";
 
-export interface Mutation {
+export interface SourceMutation {
   readonly bug: string;
   readonly file: string;
   /** Pairs of a source snippet, which must occur exactly once in the file, and its replacement. */
   readonly guards: readonly (readonly [string, string])[];
 }
 
-export interface Planted extends Mutation {
+export interface PlantedBug extends SourceMutation {
   /** The load that exposes the bug. `seed` is a seed that is known to expose it. */
-  readonly focus: StoryLoad;
+  readonly focus: ScheduledLoad;
   readonly seed: number;
 }
 
-export const PLANTED: readonly Planted[] = [
+export const PLANTED_BUGS: readonly PlantedBug[] = [
   {
     bug: "a node takes over after half of deadtime",
     file: "src/engine/membership/peer.ts",
@@ -267,33 +267,36 @@ const COPIED = [
  * Tries `seeds` seeds from `from` on. Returns the first with which the simulator detects the bug,
  * or null.
  */
-export async function hunt(
-  planted: Planted,
+export async function findDetectingSeed(
+  planted: PlantedBug,
   from: number,
   seeds: number,
 ): Promise<number | null> {
-  const told = await runMutated(planted, [HUNTER, planted.focus, String(from), String(seeds)]);
-  return told === "" ? null : Number(told);
+  const output = await runMutated(planted, [HUNTER, planted.focus, String(from), String(seeds)]);
+  return output === "" ? null : Number(output);
 }
 
 /** Runs a script on a copy of the sources with the bug, and returns its output. */
-export async function runMutated(mutation: Mutation, command: readonly string[]): Promise<string> {
-  const place = await Deno.makeTempDir({ prefix: "hb-planted-" });
+export async function runMutated(
+  mutation: SourceMutation,
+  command: readonly string[],
+): Promise<string> {
+  const directory = await Deno.makeTempDir({ prefix: "hb-planted-" });
   try {
-    for (const path of COPIED) await copy(`${ROOT}${path}`, `${place}/${path}`);
-    await plant(mutation, `${place}/${mutation.file}`);
+    for (const path of COPIED) await copy(`${ROOT}${path}`, `${directory}/${path}`);
+    await plant(mutation, `${directory}/${mutation.file}`);
     const { success, stdout, stderr } = await new Deno.Command(Deno.execPath(), {
       args: ["run", "-A", "--no-check", "--quiet", ...command],
-      cwd: place,
+      cwd: directory,
     }).output();
     if (!success && stdout.length === 0) throw new Error(new TextDecoder().decode(stderr));
     return new TextDecoder().decode(stdout).trim();
   } finally {
-    await Deno.remove(place, { recursive: true });
+    await Deno.remove(directory, { recursive: true });
   }
 }
 
-async function plant({ bug, file, guards }: Mutation, path: string): Promise<void> {
+async function plant({ bug, file, guards }: SourceMutation, path: string): Promise<void> {
   let text = await Deno.readTextFile(path);
   for (const [guard, becomes] of guards) {
     const parts = text.split(guard);

@@ -1,48 +1,70 @@
 /** Executes a `RunSpec`: injects its faults, repairs them, and checks that the cluster recovers. */
 import { Random } from "../../src/base/mod.ts";
 import { later, type NodeName } from "../../src/model/mod.ts";
-import { BanWatch } from "./bans.ts";
-import { mend, Watch } from "./checks.ts";
-import { ClientWatch } from "./clients.ts";
-import { Cluster } from "./cluster.ts";
-import { comeRight } from "./come_right.ts";
-import { isKept } from "./files.ts";
-import { HarmWatch } from "./harm.ts";
-import { breakFor } from "./lasting.ts";
-import { type Coverage, Lookout } from "./coverage.ts";
-import type { Stage } from "./scene.ts";
-import { attempt, type Run } from "./run.ts";
-import { isPromised, type Story, summarize } from "./story.ts";
-import { stayRight } from "./stay_right.ts";
-import { strike } from "./strike.ts";
-import { printTold } from "./told.ts";
+import { BanChecker } from "./bans.ts";
+import { InvariantChecker, repairAllFaults } from "./checks.ts";
+import { AvailabilityChecker } from "./clients.ts";
+import { SimulatedCluster } from "./cluster.ts";
+import { checkRecovery } from "./come_right.ts";
+import { staysOneCluster } from "./files.ts";
+import { HarmChecker } from "./harm.ts";
+import { injectPermanentFaults } from "./lasting.ts";
+import { type CoverageCounts, CoverageObserver } from "./coverage.ts";
+import type { RunContext } from "./scene.ts";
+import { catchViolation, type SimulationResult } from "./run.ts";
+import { forbidsSplitBrain, type RunSpec, summarizeRun } from "./story.ts";
+import { checkDegradedService } from "./stay_right.ts";
+import { injectFault } from "./strike.ts";
+import { formatTraceEntry } from "./told.ts";
 
-export interface Playing {
+export interface ExecutionOptions {
   /** If true, the run records a trace. */
-  readonly telling?: boolean;
+  readonly logging?: boolean;
   /** If true, the run ends after the faults, without the recovery check. */
   readonly short?: boolean;
   /** Receives the coverage counts of the run. */
-  readonly coverage?: Coverage;
+  readonly coverage?: CoverageCounts;
 }
 
-export function playStory(
-  story: Story,
-  { telling = false, short = false, coverage }: Playing = {},
-): Run {
-  const { seed, config, weather, temper, make, starts, faults, lasting } = story;
-  const { files } = story;
-  const cluster = new Cluster(config, new Random(seed), weather, temper, make, files);
-  cluster.telling = telling;
-  if (faults.some(({ fault }) => fault.kind === "replay")) cluster.mail.keep();
-  cluster.recording = faults.some(({ fault }) => fault.kind === "revert");
+export function executeRun(
+  spec: RunSpec,
+  { logging = false, short = false, coverage }: ExecutionOptions = {},
+): SimulationResult {
+  const {
+    seed,
+    config,
+    networkConditions,
+    agentProfile,
+    hardware,
+    starts,
+    faults,
+    permanentFaults,
+  } = spec;
+  const { files } = spec;
+  const cluster = new SimulatedCluster(
+    config,
+    new Random(seed),
+    networkConditions,
+    agentProfile,
+    hardware,
+    files,
+  );
+  cluster.logging = logging;
+  if (faults.some(({ fault }) => fault.kind === "replay")) cluster.transport.startRecording();
+  cluster.recordsInputs = faults.some(({ fault }) => fault.kind === "revert");
   const last = files?.at(-1) ?? null;
-  const stage: Stage = { load: "world", config, last, cluster, strict: isPromised(story) };
-  const watch = new Watch(stage);
-  const lookout = coverage === undefined ? null : new Lookout(cluster, coverage);
-  const bans = new BanWatch(cluster);
-  const harm = new HarmWatch(cluster, story);
-  const clients = story.clients && new ClientWatch(cluster, story.clients);
+  const context: RunContext = {
+    load: "world",
+    config,
+    last,
+    cluster,
+    strict: forbidsSplitBrain(spec),
+  };
+  const checker = new InvariantChecker(context);
+  const observer = coverage === undefined ? null : new CoverageObserver(cluster, coverage);
+  const bans = new BanChecker(cluster);
+  const harm = new HarmChecker(cluster, spec);
+  const clients = spec.clients && new AvailabilityChecker(cluster, spec.clients);
   const { onEffect } = cluster;
   cluster.onEffect = (name, effect) => {
     onEffect(name, effect);
@@ -52,51 +74,54 @@ export function playStory(
   cluster.onLoss = (name, id) => harm.onLoss(name, id);
   cluster.afterStep = (name, daemon) => {
     harm.afterStep();
-    watch.afterStep(name, daemon);
-    lookout?.afterStep(name);
+    checker.afterStep(name, daemon);
+    observer?.afterStep(name);
   };
   cluster.onAgent = (name, operation, outcome) => {
-    watch.onAgent(name, operation, outcome);
+    checker.onAgent(name, operation, outcome);
     harm.onAgent(name, operation, outcome);
     clients?.onAgent(name, operation, outcome);
     if (operation.action === "start" && outcome === null) {
       bans.checkStart(name, operation.resource.id);
     }
-    lookout?.onAgent(name, operation, outcome === null);
+    observer?.onAgent(name, operation, outcome === null);
   };
-  const violation = attempt(() => {
+  const violation = catchViolation(() => {
     for (const name of cluster.names) {
       cluster.at(atStart(cluster, starts, name), () => cluster.start(name));
     }
     const begin = cluster.now;
-    if (lasting !== undefined) {
-      cluster.at(later(begin, lasting.at), () => breakFor(cluster, lasting));
+    if (permanentFaults !== undefined) {
+      cluster.at(
+        later(begin, permanentFaults.at),
+        () => injectPermanentFaults(cluster, permanentFaults),
+      );
     }
     for (const { at, fault } of faults) {
       cluster.run(begin + at - cluster.now);
       harm.onFault(fault);
-      if (!bans.submit(fault)) strike(cluster, fault);
+      if (!bans.submit(fault)) injectFault(cluster, fault);
     }
-    const end = Math.max(endOf(faults) + config.deadtime * 2, story.clients?.until ?? 0);
+    const end = Math.max(endOf(faults) + config.deadtime * 2, spec.clients?.until ?? 0);
     cluster.run(begin + end - cluster.now);
     harm.end();
-    if (story.load === "transactions") {
-      mend(stage);
+    if (spec.load === "transactions") {
+      repairAllFaults(context);
       cluster.admin.verify();
     }
     // If the cluster may have split into two, only an administrator can merge them, so recovery is
     // not checked.
-    if (short || !isKept(story)) return;
-    if (lasting === undefined) comeRight(stage, watch);
-    else stayRight(stage, watch, lasting, new Random(seed));
+    if (short || !staysOneCluster(spec)) return;
+    if (permanentFaults === undefined) checkRecovery(context, checker);
+    else checkDegradedService(context, checker, permanentFaults, new Random(seed));
     bans.checkOutcome();
   });
   return {
-    summary: summarize(story),
+    summary: summarizeRun(spec),
     events: cluster.events,
     seconds: cluster.now / 1000,
     violation,
-    log: cluster.log.map(printTold),
+    log: cluster.log.map(formatTraceEntry),
   };
 }
 
@@ -104,7 +129,7 @@ export function playStory(
  * Returns the time of the last fault. For rollbacks, cloned hosts and receive loss, the end of the
  * fault counts.
  */
-const endOf = (faults: Story["faults"]): number =>
+const endOf = (faults: RunSpec["faults"]): number =>
   Math.max(
     0,
     ...faults.map(({ at, fault }) => {
@@ -114,7 +139,7 @@ const endOf = (faults: Story["faults"]): number =>
   );
 
 const atStart = (
-  { now }: Cluster,
-  starts: Story["starts"],
+  { now }: SimulatedCluster,
+  starts: RunSpec["starts"],
   name: NodeName,
-): Cluster["now"] => (now + (starts[name] ?? 0)) as Cluster["now"];
+): SimulatedCluster["now"] => (now + (starts[name] ?? 0)) as SimulatedCluster["now"];

@@ -11,21 +11,21 @@ import type { FenceDeviceName, Millis, NodeName } from "../../src/model/mod.ts";
  * - `late`: it acts around the timeout, and the call times out.
  * - `mute`: it acts promptly, but its response is lost.
  */
-export const BEHAVIOURS = ["works", "fails", "dead", "late", "mute"] as const;
-export type Behaviour = typeof BEHAVIOURS[number];
+export const FENCE_BEHAVIOURS = ["works", "fails", "dead", "late", "mute"] as const;
+export type FenceBehaviour = typeof FENCE_BEHAVIOURS[number];
 
 /** The timing and result of one fence call. `actsAfter` is null if the device never acts. */
-export interface Course {
+export interface FenceCall {
   readonly actsAfter: Millis | null;
   readonly endsAfter: Millis;
   /** The agent's result. Null if the result follows from the device's action. */
   readonly answer: FenceOutcome | null;
 }
 
-export class Devices {
-  readonly behaviours = new Map<FenceDeviceName, Behaviour>();
+export class SimulatedFenceDevices {
+  readonly behaviours = new Map<FenceDeviceName, FenceBehaviour>();
   /** The devices that a node cannot reach, as keys such as `ipmi<n1`. */
-  readonly unreached = new Set<string>();
+  readonly unreachable = new Set<string>();
 
   constructor(
     private readonly random: Random,
@@ -33,9 +33,9 @@ export class Devices {
     private readonly slowest: Millis,
   ) {}
 
-  mend(): void {
+  repair(): void {
     this.behaviours.clear();
-    this.unreached.clear();
+    this.unreachable.clear();
   }
 
   /** Returns a random duration for a successful call. */
@@ -43,8 +43,8 @@ export class Devices {
     return this.slowest * this.random.next();
   }
 
-  course({ device: { name }, timeout }: FenceOperation, by: NodeName): Course {
-    const behaviour = this.unreached.has(`${name}<${by}`)
+  planCall({ device: { name }, timeout }: FenceOperation, by: NodeName): FenceCall {
+    const behaviour = this.unreachable.has(`${name}<${by}`)
       ? "dead"
       : this.behaviours.get(name) ?? "works";
     const soon = this.duration();

@@ -2,10 +2,10 @@
  * Checks mutual exclusion and start order against the hosts' true state, regardless of the daemons'
  * view.
  */
-import { baseOf, instancesOf } from "../../src/engine/executor/mod.ts";
+import { baseResourceId, resourceInstancesOf } from "../../src/engine/executor/mod.ts";
 import type { NodeName, OrderConstraint, ResourceId, Unit } from "../../src/model/mod.ts";
-import { overlappingIn, unitsOf } from "../../src/model/mod.ts";
-import type { Stage } from "./scene.ts";
+import { overlappingMembersOf, unitsOf } from "../../src/model/mod.ts";
+import type { RunContext } from "./scene.ts";
 import { Violation } from "./violation.ts";
 
 interface Limit {
@@ -15,14 +15,14 @@ interface Limit {
   readonly promoted: number;
 }
 
-export class Promises {
+export class ExclusionChecker {
   readonly #limits: readonly Limit[];
   readonly #nodeMax: ReadonlyMap<ResourceId, number>;
 
-  constructor(private readonly scene: Stage) {
-    const instances = instancesOf(scene.config);
+  constructor(private readonly context: RunContext) {
+    const instances = resourceInstancesOf(context.config);
     const overlapping = new Set(
-      unitsOf(scene.config).flatMap((unit) => overlappingIn(unit, scene.config))
+      unitsOf(context.config).flatMap((unit) => overlappingMembersOf(unit, context.config))
         .map(({ id }) => id),
     );
     this.#limits = instances.map(([{ id }, clone]) => ({
@@ -32,23 +32,23 @@ export class Promises {
     }));
     this.#nodeMax = new Map(
       instances.flatMap(([{ id }, clone]) =>
-        clone?.unique ? [[baseOf(id), clone.nodeMax] as const] : []
+        clone?.unique ? [[baseResourceId(id), clone.nodeMax] as const] : []
       ),
     );
   }
 
   check(): void {
     for (const { id, hosts, promoted } of this.#limits) {
-      const running = this.#where((name) => this.#holds(name, id));
+      const running = this.#where((name) => this.#runsOn(name, id));
       if (running.length > hosts) throw new Violation(`${id} runs on ${running.join(" and ")}`);
       const high = this.#where((name) =>
-        this.#holds(name, id) && this.#host(name).promoted.has(id)
+        this.#runsOn(name, id) && this.#host(name).promoted.has(id)
       );
       if (high.length > promoted) throw new Violation(`${id} is promoted on ${high.join(" and ")}`);
     }
-    for (const [base, most] of this.#nodeMax) {
+    for (const [base, limit] of this.#nodeMax) {
       const crowded = this.#where((name) =>
-        [...this.#host(name).running].filter((id) => baseOf(id) === base).length > most
+        [...this.#host(name).running].filter((id) => baseResourceId(id) === base).length > limit
       );
       if (crowded.length > 0) throw new Violation(`there are too many of ${base} on ${crowded}`);
     }
@@ -60,7 +60,7 @@ export class Promises {
    */
   atStart(id: ResourceId, at: NodeName): void {
     const limit = this.#limits.find((each) => each.id === id)?.hosts ?? Infinity;
-    const others = this.#where((name) => name !== at && this.#holds(name, id));
+    const others = this.#where((name) => name !== at && this.#runsOn(name, id));
     if (others.length < limit) return;
     throw new Violation(`${id} is started on ${at} and still runs on ${others.join(" and ")}`);
   }
@@ -69,28 +69,28 @@ export class Promises {
    * Returns true if the resource runs on the host. A resource whose agent falsely reported a stop
    * does not count.
    */
-  #holds(name: NodeName, id: ResourceId): boolean {
-    const { running, ghosts } = this.#host(name);
-    return running.has(id) && !ghosts.has(id);
+  #runsOn(name: NodeName, id: ResourceId): boolean {
+    const { running, misreported } = this.#host(name);
+    return running.has(id) && !misreported.has(id);
   }
 
   #host(name: NodeName) {
-    return this.scene.cluster.host(name);
+    return this.context.cluster.host(name);
   }
 
   #where(holds: (name: NodeName) => boolean): readonly NodeName[] {
-    return [...this.scene.cluster.hosts.keys()].filter(holds);
+    return [...this.context.cluster.hosts.keys()].filter(holds);
   }
 }
 
 /** Checks mandatory order constraints between starts against the resources that really run. */
-export class Sequence {
+export class StartOrderChecker {
   readonly #orders: readonly Watched[];
 
-  constructor(private readonly scene: Stage) {
-    const units = unitsOf(scene.config);
+  constructor(private readonly context: RunContext) {
+    const units = unitsOf(context.config);
     const named = (name: string) => units.find((unit) => unit.name as string === name);
-    this.#orders = scene.config.orders.flatMap((order) => {
+    this.#orders = context.config.orders.flatMap((order) => {
       const [first, then] = [named(order.first), named(order.then)];
       const { kind, firstAction, thenAction } = order;
       const plain = kind === "mandatory" && thenAction === "start" &&
@@ -103,7 +103,7 @@ export class Sequence {
 
   afterStep(): void {
     for (const watched of this.#orders) {
-      if (this.#isUp(watched)) watched.upAt = this.scene.cluster.now;
+      if (this.#isUp(watched)) watched.upAt = this.context.cluster.now;
     }
   }
 
@@ -111,9 +111,9 @@ export class Sequence {
    * Returns true if the unit is unmanaged or the cluster is in maintenance mode. The unit then
    * counts as started.
    */
-  #isLeftAlone({ name, clone, members }: Unit): boolean {
+  #isUnmanaged({ name, clone, members }: Unit): boolean {
     const names = [name, clone?.of, ...members.map(({ id }) => id)];
-    return [...this.scene.cluster.daemons.values()].some(({ node }) => {
+    return [...this.context.cluster.daemons.values()].some(({ node }) => {
       const wishes = node.lastPlan?.input.wishes;
       return wishes !== undefined &&
         (wishes.maintenance !== null || names.some((one) => wishes.managed[one ?? ""] === false));
@@ -125,11 +125,11 @@ export class Sequence {
    * yet know of a more recent failure.
    */
   atStart(id: ResourceId, name: NodeName): void {
-    const { cluster, config } = this.scene;
+    const { cluster, config } = this.context;
     this.afterStep();
     for (const { order, then, first, upAt } of this.#orders) {
-      if (!then.members.some((member) => member.id === baseOf(id))) continue;
-      if (cluster.now - upAt <= 3 * config.deadtime || this.#isLeftAlone(first)) continue;
+      if (!then.members.some((member) => member.id === baseResourceId(id))) continue;
+      if (cluster.now - upAt <= 3 * config.deadtime || this.#isUnmanaged(first)) continue;
       throw new Violation(
         `${id} starts on ${name}, but ${first.name} (${order.id}) was last up at ${upAt}`,
       );
@@ -137,11 +137,11 @@ export class Sequence {
   }
 
   #isUp({ order, first }: Watched): boolean {
-    return this.scene.cluster.names.some((name) => {
-      const { running, promoted } = this.scene.cluster.host(name);
+    return this.context.cluster.names.some((name) => {
+      const { running, promoted } = this.context.cluster.host(name);
       const up = order.firstAction === "promote" ? promoted : running;
       return first.members.every(({ id }) =>
-        up.has(id) || [...up].some((instance) => baseOf(instance) === id)
+        up.has(id) || [...up].some((instance) => baseResourceId(instance) === id)
       );
     });
   }

@@ -1,14 +1,14 @@
 /** The simulator's event queue: a binary heap ordered by time, and then by insertion order. */
 import { type Instant, NEVER } from "../../src/model/mod.ts";
 
-export interface Queued {
+export interface QueuedEvent {
   readonly at: Instant;
   readonly order: number;
   readonly run: () => void;
 }
 
-export class Queue {
-  readonly #heap: Queued[] = [];
+export class EventQueue {
+  readonly #heap: QueuedEvent[] = [];
   #order = 0;
 
   add(at: Instant, run: () => void): void {
@@ -17,7 +17,7 @@ export class Queue {
     let hole = this.#heap.push(queued) - 1;
     while (hole > 0) {
       const parent = (hole - 1) >> 1;
-      const above = this.#heap[parent] as Queued;
+      const above = this.#heap[parent] as QueuedEvent;
       if (isBefore(above, queued)) break;
       this.#heap[hole] = above;
       hole = parent;
@@ -31,20 +31,20 @@ export class Queue {
   }
 
   /** Removes and returns the next event. The queue must not be empty. */
-  take(): Queued {
-    const first = this.#heap[0] as Queued;
-    const last = this.#heap.pop() as Queued;
+  take(): QueuedEvent {
+    const first = this.#heap[0] as QueuedEvent;
+    const last = this.#heap.pop() as QueuedEvent;
     if (this.#heap.length > 0) this.#sink(last);
     return first;
   }
 
-  #sink(queued: Queued): void {
+  #sink(queued: QueuedEvent): void {
     const heap = this.#heap;
     let hole = 0;
     for (let child = 1; child < heap.length; child = 2 * hole + 1) {
       const right = heap[child + 1];
-      if (right !== undefined && isBefore(right, heap[child] as Queued)) child += 1;
-      const least = heap[child] as Queued;
+      if (right !== undefined && isBefore(right, heap[child] as QueuedEvent)) child += 1;
+      const least = heap[child] as QueuedEvent;
       if (isBefore(queued, least)) break;
       heap[hole] = least;
       hole = child;
@@ -53,5 +53,5 @@ export class Queue {
   }
 }
 
-const isBefore = (one: Queued, other: Queued): boolean =>
+const isBefore = (one: QueuedEvent, other: QueuedEvent): boolean =>
   one.at < other.at || (one.at === other.at && one.order < other.order);

@@ -1,11 +1,11 @@
 /** Sequences that continue after a quorum override, which is itself the third step. */
 import { assertEquals } from "@std/assert";
-import { replay } from "./enumeration/explore.ts";
+import { replaySequence } from "./enumeration/explore.ts";
 
 for (const shape of ["three", "witness-fenced"]) {
   for (const steps of ["restart:n1,start:n2", "start:n2,partition:n1,start:n3"]) {
     const sequence = `${shape}/crash:n2,crash:n3,override,${steps}`;
     Deno.test(`simulator: no rule is violated after the quorum override in ${sequence}`, () =>
-      assertEquals(replay(sequence, false).violation, null));
+      assertEquals(replaySequence(sequence, false).violation, null));
   }
 }

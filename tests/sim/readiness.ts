@@ -1,13 +1,13 @@
 /** Simulates readiness verifications. They begin with the first `unready` fault, or with `enable`. */
 import type { Millis, NodeName, ResourceConfig } from "../../src/model/mod.ts";
-import type { Cluster, Daemon } from "./cluster.ts";
+import type { SimulatedCluster, SimulatedDaemon } from "./cluster.ts";
 
 export class SimulatedReadiness {
   duration: Millis = 100;
   #isEnabled = false;
   readonly #broken = new Set<string>();
 
-  constructor(private readonly cluster: Cluster) {}
+  constructor(private readonly cluster: SimulatedCluster) {}
 
   /** Makes a verification due on every node, now and at each start of a daemon. */
   enable(): void {
@@ -28,11 +28,11 @@ export class SimulatedReadiness {
     if (this.#isEnabled) this.enable();
   }
 
-  start(name: NodeName, daemon: Daemon): void {
-    if (this.#isEnabled) this.cluster.give(name, daemon, { kind: "readinessDue" });
+  start(name: NodeName, daemon: SimulatedDaemon): void {
+    if (this.#isEnabled) this.cluster.deliver(name, daemon, { kind: "readinessDue" });
   }
 
-  verify(name: NodeName, daemon: Daemon, resources: readonly ResourceConfig[]): void {
+  verify(name: NodeName, daemon: SimulatedDaemon, resources: readonly ResourceConfig[]): void {
     const { faults } = this.cluster.host(name);
     const findings = [
       ...resources.filter(({ id }) => this.#broken.has(`${name} ${id}`))
@@ -44,7 +44,7 @@ export class SimulatedReadiness {
     this.cluster.onHost(
       name,
       this.duration,
-      () => this.cluster.give(name, daemon, { kind: "readinessVerified", findings }),
+      () => this.cluster.deliver(name, daemon, { kind: "readinessVerified", findings }),
     );
   }
 }

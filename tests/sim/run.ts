@@ -1,7 +1,7 @@
 /** The result of one simulator run. */
 import { Violation } from "./violation.ts";
 
-export interface Run {
+export interface SimulationResult {
   readonly summary: string;
   readonly events: number;
   /** The simulated duration, in seconds. */
@@ -15,7 +15,7 @@ export interface Run {
  * Runs `work`. Returns the message of a `Violation`, the stack of any other error, or null on
  * success.
  */
-export function attempt(work: () => void): string | null {
+export function catchViolation(work: () => void): string | null {
   try {
     work();
     return null;

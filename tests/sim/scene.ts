@@ -4,8 +4,8 @@
  */
 import { Random } from "../../src/base/mod.ts";
 import type { ClusterConfig } from "../../src/model/mod.ts";
-import { Cluster } from "./cluster.ts";
-import { drawConfig, type Load, type OldLoad } from "./draw_config.ts";
+import { SimulatedCluster } from "./cluster.ts";
+import { generateConfig, type SimulatorLoad, type UnscheduledLoad } from "./draw_config.ts";
 import { slowestStopFor } from "./stop_time.ts";
 
 /**
@@ -13,29 +13,29 @@ import { slowestStopFor } from "./stop_time.ts";
  * and two-way link failures. `stalls` adds daemons that are killed or stopped for any length of
  * time.
  */
-export type Profile = "crashes" | "cuts" | "stalls";
+export type FaultMix = "crashes" | "cuts" | "stalls";
 
 /** The cluster under test, and the expectations that the checks need. */
-export interface Stage {
-  readonly load: Load;
+export interface RunContext {
+  readonly load: SimulatorLoad;
   readonly config: ClusterConfig;
   /**
    * The configuration that must be active on all nodes at the end. Null if the run has only one.
    */
   readonly last: ClusterConfig | null;
-  readonly cluster: Cluster;
+  readonly cluster: SimulatedCluster;
   /** True if a split brain counts as a violation in this run. */
   readonly strict: boolean;
 }
 
-export interface Scene extends Stage {
+export interface UnscheduledRun extends RunContext {
   readonly seed: number;
-  readonly profile: Profile;
+  readonly profile: FaultMix;
   readonly random: Random;
   readonly summary: string;
 }
 
-export function drawScene(seed: number, load: OldLoad): Scene {
+export function generateUnscheduledRun(seed: number, load: UnscheduledLoad): UnscheduledRun {
   const random = new Random(seed);
   const nodes = random.pick([2, 2, 3, 3, 4, 5]);
   const profile = random.pick(["crashes", "cuts", "stalls"] as const);
@@ -43,24 +43,24 @@ export function drawScene(seed: number, load: OldLoad): Scene {
   const keepalive = random.pick([50, 100, 200]);
   const deadtime = keepalive * 10;
   const failback = random.chance(0.3);
-  const config = drawConfig(random, { nodes, units, keepalive, deadtime, failback }, load);
+  const config = generateConfig(random, { nodes, units, keepalive, deadtime, failback }, load);
   const slowest = random.pick([1, 5, keepalive / 4]);
   const loss = random.pick([0, 0.01, 0.05]);
-  const weather = { loss, doubling: 0.02, slowest };
+  const networkConditions = { loss, doubling: 0.02, slowest };
   // A node must stop all its resources within a quarter of deadtime after a loss of quorum.
-  const temper = {
+  const agentProfile = {
     slowestStart: random.pick([20, 300]),
     slowestStop: slowestStopFor(config, deadtime / 20),
     startFails: random.pick([0, 0, 0.1]),
     ...load === "groups" ? {} : { scores: [5, 10, 100] },
   };
-  const cluster = new Cluster(config, random.fork(), weather, temper);
+  const cluster = new SimulatedCluster(config, random.fork(), networkConditions, agentProfile);
   // After a loss of quorum, only the policies "stop" and "demote" prevent a split brain.
-  const promised = config.noQuorum === "stop" || config.noQuorum === "demote";
-  const strict = profile === "crashes" || (profile === "cuts" && nodes > 2 && promised);
+  const preventsSplitBrain = config.noQuorum === "stop" || config.noQuorum === "demote";
+  const strict = profile === "crashes" || (profile === "cuts" && nodes > 2 && preventsSplitBrain);
   const summary =
     `seed ${seed} ${load}: ${nodes} nodes, ${units} units, ${profile}, keepalive ${keepalive}, ` +
-    `loss ${loss}, delay ${slowest}, start ≤ ${temper.slowestStart}, start fails ${temper.startFails}, ` +
+    `loss ${loss}, delay ${slowest}, start ≤ ${agentProfile.slowestStart}, start fails ${agentProfile.startFails}, ` +
     `auto_failback ${failback}${strict ? ", strict" : ""}`;
   return { seed, load, profile, config, last: null, cluster, random, strict, summary };
 }

@@ -1,10 +1,10 @@
 /** Regression tests: every seed that has found a bug. */
 import { assertEquals } from "@std/assert";
-import type { Load } from "./draw_config.ts";
-import { simulate } from "./simulate.ts";
+import type { SimulatorLoad } from "./draw_config.ts";
+import { simulateSeed } from "./simulate.ts";
 
 /** The seed, its load, and the bug that it found. */
-const FOUND: readonly (readonly [number, Load, string])[] = [
+const FOUND: readonly (readonly [number, SimulatorLoad, string])[] = [
   [1088550875, "groups", "a move was reverted while its stop was in progress"],
   [1497223947, "groups", "a node kept running on the votes of unreachable members"],
   [184055222, "groups", "a restarted daemon missed a start that was still in progress"],
@@ -175,7 +175,7 @@ const FOUND: readonly (readonly [number, Load, string])[] = [
 
 for (const [seed, load, found] of FOUND) {
   Deno.test(`simulator: ${load} seed ${seed} no longer shows the bug that ${found}`, () => {
-    const { summary, violation } = simulate(seed, load);
+    const { summary, violation } = simulateSeed(seed, load);
     assertEquals(violation, null, summary);
   });
 }

@@ -1,28 +1,28 @@
 /** Shrinks a failing run to a minimal one that still violates the same rule. */
 import { type ClusterConfig, type NodeName, unitsOf } from "../../src/model/mod.ts";
 import { withoutNode } from "./draw_files.ts";
-import { nodesOf, type Way } from "./fault.ts";
-import { playStory } from "./play_story.ts";
-import type { Lasting } from "./lasting.ts";
-import type { Story } from "./story.ts";
-import { ruleOf } from "./violation.ts";
+import { type NetworkPath, nodesInFault } from "./fault.ts";
+import { executeRun } from "./play_story.ts";
+import type { PermanentFaults } from "./lasting.ts";
+import type { RunSpec } from "./story.ts";
+import { violatedRuleOf } from "./violation.ts";
 
 /**
  * Returns the smallest failing run that it finds. The search ends when `hasTimeLeft` returns false.
  */
-export function shrink(story: Story, violation: string, mayGoOn: () => boolean): Story {
-  const rule = ruleOf(violation);
-  const fails = (smaller: Story): boolean => {
-    const { violation: found } = playStory(smaller);
-    return found !== null && ruleOf(found) === rule;
+export function shrinkRun(spec: RunSpec, violation: string, hasTimeLeft: () => boolean): RunSpec {
+  const rule = violatedRuleOf(violation);
+  const fails = (smaller: RunSpec): boolean => {
+    const { violation: found } = executeRun(smaller);
+    return found !== null && violatedRuleOf(found) === rule;
   };
-  let best = story;
-  for (let before: Story | null = null; before !== best && mayGoOn();) {
+  let best = spec;
+  for (let before: RunSpec | null = null; before !== best && hasTimeLeft();) {
     before = best;
-    best = withFewerFaults(best, fails, mayGoOn);
+    best = withFewerFaults(best, fails, hasTimeLeft);
     for (const simplify of simplifications(best)) {
       const simpler = simplify(best);
-      if (mayGoOn() && fails(simpler)) best = simpler;
+      if (hasTimeLeft() && fails(simpler)) best = simpler;
     }
   }
   return best;
@@ -32,13 +32,13 @@ export function shrink(story: Story, violation: string, mayGoOn: () => boolean):
  * Delta debugging: tries to remove halves of the faults, then quarters, and finally single faults.
  */
 function withFewerFaults(
-  story: Story,
-  fails: (smaller: Story) => boolean,
-  mayGoOn: () => boolean,
-): Story {
-  let best = story;
+  spec: RunSpec,
+  fails: (smaller: RunSpec) => boolean,
+  hasTimeLeft: () => boolean,
+): RunSpec {
+  let best = spec;
   for (let size = Math.ceil(best.faults.length / 2); size >= 1; size = Math.floor(size / 2)) {
-    for (let from = 0; from < best.faults.length && mayGoOn();) {
+    for (let from = 0; from < best.faults.length && hasTimeLeft();) {
       const faults = best.faults.toSpliced(from, size);
       const smaller = { ...best, faults };
       if (fails(smaller)) best = smaller;
@@ -52,31 +52,36 @@ function withFewerFaults(
  * Returns the simplifications to try. Each removes a failed path, a unit, a node, a file, packet
  * loss, clock drift or random agent failures.
  */
-function simplifications({ config, lasting, files }: Story): readonly ((story: Story) => Story)[] {
+function simplifications(
+  { config, permanentFaults, files }: RunSpec,
+): readonly ((spec: RunSpec) => RunSpec)[] {
   return [
-    ...(lasting?.ways ?? []).map((way) => (story: Story) => withoutWay(story, way)),
-    ...unitsOf(config).slice(1).map(({ name }) => (story: Story) =>
-      withFiles(story, (file) => withoutUnit(file, name))
+    ...(permanentFaults?.ways ?? []).map((way) => (spec: RunSpec) => withoutPath(spec, way)),
+    ...unitsOf(config).slice(1).map(({ name }) => (spec: RunSpec) =>
+      withFiles(spec, (file) => withoutUnit(file, name))
     ),
-    ...config.nodes.slice(1).map(({ name }) => (story: Story) => withoutNodeIn(story, name)),
-    ...(files ?? []).slice(1).map((file) => (story: Story) => withoutFile(story, file)),
-    (story) => ({ ...story, weather: { ...story.weather, loss: 0, doubling: 0, late: 0 } }),
-    (story) => ({ ...story, make: { ...story.make, rates: {}, arbiterRate: 1 } }),
-    (story) => ({ ...story, temper: { ...story.temper, startFails: 0, halfDone: 0 } }),
+    ...config.nodes.slice(1).map(({ name }) => (spec: RunSpec) => withoutNodeIn(spec, name)),
+    ...(files ?? []).slice(1).map((file) => (spec: RunSpec) => withoutFile(spec, file)),
+    (spec) => ({
+      ...spec,
+      networkConditions: { ...spec.networkConditions, loss: 0, doubling: 0, late: 0 },
+    }),
+    (spec) => ({ ...spec, hardware: { ...spec.hardware, rates: {}, arbiterRate: 1 } }),
+    (spec) => ({ ...spec, agentProfile: { ...spec.agentProfile, startFails: 0, halfDone: 0 } }),
   ];
 }
 
-const withFiles = (story: Story, change: (file: ClusterConfig) => ClusterConfig): Story => ({
-  ...story,
-  config: change(story.config),
-  ...story.files === undefined ? {} : { files: story.files.map(change) },
+const withFiles = (spec: RunSpec, change: (file: ClusterConfig) => ClusterConfig): RunSpec => ({
+  ...spec,
+  config: change(spec.config),
+  ...spec.files === undefined ? {} : { files: spec.files.map(change) },
 });
 
 /** Replaces one configuration file with its predecessor. */
-function withoutFile(story: Story, gone: ClusterConfig): Story {
-  const files = story.files ?? [];
+function withoutFile(spec: RunSpec, gone: ClusterConfig): RunSpec {
+  const files = spec.files ?? [];
   return {
-    ...story,
+    ...spec,
     files: files.map((file, nth) => file === gone ? files[nth - 1] ?? file : file),
   };
 }
@@ -100,34 +105,34 @@ function withoutUnit(config: ClusterConfig, name: string): ClusterConfig {
   };
 }
 
-function withoutNodeIn(story: Story, name: NodeName): Story {
-  const { faults, lasting } = story;
+function withoutNodeIn(spec: RunSpec, name: NodeName): RunSpec {
+  const { faults, permanentFaults } = spec;
   return {
-    ...withFiles(story, (file) => withoutNode(file, name)),
-    ...lasting === undefined ? {} : { lasting: withoutIn(lasting, name) },
-    faults: faults.filter(({ fault }) => !nodesOf(fault).includes(name)).map((struck) =>
-      struck.fault.kind === "cut"
+    ...withFiles(spec, (file) => withoutNode(file, name)),
+    ...permanentFaults === undefined ? {} : { permanentFaults: withoutIn(permanentFaults, name) },
+    faults: faults.filter(({ fault }) => !nodesInFault(fault).includes(name)).map((scheduled) =>
+      scheduled.fault.kind === "cut"
         ? {
-          ...struck,
+          ...scheduled,
           fault: {
-            ...struck.fault,
-            ways: struck.fault.ways.filter(({ from, to }) => from !== name && to !== name),
+            ...scheduled.fault,
+            ways: scheduled.fault.ways.filter(({ from, to }) => from !== name && to !== name),
           },
         }
-        : struck
+        : scheduled
     ),
   };
 }
 
-const withoutIn = (lasting: Lasting, name: NodeName): Lasting => ({
+const withoutIn = (lasting: PermanentFaults, name: NodeName): PermanentFaults => ({
   ...lasting,
   ways: lasting.ways.filter(({ from, to }) => from !== name && to !== name),
   dead: lasting.dead.filter((one) => one !== name),
   withoutArbiter: lasting.withoutArbiter.filter((one) => one !== name),
 });
 
-function withoutWay(story: Story, gone: Way): Story {
-  if (story.lasting === undefined) return story;
-  const ways = story.lasting.ways.filter((way) => way !== gone);
-  return { ...story, lasting: { ...story.lasting, ways } };
+function withoutPath(spec: RunSpec, gone: NetworkPath): RunSpec {
+  if (spec.permanentFaults === undefined) return spec;
+  const ways = spec.permanentFaults.ways.filter((way) => way !== gone);
+  return { ...spec, permanentFaults: { ...spec.permanentFaults, ways } };
 }

@@ -1,44 +1,44 @@
 /** Runs one seed: a safety phase with faults, then a liveness phase without. */
-import { Watch } from "./checks.ts";
-import { comeRight } from "./come_right.ts";
+import { InvariantChecker } from "./checks.ts";
+import { checkRecovery } from "./come_right.ts";
 import type { Millis } from "../../src/model/mod.ts";
-import type { Coverage } from "./coverage.ts";
-import { disturb } from "./disturb.ts";
-import { type Load, type OldLoad, STORY_LOADS } from "./draw_config.ts";
-import { prolonged } from "./draw_harsh.ts";
-import { playStory } from "./play_story.ts";
-import { attempt, type Run } from "./run.ts";
-import { drawScene } from "./scene.ts";
-import { drawStoryOf } from "./stories.ts";
-import { printTold } from "./told.ts";
+import type { CoverageCounts } from "./coverage.ts";
+import { injectRandomFault } from "./disturb.ts";
+import { SCHEDULED_LOADS, type SimulatorLoad, type UnscheduledLoad } from "./draw_config.ts";
+import { repeatFaultsFor } from "./draw_harsh.ts";
+import { executeRun } from "./play_story.ts";
+import { catchViolation, type SimulationResult } from "./run.ts";
+import { generateUnscheduledRun } from "./scene.ts";
+import { generateRun } from "./stories.ts";
+import { formatTraceEntry } from "./told.ts";
 
-const FAULTS = 30;
+const FAULTS_PER_RUN = 30;
 
-export interface Simulating {
-  readonly telling?: boolean;
+export interface SimulateOptions {
+  readonly logging?: boolean;
   /** If set, a scheduled load repeats its faults for about this long. */
   readonly length?: Millis;
   /** Receives the coverage counts of a scheduled load. */
-  readonly coverage?: Coverage;
+  readonly coverage?: CoverageCounts;
 }
 
-export function simulate(
+export function simulateSeed(
   seed: number,
-  load: Load,
-  { telling = false, length = 0, coverage }: Simulating = {},
-): Run {
-  const named = STORY_LOADS.find((each) => each === load);
-  if (named === undefined) return playScene(seed, load as OldLoad, telling);
-  const story = unlessRefused(() => drawStoryOf(named, seed));
-  if (story === null) return refused(seed, load);
-  return playStory(length > 0 ? prolonged(story, length) : story, {
-    telling,
+  load: SimulatorLoad,
+  { logging = false, length = 0, coverage }: SimulateOptions = {},
+): SimulationResult {
+  const named = SCHEDULED_LOADS.find((each) => each === load);
+  if (named === undefined) return executeUnscheduledRun(seed, load as UnscheduledLoad, logging);
+  const spec = generateUnlessRejected(() => generateRun(named, seed));
+  if (spec === null) return refused(seed, load);
+  return executeRun(length > 0 ? repeatFaultsFor(spec, length) : spec, {
+    logging,
     ...coverage === undefined ? {} : { coverage },
   });
 }
 
 /** Returns the generator's result, or null if hb rejects the generated configuration as invalid. */
-export function unlessRefused<What>(draw: () => What): What | null {
+export function generateUnlessRejected<What>(draw: () => What): What | null {
   try {
     return draw();
   } catch (error) {
@@ -47,7 +47,7 @@ export function unlessRefused<What>(draw: () => What): What | null {
   }
 }
 
-const refused = (seed: number, load: Load): Run => ({
+const refused = (seed: number, load: SimulatorLoad): SimulationResult => ({
   summary: `seed ${seed} ${load}: refused`,
   events: 0,
   seconds: 0,
@@ -55,30 +55,34 @@ const refused = (seed: number, load: Load): Run => ({
   log: [],
 });
 
-function playScene(seed: number, load: OldLoad, telling: boolean): Run {
-  const scene = unlessRefused(() => drawScene(seed, load));
-  if (scene === null) return refused(seed, load);
-  const { cluster, config, random, summary } = scene;
-  cluster.telling = telling;
-  const watch = new Watch(scene);
-  cluster.afterStep = (name, daemon) => watch.afterStep(name, daemon);
-  cluster.onAgent = (name, operation, outcome) => watch.onAgent(name, operation, outcome);
-  const violation = attempt(() => {
+function executeUnscheduledRun(
+  seed: number,
+  load: UnscheduledLoad,
+  logging: boolean,
+): SimulationResult {
+  const run = generateUnlessRejected(() => generateUnscheduledRun(seed, load));
+  if (run === null) return refused(seed, load);
+  const { cluster, config, random, summary } = run;
+  cluster.logging = logging;
+  const checker = new InvariantChecker(run);
+  cluster.afterStep = (name, daemon) => checker.afterStep(name, daemon);
+  cluster.onAgent = (name, operation, outcome) => checker.onAgent(name, operation, outcome);
+  const violation = catchViolation(() => {
     for (const name of cluster.names) {
       cluster.start(name);
       cluster.run(random.between(0, config.deadtime));
     }
-    for (let fault = 0; fault < FAULTS; fault += 1) {
+    for (let fault = 0; fault < FAULTS_PER_RUN; fault += 1) {
       cluster.run(random.between(0, config.deadtime * random.pick([0.1, 1, 4])));
-      disturb(scene);
+      injectRandomFault(run);
     }
-    comeRight(scene, watch);
+    checkRecovery(run, checker);
   });
   return {
     summary,
     events: cluster.events,
     seconds: cluster.now / 1000,
     violation,
-    log: cluster.log.map(printTold),
+    log: cluster.log.map(formatTraceEntry),
   };
 }

@@ -3,7 +3,7 @@
  * in parallel.
  */
 import { assertEquals } from "@std/assert";
-import { simulate } from "./simulate.ts";
+import { simulateSeed } from "./simulate.ts";
 
 /** Each load and the first of its four seeds. */
 const SPREAD = [
@@ -30,7 +30,7 @@ const SPREAD = [
 ] as const;
 
 Deno.test("simulator: health checks recover frozen services", () => {
-  const { summary, violation, log } = simulate(2, "frozen", { telling: true });
+  const { summary, violation, log } = simulateSeed(2, "frozen", { logging: true });
   assertEquals(violation, null, summary);
   assertEquals(log.some((line) => line.includes("failed: no response")), true);
 });
@@ -38,7 +38,7 @@ Deno.test("simulator: health checks recover frozen services", () => {
 for (const [load, first] of SPREAD) {
   for (let seed = first; seed < first + 4; seed += 1) {
     Deno.test(`simulator: ${load} seed ${seed} has no split brain and converges`, () => {
-      const { summary, violation } = simulate(seed, load);
+      const { summary, violation } = simulateSeed(seed, load);
       assertEquals(violation, null, summary);
     });
   }

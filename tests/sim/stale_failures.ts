@@ -4,30 +4,34 @@
  * Constraints may keep a resource down for good reasons, and the plan's own explanation cannot be
  * trusted. So the simulator runs an experiment: a cleanup must not start anything that was down.
  */
-import { baseOf } from "../../src/engine/executor/mod.ts";
-import type { Watch } from "./checks.ts";
-import type { Cluster } from "./cluster.ts";
-import { RETRY_LIMIT } from "./draw_outages.ts";
-import type { Stage } from "./scene.ts";
+import { baseResourceId } from "../../src/engine/executor/mod.ts";
+import type { InvariantChecker } from "./checks.ts";
+import type { SimulatedCluster } from "./cluster.ts";
+import { MAX_RETRY_WAIT } from "./draw_outages.ts";
+import type { RunContext } from "./scene.ts";
 import { Violation } from "./violation.ts";
 
 /** @param settle waits until the cluster is idle. */
-export function checkStaleFailures(stage: Stage, watch: Watch, settle: () => void): void {
-  const { cluster, config } = stage;
+export function checkStaleFailures(
+  context: RunContext,
+  checker: InvariantChecker,
+  settle: () => void,
+): void {
+  const { cluster, config } = context;
   const promotable = config.clones.some(({ meta }) => meta.promotable === true);
   const isAnyDown = (): boolean => {
     const services = servicesOf(cluster);
     return promotable || config.resources.some(({ id }) => !services.has(id));
   };
   const mayBeHeld = (): boolean => isAnyDown() && hasFailures(cluster);
-  for (let waited = 0; waited < RETRY_LIMIT && mayBeHeld(); waited += config.deadtime) {
+  for (let waited = 0; waited < MAX_RETRY_WAIT && mayBeHeld(); waited += config.deadtime) {
     cluster.run(config.deadtime);
   }
   settle();
   if (!hasFailures(cluster)) return;
   const [before, instances] = [servicesOf(cluster), instancesOf(cluster)];
   cluster.note("operators", "hb cleanup, which should start nothing");
-  watch.operator.cleanUpAll();
+  checker.operator.cleanUpAll();
   settle();
   const started = [...servicesOf(cluster).difference(before)];
   // A retry that would move a running service has a much longer back-off.
@@ -36,7 +40,7 @@ export function checkStaleFailures(stage: Stage, watch: Watch, settle: () => voi
 }
 
 /** Returns true if any fail count is set. Without one, the experiment can be skipped. */
-const hasFailures = ({ daemons }: Cluster): boolean =>
+const hasFailures = ({ daemons }: SimulatedCluster): boolean =>
   daemons.values().some(({ node }) =>
     node.lastPlan?.input.nodes.some(({ resources }) =>
       Object.values(resources ?? {}).some(({ failcount }) => failcount > 0)
@@ -44,15 +48,15 @@ const hasFailures = ({ daemons }: Cluster): boolean =>
   );
 
 /** The resources that run on any host, and the promoted roles. */
-const servicesOf = ({ hosts }: Cluster): ReadonlySet<string> =>
+const servicesOf = ({ hosts }: SimulatedCluster): ReadonlySet<string> =>
   new Set(
     hosts.values().flatMap(({ running, promoted }) => [
-      ...[...running].map(baseOf),
-      ...[...promoted].map((id) => `${baseOf(id)} as promoted`),
+      ...[...running].map(baseResourceId),
+      ...[...promoted].map((id) => `${baseResourceId(id)} as promoted`),
     ]),
   );
 
-const instancesOf = ({ hosts }: Cluster): ReadonlySet<string> =>
+const instancesOf = ({ hosts }: SimulatedCluster): ReadonlySet<string> =>
   new Set(
     [...hosts].flatMap(([name, { running, promoted }]) => [
       ...[...running].map((id) => `${name} ${id}`),

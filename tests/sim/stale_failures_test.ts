@@ -1,18 +1,18 @@
 /** The simulator must notice a resource that only a cleanup would start again. */
 import { assertEquals } from "@std/assert";
 import { resourceId } from "../../src/model/mod.ts";
-import { drawFocused } from "./focus.ts";
-import { playStory } from "./play_story.ts";
+import { generateFocusedRun } from "./focus.ts";
+import { executeRun } from "./play_story.ts";
 
 /** A resource dies, and its starts fail on all nodes for a while. No failure expires. */
 function violationAfterFailedStarts(retryFailed: boolean): string | null {
-  const story = drawFocused(1, "cuts");
-  const resources = story.config.resources.map((one) => ({ ...one, failureTimeout: 0 }));
-  const nodes = story.config.nodes.map(({ name }) => name);
+  const spec = generateFocusedRun(1, "cuts");
+  const resources = spec.config.resources.map((one) => ({ ...one, failureTimeout: 0 }));
+  const nodes = spec.config.nodes.map(({ name }) => name);
   const resource = resourceId("r0_0");
-  return playStory({
-    ...story,
-    config: { ...story.config, resources, retryFailed },
+  return executeRun({
+    ...spec,
+    config: { ...spec.config, resources, retryFailed },
     faults: [
       { at: 5000, fault: { kind: "startsFail", nodes, resource, status: 1, for: 2000 } },
       ...nodes.map((node) => ({

@@ -1,76 +1,76 @@
 /** Selects the generator for each load. */
-import { drawRemovals } from "./address_removals.ts";
+import { generateAddressRemovalRun } from "./address_removals.ts";
 import { Random } from "../../src/base/mod.ts";
-import { drawDeaf } from "./deaf_node.ts";
-import { drawAdministration } from "./draw_administration.ts";
-import { drawChanges } from "./draw_changes.ts";
-import type { StoryLoad } from "./draw_config.ts";
-import { drawHarsh, drawMany } from "./draw_harsh.ts";
-import { drawLasting } from "./draw_lasting.ts";
-import { drawLives } from "./draw_lives.ts";
+import { generateReceiveLossRun } from "./deaf_node.ts";
+import { generateAdministrationRun } from "./draw_administration.ts";
+import { generateConfigChangeRun } from "./draw_changes.ts";
+import type { ScheduledLoad } from "./draw_config.ts";
+import { generateHarshRun, generateLargeClusterRun } from "./draw_harsh.ts";
+import { generatePermanentFaultRun } from "./draw_lasting.ts";
+import { generateGenerationFaultRun } from "./draw_lives.ts";
 import { withOverlaps } from "./draw_mixture.ts";
-import { drawMtu } from "./draw_mtu.ts";
-import { drawOrders } from "./draw_orders.ts";
-import { drawOutages, drawRestarts } from "./draw_outages.ts";
-import { drawRecoveries } from "./draw_recoveries.ts";
-import { drawTransactions } from "./draw_transactions.ts";
+import { generateMtuRun } from "./draw_mtu.ts";
+import { generateStopOrderRun } from "./draw_orders.ts";
+import { generateOutageRun, generateRestartRun } from "./draw_outages.ts";
+import { generateRecoveryRun } from "./draw_recoveries.ts";
+import { generateTransactionRun } from "./draw_transactions.ts";
 import { withUnreadyNodes } from "./draw_unready.ts";
-import { drawFocused } from "./focus.ts";
-import { drawFrozen } from "./frozen_services.ts";
-import { drawStory, type Story } from "./story.ts";
+import { generateFocusedRun } from "./focus.ts";
+import { generateFrozenServiceRun } from "./frozen_services.ts";
+import { generateWorldRun, type RunSpec } from "./story.ts";
 
 /** Generates the run for a load and a seed. Throws if hb rejects the generated configuration. */
-export function drawStoryOf(load: StoryLoad, seed: number): Story {
+export function generateRun(load: ScheduledLoad, seed: number): RunSpec {
   switch (load) {
     case "world":
-      return drawStory(seed);
+      return generateWorldRun(seed);
     case "lasting":
-      return drawLasting(seed);
+      return generatePermanentFaultRun(seed);
     case "replays":
     case "astray":
     case "wipes":
     case "reverts":
     case "twins":
     case "sleeps":
-      return drawLives(seed, load);
+      return generateGenerationFaultRun(seed, load);
     case "deaf":
-      return drawDeaf(seed);
+      return generateReceiveLossRun(seed);
     case "harsh":
-      return drawHarsh(seed);
+      return generateHarshRun(seed);
     case "many":
-      return drawMany(seed);
+      return generateLargeClusterRun(seed);
     case "changes":
-      return drawChanges(seed);
+      return generateConfigChangeRun(seed);
     case "cuts":
     case "late":
     case "busy":
     case "fencing":
     case "arbiter":
-      return drawFocused(seed, load);
+      return generateFocusedRun(seed, load);
     case "orders":
-      return drawOrders(seed);
+      return generateStopOrderRun(seed);
     case "administration":
-      return drawAdministration(seed);
+      return generateAdministrationRun(seed);
     case "transactions":
-      return drawTransactions(seed);
+      return generateTransactionRun(seed);
     case "unready":
-      return withUnreadyNodes(drawStoryOf(seed % 2 === 0 ? "world" : "late", seed));
+      return withUnreadyNodes(generateRun(seed % 2 === 0 ? "world" : "late", seed));
     case "outages":
-      return drawOutages(seed);
+      return generateOutageRun(seed);
     case "restarts":
-      return drawRestarts(seed);
+      return generateRestartRun(seed);
     case "unexpiring":
       return withoutFailureTimeout(seed);
     case "frozen":
-      return drawFrozen(seed);
+      return generateFrozenServiceRun(seed);
     case "removals":
-      return drawRemovals(seed);
+      return generateAddressRemovalRun(seed);
     case "mtu":
-      return drawMtu(seed);
+      return generateMtuRun(seed);
     case "versions":
       return inTwoVersions(seed);
     case "recoveries":
-      return drawRecoveries(seed);
+      return generateRecoveryRun(seed);
     case "overlaps":
       return withOverlapping(seed);
   }
@@ -79,29 +79,29 @@ export function drawStoryOf(load: StoryLoad, seed: number): Story {
 /** The loads that `versions` builds on, chosen because they restart daemons and break links. */
 const BETWEEN_VERSIONS = ["world", "lasting", "replays", "astray", "wipes", "harsh"] as const;
 
-function inTwoVersions(seed: number): Story {
+function inTwoVersions(seed: number): RunSpec {
   const load = BETWEEN_VERSIONS[seed % BETWEEN_VERSIONS.length] ?? "world";
-  const story = drawStoryOf(load, seed);
-  return { ...story, load: "versions", make: { ...story.make, versions: seed } };
+  const spec = generateRun(load, seed);
+  return { ...spec, load: "versions", hardware: { ...spec.hardware, versions: seed } };
 }
 
 /**
  * Generates a `world` run in which most groups and ungrouped resources may run on two nodes while
  * they move.
  */
-function withOverlapping(seed: number): Story {
-  const story = drawStory(seed);
-  const { config } = story;
+function withOverlapping(seed: number): RunSpec {
+  const spec = generateWorldRun(seed);
+  const { config } = spec;
   const untied = { orders: [], orderSets: [], colocations: [], colocationSets: [] };
   const options = { ...config.options, placementStrategy: "default" as const };
   const drawn = withOverlaps({ ...config, ...untied, options }, new Random(seed), OFTEN);
-  return { ...story, load: "overlaps", config: drawn };
+  return { ...spec, load: "overlaps", config: drawn };
 }
 
-function withoutFailureTimeout(seed: number): Story {
-  const story = seed % 3 === 0 ? drawFrozen(seed) : drawStory(seed);
-  const resources = story.config.resources.map((one) => ({ ...one, failureTimeout: 0 }));
-  return { ...story, load: "unexpiring", config: { ...story.config, resources } };
+function withoutFailureTimeout(seed: number): RunSpec {
+  const spec = seed % 3 === 0 ? generateFrozenServiceRun(seed) : generateWorldRun(seed);
+  const resources = spec.config.resources.map((one) => ({ ...one, failureTimeout: 0 }));
+  return { ...spec, load: "unexpiring", config: { ...spec.config, resources } };
 }
 
 const OFTEN = ["address", "overlap", "overlap"] as const;

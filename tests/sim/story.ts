@@ -5,23 +5,23 @@
 import { guaranteesOf } from "../../src/config/mod.ts";
 import { Random } from "../../src/base/mod.ts";
 import type { ClusterConfig, Millis, NodeName } from "../../src/model/mod.ts";
-import type { Clients } from "./clients.ts";
-import type { Make } from "./cluster.ts";
-import { readConfig } from "./draw_config.ts";
-import { drawFaults } from "./draw_faults.ts";
-import type { StoryLoad } from "./draw_config.ts";
-import { drawMixture } from "./draw_mixture.ts";
-import { drawSafeguards } from "./draw_safeguards.ts";
-import { describeFault, promisedFaults, type Struck } from "./fault.ts";
-import { describeFile, isKept } from "./files.ts";
-import { describeLasting, type Lasting, promisedUnder } from "./lasting.ts";
-import type { Weather } from "./network.ts";
+import type { ClientExpectation } from "./clients.ts";
+import type { HardwareProfile } from "./cluster.ts";
+import { parseConfigLines } from "./draw_config.ts";
+import { generateFaultSchedule } from "./draw_faults.ts";
+import type { ScheduledLoad } from "./draw_config.ts";
+import { generateMixtureToml } from "./draw_mixture.ts";
+import { generateSafeguards } from "./draw_safeguards.ts";
+import { describeFault, guaranteeRowsOf, type ScheduledFault } from "./fault.ts";
+import { describeQuorumConfig, staysOneCluster } from "./files.ts";
+import { describePermanentFaults, guaranteesUnder, type PermanentFaults } from "./lasting.ts";
+import type { NetworkConditions } from "./network.ts";
 import { slowestStopFor } from "./stop_time.ts";
-import type { AgentTemper } from "./world.ts";
+import type { AgentProfile } from "./world.ts";
 
-export interface Story {
+export interface RunSpec {
   /** The load that generated this run. */
-  readonly load: StoryLoad;
+  readonly load: ScheduledLoad;
   readonly seed: number;
   /**
    * The configuration. If `files` is set, it lists every host that any file has, and the longest
@@ -33,37 +33,37 @@ export interface Story {
    * `config`.
    */
   readonly files?: readonly ClusterConfig[];
-  readonly weather: Weather;
-  readonly temper: AgentTemper;
-  readonly make: Make;
+  readonly networkConditions: NetworkConditions;
+  readonly agentProfile: AgentProfile;
+  readonly hardware: HardwareProfile;
   /** When each host is switched on, after the start of the run. */
   readonly starts: Readonly<Record<NodeName, Millis>>;
   /** The faults, sorted by time. */
-  readonly faults: readonly Struck[];
+  readonly faults: readonly ScheduledFault[];
   /** The faults that are not repaired at the end of the run, if any. */
-  readonly lasting?: Lasting;
+  readonly permanentFaults?: PermanentFaults;
   /** If set, availability is also judged during the faults. */
-  readonly clients?: Clients;
+  readonly clients?: ClientExpectation;
 }
 
 /** Generates a run of the load `world`. Throws if hb rejects the generated configuration. */
-export function drawStory(seed: number): Story {
+export function generateWorldRun(seed: number): RunSpec {
   const random = new Random(seed);
   const config = drawCluster(random.fork());
   const { keepalive, deadtime, nodes } = config;
   const names = nodes.map(({ name }) => name);
   const skew = random.pick([0, 0.0005, 0.005]);
-  const weather = {
+  const networkConditions = {
     loss: random.pick([0, 0.01, 0.05]),
     doubling: 0.02,
     slowest: random.pick([1, 5, keepalive / 4]),
   };
-  const story: Story = {
+  const spec: RunSpec = {
     load: "world" as const,
     seed,
     config,
-    weather,
-    temper: {
+    networkConditions,
+    agentProfile: {
       slowestStart: random.pick([20, 300]),
       // A node must stop all its resources within a quarter of deadtime after a loss of quorum.
       slowestStop: slowestStopFor(config, deadtime / 20),
@@ -71,7 +71,7 @@ export function drawStory(seed: number): Story {
       scores: [5, 10, 100],
       halfDone: 0.5,
     },
-    make: {
+    hardware: {
       rates: Object.fromEntries(names.map((name) => [name, 1 + skew * (random.next() * 2 - 1)])),
       slowestWrite: random.pick([0, 5, 100]),
       boot: random.between(deadtime / 4, deadtime * 3),
@@ -80,10 +80,10 @@ export function drawStory(seed: number): Story {
       arbiterRate: 1 + skew * (random.next() * 2 - 1),
     },
     starts: Object.fromEntries(names.map((name) => [name, random.between(0, deadtime)])),
-    faults: drawFaults(random.fork(), config, random.pick([5, 10, 20, 40])),
+    faults: generateFaultSchedule(random.fork(), config, random.pick([5, 10, 20, 40])),
   };
   const late = random.pick([0, 0, 0.003, 0.03]);
-  return { ...story, weather: { ...weather, late, latest: deadtime * 3 } };
+  return { ...spec, networkConditions: { ...networkConditions, late, latest: deadtime * 3 } };
 }
 
 function drawCluster(random: Random): ClusterConfig {
@@ -93,9 +93,9 @@ function drawCluster(random: Random): ClusterConfig {
   const deadtime = keepalive * 10;
   const shape = { nodes, units, keepalive, deadtime, failback: random.chance(0.3) };
   const names = Array.from({ length: nodes }, (_, index) => `n${index + 1}`);
-  const { spice, runners } = drawSafeguards(random.fork(), shape, names);
-  const lines = drawMixture(random.fork(), shape, names, spice, runners);
-  const read = readConfig(lines);
+  const { mixtureOptions, runners } = generateSafeguards(random.fork(), shape, names);
+  const lines = generateMixtureToml(random.fork(), shape, names, mixtureOptions, runners);
+  const read = parseConfigLines(lines);
   // Short timeouts keep a hanging agent from blocking the run for more than a few deadtimes.
   const patience = { start: deadtime * 2, stop: deadtime * 2, promote: deadtime * 2 };
   const timeouts = { ...patience, demote: deadtime * 2, monitor: deadtime };
@@ -110,26 +110,28 @@ function drawCluster(random: Random): ClusterConfig {
  * the run's files can be active, or two during joint consensus, so each file must give the
  * guarantee.
  */
-export function isPromised(story: Story): boolean {
-  const { config, files = [config] } = story;
-  return files.every((file) => isPromisedBy(file, story)) && isKept(story);
+export function forbidsSplitBrain(spec: RunSpec): boolean {
+  const { config, files = [config] } = spec;
+  return files.every((file) => isGuaranteedBy(file, spec)) && staysOneCluster(spec);
 }
 
-function isPromisedBy(config: ClusterConfig, { faults, lasting }: Story): boolean {
-  if (lasting !== undefined && !promisedUnder(config, lasting).atMostOne) return false;
-  const kept = new Set<ReturnType<typeof promisedFaults>[number]>(
+function isGuaranteedBy(config: ClusterConfig, { faults, permanentFaults }: RunSpec): boolean {
+  if (permanentFaults !== undefined && !guaranteesUnder(config, permanentFaults).atMostOne) {
+    return false;
+  }
+  const kept = new Set<ReturnType<typeof guaranteeRowsOf>[number]>(
     guaranteesOf(config).filter(({ atMostOne }) => atMostOne).map(({ fault }) => fault),
   );
   const idle = new Set(config.nodes.filter(({ witness }) => witness).map(({ name }) => name));
   return faults.every(({ fault }) =>
     // A witness runs no resources, so pausing it cannot cause a split brain.
     ((fault.kind === "stop" || fault.kind === "freeze") && idle.has(fault.node)) ||
-    promisedFaults(fault, config.deadtime).every((kind) => kept.has(kind))
+    guaranteeRowsOf(fault, config.deadtime).every((kind) => kept.has(kind))
   );
 }
 
-export function summarize(story: Story): string {
-  const { load, seed, config, weather, temper, make, faults } = story;
+export function summarizeRun(spec: RunSpec): string {
+  const { load, seed, config, networkConditions, agentProfile, hardware, faults } = spec;
   const { fencing, arbiter, watchdog, pings, nodes, resources, noQuorum, waitForAll } = config;
   const votes = nodes.map((node) => node.witness ? `${node.votes}w` : node.votes).join(" ");
   const kinds = [...new Set(faults.map(({ fault }) => fault.kind))];
@@ -144,14 +146,16 @@ export function summarize(story: Story): string {
   ];
   return `seed ${seed} ${load}: votes ${votes}, ${resources.length} resources, deadtime ` +
     `${config.deadtime}, no_quorum ${noQuorum}, ${guards.join(", ") || "no safeguards"}; loss ` +
-    `${weather.loss}, delay ${weather.slowest}, late ${weather.late}, start ≤ ${temper.slowestStart}, start fails ` +
-    `${temper.startFails}, disk ≤ ${make.slowestWrite}, boot ${make.boot}; ` +
-    `${faults.length} faults (${kinds.join(" ")})${isPromised(story) ? ", strict" : ""}`;
+    `${networkConditions.loss}, delay ${networkConditions.slowest}, late ${networkConditions.late}, start ≤ ${agentProfile.slowestStart}, start fails ` +
+    `${agentProfile.startFails}, disk ≤ ${hardware.slowestWrite}, boot ${hardware.boot}; ` +
+    `${faults.length} faults (${kinds.join(" ")})${forbidsSplitBrain(spec) ? ", strict" : ""}`;
 }
 
-export const listFaults = ({ faults, lasting, files = [] }: Story): readonly string[] => [
-  ...files.map((file, nth) => `file ${nth}: ${describeFile(file, nth === 0 ? null : files[0])}`),
-  ...lasting === undefined ? [] : [describeLasting(lasting)],
+export const listFaults = ({ faults, permanentFaults, files = [] }: RunSpec): readonly string[] => [
+  ...files.map((file, nth) =>
+    `file ${nth}: ${describeQuorumConfig(file, nth === 0 ? null : files[0])}`
+  ),
+  ...permanentFaults === undefined ? [] : [describePermanentFaults(permanentFaults)],
   ...faults.map(({ at, fault }, index) =>
     `${String(index).padStart(3)} ${String(Math.round(at) + 1000).padStart(8)}  ${
       describeFault(fault)

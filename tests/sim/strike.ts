@@ -9,14 +9,14 @@ import {
   resourceId,
 } from "../../src/model/mod.ts";
 import type { Input, Request } from "../../src/engine/node/mod.ts";
-import type { Cluster } from "./cluster.ts";
+import type { SimulatedCluster } from "./cluster.ts";
 import { expectPeerToServe } from "./deaf_node.ts";
 import { describeFault, type Fault } from "./fault.ts";
 import { freezeService } from "./frozen_services.ts";
-import { apply } from "./given_file.ts";
-import { revert, twin, wipe } from "./other_lives.ts";
+import { applyConfigFile } from "./given_file.ts";
+import { scheduleRollback, startClonedHost, wipeSavedState } from "./other_lives.ts";
 
-export function strike(cluster: Cluster, fault: Fault): void {
+export function injectFault(cluster: SimulatedCluster, fault: Fault): void {
   cluster.note("fault", describeFault(fault));
   switch (fault.kind) {
     case "backendDown":
@@ -40,19 +40,19 @@ export function strike(cluster: Cluster, fault: Fault): void {
       cluster.pause(fault.node);
       return after(cluster, fault.for, () => cluster.resume(fault.node));
     case "busy":
-      return labour(cluster, fault.node, fault.stall, later(cluster.now, fault.for));
+      return overloadHost(cluster, fault.node, fault.stall, later(cluster.now, fault.for));
     case "freeze":
       cluster.freeze(fault.node, fault.clock);
       return after(cluster, fault.for, () => cluster.thaw(fault.node));
     case "jump":
       return cluster.jumpClock(fault.node, fault.by);
     case "cut": {
-      const mends = fault.ways.map(({ from, to }) => cluster.network.cut(from, to, fault.link));
-      return after(cluster, fault.for, () => mends.forEach((mend) => mend()));
+      const repairs = fault.ways.map(({ from, to }) => cluster.network.cut(from, to, fault.link));
+      return after(cluster, fault.for, () => repairs.forEach((undo) => undo()));
     }
     case "replay": {
-      const addressed = cluster.mail.replay(fault.node, fault.what, fault.nth);
-      if (addressed !== null) cluster.note("fault", `it was said by ${addressed.from}`);
+      const replayed = cluster.transport.replay(fault.node, fault.what, fault.nth);
+      if (replayed !== null) cluster.note("fault", `it was said by ${replayed.from}`);
       return;
     }
     case "unready": {
@@ -69,17 +69,21 @@ export function strike(cluster: Cluster, fault: Fault): void {
     }
     case "mail": {
       const { way, what: kind, by: late, count } = fault;
-      const mishandling = { ...way, kind, late, count };
-      cluster.mail.mishandlings.add(mishandling);
-      return after(cluster, fault.for, () => cluster.mail.mishandlings.delete(mishandling));
+      const datagramFault = { ...way, kind, late, count };
+      cluster.transport.datagramFaults.add(datagramFault);
+      return after(
+        cluster,
+        fault.for,
+        () => cluster.transport.datagramFaults.delete(datagramFault),
+      );
     }
     case "wipe":
-      wipe(cluster, fault.node, fault.what);
+      wipeSavedState(cluster, fault.node, fault.what);
       return after(cluster, fault.for, () => cluster.start(fault.node));
     case "revert":
-      return revert(cluster, fault.node, fault.for);
+      return scheduleRollback(cluster, fault.node, fault.for);
     case "twin":
-      return twin(cluster, fault.node, fault.for);
+      return startClonedHost(cluster, fault.node, fault.for);
     case "manualStart":
       return void cluster.host(fault.node).running.add(fault.resource);
     case "freezeService":
@@ -89,11 +93,11 @@ export function strike(cluster: Cluster, fault: Fault): void {
     case "die":
       return die(cluster, fault);
     case "mishap":
-      return misbehave(cluster, fault);
+      return injectAgentFault(cluster, fault);
     case "disk": {
       const { disk } = cluster.host(fault.node);
-      disk.refuses = "No space left on device";
-      return after(cluster, fault.for, () => disk.refuses = null);
+      disk.writeError = "No space left on device";
+      return after(cluster, fault.for, () => disk.writeError = null);
     }
     case "slowDisk": {
       const { disk } = cluster.host(fault.node);
@@ -116,81 +120,86 @@ export function strike(cluster: Cluster, fault: Fault): void {
       return cluster.onHost(node, 0, () => cluster.reload(node, fileOf(cluster, file)));
     }
     case "apply":
-      return apply(cluster, fault.node, fileOf(cluster, fault.file));
+      return applyConfigFile(cluster, fault.node, fileOf(cluster, fault.file));
     case "leave": {
       const daemon = cluster.daemons.get(fault.node);
-      if (daemon !== undefined) cluster.give(fault.node, daemon, { kind: "leave" });
+      if (daemon !== undefined) cluster.deliver(fault.node, daemon, { kind: "leave" });
       return after(cluster, fault.for, () => cluster.start(fault.node));
     }
     case "ask":
-      return ask(cluster, fault.node, fault.request);
+      return submitRequest(cluster, fault.node, fault.request);
     case "device": {
-      const { behaviours } = cluster.outside.devices;
+      const { behaviours } = cluster.external.devices;
       behaviours.set(fault.device, fault.behaviour);
       return after(cluster, fault.for, () => behaviours.delete(fault.device));
     }
     case "deviceCut":
       return exclude(
         cluster,
-        cluster.outside.devices.unreached,
+        cluster.external.devices.unreachable,
         [`${fault.device}<${fault.node}`],
         fault.for,
       );
     case "arbiterDown":
-      cluster.outside.arbiter.isUp = false;
-      return after(cluster, fault.for, () => cluster.outside.arbiter.isUp = true);
+      cluster.external.arbiter.isUp = false;
+      return after(cluster, fault.for, () => cluster.external.arbiter.isUp = true);
     case "arbiterCut":
-      return exclude(cluster, cluster.outside.arbiter.unreachedBy, [fault.node], fault.for);
+      return exclude(cluster, cluster.external.arbiter.unreachableFrom, [fault.node], fault.for);
     case "arbiterForgets":
-      return cluster.outside.arbiter.forget();
+      return cluster.external.arbiter.expireLeases();
     case "deaf": {
       const { node, pingsFor } = fault;
       for (const from of cluster.names) after(cluster, fault.for, cluster.network.cut(from, node));
       const ways = cluster.config.pings.map(({ name }) => `${name}<${node}`);
-      exclude(cluster, cluster.outside.silentPings, ways, pingsFor);
+      exclude(cluster, cluster.external.unreachablePings, ways, pingsFor);
       return expectPeerToServe(cluster, fault);
     }
     case "pingLost": {
       const ways = fault.nodes.map((node) => `${fault.ping}<${node}`);
-      return exclude(cluster, cluster.outside.silentPings, ways, fault.for);
+      return exclude(cluster, cluster.external.unreachablePings, ways, fault.for);
     }
     case "confirm":
       return confirm(cluster, fault.node);
   }
 }
 
-function fileOf({ files, config }: Cluster, nth: number): ClusterConfig {
+function fileOf({ files, config }: SimulatedCluster, nth: number): ClusterConfig {
   return files[nth] ?? config;
 }
 
 /** The factor by which agents take longer on a busy host. */
 const SLOWNESS = 4;
 
-function labour(cluster: Cluster, name: NodeName, stall: Millis, until: Instant): void {
+function overloadHost(
+  cluster: SimulatedCluster,
+  name: NodeName,
+  stall: Millis,
+  until: Instant,
+): void {
   const host = cluster.host(name);
   host.slowness = cluster.now < until ? SLOWNESS : 1;
   if (cluster.now >= until) return;
-  const atWork = [...host.busyUntil.values()].filter((end) => end > cluster.now).length;
+  const runningAgents = [...host.busyUntil.values()].filter((end) => end > cluster.now).length;
   cluster.pause(name);
-  after(cluster, stall * (1 + atWork), () => {
+  after(cluster, stall * (1 + runningAgents), () => {
     cluster.resume(name);
-    after(cluster, stall, () => labour(cluster, name, stall, until));
+    after(cluster, stall, () => overloadHost(cluster, name, stall, until));
   });
 }
 
 /** Submits a request to a host's daemon, as an administrator's command does. */
-export function ask(cluster: Cluster, name: NodeName, request: Request): void {
+export function submitRequest(cluster: SimulatedCluster, name: NodeName, request: Request): void {
   const daemon = cluster.daemons.get(name);
   if (daemon === undefined || cluster.host(name).frozen !== null) return;
-  cluster.give(name, daemon, { kind: "request", id: 0, request, wall: cluster.now });
+  cluster.deliver(name, daemon, { kind: "request", id: 0, request, wall: cluster.now });
 }
 
-function after(cluster: Cluster, wait: Millis, run: () => void): void {
+function after(cluster: SimulatedCluster, wait: Millis, run: () => void): void {
   cluster.at(later(cluster.now, wait), run);
 }
 
 function exclude<What>(
-  cluster: Cluster,
+  cluster: SimulatedCluster,
   from: Set<What>,
   what: readonly What[],
   wait: Millis,
@@ -199,7 +208,10 @@ function exclude<What>(
   after(cluster, wait, () => what.forEach((one) => from.delete(one)));
 }
 
-function die(cluster: Cluster, { node: name, nth, resource }: Fault & { kind: "die" }): void {
+function die(
+  cluster: SimulatedCluster,
+  { node: name, nth, resource }: Fault & { kind: "die" },
+): void {
   const { running, promoted } = cluster.host(name);
   const victim = resource ?? [...running][nth % Math.max(1, running.size)];
   if (victim === undefined || !running.delete(victim)) return;
@@ -208,27 +220,27 @@ function die(cluster: Cluster, { node: name, nth, resource }: Fault & { kind: "d
   cluster.note(name, `${victim} dies`);
   // The daemon detects half of the deaths immediately, and the others with the next monitor.
   if (nth % 2 === 1) return;
-  notice(cluster, name, { kind: "processEnded", resource: victim });
+  notifyDaemon(cluster, name, { kind: "processEnded", resource: victim });
 }
 
 /** Notifies the daemon of a change on its host, 1 ms later. */
-function notice(cluster: Cluster, name: NodeName, input: Input): void {
+function notifyDaemon(cluster: SimulatedCluster, name: NodeName, input: Input): void {
   const daemon = cluster.daemons.get(name);
-  if (daemon !== undefined) cluster.onHost(name, 1, () => cluster.give(name, daemon, input));
+  if (daemon !== undefined) cluster.onHost(name, 1, () => cluster.deliver(name, daemon, input));
 }
 
-function misbehave(
-  cluster: Cluster,
+function injectAgentFault(
+  cluster: SimulatedCluster,
   { node, action, resource, how, for: wait }: Fault & { kind: "mishap" },
 ): void {
-  const { mishaps } = cluster.host(node);
+  const { agentFaults } = cluster.host(node);
   const key = `${action} ${resource}`;
-  mishaps.set(key, how);
+  agentFaults.set(key, how);
   after(cluster, wait, () => {
-    mishaps.delete(key);
+    agentFaults.delete(key);
     // After half of the start faults, notify the daemon that the address's interface is up again.
     if (action !== "start" || Math.trunc(wait) % 2 === 1) return;
-    notice(cluster, node, {
+    notifyDaemon(cluster, node, {
       kind: "addressInterface",
       resource: resourceId(resource),
       state: "up",
@@ -237,10 +249,10 @@ function misbehave(
 }
 
 /** Runs `hb fence confirm`, but only if the target has no daemon, resource or running agent. */
-function confirm(cluster: Cluster, target: NodeName): void {
+function confirm(cluster: SimulatedCluster, target: NodeName): void {
   const { running, busyUntil } = cluster.host(target);
   const busy = [...busyUntil.values()].some((until) => until > cluster.now);
   if (cluster.daemons.has(target) || running.size > 0 || busy) return;
   const asked = cluster.names.find((name) => cluster.daemons.has(name));
-  if (asked !== undefined) ask(cluster, asked, { kind: "fenceConfirm", node: target });
+  if (asked !== undefined) submitRequest(cluster, asked, { kind: "fenceConfirm", node: target });
 }

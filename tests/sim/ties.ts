@@ -3,7 +3,7 @@
  */
 import { type ClusterConfig, unitsOf } from "../../src/model/mod.ts";
 
-export interface Tied {
+export interface LinkedResources {
   /** The resource, and every resource, group and clone that a chain of constraints links to it. */
   readonly tied: ReadonlySet<string>;
   /**
@@ -13,11 +13,11 @@ export interface Tied {
   readonly isPinned: boolean;
 }
 
-export interface Ties {
-  of(resource: string): Tied;
+export interface DependencyGraph {
+  of(resource: string): LinkedResources;
 }
 
-export function tiesOf(config: ClusterConfig): Ties {
+export function dependencyGraphOf(config: ClusterConfig): DependencyGraph {
   const sets = [...config.orderSets, ...config.colocationSets];
   const constraints: readonly (readonly string[])[] = [
     ...config.locations.map(({ resource }) => [resource]),

@@ -5,7 +5,7 @@ import type { Instant } from "../../src/model/mod.ts";
 import type { Event } from "../../src/engine/node/mod.ts";
 import { describe } from "../../src/views/status/mod.ts";
 
-export interface Told {
+export interface TraceEntry {
   readonly at: Instant;
   /**
    * The source of the entry: a node's name, or a part of the simulator such as `fault` or `power`.
@@ -15,7 +15,7 @@ export interface Told {
   readonly what: Event | string;
 }
 
-export const printTold = ({ at, who, what }: Told): string => {
+export const formatTraceEntry = ({ at, who, what }: TraceEntry): string => {
   const text = typeof what === "string" ? what : `· ${describe(what).text}`;
   return `${at.toFixed(2).padStart(12)}  ${who.padEnd(7)} ${text}`;
 };

@@ -3,16 +3,25 @@
  * crashes and restarts can change it. The newer version supports one more protocol level, adds
  * fields to its messages, and sometimes sends a kind of message that the older one does not know.
  */
-import type { ClusterConfig, Keys, NodeName, Release } from "../../src/model/mod.ts";
-import { bodyCapacity, LEVELS, openEnvelope, sealEnvelope } from "../../src/engine/wire/mod.ts";
+import type { ClusterConfig, ClusterKeys, NodeName, Release } from "../../src/model/mod.ts";
+import {
+  bodyCapacity,
+  openEnvelope,
+  PROTOCOL_LEVELS,
+  sealEnvelope,
+} from "../../src/engine/wire/mod.ts";
 import { readRelayed } from "../../src/engine/wire/relayed.ts";
-import { withMore } from "../support/with_more.ts";
+import { withUnknownFields } from "../support/with_more.ts";
 
-export const RELEASE: Release = { version: "0.1.0", ...LEVELS };
-export const NEWER: Release = { version: "0.2.0", ...LEVELS, highest: LEVELS.highest + 1 };
+export const CURRENT_RELEASE: Release = { version: "0.1.0", ...PROTOCOL_LEVELS };
+export const NEWER_RELEASE: Release = {
+  version: "0.2.0",
+  ...PROTOCOL_LEVELS,
+  highest: PROTOCOL_LEVELS.highest + 1,
+};
 
 /** The newer version gives one in this many datagrams an unknown message kind. */
-const STRANGE = 50;
+const UNKNOWN_KIND_PERIOD = 50;
 
 const text = { encode: new TextEncoder(), decode: new TextDecoder() };
 
@@ -21,10 +30,10 @@ const text = { encode: new TextEncoder(), decode: new TextDecoder() };
  * undefined.
  */
 export function releaseOf(seed: number | undefined, name: NodeName, generation: number): Release {
-  if (seed === undefined) return RELEASE;
+  if (seed === undefined) return CURRENT_RELEASE;
   const mixed = Math.imul(seed ^ Math.imul(generation, 0x9e3779b1), 0x85ebca6b) ^
     Math.imul(Number(name.slice(1)), 0xc2b2ae35);
-  return ((mixed ^ (mixed >>> 15)) & 1) === 0 ? RELEASE : NEWER;
+  return ((mixed ^ (mixed >>> 15)) & 1) === 0 ? CURRENT_RELEASE : NEWER_RELEASE;
 }
 
 /**
@@ -32,10 +41,10 @@ export function releaseOf(seed: number | undefined, name: NodeName, generation: 
  * datagram is left unchanged.
  * @param seed undefined if all nodes have the same version.
  */
-export function reworded(
+export function rewriteForVersion(
   seed: number | undefined,
   { name: cluster }: ClusterConfig,
-  keys: Keys,
+  keys: ClusterKeys,
   bytes: Uint8Array,
 ): Uint8Array {
   if (seed === undefined || readRelayed(bytes).hops > 0) return bytes;
@@ -43,10 +52,10 @@ export function reworded(
   if (!opened.ok) return bytes;
   const { mark: _, ...envelope } = opened.value;
   const { from, generation, parts, seq } = envelope;
-  if (parts > 1 || releaseOf(seed, from, generation) === RELEASE) return bytes;
-  const said = JSON.parse(text.decode.decode(envelope.body));
-  const kind = seq % STRANGE === 0 ? "song" : said.kind;
-  const body = text.encode.encode(JSON.stringify(withMore({ ...said, kind })));
+  if (parts > 1 || releaseOf(seed, from, generation) === CURRENT_RELEASE) return bytes;
+  const message = JSON.parse(text.decode.decode(envelope.body));
+  const kind = seq % UNKNOWN_KIND_PERIOD === 0 ? "song" : message.kind;
+  const body = text.encode.encode(JSON.stringify(withUnknownFields({ ...message, kind })));
   return body.length > bodyCapacity(cluster, from, keys[0])
     ? bytes
     : sealEnvelope({ ...envelope, body }, keys[0]);

@@ -6,25 +6,28 @@ import { assert, assertEquals } from "@std/assert";
 import { Random } from "../../src/base/mod.ts";
 import { nodeName } from "../../src/model/mod.ts";
 import { clusterConfig } from "../support/cluster_config.ts";
-import { Cluster, PLAIN, RELEASE } from "./cluster.ts";
-import { NEWER, releaseOf } from "./versions.ts";
+import { CURRENT_RELEASE, IDEAL_HARDWARE, SimulatedCluster } from "./cluster.ts";
+import { NEWER_RELEASE, releaseOf } from "./versions.ts";
 
-const WEATHER = { loss: 0, doubling: 0, slowest: 1 };
-const TEMPER = { slowestStart: 50, slowestStop: 50, startFails: 0 };
+const RELIABLE_NETWORK = { loss: 0, doubling: 0, slowest: 1 };
+const AGENT_PROFILE = { slowestStart: 50, slowestStop: 50, startFails: 0 };
 
 Deno.test("releaseOf assigns both versions, and always the same one to a given generation", () => {
-  const lives = Array.from(
+  const assigned = Array.from(
     { length: 200 },
     (_, at) => releaseOf(7, nodeName(`n${1 + at % 5}`), 1 + Math.floor(at / 5)),
   );
-  const newer = lives.filter((release) => release === NEWER).length;
+  const newer = assigned.filter((release) => release === NEWER_RELEASE).length;
   assert(newer > 50 && newer < 150, `${newer}`);
   assertEquals(releaseOf(7, nodeName("n1"), 1), releaseOf(7, nodeName("n1"), 1));
 });
 
 Deno.test("a mixed-version cluster uses the highest common protocol level and ignores unknown messages", () => {
   const config = clusterConfig({ nodes: 3, groups: ["web: vip nginx prefer n1"] });
-  const cluster = new Cluster(config, new Random(1), WEATHER, TEMPER, { ...PLAIN, versions: 3 });
+  const cluster = new SimulatedCluster(config, new Random(1), RELIABLE_NETWORK, AGENT_PROFILE, {
+    ...IDEAL_HARDWARE,
+    versions: 3,
+  });
   const levels = new Set<number>();
   const seen = { mixed: 0, unknownKind: 0, unknownLevel: 0 };
   for (const name of cluster.names) cluster.start(name);
@@ -35,7 +38,7 @@ Deno.test("a mixed-version cluster uses the highest common protocol level and ig
       releaseOf(3, name, cluster.host(name).disk.generation)
     );
     // Every node must use the highest level that all running daemons support.
-    const expected = (releases.includes(RELEASE) ? RELEASE : NEWER).highest;
+    const expected = (releases.includes(CURRENT_RELEASE) ? CURRENT_RELEASE : NEWER_RELEASE).highest;
     assertEquals(views.map(({ level }) => level), [expected, expected, expected]);
     levels.add(expected);
     for (const { counters, nodes } of views) {
@@ -50,6 +53,6 @@ Deno.test("a mixed-version cluster uses the highest common protocol level and ig
     cluster.kill(next);
     cluster.start(next);
   }
-  assertEquals([...levels].sort(), [RELEASE.highest, NEWER.highest]);
+  assertEquals([...levels].sort(), [CURRENT_RELEASE.highest, NEWER_RELEASE.highest]);
   assert(Object.values(seen).every((times) => times > 0), JSON.stringify(seen));
 });

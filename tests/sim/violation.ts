@@ -7,7 +7,7 @@ export class Violation extends Error {
  * Reduces a violation's message to its rule by removing names and numbers, so that the failures of
  * two runs can be compared.
  */
-export function ruleOf(violation: string): string {
+export function violatedRuleOf(violation: string): string {
   const [first = ""] = violation.split("\n");
   const named = first.replaceAll(/\b[nrug]\d+(?:_\d+)?(?::\d+)?\b/g, "·").replaceAll(/\d+/g, "·");
   return named.startsWith("not settled") ? (named.split(":")[0] ?? "") : named.slice(0, 100);

@@ -7,47 +7,47 @@ import { Random } from "../../src/base/mod.ts";
 import type {
   AgentAction,
   ClusterConfig,
+  InheritedLease,
   Instant,
-  LeaseLeft,
   Millis,
   Release,
   ResourceId,
 } from "../../src/model/mod.ts";
-import type { KeptConfig, SavedState } from "../../src/engine/node/mod.ts";
+import type { SavedConfigState, SavedState } from "../../src/engine/node/mod.ts";
 import type { HostClock } from "./clock.ts";
-import { drawFailureStatus } from "./exit_statuses.ts";
+import { randomFailureStatus } from "./exit_statuses.ts";
 import { ServiceFaults } from "./service_faults.ts";
 
-export interface Disk {
+export interface SimulatedDisk {
   generation: number;
   saved: SavedState | null;
   /** The last saved active configuration. */
-  config: KeptConfig | null;
+  config: SavedConfigState | null;
   /** The previous saved state, which a fault can restore. */
   before: SavedState | null;
   /** The error with which writes fail. Null if the disk accepts writes. */
-  refuses: string | null;
+  writeError: string | null;
   /** When the pending writes will have finished. */
   busyUntil: Instant;
   /** Operations on cluster.toml wait until then. */
   stalledUntil: Instant;
 }
 
-export function write(disk: Disk, state: SavedState): void {
-  if (disk.refuses === null) [disk.before, disk.saved] = [disk.saved, state];
+export function writeSavedState(disk: SimulatedDisk, state: SavedState): void {
+  if (disk.writeError === null) [disk.before, disk.saved] = [disk.saved, state];
   // Removing the marker of the node entries needs no free space.
   else if (disk.saved !== null) disk.saved = { ...disk.saved, nodes: {} };
 }
 
 /** The contents of /run, which survive a daemon restart but not a reboot. */
 interface Runtime {
-  lease: LeaseLeft | null;
+  lease: InheritedLease | null;
   /** The latest saved state. It is written here before it reaches the disk. */
   saved: SavedState | null;
 }
 
 /** How the agents of one run behave. */
-export interface AgentTemper {
+export interface AgentProfile {
   /** The maximum duration of a start, promotion or migration. */
   readonly slowestStart: number;
   readonly slowestStop: number;
@@ -67,20 +67,20 @@ export interface AgentTemper {
  * A fault of a resource agent. With `hangs`, it runs until it is killed. With `lies`, it reports
  * success without acting.
  */
-export type Mishap = "fails" | "hangs" | "lies";
+export type AgentFault = "fails" | "hangs" | "lies";
 
 /** The state of a paused virtual machine or a suspended host. */
-export interface Frozen {
+export interface HostFreeze {
   readonly since: Instant;
   readonly clock: "stands" | "goes on";
   /**
    * The work that became due during the freeze, each with its delay from the start of the freeze.
    */
   readonly work: { readonly after: Millis; readonly run: () => void }[];
-  readonly mail: (() => void)[];
+  readonly datagrams: (() => void)[];
 }
 
-export class Host {
+export class SimulatedHost {
   readonly running = new Set<ResourceId>();
   /** The running resources that are promoted. */
   readonly promoted = new Set<ResourceId>();
@@ -88,18 +88,18 @@ export class Host {
    * Resources that are still running or promoted although their agent reported a successful stop or
    * demotion.
    */
-  readonly ghosts = new Set<ResourceId>();
+  readonly misreported = new Set<ResourceId>();
   /** Services that fail their health check until they are started again. */
   readonly frozenServices = new Set<ResourceId>();
   readonly faults = new ServiceFaults();
   /** When each slowly starting service begins to pass its health check. */
   readonly #readyAt = new Map<ResourceId, number>();
-  readonly disk: Disk = {
+  readonly disk: SimulatedDisk = {
     generation: 0,
     saved: null,
     config: null,
     before: null,
-    refuses: null,
+    writeError: null,
     busyUntil: 0 as Instant,
     stalledUntil: 0 as Instant,
   };
@@ -113,19 +113,19 @@ export class Host {
   hasStagedFile = false;
   readonly runtime: Runtime = { lease: null, saved: null };
   /** The active agent faults, by action and resource, such as `stop r1`. */
-  readonly mishaps = new Map<string, Mishap>();
+  readonly agentFaults = new Map<string, AgentFault>();
   /** The factor by which agents take longer than usual. */
   slowness = 1;
   boots = 0;
   /** False while the host is switched off. Its daemon cannot start then. */
   powered = true;
   /** True if a clone of this host has run under the same node name. */
-  hadTwin = false;
+  wasCloned = false;
   /** True if the host has failed permanently. */
   isLost = false;
-  frozen: Frozen | null = null;
+  frozen: HostFreeze | null = null;
   /** The boot ID that a snapshot rollback or cloning has imposed. Null after a normal boot. */
-  putBackTo: string | null = null;
+  imposedBootId: string | null = null;
   /** When the watchdog will reset the host unless it is fed. Null if the watchdog is not armed. */
   resetAt: Instant | null = null;
   /** If true, agent faults and random start failures are disabled. */
@@ -138,25 +138,25 @@ export class Host {
 
   constructor(
     private readonly random: Random,
-    private readonly temper: AgentTemper,
+    private readonly agentProfile: AgentProfile,
     readonly clock: HostClock,
   ) {}
 
   /** The boot ID. After a snapshot rollback, it is the ID from the time of the snapshot. */
   get boot(): string {
-    return this.putBackTo ?? `boot ${this.boots}`;
+    return this.imposedBootId ?? `boot ${this.boots}`;
   }
 
   /** Discards all state that a reboot loses, including the running resources. */
   crash(): void {
     this.running.clear();
     this.promoted.clear();
-    this.ghosts.clear();
+    this.misreported.clear();
     this.busyUntil.clear();
     this.runtime.lease = this.runtime.saved = null;
     this.resetAt = null;
     this.frozen = null;
-    this.putBackTo = null;
+    this.imposedBootId = null;
     this.boots += 1;
   }
 
@@ -164,8 +164,10 @@ export class Host {
     return this.running.has(id) && now < (this.#readyAt.get(id) ?? -Infinity);
   }
 
-  mishapOf(action: AgentAction, id: ResourceId): Mishap | null {
-    return this.reliable ? null : this.mishaps.get(`${action} ${id.replace(/:\d+$/, "")}`) ?? null;
+  agentFaultOf(action: AgentAction, id: ResourceId): AgentFault | null {
+    return this.reliable
+      ? null
+      : this.agentFaults.get(`${action} ${id.replace(/:\d+$/, "")}`) ?? null;
   }
 
   duration(operation: Operation): number {
@@ -175,7 +177,7 @@ export class Host {
   }
 
   #usual({ action }: Operation): number {
-    const { slowestStart, slowestStop } = this.temper;
+    const { slowestStart, slowestStop } = this.agentProfile;
     switch (action) {
       case "start":
       case "promote":
@@ -195,18 +197,20 @@ export class Host {
   }
 
   #failure(action: AgentAction, id: ResourceId): Outcome {
-    return exited(drawFailureStatus(new Random(this.#statusSeed), action, this.running.has(id)));
+    return exitOutcome(
+      randomFailureStatus(new Random(this.#statusSeed), action, this.running.has(id)),
+    );
   }
 
   #fails(): boolean {
-    return this.random.chance(this.temper.startFails) && !this.reliable;
+    return this.random.chance(this.agentProfile.startFails) && !this.reliable;
   }
 
   /**
    * Returns the promotion score that the agent sets after the operation, or null if it sets none.
    */
   scoreAfter({ action, meta }: Operation, outcome: Outcome): string | null {
-    const { scores } = this.temper;
+    const { scores } = this.agentProfile;
     if (scores === undefined || action !== "start" || meta["promotable"] !== "true") return null;
     return outcome.kind === "exited" && outcome.status === 0
       ? String(this.random.pick(scores))
@@ -215,14 +219,16 @@ export class Host {
 
   /** Kills the agent, which may already have performed the operation. */
   interrupt(operation: Operation): void {
-    const { halfDone = 0 } = this.temper;
-    if (halfDone > 0 && this.random.chance(halfDone)) this.#carryOut(operation);
+    const { halfDone = 0 } = this.agentProfile;
+    if (halfDone > 0 && this.random.chance(halfDone)) this.#execute(operation);
   }
 
   /** The running resource that makes this operation fail, or null. */
   blockerOf({ action, resource: { id } }: Operation): string | null {
     if ((action !== "stop" && action !== "demote") || !this.running.has(id)) return null;
-    return this.temper.dependents?.[id]?.find((each) => this.running.has(each as ResourceId)) ??
+    return this.agentProfile.dependents?.[id]?.find((each) =>
+      this.running.has(each as ResourceId)
+    ) ??
       null;
   }
 
@@ -232,62 +238,62 @@ export class Host {
     if (this.faults.find("agentMissing", id)) return { kind: "notSpawned", why: "no such file" };
     if (action === "start" && !this.running.has(id)) {
       const failure = this.faults.find("startsFail", id);
-      if (failure !== undefined) return exited(failure.status);
+      if (failure !== undefined) return exitOutcome(failure.status);
       this.#readyAt.set(id, now + (this.faults.find("slowStart", id)?.takes ?? 0));
     }
-    if (this.blockerOf(operation) !== null) return exited(1);
-    const mishap = this.mishapOf(action, id);
-    if (action === "probe" && this.mishapOf("monitor", id) === "fails") {
+    if (this.blockerOf(operation) !== null) return exitOutcome(1);
+    const agentFault = this.agentFaultOf(action, id);
+    if (action === "probe" && this.agentFaultOf("monitor", id) === "fails") {
       return this.#failure(action, id);
     }
-    if (mishap === null) return this.#carryOut(operation);
-    if (mishap === "fails") return this.#failure(action, id);
+    if (agentFault === null) return this.#execute(operation);
+    if (agentFault === "fails") return this.#failure(action, id);
     const untrue = action === "stop" ? this.running.has(id) : this.promoted.has(id);
-    if (untrue && (action === "stop" || action === "demote")) this.ghosts.add(id);
-    return exited(0);
+    if (untrue && (action === "stop" || action === "demote")) this.misreported.add(id);
+    return exitOutcome(0);
   }
 
-  #carryOut({ action, resource }: Operation): Outcome {
+  #execute({ action, resource }: Operation): Outcome {
     if (!this.running.has(resource.id)) this.frozenServices.delete(resource.id);
     switch (action) {
       case "start":
         if (this.#fails()) return this.#failure(action, resource.id);
         this.running.add(resource.id);
-        return exited(0);
+        return exitOutcome(0);
       case "stop":
         this.running.delete(resource.id);
         this.promoted.delete(resource.id);
-        this.ghosts.delete(resource.id);
-        return exited(0);
+        this.misreported.delete(resource.id);
+        return exitOutcome(0);
       case "probe":
       case "monitor":
-        if (this.promoted.has(resource.id)) return exited(8);
-        return exited(this.running.has(resource.id) ? 0 : 7);
+        if (this.promoted.has(resource.id)) return exitOutcome(8);
+        return exitOutcome(this.running.has(resource.id) ? 0 : 7);
       case "promote":
-        if (!this.running.has(resource.id)) return exited(7);
+        if (!this.running.has(resource.id)) return exitOutcome(7);
         this.promoted.add(resource.id);
-        return exited(0);
+        return exitOutcome(0);
       case "demote":
         this.promoted.delete(resource.id);
-        this.ghosts.delete(resource.id);
-        return exited(this.running.has(resource.id) ? 0 : 7);
+        this.misreported.delete(resource.id);
+        return exitOutcome(this.running.has(resource.id) ? 0 : 7);
       // The resource leaves the source here, and appears on the target with `migrate_from`.
       case "migrate_to":
-        if (!this.running.has(resource.id)) return exited(1);
+        if (!this.running.has(resource.id)) return exitOutcome(1);
         this.running.delete(resource.id);
-        return exited(0);
+        return exitOutcome(0);
       case "migrate_from":
         this.running.add(resource.id);
-        return exited(0);
+        return exitOutcome(0);
       case "notify":
       case "reload":
       case "announce":
-        return exited(0);
+        return exitOutcome(0);
     }
   }
 }
 
-export const exited = (status: number): Outcome => ({
+export const exitOutcome = (status: number): Outcome => ({
   kind: "exited",
   status,
   output: "",

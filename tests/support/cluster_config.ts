@@ -17,7 +17,7 @@ kind = "bcast"
 interface = "eth0"
 `;
 
-export interface Shape {
+export interface ClusterShape {
   readonly nodes: number;
   /** Additional TOML lines for a node's table, by node name. */
   readonly node?: Readonly<Record<string, readonly string[]>>;
@@ -39,7 +39,7 @@ export interface Shape {
  * The timers are keepalive 200 ms, warntime 1 s, deadtime 2 s (¾ of it is 1500 ms) and initdead 5
  * s.
  */
-export function clusterConfig(shape: Shape): ClusterConfig {
+export function clusterConfig(shape: ClusterShape): ClusterConfig {
   const groups = (shape.groups ?? []).map(readGroup);
   const ids = [...groups.flatMap(({ members }) => members), ...shape.alone ?? []];
   const text = [
@@ -83,7 +83,7 @@ function readGroup(text: string) {
 }
 
 /** An etcd arbiter without endpoints, for engine tests that do no I/O. */
-export const ETCD: ArbiterConfig = {
+export const ETCD_ARBITER: ArbiterConfig = {
   kind: "etcd",
   endpoints: [],
   key: "/hb/test",

@@ -5,10 +5,10 @@
 import fc from "fast-check";
 
 /** Returns fast-check options with a small number of runs. Set FUZZ=20000 for a longer search. */
-export const runs = (few: number) => ({ numRuns: Number(Deno.env.get("FUZZ") ?? few) });
+export const fuzzRuns = (few: number) => ({ numRuns: Number(Deno.env.get("FUZZ") ?? few) });
 
 /** Strings that are known to break parsers. */
-export const ODD: readonly string[] = [
+export const TRICKY_STRINGS: readonly string[] = [
   "",
   "\0",
   "\x1b[2J",
@@ -59,7 +59,7 @@ interface Edit {
 }
 
 /** Generates `text` with one to five mutations, most of them at word boundaries. */
-export function mutated(text: string): fc.Arbitrary<string> {
+export function mutatedText(text: string): fc.Arbitrary<string> {
   const edges = [...text.matchAll(/\b|$/g)].map(({ index }) => index);
   const place = fc.oneof(
     { weight: 4, arbitrary: fc.constantFrom(...edges) },
@@ -69,7 +69,7 @@ export function mutated(text: string): fc.Arbitrary<string> {
     kind: fc.constantFrom("cut", "double", "odd", "odd", "odd", "swap", "end"),
     at: place,
     length: fc.oneof(fc.integer({ min: 0, max: 12 }), fc.nat(200)),
-    odd: fc.oneof(fc.constantFrom(...ODD), fc.string({ unit: "binary", maxLength: 5 })),
+    odd: fc.oneof(fc.constantFrom(...TRICKY_STRINGS), fc.string({ unit: "binary", maxLength: 5 })),
   });
   return fc.array(edit, { minLength: 1, maxLength: 5 }).map((edits) => edits.reduce(change, text));
 }
@@ -99,7 +99,7 @@ const NAMES = ["", "constructor", "__proto__", "x".repeat(256), "n9"];
 
 /** JSON values that are known to break parsers. */
 const oddValue: fc.Arbitrary<unknown> = fc.oneof(
-  fc.constantFrom(...ODD),
+  fc.constantFrom(...TRICKY_STRINGS),
   fc.constantFrom(null, true, 0, -1, 1.5, 1e308, -1e308, Number.MAX_SAFE_INTEGER, 2 ** 60, 8.64e15),
   fc.constantFrom<unknown>(
     [],
@@ -126,7 +126,7 @@ export function mutatedData(
     path: fc.constantFrom(...paths),
     value: oddValue,
     kind: fc.constantFrom("replace", "alike", "alike", "alike", "remove", "add"),
-    key: fc.oneof(fc.constantFrom(...NAMES, ...words), fc.constantFrom(...ODD)),
+    key: fc.oneof(fc.constantFrom(...NAMES, ...words), fc.constantFrom(...TRICKY_STRINGS)),
     number: fc.constantFrom(0, -1, 0.5, 1, 2, 1e15, 8.64e15, 1e308, Number.MAX_SAFE_INTEGER),
   });
   return fc.array(edit, { minLength: 1, maxLength: 4 }).map((edits) =>

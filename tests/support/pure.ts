@@ -3,12 +3,12 @@
  * the engine, which must be pure, uses one of them.
  */
 
-const gone = (what: string) => (): never => {
+const forbidden = (what: string) => (): never => {
   throw new Error(`the engine is pure: ${what} is not for it`);
 };
 
-Date.now = gone("Date.now");
-Math.random = gone("Math.random");
-performance.now = gone("performance.now");
-globalThis.setTimeout = gone("setTimeout") as unknown as typeof setTimeout;
-globalThis.setInterval = gone("setInterval") as unknown as typeof setInterval;
+Date.now = forbidden("Date.now");
+Math.random = forbidden("Math.random");
+performance.now = forbidden("performance.now");
+globalThis.setTimeout = forbidden("setTimeout") as unknown as typeof setTimeout;
+globalThis.setInterval = forbidden("setInterval") as unknown as typeof setInterval;

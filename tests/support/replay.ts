@@ -5,20 +5,25 @@
  */
 import { assertEquals } from "@std/assert";
 
-const RULE = "----\n";
+const SEPARATOR = "----\n";
 
 /** Registers one test for each file in `folder`, which is relative to tests/. */
-export function replay(folder: string, tell: (given: readonly string[]) => string): void {
+export function replayGoldenCases(
+  folder: string,
+  render: (given: readonly string[]) => string,
+): void {
   const place = new URL(`../${folder}/`, import.meta.url);
   const files = [...Deno.readDirSync(place)].map(({ name }) => name).toSorted();
   for (const file of files) {
     const path = new URL(file, place);
-    const [given = "", expected = ""] = Deno.readTextFileSync(path).split(RULE);
+    const [given = "", expected = ""] = Deno.readTextFileSync(path).split(SEPARATOR);
     Deno.test(`${file.replace(".txt", "").replaceAll("_", " ")} (${folder}/${file})`, () => {
       const lines = given.split("\n").map((line) => line.trim());
-      const told = tell(lines.filter((line) => line !== "" && !line.startsWith("#")));
-      if (Deno.args.includes("--rewrite")) return Deno.writeTextFileSync(path, given + RULE + told);
-      assertEquals(told, expected, `${file} differs; see --rewrite`);
+      const actual = render(lines.filter((line) => line !== "" && !line.startsWith("#")));
+      if (Deno.args.includes("--rewrite")) {
+        return Deno.writeTextFileSync(path, given + SEPARATOR + actual);
+      }
+      assertEquals(actual, expected, `${file} differs; see --rewrite`);
     });
   }
 }

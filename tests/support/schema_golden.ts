@@ -29,7 +29,7 @@ export async function assertSchema(
   const [head = "", , ...known] = before?.trimEnd().split("\n") ?? [];
   if (before !== null && numberIn(version) <= numberIn(head)) {
     assertEquals(
-      breaksOf(known, fields),
+      breakingSchemaChanges(known, fields),
       [],
       `${name} could not be read by an hb of ${version}: give it a default, or raise that`,
     );
@@ -47,7 +47,10 @@ const numberIn = (text: string): number => Number(/^(?:# )?\w+ (\d+)/.exec(text)
  * Lists the incompatible changes between two schemas: fields that were removed or changed, and new
  * fields without a default.
  */
-export function breaksOf(before: readonly string[], now: readonly string[]): readonly string[] {
+export function breakingSchemaChanges(
+  before: readonly string[],
+  now: readonly string[],
+): readonly string[] {
   const gone = before.filter((line) => !now.includes(line)).map((line) => `gone: ${line}`);
   const needed = now.filter((line) => !before.includes(line) && !isOptional(line, before))
     .map((line) => `needed: ${line}`);
@@ -120,18 +123,18 @@ function linesOf(path: string, part: Part, rules: readonly string[]): readonly s
         linesOf(`${path}(${at + 1})`, option as Part, rules)
       );
     case "picklist":
-      return [said(path, `one of ${part.options?.join(" ")}`, rules)];
+      return [formatField(path, `one of ${part.options?.join(" ")}`, rules)];
     case "literal":
-      return [said(path, JSON.stringify(part.literal), rules)];
+      return [formatField(path, JSON.stringify(part.literal), rules)];
     default:
-      return [said(path, part.type, rules)];
+      return [formatField(path, part.type, rules)];
   }
 }
 
 const flatten = (pipe: readonly Part[]): readonly Part[] =>
   pipe.flatMap((part) => part.pipe === undefined ? part : flatten(part.pipe));
 
-const said = (path: string, what: string, rules: readonly string[]): string =>
+const formatField = (path: string, what: string, rules: readonly string[]): string =>
   `${path}: ${[what, ...rules].join(", ")}`;
 
 function ruleOf({ type, requirement }: Part): string {

@@ -2,7 +2,7 @@
  * These keys hold maps indexed by name. `withUnknownFields` imitates a newer hb by adding a field
  * to every object except these maps, where it would be an entry.
  */
-const BY_NAME = [
+const MAP_KEYS = [
   "answered",
   "attributes",
   "cleaned",
@@ -25,9 +25,13 @@ const BY_NAME = [
   "written",
 ];
 
-export function withMore(value: unknown, key = ""): unknown {
-  if (Array.isArray(value)) return value.map((each) => withMore(each));
+export function withUnknownFields(value: unknown, key = ""): unknown {
+  if (Array.isArray(value)) return value.map((each) => withUnknownFields(each));
   if (typeof value !== "object" || value === null) return value;
-  const entries = Object.entries(value).map(([name, inner]) => [name, withMore(inner, name)]);
-  return Object.fromEntries(BY_NAME.includes(key) ? entries : [...entries, ["news", { of: 2030 }]]);
+  const entries = Object.entries(value).map((
+    [name, inner],
+  ) => [name, withUnknownFields(inner, name)]);
+  return Object.fromEntries(
+    MAP_KEYS.includes(key) ? entries : [...entries, ["news", { of: 2030 }]],
+  );
 }

@@ -3,7 +3,7 @@ import { dirname } from "node:path";
 import { gzipSync } from "node:zlib";
 import { EXECUTABLE, PACKAGED, supportFiles } from "../../src/cli/install/installed_files.ts";
 import { allCommands } from "../../src/cli/mod.ts";
-import { type Target, targetOf } from "../target.ts";
+import { type BuildTarget, targetOfExecutable } from "../target.ts";
 import functions from "./scripts.sh" with { type: "text" };
 
 export interface PackageOptions {
@@ -20,8 +20,8 @@ export interface PackageOptions {
   readonly directory: string;
 }
 
-export const SUMMARY = "High availability cluster manager";
-export const DESCRIPTION: readonly string[] = [
+export const PACKAGE_SUMMARY = "High availability cluster manager";
+export const PACKAGE_DESCRIPTION: readonly string[] = [
   "hb monitors a cluster of Linux hosts, and moves virtual IPs and services to",
   "another host after a failure. It replaces Heartbeat, Pacemaker and keepalived.",
 ];
@@ -30,8 +30,8 @@ export const MINIMUM_GLIBC = "2.27";
 /** Both package managers sort 1.0.0~rc.1 before 1.0.0. */
 export const packageVersion = (version: string): string => version.replaceAll("-", "~");
 
-export function packageTarget({ executable }: PackageOptions): Target {
-  const target = targetOf(executable);
+export function packageTarget({ executable }: PackageOptions): BuildTarget {
+  const target = targetOfExecutable(executable);
   if (target === undefined) throw new Error(`Cannot package ${executable}: unknown architecture`);
   return target;
 }
@@ -39,7 +39,7 @@ export function packageTarget({ executable }: PackageOptions): Target {
 export const isConfigFile = (path: string): boolean => path.startsWith("/etc/");
 
 /** A script in which `call` can use the functions of scripts.sh. */
-export const script = (call: string): string => `set -e\n${functions}\n${call}\n`;
+export const maintainerScript = (call: string): string => `set -e\n${functions}\n${call}\n`;
 
 export async function writeFile(
   path: string,

@@ -1,16 +1,16 @@
 /** Builds the deb with dpkg-deb. */
-import { must } from "../../src/cli/demo/lab/command.ts";
+import { runOrThrow } from "../../src/cli/demo/lab/command.ts";
 import {
-  DESCRIPTION,
   inTemporaryDirectory,
   isConfigFile,
+  maintainerScript,
   MINIMUM_GLIBC,
+  PACKAGE_DESCRIPTION,
+  PACKAGE_SUMMARY,
   type PackageOptions,
   packageTarget,
   packageVersion,
-  script,
   stageFiles,
-  SUMMARY,
   writeFile,
 } from "./contents.ts";
 
@@ -28,23 +28,23 @@ export function buildDeb(options: PackageOptions): Promise<string> {
   const output = `${options.directory}/hb_${version}_${architecture}.deb`;
   return inTemporaryDirectory(async (root) => {
     const paths = await stageFiles(root, options, "/usr/share/doc/hb/copyright");
-    const kibibytes = parseInt(await must(["du", "-sk", "--apparent-size", root]));
+    const kibibytes = parseInt(await runOrThrow(["du", "-sk", "--apparent-size", root]));
     const summed = paths.filter((path) => !isConfigFile(path)).map((path) => path.slice(1));
     const metadata = {
       control: control(version, architecture, kibibytes),
       conffiles: `${paths.filter(isConfigFile).join("\n")}\n`,
-      md5sums: await must(["env", "-C", root, "md5sum", ...summed]),
+      md5sums: await runOrThrow(["env", "-C", root, "md5sum", ...summed]),
     };
     for (const [name, text] of Object.entries(metadata)) {
       await writeFile(`${root}/DEBIAN/${name}`, text, 0o644);
     }
     for (const [name, call] of Object.entries(SCRIPTS)) {
-      await writeFile(`${root}/DEBIAN/${name}`, `#!/bin/sh\n${script(call)}`, 0o755);
+      await writeFile(`${root}/DEBIAN/${name}`, `#!/bin/sh\n${maintainerScript(call)}`, 0o755);
     }
     // The package contains the directories, whose modes must not depend on the umask.
-    await must(["find", root, "-type", "d", "-exec", "chmod", "00755", "{}", "+"]);
+    await runOrThrow(["find", root, "-type", "d", "-exec", "chmod", "00755", "{}", "+"]);
     const compression = ["-Zgzip", `-z${options.gzipLevel}`];
-    await must(["dpkg-deb", "--root-owner-group", ...compression, "--build", root, output]);
+    await runOrThrow(["dpkg-deb", "--root-owner-group", ...compression, "--build", root, output]);
     return output;
   });
 }
@@ -59,6 +59,6 @@ Depends: libc6 (>= ${MINIMUM_GLIBC}), libgcc-s1 | libgcc1, passwd, systemd
 Suggests: fence-agents, resource-agents
 Section: admin
 Priority: optional
-Description: ${SUMMARY}
- ${DESCRIPTION.join("\n ")}
+Description: ${PACKAGE_SUMMARY}
+ ${PACKAGE_DESCRIPTION.join("\n ")}
 `;

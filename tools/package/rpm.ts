@@ -1,16 +1,16 @@
 /** Builds the RPM with rpmbuild. */
-import { must } from "../../src/cli/demo/lab/command.ts";
+import { runOrThrow } from "../../src/cli/demo/lab/command.ts";
 import {
-  DESCRIPTION,
   inTemporaryDirectory,
   isConfigFile,
+  maintainerScript,
   MINIMUM_GLIBC,
+  PACKAGE_DESCRIPTION,
+  PACKAGE_SUMMARY,
   type PackageOptions,
   packageTarget,
   packageVersion,
-  script,
   stageFiles,
-  SUMMARY,
 } from "./contents.ts";
 
 const LICENSES = "/usr/share/licenses/hb";
@@ -29,7 +29,7 @@ export function buildRpm(options: PackageOptions): Promise<string> {
       `_dbpath ${top}/db`,
       `_rpmfilename ${name}`,
     ];
-    await must([
+    await runOrThrow([
       "rpmbuild",
       "-bb",
       `--target=${architecture}-linux`,
@@ -41,7 +41,7 @@ export function buildRpm(options: PackageOptions): Promise<string> {
   });
 }
 
-const scriptlet = (call: string): string => script(call).replaceAll("%", "%%");
+const scriptlet = (call: string): string => maintainerScript(call).replaceAll("%", "%%");
 
 function fileEntry(path: string): string {
   if (isConfigFile(path)) return `%config(noreplace) ${path}`;
@@ -65,7 +65,7 @@ const spec = (
 Name: hb
 Version: ${packageVersion(version)}
 Release: ${release}
-Summary: ${SUMMARY}
+Summary: ${PACKAGE_SUMMARY}
 License: MIT
 AutoReqProv: no
 Requires: glibc >= ${MINIMUM_GLIBC}, libgcc, systemd, util-linux
@@ -73,7 +73,7 @@ Requires(post): coreutils, findutils, grep, libgcc, sed, shadow-utils, systemd, 
 Requires(preun): coreutils, systemd
 
 %description
-${DESCRIPTION.join("\n")}
+${PACKAGE_DESCRIPTION.join("\n")}
 
 %install
 mkdir -p "%{buildroot}"

@@ -10,7 +10,7 @@ import { SaxesParser } from "saxes";
 import { ok, refuse, type Result } from "../mod.ts";
 
 /** The position of an element's start tag. Lines and columns count from 1. */
-export interface Place {
+export interface XmlPosition {
   readonly line: number;
   readonly column: number;
 }
@@ -21,7 +21,7 @@ export interface Element {
    * Absent if the element was not parsed from a file. A modified copy keeps the original's
    * position.
    */
-  readonly at?: Place;
+  readonly at?: XmlPosition;
   readonly attributes: Readonly<Record<string, string>>;
   readonly children: readonly Element[];
   /** The element's own text, excluding that of its children. Only `parseLooseXml` sets it. */
@@ -34,7 +34,7 @@ interface Open extends Element {
 }
 
 /** The nesting limit. Rules can nest arbitrarily, but real documents have about ten levels. */
-const DEEPEST = 100;
+const MAX_DEPTH = 100;
 
 /** Returns the root element, or an error message with line and column. Text content is ignored. */
 export const parseXml = (xml: string): Result<Element, string> => parse(xml, false);
@@ -54,7 +54,7 @@ export const parseLooseXml = (xml: string): Result<Element, string> =>
 const START_TAG = /<[\w:-]+(?:\s+[\w:-]+\s*=\s*(?:"[^"]*"|'[^']*'))+/g;
 
 /** Matches the parser errors that concern the element structure. */
-const OF_ELEMENTS = /\btag\b|unexpected end/;
+const STRUCTURAL_ERROR = /\btag\b|unexpected end/;
 
 /**
  * Constructs attribute objects that inherit nothing, so that any attribute name is safe. The
@@ -68,7 +68,7 @@ function parse(xml: string, isLoose: boolean): Result<Element, string> {
   const parser = new SaxesParser();
   const open: Open[] = [];
   let root: Element | null = null;
-  let at: Place = { line: 1, column: 1 };
+  let at: XmlPosition = { line: 1, column: 1 };
   parser.on("opentagstart", (tag) => {
     tag.attributes = new Attributes();
     // The parser has already consumed the character after the name. If that was a newline, the tag
@@ -81,15 +81,15 @@ function parse(xml: string, isLoose: boolean): Result<Element, string> {
     open.at(-1)?.children.push(element);
     root ??= element;
     open.push(element);
-    if (open.length > DEEPEST) {
-      throw new Error(`elements are nested more than ${DEEPEST} levels deep`);
+    if (open.length > MAX_DEPTH) {
+      throw new Error(`elements are nested more than ${MAX_DEPTH} levels deep`);
     }
   });
   parser.on("closetag", () => {
     open.pop();
   });
   parser.on("error", (error) => {
-    if (!isLoose || OF_ELEMENTS.test(error.message)) throw error;
+    if (!isLoose || STRUCTURAL_ERROR.test(error.message)) throw error;
   });
   if (isLoose) {
     const read = (text: string) => {

@@ -3,24 +3,38 @@
  * first.
  */
 import { isReloadable } from "../../engine/executor/mod.ts";
-import { type Difference, differenceOf, FAULT_WORDS, holdersIn } from "../../config/mod.ts";
-import { type Lines, ok, refuse, type Result } from "../../base/mod.ts";
-import { type ClusterConfig, type NodeName, resourceId, stripNumber } from "../../model/mod.ts";
+import {
+  type ConfigDifference,
+  diffConfigs,
+  FAULT_DESCRIPTIONS,
+  summarizeGuarantee,
+} from "../../config/mod.ts";
+import { ok, refuse, type Result, type TextLines } from "../../base/mod.ts";
+import {
+  type ClusterConfig,
+  type NodeName,
+  resourceId,
+  stripInstanceSuffix,
+} from "../../model/mod.ts";
 import type { NodeView } from "../../engine/node/mod.ts";
-import { firstInput } from "../../engine/scheduler/mod.ts";
-import { afterChange, simulateLive, simulationDocument } from "../../views/simulation/mod.ts";
+import { initialScheduleInput } from "../../engine/scheduler/mod.ts";
+import {
+  inputAfterConfigChange,
+  simulateLive,
+  simulationDocument,
+} from "../../views/simulation/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
 import { pictureFrom } from "../inspect/cluster_source.ts";
 import type { ParsedArgs } from "../command.ts";
-import { configInForce, readConfig } from "../config_file.ts";
-import { askStatus, fail, type Failure } from "../daemon_client.ts";
+import { fetchActiveConfig, readConfig } from "../config_file.ts";
+import { type CommandFailure, fetchDaemonStatus, reportFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import type { World } from "../world.ts";
 
-export const RUNNING = "running";
+export const AGAINST_RUNNING = "running";
 
 /** The configuration that the checked file is compared with. */
-interface Other {
+interface Baseline {
   readonly name: string;
   readonly config: ClusterConfig;
   /**
@@ -38,10 +52,10 @@ export async function checkAgainst(
   world: World,
   withoutQuorum = false,
 ): Promise<ExitCode> {
-  const other = await readOther(against, given, world);
-  if (!other.ok) return fail(other.problem, world);
+  const other = await readBaseline(against, given, world);
+  if (!other.ok) return reportFailure(other.problem, world);
   const { name, config: before, document } = other.value;
-  const difference = differenceOf(before, config);
+  const difference = diffConfigs(before, config);
   const notStopped = difference.removed.filter((node) => !isStopped(node, document));
   const needsOrder = orderLines(difference.problem, withoutQuorum ? [] : notStopped);
   const sections: readonly (readonly [string, readonly string[]])[] = [
@@ -72,7 +86,7 @@ export async function checkAgainst(
     ["Weaker guarantees:", difference.weaker.flatMap(weakerLines)],
     ["NOT safe to apply with a reload alone:", needsOrder],
   ];
-  const same = against === RUNNING
+  const same = against === AGAINST_RUNNING
     ? "All active settings keep their values; only comments or formatting can differ."
     : `No difference from ${name}.`;
   const filled = sections.filter(([, lines]) => lines.length > 0);
@@ -83,20 +97,20 @@ export async function checkAgainst(
   return needsOrder.length === 0 ? ExitCode.done : ExitCode.otherOrder;
 }
 
-async function readOther(
+async function readBaseline(
   against: string,
   given: ParsedArgs,
   world: World,
-): Promise<Result<Other, Failure<Lines>>> {
-  if (against !== RUNNING) {
+): Promise<Result<Baseline, CommandFailure<TextLines>>> {
+  if (against !== AGAINST_RUNNING) {
     const config = await readConfig(against, world);
     return config.ok ? ok({ name: against, config: config.value, document: null }) : config;
   }
-  const inForce = await configInForce(given, world);
-  if (!inForce.ok) return inForce;
-  const document = await askStatus(given, world);
+  const active = await fetchActiveConfig(given, world);
+  if (!active.ok) return active;
+  const document = await fetchDaemonStatus(given, world);
   if (!document.ok) return document;
-  const config = inForce.value;
+  const config = active.value;
   if (config === null) {
     const why = "this version of hb cannot parse it; use --against FILE instead";
     return refuse({
@@ -129,15 +143,16 @@ const isStopped = (node: NodeName, document: StatusDocument | null): boolean =>
 
 /** Simulates the change, and returns one line for each resource that it affects. */
 function resourceLines(
-  { config: before, document }: Other,
+  { config: before, document }: Baseline,
   after: ClusterConfig,
-  { redefined }: Difference,
+  { redefined }: ConfigDifference,
   now: number,
 ): readonly string[] {
-  const isRedefined = (resource: string) => redefined.has(resourceId(stripNumber(resource)));
-  const changed = afterChange(
-    firstInput(pictureFrom(before, document, now)),
-    firstInput(pictureFrom(after, document, now)),
+  const isRedefined = (resource: string) =>
+    redefined.has(resourceId(stripInstanceSuffix(resource)));
+  const changed = inputAfterConfigChange(
+    initialScheduleInput(pictureFrom(before, document, now)),
+    initialScheduleInput(pictureFrom(after, document, now)),
     (resource) => isRedefined(resource) ? changeOf(resource, before, after) : null,
   );
   const { resources, actions } = simulationDocument(simulateLive(changed));
@@ -168,16 +183,16 @@ function changeOf(
   after: ClusterConfig,
 ): "reload" | "restart" {
   const [old, wanted] = [before, after].map(({ resources }) =>
-    resources.find(({ id }) => id === resourceId(stripNumber(resource)))
+    resources.find(({ id }) => id === resourceId(stripInstanceSuffix(resource)))
   );
   return old && wanted && isReloadable(old, wanted, new Map()) ? "reload" : "restart";
 }
 
-function weakerLines({ before, after }: Difference["weaker"][number]): readonly string[] {
-  const said = (promise: typeof after) =>
-    `${holdersIn(promise)}${promise.provided === null ? "" : `, if ${promise.provided}`}`;
+function weakerLines({ before, after }: ConfigDifference["weaker"][number]): readonly string[] {
+  const describe = (promise: typeof after) =>
+    `${summarizeGuarantee(promise)}${promise.provided === null ? "" : `, if ${promise.provided}`}`;
   return [
-    `${FAULT_WORDS[after.fault]}: ${said(before)} -> ${said(after)}`,
+    `${FAULT_DESCRIPTIONS[after.fault]}: ${describe(before)} -> ${describe(after)}`,
     `    because ${after.because}`,
   ];
 }

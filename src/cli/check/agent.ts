@@ -1,5 +1,9 @@
 /** `hb agent`: lists, describes and tests the resource agents on this host. */
-import { type AgentHost, meaningOf, trial as asked } from "../../engine/executor/mod.ts";
+import {
+  type AgentHost,
+  interpretOutcome,
+  standaloneOperation as asked,
+} from "../../engine/executor/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import {
   type AgentAction,
@@ -14,7 +18,7 @@ import {
 } from "../../model/mod.ts";
 import { parseTime, VIP_PARAMS } from "../../config/mod.ts";
 import type { Command, ParsedArgs } from "../command.ts";
-import { ExitCode, misused } from "../exit_code.ts";
+import { ExitCode, reportUsageError } from "../exit_code.ts";
 import { inColumns, inLines } from "../help/help.ts";
 import type { World } from "../world.ts";
 
@@ -52,11 +56,11 @@ export const agent: Command = {
   run: async (given, world) => {
     if (given.operands[0] === "list") return await list(world);
     const trial = readTrial(given, world);
-    if (!trial.ok) return misused("agent", trial.problem, world);
+    if (!trial.ok) return reportUsageError("agent", trial.problem, world);
     if (given.operands[0] === "meta") return await showMetadata(trial.value, world);
     const rows = given.operands[0] === "validate"
       ? await validate(trial.value, world)
-      : await tryOut(trial.value, given.flags.has("cycle"), world);
+      : await testAgent(trial.value, given.flags.has("cycle"), world);
     if (rows.length === 0) {
       world.complain("Cannot validate the parameters: only OCF agents support validation");
       return ExitCode.couldNot;
@@ -168,7 +172,7 @@ async function showMetadata({ resource, host, timeout }: Trial, world: World): P
   }
   const why = outcome === null
     ? "only hb:vip and OCF agents provide metadata"
-    : meaningOf(resource.agent, "start", outcome).reason || "the agent returned no metadata";
+    : interpretOutcome(resource.agent, "start", outcome).reason || "the agent returned no metadata";
   world.complain(`Cannot show the metadata of ${formatAgentRef(resource.agent)}: ${why}`);
   return ExitCode.couldNot;
 }
@@ -188,9 +192,9 @@ const CYCLE: readonly Step[] = [
   ["monitor", "probe", "stopped"],
 ];
 
-async function tryOut(trial: Trial, cycle: boolean, world: World): Promise<readonly Row[]> {
+async function testAgent(trial: Trial, cycle: boolean, world: World): Promise<readonly Row[]> {
   const validated = await validate(trial, world);
-  const { row, verdict, hard } = await take(["probe", "probe", "stopped"], trial, world);
+  const { row, verdict, hard } = await runStep(["probe", "probe", "stopped"], trial, world);
   const rows = (wrong: string | null): readonly Row[] => [...validated, { ...row, wrong }];
   if (hard) return rows("the resource cannot run on this host");
   if (!cycle) return rows(verdict === "running" ? null : row.wrong);
@@ -199,7 +203,7 @@ async function tryOut(trial: Trial, cycle: boolean, world: World): Promise<reado
   }
   if (row.wrong !== null) return rows(row.wrong);
   const steps: Row[] = [];
-  for (const step of CYCLE) steps.push((await take(step, trial, world)).row);
+  for (const step of CYCLE) steps.push((await runStep(step, trial, world)).row);
   return [...rows(null), ...steps];
 }
 
@@ -210,7 +214,7 @@ async function validate(
   const start = world.now();
   const outcome = await world.runInquiry(resource, "validate-all", host, timeout);
   if (outcome === null) return [];
-  const { status, text, reason, verdict } = meaningOf(resource.agent, "start", outcome);
+  const { status, text, reason, verdict } = interpretOutcome(resource.agent, "start", outcome);
   // In the OCF resource agent API 1.1, validate-all is optional and status 3 means "unimplemented".
   const isLacking = status === OCF_ERR_UNIMPLEMENTED;
   const wrong = verdict === "done" || isLacking ? null : "parameter validation failed";
@@ -218,20 +222,24 @@ async function validate(
   return [{ step: "validate", status, meaning, took: world.now() - start, wrong }];
 }
 
-async function take([step, action, expected]: Step, trial: Trial, world: World) {
+async function runStep([step, action, expected]: Step, trial: Trial, world: World) {
   const { resource, host, timeout } = trial;
   const operation = asked(resource, action, timeout);
   const start = world.now();
-  const meaning = meaningOf(resource.agent, action, await world.runOperation(operation, host));
+  const meaning = interpretOutcome(
+    resource.agent,
+    action,
+    await world.runOperation(operation, host),
+  );
   const { status, text, reason, verdict, severity } = meaning;
   const row: Row = {
     step,
     status,
     meaning: reason === "" ? text : `${text} (${reason})`,
     took: world.now() - start,
-    wrong: verdict === expected ? null : `expected: ${WORDS[expected]}`,
+    wrong: verdict === expected ? null : `expected: ${EXPECTED_TEXT[expected]}`,
   };
   return { row, verdict, hard: severity === "hard" || severity === "fatal" };
 }
 
-const WORDS = { running: "ok (running)", stopped: "not running", done: "ok" } as const;
+const EXPECTED_TEXT = { running: "ok (running)", stopped: "not running", done: "ok" } as const;

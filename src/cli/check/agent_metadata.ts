@@ -1,5 +1,9 @@
 /** Queries the metadata of a configuration's resource and fence agents on this host. */
-import { type AgentMetadata, METADATA_TIMEOUT, metadataFrom } from "../../engine/executor/mod.ts";
+import {
+  type AgentMetadata,
+  METADATA_TIMEOUT,
+  metadataFromOutcome,
+} from "../../engine/executor/mod.ts";
 import { agentPath, type HostFacts } from "../../config/mod.ts";
 import { refuse, type Result } from "../../base/mod.ts";
 import {
@@ -13,34 +17,37 @@ import {
 import type { World } from "../world.ts";
 
 /** The time limit for a fence agent's metadata. */
-const ANSWER_TIME: Millis = 10_000;
+const FENCE_METADATA_TIMEOUT: Millis = 10_000;
 
 type Answer = Result<AgentMetadata, string>;
 /**
  * The metadata of each agent, keyed by its name in the configuration. An error is a clause for a
  * longer message.
  */
-export type AgentsAnswer = ReadonlyMap<string, Answer>;
+export type MetadataByAgent = ReadonlyMap<string, Answer>;
 
 /**
  * Queries each agent once. The result omits agents that are not installed or provide no metadata.
  */
-export async function askAgents(
+export async function queryAgentMetadata(
   { nodes, resources, fencing: { devices } }: ClusterConfig,
   node: NodeName,
   facts: HostFacts,
   world: World,
-): Promise<AgentsAnswer> {
+): Promise<MetadataByAgent> {
   const isWitness = nodes.some(({ name, witness }) => name === node && witness);
   const questions = new Map<string, () => Promise<Answer | null>>();
   for (const resource of isWitness ? [] : resources) {
     const path = agentPath(resource.agent, facts);
     if (path === null) continue;
-    questions.set(formatAgentRef(resource.agent), () => ask(resource, path, node, world));
+    questions.set(
+      formatAgentRef(resource.agent),
+      () => queryResourceAgent(resource, path, node, world),
+    );
   }
   for (const { agent, from } of devices) {
     if (agent.kind !== "fence" || !from.includes(node) || !facts.commandPath(agent.name)) continue;
-    questions.set(agent.name, () => world.askFenceAgent(agent.name, ANSWER_TIME));
+    questions.set(agent.name, () => world.queryFenceMetadata(agent.name, FENCE_METADATA_TIMEOUT));
   }
   const answers: [string, Answer][] = [];
   for (const [name, question] of questions) {
@@ -50,7 +57,7 @@ export async function askAgents(
   return new Map(answers);
 }
 
-async function ask(
+async function queryResourceAgent(
   resource: ResourceConfig,
   path: string,
   node: NodeName,
@@ -64,7 +71,7 @@ async function ask(
   }
   // An agent need not implement meta-data, and systemd does not run while an image is built.
   if (outcome.kind === "exited" && outcome.status !== 0) return null;
-  const metadata = metadataFrom(resource.agent, outcome);
+  const metadata = metadataFromOutcome(resource.agent, outcome);
   return !metadata.ok && outcome.kind === "timedOut"
     ? refuse(`${metadata.problem}; the timeouts shown ignore the agent's recommendations`)
     : metadata;

@@ -1,7 +1,7 @@
 /** Finds the mistyped agent names and parameters that a configuration change introduces. */
 import { checkHost, type ParsedConfig, type Problem } from "../../config/mod.ts";
 import type { NodeName } from "../../model/mod.ts";
-import { askAgents } from "./agent_metadata.ts";
+import { queryAgentMetadata } from "./agent_metadata.ts";
 import type { World } from "../world.ts";
 
 /** Queries only the local agents of changed resources and devices. The daemons report errors. */
@@ -19,7 +19,7 @@ export async function newAgentWarnings(
   if (resources.length + devices.length === 0) return [];
   const host = world.hostFacts(config.keysFile);
   const subset = { ...config, resources, fencing: { ...config.fencing, devices } };
-  const facts = { ...host, agents: await askAgents(subset, node, host, world) };
+  const facts = { ...host, agents: await queryAgentMetadata(subset, node, host, world) };
   const known = new Set(checkHost(before, node, facts, file).map(({ message }) => message));
   return checkHost(after, node, facts, file)
     .filter(({ severity, message }) => severity === "warning" && !known.has(message));

@@ -1,30 +1,30 @@
 /** `hb check`: reports all errors and warnings of a configuration before it is applied. */
 import {
   checkHost,
-  FAULT_WORDS,
+  FAULT_DESCRIPTIONS,
   FAULTS,
   formatProblem,
   type Guarantee,
   guaranteesOf,
-  holdersIn,
   parseConfig,
   type ParsedConfig,
   parseKeys,
   type Problem,
+  summarizeGuarantee,
 } from "../../config/mod.ts";
 import { type ClusterConfig, type NodeName, nodeName, sbdDevicesFor } from "../../model/mod.ts";
-import { type AgentsAnswer, askAgents } from "./agent_metadata.ts";
-import { traitsOf } from "../../engine/executor/mod.ts";
+import { type MetadataByAgent, queryAgentMetadata } from "./agent_metadata.ts";
+import { agentTraitsOf } from "../../engine/executor/mod.ts";
 import { keeperOf, readEvents } from "../inspect/event_file.ts";
-import { failoverLines } from "./failover_time.ts";
+import { failoverTimeLines } from "./failover_time.ts";
 import { configLines } from "../config/config.ts";
-import { checkAgainst, RUNNING } from "./against.ts";
+import { AGAINST_RUNNING, checkAgainst } from "./against.ts";
 import { firewallProblems } from "./firewall.ts";
 import { checkDrbd } from "./drbd.ts";
 import { checkTwoNodePeer } from "./two_node_peer.ts";
 import { checkEnabledUnits } from "./units.ts";
 import { type Command, CONFIG_FILE, type ParsedArgs } from "../command.ts";
-import { SOCKET } from "../daemon_client.ts";
+import { SOCKET_OPTION } from "../daemon_client.ts";
 import { readConfigText } from "../config_file.ts";
 import { ExitCode } from "../exit_code.ts";
 import { NODE_NAME_FILE } from "../../daemon/mod.ts";
@@ -59,11 +59,11 @@ export const check: Command = {
     { name: "strict", help: "Treat warnings as errors" },
     {
       name: "against",
-      value: `FILE|${RUNNING}`,
-      help: `Compare with another file, or with the active configuration (${RUNNING})`,
+      value: `FILE|${AGAINST_RUNNING}`,
+      help: `Compare with another file, or with the active configuration (${AGAINST_RUNNING})`,
     },
     { name: "print", help: "Print the configuration, with every default filled in" },
-    SOCKET,
+    SOCKET_OPTION,
   ],
   run: async (given, outside) => {
     const isPrinted = given.flags.has("print");
@@ -82,7 +82,7 @@ export const check: Command = {
       { ...parsed.config, keysFile: given.values.get("keys") ?? parsed.config.keysFile };
     const host = config === null || node === null
       ? { problems: [], agents: new Map() }
-      : await lookAtHost({ ...parsed, config }, config, node, world, file);
+      : await inspectHost({ ...parsed, config }, config, node, world, file);
     const running = node === null ? [] : await checkTwoNodePeer(parsed, file, given, world);
     const problems = [...parsed.problems, ...former?.problems ?? [], ...host.problems, ...running];
     const { error: errors = [], warning: warnings = [] } = Object.groupBy(
@@ -96,7 +96,7 @@ export const check: Command = {
       if (errors.length === 0) world.print(protectionLines(promises));
       if (given.flags.has("verbose")) {
         const time = await timeLines(parsed.config, host.agents, given, world);
-        world.print([...promiseLines(promises), ...time, ...wireLines(parsed.config)]);
+        world.print([...guaranteeLines(promises), ...time, ...wireLines(parsed.config)]);
       } else if (errors.length === 0) {
         world.print(
           "Add --verbose for each guarantee's conditions and reasons, and failover times.",
@@ -137,10 +137,10 @@ async function formerName(
 
 interface HostFindings {
   readonly problems: readonly Problem[];
-  readonly agents: AgentsAnswer;
+  readonly agents: MetadataByAgent;
 }
 
-async function lookAtHost(
+async function inspectHost(
   parsed: ParsedConfig,
   config: ClusterConfig,
   node: NodeName,
@@ -148,7 +148,7 @@ async function lookAtHost(
   file: string,
 ): Promise<HostFindings> {
   const facts = world.hostFacts(config.keysFile);
-  const agents = await askAgents(config, node, facts, world);
+  const agents = await queryAgentMetadata(config, node, facts, world);
   const slow = await findSlowStops(
     config,
     node,
@@ -190,16 +190,18 @@ async function sbdProblems(
  */
 async function timeLines(
   config: ClusterConfig,
-  agents: AgentsAnswer,
+  agents: MetadataByAgent,
   given: ParsedArgs,
   world: World,
 ): Promise<readonly string[]> {
   const traits = new Map(
-    [...agents].flatMap(([name, said]) => said.ok ? [[name, traitsOf(said.value)] as const] : []),
+    [...agents].flatMap(([name, metadata]) =>
+      metadata.ok ? [[name, agentTraitsOf(metadata.value)] as const] : []
+    ),
   );
   const events = await readEvents(given, world);
   const kept = events.ok ? events.value : [];
-  return failoverLines(config, traits, kept, keeperOf(kept, world));
+  return failoverTimeLines(config, traits, kept, keeperOf(kept, world));
 }
 
 /**
@@ -248,7 +250,7 @@ export function protectionLines(promises: readonly Guarantee[]): readonly string
   const remedies = new Set(risks.flatMap(({ strengthen }) => strengthen.slice(0, 1)));
   return [
     "Split-brain protection: incomplete. A resource may run on two nodes if:",
-    ...risks.map(({ fault }) => `  - ${FAULT_WORDS[fault]}`),
+    ...risks.map(({ fault }) => `  - ${FAULT_DESCRIPTIONS[fault]}`),
     `Recommended: ${[...remedies].join("; ")}.`,
   ];
 }
@@ -257,7 +259,7 @@ export function protectionLines(promises: readonly Guarantee[]): readonly string
  * Describes the guarantee for each fault: how many nodes run a resource, why, and how to strengthen
  * it.
  */
-const promiseLines = (promises: readonly Guarantee[]): readonly string[] => [
+const guaranteeLines = (promises: readonly Guarantee[]): readonly string[] => [
   "Number of nodes that run a resource (or a clone instance) during each fault:",
   ...promises.flatMap(linesOf),
 ];
@@ -286,13 +288,13 @@ const HEARTBEAT_LINES: readonly string[] = [
   "  authenticate), not encrypted. An eavesdropper can read node names and resource locations.",
 ];
 
-const WIDTH = Math.max(...FAULTS.map((fault) => FAULT_WORDS[fault].length)) + 2;
+const WIDTH = Math.max(...FAULTS.map((fault) => FAULT_DESCRIPTIONS[fault].length)) + 2;
 
 function linesOf(promise: Guarantee): readonly string[] {
   const { fault, provided, because, strengthen } = promise;
   const condition = provided === null ? "" : `, if ${provided}`;
   return [
-    `  ${FAULT_WORDS[fault].padEnd(WIDTH)}${holdersIn(promise)}${condition}`,
+    `  ${FAULT_DESCRIPTIONS[fault].padEnd(WIDTH)}${summarizeGuarantee(promise)}${condition}`,
     `      because ${because}`,
     ...strengthen.length === 0 ? [] : [`      improve with ${strengthen.join("; or ")}`],
   ];

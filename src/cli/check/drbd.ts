@@ -7,7 +7,12 @@ import {
   handlerToolsProblem,
   readDrbdOptions,
 } from "../../daemon/mod.ts";
-import { type ClusterConfig, fencesNodes, isPair, type NodeName } from "../../model/mod.ts";
+import {
+  type ClusterConfig,
+  isFencingEnabled,
+  isTwoNodeCluster,
+  type NodeName,
+} from "../../model/mod.ts";
 import type { World } from "../world.ts";
 
 type Host = Pick<World, "runTool">;
@@ -45,7 +50,7 @@ function quorumWarnings(name: string, config: ClusterConfig): readonly string[] 
     return [warning("a secondary can run without quorum", 'Set no_quorum = "stop" in [cluster]')];
   }
   const votes = config.nodes.reduce((sum, node) => sum + node.votes, 0);
-  const isHalfQuorate = isPair(config) || (config.arbiter !== null && votes % 2 === 0);
+  const isHalfQuorate = isTwoNodeCluster(config) || (config.arbiter !== null && votes % 2 === 0);
   if (!isHalfQuorate) return [];
   const warnings: string[] = [];
   if (!config.waitForAll) {
@@ -56,7 +61,7 @@ function quorumWarnings(name: string, config: ClusterConfig): readonly string[] 
       ),
     );
   }
-  if (!fencesNodes(config.fencing)) {
+  if (!isFencingEnabled(config.fencing)) {
     warnings.push(
       warning("an isolated secondary can gain quorum", "Configure node fencing, or add a witness"),
     );

@@ -2,13 +2,13 @@
  * The failover timeline of `hb check`. Each step has a worst-case duration, computed from the
  * configured timeouts, and its last measured duration, taken from this node's event log.
  */
-import { type Agents, timeoutOf } from "../../engine/executor/mod.ts";
+import { actionTimeoutOf, type AgentTraitsMap } from "../../engine/executor/mod.ts";
 import { guaranteesOf } from "../../config/mod.ts";
 import {
   type ClusterConfig,
-  fencesNodes,
+  isFencingEnabled,
   isWitness,
-  latestReset,
+  maxWatchdogResetDelay,
   type Millis,
   type NodeName,
   type ResourceId,
@@ -16,7 +16,7 @@ import {
   unitsOf,
 } from "../../model/mod.ts";
 import { type RecordedEvent, storiesOf } from "../../views/status/mod.ts";
-import { inSeconds } from "../format.ts";
+import { formatElapsed } from "../format.ts";
 
 /** The timeline shows at most this many units. */
 const MAX_UNITS = 8;
@@ -34,9 +34,9 @@ interface Step {
  * Returns the timeline, or no lines if the cluster has no automatic failover. `agents` supplies the
  * agents' recommended timeouts.
  */
-export function failoverLines(
+export function failoverTimeLines(
   config: ClusterConfig,
-  agents: Agents,
+  agents: AgentTraitsMap,
   events: readonly RecordedEvent[],
   self: NodeName,
 ): readonly string[] {
@@ -62,8 +62,8 @@ export function failoverLines(
       const most = whole.includes(null)
         ? null
         : whole.reduce<Millis>((sum, one) => sum + (one ?? 0), 0);
-      const took = last === undefined ? "" : `; last measured: ${inSeconds(last)}`;
-      const within = most === null ? "after these steps complete" : `within ${inSeconds(most)}`;
+      const took = last === undefined ? "" : `; last measured: ${formatElapsed(last)}`;
+      const within = most === null ? "after these steps complete" : `within ${formatElapsed(most)}`;
       return [...starts.map(lineOf), `      total: ${unit.name} recovers ${within}${took}`];
     }),
     ...more > 0 ? [`  (${more} more resources, groups or clones not shown)`] : [],
@@ -71,8 +71,8 @@ export function failoverLines(
 }
 
 function lineOf({ name, most, last, remark }: Step): string {
-  const bound = most === null ? "no limit" : `${inSeconds(most)} at most`;
-  const took = last === null ? "" : `, last measured: ${inSeconds(last)}`;
+  const bound = most === null ? "no limit" : `${formatElapsed(most)} at most`;
+  const took = last === null ? "" : `, last measured: ${formatElapsed(last)}`;
   return `  ${name.padEnd(WIDTH)}${bound}${took}${remark === "" ? "" : ` (${remark})`}`;
 }
 
@@ -80,7 +80,7 @@ const WIDTH = 28;
 
 function commonSteps(config: ClusterConfig, measured: Measured): readonly Step[] {
   const { arbiter, deadtime, keepalive } = config;
-  const fence = fencesNodes(config.fencing) ? [fenceStep(config, measured.fence)] : [];
+  const fence = isFencingEnabled(config.fencing) ? [fenceStep(config, measured.fence)] : [];
   // The arbiter's store expires a lease after half the TTL, and the next node then waits for a full
   // TTL.
   const vote = arbiter === null ? 0 : arbiter.ttl * 1.5;
@@ -117,7 +117,7 @@ function fenceStep(config: ClusterConfig, last: Millis | null): Step {
       isByHand ||= agent.kind === "manual";
       sum += (delay[name] ?? 0) + randomDelay;
       sum += agent.kind === "watchdog"
-        ? latestReset(watchdog?.timeout ?? 0)
+        ? maxWatchdogResetDelay(watchdog?.timeout ?? 0)
         : timeout * (retries + 1) * (verify ? 2 : 1);
     }
     most = Math.max(most, sum);
@@ -132,13 +132,13 @@ function fenceStep(config: ClusterConfig, last: Millis | null): Step {
 
 const startsOf = (
   { clone, members }: Unit,
-  agents: Agents,
+  agents: AgentTraitsMap,
   measured: Measured["starts"],
 ): readonly Step[] => {
   const action = clone === null ? "start" : "promote";
   return members.map((resource) => ({
     name: `${action} of ${resource.id}`,
-    most: timeoutOf(resource, action, agents),
+    most: actionTimeoutOf(resource, action, agents),
     last: measured.get(`${action} ${resource.id}`) ?? null,
     remark: "",
   }));

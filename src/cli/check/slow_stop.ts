@@ -2,16 +2,16 @@
  * Finds systemd units whose stop waits for their clients, as RHEL's httpd.service does. Such a service
  * has closed its port already, so one slow download makes a move an outage until the unit's timeout.
  */
-import { parseTimespan, unitProperties } from "../../engine/executor/mod.ts";
+import { parseTimespan, parseUnitProperties } from "../../engine/executor/mod.ts";
 import type { ParsedConfig, Problem } from "../../config/mod.ts";
 import {
   type ClusterConfig,
   formatMillis,
+  fullSystemdUnitName,
   type Millis,
   type NodeName,
   type ResourceConfig,
   singleInstanceResources,
-  wholeUnit,
 } from "../../model/mod.ts";
 
 /** The signals for a graceful stop of nginx, HAProxy and httpd, as systemctl prints them. */
@@ -44,8 +44,10 @@ export async function findSlowStops(
   for (const resource of config.resources) {
     const { id, agent, overlap } = resource;
     if (agent.class !== "systemd" || overlap || !moving.has(id)) continue;
-    const unit = wholeUnit(agent.type);
-    const properties = unitProperties(await run(["systemctl", "show", PROPERTIES, "--", unit]));
+    const unit = fullSystemdUnitName(agent.type);
+    const properties = parseUnitProperties(
+      await run(["systemctl", "show", PROPERTIES, "--", unit]),
+    );
     const signal = GRACEFUL_SIGNALS.get(properties.get("KillSignal") ?? "");
     const timeout = parseTimespan(properties.get("TimeoutStopUSec") ?? "");
     // With ExecStop, the signal reaches only the processes that remain.

@@ -3,10 +3,10 @@
  * the two-node configuration.
  */
 import type { ParsedConfig, Problem } from "../../config/mod.ts";
-import { isPair } from "../../model/mod.ts";
+import { isTwoNodeCluster } from "../../model/mod.ts";
 import { describeTwoNodePeer } from "../../engine/node/mod.ts";
 import type { ParsedArgs } from "../command.ts";
-import { askStatus } from "../daemon_client.ts";
+import { fetchDaemonStatus } from "../daemon_client.ts";
 import type { World } from "../world.ts";
 
 export async function checkTwoNodePeer(
@@ -15,9 +15,9 @@ export async function checkTwoNodePeer(
   given: ParsedArgs,
   world: World,
 ): Promise<readonly Problem[]> {
-  if (config === null || config.nodes.length < 2 || isPair(config)) return [];
+  if (config === null || config.nodes.length < 2 || isTwoNodeCluster(config)) return [];
   // The file is also checked before hb has started.
-  const status = await askStatus(given, world);
+  const status = await fetchDaemonStatus(given, world);
   const peer = status.ok ? status.value.snapshot.revisions?.twoNodePeer : undefined;
   const index = config.nodes.findIndex(({ name }) => name === peer);
   if (peer === undefined || index < 0) return [];

@@ -2,10 +2,10 @@
 import type { ParsedConfig, Problem } from "../../config/mod.ts";
 import { scanUnits } from "../../daemon/mod.ts";
 import {
-  metaOf,
-  NO_WISHES,
+  configPartsByName,
+  effectiveMeta,
+  NO_OVERRIDES,
   type NodeName,
-  partsOf,
   type ResourceId,
   singleInstanceResources,
   startsAtBoot,
@@ -20,10 +20,11 @@ export async function checkEnabledUnits(
   { runTool }: Pick<World, "runTool">,
 ): Promise<readonly Problem[]> {
   if (config === null) return [];
-  const [watched, parts] = [singleInstanceResources(config, node), partsOf(config)];
+  const [watched, parts] = [singleInstanceResources(config, node), configPartsByName(config)];
   const isManaged = (id: ResourceId): boolean => {
     const part = parts.get(id);
-    return part !== undefined && metaOf(part, config.defaults, NO_WISHES).managed !== false;
+    return part !== undefined &&
+      effectiveMeta(part, config.defaults, NO_OVERRIDES).managed !== false;
   };
   const found = await scanUnits(config.resources, runTool);
   // Ignore a failed query, because systemd does not run during an image build. The daemon logs such

@@ -1,7 +1,7 @@
 /** Waits for the stop of the resources that a configuration change has removed. */
-import { type ClusterState, type Millis, stripNumber } from "../../model/mod.ts";
+import { type ClusterState, type Millis, stripInstanceSuffix } from "../../model/mod.ts";
 import type { ParsedArgs } from "../command.ts";
-import { askPicture, askStatus, fail } from "../daemon_client.ts";
+import { fetchClusterState, fetchDaemonStatus, reportFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { IdleWatch } from "../control/pending_work.ts";
 import type { World } from "../world.ts";
@@ -17,9 +17,12 @@ export async function awaitRemoval(
 ): Promise<ExitCode> {
   const watch = new IdleWatch(removed, world.now());
   for (;; await world.pause(POLL)) {
-    const [status, picture] = [await askStatus(given, world), await askPicture(given, world)];
-    if (!status.ok) return fail(status.problem, world);
-    if (!picture.ok) return fail(picture.problem, world);
+    const [status, picture] = [
+      await fetchDaemonStatus(given, world),
+      await fetchClusterState(given, world),
+    ];
+    if (!status.ok) return reportFailure(status.problem, world);
+    if (!picture.ok) return reportFailure(picture.problem, world);
     const active = activeIn(picture.value, removed);
     if (active.length === 0) return ExitCode.done;
     const places = active.map(({ id, node }) => `${id} on ${node}`).join(", ");
@@ -36,7 +39,7 @@ export async function awaitRemoval(
       const text = isIdle
         ? `Cannot stop removed resources: ${places}. Stop them manually, then run: hb cleanup`
         : `Removed resources have not stopped yet: ${places}. Check their progress with hb status`;
-      return fail({ code: ExitCode.couldNot, text }, world);
+      return reportFailure({ code: ExitCode.couldNot, text }, world);
     }
   }
 }
@@ -44,6 +47,8 @@ export async function awaitRemoval(
 const activeIn = (picture: ClusterState | null, names: readonly string[]) =>
   (picture?.nodes ?? []).flatMap(({ name: node, resources }) =>
     Object.entries(resources ?? {}).flatMap(([id, { state, busy }]) =>
-      state !== "stopped" && names.includes(stripNumber(id)) ? [{ id, node, state, busy }] : []
+      state !== "stopped" && names.includes(stripInstanceSuffix(id))
+        ? [{ id, node, state, busy }]
+        : []
     )
   );

@@ -9,37 +9,37 @@ import {
 } from "../../config/mod.ts";
 import { nodesLacking } from "../../model/mod.ts";
 import {
-  type ChangeRequest,
+  type ConfigChangeRequest,
   describeTwoNodePeer,
-  isRejected,
+  isTrialRejected,
   type Snapshot,
 } from "../../engine/node/mod.ts";
 import { listOf, type StatusDocument } from "../../views/status/mod.ts";
 import { newAgentWarnings } from "../check/agent_warnings.ts";
-import { timeoutOf, WAITING } from "../control/await_effect.ts";
-import { checkAgainst, RUNNING } from "../check/against.ts";
+import { parseTimeoutOption, WAIT_OPTIONS } from "../control/await_effect.ts";
+import { AGAINST_RUNNING, checkAgainst } from "../check/against.ts";
 import { printTrials, warnNotTried, warnOfUntried } from "./check_trials.ts";
-import type { Option, ParsedArgs } from "../command.ts";
+import type { CommandOption, ParsedArgs } from "../command.ts";
 import { commitChange, type CommitResult } from "./commit_change.ts";
-import { askConfig, askStatus, fail } from "../daemon_client.ts";
+import { fetchConfigText, fetchDaemonStatus, reportFailure } from "../daemon_client.ts";
 import { CHECK_OPTION, ExitCode } from "../exit_code.ts";
 import { newFenceConflicts } from "./fence_guard.ts";
-import { inSeconds } from "../format.ts";
+import { formatElapsed } from "../format.ts";
 import type { World } from "../world.ts";
 
 /** The --force option of the commands that can change the health check of a running resource. */
-export const FORCE_CHECKS: Option = {
+export const FORCE_CHECKS: CommandOption = {
   name: "force",
   help: "Accept a new or changed health check that does not pass",
 };
 
-export const CHANGE_OPTIONS: readonly Option[] = [
+export const CHANGE_OPTIONS: readonly CommandOption[] = [
   { name: "dry-run", help: "Show the changes and resulting actions without applying them" },
   CHECK_OPTION,
-  ...WAITING.filter(({ name }) => name !== "no-wait"),
+  ...WAIT_OPTIONS.filter(({ name }) => name !== "no-wait"),
 ];
 
-export interface Change {
+export interface ConfigChange {
   /** Completes "Cannot …", for example "set defaults.stickiness". It contains no secret. */
   readonly what: string;
   readonly edit: ConfigEdit;
@@ -72,12 +72,12 @@ interface Prepared {
  * commits first, the edit is repeated on the new text.
  */
 export async function changeConfig(
-  change: Change,
+  change: ConfigChange,
   given: ParsedArgs,
   world: World,
 ): Promise<number> {
   const { what, force = false, withoutQuorum = false } = change;
-  const timeout = timeoutOf(given, world);
+  const timeout = parseTimeoutOption(given, world);
   if (timeout === null) return ExitCode.usage;
   const id = hashOfText(world.randomBytes(16).join());
   const login = world.environment("SUDO_USER") || null;
@@ -85,8 +85,8 @@ export async function changeConfig(
   let edited: Prepared & { readonly base: string } | undefined;
   let start: number | undefined;
   for (;;) {
-    const before = await askConfig(given, world, "loaded");
-    if (!before.ok) return fail(before.problem, world);
+    const before = await fetchConfigText(given, world, "loaded");
+    if (!before.ok) return reportFailure(before.problem, world);
     const base = hashOfText(before.value);
     if (edited?.base !== base) {
       if (edited !== undefined) {
@@ -104,7 +104,7 @@ export async function changeConfig(
     start ??= world.now();
     const { text, checks, removedResources, document, previewStatus } = edited;
     const olderNodes = nodesLacking("checkTrials", document.snapshot.nodes);
-    const request: ChangeRequest = {
+    const request: ConfigChangeRequest = {
       ...{ id, base, text, what, login, force, withoutQuorum },
       // An older daemon refuses these fields.
       ...forceChecks && !olderNodes.includes(document.madeBy) && { forceChecks },
@@ -133,7 +133,7 @@ export async function changeConfig(
 
 /** Returns the exit status if there is nothing to send to the nodes. */
 async function prepare(
-  change: Change,
+  change: ConfigChange,
   before: string,
   given: ParsedArgs,
   world: World,
@@ -159,8 +159,8 @@ async function prepare(
     world.complain(`Cannot apply ${file}: fix the errors above; nothing was changed`);
     return ExitCode.badConfig;
   }
-  const status = await askStatus(given, world);
-  if (!status.ok) return fail(status.problem, world);
+  const status = await fetchDaemonStatus(given, world);
+  if (!status.ok) return reportFailure(status.problem, world);
   const overwrites = force && !given.flags.has("check");
   if (before === text && !overwrites && isConverged(status.value.snapshot)) {
     world.print("No changes: this configuration is already active on all online nodes");
@@ -174,7 +174,7 @@ async function prepare(
     world,
   );
   warnings.forEach((problem) => world.complain(formatProblem(problem)));
-  const compared = await checkAgainst(config, RUNNING, given, world, withoutQuorum);
+  const compared = await checkAgainst(config, AGAINST_RUNNING, given, world, withoutQuorum);
   const checks = previous.config === null ? [] : changedChecks(previous.config, config);
   const remaining = new Set(config.resources.map(({ id }) => id));
   const removedResources =
@@ -198,7 +198,9 @@ function reportDryRun(
 ): ExitCode | null {
   if (result.kind === "validated" || result.kind === "active") return null;
   const { trials = [], why } = result;
-  if (trials.some(({ results }) => results.some(isRejected))) return report(what, result, 0, world);
+  if (trials.some(({ results }) => results.some(isTrialRejected))) {
+    return report(what, result, 0, world);
+  }
   if (trials.length === 0) warnNotTried(checks, why, world);
   else world.complain(`Warning: ${why}`);
   return null;
@@ -212,7 +214,7 @@ function report(what: string, result: CommitResult, elapsed: number, world: Worl
   switch (result.kind) {
     case "active":
       world.print([
-        `The configuration is active on ${listOf(result.online)} after ${inSeconds(elapsed)} ` +
+        `The configuration is active on ${listOf(result.online)} after ${formatElapsed(elapsed)} ` +
         `(revision ${result.number})`,
         ...result.offline.map((name) => `${name} is offline and will receive it after rejoining`),
       ].join("; "));

@@ -1,9 +1,9 @@
 /** Submits one configuration transaction to the daemon and waits for its outcome. */
-import { jsonBytes, type Millis, type NodeName, REQUEST_BYTES } from "../../model/mod.ts";
-import type { ChangeRequest, NodeTrials, Snapshot } from "../../engine/node/mod.ts";
+import { jsonBytes, MAX_REQUEST_BYTES, type Millis, type NodeName } from "../../model/mod.ts";
+import type { ConfigChangeRequest, NodeTrials, Snapshot } from "../../engine/node/mod.ts";
 import { cannotBeRunning, CHANGE_PATH, listOf } from "../../views/status/mod.ts";
 import type { ParsedArgs } from "../command.ts";
-import { askStatus, problemIn, socketOf } from "../daemon_client.ts";
+import { controlSocketPath, errorReasonOf, fetchDaemonStatus } from "../daemon_client.ts";
 import type { World } from "../world.ts";
 
 const POLL: Millis = 25;
@@ -30,17 +30,17 @@ type Outcome =
 type Progress = Outcome & { readonly isFinal: boolean };
 
 export async function commitChange(
-  request: ChangeRequest,
+  request: ConfigChangeRequest,
   deadline: Millis,
   given: ParsedArgs,
   world: World,
 ): Promise<CommitResult> {
-  if (jsonBytes(request) > REQUEST_BYTES) {
+  if (jsonBytes(request) > MAX_REQUEST_BYTES) {
     const why = "the file is too large for a command (about 64 KiB). Copy it to each host and " +
       "run: systemctl reload hb";
     return { kind: "refused", why };
   }
-  const answer = await world.request(socketOf(given, world), "POST", CHANGE_PATH, request);
+  const answer = await world.request(controlSocketPath(given, world), "POST", CHANGE_PATH, request);
   if (!answer.ok) return { kind: "unknown", why: answer.problem.why };
   const { status } = answer.value;
   if (status === 400 || status === 404 || status === 405) {
@@ -49,11 +49,11 @@ export async function commitChange(
     return { kind: "refused", why };
   }
   if (status !== 200) {
-    return { kind: status < 500 ? "refused" : "unknown", why: problemIn(answer.value) };
+    return { kind: status < 500 ? "refused" : "unknown", why: errorReasonOf(answer.value) };
   }
   let committed: number | null = null;
   for (;;) {
-    const document = await askStatus(given, world);
+    const document = await fetchDaemonStatus(given, world);
     if (!document.ok) {
       const why = document.problem.text;
       return committed === null

@@ -1,13 +1,16 @@
 /** `hb config`: prints the active configuration of the local daemon. */
 import { printConfig, redactConfig } from "../../config/mod.ts";
 import { type ClusterConfig, nodeName } from "../../model/mod.ts";
-import { askAgents } from "../check/agent_metadata.ts";
-import type { Command, Option } from "../command.ts";
-import { configInForce } from "../config_file.ts";
-import { fail, SOCKET } from "../daemon_client.ts";
+import { queryAgentMetadata } from "../check/agent_metadata.ts";
+import type { Command, CommandOption } from "../command.ts";
+import { fetchActiveConfig } from "../config_file.ts";
+import { reportFailure, SOCKET_OPTION } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 
-export const SECRETS: Option = { name: "secrets", help: "Print secrets instead of redacting them" };
+export const SECRETS_OPTION: CommandOption = {
+  name: "secrets",
+  help: "Print secrets instead of redacting them",
+};
 
 export const config: Command = {
   name: "config",
@@ -22,23 +25,24 @@ export const config: Command = {
     "hb help config KEY describes one key. hb help config and man cluster.toml describe all\n" +
     "keys.",
   examples: [{ args: "", purpose: "Print the configuration with secrets redacted" }],
-  options: [SECRETS, SOCKET],
+  options: [SECRETS_OPTION, SOCKET_OPTION],
   run: async (given, world) => {
-    const inForce = await configInForce(given, world);
-    if (!inForce.ok) return fail(inForce.problem, world);
-    const config = inForce.value;
+    const active = await fetchActiveConfig(given, world);
+    if (!active.ok) return reportFailure(active.problem, world);
+    const config = active.value;
     if (config === null) {
       const why = "this version of hb cannot parse it; use the same version as the daemon";
-      return fail(
+      return reportFailure(
         { code: ExitCode.couldNot, text: `Cannot print the active configuration: ${why}` },
         world,
       );
     }
     const facts = world.hostFacts(config.keysFile);
-    const told = given.flags.has("secrets")
-      ? config
-      : redactConfig(config, await askAgents(config, nodeName(world.hostname()), facts, world));
-    world.print(configLines(told));
+    const printed = given.flags.has("secrets") ? config : redactConfig(
+      config,
+      await queryAgentMetadata(config, nodeName(world.hostname()), facts, world),
+    );
+    world.print(configLines(printed));
     return ExitCode.done;
   },
 };

@@ -1,11 +1,11 @@
 /** `hb config edit`: changes the active configuration in a text editor. */
 import { formatProblem, parseConfig } from "../../config/mod.ts";
-import type { Draft } from "../../host/mod.ts";
+import type { EditorDraft } from "../../host/mod.ts";
 import { ok, refuse } from "../../base/mod.ts";
 import { CHANGE_OPTIONS, changeConfig, FORCE_CHECKS } from "./change_config.ts";
 import type { Command, ParsedArgs } from "../command.ts";
-import { SECRETS } from "./config.ts";
-import { askConfig, fail } from "../daemon_client.ts";
+import { SECRETS_OPTION } from "./config.ts";
+import { fetchConfigText, reportFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { printDiff } from "./unified_diff.ts";
 import type { World } from "../world.ts";
@@ -26,13 +26,13 @@ export const configEdit: Command = {
   examples: [{ args: "", purpose: "Edit the configuration" }],
   options: [
     { name: "yes", help: "Apply the edit without confirmation" },
-    SECRETS,
+    SECRETS_OPTION,
     FORCE_CHECKS,
     ...CHANGE_OPTIONS,
   ],
   run: async (given, world) => {
-    const active = await askConfig(given, world, "loaded");
-    if (!active.ok) return fail(active.problem, world);
+    const active = await fetchConfigText(given, world, "loaded");
+    if (!active.ok) return reportFailure(active.problem, world);
     const created = await world.createDraft("cluster.toml", active.value);
     if (!created.ok) {
       world.complain(`Cannot create a temporary file: ${created.problem}`);
@@ -52,7 +52,7 @@ export const configEdit: Command = {
 };
 
 async function editAndApply(
-  draft: Draft,
+  draft: EditorDraft,
   original: string,
   given: ParsedArgs,
   world: World,

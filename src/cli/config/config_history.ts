@@ -2,18 +2,23 @@
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { CHANGE_OPTIONS, changeConfig, FORCE_CHECKS } from "./change_config.ts";
 import type { Command, ParsedArgs } from "../command.ts";
-import { SECRETS } from "./config.ts";
-import { askConfig, fail, type Failure, SOCKET } from "../daemon_client.ts";
+import { SECRETS_OPTION } from "./config.ts";
+import {
+  type CommandFailure,
+  fetchConfigText,
+  reportFailure,
+  SOCKET_OPTION,
+} from "../daemon_client.ts";
 import { formatMoment } from "../inspect/event_file.ts";
-import { ExitCode, misused } from "../exit_code.ts";
+import { ExitCode, reportUsageError } from "../exit_code.ts";
 import { jsonLines } from "../format.ts";
 import { inColumns } from "../help/help.ts";
 import {
-  askHistory,
-  askRevision,
-  type History,
+  type ConfigHistory,
+  fetchConfigHistory,
+  fetchRevision,
   isRevisionLabel,
-  missingIn,
+  missingRevisionRanges,
   TRY_ANOTHER_NODE,
 } from "./revisions.ts";
 import { type NamedText, printDiff } from "./unified_diff.ts";
@@ -27,10 +32,10 @@ export const configHistory: Command = {
     "Each node stores the last 100 revisions that it loaded, up to 16 MiB. The list starts with\n" +
     "the oldest and names the revisions that this node lacks, for example because it was offline.",
   examples: [{ args: "", purpose: "Show who changed the configuration, and when" }],
-  options: [{ name: "json", help: "Print the history as JSON" }, SOCKET],
+  options: [{ name: "json", help: "Print the history as JSON" }, SOCKET_OPTION],
   run: async (given, world) => {
-    const history = await askHistory(given, world);
-    if (!history.ok) return fail(history.problem, world);
+    const history = await fetchConfigHistory(given, world);
+    if (!history.ok) return reportFailure(history.problem, world);
     const revisions = history.value.entries.map(({ label, superseded, revision }) => ({
       label,
       ...revision,
@@ -38,14 +43,14 @@ export const configHistory: Command = {
     }));
     world.print(
       given.flags.has("json")
-        ? jsonLines({ revisions, missing: missingIn(history.value) })
+        ? jsonLines({ revisions, missing: missingRevisionRanges(history.value) })
         : historyLines(history.value),
     );
     return ExitCode.done;
   },
 };
 
-function historyLines(history: History): readonly string[] {
+function historyLines(history: ConfigHistory): readonly string[] {
   if (history.entries.length === 0) return ["No revisions are stored on this node"];
   const rows = history.entries.map(({ label, superseded, revision: { when, who, node, what } }) => [
     label,
@@ -54,7 +59,9 @@ function historyLines(history: History): readonly string[] {
     node,
     superseded ? `${what} (superseded by a conflicting change)` : what,
   ]);
-  const missing = missingIn(history).map(({ from, to }) => from === to ? from : `${from}-${to}`);
+  const missing = missingRevisionRanges(history).map(({ from, to }) =>
+    from === to ? from : `${from}-${to}`
+  );
   return [
     ...inColumns([["REV", "TIME", "USER", "NODE", "CHANGE"], ...rows]).map((row) =>
       row.trimStart()
@@ -80,41 +87,41 @@ export const configDiff: Command = {
     { args: "4", purpose: "Show all changes since revision 4" },
     { args: "4 5", purpose: "Show the change that revision 5 made" },
   ],
-  options: [SECRETS, SOCKET],
+  options: [SECRETS_OPTION, SOCKET_OPTION],
   run: async (given, world) => {
     const { operands } = given;
     const invalid = operands.find((word) =>
       !isRevisionLabel(word) && word !== "active" && word !== "file"
     );
     if (invalid !== undefined) {
-      return misused(
+      return reportUsageError(
         "config diff",
         `expected a revision number, active or file, not "${invalid}"`,
         world,
       );
     }
     const [from = "active", to = operands.length === 0 ? "file" : "active"] = operands;
-    const history = await askHistory(given, world);
-    if (!history.ok) return fail(history.problem, world);
+    const history = await fetchConfigHistory(given, world);
+    if (!history.ok) return reportFailure(history.problem, world);
     const before = await readOperand(from, history.value, given, world);
-    if (!before.ok) return fail(before.problem, world);
+    if (!before.ok) return reportFailure(before.problem, world);
     const after = await readOperand(to, history.value, given, world);
-    if (!after.ok) return fail(after.problem, world);
+    if (!after.ok) return reportFailure(after.problem, world);
     return await printDiff(before.value, after.value, given, world);
   },
 };
 
 async function readOperand(
   operand: string,
-  history: History,
+  history: ConfigHistory,
   given: ParsedArgs,
   world: World,
-): Promise<Result<NamedText, Failure>> {
+): Promise<Result<NamedText, CommandFailure>> {
   if (operand === "active") {
-    const text = await askConfig(given, world);
+    const text = await fetchConfigText(given, world);
     return text.ok ? ok({ name: "active configuration", text: text.value }) : text;
   }
-  if (operand !== "file") return await askRevision(operand, history, given, world);
+  if (operand !== "file") return await fetchRevision(operand, history, given, world);
   const text = await world.readFile(history.file);
   return text.ok
     ? ok({ name: history.file, text: text.value })
@@ -137,18 +144,25 @@ export const configRollback: Command = {
   run: async (given, world) => {
     const [typed] = given.operands;
     if (typed !== undefined && !isRevisionLabel(typed)) {
-      return misused("config rollback", `expected a revision number, not "${typed}"`, world);
+      return reportUsageError(
+        "config rollback",
+        `expected a revision number, not "${typed}"`,
+        world,
+      );
     }
-    const original = await askConfig(given, world, "loaded");
-    if (!original.ok) return fail(original.problem, world);
-    const history = await askHistory(given, world);
-    if (!history.ok) return fail(history.problem, world);
+    const original = await fetchConfigText(given, world, "loaded");
+    if (!original.ok) return reportFailure(original.problem, world);
+    const history = await fetchConfigHistory(given, world);
+    if (!history.ok) return reportFailure(history.problem, world);
     const label = typed === undefined ? parentLabel(history.value) : ok(typed);
     if (!label.ok) {
-      return fail({ code: ExitCode.couldNot, text: `Cannot roll back: ${label.problem}` }, world);
+      return reportFailure(
+        { code: ExitCode.couldNot, text: `Cannot roll back: ${label.problem}` },
+        world,
+      );
     }
-    const target = await askRevision(label.value, history.value, given, world);
-    if (!target.ok) return fail(target.problem, world);
+    const target = await fetchRevision(label.value, history.value, given, world);
+    if (!target.ok) return reportFailure(target.problem, world);
     const { name, text } = target.value;
     world.print(`Rollback target: ${name}`);
     return await changeConfig(
@@ -170,7 +184,7 @@ export const configRollback: Command = {
  * Finds the parent of the latest revision by its digest. The previous entry may be an older
  * ancestor, and a rollback to it would also undo the changes that this node missed.
  */
-function parentLabel({ entries }: History): Result<string, string> {
+function parentLabel({ entries }: ConfigHistory): Result<string, string> {
   const latest = entries.at(-1)?.revision;
   if (latest === undefined || latest.parent === null) return refuse("there is no earlier revision");
   const parent = entries.slice(0, -1).findLast(({ revision }) => revision.digest === latest.parent);

@@ -4,15 +4,15 @@ import {
   CONSTRAINT_KINDS,
   inSequence,
   isConstraint,
-  listObjects,
+  listConfigObjects,
   removeObjects,
-  setTyped,
+  setValueFromInput,
   tomlValue,
 } from "../../config/mod.ts";
 import { ok, refuse } from "../../base/mod.ts";
 import type { Command, ParsedArgs } from "../command.ts";
-import { askConfig, fail, SOCKET } from "../daemon_client.ts";
-import { editCommand, type Prepared, setOption, withSettings } from "./edit_command.ts";
+import { fetchConfigText, reportFailure, SOCKET_OPTION } from "../daemon_client.ts";
+import { defineEditCommand, type PreparedEdit, setOption, withSetOptions } from "./edit_command.ts";
 import { ExitCode } from "../exit_code.ts";
 import { jsonLines } from "../format.ts";
 import { inColumns } from "../help/help.ts";
@@ -24,7 +24,7 @@ const OPERANDS = {
   order: ["first", "then", "-then-"],
 } as const;
 
-function prepareConstraint(given: ParsedArgs): Prepared {
+function prepareConstraint(given: ParsedArgs): PreparedEdit {
   const { operands: [word, first = "", second, extra], values } = given;
   const kind = CONSTRAINT_KINDS.find((each) => each === word);
   if (kind === undefined) return refuse(`expected location, colocation or order, not ${word}`);
@@ -52,12 +52,12 @@ function prepareConstraint(given: ParsedArgs): Prepared {
   };
   const edits = [
     addObject(kind, table),
-    score === null ? ok : setTyped([kind, name, "score"], score),
+    score === null ? ok : setValueFromInput([kind, name, "score"], score),
   ];
-  return withSettings(inSequence(edits), kind, name, given);
+  return withSetOptions(inSequence(edits), kind, name, given);
 }
 
-export const constraintAdd: Command = editCommand({
+export const constraintAdd: Command = defineEditCommand({
   name: "constraint add",
   operands: "KIND TARGET…",
   takesScores: true,
@@ -81,7 +81,7 @@ export const constraintAdd: Command = editCommand({
   prepare: prepareConstraint,
 });
 
-export const constraintRemove: Command = editCommand({
+export const constraintRemove: Command = defineEditCommand({
   name: "constraint remove",
   operands: "CONSTRAINT…",
   summary: "Remove constraints",
@@ -99,11 +99,11 @@ export const constraintList: Command = {
     "A constraint without a name in cluster.toml has a generated name. hb constraint remove\n" +
     "and hb set accept both. Bans are not part of the file; hb status shows them.",
   examples: [{ args: "", purpose: "List the constraints of the active configuration" }],
-  options: [{ name: "json", help: "Print JSON" }, SOCKET],
+  options: [{ name: "json", help: "Print JSON" }, SOCKET_OPTION],
   run: async (given, world) => {
-    const text = await askConfig(given, world);
-    if (!text.ok) return fail(text.problem, world);
-    const constraints = listObjects(text.value).filter(isConstraint)
+    const text = await fetchConfigText(given, world);
+    if (!text.ok) return reportFailure(text.problem, world);
+    const constraints = listConfigObjects(text.value).filter(isConstraint)
       .map(({ kind, name, table: { name: _, ...settings } }) => ({ name, kind, settings }));
     const rows = constraints.map(({ name, kind, settings }) => [
       name,

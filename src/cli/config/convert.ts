@@ -2,10 +2,10 @@
 import {
   agentsInScripts,
   type Conversion,
-  convert,
-  convertible,
-  type OldFile,
-  type Remark,
+  type ConversionRemark,
+  convertConfigFiles,
+  convertibleFileNames,
+  type InputFile,
 } from "../../interop/convert/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import type { Command } from "../command.ts";
@@ -42,7 +42,7 @@ export const convertFiles: Command = {
       return ExitCode.couldNot;
     }
     const agents = await findAgents(agentsInScripts(files.value), world);
-    const made = convert(files.value, world.randomBytes, world.hostFacts(""), agents);
+    const made = convertConfigFiles(files.value, world.randomBytes, world.hostFacts(""), agents);
     const directory = given.values.get("output");
     if (made.config === "") {
       world.complain(made.open);
@@ -52,14 +52,14 @@ export const convertFiles: Command = {
     const problem = directory === undefined
       ? null
       : await write(made, directory, given.flags.has("force"), world);
-    const told = made.remarks.filter(({ fate }) => fate !== "needless");
+    const remarks = made.remarks.filter(({ fate }) => fate !== "needless");
     const unwritten = directory === undefined ? made.attachments : [];
     const open = [
       ...made.open,
       ...unwritten.map(({ path }) => `The cluster also needs ${path}; add -o DIR to generate it`),
     ];
-    const said = [...told.map(formatRemark), ...open];
-    if (said.length > 0) world.complain(said);
+    const messages = [...remarks.map(formatRemark), ...open];
+    if (messages.length > 0) world.complain(messages);
     if (problem !== null) {
       world.complain(problem);
       return ExitCode.couldNot;
@@ -103,23 +103,23 @@ async function write(
 
 const baseName = (path: string): string => path.slice(path.lastIndexOf("/") + 1);
 
-const WORDS = { changed: "changed", left: "to be decided", refused: "error" } as const;
+const FATE_LABELS = { changed: "changed", left: "to be decided", refused: "error" } as const;
 
-function formatRemark({ statement, fate, text }: Remark): string {
+function formatRemark({ statement, fate, text }: ConversionRemark): string {
   const { file, line, column } = statement;
-  const word = fate === "needless" ? "not needed" : WORDS[fate];
+  const word = fate === "needless" ? "not needed" : FATE_LABELS[fate];
   return `${file}:${line}:${column}: ${word}: ${statement.text}: ${text}`;
 }
 
 async function readAll(
   paths: readonly string[],
   world: World,
-): Promise<Result<readonly OldFile[], string>> {
-  const files: OldFile[] = [];
+): Promise<Result<readonly InputFile[], string>> {
+  const files: InputFile[] = [];
   for (const path of paths) {
     const directory = path.replace(/(?<=.)\/+$/, "");
     const names = await world.namesIn(directory);
-    const inside = names.ok ? convertible(names.value) : [];
+    const inside = names.ok ? convertibleFileNames(names.value) : [];
     if (names.ok && inside.length === 0) {
       return refuse(
         `Cannot convert ${path}: the directory contains no ha.cf, haresources, authkeys, cib.xml, ` +

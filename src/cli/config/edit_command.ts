@@ -4,38 +4,40 @@ import {
   type ConfigEdit,
   inSequence,
   type ObjectKind,
-  setTyped,
+  setValueFromInput,
   type TomlTable,
 } from "../../config/mod.ts";
 import { ok, readPairs, refuse, type Result } from "../../base/mod.ts";
 import { CHANGE_OPTIONS, changeConfig } from "./change_config.ts";
-import type { Command, Option, ParsedArgs } from "../command.ts";
-import { misused } from "../exit_code.ts";
+import type { Command, CommandOption, ParsedArgs } from "../command.ts";
+import { reportUsageError } from "../exit_code.ts";
 
 /** An edit that is ready to apply, or a usage error. */
-export type Prepared = Result<ConfigEdit, string>;
+export type PreparedEdit = Result<ConfigEdit, string>;
 
 interface EditCommand extends Omit<Command, "run"> {
   /** The number of operands that identify the change in the history. Later ones may be secret. */
   readonly publicOperands?: number;
-  readonly prepare: (given: ParsedArgs) => Prepared;
+  readonly prepare: (given: ParsedArgs) => PreparedEdit;
 }
 
-export const editCommand = ({ prepare, publicOperands, ...command }: EditCommand): Command => ({
+export const defineEditCommand = (
+  { prepare, publicOperands, ...command }: EditCommand,
+): Command => ({
   ...command,
   details: `${command.details}\n\n` +
     "This command edits cluster.toml on all nodes, like hb apply, and requires root.",
   options: [...command.options, ...CHANGE_OPTIONS],
   run: (given, world) => {
     const edit = prepare(given);
-    if (!edit.ok) return misused(command.name, edit.problem, world);
+    if (!edit.ok) return reportUsageError(command.name, edit.problem, world);
     const [noun, verb] = command.name.split(" ");
     const what = [verb, noun, ...given.operands.slice(0, publicOperands)].join(" ");
     return changeConfig({ what, edit: edit.value }, given, world);
   },
 });
 
-export const setOption = (table: string): Option => ({
+export const setOption = (table: string): CommandOption => ({
   name: "set",
   value: "KEY=VALUE",
   many: true,
@@ -61,27 +63,27 @@ function readKeyValues(
 }
 
 /** Runs `edit`, and then applies the --set options to the named object. */
-export function withSettings(
+export function withSetOptions(
   edit: ConfigEdit,
   kind: ObjectKind,
   name: string,
   given: ParsedArgs,
-): Prepared {
+): PreparedEdit {
   const pairs = readKeyValues(given.lists.get("set") ?? [], "--set option");
   if (!pairs.ok) return pairs;
   if (pairs.value.has("name")) return refuse("--set cannot change the name");
   const settings = [...pairs.value].map(([key, value]) =>
-    setTyped([kind, name, ...key.split(".")], value)
+    setValueFromInput([kind, name, ...key.split(".")], value)
   );
   return ok(inSequence([edit, ...settings]));
 }
 
 /** Reads the operands NAME AGENT [PARAM=VALUE…]. */
-export function addWithAgent(kind: "resource" | "fence", given: ParsedArgs): Prepared {
+export function prepareAddWithAgent(kind: "resource" | "fence", given: ParsedArgs): PreparedEdit {
   const [name = "", agent = "", ...words] = given.operands;
   if (/^[\w-]+=/.test(agent)) return refuse("the name and the agent must precede the parameters");
   const pairs = readKeyValues(words, "parameter");
   if (!pairs.ok) return pairs;
   const params: TomlTable = words.length === 0 ? {} : { params: Object.fromEntries(pairs.value) };
-  return withSettings(addObject(kind, { name, agent, ...params }), kind, name, given);
+  return withSetOptions(addObject(kind, { name, agent, ...params }), kind, name, given);
 }

@@ -2,9 +2,9 @@
 import { removeObjects } from "../../config/mod.ts";
 import { ok } from "../../base/mod.ts";
 import type { Command } from "../command.ts";
-import { addWithAgent, editCommand, setOption } from "./edit_command.ts";
+import { defineEditCommand, prepareAddWithAgent, setOption } from "./edit_command.ts";
 
-export const fenceAdd: Command = editCommand({
+export const fenceAdd: Command = defineEditCommand({
   name: "fence add",
   operands: "NAME AGENT [PARAM…]",
   publicOperands: 1,
@@ -24,10 +24,10 @@ export const fenceAdd: Command = editCommand({
     },
   ],
   options: [setOption("fence")],
-  prepare: (given) => addWithAgent("fence", given),
+  prepare: (given) => prepareAddWithAgent("fence", given),
 });
 
-export const fenceRemove: Command = editCommand({
+export const fenceRemove: Command = defineEditCommand({
   name: "fence remove",
   operands: "DEVICE…",
   summary: "Remove fence devices",

@@ -3,7 +3,7 @@ import {
   addClone,
   addToGroup,
   type ConfigEdit,
-  dissolve,
+  dissolveContainer,
   inSequence,
   removeClone,
   removeFromGroup,
@@ -11,23 +11,27 @@ import {
 } from "../../config/mod.ts";
 import { ok, refuse } from "../../base/mod.ts";
 import { FORCE_CHECKS } from "./change_config.ts";
-import type { Command, Option, ParsedArgs } from "../command.ts";
+import type { Command, CommandOption, ParsedArgs } from "../command.ts";
 import {
-  addWithAgent,
-  editCommand,
-  type Prepared,
+  defineEditCommand,
+  prepareAddWithAgent,
+  type PreparedEdit,
   setOption,
-  withSettings,
+  withSetOptions,
 } from "./edit_command.ts";
 
-const POSITION: readonly Option[] = [
+const POSITION: readonly CommandOption[] = [
   { name: "before", value: "RESOURCE", help: "Insert before this member of the group" },
   { name: "after", value: "RESOURCE", help: "Insert after this member (default: the last)" },
 ];
 
-const PROMOTABLE: Option = { name: "promotable", help: "Create a promotable clone" };
+const PROMOTABLE: CommandOption = { name: "promotable", help: "Create a promotable clone" };
 
-function joinGroup(group: string, members: readonly string[], { values }: ParsedArgs): Prepared {
+function joinGroup(
+  group: string,
+  members: readonly string[],
+  { values }: ParsedArgs,
+): PreparedEdit {
   const [before, after] = [values.get("before"), values.get("after")];
   return before !== undefined && after !== undefined
     ? refuse("specify either --before or --after")
@@ -38,7 +42,7 @@ const cloneOf = (of: string, name: string, { flags }: ParsedArgs): ConfigEdit =>
   addClone(name, of, flags.has("promotable") ? { promotable: true } : {});
 
 /** Puts a new resource into the group or clone that the options request. */
-function addToParent(name: string, given: ParsedArgs): Prepared {
+function addToParent(name: string, given: ParsedArgs): PreparedEdit {
   const { flags, values } = given;
   const group = values.get("group");
   const isCloned = flags.has("clone") || flags.has("promotable");
@@ -53,7 +57,7 @@ function addToParent(name: string, given: ParsedArgs): Prepared {
   return ok(isCloned ? cloneOf(name, `${name}-clone`, given) : ok);
 }
 
-export const resourceAdd: Command = editCommand({
+export const resourceAdd: Command = defineEditCommand({
   name: "resource add",
   operands: "NAME AGENT [PARAM…]",
   publicOperands: 1,
@@ -74,14 +78,14 @@ export const resourceAdd: Command = editCommand({
     PROMOTABLE,
   ],
   prepare: (given) => {
-    const resource = addWithAgent("resource", given);
+    const resource = prepareAddWithAgent("resource", given);
     if (!resource.ok) return resource;
     const parent = addToParent(given.operands[0] ?? "", given);
     return parent.ok ? ok(inSequence([resource.value, parent.value])) : parent;
   },
 });
 
-export const resourceRemove: Command = editCommand({
+export const resourceRemove: Command = defineEditCommand({
   name: "resource remove",
   operands: "RESOURCE…",
   summary: "Stop resources and remove them",
@@ -94,7 +98,7 @@ export const resourceRemove: Command = editCommand({
   prepare: ({ operands }) => ok(removeObjects(operands, ["resource", "group", "clone"])),
 });
 
-export const groupAdd: Command = editCommand({
+export const groupAdd: Command = defineEditCommand({
   name: "group add",
   operands: "GROUP RESOURCE…",
   summary: "Create a group, or add resources to it",
@@ -109,11 +113,11 @@ export const groupAdd: Command = editCommand({
   prepare: (given) => {
     const [group = "", ...members] = given.operands;
     const joined = joinGroup(group, members, given);
-    return joined.ok ? withSettings(joined.value, "group", group, given) : joined;
+    return joined.ok ? withSetOptions(joined.value, "group", group, given) : joined;
   },
 });
 
-export const groupRemove: Command = editCommand({
+export const groupRemove: Command = defineEditCommand({
   name: "group remove",
   operands: "GROUP [RESOURCE…]",
   summary: "Ungroup all or some members of a group",
@@ -126,10 +130,12 @@ export const groupRemove: Command = editCommand({
   ],
   options: [],
   prepare: ({ operands: [group = "", ...members] }) =>
-    ok(members.length === 0 ? dissolve(group, ["group"]) : removeFromGroup(group, members)),
+    ok(
+      members.length === 0 ? dissolveContainer(group, ["group"]) : removeFromGroup(group, members),
+    ),
 });
 
-export const cloneAdd: Command = editCommand({
+export const cloneAdd: Command = defineEditCommand({
   name: "clone add",
   operands: "RESOURCE [NAME]",
   summary: "Run a resource or a group on several nodes",
@@ -141,11 +147,11 @@ export const cloneAdd: Command = editCommand({
   options: [PROMOTABLE, setOption("clone")],
   prepare: (given) => {
     const [of = "", name = `${of}-clone`] = given.operands;
-    return withSettings(cloneOf(of, name, given), "clone", name, given);
+    return withSetOptions(cloneOf(of, name, given), "clone", name, given);
   },
 });
 
-export const cloneRemove: Command = editCommand({
+export const cloneRemove: Command = defineEditCommand({
   name: "clone remove",
   operands: "RESOURCE",
   summary: "Remove a clone and run its resource on one node",

@@ -2,7 +2,7 @@
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { type HistoryEntry, type HistoryListing, REVISIONS_PATH } from "../../views/status/mod.ts";
 import type { ParsedArgs } from "../command.ts";
-import { askJson, type Failure } from "../daemon_client.ts";
+import { type CommandFailure, fetchDaemonJson } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import type { NamedText } from "./unified_diff.ts";
 import type { World } from "../world.ts";
@@ -10,23 +10,23 @@ import type { World } from "../world.ts";
 export const TRY_ANOTHER_NODE =
   "A node stores only the recent revisions that it loaded; try another node";
 
-export interface LabelledEntry extends HistoryEntry {
+export interface LabelledRevision extends HistoryEntry {
   /** The REV operand: the number, or NUMBER.ID if the revision is superseded. */
   readonly label: string;
   /** True if the cluster continued from a conflicting revision, as after a split brain. */
   readonly superseded: boolean;
 }
 
-export interface History extends HistoryListing {
-  readonly entries: readonly LabelledEntry[];
+export interface ConfigHistory extends HistoryListing {
+  readonly entries: readonly LabelledRevision[];
 }
 
 /** Fetches the configuration history from the daemon, and warns of unreadable history files. */
-export async function askHistory(
+export async function fetchConfigHistory(
   given: ParsedArgs,
   world: World,
-): Promise<Result<History, Failure>> {
-  const listing = await askJson<HistoryListing>(
+): Promise<Result<ConfigHistory, CommandFailure>> {
+  const listing = await fetchDaemonJson<HistoryListing>(
     "read the configuration history",
     REVISIONS_PATH,
     given,
@@ -40,9 +40,9 @@ export async function askHistory(
 }
 
 /** Follows the ancestry backwards from the latest revision. */
-function labelled(entries: readonly HistoryEntry[]): readonly LabelledEntry[] {
+function labelled(entries: readonly HistoryEntry[]): readonly LabelledRevision[] {
   let child: HistoryEntry["revision"] | null = null;
-  return entries.toReversed().map((entry): LabelledEntry => {
+  return entries.toReversed().map((entry): LabelledRevision => {
     const { number, digest } = entry.revision;
     const superseded = child !== null && (number >= child.number ||
       (number + 1 === child.number && digest !== child.parent && digest !== child.digest));
@@ -52,8 +52,8 @@ function labelled(entries: readonly HistoryEntry[]): readonly LabelledEntry[] {
 }
 
 /** Returns the ranges of revision numbers below the latest one that this node has not stored. */
-export function missingIn(
-  { entries }: History,
+export function missingRevisionRanges(
+  { entries }: ConfigHistory,
 ): readonly { readonly from: number; readonly to: number }[] {
   const numbers = entries.flatMap(({ superseded, revision }) =>
     superseded ? [] : [revision.number]
@@ -64,12 +64,12 @@ export function missingIn(
 
 export const isRevisionLabel = (operand: string): boolean => /^\d+(\.\d+)?$/.test(operand);
 
-export async function askRevision(
+export async function fetchRevision(
   label: string,
-  { entries }: History,
+  { entries }: ConfigHistory,
   given: ParsedArgs,
   world: World,
-): Promise<Result<NamedText, Failure>> {
+): Promise<Result<NamedText, CommandFailure>> {
   const name = `revision ${label}`;
   const entry = entries.find((candidate) => candidate.label === label);
   if (entry === undefined) {
@@ -79,7 +79,7 @@ export async function askRevision(
       : `it is not stored on this node. ${TRY_ANOTHER_NODE}`;
     return refuse({ code: ExitCode.couldNot, text: `Cannot read ${name}: ${why}` });
   }
-  const stored = await askJson<{ readonly text: string }>(
+  const stored = await fetchDaemonJson<{ readonly text: string }>(
     `read ${name}`,
     `${REVISIONS_PATH}/${entry.id}`,
     given,

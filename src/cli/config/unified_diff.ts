@@ -3,9 +3,9 @@ import { structuredPatch } from "diff";
 import { parseConfig, redactToml } from "../../config/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { nodeName } from "../../model/mod.ts";
-import { askAgents } from "../check/agent_metadata.ts";
+import { queryAgentMetadata } from "../check/agent_metadata.ts";
 import type { ParsedArgs } from "../command.ts";
-import { SECRETS } from "./config.ts";
+import { SECRETS_OPTION } from "./config.ts";
 import { ExitCode } from "../exit_code.ts";
 import type { World } from "../world.ts";
 
@@ -27,7 +27,7 @@ export async function printDiff(
   }
   const visible: string[][] = [];
   for (const { name, text } of [before, after]) {
-    const shown: Result<string, string> = flags.has(SECRETS.name)
+    const shown: Result<string, string> = flags.has(SECRETS_OPTION.name)
       ? ok(text)
       : await redacted({ name, text }, world);
     if (!shown.ok) {
@@ -68,7 +68,9 @@ async function redacted({ name, text }: NamedText, world: World): Promise<Result
     return refuse(`${name} has an error at line ${error?.line}, column ${error?.column}`);
   }
   const facts = world.hostFacts(config.keysFile);
-  return ok(redactToml(text, await askAgents(config, nodeName(world.hostname()), facts, world)));
+  return ok(
+    redactToml(text, await queryAgentMetadata(config, nodeName(world.hostname()), facts, world)),
+  );
 }
 
 /** Formats a hunk range. As in `diff -u`, an empty range starts at the preceding line. */

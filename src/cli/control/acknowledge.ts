@@ -1,6 +1,6 @@
 /** `hb acknowledge`: clears the warning about a past split brain. */
 import type { StatusDocument } from "../../views/status/mod.ts";
-import { ordering, SPREADING, WAITING } from "./await_effect.ts";
+import { NOT_PROPAGATED, runWithStatus, WAIT_OPTIONS } from "./await_effect.ts";
 import type { Command } from "../command.ts";
 
 export const acknowledge: Command = {
@@ -12,8 +12,8 @@ export const acknowledge: Command = {
     "repair data, so check file systems and replication first. By default, the command clears\n" +
     "the warnings of all resources.",
   examples: [{ args: "web", purpose: "Acknowledge the split brain of web" }],
-  options: WAITING,
-  run: ordering(({ operands: [resource = null] }, before) => {
+  options: WAIT_OPTIONS,
+  run: runWithStatus(({ operands: [resource = null] }, before) => {
     const pending = ({ snapshot: { splitBrains = [] } }: StatusDocument): readonly string[] =>
       splitBrains.filter(({ unit }) => unit === (resource ?? unit))
         .map(({ unit }) => unit ?? "further resources");
@@ -26,7 +26,7 @@ export const acknowledge: Command = {
       path: "/control/acknowledge",
       body: { resource },
       asked: "acknowledgement requested",
-      judge: (document) => pending(document).length === 0 ? { kind: "done", text } : SPREADING,
+      judge: (document) => pending(document).length === 0 ? { kind: "done", text } : NOT_PROPAGATED,
     };
   }),
 };

@@ -1,11 +1,17 @@
 /** `hb attribute`: shows and sets the node attributes that rules and resource agents read. */
-import { ok, own, refuse, type Result } from "../../base/mod.ts";
+import { getOwn, ok, refuse, type Result } from "../../base/mod.ts";
 import type { NodeView } from "../../engine/node/mod.ts";
 import { namesUp, type StatusDocument } from "../../views/status/mod.ts";
-import { confirm } from "./await_effect.ts";
+import { confirmQuorum } from "./await_effect.ts";
 import type { Command, ParsedArgs } from "../command.ts";
-import { ask, askStatus, fail, type Failure, SOCKET } from "../daemon_client.ts";
-import { ExitCode, misused } from "../exit_code.ts";
+import {
+  type CommandFailure,
+  fetchDaemonStatus,
+  postToDaemon,
+  reportFailure,
+  SOCKET_OPTION,
+} from "../daemon_client.ts";
+import { ExitCode, reportUsageError } from "../exit_code.ts";
 import { inColumns } from "../help/help.ts";
 import type { World } from "../world.ts";
 
@@ -37,23 +43,23 @@ export const attribute: Command = {
       help: "Use a utilization attribute (node capacity, such as cpu)",
     },
     { name: "delete", letter: "d", help: "Delete the value that was set at runtime" },
-    SOCKET,
+    SOCKET_OPTION,
   ],
   run: async (given, world) => {
     const [node = "", name, value] = given.operands;
     if (value === undefined && !given.flags.has("delete")) return await show(given, world);
     if (name === undefined || (value !== undefined && given.flags.has("delete"))) {
-      return misused("attribute", "--delete needs a NAME and no VALUE", world);
+      return reportUsageError("attribute", "--delete needs a NAME and no VALUE", world);
     }
     const scope = { permanent: "forever", transient: "reboot", utilization: "utilization" };
     const body = { node, name, value: value ?? null, scope: scope[kindOf(given)] };
     const what = value === undefined ? `delete ${name} of ${node}` : `set ${name} of ${node}`;
     if (kindOf(given) === "transient") {
       const reachable = await checkReachable(what, node, given, world);
-      if (!reachable.ok) return fail(reachable.problem, world);
+      if (!reachable.ok) return reportFailure(reachable.problem, world);
     }
-    const taken = await ask(what, "/control/attribute", body, given, world);
-    return taken.ok ? ExitCode.done : fail(taken.problem, world);
+    const taken = await postToDaemon(what, "/control/attribute", body, given, world);
+    return taken.ok ? ExitCode.done : reportFailure(taken.problem, world);
   },
 };
 
@@ -63,14 +69,14 @@ async function checkReachable(
   node: string,
   given: ParsedArgs,
   world: World,
-): Promise<Result<null, Failure>> {
-  const document = await askStatus(given, world);
+): Promise<Result<null, CommandFailure>> {
+  const document = await fetchDaemonStatus(given, world);
   if (!document.ok) return document;
   const { snapshot } = document.value;
   const name = nodeOf(node, document.value)?.name;
   if (name === undefined || name === snapshot.node) return ok(null);
   return namesUp(snapshot).has(name)
-    ? await confirm({ what }, document.value, given, world)
+    ? await confirmQuorum({ what }, document.value, given, world)
     : refuse({ code: ExitCode.couldNot, text: `Cannot ${what}: ${node} is unreachable` });
 }
 
@@ -81,8 +87,8 @@ function kindOf({ flags }: ParsedArgs): Kind {
 
 async function show(given: ParsedArgs, world: World): Promise<number> {
   const [node = "", name] = given.operands;
-  const document = await askStatus(given, world);
-  if (!document.ok) return fail(document.problem, world);
+  const document = await fetchDaemonStatus(given, world);
+  if (!document.ok) return reportFailure(document.problem, world);
   const view = nodeOf(node, document.value);
   if (view === undefined) {
     world.complain(`Cannot show the attributes of ${node}: there is no such node`);
@@ -104,7 +110,7 @@ function showAll({ attributes }: NodeView, world: World): ExitCode {
 }
 
 function showOne({ name: node, attributes }: NodeView, name: string, kind: Kind, world: World) {
-  const value = own(attributes[kind], name);
+  const value = getOwn(attributes[kind], name);
   if (value === undefined) {
     world.complain(`Cannot show ${name} of ${node}: no ${kind} attribute of this name is set`);
     return ExitCode.couldNot;

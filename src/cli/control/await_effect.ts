@@ -12,26 +12,33 @@ import {
   unconfirmedNodes,
   withoutQuorum,
 } from "../../views/status/mod.ts";
-import { ask, askPicture, askStatus, fail, type Failure, SOCKET } from "../daemon_client.ts";
-import { describeCheck } from "./check_outcome.ts";
-import type { Option, ParsedArgs } from "../command.ts";
+import {
+  type CommandFailure,
+  fetchClusterState,
+  fetchDaemonStatus,
+  postToDaemon,
+  reportFailure,
+  SOCKET_OPTION,
+} from "../daemon_client.ts";
+import { describeHealthCheck } from "./check_outcome.ts";
+import type { CommandOption, ParsedArgs } from "../command.ts";
 import { ExitCode } from "../exit_code.ts";
-import { inSeconds } from "../format.ts";
+import { formatElapsed } from "../format.ts";
 import type { IdleWatch } from "./pending_work.ts";
 import { whyStuck } from "../target.ts";
 import type { World } from "../world.ts";
 
-const DEFAULT_BOUND = "60s";
+const DEFAULT_TIMEOUT = "60s";
 
 /** The options of all commands that send a request and wait for its effect. */
-export const WAITING: readonly Option[] = [
+export const WAIT_OPTIONS: readonly CommandOption[] = [
   {
     name: "timeout",
     value: "TIME",
-    help: `Maximum time to wait for the result (default: ${DEFAULT_BOUND})`,
+    help: `Maximum time to wait for the result (default: ${DEFAULT_TIMEOUT})`,
   },
   { name: "no-wait", help: "Submit the request without waiting for the result" },
-  SOCKET,
+  SOCKET_OPTION,
 ];
 
 /** The interval between two status queries. */
@@ -41,7 +48,7 @@ const POLL: Millis = 50;
 const FAST_PATH: Millis = 250;
 
 /** The progress of a request, as derived from the cluster status. */
-export type Progress =
+export type RequestProgress =
   /**
    * Success. The output is `text`, then the elapsed time ("after 0.4 s"), then the notes in `more`.
    */
@@ -50,15 +57,21 @@ export type Progress =
   | { readonly kind: "waiting"; readonly what: string }
   | { readonly kind: "failed"; readonly text: string };
 
-export const SPREADING: Progress = { kind: "waiting", what: "the request has not propagated yet" };
-export const GONE: Progress = { kind: "failed", text: "it is no longer in the configuration" };
+export const NOT_PROPAGATED: RequestProgress = {
+  kind: "waiting",
+  what: "the request has not propagated yet",
+};
+export const NO_LONGER_CONFIGURED: RequestProgress = {
+  kind: "failed",
+  text: "it is no longer in the configuration",
+};
 
 /** Waits while the resources may run unreported on `node`, or by default on any node. */
 export function awaitingReports(
   resources: readonly ResourceView[],
   { snapshot }: StatusDocument,
   node?: NodeName,
-): Progress | null {
+): RequestProgress | null {
   const unknown = unconfirmedNodes(resources, snapshot).filter((one) => one === (node ?? one));
   return unknown.length === 0
     ? null
@@ -67,39 +80,39 @@ export function awaitingReports(
 
 /** The result of a command that has nothing to wait for, according to this node's status. */
 interface Conclusion
-  extends Pick<AwaitedOrder, "what">, Partial<Pick<AwaitedOrder, "path" | "body">> {
+  extends Pick<AwaitedRequest, "what">, Partial<Pick<AwaitedRequest, "path" | "body">> {
   readonly code: ExitCode;
   readonly text: string;
 }
 
 /** Succeeds if a quorum responds. An older daemon and a Heartbeat 3 member cannot check that. */
-export async function confirm(
+export async function confirmQuorum(
   { what, path = "/control/check-quorum", body = {} }: Omit<Conclusion, "code" | "text">,
   { snapshot }: StatusDocument,
   given: ParsedArgs,
   world: World,
-): Promise<Result<null, Failure>> {
+): Promise<Result<null, CommandFailure>> {
   const canConfirm = snapshot.properties["cluster-infrastructure"] === "hb" &&
     !nodesLacking("confirmedCommands", snapshot.nodes).includes(snapshot.node);
-  return canConfirm ? await ask(what, path, body, given, world) : ok(null);
+  return canConfirm ? await postToDaemon(what, path, body, given, world) : ok(null);
 }
 
 /** Prints a conclusion only after confirmation, because an isolated node's status is stale. */
-export async function conclude(
+export async function printConclusion(
   conclusion: Conclusion,
   document: StatusDocument,
   given: ParsedArgs,
   world: World,
 ): Promise<ExitCode> {
   const { code, text } = conclusion;
-  const confirmed = await confirm(conclusion, document, given, world);
-  if (!confirmed.ok) return fail(confirmed.problem, world);
-  if (code !== ExitCode.done) return fail({ code, text }, world);
+  const confirmed = await confirmQuorum(conclusion, document, given, world);
+  if (!confirmed.ok) return reportFailure(confirmed.problem, world);
+  if (code !== ExitCode.done) return reportFailure({ code, text }, world);
   world.print(text);
   return code;
 }
 
-export interface AwaitedOrder {
+export interface AwaitedRequest {
   /** The request as a phrase for error messages, e.g. `move web`. */
   readonly what: string;
   readonly path: string;
@@ -121,11 +134,11 @@ export interface AwaitedOrder {
    * Derives the progress from a status. It is called for each status in chronological order, so it
    * may keep state.
    */
-  readonly judge: (document: StatusDocument) => Progress;
+  readonly judge: (document: StatusDocument) => RequestProgress;
 }
 
 /** Builds the request that applies `verb` to a resource, group or clone, e.g. `stop web`. */
-export const orderOn = (name: string, verb: string) => ({
+export const resourceRequest = (name: string, verb: string) => ({
   what: `${verb} ${name}`,
   path: `/control/${verb}`,
   body: { resource: name },
@@ -136,26 +149,26 @@ export const orderOn = (name: string, verb: string) => ({
  * nothing to wait for, `requestOf` returns a `Conclusion`, or prints its own message and returns
  * the exit status.
  */
-export const ordering = (
-  orderOf: (
+export const runWithStatus = (
+  requestOf: (
     given: ParsedArgs,
     before: StatusDocument,
     world: World,
-  ) => AwaitedOrder | Conclusion | ExitCode,
+  ) => AwaitedRequest | Conclusion | ExitCode,
 ): (given: ParsedArgs, world: World) => Promise<number> =>
 async (given, world) => {
-  const before = await askStatus(given, world);
-  if (!before.ok) return fail(before.problem, world);
-  const order = orderOf(given, before.value, world);
+  const before = await fetchDaemonStatus(given, world);
+  if (!before.ok) return reportFailure(before.problem, world);
+  const order = requestOf(given, before.value, world);
   if (typeof order === "number") return order;
   return "code" in order
-    ? await conclude(order, before.value, given, world)
-    : await orderAndWait(order, given, world);
+    ? await printConclusion(order, before.value, given, world)
+    : await requestAndWait(order, given, world);
 };
 
 /** The value of --timeout. Prints an error and returns null if it is invalid. */
-export function timeoutOf(given: ParsedArgs, world: World): Millis | null {
-  const typed = given.values.get("timeout") ?? DEFAULT_BOUND;
+export function parseTimeoutOption(given: ParsedArgs, world: World): Millis | null {
+  const typed = given.values.get("timeout") ?? DEFAULT_TIMEOUT;
   const bound = parseTime(typed);
   if (bound === null) {
     world.complain(`Invalid timeout ${typed}: specify a number with a unit, e.g. 30s, 2m`);
@@ -164,16 +177,16 @@ export function timeoutOf(given: ParsedArgs, world: World): Millis | null {
 }
 
 /** Sends a request to the daemon and, unless --no-wait is set, waits for its effect. */
-export async function orderAndWait(
-  order: AwaitedOrder,
+export async function requestAndWait(
+  order: AwaitedRequest,
   given: ParsedArgs,
   world: World,
 ): Promise<ExitCode> {
-  const bound = timeoutOf(given, world);
+  const bound = parseTimeoutOption(given, world);
   if (bound === null) return ExitCode.usage;
   const start = world.now();
-  const taken = await ask(order.what, order.path, order.body, given, world);
-  if (!taken.ok) return fail(taken.problem, world);
+  const taken = await postToDaemon(order.what, order.path, order.body, given, world);
+  if (!taken.ok) return reportFailure(taken.problem, world);
   if (given.flags.has("no-wait")) {
     world.print(order.asked);
     return ExitCode.done;
@@ -182,7 +195,7 @@ export async function orderAndWait(
 }
 
 async function awaitEffect(
-  order: AwaitedOrder,
+  order: AwaitedRequest,
   start: Millis,
   bound: Millis,
   given: ParsedArgs,
@@ -190,21 +203,21 @@ async function awaitEffect(
 ): Promise<ExitCode> {
   let watch: IdleWatch | undefined;
   for (;;) {
-    const document = await askStatus(given, world);
-    if (!document.ok) return fail(document.problem, world);
+    const document = await fetchDaemonStatus(given, world);
+    if (!document.ok) return reportFailure(document.problem, world);
     const { affects = [], needsChecks = false } = order;
     const effect = progressOf(order, document.value);
     const pendingCheck = effect.kind === "done" && needsChecks
-      ? describeCheck("pending", affects, document.value)
+      ? describeHealthCheck("pending", affects, document.value)
       : null;
-    const progress: Progress = pendingCheck === null
+    const progress: RequestProgress = pendingCheck === null
       ? effect
       : { kind: "waiting", what: pendingCheck };
     const passed = world.now() - start;
     if (progress.kind === "done") {
-      const text = `${progress.text} after ${inSeconds(passed)}`;
+      const text = `${progress.text} after ${formatElapsed(passed)}`;
       world.print([text, ...progress.more ?? []].join("; "));
-      const failing = describeCheck("failing", affects, document.value);
+      const failing = describeHealthCheck("failing", affects, document.value);
       if (failing !== null) world.complain(`Warning: ${failing}`);
       return failing !== null && needsChecks ? ExitCode.couldNot : ExitCode.done;
     }
@@ -214,7 +227,7 @@ async function awaitEffect(
     }
     if (passed >= bound) {
       world.complain([
-        `Cannot ${order.what} within ${inSeconds(bound)}: ${progress.what}`,
+        `Cannot ${order.what} within ${formatElapsed(bound)}: ${progress.what}`,
         "The request remains in effect; check its progress with hb status",
       ]);
       return ExitCode.couldNot;
@@ -237,7 +250,7 @@ async function isIdle(
   world: World,
 ): Promise<boolean> {
   if (!watch.isDue(world.now())) return false;
-  const answer = await askPicture(given, world);
+  const answer = await fetchClusterState(given, world);
   // Without quorum the cluster state is stale. The next status request reports an unreachable
   // daemon.
   const picture = answer.ok && withoutQuorum(document.snapshot) === null ? answer.value : null;
@@ -246,7 +259,7 @@ async function isIdle(
 
 /** The cause may be a failed stop in another unit, which `obstacle` does not mention. */
 function explainIdle(
-  { what, affects = [], isOneShot }: AwaitedOrder,
+  { what, affects = [], isOneShot }: AwaitedRequest,
   obstacle: string,
   { snapshot }: StatusDocument,
 ): readonly string[] {
@@ -265,7 +278,7 @@ function explainIdle(
 }
 
 /** Without quorum, the status shows neither the success nor the failure of a cluster-wide command. */
-function progressOf({ judge, isLocal }: AwaitedOrder, document: StatusDocument): Progress {
+function progressOf({ judge, isLocal }: AwaitedRequest, document: StatusDocument): RequestProgress {
   const isolated = withoutQuorum(document.snapshot);
   if (isolated !== null && !isLocal) return { kind: "waiting", what: isolated };
   const progress = judge(document);

@@ -1,7 +1,7 @@
 /** Waits until the cluster has no running or planned actions, for `pcs --wait`. */
 import { formatMillis, type Millis } from "../../model/mod.ts";
 import type { ParsedArgs } from "../command.ts";
-import { askPicture, askStatus } from "../daemon_client.ts";
+import { fetchClusterState, fetchDaemonStatus } from "../daemon_client.ts";
 import { pendingWork } from "./pending_work.ts";
 import { runsOn, targetOf } from "../target.ts";
 import type { World } from "../world.ts";
@@ -19,9 +19,9 @@ export async function awaitIdle(
   world: World,
 ): Promise<string | null> {
   for (const end = world.now() + timeout;; await world.pause(POLL)) {
-    const picture = await askPicture(given, world);
+    const picture = await fetchClusterState(given, world);
     if (!picture.ok) return picture.problem.text;
-    const status = await askStatus(given, world);
+    const status = await fetchDaemonStatus(given, world);
     if (!status.ok) return status.problem.text;
     const document = status.value;
     const pending = pendingWork({ document, picture: picture.value });

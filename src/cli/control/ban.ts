@@ -4,7 +4,7 @@ import {
   describeBan,
   type NodeName,
   nodeName,
-  stripNumber,
+  stripInstanceSuffix,
   whyBansUnsupported,
 } from "../../model/mod.ts";
 import {
@@ -19,18 +19,18 @@ import {
 } from "../../views/status/mod.ts";
 import {
   awaitingReports,
-  GONE,
-  orderAndWait,
-  ordering,
-  type Progress,
-  WAITING,
+  NO_LONGER_CONFIGURED,
+  requestAndWait,
+  type RequestProgress,
+  runWithStatus,
+  WAIT_OPTIONS,
 } from "./await_effect.ts";
 import type { Command } from "../command.ts";
-import { fail } from "../daemon_client.ts";
-import { ExitCode, misused } from "../exit_code.ts";
-import { FORCE_MOVE, forced } from "./force_move.ts";
-import { nowOn } from "../format.ts";
-import { FOR, lastsOf, limited, withEnd } from "./for_option.ts";
+import { reportFailure } from "../daemon_client.ts";
+import { ExitCode, reportUsageError } from "../exit_code.ts";
+import { FORCE_MOVE, forceMoveField } from "./force_move.ts";
+import { describeNewLocation } from "../format.ts";
+import { expiryField, FOR_OPTION, parseForOption, withExpiryNote } from "./for_option.ts";
 import { targetOf, underWay, whyLeftAlone, whyStuck } from "../target.ts";
 
 export const ban: Command = {
@@ -45,14 +45,19 @@ export const ban: Command = {
     { args: "web node1 --for 2h", purpose: "Keep web off node1 for two hours" },
     { args: "db --promoted", purpose: "Demote db, and promote it on another node" },
   ],
-  options: [FOR, { name: "promoted", help: "Ban only the promoted role" }, FORCE_MOVE, ...WAITING],
-  run: ordering((given, before, world) => {
+  options: [
+    FOR_OPTION,
+    { name: "promoted", help: "Ban only the promoted role" },
+    FORCE_MOVE,
+    ...WAIT_OPTIONS,
+  ],
+  run: runWithStatus((given, before, world) => {
     const [typed = "", named] = given.operands;
-    const name = stripNumber(typed);
-    const lasts = lastsOf(given);
-    if (!lasts.ok) return misused("ban", lasts.problem, world);
+    const name = stripInstanceSuffix(typed);
+    const lasts = parseForOption(given);
+    if (!lasts.ok) return reportUsageError("ban", lasts.problem, world);
     const cannot = (why: string): ExitCode =>
-      fail({ code: ExitCode.couldNot, text: `Cannot ban ${name}: ${why}` }, world);
+      reportFailure({ code: ExitCode.couldNot, text: `Cannot ban ${name}: ${why}` }, world);
     // An older local daemon cannot explain its refusal, or report the features of its peers.
     const local = before.snapshot.nodes.filter((node) => node.name === before.madeBy);
     const unsupported = whyBansUnsupported(local);
@@ -75,12 +80,12 @@ export const ban: Command = {
         resource: name,
         nodes: [node],
         promoted,
-        ...limited(lasts.value),
-        ...forced(given, before),
+        ...expiryField(lasts.value),
+        ...forceMoveField(given, before),
       },
       asked: `ban from ${node} requested for ${name}`,
       affects: [name],
-      judge: (document) => withEnd(judgeBan(awaited, document), lasts.value),
+      judge: (document) => withExpiryNote(judgeBan(awaited, document), lasts.value),
     };
   }),
 };
@@ -95,14 +100,14 @@ export const clear: Command = {
   options: [
     { name: "promoted", help: "Lift only bans of the promoted role" },
     { name: "id", value: "ID", help: "Lift the ban that a program created with this ID" },
-    ...WAITING,
+    ...WAIT_OPTIONS,
   ],
   run: async (given, world) => {
     const [name = "", node = null] = given.operands;
     const id = given.values.get("id") ?? null;
     const promoted = given.flags.has("promoted");
     if (id !== null && (node !== null || promoted)) {
-      return misused("clear", "--id cannot be combined with NODE or --promoted", world);
+      return reportUsageError("clear", "--id cannot be combined with NODE or --promoted", world);
     }
     const what = `${name}${node === null ? "" : ` on ${node}`}`;
     const order = {
@@ -110,14 +115,14 @@ export const clear: Command = {
       path: "/control/clear",
       body: { resource: name, node, promoted, id },
       asked: `cleared ${what}`,
-      judge: (document: StatusDocument): Progress => {
-        const unit = targetOf(stripNumber(name), document)?.unit;
+      judge: (document: StatusDocument): RequestProgress => {
+        const unit = targetOf(stripInstanceSuffix(name), document)?.unit;
         const left = unit === undefined ? [] : bansOf(unit, document.snapshot);
         const more = left.map((one) => `a ban remains: ${banText(one)}`);
         return { kind: "done", text: `cleared ${what}`, more };
       },
     };
-    return await orderAndWait(order, given, world);
+    return await requestAndWait(order, given, world);
   },
 };
 
@@ -129,15 +134,18 @@ interface AwaitedBan {
   readonly moves: boolean;
 }
 
-function judgeBan({ name, node, promoted, moves }: AwaitedBan, document: StatusDocument): Progress {
+function judgeBan(
+  { name, node, promoted, moves }: AwaitedBan,
+  document: StatusDocument,
+): RequestProgress {
   const { snapshot } = document;
   const target = targetOf(name, document);
-  if (target === null) return GONE;
+  if (target === null) return NO_LONGER_CONFIGURED;
   const { unit, resources } = target;
   if (!bansOf(unit, snapshot).some(({ nodes }) => nodes.includes(node))) {
     return { kind: "failed", text: "the ban has already expired or been lifted" };
   }
-  const done = (...more: readonly string[]): Progress => ({
+  const done = (...more: readonly string[]): RequestProgress => ({
     kind: "done",
     text: describeBan(name, { nodes: [node], except: false, promoted }),
     more: [...more, noNodeLeft(unit, snapshot) ?? `to lift the ban, run: hb clear ${name} ${node}`],
@@ -154,7 +162,7 @@ function judgeBan({ name, node, promoted, moves }: AwaitedBan, document: StatusD
   if (unknown !== null) return unknown;
   if (!moves || noNodeLeft(unit, snapshot) !== null) return done();
   const holder = holderOf(unit, snapshot);
-  if (holder !== null) return done(nowOn(unit, holder));
+  if (holder !== null) return done(describeNewLocation(unit, holder));
   const [busy] = underWay(unit.resources, document);
   return busy === undefined && unit.blocked !== null
     ? done(`no other node has taken over: ${unit.blocked}`)

@@ -7,7 +7,7 @@ import { targetOf } from "../target.ts";
  * Describes the first health check of the named resources and units that is in the state `wanted`.
  * Returns null if there is none.
  */
-export function describeCheck(
+export function describeHealthCheck(
   wanted: Extract<CheckStatus["state"], "pending" | "failing">,
   names: readonly string[],
   document: StatusDocument,

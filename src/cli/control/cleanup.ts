@@ -2,7 +2,7 @@
 import type { NodeName, ResourceId, UnitName } from "../../model/mod.ts";
 import { everywhere, namesUp, type StatusDocument } from "../../views/status/mod.ts";
 import type { Command } from "../command.ts";
-import { ordering, type Progress, WAITING } from "./await_effect.ts";
+import { type RequestProgress, runWithStatus, WAIT_OPTIONS } from "./await_effect.ts";
 
 export const cleanup: Command = {
   name: "cleanup",
@@ -14,14 +14,14 @@ export const cleanup: Command = {
   examples: [{ args: "nginx --node node1", purpose: "Clear the failures of nginx on node1" }],
   options: [
     { name: "node", value: "NODE", help: "Clear only the failures on NODE" },
-    ...WAITING,
+    ...WAIT_OPTIONS,
   ],
-  run: ordering(({ operands: [resource = null], values }, before) => {
+  run: runWithStatus(({ operands: [resource = null], values }, before) => {
     const node = values.get("node") ?? null;
     const failed = failuresOf(resource, node, before);
     const forgotten = failed.length === 0
       ? "no failures were recorded; cleanup requested anyway"
-      : `cleared the failures of ${failed.map(inWords).join(", ")}`;
+      : `cleared the failures of ${failed.map(describePlace).join(", ")}`;
     return {
       what: `clean up ${resource ?? "all resources"}`,
       path: "/control/cleanup",
@@ -38,7 +38,7 @@ function judgeCleanup(
   node: string | null,
   forgotten: string,
   document: StatusDocument,
-): Progress {
+): RequestProgress {
   const up = namesUp(document.snapshot);
   const more = document.snapshot.nodes.filter(({ name }) =>
     !up.has(name) && name === (node ?? name)
@@ -47,7 +47,7 @@ function judgeCleanup(
   const left = failuresOf(resource, node, document);
   return left.length === 0
     ? { kind: "done", text: forgotten, more }
-    : { kind: "waiting", what: `failures remain for ${left.map(inWords).join(", ")}` };
+    : { kind: "waiting", what: `failures remain for ${left.map(describePlace).join(", ")}` };
 }
 
 type Place = ReturnType<typeof everywhere>[number];
@@ -69,4 +69,4 @@ function failuresOf(
   );
 }
 
-const inWords = ({ resource, here }: Place): string => `${resource.id} on ${here.node}`;
+const describePlace = ({ resource, here }: Place): string => `${resource.id} on ${here.node}`;

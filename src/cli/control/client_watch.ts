@@ -1,14 +1,14 @@
 /** The test client of `hb drill`, which polls a service and measures its longest downtime. */
 import {
   formatAgentRef,
-  isAddress,
+  isIpAddressAgent,
   type Millis,
   type ResourceConfig,
   type Unit,
 } from "../../model/mod.ts";
 import type { World } from "../world.ts";
 
-export interface Service {
+export interface ServiceEndpoint {
   readonly address: string;
   readonly port: number;
 }
@@ -31,10 +31,13 @@ const PORTS: Readonly<Record<string, number>> = {
  * Returns the address and port that clients connect to. Null if the unit has no virtual IP or no
  * known port.
  */
-export function serviceOf(unit: Unit | undefined, port: number | null): Service | null {
+export function serviceEndpointOf(
+  unit: Unit | undefined,
+  port: number | null,
+): ServiceEndpoint | null {
   const members = unit?.members ?? [];
   const address = members.flatMap(({ params, agent }) => {
-    if (!isAddress(agent)) return [];
+    if (!isIpAddressAgent(agent)) return [];
     const first = agent.class === "heartbeat" ? agent.args[0] : undefined;
     return (params["address"] ?? params["ip"] ?? params["ipv6addr"] ?? first)?.split(/[/\s]/, 1) ??
       [];
@@ -54,11 +57,11 @@ export const unitNamed = (units: readonly Unit[], name: string): Unit | undefine
   units.find((unit) => unit.name as string === name);
 
 /** Polls a service until `end` is called, and records the longest gap between responses. */
-export class ClientWatch {
+export class DowntimeMeter {
   #last: Millis;
-  #longest: Millis = 0;
+  #maxGap: Millis = 0;
   #ended = false;
-  readonly #asking: Promise<void>;
+  readonly #polling: Promise<void>;
 
   /** @param isServed sends one probe. Probes may overlap. */
   constructor(
@@ -67,14 +70,14 @@ export class ClientWatch {
     private readonly world: World,
   ) {
     this.#last = world.now();
-    this.#asking = this.#ask();
+    this.#polling = this.#poll();
   }
 
   /** Stops polling and returns the longest time without a response. */
   async end(): Promise<Millis> {
     this.#ended = true;
-    const longest = Math.max(this.#longest, this.world.now() - this.#last);
-    await this.#asking;
+    const longest = Math.max(this.#maxGap, this.world.now() - this.#last);
+    await this.#polling;
     return longest;
   }
 
@@ -83,17 +86,17 @@ export class ClientWatch {
     return this.#last > moment;
   }
 
-  async #ask(): Promise<void> {
+  async #poll(): Promise<void> {
     while (!this.#ended) {
-      const asked = this.world.now();
-      void this.isServed().then((served) => served && this.#note(asked), () => {});
+      const sentAt = this.world.now();
+      void this.isServed().then((served) => served && this.#note(sentAt), () => {});
       await this.world.pause(this.interval);
     }
   }
 
-  #note(asked: Millis): void {
-    if (this.#ended || asked <= this.#last) return;
-    this.#longest = Math.max(this.#longest, asked - this.#last);
-    this.#last = asked;
+  #note(sentAt: Millis): void {
+    if (this.#ended || sentAt <= this.#last) return;
+    this.#maxGap = Math.max(this.#maxGap, sentAt - this.#last);
+    this.#last = sentAt;
   }
 }

@@ -9,21 +9,31 @@ import {
   type StatusDocument,
   verifiesReadiness,
 } from "../../views/status/mod.ts";
-import { WAITING } from "./await_effect.ts";
-import { ClientWatch, type Service, serviceOf, unitNamed } from "./client_watch.ts";
-import { type Command, type Commands, type ParsedArgs, passOn } from "../command.ts";
-import { configInForce } from "../config_file.ts";
-import { ask, askStatus, fail, type Failure } from "../daemon_client.ts";
-import { ExitCode, misused } from "../exit_code.ts";
-import { inSeconds } from "../format.ts";
+import { WAIT_OPTIONS } from "./await_effect.ts";
+import {
+  DowntimeMeter,
+  type ServiceEndpoint,
+  serviceEndpointOf,
+  unitNamed,
+} from "./client_watch.ts";
+import { type Command, type Commands, forwardOptions, type ParsedArgs } from "../command.ts";
+import { fetchActiveConfig } from "../config_file.ts";
+import {
+  type CommandFailure,
+  fetchDaemonStatus,
+  postToDaemon,
+  reportFailure,
+} from "../daemon_client.ts";
+import { ExitCode, reportUsageError } from "../exit_code.ts";
+import { formatElapsed } from "../format.ts";
 import type { World } from "../world.ts";
 
 /** The client's polling intervals, for TCP connections and for status queries. */
-const BY_PORT: Millis = 20;
-const BY_STATUS: Millis = 50;
+const PORT_POLL_INTERVAL: Millis = 20;
+const STATUS_POLL_INTERVAL: Millis = 50;
 
 /** After a move, the drill waits this long for the service to respond again. */
-const ANSWERED_WITHIN: Millis = 30_000;
+const RESPONSE_TIMEOUT: Millis = 30_000;
 
 export const drill: Command = {
   name: "drill",
@@ -39,15 +49,15 @@ export const drill: Command = {
   options: [
     { name: "yes", help: "Skip the confirmation prompt (required without a terminal)" },
     { name: "port", value: "PORT", help: "TCP port of the service" },
-    ...WAITING.filter(({ name }) => name !== "no-wait"),
+    ...WAIT_OPTIONS.filter(({ name }) => name !== "no-wait"),
   ],
   run: async (given, world, commands) => {
     const port = given.values.get("port");
     if (port !== undefined && !/^[1-9]\d{0,4}$/.test(port)) {
-      return misused("drill", `${port} is not a valid port`, world);
+      return reportUsageError("drill", `${port} is not a valid port`, world);
     }
     const status = await verifiedStatus(given, world);
-    if (!status.ok) return fail(status.problem, world);
+    if (!status.ok) return reportFailure(status.problem, world);
     const chosen = choose(given.operands[0], status.value);
     if (typeof chosen === "string") return refused(chosen, world);
     const home = holderOf(chosen, status.value.snapshot);
@@ -74,11 +84,17 @@ export const drill: Command = {
 async function verifiedStatus(
   given: ParsedArgs,
   world: World,
-): Promise<Result<StatusDocument, Failure>> {
-  const status = await askStatus(given, world);
+): Promise<Result<StatusDocument, CommandFailure>> {
+  const status = await fetchDaemonStatus(given, world);
   if (!status.ok || !verifiesReadiness(status.value.snapshot)) return status;
-  const verified = await ask("verify readiness", "/control/verify-readiness", {}, given, world);
-  return verified.ok ? await askStatus(given, world, CURRENT_STATUS_PATH) : verified;
+  const verified = await postToDaemon(
+    "verify readiness",
+    "/control/verify-readiness",
+    {},
+    given,
+    world,
+  );
+  return verified.ok ? await fetchDaemonStatus(given, world, CURRENT_STATUS_PATH) : verified;
 }
 
 function refused(why: string, world: World): ExitCode {
@@ -108,10 +124,10 @@ function whyUnsafe(
 ): string | null {
   const { snapshot } = document;
   const { nodes, quorum, coordinator, maintenance } = snapshot;
-  const resting = nodes.find((node) => node.maintenance);
+  const inMaintenance = nodes.find((node) => node.maintenance);
   if (maintenance) return "the cluster is in maintenance (hb maintenance off)";
-  if (resting !== undefined) {
-    return `${resting.name} is in maintenance (hb maintenance off ${resting.name})`;
+  if (inMaintenance !== undefined) {
+    return `${inMaintenance.name} is in maintenance (hb maintenance off ${inMaintenance.name})`;
   }
   if (!quorum.held) return "the cluster has no quorum";
   if (coordinator === null) return "the cluster has no DC";
@@ -135,17 +151,17 @@ async function findService(
   port: number | null,
   given: ParsedArgs,
   world: World,
-): Promise<Service | null> {
-  const inForce = await configInForce(given, world);
-  const config = inForce.ok ? inForce.value : null;
-  const service = config && serviceOf(unitNamed(unitsOf(config), unit.name), port);
+): Promise<ServiceEndpoint | null> {
+  const active = await fetchActiveConfig(given, world);
+  const config = active.ok ? active.value : null;
+  const service = config && serviceEndpointOf(unitNamed(unitsOf(config), unit.name), port);
   return service !== null && await world.answersOn(service.address, service.port) ? service : null;
 }
 
 interface Rehearsal {
   readonly unit: UnitView;
   readonly home: NodeName;
-  readonly service: Service | null;
+  readonly service: ServiceEndpoint | null;
 }
 
 async function rehearse(
@@ -160,13 +176,13 @@ async function rehearse(
   world.print(`Measuring downtime by ${where}`);
   const isServed = async (): Promise<boolean> => {
     if (service !== null) return await world.answersOn(service.address, service.port);
-    const status = await askStatus(given, world);
+    const status = await fetchDaemonStatus(given, world);
     if (!status.ok) return false;
     const { snapshot } = status.value;
     const unit = snapshot.units.find((one) => one.name === name);
     return unit !== undefined && holderOf(unit, snapshot) !== null;
   };
-  const options = passOn(given, "timeout", "socket");
+  const options = forwardOptions(given, "timeout", "socket");
   const interrupted = Promise.withResolvers<null>();
   let isInterrupted = false;
   const forget = world.onInterrupt(() => {
@@ -175,24 +191,28 @@ async function rehearse(
     interrupted.resolve(null);
   });
   /** After Ctrl-C, the first move stops polling, so that it prints no further messages. */
-  const there: World = {
+  const interruptible: World = {
     ...world,
     pause: (length) => isInterrupted ? new Promise(() => {}) : world.pause(length),
   };
   const measured = async (move: () => Promise<number | null>) => {
-    const watch = new ClientWatch(isServed, service === null ? BY_STATUS : BY_PORT, world);
+    const watch = new DowntimeMeter(
+      isServed,
+      service === null ? STATUS_POLL_INTERVAL : PORT_POLL_INTERVAL,
+      world,
+    );
     const code = await move();
     const moved = world.now();
-    const patience = code === ExitCode.couldNot ? 0 : ANSWERED_WITHIN;
+    const patience = code === ExitCode.couldNot ? 0 : RESPONSE_TIMEOUT;
     while (!watch.isServedSince(moved) && world.now() - moved < patience) {
-      await world.pause(BY_PORT);
+      await world.pause(PORT_POLL_INTERVAL);
     }
     const isAnswered = watch.isServedSince(moved);
     return { code, missed: await watch.end(), isAnswered };
   };
   try {
     const away = await measured(() =>
-      Promise.race([run(["move", name, ...options], there), interrupted.promise])
+      Promise.race([run(["move", name, ...options], interruptible), interrupted.promise])
     );
     if (away.code !== null && away.code !== ExitCode.done) {
       return refused(`${name} did not move to another node; check hb status`, world);
@@ -205,13 +225,15 @@ async function rehearse(
     const silent = [away, back].find(({ isAnswered }) => !isAnswered);
     if (silent !== undefined) {
       return refused(
-        `${name} started but did not respond to the client for ${inSeconds(silent.missed)}`,
+        `${name} started but did not respond to the client for ${formatElapsed(silent.missed)}`,
         world,
       );
     }
     world.print(
       `Drill passed: ${name} ran on another node and is back on ${home}. Downtime: ` +
-        `${inSeconds(away.missed)} during failover, ${inSeconds(back.missed)} during failback`,
+        `${formatElapsed(away.missed)} during failover, ${
+          formatElapsed(back.missed)
+        } during failback`,
     );
     return ExitCode.done;
   } finally {

@@ -6,12 +6,17 @@ import * as v from "valibot";
 import { FENCE_ACTION, type NodeName } from "../../model/mod.ts";
 import { fencingOf, renderFencing } from "../../views/status/mod.ts";
 import { type Command, CONFIG_FILE, type ParsedArgs } from "../command.ts";
-import { ask, askStatus, fail } from "../daemon_client.ts";
-import { orderAndWait, ordering, timeoutOf, WAITING } from "./await_effect.ts";
-import { ExitCode, misused } from "../exit_code.ts";
-import { isCallable, judgeConfirmed, judgeFenced, whatItMeans } from "./fence_effect.ts";
+import { fetchDaemonStatus, postToDaemon, reportFailure } from "../daemon_client.ts";
+import { parseTimeoutOption, requestAndWait, runWithStatus, WAIT_OPTIONS } from "./await_effect.ts";
+import { ExitCode, reportUsageError } from "../exit_code.ts";
+import {
+  fenceConfirmWarning,
+  hasCallableFenceAgent,
+  trackFenceConfirmation,
+  trackFencing,
+} from "./fence_effect.ts";
 import { jsonLines } from "../format.ts";
-import { tryDevice } from "./fence_trial.ts";
+import { testFenceDevice } from "./fence_trial.ts";
 import { overrideQuorum } from "./override_quorum.ts";
 import type { World } from "../world.ts";
 
@@ -51,31 +56,31 @@ export const fence: Command = {
       value: "FILE",
       help: `With test: configuration file (default: ${CONFIG_FILE})`,
     },
-    ...WAITING,
+    ...WAIT_OPTIONS,
   ],
   run: async (given, world) => {
     const [first = "", ...names] = given.operands;
     const [second, ...extra] = names;
     if (first !== "confirm" && extra.length > 0) {
       const words = extra.map((word) => JSON.stringify(word)).join(" ");
-      return misused("fence", `too many arguments: ${words}`, world);
+      return reportUsageError("fence", `too many arguments: ${words}`, world);
     }
     if (first !== "confirm" && given.flags.has("override-quorum")) {
-      return misused("fence", "--override-quorum applies only to hb fence confirm", world);
+      return reportUsageError("fence", "--override-quorum applies only to hb fence confirm", world);
     }
     switch (first) {
       case "list":
         return await list(second ?? null, given, world);
       case "confirm":
         return second === undefined
-          ? misused("fence", "confirm needs the node's name", world)
+          ? reportUsageError("fence", "confirm needs the node's name", world)
           : await confirm([...new Set(names)] as NodeName[], given, world);
       case "test":
         return second === undefined
-          ? misused("fence", "test needs the device's name", world)
-          : await tryDevice(second, given.values.get("config") ?? CONFIG_FILE, world);
+          ? reportUsageError("fence", "test needs the device's name", world)
+          : await testFenceDevice(second, given.values.get("config") ?? CONFIG_FILE, world);
     }
-    return second === undefined ? await order(first as NodeName, given, world) : misused(
+    return second === undefined ? await order(first as NodeName, given, world) : reportUsageError(
       "fence",
       `unknown subcommand ${first}; expected add, confirm, list, remove or test`,
       world,
@@ -84,8 +89,8 @@ export const fence: Command = {
 };
 
 async function list(node: string | null, given: ParsedArgs, world: World): Promise<ExitCode> {
-  const document = await askStatus(given, world);
-  if (!document.ok) return fail(document.problem, world);
+  const document = await fetchDaemonStatus(given, world);
+  if (!document.ok) return reportFailure(document.problem, world);
   const { nodes } = document.value.snapshot;
   if (node !== null && !nodes.some(({ name }) => name as string === node)) {
     world.complain(
@@ -106,11 +111,11 @@ async function list(node: string | null, given: ParsedArgs, world: World): Promi
 async function order(node: NodeName, given: ParsedArgs, world: World): Promise<number> {
   const action = given.values.get("action") ?? "reboot";
   if (!v.is(FENCE_ACTION, action)) {
-    return misused("fence", `--action must be reboot, off or on, not ${action}`, world);
+    return reportUsageError("fence", `--action must be reboot, off or on, not ${action}`, world);
   }
-  return await ordering((_, before) => {
+  return await runWithStatus((_, before) => {
     const own = before.snapshot.fencing.devices.filter(({ targets }) => targets.includes(node));
-    if (own.length > 0 && !own.some(isCallable)) {
+    if (own.length > 0 && !own.some(hasCallableFenceAgent)) {
       const kinds = own.map(({ name, agent }) => `${name} is ${agent.kind}`).join(", ");
       world.complain([
         `Cannot fence ${node}: none of its fence devices can be triggered on demand (${kinds})`,
@@ -124,7 +129,7 @@ async function order(node: NodeName, given: ParsedArgs, world: World): Promise<n
       body: { node, action },
       asked: `fencing requested for ${node} (${action})`,
       isLocal: true,
-      judge: judgeFenced(node, action, before),
+      judge: trackFencing(node, action, before),
     };
   })(given, world);
 }
@@ -135,13 +140,13 @@ async function confirm(
   world: World,
 ): Promise<number> {
   if (given.flags.has("override-quorum")) return await overrideQuorum(nodes, given, world);
-  const before = await askStatus(given, world);
-  if (!before.ok) return fail(before.problem, world);
+  const before = await fetchDaemonStatus(given, world);
+  if (!before.ok) return reportFailure(before.problem, world);
   if (!given.flags.has("yes")) {
-    world.complain(nodes.flatMap((node) => whatItMeans(node, before.value)));
+    world.complain(nodes.flatMap((node) => fenceConfirmWarning(node, before.value)));
     return ExitCode.usage;
   }
-  if (timeoutOf(given, world) === null) return ExitCode.usage;
+  if (parseTimeoutOption(given, world) === null) return ExitCode.usage;
   const requestFor = (node: NodeName) => ({
     what: `confirm that ${node} is off`,
     path: "/control/fence-confirm",
@@ -149,8 +154,8 @@ async function confirm(
   });
   // The partition may wait for all of these nodes, so only the last request waits for the result.
   for (const { what, path, body } of nodes.slice(0, -1).map(requestFor)) {
-    const taken = await ask(what, path, body, given, world);
-    if (!taken.ok) return fail(taken.problem, world);
+    const taken = await postToDaemon(what, path, body, given, world);
+    if (!taken.ok) return reportFailure(taken.problem, world);
   }
   const order = {
     ...requestFor(nodes.at(-1) as NodeName),
@@ -158,7 +163,7 @@ async function confirm(
       nodes.length === 1 ? "is" : "are"
     } off`,
     isLocal: true,
-    judge: judgeConfirmed(nodes),
+    judge: trackFenceConfirmation(nodes),
   };
-  return await orderAndWait(order, given, world);
+  return await requestAndWait(order, given, world);
 }

@@ -1,55 +1,55 @@
 /** Derives the progress of `hb fence NODE` and `hb fence confirm` from the cluster status. */
-import type { Lines } from "../../base/mod.ts";
+import type { TextLines } from "../../base/mod.ts";
 import {
   compareEpochs,
   describeFenceConflict,
   type FenceAction,
   type FenceAgentRef,
   type FenceAttempt,
-  type InstructionId,
   type Millis,
   type NodeName,
+  type OrderId,
 } from "../../model/mod.ts";
 import type { NodeView } from "../../engine/node/mod.ts";
 import { namesUp, partlyActiveOn, type StatusDocument } from "../../views/status/mod.ts";
-import { GONE, type Progress, SPREADING } from "./await_effect.ts";
-import { inSeconds } from "../format.ts";
+import { NO_LONGER_CONFIGURED, NOT_PROPAGATED, type RequestProgress } from "./await_effect.ts";
+import { formatElapsed } from "../format.ts";
 
 /**
  * True if the device has a fence agent that hb can call, which manual and watchdog devices lack.
  */
-export const isCallable = ({ agent }: { readonly agent: FenceAgentRef }): boolean =>
+export const hasCallableFenceAgent = ({ agent }: { readonly agent: FenceAgentRef }): boolean =>
   agent.kind !== "manual" && agent.kind !== "watchdog";
 
 /**
  * If no fencing action is pending and no device has been called after this time, the request has
  * failed.
  */
-const NOT_CALLED: Millis = 3000;
+const DISPATCH_TIMEOUT: Millis = 3000;
 
 /**
  * Returns a function that tracks a fencing request. The request stays pending until it succeeds or
  * all devices have failed.
  */
-export function judgeFenced(
+export function trackFencing(
   node: NodeName,
   action: FenceAction,
   before: StatusDocument,
-): (document: StatusDocument) => Progress {
+): (document: StatusDocument) => RequestProgress {
   const latest = latestFor(node, before);
   return (document) => {
     const attempt = latestFor(node, document);
     const news = attempt !== null && isLater(attempt.id, latest?.id ?? null) ? attempt : null;
     const pending = document.snapshot.fencing.pending.find((one) => one.node === node);
     if (pending !== undefined || news?.state === "underWay") {
-      return { kind: "waiting", what: pending?.problem ?? tell(news) };
+      return { kind: "waiting", what: pending?.problem ?? describeAttempt(news) };
     }
     if (news === null) {
-      return document.madeAt - before.madeAt < NOT_CALLED
-        ? SPREADING
+      return document.madeAt - before.madeAt < DISPATCH_TIMEOUT
+        ? NOT_PROPAGATED
         : { kind: "failed", text: whyNotCalled(node, document) };
     }
-    if (news.state === "failed") return { kind: "failed", text: tell(news) };
+    if (news.state === "failed") return { kind: "failed", text: describeAttempt(news) };
     // A status action follows an off action to verify that the node is off.
     const last = news.action === "status" ? "off" : news.action;
     const done = action === "on" ? "powered on" : `fenced (${last})`;
@@ -74,10 +74,10 @@ function latestFor(node: NodeName, { snapshot }: StatusDocument): FenceAttempt |
   );
 }
 
-const isLater = (one: InstructionId, other: InstructionId | null): boolean =>
+const isLater = (one: OrderId, other: OrderId | null): boolean =>
   other === null || (compareEpochs(one.epoch, other.epoch) || one.serial - other.serial) > 0;
 
-function tell(attempt: FenceAttempt | null): string {
+function describeAttempt(attempt: FenceAttempt | null): string {
   if (attempt === null) return "no device has been called yet";
   const { device, action, by, state, why } = attempt;
   return state === "failed"
@@ -89,11 +89,11 @@ function tell(attempt: FenceAttempt | null): string {
  * The warning for `hb fence confirm` without --yes: the node's last known state and the risk of
  * confirming.
  */
-export function whatItMeans(node: NodeName, document: StatusDocument): Lines {
+export function fenceConfirmWarning(node: NodeName, document: StatusDocument): TextLines {
   const { snapshot } = document;
   const view = snapshot.nodes.find(({ name }) => name === node);
   const heardAgo = view?.heardAgo ?? null;
-  const last = heardAgo === null ? "never" : `${inSeconds(heardAgo)} ago`;
+  const last = heardAgo === null ? "never" : `${formatElapsed(heardAgo)} ago`;
   const had = snapshot.units.filter((unit) =>
     namesUp(snapshot).has(node)
       ? partlyActiveOn(unit, snapshot).includes(node)
@@ -113,16 +113,16 @@ export function whatItMeans(node: NodeName, document: StatusDocument): Lines {
 }
 
 /** Waits until the cluster has accepted the confirmations, and no resource waits for the nodes. */
-export const judgeConfirmed =
-  (nodes: readonly NodeName[]) => (document: StatusDocument): Progress => {
+export const trackFenceConfirmation =
+  (nodes: readonly NodeName[]) => (document: StatusDocument): RequestProgress => {
     const [obstacle] = nodes.flatMap((node) => obstacleTo(node, document) ?? []);
     const text = `${nodes.join(", ")} ${nodes.length === 1 ? "is" : "are"} confirmed off`;
     return obstacle ?? { kind: "done", text };
   };
 
-function obstacleTo(node: NodeName, { snapshot }: StatusDocument): Progress | null {
+function obstacleTo(node: NodeName, { snapshot }: StatusDocument): RequestProgress | null {
   const view = snapshot.nodes.find(({ name }) => name === node);
-  if (view === undefined) return GONE;
+  if (view === undefined) return NO_LONGER_CONFIGURED;
   if (view.because === "heard") {
     return { kind: "failed", text: `${node} is sending heartbeats again` };
   }

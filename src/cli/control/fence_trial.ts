@@ -11,9 +11,9 @@ import {
   type NodeName,
 } from "../../model/mod.ts";
 import { readConfig } from "../config_file.ts";
-import { fail } from "../daemon_client.ts";
+import { reportFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
-import { isCallable } from "./fence_effect.ts";
+import { hasCallableFenceAgent } from "./fence_effect.ts";
 import { inColumns } from "../help/help.ts";
 import type { World } from "../world.ts";
 
@@ -24,9 +24,9 @@ interface Row {
   readonly wrong: boolean;
 }
 
-export async function tryDevice(name: string, file: string, world: World): Promise<ExitCode> {
+export async function testFenceDevice(name: string, file: string, world: World): Promise<ExitCode> {
   const config = await readConfig(file, world);
-  if (!config.ok) return fail(config.problem, world);
+  if (!config.ok) return reportFailure(config.problem, world);
   const { devices } = config.value.fencing;
   const device = devices.find((each) => each.name as string === name);
   if (device === undefined) {
@@ -36,13 +36,13 @@ export async function tryDevice(name: string, file: string, world: World): Promi
     );
     return ExitCode.couldNot;
   }
-  if (!isCallable(device)) {
+  if (!hasCallableFenceAgent(device)) {
     world.complain(`Cannot test ${name}: a ${device.agent.kind} device has no fence agent to call`);
     return ExitCode.couldNot;
   }
-  const rows: Row[] = [...await questionMetadata(device, world)];
+  const rows: Row[] = [...await checkMetadata(device, world)];
   for (const operation of operationsOf(device)) {
-    rows.push(await take(operation, config.value, world));
+    rows.push(await runStep(operation, config.value, world));
   }
   const table = rows.map(({ step, took, said }) => [step, `${Math.round(took)} ms`, said]);
   world.print(inColumns([["STEP", "TIME", "RESULT"], ...table]));
@@ -56,13 +56,13 @@ export async function tryDevice(name: string, file: string, world: World): Promi
  * Returns a row only if the agent's metadata is unusable, because hb must then assume the standard
  * interface.
  */
-async function questionMetadata(
+async function checkMetadata(
   { agent, timeout }: FenceDeviceConfig,
   world: World,
 ): Promise<readonly Row[]> {
   if (agent.kind !== "fence") return [];
   const start = world.now();
-  const metadata = await world.askFenceAgent(agent.name, timeout);
+  const metadata = await world.queryFenceMetadata(agent.name, timeout);
   if (metadata.ok) return [];
   const said = `${metadata.problem}; assuming the standard fence agent interface`;
   return [{ step: "metadata", took: world.now() - start, said, wrong: false }];
@@ -87,7 +87,11 @@ function operationsOf(device: FenceDeviceConfig): readonly FenceOperation[] {
   ];
 }
 
-async function take(operation: FenceOperation, config: ClusterConfig, world: World): Promise<Row> {
+async function runStep(
+  operation: FenceOperation,
+  config: ClusterConfig,
+  world: World,
+): Promise<Row> {
   const start = world.now();
   const { action, device, target } = operation;
   const refusal = target === null ? null : fenceRefusal(config.fencing, device.name, target);
@@ -97,12 +101,12 @@ async function take(operation: FenceOperation, config: ClusterConfig, world: Wor
   return {
     step: target === null ? action : `${action} of ${target}`,
     took: world.now() - start,
-    said: answerOf(operation, outcome),
+    said: describeOutcome(operation, outcome),
     wrong: outcome.kind === "failed",
   };
 }
 
-function answerOf({ action, device }: FenceOperation, outcome: FenceOutcome): string {
+function describeOutcome({ action, device }: FenceOperation, outcome: FenceOutcome): string {
   switch (outcome.kind) {
     case "done":
       if (device.unfencing) return "has storage access";

@@ -2,10 +2,10 @@
 import { parseTime } from "../../config/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { formatMillis, type Millis } from "../../model/mod.ts";
-import type { Progress } from "./await_effect.ts";
-import type { Option, ParsedArgs } from "../command.ts";
+import type { RequestProgress } from "./await_effect.ts";
+import type { CommandOption, ParsedArgs } from "../command.ts";
 
-export const FOR: Option = {
+export const FOR_OPTION: CommandOption = {
   name: "for",
   value: "TIME",
   help: "Revert after TIME, e.g. 30m or 2h; the timer survives restarts",
@@ -15,7 +15,7 @@ export const FOR: Option = {
  * Parses --for. The value is null if the setting does not expire. An error is a clause for a longer
  * message.
  */
-export function lastsOf({ values }: ParsedArgs): Result<Millis | null, string> {
+export function parseForOption({ values }: ParsedArgs): Result<Millis | null, string> {
   const typed = values.get("for");
   if (typed === undefined) return ok(null);
   const length = parseTime(typed);
@@ -30,11 +30,11 @@ export function lastsOf({ values }: ParsedArgs): Result<Millis | null, string> {
  * Returns the request's expiry field. It is omitted if there is no expiry, because an older daemon
  * does not know it.
  */
-export const limited = (lasts: Millis | null): { readonly lasts?: Millis } =>
+export const expiryField = (lasts: Millis | null): { readonly lasts?: Millis } =>
   lasts === null ? {} : { lasts };
 
 /** Adds the expiry time to the message of a completed request. */
-export function withEnd(progress: Progress, lasts: Millis | null): Progress {
+export function withExpiryNote(progress: RequestProgress, lasts: Millis | null): RequestProgress {
   if (lasts === null || progress.kind !== "done") return progress;
   return {
     ...progress,

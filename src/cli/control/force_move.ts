@@ -1,11 +1,13 @@
 /** The --force option of the commands that move resources. */
 import { forceField, type StatusDocument } from "../../views/status/mod.ts";
-import type { Option, ParsedArgs } from "../command.ts";
+import type { CommandOption, ParsedArgs } from "../command.ts";
 
-export const FORCE_MOVE: Option = {
+export const FORCE_MOVE: CommandOption = {
   name: "force",
   help: "Move resources even to a node that is not ready",
 };
 
-export const forced = (given: ParsedArgs, status: StatusDocument): { readonly force?: true } =>
-  forceField(given.flags.has("force"), status.snapshot);
+export const forceMoveField = (
+  given: ParsedArgs,
+  status: StatusDocument,
+): { readonly force?: true } => forceField(given.flags.has("force"), status.snapshot);

@@ -8,9 +8,16 @@ import {
   warnOfUnknownState,
 } from "../../views/status/mod.ts";
 import type { Command } from "../command.ts";
-import { GONE, orderAndWait, orderOn, type Progress, SPREADING, WAITING } from "./await_effect.ts";
-import { misused } from "../exit_code.ts";
-import { FOR, lastsOf, limited, withEnd } from "./for_option.ts";
+import {
+  NO_LONGER_CONFIGURED,
+  NOT_PROPAGATED,
+  requestAndWait,
+  type RequestProgress,
+  resourceRequest,
+  WAIT_OPTIONS,
+} from "./await_effect.ts";
+import { reportUsageError } from "../exit_code.ts";
+import { expiryField, FOR_OPTION, parseForOption, withExpiryNote } from "./for_option.ts";
 import { targetOf, underWay } from "../target.ts";
 
 export const unmanage: Command = {
@@ -22,12 +29,12 @@ export const unmanage: Command = {
     "running and report failures, but hb does not recover the resource. For manual work,\n" +
     "consider hb maintenance, which also pauses the monitors.",
   examples: [{ args: "nginx", purpose: "Prevent the cluster from starting or stopping nginx" }],
-  options: WAITING,
+  options: WAIT_OPTIONS,
   run: (given, world) => {
     const name = given.operands[0] ?? "";
     const asked = `unmanaged mode requested for ${name}`;
     const judge = (document: StatusDocument) => judgeManaged(name, false, document);
-    return orderAndWait({ ...orderOn(name, "unmanage"), asked, judge }, given, world);
+    return requestAndWait({ ...resourceRequest(name, "unmanage"), asked, judge }, given, world);
   },
 };
 
@@ -38,12 +45,12 @@ export const manage: Command = {
   details: "A group or clone name selects all of its members. This command also overrides the\n" +
     "setting managed = false in cluster.toml.",
   examples: [{ args: "nginx", purpose: "Return nginx to cluster control" }],
-  options: WAITING,
+  options: WAIT_OPTIONS,
   run: (given, world) => {
     const name = given.operands[0] ?? "";
     const asked = `managed mode requested for ${name}`;
     const judge = (document: StatusDocument) => judgeManaged(name, true, document);
-    return orderAndWait({ ...orderOn(name, "manage"), asked, judge }, given, world);
+    return requestAndWait({ ...resourceRequest(name, "manage"), asked, judge }, given, world);
   },
 };
 
@@ -61,26 +68,26 @@ export const maintenance: Command = {
     { args: "on --for 2h", purpose: "Put the cluster in maintenance mode for two hours" },
     { args: "off node1", purpose: "End maintenance mode on node1" },
   ],
-  options: [FOR, ...WAITING],
+  options: [FOR_OPTION, ...WAIT_OPTIONS],
   run: async (given, world) => {
     const [how, node = null] = given.operands;
     if (how !== "on" && how !== "off") {
-      return misused("maintenance", `expected on or off, not ${how}`, world);
+      return reportUsageError("maintenance", `expected on or off, not ${how}`, world);
     }
     const on = how === "on";
-    const lasts = lastsOf(given);
-    if (!lasts.ok) return misused("maintenance", lasts.problem, world);
+    const lasts = parseForOption(given);
+    if (!lasts.ok) return reportUsageError("maintenance", lasts.problem, world);
     if (!on && lasts.value !== null) {
-      return misused("maintenance", "--for is valid only with hb maintenance on", world);
+      return reportUsageError("maintenance", "--for is valid only with hb maintenance on", world);
     }
     const what = node ?? "the cluster";
-    return await orderAndWait(
+    return await requestAndWait(
       {
         what: `${on ? "put" : "take"} ${what} ${on ? "into" : "out of"} maintenance`,
         path: "/control/maintenance",
-        body: { on, node, ...limited(lasts.value) },
+        body: { on, node, ...expiryField(lasts.value) },
         asked: `${on ? "maintenance" : "end of maintenance"} requested for ${what}`,
-        judge: (document) => withEnd(judgeMaintenance(node, on, document), lasts.value),
+        judge: (document) => withExpiryNote(judgeMaintenance(node, on, document), lasts.value),
       },
       given,
       world,
@@ -88,7 +95,7 @@ export const maintenance: Command = {
   },
 };
 
-function awaitingPeers({ snapshot }: StatusDocument): Progress | null {
+function awaitingPeers({ snapshot }: StatusDocument): RequestProgress | null {
   const what = unacknowledgedMaintenance(snapshot);
   return what === null ? null : { kind: "waiting", what };
 }
@@ -96,13 +103,13 @@ function awaitingPeers({ snapshot }: StatusDocument): Progress | null {
 const unknownStates = ({ snapshot }: StatusDocument): readonly string[] =>
   warnOfUnknownState(snapshot).map(({ text }) => text);
 
-function judgeManaged(name: string, managed: boolean, document: StatusDocument): Progress {
+function judgeManaged(name: string, managed: boolean, document: StatusDocument): RequestProgress {
   const target = targetOf(name, document);
-  if (target === null) return GONE;
+  if (target === null) return NO_LONGER_CONFIGURED;
   const { unit, resources } = target;
   const so = name === unit.name as string ? unit : resources[0] ?? unit;
   // In maintenance mode a resource is unmanaged regardless of its own setting.
-  if (so.managed !== managed && !so.maintenance) return SPREADING;
+  if (so.managed !== managed && !so.maintenance) return NOT_PROPAGATED;
   if (managed) {
     const more = so.maintenance ? ["it is still in maintenance"] : unknownStates(document);
     return { kind: "done", text: `${name} is managed again`, more };
@@ -113,11 +120,15 @@ function judgeManaged(name: string, managed: boolean, document: StatusDocument):
     { kind: "done", text: `${name} is unmanaged`, more: ["its monitors keep running"] };
 }
 
-function judgeMaintenance(node: string | null, on: boolean, document: StatusDocument): Progress {
+function judgeMaintenance(
+  node: string | null,
+  on: boolean,
+  document: StatusDocument,
+): RequestProgress {
   const { nodes, units, maintenance } = document.snapshot;
   const view = nodes.find(({ name }) => name as string === node);
   const set = node === null ? maintenance : view?.maintenance;
-  if (set !== on) return SPREADING;
+  if (set !== on) return NOT_PROPAGATED;
   const here = units.flatMap((unit) => unit.resources).map((resource) => ({
     ...resource,
     on: resource.on.filter((one) => node === null || one.node as string === node),

@@ -8,10 +8,15 @@ import {
   type StatusDocument,
 } from "../../views/status/mod.ts";
 import type { Command } from "../command.ts";
-import { GONE, ordering, type Progress, WAITING } from "./await_effect.ts";
+import {
+  NO_LONGER_CONFIGURED,
+  type RequestProgress,
+  runWithStatus,
+  WAIT_OPTIONS,
+} from "./await_effect.ts";
 import { ExitCode } from "../exit_code.ts";
-import { FORCE_MOVE, forced } from "./force_move.ts";
-import { membersOf, nowOn } from "../format.ts";
+import { FORCE_MOVE, forceMoveField } from "./force_move.ts";
+import { describeNewLocation, groupMembersSuffix } from "../format.ts";
 import { whyStuck } from "../target.ts";
 
 export const move: Command = {
@@ -23,20 +28,20 @@ export const move: Command = {
     "moves. If you omit NODE, hb chooses the best other node. The move leaves no location\n" +
     "constraint, so later events can move the resource again.",
   examples: [{ args: "web node2", purpose: "Move the group web to node2" }],
-  options: [FORCE_MOVE, ...WAITING],
-  run: ordering((given, before) => {
+  options: [FORCE_MOVE, ...WAIT_OPTIONS],
+  run: runWithStatus((given, before) => {
     const [resource = "", node] = given.operands;
     const unit = unitOf(resource, before);
     const from = unit === undefined ? null : holderOf(unit, before.snapshot);
     if (unit !== undefined && from !== null && from === node) {
-      const text = `${unit.name} already runs on ${node}${membersOf(unit)}`;
+      const text = `${unit.name} already runs on ${node}${groupMembersSuffix(unit)}`;
       return { what: `move ${unit.name}`, code: ExitCode.done, text };
     }
     const name = unit?.name ?? resource;
     return {
       what: `move ${name}${node === undefined ? "" : ` to ${node}`}`,
       path: "/control/move",
-      body: { resource: name, node: node ?? null, ...forced(given, before) },
+      body: { resource: name, node: node ?? null, ...forceMoveField(given, before) },
       asked: `move requested for ${name}`,
       affects: [name],
       needsChecks: true,
@@ -54,7 +59,7 @@ const unitOf = (name: string, { snapshot: { units } }: StatusDocument): UnitView
  * Returns the nodes on which the unit is at least partly active, or promoted if it is a promotable
  * clone.
  */
-const placesOf = (unit: UnitView, { snapshot }: StatusDocument): readonly NodeName[] =>
+const nodesRunning = (unit: UnitView, { snapshot }: StatusDocument): readonly NodeName[] =>
   unit.clone?.promotable ? promotedOn(unit, snapshot) : partlyActiveOn(unit, snapshot);
 
 /**
@@ -66,7 +71,7 @@ function judgeMove(
   name: UnitName,
   from: NodeName | null,
   to: NodeName | undefined,
-): (document: StatusDocument) => Progress {
+): (document: StatusDocument) => RequestProgress {
   let hasLeft = from === null;
   let isTried = hasLeft;
   const asked = before.snapshot.units.find((one) => one.name === name);
@@ -75,18 +80,20 @@ function judgeMove(
    * The nodes on which the unit was already active. It may still be stopping there, or their
    * reports may be late.
    */
-  let leftOvers = asked === undefined ? [] : placesOf(asked, before);
+  let leftOvers = asked === undefined ? [] : nodesRunning(asked, before);
   return (document) => {
     const { snapshot } = document;
     const unit = snapshot.units.find((one) => one.name === name);
-    if (unit === undefined) return GONE;
+    if (unit === undefined) return NO_LONGER_CONFIGURED;
     const holder = holderOf(unit, snapshot);
     const arrived = to === undefined ? holder !== from : holder === to;
-    if (holder !== null && arrived) return { kind: "done", text: nowOn(unit, holder) };
+    if (holder !== null && arrived) {
+      return { kind: "done", text: describeNewLocation(unit, holder) };
+    }
     // Fencing may still complete the move, and a clone can be promoted beside a failed instance.
     const stuck = snapshot.fencing.enabled || unit.clone !== null ? null : whyStuck(unit);
     if (stuck !== null) return { kind: "failed", text: stuck };
-    const places = placesOf(unit, document);
+    const places = nodesRunning(unit, document);
     leftOvers = leftOvers.filter((node) => places.includes(node));
     hasLeft ||= holder !== from && !places.includes(from as NodeName);
     isTried ||= hasLeft || places.some((node) => node !== from && !leftOvers.includes(node)) ||
@@ -100,7 +107,7 @@ function judgeMove(
         : hasLeft
         ? `moved back to ${holder}`
         : `stayed on ${holder}`;
-      return { kind: "failed", text: `it ${came}${whyNot(unit, to)}` };
+      return { kind: "failed", text: `it ${came}${describeLastFailure(unit, to)}` };
     }
     const where = places.join(", ") || "no node";
     return {
@@ -122,7 +129,7 @@ const lastFailureBeside = ({ resources }: UnitView, from: NodeName | null): numb
   );
 
 /** Describes the unit's last failure on the destination node, as a suffix for the error message. */
-function whyNot(unit: UnitView, to: NodeName | undefined): string {
+function describeLastFailure(unit: UnitView, to: NodeName | undefined): string {
   const failures = unit.resources.flatMap(({ id, on }) =>
     on.filter(({ node }) => to === undefined || node === to)
       .flatMap(({ node, lastFailure }) =>

@@ -1,14 +1,14 @@
 /** `hb fence confirm --override-quorum`: runs the resources in a partition without a majority. */
-import type { Lines } from "../../base/mod.ts";
+import type { TextLines } from "../../base/mod.ts";
 import type { NodeName } from "../../model/mod.ts";
 import { overrideCommand, type StatusDocument, withoutQuorum } from "../../views/status/mod.ts";
-import { orderAndWait, type Progress, timeoutOf } from "./await_effect.ts";
+import { parseTimeoutOption, requestAndWait, type RequestProgress } from "./await_effect.ts";
 import type { ParsedArgs } from "../command.ts";
-import { askStatus, fail } from "../daemon_client.ts";
+import { fetchDaemonStatus, reportFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
-import { judgeConfirmed } from "./fence_effect.ts";
-import { inSeconds } from "../format.ts";
-import { isToStop, judgeStart } from "./start_stop.ts";
+import { trackFenceConfirmation } from "./fence_effect.ts";
+import { formatElapsed } from "../format.ts";
+import { hasTargetRoleStopped, startProgressOf } from "./start_stop.ts";
 import type { World } from "../world.ts";
 
 export async function overrideQuorum(
@@ -16,9 +16,9 @@ export async function overrideQuorum(
   given: ParsedArgs,
   world: World,
 ): Promise<ExitCode> {
-  if (timeoutOf(given, world) === null) return ExitCode.usage;
-  const before = await askStatus(given, world);
-  if (!before.ok) return fail(before.problem, world);
+  if (parseTimeoutOption(given, world) === null) return ExitCode.usage;
+  const before = await fetchDaemonStatus(given, world);
+  if (!before.ok) return reportFailure(before.problem, world);
   const { node: self, quorum: { overrideDelay }, units } = before.value.snapshot;
   if (!given.flags.has("yes")) {
     world.complain([
@@ -32,7 +32,9 @@ export async function overrideQuorum(
     return ExitCode.usage;
   }
   if (overrideDelay !== undefined) {
-    world.print(`hb has just started; listening for heartbeats for ${inSeconds(overrideDelay)}`);
+    world.print(
+      `hb has just started; listening for heartbeats for ${formatElapsed(overrideDelay)}`,
+    );
     await world.pause(overrideDelay);
   }
   const order = {
@@ -44,8 +46,8 @@ export async function overrideQuorum(
     affects: units.map(({ name }) => name),
     judge: (document: StatusDocument) => judgeOverride(nodes, document),
   };
-  const code = await orderAndWait(order, given, world);
-  const after = await askStatus(given, world);
+  const code = await requestAndWait(order, given, world);
+  const after = await fetchDaemonStatus(given, world);
   const override = after.ok ? after.value.snapshot.quorum.override : undefined;
   if (override !== undefined) {
     world.complain([
@@ -56,16 +58,16 @@ export async function overrideQuorum(
   return code;
 }
 
-const risks = (proxy: NodeName): Lines => [
+const risks = (proxy: NodeName): TextLines => [
   `Start the confirmed nodes only if they can reach ${proxy}. Otherwise they can form a majority and`,
   `start the resources too. If they have recorded that ${proxy} was shut down, they do not fence it.`,
   `${proxy} may lack configuration changes, bans and replicated data from the time when it was down.`,
 ];
 
 /** Waits for quorum, then for the confirmations, then for the resources. */
-function judgeOverride(nodes: readonly NodeName[], document: StatusDocument): Progress {
+function judgeOverride(nodes: readonly NodeName[], document: StatusDocument): RequestProgress {
   const { snapshot } = document;
-  const confirmed = judgeConfirmed(nodes)(document);
+  const confirmed = trackFenceConfirmation(nodes)(document);
   if (confirmed.kind === "failed") return confirmed;
   const isolated = withoutQuorum(snapshot);
   if (isolated !== null) return { kind: "waiting", what: isolated };
@@ -73,8 +75,8 @@ function judgeOverride(nodes: readonly NodeName[], document: StatusDocument): Pr
   const more = [];
   for (const unit of snapshot.units) {
     const { name, resources, lacks } = unit;
-    if (lacks !== null || isToStop({ name, unit, resources })) continue;
-    const started = judgeStart(name, document);
+    if (lacks !== null || hasTargetRoleStopped({ name, unit, resources })) continue;
+    const started = startProgressOf(name, document);
     if (started.kind === "done") more.push(started.text, ...started.more ?? []);
     else {
       const why = started.kind === "waiting" ? started.what : started.text;

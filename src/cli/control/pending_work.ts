@@ -2,8 +2,8 @@
  * Finds the cluster's running and planned work, so that a waiting command can give up once the
  * cluster is idle.
  */
-import { type ClusterState, type Millis, stripNumber } from "../../model/mod.ts";
-import { firstInput, relatedTo, schedule } from "../../engine/scheduler/mod.ts";
+import { type ClusterState, type Millis, stripInstanceSuffix } from "../../model/mod.ts";
+import { constraintClosureOf, initialScheduleInput, schedule } from "../../engine/scheduler/mod.ts";
 import { partlyActiveOn, promotedOn, type StatusDocument } from "../../views/status/mod.ts";
 import { underWay } from "../target.ts";
 
@@ -28,12 +28,12 @@ export function pendingWork(
   related?: ReadonlySet<string>,
 ): string | null {
   const { units } = document.snapshot;
-  const matters = (name: string): boolean => related?.has(stripNumber(name)) ?? true;
+  const matters = (name: string): boolean => related?.has(stripInstanceSuffix(name)) ?? true;
   const resources = units.flatMap((unit) => unit.resources).filter(({ id }) => matters(id));
   const [operation] = underWay(resources, document);
   if (operation !== undefined) return operation;
   if (picture === null) return "a plan";
-  const { actions, fences, blocked } = schedule(firstInput(picture));
+  const { actions, fences, blocked } = schedule(initialScheduleInput(picture));
   // The DC reports a temporary obstacle only after it has lasted for deadtime.
   const reported = new Set(units.flatMap(({ name, blocked }) => blocked === null ? [] : name));
   return [
@@ -68,7 +68,7 @@ export class IdleWatch {
     const wasIdle = this.#busyAt < this.#checkedAt;
     this.#checkedAt = now;
     if (picture !== null && snapshot.coordinator !== null) {
-      const related = relatedTo(picture.config, this.names);
+      const related = constraintClosureOf(picture.config, this.names);
       if (!isMembershipChanging(state) && pendingWork(state, related) === null) {
         return wasIdle && now - this.#busyAt >= SETTLE_TIME + promotionDelay(state, related);
       }
@@ -94,7 +94,7 @@ function promotionDelay(
     promotedOn(unit, snapshot).length === 0 && partlyActiveOn(unit, snapshot).length > 0
   );
   const ids = new Set(
-    unpromoted.flatMap(({ resources }) => resources.map(({ id }) => stripNumber(id))),
+    unpromoted.flatMap(({ resources }) => resources.map(({ id }) => stripInstanceSuffix(id))),
   );
   const monitors = picture?.config.resources.flatMap(({ id, monitors }) =>
     ids.has(id) ? monitors : []

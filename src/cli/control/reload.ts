@@ -1,14 +1,18 @@
 /**
  * `hb reload`: makes a service reload its own configuration through its agent, without a restart.
  */
-import { meaningOf, timeoutOf, trial } from "../../engine/executor/mod.ts";
+import {
+  actionTimeoutOf,
+  interpretOutcome,
+  standaloneOperation,
+} from "../../engine/executor/mod.ts";
 import { formatAgentRef, isVirtualIp } from "../../model/mod.ts";
 import { listOf } from "../../views/status/mod.ts";
 import type { Command } from "../command.ts";
-import { configInForce } from "../config_file.ts";
-import { askStatus, fail, SOCKET } from "../daemon_client.ts";
+import { fetchActiveConfig } from "../config_file.ts";
+import { fetchDaemonStatus, reportFailure, SOCKET_OPTION } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
-import { inSeconds } from "../format.ts";
+import { formatElapsed } from "../format.ts";
 import { runsOn, targetOf } from "../target.ts";
 
 export const reload: Command = {
@@ -20,18 +24,18 @@ export const reload: Command = {
     "The resource must be running on this node.\n\n" +
     "To make hb itself reload cluster.toml, run: systemctl reload hb",
   examples: [{ args: "nginx", purpose: "Make nginx reload its configuration files" }],
-  options: [SOCKET],
+  options: [SOCKET_OPTION],
   run: async (given, world) => {
     const [name = ""] = given.operands;
     const cannot = (why: string) => {
       world.complain(`Cannot reload ${name}: ${why}`);
       return ExitCode.couldNot;
     };
-    const inForce = await configInForce(given, world);
-    if (!inForce.ok) return fail(inForce.problem, world);
-    const status = await askStatus(given, world);
-    if (!status.ok) return fail(status.problem, world);
-    const resources = inForce.value?.resources ?? [];
+    const active = await fetchActiveConfig(given, world);
+    if (!active.ok) return reportFailure(active.problem, world);
+    const status = await fetchDaemonStatus(given, world);
+    if (!status.ok) return reportFailure(status.problem, world);
+    const resources = active.value?.resources ?? [];
     const resource = resources.find(({ id }) => id as string === name);
     const target = targetOf(name, status.value);
     if (resource === undefined || target === null) {
@@ -51,13 +55,17 @@ export const reload: Command = {
       );
     }
     const start = world.now();
-    const operation = trial(resource, "reload", timeoutOf(resource, "reload", new Map()));
+    const operation = standaloneOperation(
+      resource,
+      "reload",
+      actionTimeoutOf(resource, "reload", new Map()),
+    );
     const outcome = await world.runOperation(operation, world.agentHost(madeBy));
-    const { verdict, text: meaning, reason } = meaningOf(resource.agent, "reload", outcome);
+    const { verdict, text: meaning, reason } = interpretOutcome(resource.agent, "reload", outcome);
     if (verdict !== "done") {
       return cannot(`${formatAgentRef(resource.agent)} reported: ${reason || meaning}`);
     }
-    world.print(`${name} was reloaded on ${madeBy} after ${inSeconds(world.now() - start)}`);
+    world.print(`${name} was reloaded on ${madeBy} after ${formatElapsed(world.now() - start)}`);
     if (others.length > 0) world.print(`It runs on ${listOf(others)} too; run hb reload there`);
     return ExitCode.done;
   },

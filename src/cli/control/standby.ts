@@ -12,11 +12,17 @@ import {
   withoutQuorum,
 } from "../../views/status/mod.ts";
 import type { Command, ParsedArgs } from "../command.ts";
-import { misused } from "../exit_code.ts";
-import { FORCE_MOVE, forced } from "./force_move.ts";
-import { awaitingReports, ordering, type Progress, SPREADING, WAITING } from "./await_effect.ts";
-import { FOR, lastsOf, limited, withEnd } from "./for_option.ts";
-import { membersOf, nowOn } from "../format.ts";
+import { reportUsageError } from "../exit_code.ts";
+import { FORCE_MOVE, forceMoveField } from "./force_move.ts";
+import {
+  awaitingReports,
+  NOT_PROPAGATED,
+  type RequestProgress,
+  runWithStatus,
+  WAIT_OPTIONS,
+} from "./await_effect.ts";
+import { expiryField, FOR_OPTION, parseForOption, withExpiryNote } from "./for_option.ts";
+import { describeNewLocation, groupMembersSuffix } from "../format.ts";
 
 export const standby: Command = {
   name: "standby",
@@ -30,21 +36,21 @@ export const standby: Command = {
     { args: "", purpose: "Put this node in standby" },
     { args: "node2 --for 30m", purpose: "Put node2 in standby for 30 minutes" },
   ],
-  options: [FOR, FORCE_MOVE, ...WAITING],
-  run: ordering((given, before, world) => {
+  options: [FOR_OPTION, FORCE_MOVE, ...WAIT_OPTIONS],
+  run: runWithStatus((given, before, world) => {
     const node = nodeOf(given, before);
-    const lasts = lastsOf(given);
-    if (!lasts.ok) return misused("standby", lasts.problem, world);
+    const lasts = parseForOption(given);
+    if (!lasts.ok) return reportUsageError("standby", lasts.problem, world);
     const moving = before.snapshot.units.filter((unit) => isToMove(unit, node, before));
     const names = new Set(moving.map(({ name }) => name));
     return {
       what: `set ${node} to standby`,
       path: "/control/standby",
-      body: { node, ...limited(lasts.value), ...forced(given, before) },
+      body: { node, ...expiryField(lasts.value), ...forceMoveField(given, before) },
       isLocal: node === before.madeBy,
       asked: `standby requested for ${node}`,
       affects: unitsOn(node, before).map(({ name }) => name),
-      judge: (document) => withEnd(judgeStandby(node, names, document), lasts.value),
+      judge: (document) => withExpiryNote(judgeStandby(node, names, document), lasts.value),
     };
   }),
 };
@@ -57,8 +63,8 @@ export const online: Command = {
     "NODE defaults to this node. Resources move back to the node only if auto_failback is\n" +
     "enabled.",
   examples: [{ args: "node2", purpose: "Take node2 out of standby" }],
-  options: WAITING,
-  run: ordering((given, before) => {
+  options: WAIT_OPTIONS,
+  run: runWithStatus((given, before) => {
     const node = nodeOf(given, before);
     return {
       what: `set ${node} online`,
@@ -90,16 +96,16 @@ function judgeStandby(
   node: NodeName,
   moving: ReadonlySet<UnitName>,
   document: StatusDocument,
-): Progress {
+): RequestProgress {
   const { snapshot } = document;
   const view = snapshot.nodes.find(({ name }) => name === node);
-  if (view?.standby !== true) return SPREADING;
+  if (view?.standby !== true) return NOT_PROPAGATED;
   const here = unitsOn(node, document);
   const alone = here.filter((unit) => isLeftAlone(unit, node, document));
   const left = here.filter((unit) => !alone.includes(unit));
   if (left.length > 0) {
     const stuck = left.find(({ blocked }) => blocked !== null)?.blocked;
-    const names = left.map((unit) => `${unit.name}${membersOf(unit)}`).join(", ");
+    const names = left.map((unit) => `${unit.name}${groupMembersSuffix(unit)}`).join(", ");
     return { kind: "waiting", what: `${names} still on ${node}${stuck ? `: ${stuck}` : ""}` };
   }
   const visible = withoutQuorum(snapshot) === null ? snapshot.units : [];
@@ -111,7 +117,9 @@ function judgeStandby(
   }
   const unknown = awaitingReports(snapshot.units.flatMap((unit) => unit.resources), document, node);
   const more = moved.map(({ unit, holder }) =>
-    holder === null ? `${unit.name} is not running: ${unit.blocked}` : nowOn(unit, holder)
+    holder === null
+      ? `${unit.name} is not running: ${unit.blocked}`
+      : describeNewLocation(unit, holder)
   );
   const staying = alone.map(({ name }) => `${name} stays on ${node} because it is not managed`);
   return {
@@ -124,9 +132,9 @@ function judgeStandby(
 const isLeftAlone = (unit: UnitView, node: NodeName, { snapshot }: StatusDocument): boolean =>
   [unit, ...unit.resources].some((one) => upkeepOf(one, [node], snapshot) !== null);
 
-function judgeOnline(node: NodeName, { snapshot }: StatusDocument): Progress {
+function judgeOnline(node: NodeName, { snapshot }: StatusDocument): RequestProgress {
   const view = snapshot.nodes.find(({ name }) => name === node);
-  if (view === undefined || view.standby || view.standing === "standby") return SPREADING;
+  if (view === undefined || view.standby || view.standing === "standby") return NOT_PROPAGATED;
   if (withoutQuorum(snapshot) !== null || view.standing === "unclean") {
     return { kind: "done", text: `${node} is no longer in standby` };
   }

@@ -1,15 +1,15 @@
 /** `hb start`, `hb stop` and `hb restart` for a resource, group or clone. */
 import { possiblyActiveOn, promotedOn, type StatusDocument } from "../../views/status/mod.ts";
-import { describeCheck } from "./check_outcome.ts";
+import { describeHealthCheck } from "./check_outcome.ts";
 import type { Command } from "../command.ts";
 import {
   awaitingReports,
-  GONE,
-  ordering,
-  orderOn,
-  type Progress,
-  SPREADING,
-  WAITING,
+  NO_LONGER_CONFIGURED,
+  NOT_PROPAGATED,
+  type RequestProgress,
+  resourceRequest,
+  runWithStatus,
+  WAIT_OPTIONS,
 } from "./await_effect.ts";
 import { ExitCode } from "../exit_code.ts";
 import {
@@ -30,9 +30,9 @@ export const stop: Command = {
   details: "hb also stops the resources that depend on it. The resource stays stopped across\n" +
     "restarts and node failures until you run hb start.",
   examples: [{ args: "web", purpose: "Stop all members of the group web" }],
-  options: WAITING,
-  run: ordering(({ operands: [name = ""] }, before) => ({
-    ...orderOn(name, "stop"),
+  options: WAIT_OPTIONS,
+  run: runWithStatus(({ operands: [name = ""] }, before) => ({
+    ...resourceRequest(name, "stop"),
     asked: `stop requested for ${name}`,
     affects: [name],
     judge: (document) => judgeStop(name, before, document),
@@ -46,23 +46,23 @@ export const start: Command = {
   details: "A group or clone name selects all of its members. This command also overrides the\n" +
     'setting target_role = "stopped" in cluster.toml.',
   examples: [{ args: "web", purpose: "Start all members of the group web" }],
-  options: WAITING,
-  run: ordering(({ operands: [name = ""] }, before) => {
+  options: WAIT_OPTIONS,
+  run: runWithStatus(({ operands: [name = ""] }, before) => {
     const target = targetOf(name, before);
-    if (target !== null && !isToStop(target) && runsOn(target, before).length > 0) {
+    if (target !== null && !hasTargetRoleStopped(target) && runsOn(target, before).length > 0) {
       // The request still overrides an earlier stop that an unreachable node may have stored.
-      const failing = describeCheck("failing", [name], before);
-      const text = `${tellRunning(target, before)} already${
+      const failing = describeHealthCheck("failing", [name], before);
+      const text = `${describeRunning(target, before)} already${
         failing === null ? "" : `, but ${failing}`
       }`;
-      return { ...orderOn(name, "start"), code: ExitCode.done, text };
+      return { ...resourceRequest(name, "start"), code: ExitCode.done, text };
     }
     return {
-      ...orderOn(name, "start"),
+      ...resourceRequest(name, "start"),
       asked: `start requested for ${name}`,
       affects: [name],
       needsChecks: true,
-      judge: (document) => judgeStart(name, document),
+      judge: (document) => startProgressOf(name, document),
     };
   }),
 };
@@ -73,16 +73,16 @@ export const restart: Command = {
   summary: "Restart a resource, group or clone in place",
   details: "hb stops dependent resources first and starts them again afterwards.",
   examples: [{ args: "nginx", purpose: "Restart nginx on its current node" }],
-  options: WAITING,
-  run: ordering(({ operands: [name = ""] }, before) => {
+  options: WAIT_OPTIONS,
+  run: runWithStatus(({ operands: [name = ""] }, before) => {
     const target = targetOf(name, before);
-    if (target !== null && !isToStop(target) && runsOn(target, before).length === 0) {
+    if (target !== null && !hasTargetRoleStopped(target) && runsOn(target, before).length === 0) {
       const why = target.unit.blocked === null ? "" : ` (${target.unit.blocked})`;
       const text = `Cannot restart ${name}: it is not running${why}`;
       return { what: `restart ${name}`, code: ExitCode.couldNot, text };
     }
     return {
-      ...orderOn(name, "restart"),
+      ...resourceRequest(name, "restart"),
       asked: `restart requested for ${name}`,
       affects: [name],
       needsChecks: true,
@@ -92,13 +92,17 @@ export const restart: Command = {
 };
 
 /** True if the unit or any of the selected resources has the target role stopped. */
-export const isToStop = ({ unit, resources }: Target): boolean =>
+export const hasTargetRoleStopped = ({ unit, resources }: Target): boolean =>
   unit.targetRole === "stopped" || resources.some(({ targetRole }) => targetRole === "stopped");
 
-function judgeStop(name: string, before: StatusDocument, document: StatusDocument): Progress {
+function judgeStop(
+  name: string,
+  before: StatusDocument,
+  document: StatusDocument,
+): RequestProgress {
   const target = targetOf(name, document);
-  if (target === null) return GONE;
-  if (!isToStop(target)) return SPREADING;
+  if (target === null) return NO_LONGER_CONFIGURED;
+  if (!hasTargetRoleStopped(target)) return NOT_PROPAGATED;
   const places = possiblyActiveOn(target, document.snapshot);
   if (places.length === 0) {
     const besides = stoppedBesides(target, before, document);
@@ -115,11 +119,11 @@ function judgeStop(name: string, before: StatusDocument, document: StatusDocumen
   return { kind: "waiting", what: target.unit.blocked ?? `it runs on ${places.join(", ")}` };
 }
 
-export function judgeStart(name: string, document: StatusDocument): Progress {
+export function startProgressOf(name: string, document: StatusDocument): RequestProgress {
   const target = targetOf(name, document);
-  if (target === null) return GONE;
-  if (target.resources.every(({ targetRole }) => targetRole === "stopped")) return SPREADING;
-  if (isSettled(target, document)) return { kind: "done", text: tellRunning(target, document) };
+  if (target === null) return NO_LONGER_CONFIGURED;
+  if (target.resources.every(({ targetRole }) => targetRole === "stopped")) return NOT_PROPAGATED;
+  if (isSettled(target, document)) return { kind: "done", text: describeRunning(target, document) };
   const alone = whyLeftAlone(target, document);
   if (alone !== null) return { kind: "done", text: `start requested for ${name}`, more: [alone] };
   const { lacks } = target.unit;
@@ -131,9 +135,13 @@ export function judgeStart(name: string, document: StatusDocument): Progress {
   return { kind: "waiting", what: target.unit.blocked ?? busyText(target, document) };
 }
 
-function judgeRestart(name: string, before: StatusDocument, document: StatusDocument): Progress {
+function judgeRestart(
+  name: string,
+  before: StatusDocument,
+  document: StatusDocument,
+): RequestProgress {
   const target = targetOf(name, document);
-  if (target === null) return GONE;
+  if (target === null) return NO_LONGER_CONFIGURED;
   const stuck = whyStuck(target);
   if (stuck !== null) return { kind: "failed", text: stuck };
   const old = targetOf(name, before);
@@ -144,7 +152,11 @@ function judgeRestart(name: string, before: StatusDocument, document: StatusDocu
   }
   const again = old === null || startsOf(target) !== startsOf(old);
   if (again && isSettled(target, document)) {
-    return { kind: "done", text: `${name} has restarted`, more: [tellRunning(target, document)] };
+    return {
+      kind: "done",
+      text: `${name} has restarted`,
+      more: [describeRunning(target, document)],
+    };
   }
   return { kind: "waiting", what: target.unit.blocked ?? busyText(target, document) };
 }
@@ -173,7 +185,7 @@ const busyText = ({ resources }: Target, document: StatusDocument): string =>
  * Describes where the target runs, e.g. `web runs on n1 (vip, nginx)` or `dbs runs on n1, n2,
  * promoted on n1`.
  */
-function tellRunning(target: Target, document: StatusDocument): string {
+function describeRunning(target: Target, document: StatusDocument): string {
   const promoted = promotedOn(target, document.snapshot);
   const role = promoted.length === 0 ? "" : `, promoted on ${promoted.join(", ")}`;
   return `${target.name} runs on ${runsOn(target, document).join(", ")}${role}${membersOf(target)}`;

@@ -1,8 +1,8 @@
 /** `hb takeover`: moves groups to this node with `hb move`, like Heartbeat's hb_takeover. */
 import { holderOf } from "../../views/status/mod.ts";
-import { conclude, WAITING } from "./await_effect.ts";
+import { printConclusion, WAIT_OPTIONS } from "./await_effect.ts";
 import type { Command } from "../command.ts";
-import { askStatus, fail } from "../daemon_client.ts";
+import { fetchDaemonStatus, reportFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { FORCE_MOVE } from "./force_move.ts";
 
@@ -12,10 +12,10 @@ export const takeover: Command = {
   summary: "Move the named groups, or all groups, to this node",
   details: "hb moves the groups one at a time. Like hb move, this leaves no location constraint.",
   examples: [{ args: "web", purpose: "Move the group web to this node" }],
-  options: [FORCE_MOVE, ...WAITING],
+  options: [FORCE_MOVE, ...WAIT_OPTIONS],
   run: async (given, world, { run }) => {
-    const status = await askStatus(given, world);
-    if (!status.ok) return fail(status.problem, world);
+    const status = await fetchDaemonStatus(given, world);
+    if (!status.ok) return reportFailure(status.problem, world);
     const { madeBy, snapshot } = status.value;
     const elsewhere = snapshot.units.filter((unit) => {
       const holder = holderOf(unit, snapshot);
@@ -25,7 +25,7 @@ export const takeover: Command = {
     if (names.length === 0) {
       const text = `No resources on other nodes can move to ${madeBy}`;
       const result = { what: "take over resources", code: ExitCode.done, text };
-      return await conclude(result, status.value, given, world);
+      return await printConclusion(result, status.value, given, world);
     }
     const options = [
       ...[...given.flags].map((flag) => `--${flag}`),

@@ -3,29 +3,29 @@
  * during failovers.
  */
 import {
-  clusterFile,
+  checkLabSupport,
   type HbCommand,
+  type HttpProbe,
   Lab,
+  labClusterToml,
   labNow,
   LabProblem,
-  labProblem,
   pause,
-  playPart,
-  type Probe,
+  runLabHelper,
   until,
 } from "./lab/mod.ts";
 import { BUILD } from "../build_info.ts";
 import type { Command } from "../command.ts";
-import { keepDemo } from "./keep.ts";
-import { bad, bold, DemoScreen, dim, good } from "./screen.ts";
+import { keepDemoRunning } from "./keep.ts";
+import { bold, boldRed, DemoScreen, dim, green } from "./screen.ts";
 import { ExitCode } from "../exit_code.ts";
 
 const ADDRESS = "10.77.0.200";
 const UNIT = "web";
 /** The timeout of each step of the demo. */
-const BOUND = 30_000;
+const STEP_TIMEOUT = 30_000;
 /** The pause before and after each event, so that the response bar shows both states. */
-const LOOK = 1200;
+const OBSERVATION_TIME = 1200;
 
 export const demo: Command = {
   name: "demo",
@@ -37,13 +37,13 @@ export const demo: Command = {
     "It requires root or unprivileged user namespaces.",
   examples: [{ args: "--keep", purpose: "Run the demo, then explore the cluster" }],
   options: [{ name: "keep", help: "Keep the cluster running until you press Ctrl-C" }],
-  run: ({ flags }) => play(flags.has("keep")),
+  run: ({ flags }) => runDemo(flags.has("keep")),
 };
 
 /** Runs the demo, or a lab helper if this process was started as one. Returns the exit status. */
-async function play(isKept: boolean): Promise<ExitCode> {
-  if (await playPart()) return ExitCode.done;
-  const problem = await labProblem();
+async function runDemo(isKept: boolean): Promise<ExitCode> {
+  if (await runLabHelper()) return ExitCode.done;
+  const problem = await checkLabSupport();
   if (problem !== null) {
     console.error(`Cannot run the demo: ${problem}.`);
     return ExitCode.couldNot;
@@ -62,7 +62,7 @@ async function play(isKept: boolean): Promise<ExitCode> {
     lab = await Lab.open({ hb, nodes: 2 });
     const ended = await Promise.race([show(lab, screen, began), interrupted.promise]);
     if (ended === "interrupted") return ExitCode.couldNot;
-    if (isKept) await keepDemo(lab, screen, ADDRESS, interrupted.promise);
+    if (isKept) await keepDemoRunning(lab, screen, ADDRESS, interrupted.promise);
     return ExitCode.done;
   } catch (cause) {
     if (!(cause instanceof LabProblem)) throw cause;
@@ -117,7 +117,7 @@ async function show(lab: Lab, screen: DemoScreen, began: number): Promise<void> 
     "Create the nodes",
     "each node has its own network interface, host name, init scripts and web server",
   );
-  await lab.configure(clusterFile({
+  await lab.configure(labClusterToml({
     nodes: lab.names,
     room: lab.room,
     groups: [{ name: UNIT, address: ADDRESS, agent: `lsb:${lab.service}`, prefer: ["n1"] }],
@@ -135,11 +135,11 @@ async function show(lab: Lab, screen: DemoScreen, began: number): Promise<void> 
   n2.start();
   await until(
     "the client receives its first response",
-    BOUND,
+    STEP_TIMEOUT,
     () => probe.last !== null,
-    () => n1.lastWords(),
+    () => n1.diagnostics(),
   );
-  await n2.sees(UNIT, "n1", BOUND);
+  await n2.sees(UNIT, "n1", STEP_TIMEOUT);
   screen.result(`serving ${seconds((probe.answers[0]?.at ?? 0) - started)} after the start`);
   screen.command("hb status -1", (await n2.hb("status", "-1")).output);
 
@@ -147,7 +147,7 @@ async function show(lab: Lab, screen: DemoScreen, began: number): Promise<void> 
   measured.push(
     await watch(screen, probe, "crash of the active node", async () => {
       await n1.crash();
-      await n2.sees(UNIT, "n2", BOUND);
+      await n2.sees(UNIT, "n2", STEP_TIMEOUT);
     }),
   );
 
@@ -155,7 +155,7 @@ async function show(lab: Lab, screen: DemoScreen, began: number): Promise<void> 
   measured.push(
     await watch(screen, probe, "return of the crashed node", async () => {
       await n1.powerOn();
-      await n1.sees(UNIT, "n2", BOUND);
+      await n1.sees(UNIT, "n2", STEP_TIMEOUT);
     }),
   );
 
@@ -167,7 +167,7 @@ async function show(lab: Lab, screen: DemoScreen, began: number): Promise<void> 
     await watch(screen, probe, "planned move", async () => {
       const { output } = await n2.hb("standby", "n2");
       screen.command("hb standby n2", output);
-      await n1.sees(UNIT, "n1", BOUND);
+      await n1.sees(UNIT, "n1", STEP_TIMEOUT);
     }),
   );
   await n2.hb("online", "n2");
@@ -177,7 +177,7 @@ async function show(lab: Lab, screen: DemoScreen, began: number): Promise<void> 
     await watch(screen, probe, "crash of the web server", async () => {
       const died = labNow();
       n1.killService();
-      await until("the client receives a response again", BOUND, async () => {
+      await until("the client receives a response again", STEP_TIMEOUT, async () => {
         await pause(300);
         return (probe.last?.at ?? 0) > died + 200 && probe.longestGap(labNow() - 200) < 200;
       });
@@ -190,24 +190,24 @@ async function show(lab: Lab, screen: DemoScreen, began: number): Promise<void> 
 /** Triggers an event and measures the client's longest gap between responses. */
 async function watch(
   screen: DemoScreen,
-  probe: Probe,
+  probe: HttpProbe,
   what: string,
   event: () => Promise<void>,
 ): Promise<Measured> {
-  await pause(LOOK);
+  await pause(OBSERVATION_TIME);
   const live = screen.live(() => probe.answers, labNow);
   const since = labNow();
   try {
     await event();
-    await pause(LOOK);
+    await pause(OBSERVATION_TIME);
   } finally {
     live.stop();
   }
   const gap = probe.longestGap(since);
   screen.strip(probe.answers, labNow());
   screen.result(
-    `longest gap between responses: ${gap < 100 ? good(millis(gap)) : bold(millis(gap))}; ` +
-      `active node: ${probe.last?.from ?? bad("none")}`,
+    `longest gap between responses: ${gap < 100 ? green(millis(gap)) : bold(millis(gap))}; ` +
+      `active node: ${probe.last?.from ?? boldRed("none")}`,
   );
   return { what, gap };
 }

@@ -1,5 +1,5 @@
 /** `hb demo --keep`: leaves the cluster running so that the user can explore it. */
-import { type Lab, type LabNode, Relay } from "./lab/mod.ts";
+import { type Lab, type LabNode, PortForwarder } from "./lab/mod.ts";
 import { bold, type DemoScreen, dim } from "./screen.ts";
 
 /**
@@ -9,13 +9,13 @@ import { bold, type DemoScreen, dim } from "./screen.ts";
 const FIRST_PORT = 7700;
 
 /** Prints the URLs and some commands to try, then waits for Ctrl-C. */
-export async function keepDemo(
+export async function keepDemoRunning(
   lab: Lab,
   screen: DemoScreen,
   address: string,
   interrupted: Promise<unknown>,
 ): Promise<void> {
-  const site = new Relay(
+  const site = new PortForwarder(
     lab.client,
     lab.hb,
     `${lab.room}/site.sock`,
@@ -44,8 +44,8 @@ export async function keepDemo(
 /**
  * Forwards a local port to the status page, which the daemon serves on the node's own 127.0.0.1.
  */
-function statusOf(lab: Lab, node: LabNode, index: number): Relay {
-  return new Relay(
+function statusOf(lab: Lab, node: LabNode, index: number): PortForwarder {
+  return new PortForwarder(
     node.space,
     lab.hb,
     `${node.room}/page.sock`,

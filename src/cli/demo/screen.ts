@@ -1,7 +1,7 @@
 /**
  * The demo's terminal output: numbered steps, and a bar that shows the client's recent responses.
  */
-import type { Answer } from "./lab/mod.ts";
+import type { ProbeResponse } from "./lab/mod.ts";
 
 /** The milliseconds that one mark of the response bar represents. */
 const MARK = 50;
@@ -13,8 +13,8 @@ const paint = (code: string, text: string): string =>
 
 export const bold = (text: string): string => paint("1", text);
 export const dim = (text: string): string => paint("2", text);
-export const good = (text: string): string => paint("32", text);
-export const bad = (text: string): string => paint("31;1", text);
+export const green = (text: string): string => paint("32", text);
+export const boldRed = (text: string): string => paint("31;1", text);
 /** Each node has its own color, so that a failover is easy to see. */
 const NODE_COLOURS = ["36", "33", "35"];
 
@@ -46,7 +46,7 @@ export class DemoScreen {
   }
 
   /** Prints the response bar for the seconds before `to`. */
-  strip(answers: readonly Answer[], to: number): void {
+  strip(answers: readonly ProbeResponse[], to: number): void {
     this.print(indent(strip(answers, to)));
   }
 
@@ -54,7 +54,7 @@ export class DemoScreen {
    * Redraws the response bar until `stop` is called. Does nothing unless the output is a color
    * terminal.
    */
-  live(answers: () => readonly Answer[], now: () => number): { stop(): void } {
+  live(answers: () => readonly ProbeResponse[], now: () => number): { stop(): void } {
     if (!colourful) return { stop: () => {} };
     const draw = () =>
       Deno.stdout.writeSync(new TextEncoder().encode(`\r${indent(strip(answers(), now()))}`));
@@ -75,14 +75,14 @@ const indent = (text: string): string =>
  * Renders `n1 ████████····████ n2`: the first and last responding node, and a dot for each interval
  * without a response.
  */
-function strip(answers: readonly Answer[], to: number): string {
+function strip(answers: readonly ProbeResponse[], to: number): string {
   const from = to - MARK * MARKS;
   const cells = Array.from({ length: MARKS }, () => "");
   for (const { at, from: node } of answers) {
     const cell = Math.floor((at - from) / MARK);
     if (cell >= 0 && cell < MARKS) cells[cell] = node;
   }
-  const marks = cells.map((node) => node === "" ? bad("·") : paint(colourOf(node), "█"));
+  const marks = cells.map((node) => node === "" ? boldRed("·") : paint(colourOf(node), "█"));
   const [first = "––", last = "––"] = [
     cells.find((node) => node !== ""),
     cells.findLast((node) => node !== ""),

@@ -1,8 +1,13 @@
 /** `hb completion`: what a shell offers after `hb` and a tab. */
-import { CONSTRAINT_KINDS, isConstraint, listObjects } from "../../config/mod.ts";
-import type { Command, Option } from "../command.ts";
-import { askConfig, askStatus, fail, SOCKET } from "../daemon_client.ts";
-import { ExitCode, misused } from "../exit_code.ts";
+import { CONSTRAINT_KINDS, isConstraint, listConfigObjects } from "../../config/mod.ts";
+import type { Command, CommandOption } from "../command.ts";
+import {
+  fetchConfigText,
+  fetchDaemonStatus,
+  reportFailure,
+  SOCKET_OPTION,
+} from "../daemon_client.ts";
+import { ExitCode, reportUsageError } from "../exit_code.ts";
 
 export const completion: Command = {
   name: "completion",
@@ -17,7 +22,7 @@ export const completion: Command = {
     "To enable completion in the current shell only, run:\n" +
     "  . <(hb completion bash)",
   examples: [{ args: "resources", purpose: "List the resource names" }],
-  options: [SOCKET],
+  options: [SOCKET_OPTION],
   run: async (given, world, commands) => {
     const [what = ""] = given.operands;
     if (what === "bash") {
@@ -25,22 +30,22 @@ export const completion: Command = {
       return ExitCode.done;
     }
     if (what === "constraints" || what === "devices") {
-      const text = await askConfig(given, world);
-      if (!text.ok) return fail(text.problem, world);
-      const objects = listObjects(text.value).filter((each) =>
+      const text = await fetchConfigText(given, world);
+      if (!text.ok) return reportFailure(text.problem, world);
+      const objects = listConfigObjects(text.value).filter((each) =>
         what === "devices" ? each.kind === "fence" : isConstraint(each)
       );
       world.print(objects.map(({ name }) => name).filter((name) => HARMLESS.test(name)));
       return ExitCode.done;
     }
     if (what !== "nodes" && what !== "resources") {
-      return misused(
+      return reportUsageError(
         "completion",
         `expected bash, nodes, resources, constraints or devices, not ${what}`,
         world,
       );
     }
-    const status = await askStatus(given, world);
+    const status = await fetchDaemonStatus(given, world);
     if (!status.ok) {
       world.complain(status.problem.text);
       return status.problem.code;
@@ -95,7 +100,7 @@ const NAMES_FOR: Readonly<Record<string, string>> = {
   DEVICE: "devices",
 };
 
-const spelled = ({ name }: Option): string => `--${name}`;
+const spelled = ({ name }: CommandOption): string => `--${name}`;
 
 /** `RESOURCE [NODE]`: the daemon's names. `on|off [NODE]`: the words themselves. */
 function wordsFor(operands: string): readonly string[] {

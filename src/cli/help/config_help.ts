@@ -1,12 +1,12 @@
 /** `hb help config`: the keys of cluster.toml, as the schema that reads the file has them. */
 import {
   configReference,
-  foreignWord,
+  foreignKeyHint,
   type KeyReference,
   type TableReference,
   tomlValue,
 } from "../../config/mod.ts";
-import { ok, refuse, type Result, suggestion } from "../../base/mod.ts";
+import { didYouMean, ok, refuse, type Result } from "../../base/mod.ts";
 import { inLines } from "./help.ts";
 
 /** Every table and key. */
@@ -89,6 +89,6 @@ function unknown(topic: string, tables: readonly TableReference[]): string {
     nameOf(header),
     ...keys.map(({ key }) => key),
   ]);
-  const hint = foreignWord(topic) ?? suggestion(topic, known);
+  const hint = foreignKeyHint(topic) ?? didYouMean(topic, known);
   return `cluster.toml has no table or key ${JSON.stringify(topic)}${hint}`;
 }

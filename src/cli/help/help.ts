@@ -1,5 +1,5 @@
 /** `hb help`: made of the commands themselves, so that it names all that exists and nothing else. */
-import type { Command, ListedCommand, Option } from "../command.ts";
+import type { Command, CommandOption, ListedCommand } from "../command.ts";
 
 export const EXIT_STATUS: readonly string[] = [
   "Exit status: 0 success, 1 failure, 64 usage error, 69 daemon unreachable, 70 internal error,",
@@ -73,7 +73,7 @@ export function exampleLines({ name, examples }: Command): readonly string[] {
 export const usageOf = ({ name, operands }: Command): string =>
   operands === "" ? name : `${name} ${operands}`;
 
-export function spellingOf({ name, letter, value }: Option): string {
+export function spellingOf({ name, letter, value }: CommandOption): string {
   const long = value === undefined ? `--${name}` : `--${name} ${value}`;
   return letter === undefined ? `    ${long}` : `-${letter}, ${long}`;
 }

@@ -11,15 +11,15 @@ import {
   type TimelineSource,
   withRecentLines,
 } from "../../views/status/mod.ts";
-import type { Option, ParsedArgs } from "../command.ts";
-import { askJson, SOCKET } from "../daemon_client.ts";
+import type { CommandOption, ParsedArgs } from "../command.ts";
+import { fetchDaemonJson, SOCKET_OPTION } from "../daemon_client.ts";
 import { formatMoment, keeperOf, readEvents, STATE_DIR } from "./event_file.ts";
 import type { World } from "../world.ts";
 
-export const TIMELINE_OPTIONS: readonly Option[] = [
+export const TIMELINE_OPTIONS: readonly CommandOption[] = [
   { name: "local", help: "Use only the events of this node" },
   { ...STATE_DIR, help: "Read only the files in this state directory, such as one from hb report" },
-  SOCKET,
+  SOCKET_OPTION,
 ];
 
 /** A smaller offset is corrected without a note. */
@@ -32,7 +32,7 @@ export async function readTimeline(
 ): Promise<Result<Timeline, string>> {
   const own = given.values.has("state")
     ? null
-    : await askJson<OwnHistory>("query the daemon's events", EVENTS_PATH, given, world);
+    : await fetchDaemonJson<OwnHistory>("query the daemon's events", EVENTS_PATH, given, world);
   const stored = await readEvents(given, world, own?.ok ? own.value.stateDirectory : undefined);
   if (!own?.ok) {
     if (own !== null) world.complain(own.problem.text);
@@ -50,7 +50,7 @@ export async function readTimeline(
   return ok(
     await buildTimeline(self, history, given.flags.has("local") ? [] : peers, async (node) => {
       const what = `include the events of ${node}`;
-      const peer = await askJson<PeerHistory>(what, `${EVENTS_PATH}/${node}`, given, world);
+      const peer = await fetchDaemonJson<PeerHistory>(what, `${EVENTS_PATH}/${node}`, given, world);
       return peer.ok ? peer : refuse(peer.problem.text);
     }),
   );

@@ -2,27 +2,27 @@
  * A cluster as a simulation takes it: by the daemon's own picture, or put together from a cluster.toml
  * and what `hb status --json` has said.
  */
-import { type Lines, ok, type Result } from "../../base/mod.ts";
+import { ok, type Result, type TextLines } from "../../base/mod.ts";
 import {
   type ClusterConfig,
   type ClusterState,
-  NO_WISHES,
+  NO_OVERRIDES,
   type NodeName,
   type NodeState,
   type ResourceId,
   type ResourceReport,
 } from "../../model/mod.ts";
 import {
-  describedState,
-  firstInput,
+  currentSchedulerInput,
+  initialScheduleInput,
   type SchedulerInput,
-  suppose,
-  type Supposition,
+  type SimulatedEvent,
+  withSimulatedEvents,
 } from "../../engine/scheduler/mod.ts";
 import { simulateLive, type Simulation } from "../../views/simulation/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
 import { readConfig } from "../config_file.ts";
-import type { Failure } from "../daemon_client.ts";
+import type { CommandFailure } from "../daemon_client.ts";
 import type { World } from "../world.ts";
 
 type NodeView = StatusDocument["snapshot"]["nodes"][number];
@@ -31,14 +31,14 @@ type NodeView = StatusDocument["snapshot"]["nodes"][number];
 export interface KnownCluster {
   readonly input: SchedulerInput;
   /** After changes, each of a node or resource that is there. */
-  readonly simulate: (changes: readonly Supposition[], explain: boolean) => Simulation;
+  readonly simulate: (changes: readonly SimulatedEvent[], explain: boolean) => Simulation;
 }
 
 export function knownBy(picture: ClusterState): KnownCluster {
-  const known = firstInput(picture);
+  const known = initialScheduleInput(picture);
   return {
-    input: describedState(known),
-    simulate: (changes) => simulateLive(suppose(known, changes)),
+    input: currentSchedulerInput(known),
+    simulate: (changes) => simulateLive(withSimulatedEvents(known, changes)),
   };
 }
 
@@ -47,7 +47,7 @@ export async function readCluster(
   file: string,
   document: StatusDocument | null,
   world: World,
-): Promise<Result<KnownCluster, Failure<Lines>>> {
+): Promise<Result<KnownCluster, CommandFailure<TextLines>>> {
   const config = await readConfig(file, world);
   return config.ok ? ok(knownBy(pictureFrom(config.value, document, world.wallClock()))) : config;
 }
@@ -80,7 +80,7 @@ export function pictureFrom(
     hadQuorum: true,
     now,
     definitions: {},
-    wishes: snapshot?.wishes ?? NO_WISHES,
+    wishes: snapshot?.wishes ?? NO_OVERRIDES,
     bans: snapshot?.bans ?? [],
     moves: {},
     kept: {},

@@ -3,13 +3,13 @@ import { parseTime } from "../../config/mod.ts";
 import { ok, type Result } from "../../base/mod.ts";
 import { formatLocalTime, type NodeName, nodeName, type WallTime } from "../../model/mod.ts";
 import { parseEvents, type StoredEvent } from "../../views/status/mod.ts";
-import type { Option, ParsedArgs } from "../command.ts";
+import type { CommandOption, ParsedArgs } from "../command.ts";
 import type { World } from "../world.ts";
 
 /** In MiB: that of one of the two files, and a little. */
 const LARGEST = 8;
 
-export const STATE_DIR: Option = {
+export const STATE_DIR: CommandOption = {
   name: "state",
   value: "DIR",
   help: "State directory (default: $STATE_DIRECTORY or /var/lib/hb)",

@@ -1,12 +1,12 @@
 /** `hb explain`: why a resource is to be where it is to be, why not elsewhere, what that would take. */
 import { formatScore, type Role } from "../../model/mod.ts";
 import {
-  explain as explainResource,
-  type Explanation,
-  type Place,
+  explainPlacement as explainResource,
+  type NodeAssessment,
+  type PlacementExplanation,
 } from "../../views/simulation/mod.ts";
 import { type Command, CONFIG_FILE } from "../command.ts";
-import { fail, SOCKET } from "../daemon_client.ts";
+import { reportFailure, SOCKET_OPTION } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { jsonLines } from "../format.ts";
 import { readSource, SOURCE, SUPPOSED, unknownNode, unknownResource } from "./simulation_source.ts";
@@ -28,7 +28,7 @@ export const explain: Command = {
       value: "FILE",
       help: `Configuration file for --state (default: ${CONFIG_FILE})`,
     },
-    SOCKET,
+    SOCKET_OPTION,
     ...SOURCE,
     ...SUPPOSED,
     { name: "json", help: "Print the explanation as JSON" },
@@ -37,7 +37,7 @@ export const explain: Command = {
     const [resource = "", node] = given.operands;
     const file = given.values.get("config") ?? CONFIG_FILE;
     const source = await readSource(given, world, { file, running: true });
-    if (!source.ok) return fail(source.problem, world);
+    if (!source.ok) return reportFailure(source.problem, world);
     const { plan } = source.value.simulate(true);
     const stranger = node === undefined ? null : unknownNode(plan.input, node);
     const found = explainResource(plan, resource);
@@ -59,7 +59,7 @@ export const explain: Command = {
   },
 };
 
-const linesOf = (one: Explanation): readonly string[] => [
+const linesOf = (one: PlacementExplanation): readonly string[] => [
   `${one.resource}: ${nowText(one)}; ${nextText(one)}`,
   ...one.remarks.map((remark) => `  ${remark}`),
   ...one.places.flatMap(placeLines),
@@ -70,17 +70,19 @@ const linesOf = (one: Explanation): readonly string[] => [
 
 const wordOf = (role: Role): string => role === "unknown" ? "not probed yet" : role;
 
-const nowText = ({ role, runsOn }: Explanation): string =>
+const nowText = ({ role, runsOn }: PlacementExplanation): string =>
   runsOn.length === 0 ? wordOf(role) : `${wordOf(role)} on ${runsOn.join(", ")}`;
 
-function nextText({ change, node, nextRole, because }: Explanation): string {
+function nextText({ change, node, nextRole, because }: PlacementExplanation): string {
   const why = because === null ? "" : ` (${because})`;
   if (change === null) return node === null ? "no change planned" : "stays there";
   if (node === null || nextRole === "stopped") return `will be stopped${why}`;
   return `${change.toLowerCase()}: will be ${wordOf(nextRole)} on ${node}${why}`;
 }
 
-function placeLines({ node, chosen, score, parts, against, takes }: Place): readonly string[] {
+function placeLines(
+  { node, chosen, score, parts, against, takes }: NodeAssessment,
+): readonly string[] {
   const named = parts.map((part) => `      ${formatScore(part.score).padStart(9)}  ${part.name}`);
   return [
     `  ${chosen ? "→" : " "} ${node}: ${formatScore(score)}${

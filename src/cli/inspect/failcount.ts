@@ -1,6 +1,6 @@
 /** `hb failcount`: how often what has failed where, since that was last forgotten. */
-import { nearest } from "../../base/mod.ts";
-import { formatScore, stripNumber } from "../../model/mod.ts";
+import { closestMatch } from "../../base/mod.ts";
+import { formatScore, stripInstanceSuffix } from "../../model/mod.ts";
 import {
   everywhere,
   formatTask,
@@ -9,7 +9,7 @@ import {
   type StatusDocument,
 } from "../../views/status/mod.ts";
 import type { Command, ParsedArgs } from "../command.ts";
-import { askStatus, fail, SOCKET } from "../daemon_client.ts";
+import { fetchDaemonStatus, reportFailure, SOCKET_OPTION } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { jsonLines } from "../format.ts";
 import { inColumns } from "../help/help.ts";
@@ -29,11 +29,13 @@ export const failcount: Command = {
   options: [
     { name: "node", value: "NODE", help: "Show only the failures on NODE" },
     { name: "json", help: "Print JSON, with times in milliseconds since the Unix epoch" },
-    SOCKET,
+    SOCKET_OPTION,
   ],
   run: async (given, world) => {
-    const document = await askStatus(given, world);
-    return document.ok ? show(document.value, given, world) : fail(document.problem, world);
+    const document = await fetchDaemonStatus(given, world);
+    return document.ok
+      ? show(document.value, given, world)
+      : reportFailure(document.problem, world);
   },
 };
 
@@ -48,7 +50,7 @@ function show(document: StatusDocument, given: ParsedArgs, world: World): number
     return ExitCode.couldNot;
   }
   const found = everywhere(snapshot).flatMap(({ unit, resource, here }) => {
-    const named = [unit.name, unit.clone?.of, resource.id, stripNumber(resource.id)];
+    const named = [unit.name, unit.clone?.of, resource.id, stripInstanceSuffix(resource.id)];
     if (name !== null && !(named as readonly unknown[]).includes(name)) return [];
     if (node !== null && here.node as string !== node) return [];
     const last = Math.max(...here.failures.map(({ wall }) => wall));
@@ -87,7 +89,7 @@ function show(document: StatusDocument, given: ParsedArgs, world: World): number
 /** Null: it is not named, or is known. */
 function unknown(name: string | null, known: readonly string[], what: string): string | null {
   if (name === null || known.includes(name)) return null;
-  const meant = nearest(name, known);
+  const meant = closestMatch(name, known);
   const question = meant === null ? `valid names: ${known.join(", ")}` : `did you mean ${meant}?`;
   return `there is no ${what} ${name}; ${question}`;
 }

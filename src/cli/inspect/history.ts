@@ -4,7 +4,7 @@ import type { Timeline } from "../../views/status/mod.ts";
 import { readTimeline, reportCaveats, TIMELINE_OPTIONS } from "./cluster_events.ts";
 import type { Command } from "../command.ts";
 import { formatMoment, momentOf } from "./event_file.ts";
-import { ExitCode, misused } from "../exit_code.ts";
+import { ExitCode, reportUsageError } from "../exit_code.ts";
 
 export const history: Command = {
   name: "history",
@@ -28,7 +28,7 @@ export const history: Command = {
   run: async (given, world) => {
     const typed = given.values.get("since");
     const since = typed === undefined ? 0 : momentOf(typed, world.wallClock() * 1000);
-    if (since === null) return misused("history", `${typed} is not a valid time`, world);
+    if (since === null) return reportUsageError("history", `${typed} is not a valid time`, world);
     const timeline = await readTimeline(given, world);
     if (!timeline.ok) {
       world.complain(timeline.problem);

@@ -1,10 +1,10 @@
 /** `hb resource list` and `hb node list`: one row for each object, from the status. */
-import type { Lines } from "../../base/mod.ts";
+import type { TextLines } from "../../base/mod.ts";
 import { formatAgentRef } from "../../model/mod.ts";
 import type { Snapshot } from "../../engine/node/mod.ts";
 import { partlyActiveOn } from "../../views/status/mod.ts";
 import type { Command } from "../command.ts";
-import { askStatus, fail, SOCKET } from "../daemon_client.ts";
+import { fetchDaemonStatus, reportFailure, SOCKET_OPTION } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { jsonLines } from "../format.ts";
 import { inColumns } from "../help/help.ts";
@@ -16,7 +16,7 @@ interface Listing<Row> extends Pick<Command, "summary" | "details"> {
   /** The heading for each JSON field. */
   readonly columns: Readonly<Record<keyof Row, string>>;
   readonly rowsOf: (snapshot: Snapshot) => readonly Row[];
-  readonly jsonOf: (rows: readonly Row[]) => Lines;
+  readonly jsonOf: (rows: readonly Row[]) => TextLines;
 }
 
 const listCommand = <Row extends Readonly<Record<string, Cell>>>(
@@ -26,10 +26,10 @@ const listCommand = <Row extends Readonly<Record<string, Cell>>>(
   name: `${noun} list`,
   operands: "",
   examples: [{ args: "", purpose: `List the ${noun}s of the running cluster` }],
-  options: [{ name: "json", help: "Print JSON" }, SOCKET],
+  options: [{ name: "json", help: "Print JSON" }, SOCKET_OPTION],
   run: async (given, world) => {
-    const status = await askStatus(given, world);
-    if (!status.ok) return fail(status.problem, world);
+    const status = await fetchDaemonStatus(given, world);
+    if (!status.ok) return reportFailure(status.problem, world);
     const rows = rowsOf(status.value.snapshot);
     const cells = rows.map((row) => Object.keys(columns).map((field) => cellText(row[field])));
     if (given.flags.has("json")) world.print(jsonOf(rows));

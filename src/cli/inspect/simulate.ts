@@ -1,10 +1,14 @@
 /** `hb simulate`: what a cluster would do now, and how it would stand afterwards; nothing is touched. */
 import { ok, refuse } from "../../base/mod.ts";
 import { allocationScores } from "../../engine/scheduler/mod.ts";
-import { simulationDocument, simulationLines, whyStuck } from "../../views/simulation/mod.ts";
-import { RUNNING } from "../check/against.ts";
+import {
+  describeOrderingCycle,
+  simulationDocument,
+  simulationLines,
+} from "../../views/simulation/mod.ts";
+import { AGAINST_RUNNING } from "../check/against.ts";
 import type { Command, ParsedArgs } from "../command.ts";
-import { askConfig, fail, SOCKET } from "../daemon_client.ts";
+import { fetchConfigText, reportFailure, SOCKET_OPTION } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { jsonLines } from "../format.ts";
 import { readSource, SOURCE, SUPPOSED } from "./simulation_source.ts";
@@ -12,10 +16,10 @@ import type { World } from "../world.ts";
 
 export const simulate: Command = {
   name: "simulate",
-  operands: `[FILE|${RUNNING}]`,
+  operands: `[FILE|${AGAINST_RUNNING}]`,
   summary: "Simulate the cluster's next actions and the resulting state",
   details:
-    `FILE is a cluster.toml. Specify "${RUNNING}" to read the live cluster state from the\n` +
+    `FILE is a cluster.toml. Specify "${AGAINST_RUNNING}" to read the live cluster state from the\n` +
     "local daemon, or --cib to read a Pacemaker CIB. The simulation does not change the\n" +
     "cluster. The output has the format of crm_simulate -S.",
   examples: [
@@ -25,16 +29,16 @@ export const simulate: Command = {
   options: [
     ...SOURCE,
     ...SUPPOSED,
-    SOCKET,
+    SOCKET_OPTION,
     { name: "verify", help: "Only report configuration problems, as crm_verify does" },
     { name: "scores", help: "Show each resource's score on each node" },
     { name: "json", help: "Print JSON, including action reasons and score components" },
   ],
   run: async (given, world) => {
     const [file] = given.operands;
-    const cluster = file === undefined ? null : { file, running: file === RUNNING };
+    const cluster = file === undefined ? null : { file, running: file === AGAINST_RUNNING };
     const source = await readSource(given, withRunning(given, world), cluster);
-    if (!source.ok) return fail(source.problem, world);
+    if (!source.ok) return reportFailure(source.problem, world);
     if (given.flags.has("verify")) return ExitCode.done;
     const detailed = given.flags.has("json") || given.flags.has("scores");
     const simulation = source.value.simulate(detailed);
@@ -44,7 +48,7 @@ export const simulate: Command = {
       const scores = given.flags.has("scores") ? { scores: allocationScores(simulation.plan) } : {};
       world.tabulate(simulationLines(simulation, { date: source.value.date, ...scores }));
     }
-    const stuck = whyStuck(simulation);
+    const stuck = describeOrderingCycle(simulation);
     if (stuck === null) return ExitCode.done;
     world.complain(stuck);
     return ExitCode.couldNot;
@@ -55,8 +59,8 @@ export const simulate: Command = {
 const withRunning = (given: ParsedArgs, world: World): World => ({
   ...world,
   readFile: async (path, largest) => {
-    if (path !== RUNNING) return await world.readFile(path, largest);
-    const text = await askConfig(given, world);
+    if (path !== AGAINST_RUNNING) return await world.readFile(path, largest);
+    const text = await fetchConfigText(given, world);
     return text.ok ? ok(text.value) : refuse(text.problem.text);
   },
 });

@@ -1,24 +1,24 @@
 /** Where a cluster to be simulated comes from, and what is supposed of it. */
-import { type CibProblem, readCib, readTime } from "../../interop/cib/mod.ts";
-import { type Lines, nearest, ok, refuse, type Result } from "../../base/mod.ts";
-import { stripNumber } from "../../model/mod.ts";
+import { type CibProblem, readCib, readIsoTime } from "../../interop/cib/mod.ts";
+import { closestMatch, ok, refuse, type Result, type TextLines } from "../../base/mod.ts";
+import { stripInstanceSuffix } from "../../model/mod.ts";
 import type {
   ResourceFact,
   SchedulerInput,
-  Supposition,
+  SimulatedEvent,
   WorkingSet,
 } from "../../engine/scheduler/mod.ts";
 import { simulate, type Simulation } from "../../views/simulation/mod.ts";
 import { knownBy, type KnownCluster, readCluster } from "./cluster_source.ts";
-import type { Option, ParsedArgs } from "../command.ts";
-import { bad } from "../config_file.ts";
-import { askPicture, askStatus, type Failure } from "../daemon_client.ts";
+import type { CommandOption, ParsedArgs } from "../command.ts";
+import { badConfigFailure } from "../config_file.ts";
+import { type CommandFailure, fetchClusterState, fetchDaemonStatus } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { readState } from "./state_file.ts";
 import type { World } from "../world.ts";
 
 /** Options that say which cluster is meant. */
-export const SOURCE: readonly Option[] = [
+export const SOURCE: readonly CommandOption[] = [
   {
     name: "state",
     value: "STATE",
@@ -37,7 +37,7 @@ export const SOURCE: readonly Option[] = [
 ];
 
 /** Options that change what is known of it. */
-export const SUPPOSED: readonly Option[] = [
+export const SUPPOSED: readonly CommandOption[] = [
   { name: "node-down", value: "NODE", many: true, help: "Assume that NODE has failed" },
   { name: "node-up", value: "NODE", many: true, help: "Assume that NODE is online" },
   { name: "node-standby", value: "NODE", many: true, help: "Assume that NODE is in standby" },
@@ -64,9 +64,9 @@ export async function readSource(
   given: ParsedArgs,
   world: World,
   cluster: ClusterSource | null,
-): Promise<Result<SimulationSource, Failure<Lines>>> {
+): Promise<Result<SimulationSource, CommandFailure<TextLines>>> {
   const at = given.values.get("at");
-  const moment = at === undefined ? null : readTime(at);
+  const moment = at === undefined ? null : readIsoTime(at);
   if (at !== undefined && moment === null) {
     return wrong(`Invalid time ${at}: use the format 2026-01-31 12:00:00`);
   }
@@ -77,9 +77,9 @@ export async function readSource(
       : await readOwn(cluster, given, world);
   }
   const text = await world.readFile(file === "-" ? "/dev/stdin" : file, MAX_CIB);
-  if (!text.ok) return bad(`Cannot read ${file}: ${text.problem}`);
+  if (!text.ok) return badConfigFailure(`Cannot read ${file}: ${text.problem}`);
   const read = readCib(text.value, moment === null ? { now: world.wallClock() } : { at: moment });
-  if (!read.ok) return bad(problemLines(file, read.problem));
+  if (!read.ok) return badConfigFailure(problemLines(file, read.problem));
   const { supposing, warnings, ...input } = read.value;
   if (warnings.length > 0) world.complain(problemLines(file, warnings));
   const supposed = suppose({
@@ -101,7 +101,7 @@ async function readOwn(
   { file, running }: ClusterSource,
   given: ParsedArgs,
   world: World,
-): Promise<Result<SimulationSource, Failure<Lines>>> {
+): Promise<Result<SimulationSource, CommandFailure<TextLines>>> {
   const cluster = running && !given.values.has("state")
     ? await askCluster(file, given, world)
     : await readStated(file, given, world);
@@ -115,11 +115,11 @@ async function askCluster(
   file: string,
   given: ParsedArgs,
   world: World,
-): Promise<Result<KnownCluster, Failure<Lines>>> {
-  const picture = await askPicture(given, world);
+): Promise<Result<KnownCluster, CommandFailure<TextLines>>> {
+  const picture = await fetchClusterState(given, world);
   if (!picture.ok) return picture;
   if (picture.value !== null) return ok(knownBy(picture.value));
-  const document = await askStatus(given, world);
+  const document = await fetchDaemonStatus(given, world);
   if (!document.ok) return document;
   return await readCluster(file, document.value, world);
 }
@@ -129,15 +129,17 @@ async function readStated(
   file: string,
   given: ParsedArgs,
   world: World,
-): Promise<Result<KnownCluster, Failure<Lines>>> {
+): Promise<Result<KnownCluster, CommandFailure<TextLines>>> {
   const state = given.values.get("state");
   const text = state === undefined
     ? null
     : await world.readFile(state === "-" ? "/dev/stdin" : state, MAX_CIB);
-  if (text?.ok === false) return bad(`Cannot read ${state}: ${text.problem}`);
+  if (text?.ok === false) return badConfigFailure(`Cannot read ${state}: ${text.problem}`);
   const document = text === null ? null : readState(text.value);
   if (text !== null && document === null) {
-    return bad(`Cannot use ${state} as the cluster state: expected the output of hb status --json`);
+    return badConfigFailure(
+      `Cannot use ${state} as the cluster state: expected the output of hb status --json`,
+    );
   }
   return await readCluster(file, document, world);
 }
@@ -181,8 +183,8 @@ function dateText(at: string | undefined, xml: string): string | null {
 function suppose(
   { input, simulate }: KnownCluster,
   given: ParsedArgs,
-): Result<SimulationSource["simulate"], Failure<Lines>> {
-  const changes: Supposition[] = [];
+): Result<SimulationSource["simulate"], CommandFailure<TextLines>> {
+  const changes: SimulatedEvent[] = [];
   for (const kind of ["down", "up", "standby"] as const) {
     for (const node of given.lists.get(`node-${kind}`) ?? []) {
       const problem = unknownNode(input, node);
@@ -206,7 +208,7 @@ function suppose(
 /** Instances that are alike are known by the name of what is cloned. */
 const runningFact = ({ facts }: SchedulerInput, resource: string, node: string) =>
   facts.find((fact) =>
-    fact.node === node && [resource, stripNumber(resource)].includes(fact.resource) &&
+    fact.node === node && [resource, stripInstanceSuffix(resource)].includes(fact.resource) &&
     RUNNING.has(fact.role)
   );
 
@@ -216,13 +218,13 @@ const RUNNING: ReadonlySet<ResourceFact["role"]> = new Set(["started", "unpromot
 export function unknownNode({ nodes }: SchedulerInput, name: string): string | null {
   const names = nodes.map((node) => node.name);
   if (names.includes(name)) return null;
-  const meant = nearest(name, names);
+  const meant = closestMatch(name, names);
   const question = meant === null ? `the nodes are ${names.join(", ")}` : `did you mean ${meant}?`;
   return `there is no node ${JSON.stringify(name)}; ${question}`;
 }
 
 /** What is wrong with the name of a resource. */
 export function unknownResource({ byId }: WorkingSet, name: string): string {
-  const meant = nearest(name, [...byId.keys()]);
+  const meant = closestMatch(name, [...byId.keys()]);
   return `there is no such resource${meant === null ? "" : `; did you mean ${meant}?`}`;
 }

@@ -2,17 +2,17 @@
 import * as v from "valibot";
 import {
   HISTORY_ENTRY,
-  OPERATOR_WISHES,
+  OVERRIDES,
   RESOURCE_BAN,
   RESOURCE_REPORT,
-  WHOLE,
+  WHOLE_NUMBER,
 } from "../../model/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
-import { readStatus } from "../daemon_client.ts";
+import { parseStatusDocument } from "../daemon_client.ts";
 
 /** Null: it is not what `hb status --json` prints. */
 export function readState(json: string): StatusDocument | null {
-  const document = readStatus(json);
+  const document = parseStatusDocument(json);
   return v.is(STATE, document) ? document : null;
 }
 
@@ -26,7 +26,7 @@ const onNode = v.object({
   promoted,
   busy,
   failcount,
-  failures: v.array(v.object({ ...operation, count: WHOLE })),
+  failures: v.array(v.object({ ...operation, count: WHOLE_NUMBER })),
   lastFailure: v.nullable(v.object({ ...operation, status, took })),
   history: v.array(v.object(operation)),
 });
@@ -59,7 +59,7 @@ const STATE = v.object({
     units: v.array(
       v.object({ resources: v.array(v.object({ id: v.string(), on: v.array(onNode) })) }),
     ),
-    wishes: OPERATOR_WISHES,
+    wishes: OVERRIDES,
     bans: v.optional(v.array(RESOURCE_BAN)),
   }),
 });

@@ -8,7 +8,14 @@ import {
   type ScreenFlags,
 } from "../../views/status/mod.ts";
 import type { Command, ParsedArgs } from "../command.ts";
-import { askStatus, askText, fail, readStatus, SOCKET, socketOf } from "../daemon_client.ts";
+import {
+  controlSocketPath,
+  fetchDaemonStatus,
+  fetchDaemonText,
+  parseStatusDocument,
+  reportFailure,
+  SOCKET_OPTION,
+} from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { jsonLines } from "../format.ts";
 import type { World } from "../world.ts";
@@ -41,7 +48,7 @@ export const status: Command = {
     { name: "json", help: "Print the full status as JSON" },
     { name: "nagios", help: "Print one line and exit with 0 OK, 1 WARN, 2 CRIT or 3 UNKNOWN" },
     { name: "watch", help: "Refresh every second until interrupted" },
-    SOCKET,
+    SOCKET_OPTION,
   ],
   run: async (given, world) => {
     if (given.flags.has("nagios")) return await showNagios(given, world);
@@ -56,10 +63,10 @@ export const status: Command = {
 };
 
 async function showScreen(given: ParsedArgs, world: World): Promise<ExitCode> {
-  const document = await askStatus(given, world, CURRENT_STATUS_PATH);
+  const document = await fetchDaemonStatus(given, world, CURRENT_STATUS_PATH);
   if (!document.ok) {
     if (document.problem.code === ExitCode.noDaemon) await showLast(given, world);
-    return fail(document.problem, world);
+    return reportFailure(document.problem, world);
   }
   world.draw(renderText(document.value, flagsOf(given), { colour: world.colour }));
   return ExitCode.done;
@@ -67,8 +74,10 @@ async function showScreen(given: ParsedArgs, world: World): Promise<ExitCode> {
 
 /** What the daemon said before it ended, with its age on top: the cluster may have gone on without it. */
 async function showLast(given: ParsedArgs, world: World): Promise<void> {
-  const text = await world.readFile(socketOf(given, world).replace(/[^/]*$/, "status.json"));
-  const last = text.ok ? readStatus(text.value) : null;
+  const text = await world.readFile(
+    controlSocketPath(given, world).replace(/[^/]*$/, "status.json"),
+  );
+  const last = text.ok ? parseStatusDocument(text.value) : null;
   if (last === null) return;
   const age = formatAge(world.wallClock() * 1000 - last.madeAt);
   world.print([
@@ -79,15 +88,15 @@ async function showLast(given: ParsedArgs, world: World): Promise<void> {
 }
 
 async function showJson(given: ParsedArgs, world: World): Promise<ExitCode> {
-  const body = await askText(CURRENT_STATUS_PATH, given, world);
-  if (!body.ok) return fail(body.problem, world);
+  const body = await fetchDaemonText(CURRENT_STATUS_PATH, given, world);
+  if (!body.ok) return reportFailure(body.problem, world);
   world.print(jsonLines(JSON.parse(body.value)));
   return ExitCode.done;
 }
 
 /** Anything is answered with a line, for monitoring understands nothing else. */
 async function showNagios(given: ParsedArgs, world: World): Promise<number> {
-  const document = await askStatus(given, world, CURRENT_STATUS_PATH);
+  const document = await fetchDaemonStatus(given, world, CURRENT_STATUS_PATH);
   const { code, line } = document.ok
     ? nagios(document.value)
     : nagiosWithout(document.problem.text);

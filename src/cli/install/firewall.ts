@@ -5,11 +5,11 @@
 import {
   closedScopes,
   type Firewall,
+  FIREWALL_SCOPES,
+  type FirewallScope,
   linkPorts,
   parseConfig,
   portOptions,
-  type Scope,
-  SCOPES,
   type ZonePort,
 } from "../../config/mod.ts";
 import { firewallCmd, readFirewall } from "../../host/mod.ts";
@@ -62,7 +62,7 @@ export async function closeFirewall(job: Job): Promise<Problem> {
     return null;
   }
   if (!firewall.ok) return `Cannot read the firewall: ${firewall.problem}`;
-  for (const scope of SCOPES) {
+  for (const scope of FIREWALL_SCOPES) {
     for (const { name, services } of firewall.value[scope]) {
       const rules = opened.filter(({ zone }) => zone === name)
         .map((port) => ({ what: describe(port), options: portOptions("remove", port) }));
@@ -83,7 +83,7 @@ export async function closeFirewall(job: Job): Promise<Problem> {
 
 async function change(
   { world, isTrial }: Job,
-  scopes: readonly Scope[],
+  scopes: readonly FirewallScope[],
   options: readonly string[],
 ): Promise<Problem> {
   for (const scope of isTrial ? [] : scopes) {

@@ -1,13 +1,19 @@
 /** `hb report`: all that somebody needs who is to find out what was wrong, in one archive. */
 import { parseConfig, redactForReport, redactText } from "../../config/mod.ts";
-import { type Lines, refuse, type Result } from "../../base/mod.ts";
+import { refuse, type Result, type TextLines } from "../../base/mod.ts";
 import { type ClusterConfig, type NodeName, nodeName } from "../../model/mod.ts";
 import { count, renderText } from "../../views/status/mod.ts";
-import { askAgents } from "../check/agent_metadata.ts";
-import { type Command, type Commands, CONFIG_FILE, type ParsedArgs, passOn } from "../command.ts";
+import { queryAgentMetadata } from "../check/agent_metadata.ts";
+import {
+  type Command,
+  type Commands,
+  CONFIG_FILE,
+  forwardOptions,
+  type ParsedArgs,
+} from "../command.ts";
 import { configLines } from "../config/config.ts";
-import { configInForce } from "../config_file.ts";
-import { askText, readStatus, SOCKET } from "../daemon_client.ts";
+import { fetchActiveConfig } from "../config_file.ts";
+import { fetchDaemonText, parseStatusDocument, SOCKET_OPTION } from "../daemon_client.ts";
 import { formatMoment, readEvents, STATE_DIR } from "../inspect/event_file.ts";
 import { ExitCode } from "../exit_code.ts";
 import { askBySsh, partOf } from "./host_part.ts";
@@ -53,20 +59,20 @@ export const report: Command = {
     { name: "config", value: "FILE", help: `Configuration file (default: ${CONFIG_FILE})` },
     { name: "here", help: "Print only this host's data, as JSON on standard output" },
     STATE_DIR,
-    SOCKET,
+    SOCKET_OPTION,
   ],
   run: async (given, world, commands) => {
     const self = nodeName(world.hostname());
     const file = given.values.get("config") ?? CONFIG_FILE;
     const text = await world.readFile(file);
     const config = text.ok ? parseConfig(text.value, file).config : null;
-    const loaded = await configInForce(given, world);
+    const loaded = await fetchActiveConfig(given, world);
     const active = loaded.ok ? loaded.value : null;
-    const socket = passOn(given, "socket");
+    const socket = forwardOptions(given, "socket");
     const said = (args: readonly string[]) => saidBy(args, world, commands);
     const files = new Map([
       ["README.txt", README.join("\n")],
-      ["why.txt", await said(["why", ...passOn(given, "state"), ...socket])],
+      ["why.txt", await said(["why", ...forwardOptions(given, "state"), ...socket])],
       ["config/check.txt", await said(["check", file, "--verbose", ...socket])],
       ["host/versions.txt", `${await said(["version"])}${await versionsOf(world)}`],
     ]);
@@ -75,7 +81,7 @@ export const report: Command = {
     const secrets: string[] = [];
     for (const [name, each] of [["cluster", config], ["in_force", active]] as const) {
       if (each === null) continue;
-      const agents = await askAgents(each, self, world.hostFacts(each.keysFile), world);
+      const agents = await queryAgentMetadata(each, self, world.hostFacts(each.keysFile), world);
       secrets.push(...await knownSecrets(each, agents, world));
       files.set(`config/${name}.toml`, configLines(redactForReport(each, agents)).join("\n"));
     }
@@ -101,7 +107,7 @@ async function saidBy(
   { run }: Commands,
 ): Promise<string> {
   const said: string[] = [];
-  const hear = (lines: Lines) => void said.push(...[lines].flat());
+  const hear = (lines: TextLines) => void said.push(...[lines].flat());
   await run(args, { ...world, print: hear, complain: hear });
   return `${said.join("\n")}\n`;
 }
@@ -123,7 +129,7 @@ async function addNodes(
   const missing: string[] = [];
   const others = config?.nodes.map(({ name }) => name).filter((name) => name !== self) ?? [];
   const ownText: GetText = async (path) => {
-    const own = await askText(path, given, world);
+    const own = await fetchDaemonText(path, given, world);
     return own.ok ? own : refuse(own.problem.text);
   };
   await Promise.all([self, ...others].map(async (node) => {
@@ -167,7 +173,7 @@ async function addStatus(
 ): Promise<string | null> {
   const status = await get("/api/v1/status");
   if (!status.ok) return status.problem;
-  const document = readStatus(status.value);
+  const document = parseStatusDocument(status.value);
   if (document === null) return "the response is not a valid status document";
   const screen = renderText(document, { attributes: true, failcounts: true, inactive: true });
   files.set(`${node}/status.txt`, screen.join("\n"));

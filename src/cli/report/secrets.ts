@@ -1,13 +1,13 @@
 /** Finds the secrets that must not appear in a report. */
 import { secretsForReport } from "../../config/mod.ts";
 import { type ClusterConfig, secretsAmong } from "../../model/mod.ts";
-import type { AgentsAnswer } from "../check/agent_metadata.ts";
+import type { MetadataByAgent } from "../check/agent_metadata.ts";
 import type { World } from "../world.ts";
 
 /** The values of keys, passwords and other secrets in the configuration and in the files that it names. */
 export async function knownSecrets(
   config: ClusterConfig,
-  agents: AgentsAnswer,
+  agents: MetadataByAgent,
   world: World,
 ): Promise<readonly string[]> {
   const { keysFile, arbiter, heartbeat } = config;

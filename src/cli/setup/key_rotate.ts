@@ -1,10 +1,10 @@
 /** `hb key rotate`: replaces the shared key on all nodes. */
 import { generateKey, parseKeys } from "../../config/mod.ts";
-import { formatMillis, type Key, type Keys, type Millis } from "../../model/mod.ts";
+import { type ClusterKey, type ClusterKeys, formatMillis, type Millis } from "../../model/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
-import { timeoutOf } from "../control/await_effect.ts";
+import { parseTimeoutOption } from "../control/await_effect.ts";
 import { type Command, CONFIG_FILE } from "../command.ts";
-import { askStatus, fail } from "../daemon_client.ts";
+import { fetchDaemonStatus, reportFailure } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import type { World } from "../world.ts";
 import { abort, forAll, validConfig } from "./failure.ts";
@@ -34,10 +34,10 @@ export const keyRotate: Command = {
   ],
   options: PROCEDURE_OPTIONS,
   run: async (given, world) => {
-    const timeout = timeoutOf(given, world);
+    const timeout = parseTimeoutOption(given, world);
     if (timeout === null) return ExitCode.usage;
-    const local = given.operands.length === 0 ? await askStatus(given, world) : null;
-    if (local?.ok === false) return fail(local.problem, world);
+    const local = given.operands.length === 0 ? await fetchDaemonStatus(given, world) : null;
+    if (local?.ok === false) return reportFailure(local.problem, world);
     return await runProcedure(
       "key rotate",
       local?.value.snapshot.nodes.map(({ name }) => name) ?? given.operands,
@@ -52,7 +52,7 @@ interface KeysFile {
   readonly host: Host;
   readonly path: string;
   readonly text: string;
-  readonly keys: Keys;
+  readonly keys: ClusterKeys;
   readonly deadtime: Millis;
 }
 
@@ -93,7 +93,7 @@ async function planRotation(hosts: readonly Host[], timeout: Millis, world: Worl
   };
 }
 
-const textAfter = (round: number, { keys, text }: KeysFile, newKey: Key): string =>
+const textAfter = (round: number, { keys, text }: KeysFile, newKey: ClusterKey): string =>
   roundOf(keys, newKey) > round ? text : keysAfter(round, keys, newKey);
 
 /** Refuses a node whose daemon must not be reloaded now. */
@@ -135,7 +135,7 @@ function obstacleIn({ snapshot, hasUnloadedFile }: StatusDocument): string | nul
 async function verifyRound(
   round: number,
   files: readonly KeysFile[],
-  newKey: Key,
+  newKey: ClusterKey,
   timeout: Millis,
   world: World,
 ): Promise<void> {

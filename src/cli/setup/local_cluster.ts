@@ -1,11 +1,11 @@
 /** The running cluster that `hb node` changes through this host's daemon. */
-import { differenceOf, parseConfig } from "../../config/mod.ts";
+import { diffConfigs, parseConfig } from "../../config/mod.ts";
 import { ok, refuse } from "../../base/mod.ts";
 import type { Snapshot } from "../../engine/node/mod.ts";
 import { CURRENT_STATUS_PATH, type StatusDocument } from "../../views/status/mod.ts";
 import { changeConfig } from "../config/change_config.ts";
 import type { ParsedArgs } from "../command.ts";
-import { askConfig, askStatus } from "../daemon_client.ts";
+import { fetchConfigText, fetchDaemonStatus } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { newFenceConflicts } from "../config/fence_guard.ts";
 import type { World } from "../world.ts";
@@ -18,7 +18,7 @@ export interface LocalCluster extends ClusterFiles {
 }
 
 export async function localStatus(given: ParsedArgs, world: World): Promise<StatusDocument> {
-  const status = await askStatus(given, world, CURRENT_STATUS_PATH);
+  const status = await fetchDaemonStatus(given, world, CURRENT_STATUS_PATH);
   return status.ok
     ? status.value
     : abort(`${status.problem.text}\nRun this command as root on a running cluster node`);
@@ -43,7 +43,7 @@ export async function readCluster(given: ParsedArgs, world: World): Promise<Loca
   if (snapshot.config.next !== null) {
     abort("Another configuration change is pending; see hb status");
   }
-  const text = await askConfig(given, world, "loaded");
+  const text = await fetchConfigText(given, world, "loaded");
   if (!text.ok) abort(text.problem.text);
   const config = validConfig(text.value);
   const keys = await world.readFile(config.keysFile);
@@ -60,7 +60,7 @@ export function planCommit(
   world: World,
 ): Step {
   const config = validConfig(text);
-  const { problem, together, atOnce } = differenceOf(cluster.config, config);
+  const { problem, together, atOnce } = diffConfigs(cluster.config, config);
   if (problem !== null) abort(problem);
   const conflicts = newFenceConflicts(cluster.config, config);
   if (conflicts.length > 0) abort(conflicts.join("\n"));

@@ -8,8 +8,8 @@ import {
 } from "../../config/mod.ts";
 import {
   type ClusterConfig,
-  fencesNodes,
-  isPair,
+  isFencingEnabled,
+  isTwoNodeCluster,
   type LinkConfig,
   linkInterface,
 } from "../../model/mod.ts";
@@ -90,7 +90,7 @@ async function planAddition(
     (link) => findEnd(link, inventory, cluster, world),
   );
   dynamicWarnings(host.name, ends).forEach((line) => world.complain(line));
-  const fenceDevice = listed || witness || !fencesNodes(cluster.config.fencing)
+  const fenceDevice = listed || witness || !isFencingEnabled(cluster.config.fencing)
     ? null
     : missingFenceDevice(host.name, cluster.text);
   const added = listed ? cluster.text : valueOf(addNode(host.name, witness, ends)(cluster.text));
@@ -135,12 +135,12 @@ async function planAddition(
 /** If possible the commit comes first, so that a failed commit leaves no daemon behind. */
 function startsFirst(config: ClusterConfig, { nodes }: Snapshot): boolean {
   // After a failed commit, one of two nodes would gain quorum alone and could fence the other.
-  if (isPair(config)) return false;
+  if (isTwoNodeCluster(config)) return false;
   const total = (voters: readonly { readonly votes: number }[]): number =>
     voters.reduce((sum, { votes }) => sum + votes, config.arbiter === null ? 0 : 1);
   const needsNewVote = total(nodes.filter(isMember)) * 2 <= total(config.nodes);
   // A restarted DC would fence a configured node that has not started yet.
-  return needsNewVote || fencesNodes(config.fencing);
+  return needsNewVote || isFencingEnabled(config.fencing);
 }
 
 /** Runtime settings belong to a node's name, so they also apply to a replacement. */

@@ -1,6 +1,6 @@
 /** `hb node remove`: stops hb on a node and removes the node from the running cluster. */
 import { guaranteesOf, parseConfig, removeNode } from "../../config/mod.ts";
-import { suggestion } from "../../base/mod.ts";
+import { didYouMean } from "../../base/mod.ts";
 import { cannotFailOver, type NodeView } from "../../engine/node/mod.ts";
 import { partlyActiveOn, type StatusDocument, upkeepOf } from "../../views/status/mod.ts";
 import { awaitIdle } from "../control/await_idle.ts";
@@ -113,7 +113,7 @@ const isSafelyStopped = (node: NodeView): boolean =>
 function requireRemovable(name: string, { snapshot, failover }: StatusDocument): NodeView {
   const { nodes, units } = snapshot;
   const node = nodes.find((one) => one.name === name) ??
-    abort(`There is no node ${name}${suggestion(name, nodes.map((one) => one.name))}`);
+    abort(`There is no node ${name}${didYouMean(name, nodes.map((one) => one.name))}`);
   if (name === snapshot.node) abort(`${name} is this node; run the command on a node that stays`);
   if (isSafelyStopped(node)) return node;
   if (!isMember(node)) {

@@ -6,7 +6,7 @@ import type { ClusterConfig } from "../../model/mod.ts";
 import type { Snapshot } from "../../engine/node/mod.ts";
 import { CURRENT_STATUS_PATH } from "../../views/status/mod.ts";
 import { CONFIG_FILE, type ParsedArgs } from "../command.ts";
-import { askStatus } from "../daemon_client.ts";
+import { fetchDaemonStatus } from "../daemon_client.ts";
 import { ExitCode } from "../exit_code.ts";
 import { exampleAt } from "../install/installed_files.ts";
 import type { World } from "../world.ts";
@@ -41,7 +41,7 @@ export async function controlNodes(
     return [];
   };
   try {
-    const status = await askStatus(given, world, CURRENT_STATUS_PATH);
+    const status = await fetchDaemonStatus(given, world, CURRENT_STATUS_PATH);
     const snapshot = status.ok ? status.value.snapshot : null;
     const members = snapshot?.nodes.map(({ name }) => name) ??
       (await localConfig(world))?.nodes.map(({ name }) => name) ?? [];

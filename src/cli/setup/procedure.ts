@@ -1,17 +1,17 @@
 /** The flow that `hb setup` and `hb node` share: connect, plan, confirm, execute. */
 import type { RootShell } from "../../host/mod.ts";
 import { formatMillis, type Millis, nodeName } from "../../model/mod.ts";
-import { timeoutOf, WAITING } from "../control/await_effect.ts";
-import type { Option, ParsedArgs } from "../command.ts";
-import { ExitCode, misused } from "../exit_code.ts";
+import { parseTimeoutOption, WAIT_OPTIONS } from "../control/await_effect.ts";
+import type { CommandOption, ParsedArgs } from "../command.ts";
+import { ExitCode, reportUsageError } from "../exit_code.ts";
 import type { World } from "../world.ts";
 import { abort, forAll, SetupFailure, SetupMisuse } from "./failure.ts";
 import { Host } from "./host.ts";
 
-export const PROCEDURE_OPTIONS: readonly Option[] = [
+export const PROCEDURE_OPTIONS: readonly CommandOption[] = [
   { name: "yes", help: "Do not ask for confirmation" },
   { name: "dry-run", help: "Check the hosts and show the plan without changing anything" },
-  ...WAITING.filter(({ name }) => name === "timeout"),
+  ...WAIT_OPTIONS.filter(({ name }) => name === "timeout"),
 ];
 
 export interface Step {
@@ -43,9 +43,13 @@ export async function runProcedure(
 ): Promise<ExitCode> {
   const invalid = destinations.find((one) => !DESTINATION.test(one));
   if (invalid !== undefined) {
-    return misused(command, `invalid host ${JSON.stringify(invalid)}; expected [USER@]HOST`, world);
+    return reportUsageError(
+      command,
+      `invalid host ${JSON.stringify(invalid)}; expected [USER@]HOST`,
+      world,
+    );
   }
-  const timeout = timeoutOf(given, world);
+  const timeout = parseTimeoutOption(given, world);
   if (timeout === null) return ExitCode.usage;
   const shells: RootShell[] = [];
   const interrupt = new AbortController();
@@ -73,7 +77,7 @@ export async function runProcedure(
     if (interrupt.signal.aborted) abort(INTERRUPTED);
     return ExitCode.done;
   } catch (error) {
-    if (error instanceof SetupMisuse) return misused(command, error.message, world);
+    if (error instanceof SetupMisuse) return reportUsageError(command, error.message, world);
     if (!(error instanceof SetupFailure)) throw error;
     // Ctrl-C also ends ssh, whose error would only mislead.
     const message = interrupt.signal.aborted ? INTERRUPTED : error.message;

@@ -9,18 +9,18 @@
  * Nodes that are at most one round apart accept each other's signatures, even after a restart.
  */
 import { parseKeys, printKey, printKeys } from "../../config/mod.ts";
-import { type Key, keyLines, type Keys } from "../../model/mod.ts";
+import { type ClusterKey, type ClusterKeys, keyFileLines } from "../../model/mod.ts";
 
 const MARK = "# new key; run hb key rotate to finish the rotation";
 
 export const LAST_ROUND = 3;
 
 /** The new key of an unfinished rotation. */
-export const markedKey = (text: string): Key | undefined =>
-  parseKeys(keyLines(text).find((line) => line.endsWith(MARK)) ?? "", "").keys?.[0];
+export const markedKey = (text: string): ClusterKey | undefined =>
+  parseKeys(keyFileLines(text).find((line) => line.endsWith(MARK)) ?? "", "").keys?.[0];
 
 /** The last round that has been written to a file with these keys. */
-export function roundOf(keys: Keys, newKey: Key): number {
+export function roundOf(keys: ClusterKeys, newKey: ClusterKey): number {
   const index = keys.map(printKey).indexOf(printKey(newKey));
   if (index < 0) return 0;
   if (index > 0) return 1;
@@ -28,7 +28,7 @@ export function roundOf(keys: Keys, newKey: Key): number {
 }
 
 /** The file after `round`, for a node that has not passed it. */
-export function keysAfter(round: number, keys: Keys, newKey: Key): string {
+export function keysAfter(round: number, keys: ClusterKeys, newKey: ClusterKey): string {
   if (round === LAST_ROUND) return printKeys([newKey]);
   const line = printKey(newKey);
   const old = keys.filter((key) => printKey(key) !== line);

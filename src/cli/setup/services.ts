@@ -1,13 +1,13 @@
 /** Checks the services that a configuration needs on a host, and opens their ports. */
 import {
-  addressesOf,
   clientZones,
   closedScopes,
-  commandLine,
+  firewallCmdLine,
   portOptions,
+  resourceAddressesOf,
 } from "../../config/mod.ts";
 import { readFirewall, type ScriptResult } from "../../host/mod.ts";
-import { ok, refuse, shellWord, suggestion } from "../../base/mod.ts";
+import { didYouMean, ok, refuse, shellWord } from "../../base/mod.ts";
 import {
   type CheckEndpoint,
   checkEndpoint,
@@ -24,7 +24,7 @@ import type { Step } from "./procedure.ts";
 import { WEB_SERVERS } from "./request.ts";
 
 export const virtualIps = ({ resources }: ClusterConfig): readonly string[] =>
-  resources.flatMap(addressesOf).map(({ address }) => address);
+  resources.flatMap(resourceAddressesOf).map(({ address }) => address);
 
 /** The target of the resource's health check, if that is a virtual IP. */
 export function clientEndpoint(
@@ -39,7 +39,7 @@ export async function requireUnit(host: Host, name: string): Promise<Unit> {
   const unit = await host.unit(name);
   return unit.isLoaded ? unit : host.fail(
     `the systemd unit ${name} is missing or masked; install the service first` +
-      (WEB_SERVERS.includes(name) ? "" : suggestion(name, WEB_SERVERS)),
+      (WEB_SERVERS.includes(name) ? "" : didYouMean(name, WEB_SERVERS)),
   );
 }
 
@@ -153,7 +153,7 @@ export async function openServicePorts(
   });
   const steps = ports.flatMap(({ zone, port }): readonly Step[] => {
     const commands = closedScopes(firewall.value, { zone, port }).map((scope) =>
-      commandLine(scope, ...portOptions("add", { zone, port }, "tcp")).map(shellWord).join(" ")
+      firewallCmdLine(scope, ...portOptions("add", { zone, port }, "tcp")).map(shellWord).join(" ")
     );
     const what = `open ${port}/tcp in firewalld zone ${zone}`;
     return commands.length === 0

@@ -1,9 +1,9 @@
 /** `hb setup`: creates a cluster on hosts that it reaches by SSH. */
-import { addressesOf, guaranteesOf, parseConfig } from "../../config/mod.ts";
+import { guaranteesOf, parseConfig, resourceAddressesOf } from "../../config/mod.ts";
 import { checkEndpoint, type ClusterConfig, type ResourceConfig } from "../../model/mod.ts";
 import { protectionLines } from "../check/check.ts";
 import { type Command, CONFIG_FILE, type ParsedArgs } from "../command.ts";
-import { type ExitCode, misused } from "../exit_code.ts";
+import { type ExitCode, reportUsageError } from "../exit_code.ts";
 import type { World } from "../world.ts";
 import { forAll, SetupMisuse, validConfig } from "./failure.ts";
 import { firstConfig, type Member } from "./first_config.ts";
@@ -85,8 +85,12 @@ export const setup: Command = {
   run: (given, world) => {
     const file = given.values.get("config");
     if (file !== undefined) return deployFile(file, given, world);
-    if (given.flags.has("no-start")) return misused("setup", "--no-start requires --config", world);
-    if (given.operands.length < 2) return misused("setup", "specify at least two hosts", world);
+    if (given.flags.has("no-start")) {
+      return reportUsageError("setup", "--no-start requires --config", world);
+    }
+    if (given.operands.length < 2) {
+      return reportUsageError("setup", "specify at least two hosts", world);
+    }
     const request = readRequest(given);
     if (!request.ok) return rejectRequest(request.problem, given, world);
     const destinations = [...given.operands, ...given.lists.get("witness") ?? []];
@@ -108,7 +112,7 @@ function rejectRequest(
   given: ParsedArgs,
   world: World,
 ): ExitCode | Promise<ExitCode> {
-  if (typeof problem === "string") return misused("setup", problem, world);
+  if (typeof problem === "string") return reportUsageError("setup", problem, world);
   const { service } = problem;
   const checkUnit = async (connect: () => Promise<readonly Host[]>): Promise<never> => {
     await forAll(await connect(), (host) => requireUnit(host, service));
@@ -122,7 +126,11 @@ function deployFile(file: string, given: ParsedArgs, world: World): ExitCode | P
     given.values.has(name)
   );
   if (conflict !== undefined) {
-    return misused("setup", `--${conflict} cannot be used with --config; edit the file`, world);
+    return reportUsageError(
+      "setup",
+      `--${conflict} cannot be used with --config; edit the file`,
+      world,
+    );
   }
   return runProcedure(
     "setup",
@@ -200,7 +208,9 @@ function requestedResources(
     (check === null ||
       (actual?.[check.kind] !== undefined && checkEndpoint(actual)?.port === check.port));
   const found = [
-    resources.find((one, at) => addressesOf(one, at).some(({ address }) => address === vip)),
+    resources.find((one, at) =>
+      resourceAddressesOf(one, at).some(({ address }) => address === vip)
+    ),
     ...service === null ? [] : [resources.find(isService)],
   ];
   return found.every((one) => one !== undefined) ? found : null;

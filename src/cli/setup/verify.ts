@@ -3,7 +3,7 @@ import { ok, refuse, type Result } from "../../base/mod.ts";
 import { checkEndpoint, checkName, type Millis, type ResourceConfig } from "../../model/mod.ts";
 import type { NodeView, Snapshot } from "../../engine/node/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
-import { readStatus } from "../daemon_client.ts";
+import { parseStatusDocument } from "../daemon_client.ts";
 import type { World } from "../world.ts";
 import type { Host } from "./host.ts";
 import { answersPing } from "./network.ts";
@@ -14,7 +14,8 @@ export const isMember = ({ standing }: NodeView): boolean =>
   standing === "online" || standing === "standby" || standing === "maintenance";
 
 export const statusOf = async (host: Host): Promise<StatusDocument> =>
-  readStatus(await host.run("hb status --json")) ?? host.fail("hb status --json printed no status");
+  parseStatusDocument(await host.run("hb status --json")) ??
+    host.fail("hb status --json printed no status");
 
 export const snapshotOf = async (host: Host): Promise<Snapshot> => (await statusOf(host)).snapshot;
 

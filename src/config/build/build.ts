@@ -7,55 +7,61 @@ import {
   resourceId,
   unitName,
 } from "../../model/mod.ts";
-import { type Accepted, accepted, inModel, setInModel } from "./accepted.ts";
-import { buildFencing, buildWatchdog, usualPriorityDelay, usualWaitForAll } from "./fencing.ts";
-import { buildArbiter, buildHeartbeat, buildPing, runName } from "./outside.ts";
+import { type Accepted, assertAccepted, toModel, toModelOmittingUnset } from "./accepted.ts";
+import { buildFencing, buildWatchdog, defaultPriorityDelay, defaultWaitForAll } from "./fencing.ts";
+import { buildArbiter, buildHeartbeat, buildPing, runProgramName } from "./outside.ts";
 import { buildResource } from "./resource.ts";
-import type { Constraints, Written } from "./constraints.ts";
-import type { Directory } from "./directory.ts";
-import { CLONING, FAILURES, META } from "../schema/resource_schema.ts";
-import { DEFAULT_GROUP } from "../schema/link_values.ts";
-import { CLUSTER, type Draft, type LinkDraft, NODE, OPTIONS } from "../schema/cluster_schema.ts";
-import { timesOf } from "./times.ts";
+import type { Constraints, ConstraintWithPath } from "./constraints.ts";
+import type { NameDirectory } from "./directory.ts";
+import { CLONE_META, FAILURE_KEYS, META } from "../schema/resource_schema.ts";
+import { DEFAULT_MULTICAST_GROUP } from "../schema/link_values.ts";
+import {
+  CLUSTER,
+  CLUSTER_OPTIONS,
+  type ConfigDraft,
+  type LinkDraft,
+  NODE,
+} from "../schema/cluster_schema.ts";
+import { heartbeatTimesOf } from "./times.ts";
 
 /** @param draft must have no errors; `directory` and `constraints` must be derived from it. */
 export function buildConfig(
-  draft: Draft,
-  directory: Directory,
+  draft: ConfigDraft,
+  directory: NameDirectory,
   constraints: Constraints,
 ): ClusterConfig {
-  const { cluster, defaults, log, status, ...file } = accepted(draft);
-  const times = accepted(timesOf(cluster));
-  const nodes = file.node.map((node) => ({ ...inModel(NODE, node), name: nodeName(node.name) }));
+  const { cluster, defaults, log, status, ...file } = assertAccepted(draft);
+  const times = assertAccepted(heartbeatTimesOf(cluster));
+  const nodes = file.node.map((node) => ({ ...toModel(NODE, node), name: nodeName(node.name) }));
   const arbiter = buildArbiter(file.arbiter, cluster.name, times.deadtime);
   const voters = { nodes, hasArbiter: arbiter !== null };
   const fencing = buildFencing(file.fencing, file.fence, nodes, {
-    priorityDelay: usualPriorityDelay(voters, times),
+    priorityDelay: defaultPriorityDelay(voters, times),
   });
   return {
-    ...inModel(CLUSTER, cluster),
+    ...toModel(CLUSTER, cluster),
     ...times,
-    waitForAll: cluster.wait_for_all ?? usualWaitForAll(fencing, voters),
-    options: inModel(OPTIONS, cluster),
+    waitForAll: cluster.wait_for_all ?? defaultWaitForAll(fencing, voters),
+    options: toModel(CLUSTER_OPTIONS, cluster),
     nodes,
     links: file.link.map((link) => buildLink(link, file, cluster.udpport)),
     groups: file.group.map((group) => ({
       name: unitName(group.name),
       prefer: group.prefer.map(nodeName),
       members: group.members.map(resourceId),
-      meta: setInModel({ ...FAILURES, ...META }, group),
+      meta: toModelOmittingUnset({ ...FAILURE_KEYS, ...META }, group),
     })),
-    resources: accepted(directory.resources).map((each) =>
+    resources: assertAccepted(directory.resources).map((each) =>
       buildResource(each, defaults, directory)
     ),
     clones: file.clone.map((clone) => ({
       name: unitName(clone.name),
       of: resourceId(clone.of),
       prefer: clone.prefer.map(nodeName),
-      meta: setInModel({ ...FAILURES, ...META, ...CLONING }, clone),
+      meta: toModelOmittingUnset({ ...FAILURE_KEYS, ...META, ...CLONE_META }, clone),
     })),
     ...withoutPaths(constraints),
-    defaults: setInModel(META, defaults),
+    defaults: toModelOmittingUnset(META, defaults),
     fencing,
     watchdog: buildWatchdog(file.watchdog, times.deadtime),
     arbiter,
@@ -65,7 +71,7 @@ export function buildConfig(
       ...rest,
       appendState,
     })),
-    runs: file.run.map((run) => ({ ...run, name: runName(run) })),
+    runs: file.run.map((run) => ({ ...run, name: runProgramName(run) })),
     heartbeat: buildHeartbeat(file.compat),
     log: {
       ...log.file === null ? {} : { file: log.file },
@@ -83,11 +89,11 @@ export function buildConfig(
 }
 
 /** The default baud rate, which is the same as Heartbeat's (ha.cf(5)). */
-const USUAL_BAUD = 19200;
+const DEFAULT_BAUD = 19200;
 
 function buildLink(
   link: Accepted<LinkDraft>,
-  { link: links, node: nodes }: Pick<Accepted<Draft>, "link" | "node">,
+  { link: links, node: nodes }: Pick<Accepted<ConfigDraft>, "link" | "node">,
   udpport: number,
 ): LinkConfig {
   const { kind, addresses, device } = link;
@@ -96,7 +102,7 @@ function buildLink(
       Object.fromEntries(nodes.map(({ name }) => [name, device ?? ""]));
     const [line = ""] = Object.values(devices);
     const name = linkName(`serial:${line.replace(/^\/dev\//, "")}`);
-    return { kind, name, devices, baud: link.baud ?? USUAL_BAUD };
+    return { kind, name, devices, baud: link.baud ?? DEFAULT_BAUD };
   }
   const port = link.port ?? udpport;
   const defaultInterface = (each: Accepted<LinkDraft>): string =>
@@ -114,14 +120,15 @@ function buildLink(
     case "bcast":
       return { ...base, kind };
     case "mcast":
-      return { ...base, kind, group: link.group ?? DEFAULT_GROUP, ttl: link.ttl ?? 1 };
+      return { ...base, kind, group: link.group ?? DEFAULT_MULTICAST_GROUP, ttl: link.ttl ?? 1 };
     case "ucast":
       return { ...base, kind, addresses: addresses ?? {} };
   }
 }
 
 function withoutPaths(read: Constraints) {
-  const its = <Constraint>(written: readonly Written<Constraint>[]) => written.map(({ it }) => it);
+  const its = <Constraint>(written: readonly ConstraintWithPath<Constraint>[]) =>
+    written.map(({ it }) => it);
   return {
     locations: its(read.locations),
     colocations: its(read.colocations),

@@ -12,39 +12,39 @@ import type {
   ResourceSet,
 } from "../../model/mod.ts";
 import type { ColocationDraft, LocationDraft, OrderDraft } from "../schema/constraint_schema.ts";
-import { hasGap } from "./accepted.ts";
-import type { SetDraft, Target } from "../schema/constraint_values.ts";
-import type { Directory } from "./directory.ts";
-import type { Draft } from "../schema/cluster_schema.ts";
+import { hasInvalidValue } from "./accepted.ts";
+import type { ConstraintTarget, SetDraft } from "../schema/constraint_values.ts";
+import type { NameDirectory } from "./directory.ts";
+import type { ConfigDraft } from "../schema/cluster_schema.ts";
 import type { Path } from "../toml/tree.ts";
 
 /** A constraint, with the path of the TOML table that defines it. */
-export interface Written<Constraint> {
+export interface ConstraintWithPath<Constraint> {
   readonly it: Constraint;
   readonly path: Path;
 }
 
 export interface Constraints {
-  readonly locations: readonly Written<LocationConstraint>[];
-  readonly colocations: readonly Written<ColocationConstraint>[];
-  readonly colocationSets: readonly Written<ColocationSets>[];
-  readonly orders: readonly Written<OrderConstraint>[];
-  readonly orderSets: readonly Written<OrderSets>[];
+  readonly locations: readonly ConstraintWithPath<LocationConstraint>[];
+  readonly colocations: readonly ConstraintWithPath<ColocationConstraint>[];
+  readonly colocationSets: readonly ConstraintWithPath<ColocationSets>[];
+  readonly orders: readonly ConstraintWithPath<OrderConstraint>[];
+  readonly orderSets: readonly ConstraintWithPath<OrderSets>[];
 }
 
 /**
  * Builds the constraints whose own keys are valid. It does not check that the resources they name
  * exist.
  */
-export function readConstraints(draft: Draft, directory: Directory): Constraints {
+export function readConstraints(draft: ConfigDraft, directory: NameDirectory): Constraints {
   const names = new ConstraintNames(draft);
   const each = <Value, Constraint>(
     kind: "location" | "colocation" | "order",
     list: readonly (Value | undefined)[] | undefined,
-    read: (value: Value, directory: Directory, names: ConstraintNames) => readonly Constraint[],
-  ): readonly Written<Constraint>[] =>
+    read: (value: Value, directory: NameDirectory, names: ConstraintNames) => readonly Constraint[],
+  ): readonly ConstraintWithPath<Constraint>[] =>
     (list ?? []).flatMap((value, index) =>
-      value === undefined || hasGap(value)
+      value === undefined || hasInvalidValue(value)
         ? []
         : read(value, directory, names).map((it) => ({ it, path: [kind, index] }))
     );
@@ -63,7 +63,7 @@ export function readConstraints(draft: Draft, directory: Directory): Constraints
 class ConstraintNames {
   readonly #taken: Set<string>;
 
-  constructor({ location, colocation, order }: Draft) {
+  constructor({ location, colocation, order }: ConfigDraft) {
     const named = [...location ?? [], ...colocation ?? [], ...order ?? []];
     this.#taken = new Set(named.flatMap((each) => each?.name ?? []));
   }
@@ -81,7 +81,7 @@ class ConstraintNames {
 
 function readLocation(
   { name, resource, node, rule, score, score_attribute, role, discovery }: LocationDraft,
-  directory: Directory,
+  directory: NameDirectory,
   names: ConstraintNames,
 ): readonly LocationConstraint[] {
   const where = node ? { kind: "node" as const, node, score: score ?? 0 } : rule
@@ -106,7 +106,7 @@ function readLocation(
 
 function readColocation(
   draft: ColocationDraft,
-  directory: Directory,
+  directory: NameDirectory,
   names: ConstraintNames,
 ): readonly (ColocationConstraint | ColocationSets)[] {
   const { name, resource, with: other, sets, influence = null } = draft;
@@ -121,7 +121,7 @@ function readColocation(
     resource.word ?? draft.role ?? null,
     other.word ?? draft.with_role ?? null,
   ];
-  if (stands(resource, directory) || stands(other, directory)) {
+  if (isTagOrTemplate(resource, directory) || isTagOrTemplate(other, directory)) {
     const of = readSets(id, [
       { resources: [resource.name], sequential: false, role: resourceRole },
       { resources: [other.name], sequential: false, role: withRole },
@@ -144,7 +144,7 @@ function readColocation(
 
 function readOrder(
   draft: OrderDraft,
-  directory: Directory,
+  directory: NameDirectory,
   names: ConstraintNames,
 ): readonly (OrderConstraint | OrderSets)[] {
   const { name, first, then, sets, kind = "mandatory" } = draft;
@@ -158,12 +158,12 @@ function readOrder(
   const id = name ?? names.make(`order-${first.name}-then-${then.name}`);
   const firstAction = first.word ?? draft.first_action ?? "start";
   const thenAction = then.word ?? draft.then_action ??
-    usualAfter(
+    defaultThenAction(
       firstAction,
       directory.targetsOf(then.name).every((of) => directory.isPromotable(of)),
     );
   const requireAll = draft.require_all ?? true;
-  if (stands(first, directory) || stands(then, directory)) {
+  if (isTagOrTemplate(first, directory) || isTagOrTemplate(then, directory)) {
     const of = readSets(id, [
       { resources: [first.name], sequential: false, action: firstAction, require_all: requireAll },
       { resources: [then.name], sequential: false, action: thenAction },
@@ -188,19 +188,19 @@ function readOrder(
  * Returns the default of `then_action`, which is `first_action`. If the resource is not promotable,
  * promote becomes start and demote becomes stop.
  */
-function usualAfter(first: OrderedAction, isPromotable: boolean): OrderedAction {
+function defaultThenAction(first: OrderedAction, isPromotable: boolean): OrderedAction {
   if (isPromotable) return first;
   return first === "promote" ? "start" : first === "demote" ? "stop" : first;
 }
 
 /** Returns true if the target is a tag or a template, and so refers to several resources. */
-const stands = ({ name }: Target<string>, directory: Directory): boolean =>
+const isTagOrTemplate = ({ name }: ConstraintTarget<string>, directory: NameDirectory): boolean =>
   ["tag", "template"].includes(directory.kindOf(name) ?? "");
 
 const readSets = (
   id: string,
   sets: readonly (Partial<SetDraft> | undefined)[],
-  directory: Directory,
+  directory: NameDirectory,
 ): readonly ResourceSet[] =>
   sets.flatMap((set, index) =>
     set === undefined ? [] : [{

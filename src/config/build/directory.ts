@@ -2,20 +2,20 @@
  * An index of the names in a draft: the kind of each object, and the group, clone or template that
  * it belongs to.
  */
-import { suggestion } from "../../base/mod.ts";
+import { didYouMean } from "../../base/mod.ts";
 import type { CloneDraft, GroupDraft } from "../schema/resource_schema.ts";
-import type { Draft } from "../schema/cluster_schema.ts";
+import type { ConfigDraft } from "../schema/cluster_schema.ts";
 import type { Path } from "../toml/tree.ts";
-import { completeResource, type WholeResource } from "./templates.ts";
+import { type MergedResource, mergeWithTemplate } from "./templates.ts";
 
-export const KINDS = ["resource", "group", "clone", "template", "tag"] as const;
+export const NAMED_KINDS = ["resource", "group", "clone", "template", "tag"] as const;
 
 /** The kinds of tables that share one namespace. */
-export type NamedKind = typeof KINDS[number];
+export type NamedKind = typeof NAMED_KINDS[number];
 
-export class Directory {
+export class NameDirectory {
   /** The resources in file order, each merged with its template. An invalid entry is undefined. */
-  readonly resources: readonly (WholeResource | undefined)[];
+  readonly resources: readonly (MergedResource | undefined)[];
   /** The valid node names. */
   readonly nodes: readonly string[];
   /**
@@ -28,7 +28,7 @@ export class Directory {
    */
   readonly knowsAllNames: boolean;
   readonly #witnesses: ReadonlySet<string>;
-  readonly #byName = new Map<string, WholeResource>();
+  readonly #byName = new Map<string, MergedResource>();
   readonly #clones = new Map<string, CloneDraft>();
   readonly #kinds = new Map<string, NamedKind>();
   readonly #paths = new Map<string, Path>();
@@ -36,20 +36,20 @@ export class Directory {
   readonly #cloneOf = new Map<string, CloneDraft>();
   readonly #membersOf = new Map<string, readonly string[]>();
 
-  constructor(draft: Draft) {
+  constructor(draft: ConfigDraft) {
     const templates = draft.template ?? [];
     this.resources = (draft.resource ?? []).map((each) =>
-      each && completeResource(each, templates)
+      each && mergeWithTemplate(each, templates)
     );
     this.nodes = namesIn(draft.node);
     this.knowsAllNodes = this.nodes.length === draft.node?.length;
     this.#witnesses = new Set(namesIn(draft.node?.filter((each) => each?.witness === true)));
-    const named = KINDS.map((kind) => [kind, namesIn(draft[kind])] as const);
+    const named = NAMED_KINDS.map((kind) => [kind, namesIn(draft[kind])] as const);
     this.knowsAllNames = named.every(([kind, names]) => names.length === draft[kind]?.length);
     for (const [kind, names] of named) {
       for (const name of names) if (!this.#kinds.has(name)) this.#kinds.set(name, kind);
     }
-    for (const kind of KINDS) {
+    for (const kind of NAMED_KINDS) {
       (draft[kind] ?? []).forEach((each, index) => {
         if (each?.name !== undefined) this.#paths.set(each.name, [kind, index]);
       });
@@ -81,11 +81,11 @@ export class Directory {
    * Returns an error message if no node has this name. Null if the node exists, or if it may be a
    * node whose name is invalid.
    */
-  whyNoNode(name: string): string | null {
+  explainUnknownNode(name: string): string | null {
     const { nodes } = this;
     return !this.knowsAllNodes || nodes.includes(name)
       ? null
-      : `there is no such node; the nodes are ${nodes.join(", ")}${suggestion(name, nodes)}`;
+      : `there is no such node; the nodes are ${nodes.join(", ")}${didYouMean(name, nodes)}`;
   }
 
   /** Returns true if the node is a witness, which votes but runs no resources. */
@@ -107,7 +107,7 @@ export class Directory {
    * object itself.
    */
   unitOf(name: string): string {
-    return this.cloneAround(name)?.name ?? this.#groupOf.get(name)?.name ?? name;
+    return this.enclosingClone(name)?.name ?? this.#groupOf.get(name)?.name ?? name;
   }
 
   /** Returns the names of all objects of the given kinds. */
@@ -115,7 +115,7 @@ export class Directory {
     return [...this.#kinds].flatMap(([name, kind]) => kinds.includes(kind) ? [name] : []);
   }
 
-  resource(name: string): WholeResource | undefined {
+  resource(name: string): MergedResource | undefined {
     return this.#byName.get(name);
   }
 
@@ -129,7 +129,7 @@ export class Directory {
   }
 
   /** Returns the clone that contains the named object, directly or through its group. */
-  cloneAround(name: string): CloneDraft | undefined {
+  enclosingClone(name: string): CloneDraft | undefined {
     const group = this.#groupOf.get(name)?.name;
     return this.#cloneOf.get(name) ?? (group === undefined ? undefined : this.#cloneOf.get(group));
   }
@@ -141,12 +141,12 @@ export class Directory {
   targetsOf(name: string): readonly string[] {
     const kind = this.kindOf(name);
     const meant = kind === "tag" || kind === "template" ? this.membersOf(name) : [name];
-    return [...new Set(meant.map((each) => this.cloneAround(each)?.name ?? each))];
+    return [...new Set(meant.map((each) => this.enclosingClone(each)?.name ?? each))];
   }
 
   /** Returns true if the named object is a promotable clone or belongs to one. */
   isPromotable(name: string): boolean {
-    const clone = this.cloneNamed(name) ?? this.cloneAround(name);
+    const clone = this.cloneNamed(name) ?? this.enclosingClone(name);
     return clone?.promotable === true;
   }
 

@@ -6,15 +6,15 @@ import {
   type FenceAgentRef,
   type FenceDeviceConfig,
   fenceDeviceName,
-  fencesNodes,
   type FencingConfig,
+  isFencingEnabled,
   type Millis,
   type NodeName,
   nodeName,
   usesReservations,
   type WatchdogConfig,
 } from "../../model/mod.ts";
-import { type Accepted, inModel } from "./accepted.ts";
+import { type Accepted, toModel } from "./accepted.ts";
 import {
   FENCE,
   type FenceDraft,
@@ -23,7 +23,7 @@ import {
   WATCHDOG,
   type WatchdogDraft,
 } from "../schema/fence_schema.ts";
-import type { Times } from "./times.ts";
+import type { HeartbeatTimes } from "./times.ts";
 
 type Nodes = readonly { readonly name: NodeName; readonly witness: boolean }[];
 
@@ -37,7 +37,7 @@ export function buildFencing(
   nodes: Nodes,
   usual: Pick<FencingConfig, "priorityDelay">,
 ): FencingConfig {
-  const { timeout, ...settings } = inModel(FENCING, draft);
+  const { timeout, ...settings } = toModel(FENCING, draft);
   return {
     ...settings,
     priorityDelay: draft.priority_delay ?? (devices.length > 0 ? usual.priorityDelay : 0),
@@ -49,8 +49,8 @@ function buildDevice(draft: Accepted<FenceDraft>, all: Nodes, timeout: Millis): 
   const unfencing = draft.unfencing ?? usesReservations(draft.agent);
   // A witness usually has no connection to the storage.
   const nodes = all.filter(({ witness }) => !(unfencing && witness)).map(({ name }) => name);
-  const { command, ...device } = inModel(FENCE, draft);
-  const targets = targetsOf(draft, nodes);
+  const { command, ...device } = toModel(FENCE, draft);
+  const targets = fenceTargetsOf(draft, nodes);
   return {
     ...device,
     name: fenceDeviceName(draft.name),
@@ -64,7 +64,7 @@ function buildDevice(draft: Accepted<FenceDraft>, all: Nodes, timeout: Millis): 
     delay: delaysOf(draft, Object.keys(targets)),
     // fence_scsi and fence_mpath verify the reservation keys themselves.
     verify: draft.verify ?? (canVerify(draft.agent) && !usesReservations(draft.agent)),
-    monitor: draft.monitor ?? usualMonitor(draft.agent),
+    monitor: draft.monitor ?? defaultMonitorInterval(draft.agent),
   };
 }
 
@@ -72,7 +72,7 @@ function buildDevice(draft: Accepted<FenceDraft>, all: Nodes, timeout: Millis): 
  * Maps each node that the device can fence to its plug name on the device. By default, the device
  * targets every node under the node's own name.
  */
-export function targetsOf(
+export function fenceTargetsOf(
   { nodes: written }: Pick<FenceDraft, "nodes">,
   nodes: readonly string[],
 ): FenceDeviceConfig["targets"] {
@@ -96,7 +96,7 @@ const canVerify = ({ kind }: FenceAgentRef): boolean => kind === "fence";
  * Returns a device's default monitor interval. Custom commands are not monitored, because one that
  * ignores its argument would fence a node on every monitor.
  */
-const usualMonitor = ({ kind }: FenceAgentRef): Millis =>
+const defaultMonitorInterval = ({ kind }: FenceAgentRef): Millis =>
   kind === "fence" || kind === "stonith" ? 60_000 : 0;
 
 export const buildWatchdog = (
@@ -104,15 +104,15 @@ export const buildWatchdog = (
   deadtime: Millis,
 ): WatchdogConfig | null =>
   draft && {
-    ...inModel(WATCHDOG, draft),
-    timeout: draft.timeout ?? usualWatchdogTimeout(deadtime),
+    ...toModel(WATCHDOG, draft),
+    timeout: draft.timeout ?? defaultWatchdogTimeout(deadtime),
   };
 
 /**
  * The default is ¾ of deadtime, in whole seconds, so that a hung host is reset before its peers
  * take over.
  */
-const usualWatchdogTimeout = (deadtime: Millis): Millis =>
+const defaultWatchdogTimeout = (deadtime: Millis): Millis =>
   Math.max(1, Math.floor(deadtime * 0.75 / 1000)) * 1000;
 
 interface Voters {
@@ -124,7 +124,7 @@ interface Voters {
  * Returns true if a partition can cause a fence race: there are two nodes with one vote each, and
  * no arbiter.
  */
-const isRace = ({ nodes, hasArbiter }: Voters): boolean =>
+const isFenceRacePossible = ({ nodes, hasArbiter }: Voters): boolean =>
   !hasArbiter && nodes.length === 2 && nodes.every(({ votes }) => votes === 1);
 
 /**
@@ -132,23 +132,28 @@ const isRace = ({ nodes, hasArbiter }: Voters): boolean =>
  * two_node. Otherwise the loser of a fence race could reboot, receive no heartbeats, and fence the
  * winner. With an arbiter or more nodes, an isolated node has no quorum.
  */
-export const usualWaitForAll = (fencing: FencingConfig, voters: Voters): boolean =>
-  fencesNodes(fencing) && isRace(voters);
+export const defaultWaitForAll = (fencing: FencingConfig, voters: Voters): boolean =>
+  isFencingEnabled(fencing) && isFenceRacePossible(voters);
 
 /** Two nodes detect the same link failure at most this many keepalive intervals apart. */
-const APART = 2;
+const MAX_DETECTION_SKEW_KEEPALIVES = 2;
 /**
  * The default priority delay as a fraction of deadtime. A larger one would noticeably slow every
  * failover.
  */
-const OF_DEADTIME = 0.2;
+const DELAY_FRACTION_OF_DEADTIME = 0.2;
 
 /**
  * Returns the default of `priority_delay`. If a fence race is possible, the node with the lower
  * priority waits long enough to lose it. Pacemaker's default of 0 lets the nodes power each other
  * off.
  */
-export const usualPriorityDelay = (
+export const defaultPriorityDelay = (
   voters: Voters,
-  { keepalive, deadtime }: Accepted<Times>,
-): Millis => isRace(voters) ? Math.ceil(Math.max(APART * keepalive, OF_DEADTIME * deadtime)) : 0;
+  { keepalive, deadtime }: Accepted<HeartbeatTimes>,
+): Millis =>
+  isFenceRacePossible(voters)
+    ? Math.ceil(
+      Math.max(MAX_DETECTION_SKEW_KEEPALIVES * keepalive, DELAY_FRACTION_OF_DEADTIME * deadtime),
+    )
+    : 0;

@@ -1,17 +1,17 @@
 /** Completes a health check with the defaults that depend on other keys. */
 import type { HealthCheck, MonitorConfig } from "../../model/mod.ts";
 import { CHECK, type CheckDraft } from "../schema/check_schema.ts";
-import { USUAL_MONITOR } from "../schema/resource_schema.ts";
-import { type Accepted, setInModel } from "./accepted.ts";
+import { DEFAULT_MONITOR_INTERVAL } from "../schema/resource_schema.ts";
+import { type Accepted, toModelOmittingUnset } from "./accepted.ts";
 
 export function buildHealthCheck(
   draft: Accepted<CheckDraft>,
   monitors: readonly MonitorConfig[],
 ): HealthCheck {
-  const interval = draft.interval ?? monitors[0]?.interval ?? USUAL_MONITOR;
+  const interval = draft.interval ?? monitors[0]?.interval ?? DEFAULT_MONITOR_INTERVAL;
   const headers = Object.keys(draft.headers ?? {}).length === 0 ? null : draft.headers;
   return {
-    ...setInModel(CHECK, { ...draft, headers }),
+    ...toModelOmittingUnset(CHECK, { ...draft, headers }),
     interval,
     timeout: draft.timeout ?? Math.min(5000, Math.max(1000, interval)),
     rise: draft.rise,

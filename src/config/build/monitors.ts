@@ -1,7 +1,7 @@
 /** Builds a resource's recurring monitors, including those that hb adds by default. */
 import type { Millis, MonitorConfig, OnFail, TimedAction } from "../../model/mod.ts";
 import type { OperationDraft } from "../schema/resource_schema.ts";
-import { isPlainMonitor, type WholeResource } from "./templates.ts";
+import { isPlainMonitor, type MergedResource } from "./templates.ts";
 
 /** The monitor settings from [defaults]. An invalid value is undefined. */
 export interface MonitorDefaults {
@@ -19,8 +19,8 @@ export interface MonitorDefaults {
  * - the plain monitor, every 10 s, unless a monitor of the unpromoted role replaces it;
  * - for a promotable clone, a monitor of the promoted role at 90% of the plain monitor's interval.
  */
-export function monitorsOf(
-  resource: WholeResource,
+export function buildMonitors(
+  resource: MergedResource,
   isPromotable: boolean,
   defaults: MonitorDefaults,
 ): readonly MonitorConfig[] {
@@ -35,12 +35,12 @@ export function monitorsOf(
   const all = plain === 0 ? others : [buildMonitor(plainDraft, plain, null, defaults), ...others];
   const isWatched = others.some(({ role }) => role === "promoted");
   if (!isPromotable || isWatched || plain === 0) return all;
-  const interval = clearOf(all, Math.max(100, Math.floor(plain * 0.9)));
+  const interval = unusedInterval(all, Math.max(100, Math.floor(plain * 0.9)));
   return [...all, buildMonitor(plainDraft, interval, "promoted", defaults)];
 }
 
 function plainInterval(
-  { monitor }: WholeResource,
+  { monitor }: MergedResource,
   draft: OperationDraft | undefined,
   others: readonly MonitorConfig[],
   usual: Millis,
@@ -48,13 +48,13 @@ function plainInterval(
   const written = draft?.interval ?? monitor;
   if (written !== null && written !== undefined) return written;
   const isReplaced = others.some(({ role }) => role === "unpromoted");
-  return isReplaced || usual === 0 ? 0 : clearOf(others, usual);
+  return isReplaced || usual === 0 ? 0 : unusedInterval(others, usual);
 }
 
 /** Shifts `interval` in steps of one second until no other monitor uses it. */
-function clearOf(others: readonly MonitorConfig[], interval: Millis): Millis {
+function unusedInterval(others: readonly MonitorConfig[], interval: Millis): Millis {
   return others.some((other) => other.interval === interval)
-    ? clearOf(others, interval + (interval > 3_600_000 ? -1000 : 1000))
+    ? unusedInterval(others, interval + (interval > 3_600_000 ? -1000 : 1000))
     : interval;
 }
 

@@ -9,7 +9,7 @@ import {
   type PingConfig,
   pingName,
 } from "../../model/mod.ts";
-import { type Accepted, inModel } from "./accepted.ts";
+import { type Accepted, toModel } from "./accepted.ts";
 import {
   ARBITER,
   type ArbiterDraft,
@@ -18,7 +18,7 @@ import {
   type PingDraft,
   type RunDraft,
 } from "../schema/outside_schema.ts";
-import type { Times } from "./times.ts";
+import type { HeartbeatTimes } from "./times.ts";
 
 export const buildArbiter = (
   draft: Accepted<ArbiterDraft> | null,
@@ -26,9 +26,9 @@ export const buildArbiter = (
   deadtime: Millis,
 ): ArbiterConfig | null =>
   draft && {
-    ...inModel(ARBITER, draft),
+    ...toModel(ARBITER, draft),
     key: draft.key ?? `/hb/${cluster}`,
-    ...leaseTimes(draft, deadtime),
+    ...arbiterLeaseTimes(draft, deadtime),
   };
 
 /**
@@ -36,7 +36,7 @@ export const buildArbiter = (
  * for ¾ of the TTL, which outlasts a leader election in the store (two seconds in etcd). A node
  * that lost the vote stops its resources in the last quarter. The store accepts only whole seconds.
  */
-export function leaseTimes(
+export function arbiterLeaseTimes(
   { ttl, timeout }: Pick<ArbiterDraft, "ttl" | "timeout">,
   deadtime: Millis,
 ): { readonly ttl: Millis; readonly timeout: Millis } {
@@ -44,8 +44,8 @@ export function leaseTimes(
   return { ttl: length, timeout: timeout ?? Math.round(length / 4) };
 }
 
-export function buildPing(draft: PingDraft, times: Times): PingConfig {
-  const addresses = addressesOf(draft);
+export function buildPing(draft: PingDraft, times: HeartbeatTimes): PingConfig {
+  const addresses = pingAddressesOf(draft);
   return {
     name: pingName(draft.name ?? addresses[0] ?? ""),
     addresses,
@@ -53,7 +53,7 @@ export function buildPing(draft: PingDraft, times: Times): PingConfig {
   };
 }
 
-export const addressesOf = ({ address, addresses }: PingDraft): readonly string[] =>
+export const pingAddressesOf = ({ address, addresses }: PingDraft): readonly string[] =>
   address ? [address] : (addresses ?? []).flatMap((each) => each ?? []);
 
 /**
@@ -63,18 +63,18 @@ export const addressesOf = ({ address, addresses }: PingDraft): readonly string[
  */
 export function pingTimes(
   draft: Pick<PingDraft, "interval" | "deadping">,
-  { keepalive = 0, deadtime = 0 }: Times,
+  { keepalive = 0, deadtime = 0 }: HeartbeatTimes,
 ): { readonly interval: Millis; readonly deadping: Millis } {
   const interval = draft.interval ?? Math.max(1000, keepalive);
   return { interval, deadping: draft.deadping ?? Math.max(deadtime, 3 * interval) };
 }
 
 /** Returns the name of a [[run]] program. The default is the base name of its executable. */
-export const runName = ({ name, command }: RunDraft): string =>
+export const runProgramName = ({ name, command }: RunDraft): string =>
   name ?? command?.[0]?.replace(/^.*\//, "") ?? "";
 
 export function buildHeartbeat(draft: Accepted<CompatDraft> | null): HeartbeatConfig | null {
   if (draft === null) return null;
-  const { heartbeat3, ...heartbeat } = inModel(COMPAT, draft);
+  const { heartbeat3, ...heartbeat } = toModel(COMPAT, draft);
   return heartbeat3 ? heartbeat : null;
 }

@@ -11,26 +11,26 @@ import {
   TIMED_ACTIONS,
   type TimedAction,
 } from "../../model/mod.ts";
-import type { Directory } from "./directory.ts";
-import { type Accepted, setInModel } from "./accepted.ts";
+import type { NameDirectory } from "./directory.ts";
+import { type Accepted, toModelOmittingUnset } from "./accepted.ts";
 import { buildHealthCheck } from "./health_check.ts";
-import { allowsOnFail, monitorsOf } from "./monitors.ts";
+import { allowsOnFail, buildMonitors } from "./monitors.ts";
 import { type DefaultsDraft, META } from "../schema/resource_schema.ts";
-import type { WholeResource } from "./templates.ts";
+import type { MergedResource } from "./templates.ts";
 
 export function buildResource(
-  resource: Accepted<WholeResource>,
+  resource: Accepted<MergedResource>,
   defaults: Accepted<DefaultsDraft>,
-  directory: Directory,
+  directory: NameDirectory,
 ): ResourceConfig {
   const { name, agent, params, utilization, prefer } = resource;
   const group = directory.groupOf(name);
-  const clone = directory.cloneAround(name);
-  const asked = askedOf(resource, defaults, directory);
+  const clone = directory.enclosingClone(name);
+  const applicable = applicableActions(resource, defaults, directory);
   const inherited = <Key extends "migration_threshold" | "failure_timeout" | "stickiness">(
     key: Key,
   ) => resource[key] ?? group?.[key] ?? clone?.[key] ?? defaults[key];
-  const monitors = monitorsOf(resource, directory.isPromotable(name), {
+  const monitors = buildMonitors(resource, directory.isPromotable(name), {
     interval: defaults.monitor,
     onFail: defaults.operation.on_fail,
   });
@@ -40,9 +40,9 @@ export function buildResource(
     params,
     prefer: prefer.map(nodeName),
     monitors,
-    timeouts: buildTimeouts(resource, defaults, asked),
-    onFail: buildOnFail(resource, defaults, asked),
-    meta: setInModel(META, resource),
+    timeouts: buildTimeouts(resource, defaults, applicable),
+    onFail: buildOnFail(resource, defaults, applicable),
+    meta: toModelOmittingUnset(META, resource),
     utilization,
     migrationThreshold: inherited("migration_threshold") ?? 0,
     failureTimeout: inherited("failure_timeout") ?? 0,
@@ -60,38 +60,38 @@ export function buildResource(
  * probes.
  */
 function buildTimeouts(
-  resource: WholeResource,
+  resource: MergedResource,
   defaults: DefaultsDraft,
-  asked: ReadonlySet<TimedAction>,
+  applicable: ReadonlySet<TimedAction>,
 ): ResourceConfig["timeouts"] {
   const usual = defaults.timeouts as Readonly<Partial<Record<TimedAction, Millis | null>>>;
-  return ofActions((action) =>
-    plainOperation(resource, action, asked)?.timeout ??
-      (asked.has(action) ? usual[action] ?? defaults.operation?.timeout : null)
+  return mapActions((action) =>
+    plainOperation(resource, action, applicable)?.timeout ??
+      (applicable.has(action) ? usual[action] ?? defaults.operation?.timeout : null)
   );
 }
 
 const buildOnFail = (
-  resource: WholeResource,
+  resource: MergedResource,
   { operation: usual }: DefaultsDraft,
-  asked: ReadonlySet<TimedAction>,
+  applicable: ReadonlySet<TimedAction>,
 ): ResourceConfig["onFail"] =>
-  ofActions<OnFail>((action) =>
-    plainOperation(resource, action, asked)?.on_fail ??
-      (asked.has(action) && allowsOnFail(action, null, usual?.on_fail) ? usual?.on_fail : null)
+  mapActions<OnFail>((action) =>
+    plainOperation(resource, action, applicable)?.on_fail ??
+      (applicable.has(action) && allowsOnFail(action, null, usual?.on_fail) ? usual?.on_fail : null)
   );
 
 /**
  * Returns the actions that can run on this resource. Defaults and templates may also configure
  * other actions.
  */
-function askedOf(
-  resource: WholeResource,
+function applicableActions(
+  resource: MergedResource,
   defaults: DefaultsDraft,
-  directory: Directory,
+  directory: NameDirectory,
 ): ReadonlySet<TimedAction> {
   const name = resource.name ?? "";
-  const [group, clone] = [directory.groupOf(name), directory.cloneAround(name)];
+  const [group, clone] = [directory.groupOf(name), directory.enclosingClone(name)];
   const migrates = resource.allow_migrate ?? group?.allow_migrate ?? clone?.allow_migrate ??
     defaults.allow_migrate;
   return new Set(TIMED_ACTIONS.filter((action) => {
@@ -114,17 +114,17 @@ function askedOf(
 }
 
 function plainOperation(
-  { operation }: WholeResource,
+  { operation }: MergedResource,
   action: TimedAction,
-  asked: ReadonlySet<TimedAction>,
+  applicable: ReadonlySet<TimedAction>,
 ) {
   // A shared template may define promote and demote for a resource that is not promotable.
-  if ((action === "promote" || action === "demote") && !asked.has(action)) return undefined;
+  if ((action === "promote" || action === "demote") && !applicable.has(action)) return undefined;
   return operation?.find((each) => each?.name === action && each.depth === 0 && each.role === null);
 }
 
 /** Maps each action to the value that `read` returns for it, and omits actions without a value. */
-const ofActions = <Value>(
+const mapActions = <Value>(
   read: (action: TimedAction) => Value | null | undefined,
 ): Readonly<Partial<Record<TimedAction, Value>>> =>
   Object.fromEntries(TIMED_ACTIONS.flatMap((action) => {

@@ -6,7 +6,7 @@ import type { OperationDraft, ResourceDraft, TemplateDraft } from "../schema/res
  * A resource's keys, merged with those of its template. A null value is inherited from the group,
  * the clone or [defaults].
  */
-export interface WholeResource extends Omit<ResourceDraft, "agent"> {
+export interface MergedResource extends Omit<ResourceDraft, "agent"> {
   readonly agent: AgentRef | undefined;
 }
 
@@ -14,10 +14,10 @@ export interface WholeResource extends Omit<ResourceDraft, "agent"> {
  * Parameters, utilization and operations are merged entry by entry. For any other key, the
  * resource's value replaces the template's.
  */
-export function completeResource(
+export function mergeWithTemplate(
   resource: ResourceDraft,
   templates: readonly (TemplateDraft | undefined)[],
-): WholeResource {
+): MergedResource {
   const { template: name } = resource;
   const template = name ? templates.find((known) => known?.name === name) : undefined;
   if (template === undefined) return { ...resource, agent: resource.agent ?? undefined };
@@ -28,15 +28,15 @@ export function completeResource(
   return {
     ...Object.fromEntries(inherited) as ResourceDraft,
     agent: (resource.agent === null ? template.agent : resource.agent) ?? undefined,
-    params: laidOver(template.params, resource.params),
-    utilization: laidOver(template.utilization, resource.utilization),
+    params: mergeValues(template.params, resource.params),
+    utilization: mergeValues(template.utilization, resource.utilization),
     operation: completeOperations(resource, template),
   };
 }
 
 type Values<Value> = Readonly<Record<string, Value | undefined>>;
 
-function laidOver<Value>(
+function mergeValues<Value>(
   below: Values<Value> | undefined,
   above: Values<Value> | undefined,
 ): Values<Value> | undefined {
@@ -49,7 +49,7 @@ function completeOperations(
 ): ResourceDraft["operation"] {
   const completed = own.map((operation) => {
     const below = taken.find((each) => each && operation && isSame(each, operation));
-    return below && operation ? over(below, operation) : operation;
+    return below && operation ? mergeOperation(below, operation) : operation;
   });
   const added = taken.filter((below) =>
     below !== undefined && !own.some((each) => each !== undefined && isSame(each, below))
@@ -71,7 +71,7 @@ const isSame = (one: OperationDraft, other: OperationDraft): boolean =>
 export const isPlainMonitor = ({ name, depth, role }: OperationDraft): boolean =>
   name === "monitor" && depth === 0 && role === null;
 
-const over = (below: OperationDraft, above: OperationDraft): OperationDraft =>
+const mergeOperation = (below: OperationDraft, above: OperationDraft): OperationDraft =>
   Object.fromEntries(
     Object.entries(above).map((
       [key, own],

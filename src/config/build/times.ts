@@ -1,11 +1,11 @@
 /** Resolves keepalive, warntime, deadtime and initdead, whose defaults depend on each other. */
 import type { Millis } from "../../model/mod.ts";
-import type { Draft } from "../schema/cluster_schema.ts";
+import type { ConfigDraft } from "../schema/cluster_schema.ts";
 
 /**
  * The heartbeat timing. A value is undefined if it is invalid or is derived from an invalid one.
  */
-export interface Times {
+export interface HeartbeatTimes {
   readonly keepalive: Millis | undefined;
   readonly warntime: Millis | undefined;
   readonly deadtime: Millis | undefined;
@@ -20,13 +20,15 @@ const MIN_INITDEAD: Millis = 12_000;
  * after its last echoed heartbeat, and an echo can be two intervals old on arrival. The remainder
  * allows for delayed datagrams.
  */
-export const KEEPALIVES = 3;
+export const MIN_KEEPALIVES_PER_DEADTIME = 3;
 
 /**
  * Fills in the defaults: warntime is half of deadtime, and initdead is twice deadtime but at least
  * 12 s.
  */
-export function timesOf(cluster: Pick<NonNullable<Draft["cluster"]>, keyof Times>): Times {
+export function heartbeatTimesOf(
+  cluster: Pick<NonNullable<ConfigDraft["cluster"]>, keyof HeartbeatTimes>,
+): HeartbeatTimes {
   const { keepalive, deadtime, warntime, initdead } = cluster;
   const fromDeadtime = (derive: (deadtime: Millis) => Millis) =>
     deadtime === undefined ? undefined : derive(deadtime);

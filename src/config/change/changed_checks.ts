@@ -5,8 +5,8 @@ import {
   type HealthCheck,
   type ResourceId,
 } from "../../model/mod.ts";
-import { addressesOf } from "../check/addresses.ts";
-import { differing, redefinedKeys } from "./difference.ts";
+import { resourceAddressesOf } from "../check/addresses.ts";
+import { differingKeys, redefinedKeys } from "./difference.ts";
 
 export interface ChangedCheck {
   readonly resource: ResourceId;
@@ -38,7 +38,7 @@ export function changedChecks(
 }
 
 export const virtualIpsOf = ({ resources }: ClusterConfig): ReadonlySet<string> =>
-  new Set(resources.flatMap(addressesOf).map(({ address }) => address));
+  new Set(resources.flatMap(resourceAddressesOf).map(({ address }) => address));
 
 /**
  * Returns true if the change cannot make a check attempt fail: it alters only the interval, `rise`
@@ -46,4 +46,4 @@ export const virtualIpsOf = ({ resources }: ClusterConfig): ReadonlySet<string> 
  */
 const isEquivalent = (old: HealthCheck | undefined, check: HealthCheck): boolean =>
   old !== undefined && check.timeout >= old.timeout &&
-  differing(old, check, ["interval", "rise", "fall", "timeout"]).length === 0;
+  differingKeys(old, check, ["interval", "rise", "fall", "timeout"]).length === 0;

@@ -10,12 +10,12 @@ import {
   type ConfigObject,
   findObject,
   isConstraint,
-  listObjects,
+  listConfigObjects,
 } from "./objects.ts";
-import { dissolve } from "./remove_object.ts";
+import { dissolveContainer } from "./remove_object.ts";
 
 export const addClone = (name: string, of: string, settings: TomlTable): ConfigEdit => (text) => {
-  const child = findObject(listObjects(text), of, ["resource", "group"]);
+  const child = findObject(listConfigObjects(text), of, ["resource", "group"]);
   if (!child.ok) return child;
   return inSequence([addObject("clone", { name, of, ...settings }), moveToClone(name)])(text);
 };
@@ -46,21 +46,21 @@ export const removeClone = (name: string, constraints: "move" | "remove" = "move
       ...resources.map(removeRoleOperations),
       movePrefer(clone, child),
       redirect(moved, [clone.name], child.name),
-      dissolve(clone.name),
+      dissolveContainer(clone.name),
     ]);
   });
 
 /** Rewrites every constraint that refers to one of `names` so that it refers to `target`. */
 export const redirectConstraints =
   (names: readonly string[], target: string): ConfigEdit => (text) =>
-    redirect(listObjects(text), names, target)(text);
+    redirect(listConfigObjects(text), names, target)(text);
 
 const withClone = (
   name: string,
   edit: (clone: ConfigObject, child: ConfigObject, objects: readonly ConfigObject[]) => ConfigEdit,
 ): ConfigEdit =>
 (text) => {
-  const objects = listObjects(text);
+  const objects = listConfigObjects(text);
   const cloneName = objects.find(({ table }) => table.of === name)?.name ?? name;
   const clone = findObject(objects, cloneName, ["clone"]);
   if (!clone.ok) return clone;

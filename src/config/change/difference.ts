@@ -7,17 +7,17 @@ import {
   type ClusterConfig,
   formatAgentRef,
   formatMillis,
-  movedLinks,
+  incompatibleLinks,
   type NodeName,
   QUORUM_KEYS,
+  quorumDigestInput,
   type ResourceConfig,
   type ResourceId,
-  sharedTerms,
 } from "../../model/mod.ts";
 import { type Guarantee, guaranteesOf } from "../guarantees/guarantees.ts";
 import { fileKey } from "../schema/model_names.ts";
 
-export interface Difference {
+export interface ConfigDifference {
   /** The reason why a running cluster cannot apply the new configuration, or null if it can. */
   readonly problem: string | null;
   readonly added: readonly NodeName[];
@@ -32,15 +32,15 @@ export interface Difference {
   readonly weaker: readonly { readonly before: Guarantee; readonly after: Guarantee }[];
 }
 
-export function differenceOf(before: ClusterConfig, after: ClusterConfig): Difference {
+export function diffConfigs(before: ClusterConfig, after: ClusterConfig): ConfigDifference {
   return {
-    problem: problemOf(before, after),
+    problem: liveChangeProblem(before, after),
     added: namesOf(after).filter((name) => !namesOf(before).includes(name)),
     removed: namesOf(before).filter((name) => !namesOf(after).includes(name)),
     together: together(before, after),
     atOnce: atOnce(before, after),
     redefined: new Set(
-      inBoth(before, after).flatMap(([was, now]) =>
+      commonResources(before, after).flatMap(([was, now]) =>
         redefinedKeys(was, now).length > 0 ? was.id : []
       ),
     ),
@@ -49,7 +49,7 @@ export function differenceOf(before: ClusterConfig, after: ClusterConfig): Diffe
 }
 
 /** Returns the reason why a running cluster cannot change to `after`, or null if it can. */
-export function problemOf(before: ClusterConfig, after: ClusterConfig): string | null {
+export function liveChangeProblem(before: ClusterConfig, after: ClusterConfig): string | null {
   if (before.name !== after.name) {
     return `the cluster cannot be renamed from ${before.name} to ${after.name} while it is ` +
       "running: stop hb on all nodes first";
@@ -57,22 +57,22 @@ export function problemOf(before: ClusterConfig, after: ClusterConfig): string |
   if (before.heartbeat === null && after.heartbeat !== null) {
     return "enabling heartbeat3 in [compat] requires a restart: systemctl restart hb";
   }
-  const [moved] = movedLinks(before.links, after.links);
+  const [moved] = incompatibleLinks(before.links, after.links);
   if (moved === undefined) return null;
   return `the port and the addresses of link ${moved} cannot be changed while it is in use: add ` +
     "another link first, or stop hb on all nodes";
 }
 
 /** Returns the keys of the quorum configuration that change, by their names in cluster.toml. */
-export function changesOf(before: ClusterConfig, after: ClusterConfig): readonly string[] {
-  const [one, other] = [sharedTerms(before), sharedTerms(after)];
+export function changedQuorumKeys(before: ClusterConfig, after: ClusterConfig): readonly string[] {
+  const [one, other] = [quorumDigestInput(before), quorumDigestInput(after)];
   return QUORUM_KEYS.filter((key) => !same(one[key], other[key])).map(fileKey);
 }
 
 const namesOf = ({ nodes }: ClusterConfig): readonly NodeName[] => nodes.map(({ name }) => name);
 
 function together(before: ClusterConfig, after: ClusterConfig): readonly string[] {
-  const [one, other] = [sharedTerms(before), sharedTerms(after)];
+  const [one, other] = [quorumDigestInput(before), quorumDigestInput(after)];
   return QUORUM_KEYS.flatMap((key): readonly string[] => {
     switch (key) {
       case "nodes":
@@ -114,26 +114,26 @@ function atOnce(before: ClusterConfig, after: ClusterConfig): readonly string[] 
   );
   return [
     ...others.flatMap((key) => valueLines(key, before[key], after[key])),
-    ...Object.entries(NAMED).flatMap(([key, word]) =>
-      namedLines(word, before[key as keyof typeof NAMED], after[key as keyof typeof NAMED])
+    ...Object.entries(NAMED).flatMap(([key, label]) =>
+      namedLines(label, before[key as keyof typeof NAMED], after[key as keyof typeof NAMED])
     ),
-    ...Object.entries(CONSTRAINTS).flatMap(([key, word]) => {
+    ...Object.entries(CONSTRAINTS).flatMap(([key, label]) => {
       const named = (config: ClusterConfig) =>
         config[key as keyof typeof CONSTRAINTS].map(constraintKeys);
-      return namedLines(word, named(before), named(after));
+      return namedLines(label, named(before), named(after));
     }),
     ...namedLines("fence device", before.fencing.devices, after.fencing.devices),
     ...arbiterLines(before, after),
     ...after.nodes.flatMap((node) => {
       const was = before.nodes.find(({ name }) => name === node.name);
-      const keys = was === undefined ? [] : differing(was, node, OF_NODES);
+      const keys = was === undefined ? [] : differingKeys(was, node, NODE_QUORUM_KEYS);
       return keys.length === 0 ? [] : [`node ${node.name}: ${keys.join(", ")}`];
     }),
     ...namedLines("resource", resourceNames(before), resourceNames(after)),
-    ...inBoth(before, after).flatMap(([was, resource]) => {
+    ...commonResources(before, after).flatMap(([was, resource]) => {
       const keys = [
         ...redefinedKeys(was, resource),
-        ...differing(was, resource, ["agent", "params"]),
+        ...differingKeys(was, resource, ["agent", "params"]),
       ];
       return keys.length === 0 ? [] : [`resource ${resource.id}: ${keys.join(", ")}`];
     }),
@@ -165,7 +165,7 @@ const constraintKeys = (
 ): Named => ({ ...rest, ...where, name: id });
 
 /** The keys of a node that identify it or belong to the quorum configuration. */
-const OF_NODES = ["name", "votes", "witness"];
+const NODE_QUORUM_KEYS = ["name", "votes", "witness"];
 
 /**
  * Describes changes to the [arbiter] keys outside the quorum configuration: its endpoints and
@@ -173,7 +173,7 @@ const OF_NODES = ["name", "votes", "witness"];
  */
 function arbiterLines(before: ClusterConfig, after: ClusterConfig): readonly string[] {
   if (before.arbiter === null || after.arbiter === null) return [];
-  const keys = differing(before.arbiter, after.arbiter, ["kind", "key", "ttl"]);
+  const keys = differingKeys(before.arbiter, after.arbiter, ["kind", "key", "ttl"]);
   return keys.length === 0 ? [] : [`[arbiter]: ${keys.join(", ")}`];
 }
 
@@ -192,20 +192,22 @@ const TABLES: Readonly<Record<string, string>> = {
 
 function valueLines(key: string, one: unknown, other: unknown): readonly string[] {
   if (same(one, other) || key === "resources") return [];
-  const word = TABLES[key] ?? (isObject(one ?? other) ? `[${fileKey(key)}]` : fileKey(key));
-  if (Array.isArray(other)) return [word];
+  const label = TABLES[key] ?? (isObject(one ?? other) ? `[${fileKey(key)}]` : fileKey(key));
+  if (Array.isArray(other)) return [label];
   if (isObject(one) && isObject(other)) {
-    const keys = differing(one, other, ["devices"]);
-    return keys.length === 0 ? [] : [word === "" ? keys.join(", ") : `${word}: ${keys.join(", ")}`];
+    const keys = differingKeys(one, other, ["devices"]);
+    return keys.length === 0
+      ? []
+      : [label === "" ? keys.join(", ") : `${label}: ${keys.join(", ")}`];
   }
-  if (isObject(one ?? other)) return [`${word} ${one === null ? "is added" : "is removed"}`];
-  const said = (value: unknown) =>
+  if (isObject(one ?? other)) return [`${label} ${one === null ? "is added" : "is removed"}`];
+  const formatValue = (value: unknown) =>
     value === null
       ? "unset"
       : TIMES.includes(key)
       ? formatMillis(Number(value))
       : JSON.stringify(value);
-  return [`${word} ${said(one)} -> ${said(other)}`];
+  return [`${label} ${formatValue(one)} -> ${formatValue(other)}`];
 }
 
 interface Named {
@@ -213,21 +215,21 @@ interface Named {
 }
 
 function namedLines(
-  word: string,
+  label: string,
   before: readonly Named[],
   after: readonly Named[],
 ): readonly string[] {
   const changed = after.flatMap((one) => {
     const was = before.find(({ name }) => name === one.name);
-    if (was === undefined) return [`${word} ${one.name} is added`];
-    const keys = differing(was, one, []);
-    return keys.length === 0 ? [] : [`${word} ${one.name}: ${keys.join(", ")}`];
+    if (was === undefined) return [`${label} ${one.name} is added`];
+    const keys = differingKeys(was, one, []);
+    return keys.length === 0 ? [] : [`${label} ${one.name}: ${keys.join(", ")}`];
   });
   const gone = before.filter((one) => !after.some(({ name }) => name === one.name));
   return [
     ...changed,
-    ...gone.map(({ name }) => `${word} ${name} is removed`),
-    ...orderLines(word, before, after),
+    ...gone.map(({ name }) => `${label} ${name} is removed`),
+    ...orderLines(label, before, after),
   ];
 }
 
@@ -236,7 +238,7 @@ function namedLines(
  * fence devices of a level.
  */
 function orderLines(
-  word: string,
+  label: string,
   before: readonly Named[],
   after: readonly Named[],
 ): readonly string[] {
@@ -244,14 +246,18 @@ function orderLines(
     const names = new Set(other.map(({ name }) => name));
     return one.map(({ name }) => name).filter((name) => names.has(name));
   };
-  return same(kept(before, after), kept(after, before)) ? [] : [`${word} order`];
+  return same(kept(before, after), kept(after, before)) ? [] : [`${label} order`];
 }
 
 /**
  * Returns the keys whose values differ, by their names in cluster.toml. It omits the values, which
  * may be secret.
  */
-export function differing(one: object, other: object, but: readonly string[]): readonly string[] {
+export function differingKeys(
+  one: object,
+  other: object,
+  but: readonly string[],
+): readonly string[] {
   const [before, after] = [one, other].map((each) =>
     new Map<string, unknown>(Object.entries(each))
   );
@@ -265,7 +271,7 @@ const same = (one: unknown, other: unknown): boolean =>
 
 const isObject = (value: unknown): value is object => typeof value === "object" && value !== null;
 
-const inBoth = (
+const commonResources = (
   before: ClusterConfig,
   after: ClusterConfig,
 ): readonly (readonly [ResourceConfig, ResourceConfig])[] =>
@@ -280,10 +286,10 @@ const inBoth = (
  */
 export const redefinedKeys = (one: ResourceConfig, other: ResourceConfig): readonly string[] => [
   ...formatAgentRef(one.agent) === formatAgentRef(other.agent) ? [] : ["agent"],
-  ...differing(one.params, other.params, []).length === 0 ? [] : ["params"],
+  ...differingKeys(one.params, other.params, []).length === 0 ? [] : ["params"],
 ];
 
-function weaker(before: ClusterConfig, after: ClusterConfig): Difference["weaker"] {
+function weaker(before: ClusterConfig, after: ClusterConfig): ConfigDifference["weaker"] {
   const promised = guaranteesOf(before);
   return guaranteesOf(after).flatMap((promise) => {
     const was = promised.find(({ fault }) => fault === promise.fault);

@@ -12,14 +12,14 @@ import { createHash, createHmac } from "node:crypto";
 import { getOrInsertComputed } from "../../base/mod.ts";
 import {
   type ClusterConfig,
+  type ClusterKey,
+  type ClusterKeys,
   DEFAULT_OPTIONS,
-  DIGEST_JOINT,
+  DIGEST_SEPARATOR,
   formatAgentRef,
-  type Key,
-  type Keys,
   NO_FENCING,
+  quorumDigestInput,
   type ResourceConfig,
-  sharedTerms,
 } from "../../model/mod.ts";
 
 /** A message has space for the digests of this many keys. More than two keys are rare. */
@@ -31,19 +31,19 @@ const MAX_KEYS = 15;
  */
 const PURPOSE = "hb: digests of the configuration";
 
-export class Digests {
+export class ConfigDigests {
   readonly #keys: readonly Buffer[];
   /** Cached resource digests. Every report needs them, but the configuration seldom changes. */
-  readonly #known = new WeakMap<ResourceConfig, string>();
-  readonly #ofConfigs = new WeakMap<ClusterConfig, string>();
+  readonly #resourceDigests = new WeakMap<ResourceConfig, string>();
+  readonly #configDigests = new WeakMap<ClusterConfig, string>();
 
-  constructor(private readonly source: Keys) {
+  constructor(private readonly source: ClusterKeys) {
     this.#keys = source.slice(0, MAX_KEYS).map(({ secret }) =>
       createHmac("sha256", Buffer.from(secret)).update(PURPOSE).digest()
     );
   }
 
-  hasKeys(keys: Keys): boolean {
+  hasKeys(keys: ClusterKeys): boolean {
     return keys.length === this.source.length && keys.every((key, at) => key === this.source[at]);
   }
 
@@ -52,7 +52,7 @@ export class Digests {
    * digits for each key. Compare two digests with `sameDigest`.
    */
   ofConfig(config: ClusterConfig): string {
-    return getOrInsertComputed(this.#ofConfigs, config, () => {
+    return getOrInsertComputed(this.#configDigests, config, () => {
       const shared = Object.entries(config).filter(([key]) => !PER_HOST.some((own) => own === key));
       const unlessUsual = (value: unknown, usual: unknown) =>
         canonical(value) === canonical(usual) ? {} : value;
@@ -72,7 +72,7 @@ export class Digests {
    */
   ofResource(resource: ResourceConfig): string {
     return getOrInsertComputed(
-      this.#known,
+      this.#resourceDigests,
       resource,
       ({ agent, params }) => this.#digest({ agent: formatAgentRef(agent), params }),
     );
@@ -82,7 +82,7 @@ export class Digests {
     const text = canonical(value);
     return this.#keys.map((key) =>
       createHmac("sha256", key).update(text).digest("hex").slice(0, 16)
-    ).join(DIGEST_JOINT);
+    ).join(DIGEST_SEPARATOR);
   }
 }
 
@@ -90,9 +90,9 @@ export class Digests {
  * Returns a digest of the quorum configuration, which contains no secret. The digest is unkeyed, so
  * nodes keep counting each other's votes during a key rotation.
  */
-export function digestOfTerms(config: ClusterConfig): string {
-  return getOrInsertComputed(OF_TERMS, config, () => {
-    const text = canonical(sharedTerms(config));
+export function digestOfQuorumConfig(config: ClusterConfig): string {
+  return getOrInsertComputed(QUORUM_DIGEST_CACHE, config, () => {
+    const text = canonical(quorumDigestInput(config));
     return createHash("sha256").update(text).digest("hex").slice(0, 16);
   });
 }
@@ -102,23 +102,23 @@ export function digestOfTerms(config: ClusterConfig): string {
  * rotation. It must therefore stay in the node's saved state, which only root can read.
  */
 export const digestOfDefinition = (resource: ResourceConfig): string =>
-  getOrInsertComputed(OF_DEFINITIONS, resource, ({ agent, params, check }) => {
+  getOrInsertComputed(DEFINITION_DIGEST_CACHE, resource, ({ agent, params, check }) => {
     const text = canonical({ agent: formatAgentRef(agent), params, check });
     return createHash("sha256").update(text).digest("hex").slice(0, 16);
   });
 
-const OF_DEFINITIONS = new WeakMap<ResourceConfig, string>();
+const DEFINITION_DIGEST_CACHE = new WeakMap<ResourceConfig, string>();
 
 /**
  * Cached, because this digest is sent in every heartbeat and compared with every heartbeat
  * received.
  */
-const OF_TERMS = new WeakMap<ClusterConfig, string>();
+const QUORUM_DIGEST_CACHE = new WeakMap<ClusterConfig, string>();
 
 /**
  * Returns a fingerprint by which a node advertises that it has a key, without revealing the key.
  */
-export const fingerprintOf = ({ secret }: Key): string =>
+export const keyFingerprintOf = ({ secret }: ClusterKey): string =>
   createHmac("sha256", Buffer.from(secret)).update("hb: which key").digest("hex").slice(0, 16);
 
 /** The settings that may differ between hosts. The digest excludes them. */
@@ -128,7 +128,7 @@ const PER_HOST: readonly (keyof ClusterConfig)[] = ["log", "status", "keysFile"]
  * Fields that older versions do not know. The digest omits them if they are unset, so that old and
  * new nodes agree during a rolling upgrade.
  */
-const LATER: ReadonlySet<string> = new Set([
+const NEWER_FIELDS: ReadonlySet<string> = new Set([
   "alerts",
   "allowSharedPlug",
   "arbiter",
@@ -171,7 +171,7 @@ function canonical(value: unknown): string {
   if (Array.isArray(value)) return `[${value.map(canonical).join(",")}]`;
   if (typeof value !== "object" || value === null) return JSON.stringify(value) ?? "null";
   const pairs = Object.entries(value)
-    .filter(([key, part]) => part !== undefined && !(LATER.has(key) && isBlank(key, part)))
+    .filter(([key, part]) => part !== undefined && !(NEWER_FIELDS.has(key) && isBlank(key, part)))
     .toSorted(([one], [other]) => one < other ? -1 : 1)
     .map(([key, part]) => `${JSON.stringify(key)}:${canonical(part)}`);
   return `{${pairs.join(",")}}`;

@@ -2,8 +2,8 @@
 import { refuse } from "../../base/mod.ts";
 import { inSequence, removeItems, setValue } from "../toml/edits.ts";
 import type { ConfigEdit } from "./config_edit.ts";
-import { addObject, childrenOf, findObject, listObjects } from "./objects.ts";
-import { dissolve } from "./remove_object.ts";
+import { addObject, childrenOf, findObject, listConfigObjects } from "./objects.ts";
+import { dissolveContainer } from "./remove_object.ts";
 
 /**
  * The existing member before or after which new members are inserted. The default is the end of the
@@ -21,7 +21,7 @@ interface Position {
 export const addToGroup =
   (group: string, members: readonly string[], { before, after }: Position = {}): ConfigEdit =>
   (text) => {
-    const objects = listObjects(text);
+    const objects = listConfigObjects(text);
     const unknown = members.map((name) => findObject(objects, name, ["resource"])).find((found) =>
       !found.ok
     );
@@ -60,11 +60,11 @@ const dropMembers = (group: string, members: readonly string[]): ConfigEdit =>
  */
 export const removeFromGroup =
   (group: string, members: readonly string[]): ConfigEdit => (text) => {
-    const found = findObject(listObjects(text), group, ["group"]);
+    const found = findObject(listConfigObjects(text), group, ["group"]);
     if (!found.ok) return found;
     const present = childrenOf(found.value);
     const stranger = members.find((name) => !present.includes(name));
     if (stranger !== undefined) return refuse(`${stranger} is not a member of group ${group}`);
     const isEmptied = present.every((name) => members.includes(name));
-    return (isEmptied ? dissolve(group) : dropMembers(group, members))(text);
+    return (isEmptied ? dissolveContainer(group) : dropMembers(group, members))(text);
   };

@@ -1,5 +1,5 @@
 /** Adds a node to cluster.toml, or removes it together with the references to it. */
-import { ok, own, refuse } from "../../base/mod.ts";
+import { getOwn, ok, refuse } from "../../base/mod.ts";
 import { nodeInterfaces } from "../schema/vip_params.ts";
 import { isTable, itemsOf, readTables, readValue } from "../toml/document.ts";
 import { inSequence, insertItem, removeItems, setValue, unsetValue } from "../toml/edits.ts";
@@ -131,7 +131,7 @@ export function removeNode(name: string): ConfigEdit {
  */
 const keepLinkName = (link: TomlTable, path: Path): ConfigEdit => (text) => {
   const first = isTable(link.interfaces)
-    ? own(link.interfaces, nodeNames(text)[0] ?? "")
+    ? getOwn(link.interfaces, nodeNames(text)[0] ?? "")
     : undefined;
   return link.interface !== undefined || first === undefined
     ? ok(text)

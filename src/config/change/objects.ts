@@ -1,8 +1,8 @@
 /** The named objects of cluster.toml: resources, groups, clones, constraints and fence devices. */
-import { ok, refuse, type Result, suggestion } from "../../base/mod.ts";
+import { didYouMean, ok, refuse, type Result } from "../../base/mod.ts";
 import { readConstraints } from "../build/constraints.ts";
-import { Directory, KINDS } from "../build/directory.ts";
-import { readFile } from "../schema/cluster_schema.ts";
+import { NAMED_KINDS, NameDirectory } from "../build/directory.ts";
+import { readDraft } from "../schema/cluster_schema.ts";
 import { isTable, itemsOf, readValue } from "../toml/document.ts";
 import { insertItem } from "../toml/edits.ts";
 import { ProblemList } from "../toml/problem.ts";
@@ -11,7 +11,7 @@ import type { TomlTable } from "../toml/toml_text.ts";
 import type { ConfigEdit } from "./config_edit.ts";
 
 export const CONSTRAINT_KINDS = ["location", "colocation", "order"] as const;
-const OBJECT_KINDS = [...KINDS, ...CONSTRAINT_KINDS, "fence"] as const;
+const OBJECT_KINDS = [...NAMED_KINDS, ...CONSTRAINT_KINDS, "fence"] as const;
 
 export type ObjectKind = typeof OBJECT_KINDS[number];
 
@@ -27,7 +27,7 @@ export interface ConfigObject {
  * Lists the named objects. It also works on a file with errors, such as the intermediate result of
  * several edits.
  */
-export function listObjects(text: string): readonly ConfigObject[] {
+export function listConfigObjects(text: string): readonly ConfigObject[] {
   const root = readValue(text, []);
   if (!isTable(root)) return [];
   let generated: ReadonlyMap<string, string> | undefined;
@@ -45,9 +45,9 @@ export function listObjects(text: string): readonly ConfigObject[] {
 function constraintNames(text: string): ReadonlyMap<string, string> {
   const problems = new ProblemList("");
   const tree = readToml(text, problems);
-  const draft = tree && readFile(tree, { what: "", problems });
+  const draft = tree && readDraft(tree, { what: "", problems });
   if (!draft) return new Map();
-  const constraints = Object.values({ ...readConstraints(draft, new Directory(draft)) }).flat();
+  const constraints = Object.values({ ...readConstraints(draft, new NameDirectory(draft)) }).flat();
   return new Map(constraints.reverse().map(({ it, path }) => [path.join(), it.id]));
 }
 
@@ -70,14 +70,14 @@ export function findObject(
   const noun = kinds === OBJECT_KINDS ? "object" : kinds.join(", ").replace(/, (?=\w+$)/, " or ");
   const other = objects.find((each) => each.name === name);
   const hint = other === undefined
-    ? suggestion(name, candidates.map((each) => each.name))
+    ? didYouMean(name, candidates.map((each) => each.name))
     : `; the name belongs to ${other.kind} ${name}`;
   return refuse(`there is no ${noun} ${name}${hint}`);
 }
 
 /** Appends a table after the others of its kind. */
 export const addObject = (kind: ObjectKind, table: TomlTable): ConfigEdit => (text) => {
-  const taken = listObjects(text).find(({ name }) => name === table.name);
+  const taken = listConfigObjects(text).find(({ name }) => name === table.name);
   return taken === undefined
     ? insertItem([kind], table)(text)
     : refuse(`${taken.kind} ${taken.name} already exists`);

@@ -9,7 +9,7 @@ import {
   type ConfigObject,
   findObject,
   isConstraint,
-  listObjects,
+  listConfigObjects,
   type ObjectKind,
 } from "./objects.ts";
 
@@ -18,7 +18,7 @@ const REFERENCE_KEYS: readonly string[] = ["resource", "with", "first", "then"];
 
 /** A group or clone is removed with its resources. Emptied groups, clones and tags are removed too. */
 export const removeObject = (name: string, kinds?: readonly ObjectKind[]): ConfigEdit => (text) => {
-  const objects = listObjects(text);
+  const objects = listConfigObjects(text);
   const found = findObject(objects, name, kinds);
   if (!found.ok) return found;
   const object = found.value;
@@ -46,20 +46,22 @@ export const removeObject = (name: string, kinds?: readonly ObjectKind[]): Confi
  */
 export const removeObjects =
   (names: readonly string[], kinds?: readonly ObjectKind[]): ConfigEdit => (text) => {
-    const objects = listObjects(text);
+    const objects = listConfigObjects(text);
     return names.map((name) => findObject(objects, name, kinds)).find((found) => !found.ok) ??
       inSequence(
         names.map((name) => (rest) =>
-          findObject(listObjects(rest), name, kinds).ok ? removeObject(name, kinds)(rest) : ok(rest)
+          findObject(listConfigObjects(rest), name, kinds).ok
+            ? removeObject(name, kinds)(rest)
+            : ok(rest)
         ),
       )(text);
   };
 
 /** Removes a group or a clone and its constraints, but keeps its resources. */
-export const dissolve =
+export const dissolveContainer =
   (name: string, kinds: readonly ("group" | "clone")[] = ["group", "clone"]): ConfigEdit =>
   (text) => {
-    const objects = listObjects(text);
+    const objects = listConfigObjects(text);
     const found = findObject(objects, name, kinds);
     if (!found.ok) return found;
     const clone = objects.find(({ table }) => table.of === name);
@@ -74,7 +76,7 @@ export const dissolve =
  */
 const keepNames = (before: readonly ConfigObject[]): ConfigEdit => (text) =>
   inSequence(
-    listObjects(text).map(({ name, path }, index) => {
+    listConfigObjects(text).map(({ name, path }, index) => {
       const old = before[index]?.name ?? name;
       return old === name ? ok : setValue([...path, "name"], old);
     }),

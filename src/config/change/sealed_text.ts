@@ -11,19 +11,19 @@ import { Buffer } from "node:buffer";
 import { createCipheriv, createDecipheriv, createHash, createHmac } from "node:crypto";
 import { deflateRawSync, inflateRawSync } from "node:zlib";
 import { ok, refuse, type Result } from "../../base/mod.ts";
-import type { Key, Keys } from "../../model/mod.ts";
+import type { ClusterKey, ClusterKeys } from "../../model/mod.ts";
 
 /** The maximum length, in characters, of a cluster.toml that can be distributed to the nodes. */
-export const MAX_FILE = 1024 * 1024;
+export const MAX_DISTRIBUTED_FILE_LENGTH = 1024 * 1024;
 
 const CIPHER = "aes-256-gcm";
 const NONCE_LENGTH = 12;
 const TAG_LENGTH = 16;
 
-const purposeKey = ({ secret }: Key, purpose: string): Buffer =>
+const purposeKey = ({ secret }: ClusterKey, purpose: string): Buffer =>
   createHmac("sha256", Buffer.from(secret)).update(`hb: ${purpose} of cluster.toml`).digest();
 
-export function sealText(text: string, [key]: Keys): string {
+export function encryptConfigText(text: string, [key]: ClusterKeys): string {
   const packed = deflateRawSync(Buffer.from(text));
   const nonce = createHmac("sha256", purposeKey(key, "nonce")).update(packed).digest()
     .subarray(0, NONCE_LENGTH);
@@ -36,7 +36,7 @@ export function sealText(text: string, [key]: Keys): string {
  * Decrypts the text with any of the keys. On failure it returns a reason, which the caller appends
  * to its own message.
  */
-export function openText(sealed: string, keys: Keys): Result<string, string> {
+export function decryptConfigText(sealed: string, keys: ClusterKeys): Result<string, string> {
   const bytes = Buffer.from(sealed, "base64url");
   for (const key of keys) {
     const packed = unseal(bytes, key);
@@ -46,7 +46,7 @@ export function openText(sealed: string, keys: Keys): Result<string, string> {
 }
 
 /** Returns null if the data is corrupt or was encrypted with another key. */
-function unseal(bytes: Buffer, key: Key): Buffer | null {
+function unseal(bytes: Buffer, key: ClusterKey): Buffer | null {
   if (bytes.length < NONCE_LENGTH + TAG_LENGTH) return null;
   const cipher = createDecipheriv(
     CIPHER,
@@ -79,7 +79,7 @@ function unpack(packed: Buffer): Result<string, string> {
 /**
  * Returns the ID by which nodes refer to an encrypted text. It reveals nothing about the contents.
  */
-export const digestOfSealed = (sealed: string): string =>
+export const digestOfEncryptedText = (sealed: string): string =>
   createHash("sha256").update(sealed).digest("hex").slice(0, 16);
 
 /**

@@ -8,11 +8,11 @@
  *
  * The schema decides where a name with dots ends, and which type the value has.
  */
-import { ok, own, refuse, type Result } from "../../base/mod.ts";
+import { getOwn, ok, refuse, type Result } from "../../base/mod.ts";
 import { TIMED_ACTIONS } from "../../model/mod.ts";
 import { parseConfig } from "../parse.ts";
 import { FILE_FORM } from "../schema/cluster_schema.ts";
-import type { Reader, Schema } from "../schema/decode.ts";
+import type { TableSchema, ValueReader } from "../schema/decode.ts";
 import { parseDocument, readTables, readValue } from "../toml/document.ts";
 import { explainUnknownName, inSequence, insertItem, setValue, unsetValue } from "../toml/edits.ts";
 import { ProblemList } from "../toml/problem.ts";
@@ -20,7 +20,7 @@ import { readToml } from "../toml/syntax.ts";
 import { type TomlValue, tomlValue } from "../toml/toml_text.ts";
 import type { Path } from "../toml/tree.ts";
 import type { ConfigEdit } from "./config_edit.ts";
-import { listObjects } from "./objects.ts";
+import { listConfigObjects } from "./objects.ts";
 
 interface Target {
   readonly path: Path;
@@ -30,22 +30,23 @@ interface Target {
 }
 
 /** @param typed the value as the administrator entered it, or null to remove the key. */
-export const setTyped = (words: readonly string[], typed: string | null): ConfigEdit => (text) => {
-  if (words.length < 2 || words.includes("")) return refuse(PATH_FORM);
-  const target = locate(text, FILE_FORM.keys ?? {}, [], words);
-  if (!target.ok) return target;
-  const { path, accepts, prepare = ok } = target.value;
-  if (typed === null) {
-    return readValue(text, path) === undefined
-      ? refuse("it is not in the file")
-      : inSequence([unsetValue(path), removeEmptyOperation(path.slice(0, -1))])(text);
-  }
-  const literal = literalOf(typed) ?? typed;
-  // A parameter such as 1_000 or +1 must reach the agent as it was typed.
-  const exact = typeof literal === "number" && String(literal) !== typed ? typed : literal;
-  const value = [exact, literal, typed, typed.split(",")].find(accepts) ?? literal;
-  return inSequence([prepare, setValue(path, value)])(text);
-};
+export const setValueFromInput =
+  (words: readonly string[], typed: string | null): ConfigEdit => (text) => {
+    if (words.length < 2 || words.includes("")) return refuse(PATH_FORM);
+    const target = locate(text, FILE_FORM.keys ?? {}, [], words);
+    if (!target.ok) return target;
+    const { path, accepts, prepare = ok } = target.value;
+    if (typed === null) {
+      return readValue(text, path) === undefined
+        ? refuse("it is not in the file")
+        : inSequence([unsetValue(path), removeEmptyOperation(path.slice(0, -1))])(text);
+    }
+    const literal = literalOf(typed) ?? typed;
+    // A parameter such as 1_000 or +1 must reach the agent as it was typed.
+    const exact = typeof literal === "number" && String(literal) !== typed ? typed : literal;
+    const value = [exact, literal, typed, typed.split(",")].find(accepts) ?? literal;
+    return inSequence([prepare, setValue(path, value)])(text);
+  };
 
 const isOperation = (path: Path): boolean =>
   path.at(-2) === "operation" && typeof path.at(-1) === "number";
@@ -63,13 +64,13 @@ export const editToml = (
   text: string,
   path: string,
   typed: string | null,
-): Result<string, string> => setTyped(path.split("."), typed)(text);
+): Result<string, string> => setValueFromInput(path.split("."), typed)(text);
 
 const PATH_FORM = "the path must be TABLE.KEY or TABLE.NAME.KEY, e.g. resource.web.monitor";
 
 function locate(
   text: string,
-  schema: Schema,
+  schema: TableSchema,
   parent: Path,
   [key, ...rest]: readonly string[],
 ): Result<Target, string> {
@@ -77,7 +78,7 @@ function locate(
     return isOperation(parent) ? ok({ path: parent, accepts: () => true }) : refuse(PATH_FORM);
   }
   const path = [...parent, key];
-  const read = own(schema, key)?.read;
+  const read = getOwn(schema, key)?.read;
   // Validation reports an unknown key, with a suggestion.
   if (read === undefined) return ok({ path: [...path, ...rest], accepts: () => true });
   if (rest.length === 0) return ok({ path, accepts: (value) => isValid(read, value) });
@@ -91,13 +92,13 @@ function locate(
 
 function locateItem(
   text: string,
-  schema: Schema,
+  schema: TableSchema,
   path: Path,
   words: readonly string[],
 ): Result<Target, string> {
   const generated = path.join() === "link"
     ? parseConfig(text, "").config?.links
-    : listObjects(text).filter(({ kind }) => kind === path.join());
+    : listConfigObjects(text).filter(({ kind }) => kind === path.join());
   const names = readTables(text, path).map(({ name }, index) =>
     String(name ?? generated?.[index]?.name ?? index + 1)
   );
@@ -123,7 +124,7 @@ function literalOf(typed: string): TomlValue | undefined {
   return first?.node.range[1] === source.length ? root.value : undefined;
 }
 
-function isValid(read: Reader<unknown>, value: TomlValue): boolean {
+function isValid(read: ValueReader<unknown>, value: TomlValue): boolean {
   const problems = new ProblemList("");
   const tree = readToml(`value=${tomlValue(value)}`, problems)?.entries.get("value")?.value;
   return tree !== undefined && read(tree, { what: "", problems }) !== undefined &&

@@ -1,37 +1,37 @@
 /** Checks that the IP addresses of resources are well-formed and not already in use. */
 import { isVirtualIp } from "../../model/mod.ts";
-import { own, suggestion } from "../../base/mod.ts";
+import { didYouMean, getOwn } from "../../base/mod.ts";
 import { isIpv6, isLinkLocalIpv6, shortIpv6 } from "../schema/address.ts";
-import { type Check, numbered } from "./checking.ts";
-import type { WholeResource } from "../build/templates.ts";
+import { type ConfigCheck, validEntries } from "./checking.ts";
+import type { MergedResource } from "../build/templates.ts";
 import type { Path } from "../toml/tree.ts";
-import { foreignWord } from "../schema/foreign_names.ts";
+import { foreignKeyHint } from "../schema/foreign_names.ts";
 import { addressWords, nodeInterfaces, VIP_PARAMS } from "../schema/vip_params.ts";
 
 /**
  * Validates the parameters of hb:vip as strictly as configuration keys, because the agent is built
  * in.
  */
-export const checkVips: Check = (checking) => {
-  for (const { index, value: resource } of numbered(checking.directory.resources)) {
+export const checkVips: ConfigCheck = (checking) => {
+  for (const { index, value: resource } of validEntries(checking.directory.resources)) {
     const { agent, params } = resource;
     if (agent === undefined || !isVirtualIp(agent) || params === undefined) continue;
     const path = ["resource", index, "params"];
     for (const [name, text] of Object.entries(params)) {
-      const param = own(VIP_PARAMS, name);
+      const param = getOwn(VIP_PARAMS, name);
       const reason = text === undefined ? null : param?.explain(text, params);
       if (param === undefined) {
         checking.error(
           [...path, name],
           `Cannot use params.${name}: hb:vip has no such parameter` +
-            (foreignWord(name) ?? suggestion(name, Object.keys(VIP_PARAMS))),
+            (foreignKeyHint(name) ?? didYouMean(name, Object.keys(VIP_PARAMS))),
         );
       } else if (reason) {
         checking.error([...path, name], `Cannot use ${name} = "${text}": ${reason}`);
       }
     }
     for (const node of nodeInterfaces(params["interfaces"] ?? "").keys()) {
-      const why = checking.directory.whyNoNode(node);
+      const why = checking.directory.explainUnknownNode(node);
       if (why === null) continue;
       checking.error([...path, "interfaces"], `Cannot use the interface of ${node}: ${why}`);
     }
@@ -46,15 +46,15 @@ export const checkVips: Check = (checking) => {
 };
 
 /** Rejects an address that two resources use, or that is also a node's link address. */
-export const checkAddressesOnce: Check = (checking) => {
+export const checkDuplicateAddresses: ConfigCheck = (checking) => {
   const owners = new Map<string, string>();
-  for (const { value: { addresses } } of numbered(checking.draft.link)) {
+  for (const { value: { addresses } } of validEntries(checking.draft.link)) {
     for (const [node, address] of Object.entries(addresses ?? {})) {
       if (address !== undefined) owners.set(address, `it is a link address of node ${node}`);
     }
   }
-  for (const { index, value: resource } of numbered(checking.directory.resources)) {
-    for (const { address, path } of addressesOf(resource, index)) {
+  for (const { index, value: resource } of validEntries(checking.directory.resources)) {
+    for (const { address, path } of resourceAddressesOf(resource, index)) {
       const owner = owners.get(address);
       if (owner !== undefined) checking.error(path, `Cannot use address ${address}: ${owner}`);
       const line = checking.line(path);
@@ -66,7 +66,7 @@ export const checkAddressesOnce: Check = (checking) => {
   }
 };
 
-interface Brought {
+interface AddressWithPath {
   readonly address: string;
   readonly path: Path;
 }
@@ -75,19 +75,20 @@ interface Brought {
  * Returns the IP addresses that a resource adds. The list is empty unless the agent is hb:vip,
  * IPaddr or IPaddr2.
  */
-export function addressesOf(
-  { agent, params }: Pick<WholeResource, "agent" | "params">,
+export function resourceAddressesOf(
+  { agent, params }: Pick<MergedResource, "agent" | "params">,
   index: number,
-): readonly Brought[] {
-  const found = (text: string | undefined, path: Path, card?: string) =>
-    addressWords(text ?? "").flatMap((word): readonly Brought[] => {
+): readonly AddressWithPath[] {
+  const found = (text: string | undefined, path: Path, interfaceName?: string) =>
+    addressWords(text ?? "").flatMap((word): readonly AddressWithPath[] => {
       const [given = ""] = word.split("/");
       const alone = isIpv6(given) ? shortIpv6(given) : /^[\d.]+/.exec(given)?.[0];
       if (alone === undefined) return [];
       // A link-local address is unique only on its link (RFC 4291, 2.5.6), so qualify it with the
       // interface.
-      const isOfLink = card !== undefined && isLinkLocalIpv6(alone) && !alone.includes("%");
-      const address = isOfLink ? `${alone}%${card}` : alone;
+      const isOfLink = interfaceName !== undefined && isLinkLocalIpv6(alone) &&
+        !alone.includes("%");
+      const address = isOfLink ? `${alone}%${interfaceName}` : alone;
       return [{ address, path: ["resource", index, ...path] }];
     });
   switch (agent?.class) {

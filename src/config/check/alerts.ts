@@ -1,15 +1,15 @@
 /** Checks that each [[alert]] has a unique name and exactly one destination. */
-import { type Check, type Checking, numbered } from "./checking.ts";
+import { type CheckContext, type ConfigCheck, validEntries } from "./checking.ts";
 
-const WAYS = ["command", "webhook", "mail"] as const;
+const DESTINATIONS = ["command", "webhook", "mail"] as const;
 
-export const checkAlerts: Check = (checking) => {
+export const checkAlerts: ConfigCheck = (checking) => {
   const lines = new Map<string, number>();
-  for (const { index, value: alert } of numbered(checking.draft.alert)) {
+  for (const { index, value: alert } of validEntries(checking.draft.alert)) {
     const path = ["alert", index];
     const { name, command, webhook, mail, headers, recipients } = alert;
     if (name !== undefined) {
-      checking.refuseSecond(
+      checking.refuseDuplicate(
         lines,
         name,
         [...path, "name"],
@@ -17,7 +17,7 @@ export const checkAlerts: Check = (checking) => {
           `Cannot use name = "${name}": the [[alert]] on line ${line} already has that name`,
       );
     }
-    checkWay(checking, path, WAYS.filter((way) => alert[way] !== null));
+    checkDestination(checking, path, DESTINATIONS.filter((way) => alert[way] !== null));
     if (mail?.length === 0) {
       checking.error(
         [...path, "mail"],
@@ -37,8 +37,8 @@ export const checkAlerts: Check = (checking) => {
   }
 };
 
-function checkWay(
-  checking: Checking,
+function checkDestination(
+  checking: CheckContext,
   path: readonly (string | number)[],
   [first, second]: readonly string[],
 ): void {
@@ -52,7 +52,7 @@ function checkWay(
     checking.error(
       [...path, second],
       `Cannot use ${second} together with ${first}: an [[alert]] accepts only one of ` +
-        `${WAYS.join(", ")}; add a second [[alert]]`,
+        `${DESTINATIONS.join(", ")}; add a second [[alert]]`,
     );
   }
 }

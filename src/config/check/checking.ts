@@ -3,28 +3,28 @@
  * problems.
  */
 import { type Constraints, readConstraints } from "../build/constraints.ts";
-import { Directory } from "../build/directory.ts";
+import { NameDirectory } from "../build/directory.ts";
 import type { ProblemList } from "../toml/problem.ts";
-import type { Draft } from "../schema/cluster_schema.ts";
+import type { ConfigDraft } from "../schema/cluster_schema.ts";
 import { locateIn, type Path, type TableTree } from "../toml/tree.ts";
 
 /**
  * A validation rule that relates several values. It skips undefined values, which have already been
  * reported as invalid, so that each mistake is reported once.
  */
-export type Check = (checking: Checking) => void;
+export type ConfigCheck = (checking: CheckContext) => void;
 
-export class Checking {
-  readonly draft: Draft;
-  readonly directory: Directory;
+export class CheckContext {
+  readonly draft: ConfigDraft;
+  readonly directory: NameDirectory;
   /** The constraints whose own keys are valid. */
   readonly constraints: Constraints;
   readonly #root: TableTree;
   readonly #problems: ProblemList;
 
-  constructor(draft: Draft, root: TableTree, problems: ProblemList) {
+  constructor(draft: ConfigDraft, root: TableTree, problems: ProblemList) {
     this.draft = draft;
-    this.directory = new Directory(draft);
+    this.directory = new NameDirectory(draft);
     this.constraints = readConstraints(draft, this.directory);
     this.#root = root;
     this.#problems = problems;
@@ -42,7 +42,7 @@ export class Checking {
    * Reports an error if `thing` has appeared before, and otherwise records its line.
    * @param lines the line on which each value first appeared.
    */
-  refuseSecond(
+  refuseDuplicate(
     lines: Map<string, number>,
     thing: string,
     path: Path,
@@ -58,7 +58,7 @@ export class Checking {
    * @param what the action that the message names, such as `prefer node`.
    */
   refuseRepeated(path: Path, what: string, list: readonly (string | undefined)[]): void {
-    for (const { index, value } of numbered(list)) {
+    for (const { index, value } of validEntries(list)) {
       if (list.indexOf(value) === index) continue;
       this.error([...path, index], `Cannot ${what} "${value}": it is listed twice`);
     }
@@ -73,7 +73,7 @@ export class Checking {
    * Returns the path of the first of `keys` that the file sets, or else of the table, so that a
    * problem points to an existing line.
    */
-  written(table: string, ...keys: readonly string[]): Path {
+  firstSetPath(table: string, ...keys: readonly string[]): Path {
     const entries = this.#root.entries.get(table)?.value;
     const key = keys.find((name) => entries?.kind === "table" && entries.entries.has(name));
     return key === undefined ? [table] : [table, key];
@@ -81,7 +81,7 @@ export class Checking {
 }
 
 /** Returns the valid entries of a list, each with its original index. */
-export function numbered<Value>(
+export function validEntries<Value>(
   list: readonly (Value | undefined)[] | undefined,
 ): readonly { readonly index: number; readonly value: Value }[] {
   return (list ?? []).flatMap((value, index) => value === undefined ? [] : [{ index, value }]);

@@ -2,20 +2,20 @@
  * Checks each [[clone]]: the object that it clones, its instance counts, and whether its agents
  * support promotion.
  */
-import { suggestion } from "../../base/mod.ts";
+import { didYouMean } from "../../base/mod.ts";
 import {
   isVirtualIp,
   MAX_INSTANCES,
   supportsUniqueClones,
   TESTED_INSTANCES,
 } from "../../model/mod.ts";
-import { type Check, type Checking, numbered } from "./checking.ts";
+import { type CheckContext, type ConfigCheck, validEntries } from "./checking.ts";
 import type { CloneDraft } from "../schema/resource_schema.ts";
 import type { Path } from "../toml/tree.ts";
 
-export const checkClones: Check = (checking) => {
+export const checkClones: ConfigCheck = (checking) => {
   checkInstances(checking);
-  for (const { index, value: clone } of numbered(checking.draft.clone)) {
+  for (const { index, value: clone } of validEntries(checking.draft.clone)) {
     const path = ["clone", index];
     const { of } = clone;
     const reason = of === undefined ? null : explainCloned(checking, of, clone);
@@ -26,9 +26,9 @@ export const checkClones: Check = (checking) => {
 };
 
 /** Checks the total number of resource instances, and reports an excess at the largest clone. */
-function checkInstances(checking: Checking): void {
+function checkInstances(checking: CheckContext): void {
   const { directory, draft } = checking;
-  const clones = numbered(draft.clone).map(({ index, value: { of, max, ...clone } }) => {
+  const clones = validEntries(draft.clone).map(({ index, value: { of, max, ...clone } }) => {
     const members = of === undefined ? [] : directory.membersOf(of);
     const each = Math.max(1, members.length);
     return { index, ...clone, each, instances: each * (max ?? draft.node?.length ?? 1) };
@@ -57,12 +57,12 @@ function checkInstances(checking: Checking): void {
   );
 }
 
-function explainCloned({ directory }: Checking, of: string, clone: CloneDraft): string | null {
+function explainCloned({ directory }: CheckContext, of: string, clone: CloneDraft): string | null {
   const kind = directory.kindOf(of);
   if (kind === null) {
     if (!directory.knowsAllNames) return null;
     const known = directory.namesOf("resource", "group");
-    return `there is no such resource or group${suggestion(of, known)}`;
+    return `there is no such resource or group${didYouMean(of, known)}`;
   }
   if (kind !== "resource" && kind !== "group") {
     return `it is a ${kind}; only a resource or a group can be cloned`;
@@ -72,7 +72,7 @@ function explainCloned({ directory }: Checking, of: string, clone: CloneDraft): 
     return `it is a member of group ${group.name ?? ""}; clone the group, or remove the resource ` +
       "from it";
   }
-  const other = directory.cloneAround(of);
+  const other = directory.enclosingClone(of);
   return other === clone || other === undefined
     ? null
     : `it already belongs to clone ${other.name ?? ""}; remove one of the clones`;
@@ -80,7 +80,7 @@ function explainCloned({ directory }: Checking, of: string, clone: CloneDraft): 
 
 /** Checks that the agent of each cloned resource supports cloning, `promotable` and `unique`. */
 function checkAgents(
-  checking: Checking,
+  checking: CheckContext,
   path: Path,
   of: string,
   { promotable, unique }: CloneDraft,
@@ -113,13 +113,13 @@ function checkAgents(
 
 const PROMOTABLE_ONLY = ["promoted_max", "promoted_node_max"] as const;
 
-function checkNumbers(checking: Checking, path: Path, clone: CloneDraft): void {
+function checkNumbers(checking: CheckContext, path: Path, clone: CloneDraft): void {
   const refuse = (key: keyof CloneDraft, reason: string) =>
     checking.error([...path, key], `Cannot use ${key} = ${clone[key]}: ${reason}`);
   const exceeds = (key: keyof CloneDraft, limit: keyof CloneDraft) => {
-    const [value, most] = [clone[key], clone[limit]];
-    if (typeof value === "number" && typeof most === "number" && value > most) {
-      refuse(key, `it exceeds ${limit} (${most})`);
+    const [value, maximum] = [clone[key], clone[limit]];
+    if (typeof value === "number" && typeof maximum === "number" && value > maximum) {
+      refuse(key, `it exceeds ${limit} (${maximum})`);
     }
   };
   for (const key of PROMOTABLE_ONLY) {

@@ -1,11 +1,11 @@
 /** Finds the units that mandatory colocations (±INFINITY) keep together or apart. */
 import { INFINITY, type ResourceSet, type Role, type Score } from "../../model/mod.ts";
-import type { Checking } from "./checking.ts";
+import type { CheckContext } from "./checking.ts";
 import type { Path } from "../toml/tree.ts";
 
 export class ColocatedUnits {
   readonly #ties = new Map<string, ColocationPair[]>();
-  readonly #companies = new Map<string, readonly string[]>();
+  readonly #components = new Map<string, readonly string[]>();
 
   /** @param pairs the positive colocations. */
   constructor(pairs: readonly ColocationPair[]) {
@@ -17,15 +17,15 @@ export class ColocatedUnits {
       }
     }
     for (const unit of this.#ties.keys()) {
-      if (this.#companies.has(unit)) continue;
-      const company = [...this.#tiesFrom(unit).keys()];
-      for (const each of company) this.#companies.set(each, company);
+      if (this.#components.has(unit)) continue;
+      const component = [...this.#tiesFrom(unit).keys()];
+      for (const each of component) this.#components.set(each, component);
     }
   }
 
   /** Returns all units that must run on the same node as `unit`, including `unit` itself. */
   of(unit: string): readonly string[] {
-    return this.#companies.get(unit) ?? [unit];
+    return this.#components.get(unit) ?? [unit];
   }
 
   /** Returns the shortest chain of colocations between two units, or null if there is none. */
@@ -62,14 +62,14 @@ const acrossFrom = ({ one, other }: ColocationPair, unit: string): string =>
   one.unit === unit ? other.unit : one.unit;
 
 export interface ColocationPair {
-  readonly one: Side;
-  readonly other: Side;
+  readonly one: ColocationSide;
+  readonly other: ColocationSide;
   /** True if the units must run together (INFINITY), false if they must run apart (-INFINITY). */
   readonly together: boolean;
   readonly path: Path;
 }
 
-export interface Side {
+export interface ColocationSide {
   /** The name that the constraint uses, which may be a member of the unit. */
   readonly name: string;
   readonly unit: string;
@@ -80,15 +80,17 @@ export interface Side {
  * Returns the pairs of mandatory colocations. Colocations by a node attribute other than `#uname`
  * are skipped, because their effect is known only at run time.
  */
-export function colocationPairsOf({ constraints, directory }: Checking): readonly ColocationPair[] {
-  const side = (name: string, role: Role | null): Side => ({
+export function colocationPairsOf(
+  { constraints, directory }: CheckContext,
+): readonly ColocationPair[] {
+  const side = (name: string, role: Role | null): ColocationSide => ({
     name,
     unit: directory.unitOf(name),
     // `started` is the only role of a resource that cannot be promoted.
     role: role === "started" ? null : role,
   });
   const pairs: ColocationPair[] = [];
-  const add = (one: Side, other: Side, score: Score, path: Path) => {
+  const add = (one: ColocationSide, other: ColocationSide, score: Score, path: Path) => {
     if (Math.abs(score) < INFINITY) return;
     pairs.push({ one, other, together: score > 0, path });
   };
@@ -99,11 +101,11 @@ export function colocationPairsOf({ constraints, directory }: Checking): readonl
   for (const { it, path } of constraints.colocationSets) {
     for (const set of it.sets) {
       const score = set.score ?? it.score;
-      for (const [one, other] of within(set, score < 0)) {
+      for (const [one, other] of pairsWithinSet(set, score < 0)) {
         add(side(one, set.role), side(other, set.role), score, path);
       }
     }
-    for (const [set, next] of neighbours(it.sets)) {
+    for (const [set, next] of adjacentPairs(it.sets)) {
       for (const one of set.resources) {
         for (const other of next.resources) {
           add(side(one, set.role), side(other, next.role), it.score, path);
@@ -118,17 +120,19 @@ export function colocationPairsOf({ constraints, directory }: Checking): readonl
  * Returns the colocated pairs within one set. A positive score links adjacent members; with a
  * negative score, each member avoids all earlier ones.
  */
-function within(
+function pairsWithinSet(
   { resources, sequential }: ResourceSet,
   isNegative: boolean,
 ): readonly (readonly [string, string])[] {
   if (!sequential) return [];
-  if (!isNegative) return neighbours(resources);
+  if (!isNegative) return adjacentPairs(resources);
   return resources.flatMap((one, index) =>
     resources.slice(0, index).map((before) => [before, one] as const)
   );
 }
 
 /** Pairs each item of a list with the next one. */
-export const neighbours = <Value>(list: readonly Value[]): readonly (readonly [Value, Value])[] =>
+export const adjacentPairs = <Value>(
+  list: readonly Value[],
+): readonly (readonly [Value, Value])[] =>
   list.slice(1).map((next, index) => [list[index] as Value, next] as const);

@@ -2,9 +2,9 @@
  * Checks that the configuration can join a Heartbeat 3 cluster: it must have two nodes, and only
  * features that Heartbeat and haresources support.
  */
-import { type Check, numbered } from "./checking.ts";
+import { type ConfigCheck, validEntries } from "./checking.ts";
 
-export const checkCompat: Check = (checking) => {
+export const checkCompat: ConfigCheck = (checking) => {
   const { draft } = checking;
   const { compat, node, group, clone } = draft;
   if (compat?.heartbeat3 !== true) return;
@@ -23,7 +23,7 @@ export const checkCompat: Check = (checking) => {
         "is enabled",
     );
   }
-  numbered(draft.link).filter(({ value }) => value.kind === "serial").forEach(({ index }) =>
+  validEntries(draft.link).filter(({ value }) => value.kind === "serial").forEach(({ index }) =>
     checking.error(
       ["link", index, "kind"],
       `${cannot}: hb's serial protocol is incompatible with Heartbeat's; remove this link ` +
@@ -53,7 +53,7 @@ export const checkCompat: Check = (checking) => {
         "is enabled: Heartbeat 3 mode does not support it",
     );
   }
-  const groups = numbered(group).map(({ value }) => value.name);
+  const groups = validEntries(group).map(({ value }) => value.name);
   for (const name of Object.keys(compat.lines ?? {})) {
     if (groups.includes(name) || checking.directory.resources.some((one) => one?.name === name)) {
       continue;

@@ -2,15 +2,15 @@
  * Checks each constraint in isolation: its resources and nodes must exist, and must support its
  * roles and actions.
  */
-import { suggestion } from "../../base/mod.ts";
-import { type Check, type Checking, numbered } from "./checking.ts";
-import type { SetDraft, Target } from "../schema/constraint_values.ts";
+import { didYouMean } from "../../base/mod.ts";
+import { type CheckContext, type ConfigCheck, validEntries } from "./checking.ts";
+import type { ConstraintTarget, SetDraft } from "../schema/constraint_values.ts";
 import { nodesNamedIn } from "../rule/decided.ts";
 import type { Path } from "../toml/tree.ts";
 
-export const checkLocations: Check = (checking) => {
+export const checkLocations: ConfigCheck = (checking) => {
   const { directory } = checking;
-  for (const { index, value: location } of numbered(checking.draft.location)) {
+  for (const { index, value: location } of validEntries(checking.draft.location)) {
     const path = ["location", index];
     const { resource, node, rule, score, score_attribute, role, discovery } = location;
     checkTarget(checking, [...path, "resource"], resource, role);
@@ -36,10 +36,10 @@ export const checkLocations: Check = (checking) => {
           "for a ban",
       );
     }
-    const why = node ? directory.whyNoNode(node) : null;
+    const why = node ? directory.explainUnknownNode(node) : null;
     if (why !== null) checking.error([...path, "node"], `Cannot use node = "${node}": ${why}`);
     for (const name of rule ? nodesNamedIn(rule) : []) {
-      const reason = directory.whyNoNode(name);
+      const reason = directory.explainUnknownNode(name);
       if (reason !== null) {
         checking.warning([...path, "rule"], `The rule refers to ${name}: ${reason}`);
       }
@@ -47,8 +47,8 @@ export const checkLocations: Check = (checking) => {
   }
 };
 
-export const checkColocations: Check = (checking) => {
-  for (const { index, value } of numbered(checking.draft.colocation)) {
+export const checkColocations: ConfigCheck = (checking) => {
+  for (const { index, value } of validEntries(checking.draft.colocation)) {
     const path = ["colocation", index];
     const { resource, with: other, sets, role, with_role, node_attribute } = value;
     checkSides(checking, path, "resource", resource, "with", other, sets);
@@ -61,8 +61,8 @@ export const checkColocations: Check = (checking) => {
   }
 };
 
-export const checkOrders: Check = (checking) => {
-  for (const { index, value } of numbered(checking.draft.order)) {
+export const checkOrders: ConfigCheck = (checking) => {
+  for (const { index, value } of validEntries(checking.draft.order)) {
     const path = ["order", index];
     const { first, then, sets, kind, symmetrical, first_action, then_action, require_all } = value;
     const before = first && { ...first, word: first.word ?? first_action ?? "start" };
@@ -84,18 +84,18 @@ export const checkOrders: Check = (checking) => {
   }
 };
 
-const refuseBeside = (checking: Checking, path: Path, key: string): void =>
+const refuseBeside = (checking: CheckContext, path: Path, key: string): void =>
   checking.error(
     [...path, key],
     `Cannot use ${key} together with sets; put options inside each set: sets = [{ ` +
       'resources = ["a", "b"], … }, ["c"]]',
   );
 
-type SomeTarget = Target<string> | null | undefined;
+type SomeTarget = ConstraintTarget<string> | null | undefined;
 
 /** A constraint has either two resources or sets. */
 function checkSides(
-  checking: Checking,
+  checking: CheckContext,
   path: Path,
   oneKey: string,
   one: SomeTarget,
@@ -148,33 +148,35 @@ function checkSides(
 }
 
 function checkTarget(
-  checking: Checking,
+  checking: CheckContext,
   path: Path,
   target: SomeTarget,
   key: string | null | undefined,
 ): void {
   if (!target) return;
   const reason = explainTarget(checking, target.name) ??
-    explainWord(checking, target, key);
+    explainRoleOrAction(checking, target, key);
   if (reason !== null) {
     checking.error(path, `Cannot use ${path.at(-1)} = "${written(target)}": ${reason}`);
   }
 }
 
-const written = ({ name, word }: Target<string>): string =>
+const written = ({ name, word }: ConstraintTarget<string>): string =>
   word === null ? name : `${name}:${word}`;
 
-function explainTarget({ directory }: Checking, name: string): string | null {
+function explainTarget({ directory }: CheckContext, name: string): string | null {
   const kind = directory.kindOf(name);
   if (kind === null) {
     if (!directory.knowsAllNames) return null;
     const known = directory.namesOf("resource", "group", "clone", "template", "tag");
-    return `there is no such resource, group, clone or tag${suggestion(name, known)}`;
+    return `there is no such resource, group, clone or tag${didYouMean(name, known)}`;
   }
   if (kind === "template" && directory.membersOf(name).length === 0) {
     return "it is a template that no resource uses";
   }
-  const clone = kind === "resource" || kind === "group" ? directory.cloneAround(name) : undefined;
+  const clone = kind === "resource" || kind === "group"
+    ? directory.enclosingClone(name)
+    : undefined;
   if (clone?.name === undefined) return null;
   return `it belongs to clone ${clone.name}; refer to "${clone.name}" instead`;
 }
@@ -183,24 +185,28 @@ function explainTarget({ directory }: Checking, name: string): string | null {
  * Returns an error message if the target's role or action is given twice, or requires a promotable
  * clone that the target is not. Otherwise returns null.
  */
-function explainWord(
-  { directory }: Checking,
-  { name, word }: Target<string>,
+function explainRoleOrAction(
+  { directory }: CheckContext,
+  { name, word }: ConstraintTarget<string>,
   key: string | null | undefined,
 ): string | null {
   if (word !== null && key) {
     return "the role or action is set both after the colon and in a separate key; remove one";
   }
-  const asked = word ?? key;
-  if (!asked || !/^(un)?promote|^demote/.test(asked) || !directory.knowsAllNames) return null;
+  const roleOrAction = word ?? key;
+  if (!roleOrAction || !/^(un)?promote|^demote/.test(roleOrAction) || !directory.knowsAllNames) {
+    return null;
+  }
   const others = directory.targetsOf(name).filter((each) => !directory.isPromotable(each));
   return others.length === 0
     ? null
-    : `${others[0]} is not promotable; "${asked}" requires a [[clone]] with promotable = true`;
+    : `${
+      others[0]
+    } is not promotable; "${roleOrAction}" requires a [[clone]] with promotable = true`;
 }
 
 function checkSets(
-  checking: Checking,
+  checking: CheckContext,
   path: Path,
   sets: readonly (SetDraft | undefined)[] | null | undefined,
 ): void {
@@ -208,17 +214,17 @@ function checkSets(
     checking.error(path, 'Cannot use sets: the list is empty; write sets = [["a", "b"], ["c"]]');
   }
   const seen = new Set<string>();
-  for (const { index, value: set } of numbered(sets ?? [])) {
+  for (const { index, value: set } of validEntries(sets ?? [])) {
     const here = [...path, index];
     const isOnly = sets?.length === 1 && set.resources?.length === 1;
     if (set.resources?.length === 0 || isOnly) {
       const reason = isOnly ? "a constraint needs at least two resources" : "it is empty";
       checking.error(here, `Cannot use this set: ${reason}`);
     }
-    for (const { index: position, value: name } of numbered(set.resources)) {
+    for (const { index: position, value: name } of validEntries(set.resources)) {
       const there = set.isList ? [...here, position] : [...here, "resources", position];
       const reason = explainTarget(checking, name) ??
-        explainWord(checking, { name, word: set.role ?? set.action ?? null }, null) ??
+        explainRoleOrAction(checking, { name, word: set.role ?? set.action ?? null }, null) ??
         explainTwice(name);
       if (reason !== null) checking.error(there, `Cannot use "${name}" in this set: ${reason}`);
       for (const target of checking.directory.targetsOf(name)) seen.add(target);

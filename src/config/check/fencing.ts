@@ -1,5 +1,5 @@
 /** Checks each `[[fence]]` device: its targets, the nodes that may use it, and its parameters. */
-import { suggestion } from "../../base/mod.ts";
+import { didYouMean } from "../../base/mod.ts";
 import {
   type ClusterConfig,
   describeFenceConflict,
@@ -7,15 +7,15 @@ import {
   fenceConflicts,
   formatMillis,
 } from "../../model/mod.ts";
-import { targetsOf } from "../build/fencing.ts";
-import { type Check, type Checking, numbered } from "./checking.ts";
-import { type FenceDraft, OWN_PARAMS } from "../schema/fence_schema.ts";
-import { foreignWord } from "../schema/foreign_names.ts";
+import { fenceTargetsOf } from "../build/fencing.ts";
+import { type CheckContext, type ConfigCheck, validEntries } from "./checking.ts";
+import { type FenceDraft, RESERVED_FENCE_PARAMS } from "../schema/fence_schema.ts";
+import { foreignKeyHint } from "../schema/foreign_names.ts";
 import type { Path } from "../toml/tree.ts";
 import { checkUnfencing } from "./unfencing.ts";
 
-export const checkFencing: Check = (checking) => {
-  for (const { index, value: device } of numbered(checking.draft.fence)) {
+export const checkFencing: ConfigCheck = (checking) => {
+  for (const { index, value: device } of validEntries(checking.draft.fence)) {
     const path = ["fence", index];
     checkTargets(checking, path, device);
     checkFrom(checking, path, device);
@@ -27,7 +27,7 @@ export const checkFencing: Check = (checking) => {
   checkCoverage(checking);
 };
 
-function checkTargets(checking: Checking, path: Path, { nodes }: FenceDraft): void {
+function checkTargets(checking: CheckContext, path: Path, { nodes }: FenceDraft): void {
   const here = [...path, "nodes"];
   if (!nodes) return;
   const names = nodes.kind === "names" ? nodes.names : Object.keys(nodes.plugs);
@@ -40,20 +40,20 @@ function checkTargets(checking: Checking, path: Path, { nodes }: FenceDraft): vo
   }
   names.forEach((name, position) => {
     const key = nodes.kind === "names" ? position : name ?? "";
-    refuseStranger(checking, [...here, key], "fence", name);
+    refuseUnknownNode(checking, [...here, key], "fence", name);
   });
   checking.refuseRepeated(here, "fence node", names);
 }
 
-function checkFrom(checking: Checking, path: Path, device: FenceDraft): void {
+function checkFrom(checking: CheckContext, path: Path, device: FenceDraft): void {
   const { from, agent, name } = device;
   const here = [...path, "from"];
   if (!from) return;
-  for (const { index, value: node } of numbered(from)) {
-    refuseStranger(checking, [...here, index], "fence from", node);
+  for (const { index, value: node } of validEntries(from)) {
+    refuseUnknownNode(checking, [...here, index], "fence from", node);
   }
   checking.refuseRepeated(here, "fence from node", from);
-  if (isWithoutCalls(agent) || from.includes(undefined)) return;
+  if (runsNoAgent(agent) || from.includes(undefined)) return;
   const lonely = targetNames(checking, device).find((node) => from.every((by) => by === node));
   if (lonely === undefined) return;
   checking.error(
@@ -67,24 +67,24 @@ function checkFrom(checking: Checking, path: Path, device: FenceDraft): void {
 }
 
 /** Returns true for manual and watchdog fencing, which run no agent. */
-const isWithoutCalls = (agent: FenceDraft["agent"]): boolean =>
+const runsNoAgent = (agent: FenceDraft["agent"]): boolean =>
   agent?.kind === "manual" || agent?.kind === "watchdog";
 
 /** Returns the nodes that the device can fence. The list is empty if its `nodes` key is invalid. */
-const targetNames = (checking: Checking, device: FenceDraft): readonly string[] =>
-  device.nodes === undefined ? [] : Object.keys(targetsOf(device, checking.directory.nodes));
+const targetNames = (checking: CheckContext, device: FenceDraft): readonly string[] =>
+  device.nodes === undefined ? [] : Object.keys(fenceTargetsOf(device, checking.directory.nodes));
 
-function refuseStranger(
-  checking: Checking,
+function refuseUnknownNode(
+  checking: CheckContext,
   path: Path,
   verb: string,
   name: string | undefined,
 ): void {
-  const why = name === undefined ? null : checking.directory.whyNoNode(name);
+  const why = name === undefined ? null : checking.directory.explainUnknownNode(name);
   if (why !== null) checking.error(path, `Cannot ${verb} node "${name}": ${why}`);
 }
 
-function checkDelays(checking: Checking, path: Path, device: FenceDraft): void {
+function checkDelays(checking: CheckContext, path: Path, device: FenceDraft): void {
   const { delay } = device;
   if (typeof delay !== "object" || device.nodes === undefined) return;
   const targets = targetNames(checking, device);
@@ -92,12 +92,12 @@ function checkDelays(checking: Checking, path: Path, device: FenceDraft): void {
     checking.error(
       [...path, "delay", node],
       `Cannot delay fencing of "${node}": this device fences only ${targets.join(", ")}` +
-        suggestion(node, targets),
+        didYouMean(node, targets),
     );
   }
 }
 
-function checkAgent(checking: Checking, path: Path, device: FenceDraft): void {
+function checkAgent(checking: CheckContext, path: Path, device: FenceDraft): void {
   const { agent, command, verify, monitor } = device;
   if (agent === undefined) return;
   const isCommand = agent.kind === "command";
@@ -125,14 +125,18 @@ function checkAgent(checking: Checking, path: Path, device: FenceDraft): void {
   if (verify && agent.kind !== "fence" && !isCommand) {
     checking.error(
       [...path, "verify"],
-      `Cannot use verify = true: ${CALLED[agent.kind]} cannot report a node's power state; ` +
+      `Cannot use verify = true: ${
+        AGENT_KIND_LABELS[agent.kind]
+      } cannot report a node's power state; ` +
         "remove verify",
     );
   }
-  if (monitor && isWithoutCalls(agent)) {
+  if (monitor && runsNoAgent(agent)) {
     checking.error(
       [...path, "monitor"],
-      `Cannot use monitor = "${formatMillis(monitor)}": ${CALLED[agent.kind]} cannot be ` +
+      `Cannot use monitor = "${formatMillis(monitor)}": ${
+        AGENT_KIND_LABELS[agent.kind]
+      } cannot be ` +
         "monitored; remove monitor",
     );
   }
@@ -146,7 +150,9 @@ function checkAgent(checking: Checking, path: Path, device: FenceDraft): void {
  * Watchdog fencing works only if a partitioned node stops feeding its watchdog. Returns the reason
  * why it would not, or null.
  */
-function explainWatchdog({ draft: { watchdog, node, arbiter, cluster } }: Checking): string | null {
+function explainWatchdog(
+  { draft: { watchdog, node, arbiter, cluster } }: CheckContext,
+): string | null {
   if (watchdog === null) return "no watchdog is configured; add [watchdog]";
   if (arbiter === null && node?.length === 2 && node.every((each) => each?.votes === 1)) {
     return "in a two-node cluster, a partitioned node keeps running and feeds its watchdog; add " +
@@ -159,7 +165,7 @@ function explainWatchdog({ draft: { watchdog, node, arbiter, cluster } }: Checki
     : null;
 }
 
-const CALLED: Readonly<Record<FenceAgentRef["kind"], string>> = {
+const AGENT_KIND_LABELS: Readonly<Record<FenceAgentRef["kind"], string>> = {
   fence: "a fence agent",
   stonith: "a cluster-glue plugin",
   command: "a command",
@@ -167,22 +173,22 @@ const CALLED: Readonly<Record<FenceAgentRef["kind"], string>> = {
   watchdog: "watchdog fencing",
 };
 
-function checkParams(checking: Checking, path: Path, { agent, params }: FenceDraft): void {
+function checkParams(checking: CheckContext, path: Path, { agent, params }: FenceDraft): void {
   if (agent === undefined || params === undefined) return;
   for (const [name, value] of Object.entries(params)) {
     const here = [...path, "params", name];
-    if (isWithoutCalls(agent)) {
+    if (runsNoAgent(agent)) {
       checking.error(
         here,
-        `Cannot use params.${name}: ${CALLED[agent.kind]} has no parameters; remove it`,
+        `Cannot use params.${name}: ${AGENT_KIND_LABELS[agent.kind]} has no parameters; remove it`,
       );
     } else if (name.startsWith("pcmk_")) {
       checking.error(
         here,
         `Cannot use params.${name}: it is a Pacemaker option, not an agent parameter` +
-          (foreignWord(name) ?? "; remove it"),
+          (foreignKeyHint(name) ?? "; remove it"),
       );
-    } else if (agent.kind === "fence" && OWN_PARAMS.includes(name)) {
+    } else if (agent.kind === "fence" && RESERVED_FENCE_PARAMS.includes(name)) {
       checking.error(
         here,
         `Cannot use params.${name}: hb sets this parameter for each target; ` +
@@ -203,7 +209,7 @@ function checkParams(checking: Checking, path: Path, { agent, params }: FenceDra
  * Conflicts between devices are only warnings here, because an existing file must still load. The
  * editing commands refuse to create a conflict.
  */
-export function checkFenceConflicts(checking: Checking, { fencing }: ClusterConfig): void {
+export function checkFenceConflicts(checking: CheckContext, { fencing }: ClusterConfig): void {
   for (const conflict of fenceConflicts(fencing)) {
     const index = fencing.devices.findIndex(({ name }) => name === conflict.device);
     checking.warning(
@@ -217,13 +223,13 @@ export function checkFenceConflicts(checking: Checking, { fencing }: ClusterConf
  * Checks that every node except a witness has a fence device, because an unclean node's resources
  * fail over only after it is fenced.
  */
-function checkCoverage(checking: Checking): void {
+function checkCoverage(checking: CheckContext): void {
   const { fence, fencing, node } = checking.draft;
   const isKnown = fence?.every((each) => each !== undefined && each.nodes !== undefined);
   if (!fence?.length || !isKnown || !checking.directory.knowsAllNodes) return;
   if (fencing?.enabled !== true || node?.length === 1) return;
   const covered = new Set(fence.flatMap((each) => each ? targetNames(checking, each) : []));
-  for (const { index, value: { name, witness } } of numbered(node)) {
+  for (const { index, value: { name, witness } } of validEntries(node)) {
     if (name === undefined || witness !== false || covered.has(name)) continue;
     checking.error(
       ["node", index, "name"],

@@ -1,9 +1,9 @@
 /** Finds health checks that can never pass or never run. */
-import { checkEndpoint, type ClusterConfig, isAddress, unitsOf } from "../../model/mod.ts";
-import { addressesOf } from "./addresses.ts";
-import type { Checking } from "./checking.ts";
+import { checkEndpoint, type ClusterConfig, isIpAddressAgent, unitsOf } from "../../model/mod.ts";
+import { resourceAddressesOf } from "./addresses.ts";
+import type { CheckContext } from "./checking.ts";
 
-export function checkHealthChecks(checking: Checking, config: ClusterConfig): void {
+export function checkHealthChecks(checking: CheckContext, config: ClusterConfig): void {
   for (const { name, members, clone } of unitsOf(config)) {
     for (const [position, resource] of members.entries()) {
       const { id, agent, check } = resource;
@@ -16,17 +16,21 @@ export function checkHealthChecks(checking: Checking, config: ClusterConfig): vo
           `Cannot use role in the check of ${id}: ${id} is not in a promotable clone`,
         );
       }
-      if (!isAddress(agent)) continue;
-      const service = members.slice(position + 1).find((each) => !isAddress(each.agent))?.id ??
+      if (!isIpAddressAgent(agent)) continue;
+      const service = members.slice(position + 1).find((each) =>
+        !isIpAddressAgent(each.agent)
+      )?.id ??
         config.orders.find(({ first }) => first === id || first === name)?.then;
       if (service === undefined) continue;
       const host = checkEndpoint(check)?.host ?? "";
       const testsThisNode = /^(127\.|localhost$|::1$)/.test(host) ||
-        addressesOf(resource, index).some(({ address }) => address === host);
+        resourceAddressesOf(resource, index).some(({ address }) => address === host);
       if (!testsThisNode) continue;
       const advice = `${service} starts only after this check has passed; move the check to the ` +
         "resource that serves the port";
-      const mayBeServed = members.slice(0, position).some((each) => !isAddress(each.agent)) ||
+      const mayBeServed = members.slice(0, position).some((each) =>
+        !isIpAddressAgent(each.agent)
+      ) ||
         !members.some((each) => each.id === service);
       if (mayBeServed) checking.warning(path, `The check of ${id} may never pass: ${advice}`);
       else checking.error(path, `Cannot use the check of virtual IP ${id}: ${advice}`);

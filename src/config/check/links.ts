@@ -1,16 +1,16 @@
 /** Checks the nodes and the heartbeat links between them. */
-import { own } from "../../base/mod.ts";
-import { type Check, type Checking, numbered } from "./checking.ts";
+import { getOwn } from "../../base/mod.ts";
+import { type CheckContext, type ConfigCheck, validEntries } from "./checking.ts";
 import { tomlValue } from "../toml/toml_text.ts";
 import type { LinkDraft } from "../schema/cluster_schema.ts";
 
-export const checkNodes: Check = (checking) => {
+export const checkNodes: ConfigCheck = (checking) => {
   if (checking.draft.node?.length === 0) {
     checking.error([], "Cannot form a cluster: no nodes are defined; add a [[node]] for each host");
   }
 };
 
-export const checkLinks: Check = (checking) => {
+export const checkLinks: ConfigCheck = (checking) => {
   const links = checking.draft.link;
   const several = (checking.draft.node?.length ?? 0) > 1;
   if (several && links?.length === 0) {
@@ -20,7 +20,7 @@ export const checkLinks: Check = (checking) => {
     );
   }
   const lines = new Map<string, number>();
-  for (const { index, value: link } of numbered(links)) {
+  for (const { index, value: link } of validEntries(links)) {
     checkAddresses(checking, index, link);
     checkSocket(checking, index, link, lines);
   }
@@ -39,11 +39,11 @@ const OWN_KEYS: Readonly<Record<string, readonly string[]>> = {
   baud: ["serial"],
 };
 
-function checkAddresses(checking: Checking, index: number, link: LinkDraft): void {
+function checkAddresses(checking: CheckContext, index: number, link: LinkDraft): void {
   const { kind, addresses } = link;
   const path = ["link", index];
   if (kind === undefined) return;
-  if (kind === "serial") checkLine(checking, index, link);
+  if (kind === "serial") checkSerialLink(checking, index, link);
   else if (link.interfaces !== null) checkInterfaces(checking, index, link);
   else if (link.interface === null) {
     checking.error(path, 'Cannot use this [[link]]: interface is missing; add interface = "eth0"');
@@ -70,12 +70,12 @@ function checkAddresses(checking: Checking, index: number, link: LinkDraft): voi
   checkEachAddress(checking, index, addresses ?? {});
 }
 
-function checkInterfaces(checking: Checking, index: number, link: LinkDraft): void {
+function checkInterfaces(checking: CheckContext, index: number, link: LinkDraft): void {
   const { interfaces } = link;
   const path = ["link", index, "interfaces"];
   if (!interfaces) return;
   for (const node of Object.keys(interfaces)) {
-    const why = checking.directory.whyNoNode(node);
+    const why = checking.directory.explainUnknownNode(node);
     if (why !== null) {
       checking.error([...path, node], `Cannot use the interface of ${node}: ${why}`);
     }
@@ -90,7 +90,11 @@ function checkInterfaces(checking: Checking, index: number, link: LinkDraft): vo
 }
 
 /** Checks that a serial link connects exactly two nodes. */
-function checkLine(checking: Checking, index: number, { device, devices }: LinkDraft): void {
+function checkSerialLink(
+  checking: CheckContext,
+  index: number,
+  { device, devices }: LinkDraft,
+): void {
   const path = ["link", index];
   const nodes = nodeNames(checking);
   if (device === undefined || devices === undefined) return;
@@ -116,7 +120,7 @@ function checkLine(checking: Checking, index: number, { device, devices }: LinkD
 }
 
 function checkEachAddress(
-  checking: Checking,
+  checking: CheckContext,
   index: number,
   addresses: Readonly<Record<string, string | undefined>>,
 ): void {
@@ -130,7 +134,7 @@ function checkEachAddress(
   const owners = new Map<string, string>();
   for (const [node, address] of Object.entries(addresses)) {
     const path = ["link", index, "addresses", node];
-    const why = checking.directory.whyNoNode(node);
+    const why = checking.directory.explainUnknownNode(node);
     if (why !== null) checking.error(path, `Cannot use the address of ${node}: ${why}`);
     if (address === undefined) continue;
     const owner = owners.get(address);
@@ -143,7 +147,7 @@ function checkEachAddress(
 
 /** Two links with the same interface and port would receive each other's datagrams. */
 function checkSocket(
-  checking: Checking,
+  checking: CheckContext,
   index: number,
   link: LinkDraft,
   lines: Map<string, number>,
@@ -153,9 +157,9 @@ function checkSocket(
   const path = ["link", index];
   // The empty name stands for the default interface, which also names the link.
   const nodes = nodeNames(checking);
-  const fallback = link.interface ?? own(link.interfaces ?? {}, nodes[0] ?? "");
+  const fallback = link.interface ?? getOwn(link.interfaces ?? {}, nodes[0] ?? "");
   for (const node of ["", ...nodes]) {
-    const name = own(link.interfaces ?? {}, node) ?? fallback;
+    const name = getOwn(link.interfaces ?? {}, node) ?? fallback;
     if (!name) continue;
     const socket = `${node}:${name}:${port}`;
     const first = lines.get(socket);
@@ -170,5 +174,5 @@ function checkSocket(
   }
 }
 
-const nodeNames = ({ draft }: Checking): readonly string[] =>
-  numbered(draft.node).flatMap(({ value: { name } }) => name ?? []);
+const nodeNames = ({ draft }: CheckContext): readonly string[] =>
+  validEntries(draft.node).flatMap(({ value: { name } }) => name ?? []);

@@ -1,12 +1,12 @@
 /** Warns of an NFS server whose clients cannot reclaim their locks (RFC 8881, section 8.4.2.1). */
 import type { ClusterConfig } from "../../model/mod.ts";
-import type { Checking } from "./checking.ts";
+import type { CheckContext } from "./checking.ts";
 
-export function checkNfsScope(checking: Checking, config: ClusterConfig): void {
+export function checkNfsScope(checking: CheckContext, config: ClusterConfig): void {
   for (const [index, { id, agent, params }] of config.resources.entries()) {
     if (agent.class !== "ocf" || agent.type !== "nfsserver" || params["nfs_server_scope"]) continue;
     // The instances of a clone do not share their lock state, so they need different scopes.
-    if (checking.directory.cloneAround(id) !== undefined) continue;
+    if (checking.directory.enclosingClone(id) !== undefined) continue;
     checking.warning(
       ["resource", index, "agent"],
       `No NFS server scope: if ${id} moves to another node, NFSv4 clients lose their locks and ` +

@@ -1,12 +1,12 @@
 /**
  * Checks that each [[notify]] names a program, an uncloned resource or group, and existing nodes.
  */
-import { suggestion } from "../../base/mod.ts";
-import { type Check, numbered } from "./checking.ts";
+import { didYouMean } from "../../base/mod.ts";
+import { type ConfigCheck, validEntries } from "./checking.ts";
 
-export const checkNotify: Check = (checking) => {
+export const checkNotify: ConfigCheck = (checking) => {
   const { directory } = checking;
-  for (const { index, value } of numbered(checking.draft.notify)) {
+  for (const { index, value } of validEntries(checking.draft.notify)) {
     const { resource, command, on, nodes, priority } = value;
     const reject = (key: string, why: string): void =>
       checking.error(["notify", index, key], `Cannot use ${key} in [[notify]]: ${why}`);
@@ -15,17 +15,17 @@ export const checkNotify: Check = (checking) => {
     }
     if (on?.length === 0) reject("on", "it must list at least one state");
     for (const [key, names] of Object.entries({ nodes, priority: Object.keys(priority ?? {}) })) {
-      for (const { value: node } of numbered(names)) {
-        const why = directory.whyNoNode(node);
+      for (const { value: node } of validEntries(names)) {
+        const why = directory.explainUnknownNode(node);
         if (why !== null) reject(key, `${node}: ${why}`);
       }
     }
     if (resource === undefined || !directory.knowsAllNames) continue;
     const kind = directory.kindOf(resource);
-    if (kind === "clone" || directory.cloneAround(resource) !== undefined) {
+    if (kind === "clone" || directory.enclosingClone(resource) !== undefined) {
       reject("resource", `${resource} is cloned; use an [[alert]] for its events`);
     } else if (kind !== "resource" && kind !== "group") {
-      const hint = suggestion(resource, directory.namesOf("resource", "group"));
+      const hint = didYouMean(resource, directory.namesOf("resource", "group"));
       reject("resource", `there is no resource or group named ${resource}${hint}`);
     }
   }

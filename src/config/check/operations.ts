@@ -1,6 +1,6 @@
 /** Checks that each `[[resource.operation]]` has only keys that are valid for its action. */
 import { formatMillis } from "../../model/mod.ts";
-import { type Check, type Checking, numbered } from "./checking.ts";
+import { type CheckContext, type ConfigCheck, validEntries } from "./checking.ts";
 import { allowsOnFail } from "../build/monitors.ts";
 import type { OperationDraft, ResourceDraft, TemplateDraft } from "../schema/resource_schema.ts";
 import { isPlainMonitor } from "../build/templates.ts";
@@ -8,10 +8,10 @@ import type { Path } from "../toml/tree.ts";
 
 type Owner = ResourceDraft | TemplateDraft;
 
-export const checkOperations: Check = (checking) => {
+export const checkOperations: ConfigCheck = (checking) => {
   for (const kind of ["template", "resource"] as const) {
     const list = checking.draft[kind];
-    for (const { index, value: owner } of numbered<Owner>(list)) {
+    for (const { index, value: owner } of validEntries<Owner>(list)) {
       checkEach(checking, [kind, index, "operation"], owner);
       checkLevel(checking, [kind, index, "params", LEVEL], owner);
     }
@@ -21,7 +21,7 @@ export const checkOperations: Check = (checking) => {
 /** Pacemaker sets OCF_CHECK_LEVEL like a parameter; hb uses the operation's `depth` key instead. */
 const LEVEL = "OCF_CHECK_LEVEL";
 
-function checkLevel(checking: Checking, path: Path, { name, params }: Owner) {
+function checkLevel(checking: CheckContext, path: Path, { name, params }: Owner) {
   const level = params?.[LEVEL];
   if (level === undefined) return;
   checking.warning(
@@ -32,9 +32,9 @@ function checkLevel(checking: Checking, path: Path, { name, params }: Owner) {
   );
 }
 
-function checkEach(checking: Checking, path: Path, owner: Owner): void {
+function checkEach(checking: CheckContext, path: Path, owner: Owner): void {
   const lines = new Map<string, number>();
-  for (const { index, value: operation } of numbered(owner.operation)) {
+  for (const { index, value: operation } of validEntries(owner.operation)) {
     const here = [...path, index];
     const reason = explainOperation(operation, owner) ??
       explainRepetition(operation, lines) ?? explainInterval(operation, owner, lines);
@@ -111,7 +111,7 @@ function explainMonitor(operation: OperationDraft, owner: Owner): string | null 
  * Templates are exempt, because promotable and ordinary resources may share them.
  */
 function explainRole(
-  { directory }: Checking,
+  { directory }: CheckContext,
   { name, role }: OperationDraft,
   owner: Owner,
 ): string | null {
@@ -157,7 +157,7 @@ function explainInterval(
 }
 
 function rememberLine(
-  checking: Checking,
+  checking: CheckContext,
   operation: OperationDraft,
   path: Path,
   lines: Map<string, number>,

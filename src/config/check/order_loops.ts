@@ -2,16 +2,16 @@
  * Detects cycles of order constraints, in which each resource waits for the next and none can
  * start.
  */
-import type { Check, Checking } from "./checking.ts";
+import type { CheckContext, ConfigCheck } from "./checking.ts";
 import type { OrderedAction } from "../../model/mod.ts";
-import { neighbours } from "./colocated_units.ts";
+import { adjacentPairs } from "./colocated_units.ts";
 import type { Path } from "../toml/tree.ts";
 
 /** The maximum number of edges of a cycle that an error message lists. */
 const SHOWN = 6;
 
-export const checkOrderLoops: Check = (checking) => {
-  let steps = withinLoops(stepsOf(checking));
+export const checkOrderLoops: ConfigCheck = (checking) => {
+  let steps = pruneAcyclic(orderEdgesOf(checking));
   while (steps.length > 0) {
     const loop = findLoop(steps);
     const written = loop.filter(({ path }) => path !== null);
@@ -21,13 +21,13 @@ export const checkOrderLoops: Check = (checking) => {
     report(checking, loop, last);
     // The remaining constraints may form further cycles.
     const own = String(last.path);
-    steps = withinLoops(steps.filter(({ path }) => path === null || String(path) !== own));
+    steps = pruneAcyclic(steps.filter(({ path }) => path === null || String(path) !== own));
   }
 };
 
-const lineOf = (checking: Checking, { path }: Step): number => checking.line(path ?? []);
+const lineOf = (checking: CheckContext, { path }: OrderEdge): number => checking.line(path ?? []);
 
-function report(checking: Checking, loop: readonly Step[], last: Step): void {
+function report(checking: CheckContext, loop: readonly OrderEdge[], last: OrderEdge): void {
   const start = loop.indexOf(last);
   const others = [...loop.slice(start + 1), ...loop.slice(0, start)];
   const reasons = others.flatMap((step) => {
@@ -48,25 +48,25 @@ function report(checking: Checking, loop: readonly Step[], last: Step): void {
 }
 
 /** Prunes edges that cannot be part of a cycle because they have no predecessor or no successor. */
-function withinLoops(steps: readonly Step[]): readonly Step[] {
-  const later = without(steps, (step) => step.from, (step) => step.to);
-  return without(later, (step) => step.to, (step) => step.from);
+function pruneAcyclic(steps: readonly OrderEdge[]): readonly OrderEdge[] {
+  const later = pruneSources(steps, (step) => step.from, (step) => step.to);
+  return pruneSources(later, (step) => step.to, (step) => step.from);
 }
 
 /**
  * Repeatedly removes the edges that have no predecessor, as in Kahn's algorithm, and returns the
  * remainder.
  */
-function without(
-  steps: readonly Step[],
-  fromOf: (step: Step) => string,
-  toOf: (step: Step) => string,
-): readonly Step[] {
+function pruneSources(
+  steps: readonly OrderEdge[],
+  fromOf: (step: OrderEdge) => string,
+  toOf: (step: OrderEdge) => string,
+): readonly OrderEdge[] {
   const leaving = Map.groupBy(steps, fromOf);
   const waiting = new Map<string, number>();
   for (const step of steps) waiting.set(toOf(step), (waiting.get(toOf(step)) ?? 0) + 1);
   const free = [...leaving.keys()].filter((name) => !waiting.has(name));
-  const gone = new Set<Step>();
+  const gone = new Set<OrderEdge>();
   for (let name = free.pop(); name !== undefined; name = free.pop()) {
     for (const step of leaving.get(name) ?? []) {
       gone.add(step);
@@ -79,10 +79,10 @@ function without(
 }
 
 /** Returns one cycle. After pruning, every edge has a successor, so any walk ends in a cycle. */
-function findLoop(steps: readonly Step[]): readonly Step[] {
-  const next = new Map<string, Step>();
+function findLoop(steps: readonly OrderEdge[]): readonly OrderEdge[] {
+  const next = new Map<string, OrderEdge>();
   for (const step of steps) if (!next.has(step.from)) next.set(step.from, step);
-  const way: Step[] = [];
+  const way: OrderEdge[] = [];
   const places = new Map<string, number>();
   let here = steps[0]?.from ?? "";
   while (!places.has(here)) {
@@ -99,7 +99,7 @@ function findLoop(steps: readonly Step[]): readonly Step[] {
  * An edge of the ordering graph. It comes from an order constraint, or is implied by a resource,
  * group or clone.
  */
-export interface Step {
+export interface OrderEdge {
   readonly from: string;
   readonly to: string;
   /**
@@ -113,9 +113,9 @@ export interface Step {
 const INVERSE = { start: "stop", stop: "start", promote: "demote", demote: "promote" } as const;
 const ACTIONS: readonly OrderedAction[] = ["start", "stop", "promote", "demote"];
 
-function stepsOf(checking: Checking): readonly Step[] {
+function orderEdgesOf(checking: CheckContext): readonly OrderEdge[] {
   const { constraints, directory } = checking;
-  const steps: Step[] = [];
+  const steps: OrderEdge[] = [];
   const add = (
     path: Path,
     [first, firstAction]: readonly [string, OrderedAction],
@@ -141,11 +141,11 @@ function stepsOf(checking: Checking): readonly Step[] {
     if (kind !== "mandatory") continue;
     for (const { resources, sequential, action } of sets) {
       if (!sequential) continue;
-      for (const [one, next] of neighbours(resources)) {
+      for (const [one, next] of adjacentPairs(resources)) {
         add(path, [one, action ?? "start"], [next, action ?? "start"], symmetrical);
       }
     }
-    for (const [set, next] of neighbours(sets)) {
+    for (const [set, next] of adjacentPairs(sets)) {
       if (!set.requireAll) continue;
       for (const one of set.resources) {
         for (const other of next.resources) {
@@ -154,21 +154,21 @@ function stepsOf(checking: Checking): readonly Step[] {
       }
     }
   }
-  return [...steps, ...stepsInside(checking)];
+  return [...steps, ...implicitEdges(checking)];
 }
 
 /**
  * Returns the implicit edges: group members act in sequence, and the action of a group or clone
  * encloses the actions of its members.
  */
-function stepsInside({ directory }: Checking): readonly Step[] {
+function implicitEdges({ directory }: CheckContext): readonly OrderEdge[] {
   const groups = directory.namesOf("group").flatMap((group) => {
     const members = directory.membersOf(group);
     return ACTIONS.flatMap((action) => {
       const inOrder = isUp(action) ? members : members.toReversed();
       return [
         ...stepsAround(group, action, inOrder),
-        ...neighbours(inOrder).map(([one, next]): Step => ({
+        ...adjacentPairs(inOrder).map(([one, next]): OrderEdge => ({
           from: end(one, action),
           to: begin(next, action),
           label: `${one} before ${next} (group ${group})`,
@@ -197,13 +197,13 @@ const stepsAround = (
   whole: string,
   action: OrderedAction,
   parts: readonly string[],
-): readonly Step[] =>
+): readonly OrderEdge[] =>
   parts.flatMap((part) => [
     inner(begin(whole, action), begin(part, action)),
     inner(end(part, action), end(whole, action)),
   ]);
 
-const inner = (from: string, to: string): Step => ({ from, to, label: "", path: null });
+const inner = (from: string, to: string): OrderEdge => ({ from, to, label: "", path: null });
 
 const begin = (name: string, action: OrderedAction): string => `${name} ${action} begins`;
 const end = (name: string, action: OrderedAction): string => `${name} ${action} ends`;

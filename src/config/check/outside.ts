@@ -1,12 +1,12 @@
 /** Checks [watchdog], [arbiter] and [[ping]] for inconsistent keys. */
 import { formatMillis } from "../../model/mod.ts";
-import { addressesOf, leaseTimes, pingTimes } from "../build/outside.ts";
-import { type Check, type Checking, numbered } from "./checking.ts";
+import { arbiterLeaseTimes, pingAddressesOf, pingTimes } from "../build/outside.ts";
+import { type CheckContext, type ConfigCheck, validEntries } from "./checking.ts";
 import type { PingDraft } from "../schema/outside_schema.ts";
-import { timesOf } from "../build/times.ts";
+import { heartbeatTimesOf } from "../build/times.ts";
 import type { Path } from "../toml/tree.ts";
 
-export const checkWatchdog: Check = (checking) => {
+export const checkWatchdog: ConfigCheck = (checking) => {
   const timeout = checking.draft.watchdog?.timeout;
   if (timeout) refuseFractions(checking, "watchdog", "timeout", timeout);
 };
@@ -15,7 +15,7 @@ export const checkWatchdog: Check = (checking) => {
  * Rejects a fraction of a second, because watchdog devices and the arbiter's store accept only
  * whole seconds.
  */
-function refuseFractions(checking: Checking, table: string, key: string, millis: number): void {
+function refuseFractions(checking: CheckContext, table: string, key: string, millis: number): void {
   if (millis % 1000 === 0) return;
   checking.error(
     [table, key],
@@ -24,7 +24,7 @@ function refuseFractions(checking: Checking, table: string, key: string, millis:
   );
 }
 
-export const checkArbiter: Check = (checking) => {
+export const checkArbiter: ConfigCheck = (checking) => {
   const { arbiter, cluster } = checking.draft;
   if (!arbiter || !cluster) return;
   const { endpoints } = arbiter;
@@ -42,16 +42,16 @@ export const checkArbiter: Check = (checking) => {
   refuseAlone(checking, "key_file", "cert_file");
 };
 
-function checkLease(checking: Checking): void {
+function checkLease(checking: CheckContext): void {
   const { arbiter, cluster } = checking.draft;
   const deadtime = cluster?.deadtime;
   if (!arbiter || arbiter.ttl === undefined || arbiter.timeout === undefined) return;
   if (deadtime === undefined) return;
-  const { ttl, timeout } = leaseTimes(arbiter, deadtime);
+  const { ttl, timeout } = arbiterLeaseTimes(arbiter, deadtime);
   if (arbiter.ttl) refuseFractions(checking, "arbiter", "ttl", ttl);
   if (4 * timeout <= ttl) return;
   checking.error(
-    checking.written("arbiter", "timeout", "ttl"),
+    checking.firstSetPath("arbiter", "timeout", "ttl"),
     `Cannot use timeout = "${formatMillis(timeout)}": it must be at most a quarter of ttl ` +
       `(${formatMillis(ttl)}), or one lost response forfeits the arbiter's vote; use ` +
       `"${formatMillis(Math.floor(ttl / 4))}" or less`,
@@ -60,7 +60,7 @@ function checkLease(checking: Checking): void {
 
 type Paired = "username" | "password_file" | "cert_file" | "key_file";
 
-function refuseAlone(checking: Checking, key: Paired, other: Paired): void {
+function refuseAlone(checking: CheckContext, key: Paired, other: Paired): void {
   const { arbiter } = checking.draft;
   if (!arbiter?.[key] || arbiter[other] !== null) return;
   checking.error(
@@ -69,16 +69,16 @@ function refuseAlone(checking: Checking, key: Paired, other: Paired): void {
   );
 }
 
-export const checkPings: Check = (checking) => {
+export const checkPings: ConfigCheck = (checking) => {
   const own = new Map<string, string>();
-  for (const { value: { addresses } } of numbered(checking.draft.link)) {
+  for (const { value: { addresses } } of validEntries(checking.draft.link)) {
     for (const [node, address] of Object.entries(addresses ?? {})) {
       if (address !== undefined) own.set(address, node);
     }
   }
   const lines = new Map<string, number>();
   const names = new Map<string, number>();
-  for (const { index, value: ping } of numbered(checking.draft.ping)) {
+  for (const { index, value: ping } of validEntries(checking.draft.ping)) {
     checkAddresses(checking, index, ping, own, lines);
     checkName(checking, index, ping, names);
     checkPingTimes(checking, index, ping);
@@ -86,7 +86,7 @@ export const checkPings: Check = (checking) => {
 };
 
 function checkAddresses(
-  checking: Checking,
+  checking: CheckContext,
   index: number,
   { address, addresses }: PingDraft,
   own: ReadonlyMap<string, string>,
@@ -102,11 +102,11 @@ function checkAddresses(
     );
   }
   const written = address === null
-    ? numbered(addresses ?? []).map(({ index, value }) => ({ at: ["addresses", index], value }))
+    ? validEntries(addresses ?? []).map(({ index, value }) => ({ at: ["addresses", index], value }))
     : [{ at: ["address"], value: address }];
   for (const { at, value } of written) {
     const here = [...path, ...at];
-    checking.refuseSecond(
+    checking.refuseDuplicate(
       lines,
       value,
       here,
@@ -124,12 +124,12 @@ function checkAddresses(
 }
 
 function checkName(
-  checking: Checking,
+  checking: CheckContext,
   index: number,
   ping: PingDraft,
   lines: Map<string, number>,
 ): void {
-  const name = ping.name ?? addressesOf(ping)[0];
+  const name = ping.name ?? pingAddressesOf(ping)[0];
   if (name === undefined || ping.name === undefined) return;
   const path = ping.name === null ? ["ping", index] : ["ping", index, "name"];
   const first = lines.get(name);
@@ -144,10 +144,10 @@ function checkName(
   lines.set(name, first ?? checking.line(path));
 }
 
-function checkPingTimes(checking: Checking, index: number, ping: PingDraft): void {
+function checkPingTimes(checking: CheckContext, index: number, ping: PingDraft): void {
   const { cluster } = checking.draft;
   if (cluster === undefined || ping.interval === undefined || ping.deadping === undefined) return;
-  const times = timesOf(cluster);
+  const times = heartbeatTimesOf(cluster);
   if (times.keepalive === undefined || times.deadtime === undefined) return;
   const { interval, deadping } = pingTimes(ping, times);
   if (deadping > 2 * interval) return;

@@ -3,23 +3,23 @@
  * together and apart.
  */
 import { formatScore, INFINITY, type LocationConstraint } from "../../model/mod.ts";
-import type { Check, Checking } from "./checking.ts";
+import type { CheckContext, ConfigCheck } from "./checking.ts";
 import {
   ColocatedUnits,
   type ColocationPair,
   colocationPairsOf,
-  type Side,
+  type ColocationSide,
 } from "./colocated_units.ts";
-import type { Written } from "../build/constraints.ts";
+import type { ConstraintWithPath } from "../build/constraints.ts";
 import type { Path } from "../toml/tree.ts";
-import { decidedFor } from "../rule/decided.ts";
+import { evaluateRuleStatically } from "../rule/decided.ts";
 
-export const checkPlaces: Check = (checking) => {
+export const checkPlacement: ConfigCheck = (checking) => {
   const { directory } = checking;
   // If any name is invalid, the allowed nodes cannot be determined.
   if (!directory.knowsAllNames || !directory.knowsAllNodes || directory.nodes.length === 0) return;
   if (directory.nodes.every((node) => directory.isWitness(node))) return;
-  const places = placesOf(checking);
+  const places = allowedNodesByUnit(checking);
   for (const [unit, of] of places) {
     if (of.nodes.size === 0) refuseNowhere(checking, unit, of);
   }
@@ -37,7 +37,7 @@ export const checkPlaces: Check = (checking) => {
   checkTogether(checking, pairs.filter(({ together }) => together), colocated, places);
 };
 
-function refuseNowhere(checking: Checking, unit: string, { bans }: Places): void {
+function refuseNowhere(checking: CheckContext, unit: string, { bans }: AllowedNodes): void {
   const { nodes } = checking.directory;
   const last = bans.at(-1);
   if (last === undefined) {
@@ -61,8 +61,8 @@ function refuseNowhere(checking: Checking, unit: string, { bans }: Places): void
  * Rejects scores of both INFINITY and -INFINITY for the same unit and node. -INFINITY would win, so
  * one of them is a mistake.
  */
-function checkAlwaysAndNever(checking: Checking): void {
-  const seen = new Map<string, Written<LocationConstraint>>();
+function checkAlwaysAndNever(checking: CheckContext): void {
+  const seen = new Map<string, ConstraintWithPath<LocationConstraint>>();
   for (const written of checking.constraints.locations) {
     const { resource, role, where } = written.it;
     if (where.kind !== "node" || Math.abs(where.score) < INFINITY) continue;
@@ -82,7 +82,7 @@ function checkAlwaysAndNever(checking: Checking): void {
 }
 
 function checkApart(
-  checking: Checking,
+  checking: CheckContext,
   { one, other, path }: ColocationPair,
   colocated: ColocatedUnits,
   pairs: readonly ColocationPair[],
@@ -110,14 +110,17 @@ function checkApart(
   );
 }
 
-const lineOf = (checking: Checking, path: Path): string => ` (line ${checking.line(path)})`;
+const lineOf = (checking: CheckContext, path: Path): string => ` (line ${checking.line(path)})`;
 
 /**
  * Returns true if a negative and a positive colocation apply to the same pair of units in the same
  * roles.
  */
-function covers(apart: readonly [Side, Side], together: readonly [Side, Side]): boolean {
-  const is = (avoided: Side, meant: Side) =>
+function covers(
+  apart: readonly [ColocationSide, ColocationSide],
+  together: readonly [ColocationSide, ColocationSide],
+): boolean {
+  const is = (avoided: ColocationSide, meant: ColocationSide) =>
     avoided.unit === meant.unit && (avoided.role === null || avoided.role === meant.role);
   const [one, other] = apart;
   const [first, second] = together;
@@ -129,13 +132,13 @@ function covers(apart: readonly [Side, Side], together: readonly [Side, Side]): 
  * colocated units, at the set's last colocation.
  */
 function checkTogether(
-  checking: Checking,
+  checking: CheckContext,
   pairs: readonly ColocationPair[],
   colocated: ColocatedUnits,
-  places: ReadonlyMap<string, Places>,
+  places: ReadonlyMap<string, AllowedNodes>,
 ): void {
-  const tiesOfCompany = Map.groupBy(pairs, ({ one }) => colocated.of(one.unit).join());
-  for (const [, its] of tiesOfCompany) {
+  const pairsByComponent = Map.groupBy(pairs, ({ one }) => colocated.of(one.unit).join());
+  for (const [, its] of pairsByComponent) {
     const last = its.at(-1);
     if (last === undefined) continue;
     // Include the clones that these units are colocated with: a clone runs on several nodes, so it
@@ -158,15 +161,15 @@ function checkTogether(
 }
 
 /** The nodes on which a unit may run. */
-export interface Places {
+export interface AllowedNodes {
   readonly nodes: ReadonlySet<string>;
   /** The constraints that exclude other nodes. */
-  readonly bans: readonly Written<LocationConstraint>[];
+  readonly bans: readonly ConstraintWithPath<LocationConstraint>[];
 }
 
-function placesOf(checking: Checking): ReadonlyMap<string, Places> {
+function allowedNodesByUnit(checking: CheckContext): ReadonlyMap<string, AllowedNodes> {
   const { directory, constraints, draft } = checking;
-  const ofUnit = new Map<string, Written<LocationConstraint>[]>();
+  const ofUnit = new Map<string, ConstraintWithPath<LocationConstraint>[]>();
   for (const written of constraints.locations) {
     const { resource, role } = written.it;
     // A constraint on the promoted or unpromoted role does not prevent the unit from running on the
@@ -194,7 +197,7 @@ function placesOf(checking: Checking): ReadonlyMap<string, Places> {
 }
 
 /** With `symmetric_cluster = false` a node in `prefer` counts as allowed. */
-function preferences({ draft, directory }: Checking): Map<string, ReadonlySet<string>> {
+function preferences({ draft, directory }: CheckContext): Map<string, ReadonlySet<string>> {
   const preferred = new Map<string, Set<string>>();
   for (const kind of ["resource", "group", "clone"] as const) {
     for (const each of draft[kind] ?? []) {
@@ -210,7 +213,9 @@ function preferences({ draft, directory }: Checking): Map<string, ReadonlySet<st
 
 function bans({ where }: LocationConstraint, node: string): boolean {
   if (typeof where.score !== "number" || where.score > -INFINITY) return false;
-  return where.kind === "node" ? where.node === node : decidedFor(where.rule, node) === true;
+  return where.kind === "node"
+    ? where.node === node
+    : evaluateRuleStatically(where.rule, node) === true;
 }
 
 /**
@@ -219,17 +224,24 @@ function bans({ where }: LocationConstraint, node: string): boolean {
  */
 function allows({ where }: LocationConstraint, node: string): boolean {
   if (typeof where.score === "number" && where.score < 0) return false;
-  return where.kind === "node" ? where.node === node : decidedFor(where.rule, node) !== false;
+  return where.kind === "node"
+    ? where.node === node
+    : evaluateRuleStatically(where.rule, node) !== false;
 }
 
 /**
  * Returns true if the unit has constraints with `exclusive` discovery and none of them can match
  * the node (Pacemaker Explained, "resource-discovery").
  */
-function isExcluded(locations: readonly Written<LocationConstraint>[], node: string): boolean {
+function isExcluded(
+  locations: readonly ConstraintWithPath<LocationConstraint>[],
+  node: string,
+): boolean {
   const exclusive = locations.filter(({ it }) => it.discovery === "exclusive");
   return exclusive.length > 0 &&
     !exclusive.some(({ it }) =>
-      it.where.kind === "node" ? it.where.node === node : decidedFor(it.where.rule, node) !== false
+      it.where.kind === "node"
+        ? it.where.node === node
+        : evaluateRuleStatically(it.where.rule, node) !== false
     );
 }

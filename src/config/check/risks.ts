@@ -2,14 +2,14 @@
 import {
   type ClusterConfig,
   INFINITY,
-  isAddress,
-  overlappingIn,
+  isIpAddressAgent,
+  overlappingMembersOf,
   REDACTED,
-  timeOnLine,
+  serialTransmitTime,
   unitsOf,
 } from "../../model/mod.ts";
 import { rewriteMarked } from "../secrets/redact_config.ts";
-import { type Check, type Checking, numbered } from "./checking.ts";
+import { type CheckContext, type ConfigCheck, validEntries } from "./checking.ts";
 import { checkCorosyncAgents } from "./corosync_agents.ts";
 import { checkNfsScope } from "./nfs.ts";
 import { checkStopTime } from "./stop_time.ts";
@@ -19,11 +19,19 @@ import type { GroupDraft } from "../schema/resource_schema.ts";
  * Each warning states the possible consequence, because only the administrator can decide to accept
  * a risk.
  */
-export function checkRisks(checking: Checking, config: ClusterConfig): void {
-  for (const check of [nothingToRun, oneCable, twins, noEffect, openStatus]) check(checking);
-  failuresForEver(checking, config);
-  overlapInVain(checking, config);
-  slowLines(checking, config);
+export function checkRisks(checking: CheckContext, config: ClusterConfig): void {
+  for (
+    const check of [
+      warnOfNoResources,
+      warnOfSingleLink,
+      warnOfDuplicateResources,
+      warnOfUnusedKeys,
+      warnOfOpenStatusPort,
+    ]
+  ) check(checking);
+  warnOfPermanentFailCounts(checking, config);
+  warnOfUnusedOverlap(checking, config);
+  warnOfSlowSerialLinks(checking, config);
   checkRedactedValues(checking, config);
   checkCorosyncAgents(checking, config);
   checkNfsScope(checking, config);
@@ -31,7 +39,7 @@ export function checkRisks(checking: Checking, config: ClusterConfig): void {
 }
 
 /** A file that was made from redacted output would give agents the wrong passwords. */
-function checkRedactedValues(checking: Checking, config: ClusterConfig): void {
+function checkRedactedValues(checking: CheckContext, config: ClusterConfig): void {
   const keys = new Set<string>();
   rewriteMarked(config, () => ({ name, words }) => {
     if (words.some((word) => word.includes(REDACTED))) keys.add(name);
@@ -45,7 +53,7 @@ function checkRedactedValues(checking: Checking, config: ClusterConfig): void {
   );
 }
 
-const nothingToRun: Check = (checking) => {
+const warnOfNoResources: ConfigCheck = (checking) => {
   if (checking.draft.resource?.length !== 0) return;
   checking.warning(
     [],
@@ -53,7 +61,7 @@ const nothingToRun: Check = (checking) => {
   );
 };
 
-const oneCable: Check = (checking) => {
+const warnOfSingleLink: ConfigCheck = (checking) => {
   const { node, link } = checking.draft;
   if (link?.length !== 1 || (node?.length ?? 0) < 2) return;
   checking.warning(
@@ -69,14 +77,17 @@ const oneCable: Check = (checking) => {
  */
 const [SHORT, LONG] = [130, 370];
 
-function slowLines(checking: Checking, { links, keepalive, deadtime }: ClusterConfig): void {
+function warnOfSlowSerialLinks(
+  checking: CheckContext,
+  { links, keepalive, deadtime }: ClusterConfig,
+): void {
   for (const [index, link] of links.entries()) {
     if (link.kind !== "serial") continue;
     // Reserve half of the bandwidth for reports and orders.
-    const beat = Math.max(keepalive, Math.ceil(timeOnLine(SHORT, link) * 2 / 100) * 100);
+    const beat = Math.max(keepalive, Math.ceil(serialTransmitTime(SHORT, link) * 2 / 100) * 100);
     // A heartbeat must arrive, and its echo must return in the peer's next heartbeat, within two
     // thirds of deadtime.
-    const least = Math.ceil((beat + timeOnLine(LONG, link) * 2) * 1.5 / 100) * 100;
+    const least = Math.ceil((beat + serialTransmitTime(LONG, link) * 2) * 1.5 / 100) * 100;
     if (keepalive >= beat && deadtime >= least) continue;
     checking.warning(
       ["link", index],
@@ -87,13 +98,13 @@ function slowLines(checking: Checking, { links, keepalive, deadtime }: ClusterCo
   }
 }
 
-function failuresForEver(checking: Checking, { resources }: ClusterConfig): void {
-  let isSaid = false;
+function warnOfPermanentFailCounts(checking: CheckContext, { resources }: ClusterConfig): void {
+  let hasWarned = false;
   for (const [index, { migrationThreshold, failureTimeout }] of resources.entries()) {
     if (migrationThreshold >= INFINITY || failureTimeout !== 0) continue;
     const isOwn = checking.directory.resources[index]?.migration_threshold !== null;
-    if (!isOwn && isSaid) continue;
-    isSaid ||= !isOwn;
+    if (!isOwn && hasWarned) continue;
+    hasWarned ||= !isOwn;
     checking.warning(
       isOwn ? ["resource", index, "migration_threshold"] : ["defaults", "migration_threshold"],
       `Fail counts never expire: with migration_threshold = ${migrationThreshold} and no ` +
@@ -103,15 +114,15 @@ function failuresForEver(checking: Checking, { resources }: ClusterConfig): void
   }
 }
 
-function overlapInVain(checking: Checking, config: ClusterConfig): void {
+function warnOfUnusedOverlap(checking: CheckContext, config: ClusterConfig): void {
   for (const unit of unitsOf(config)) {
-    const overlapping = overlappingIn(unit, config);
-    const bound = unit.members.find(({ agent, overlap }) => !overlap && !isAddress(agent));
+    const overlapping = overlappingMembersOf(unit, config);
+    const bound = unit.members.find(({ agent, overlap }) => !overlap && !isIpAddressAgent(agent));
     for (const member of unit.members) {
       if (!member.overlap || overlapping.includes(member)) continue;
       const why = unit.clone !== null
         ? `it belongs to clone ${unit.name}`
-        : isAddress(member.agent)
+        : isIpAddressAgent(member.agent)
         ? "a virtual IP runs on only one node at a time"
         : bound !== undefined
         ? `${bound.id} in the same group can run on only one node`
@@ -124,9 +135,9 @@ function overlapInVain(checking: Checking, config: ClusterConfig): void {
   }
 }
 
-const twins: Check = (checking) => {
+const warnOfDuplicateResources: ConfigCheck = (checking) => {
   const lines = new Map<string, number>();
-  for (const { index, value: { agent, params } } of numbered(checking.directory.resources)) {
+  for (const { index, value: { agent, params } } of validEntries(checking.directory.resources)) {
     if (agent === undefined || params === undefined) continue;
     const path = ["resource", index, "agent"];
     const what = JSON.stringify([agent, Object.entries(params).toSorted()]);
@@ -142,12 +153,12 @@ const twins: Check = (checking) => {
   }
 };
 
-const noEffect: Check = (checking) => {
+const warnOfUnusedKeys: ConfigCheck = (checking) => {
   const { draft: { cluster, group, clone, location }, directory } = checking;
   for (const kind of ["resource", "group"] as const) {
-    const list = numbered<Pick<GroupDraft, "name" | "prefer">>(checking.draft[kind]);
+    const list = validEntries<Pick<GroupDraft, "name" | "prefer">>(checking.draft[kind]);
     for (const { index, value: { name = "", prefer } } of list) {
-      const around = directory.groupOf(name) ? "group" : directory.cloneAround(name) && "clone";
+      const around = directory.groupOf(name) ? "group" : directory.enclosingClone(name) && "clone";
       if (!prefer?.length || around === undefined) continue;
       const effect = kind === "resource" && around === "clone"
         ? "applies to its whole clone, and has no effect if the clone is unique"
@@ -158,7 +169,11 @@ const noEffect: Check = (checking) => {
       );
     }
   }
-  const units = [...numbered(group), ...numbered(directory.resources), ...numbered(clone)];
+  const units = [
+    ...validEntries(group),
+    ...validEntries(directory.resources),
+    ...validEntries(clone),
+  ];
   const isFree = location?.length === 0 && units.every(({ value }) => value.prefer?.length === 0);
   if (cluster?.auto_failback && isFree) {
     checking.warning(
@@ -172,7 +187,7 @@ const noEffect: Check = (checking) => {
       "failback_delay has no effect: resources never move back; set auto_failback = true",
     );
   }
-  for (const { index, value: { name } } of numbered(checking.draft.template)) {
+  for (const { index, value: { name } } of validEntries(checking.draft.template)) {
     if (name === undefined || directory.membersOf(name).length > 0) continue;
     checking.warning(["template", index], `Template ${name} has no effect: no resource uses it`);
   }
@@ -183,12 +198,12 @@ const noEffect: Check = (checking) => {
  * Warns of notify operations that never run because the resource is not in a clone with `notify =
  * true`.
  */
-function warnOfUnusedOperations(checking: Checking): void {
+function warnOfUnusedOperations(checking: CheckContext): void {
   const { directory } = checking;
-  for (const { index, value: { name, operation } } of numbered(checking.draft.resource)) {
+  for (const { index, value: { name, operation } } of validEntries(checking.draft.resource)) {
     if (name === undefined) continue;
-    const clone = directory.cloneAround(name);
-    for (const { index: position, value } of numbered(operation)) {
+    const clone = directory.enclosingClone(name);
+    for (const { index: position, value } of validEntries(operation)) {
       if (value.name !== "notify" || clone?.notify === true) continue;
       checking.warning(
         ["resource", index, "operation", position],
@@ -203,7 +218,7 @@ function warnOfUnusedOperations(checking: Checking): void {
  * Warns if the status port is reachable from other hosts and either has no access control or
  * receives its token unencrypted.
  */
-const openStatus: Check = (checking) => {
+const warnOfOpenStatusPort: ConfigCheck = (checking) => {
   const { listen, allow, tls, token_file: token } = checking.draft.status ?? {};
   if (!listen || isLoopback(listen.hostname)) return;
   if (token === null && allow?.length === 0) {

@@ -1,11 +1,11 @@
 /** Checks that each [[run]] program has an absolute path and a unique name. */
-import { runName } from "../build/outside.ts";
-import { explainName } from "../schema/cluster_values.ts";
-import { type Check, numbered } from "./checking.ts";
+import { runProgramName } from "../build/outside.ts";
+import { explainInvalidName } from "../schema/cluster_values.ts";
+import { type ConfigCheck, validEntries } from "./checking.ts";
 
-export const checkRuns: Check = (checking) => {
+export const checkRuns: ConfigCheck = (checking) => {
   const lines = new Map<string, number>();
-  for (const { index, value: run } of numbered(checking.draft.run)) {
+  for (const { index, value: run } of validEntries(checking.draft.run)) {
     const path = ["run", index];
     const [program] = run.command ?? [undefined];
     if (run.command?.length === 0 || program?.startsWith("/") === false) {
@@ -17,14 +17,14 @@ export const checkRuns: Check = (checking) => {
       continue;
     }
     if (program === undefined || run.name === undefined) continue;
-    const name = runName(run);
+    const name = runProgramName(run);
     const at = run.name === null ? [...path, "command"] : [...path, "name"];
-    const why = explainName(name);
+    const why = explainInvalidName(name);
     if (why !== null) {
       checking.error(at, `Cannot name this [[run]] "${name}": ${why}; add name = "…"`);
       continue;
     }
-    checking.refuseSecond(
+    checking.refuseDuplicate(
       lines,
       name,
       at,

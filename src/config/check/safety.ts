@@ -1,35 +1,35 @@
 /** Warns of unsafe quorum, fencing, watchdog and arbiter settings in a valid file. */
 import {
   type ClusterConfig,
-  fencesNodes,
   formatMillis,
+  isFencingEnabled,
   isSbd,
-  latestReset,
+  maxWatchdogResetDelay,
 } from "../../model/mod.ts";
-import type { Checking } from "./checking.ts";
-import { type Grounds, groundsOf } from "../guarantees/promise_grounds.ts";
+import type { CheckContext } from "./checking.ts";
+import { type SafetyFacts, safetyFactsOf } from "../guarantees/promise_grounds.ts";
 import { slowStops, timeToStop } from "../guarantees/slow_stops.ts";
 
-type SafetyCheck = (checking: Checking, config: ClusterConfig, grounds: Grounds) => void;
+type SafetyCheck = (checking: CheckContext, config: ClusterConfig, grounds: SafetyFacts) => void;
 
 /**
  * Each warning states the possible consequence. `guaranteesOf` reports the guarantees that still
  * hold.
  */
-export function checkSafety(checking: Checking, config: ClusterConfig): void {
-  const grounds = groundsOf(config);
+export function checkSafety(checking: CheckContext, config: ClusterConfig): void {
+  const grounds = safetyFactsOf(config);
   const checks: readonly SafetyCheck[] = [
     splitBrain,
     slowStop,
-    oneDecides,
+    quorumDependsOnOneNode,
     fencingNotUsed,
-    fencingAsked,
-    sameMoment,
+    fencingRequired,
+    fenceRace,
     watchdogLate,
     sbdConflicts,
-    arbiterInVain,
-    arbiterWithin,
-    arbiterOverheard,
+    unnecessaryArbiter,
+    arbiterOnClusterNode,
+    unencryptedArbiter,
   ];
   for (const check of checks) check(checking, config, grounds);
 }
@@ -37,7 +37,7 @@ export function checkSafety(checking: Checking, config: ClusterConfig): void {
 const splitBrain: SafetyCheck = (checking, { noQuorum }, grounds) => {
   const { nodes, runners, twoNodes, fencing } = grounds;
   if (fencing.kind === "covers" || nodes < 2 || runners.length < 2) return;
-  const path = checking.written("cluster", "no_quorum");
+  const path = checking.firstSetPath("cluster", "no_quorum");
   if (twoNodes) {
     checking.warning(
       path,
@@ -79,7 +79,7 @@ const slowStop: SafetyCheck = (checking, config, grounds) => {
  * Warns if quorum depends on a single node. The warning is limited to unequal votes, because with
  * equal votes the dependency is obvious.
  */
-const oneDecides: SafetyCheck = (checking, { nodes }, { indispensable, votes }) => {
+const quorumDependsOnOneNode: SafetyCheck = (checking, { nodes }, { indispensable, votes }) => {
   const isEqual = nodes.every((node) => node.votes === nodes[0]?.votes);
   if (indispensable === null || isEqual) return;
   const { node, left } = indispensable;
@@ -94,7 +94,7 @@ const fencingNotUsed: SafetyCheck = (checking, { fencing: { enabled, devices } }
   if (devices.length === 0) return;
   if (!enabled) {
     checking.warning(
-      checking.written("fencing", "enabled"),
+      checking.firstSetPath("fencing", "enabled"),
       "Fencing is disabled: the resources of an unreachable node fail over without " +
         "fencing; only hb fence uses the devices",
     );
@@ -104,8 +104,8 @@ const fencingNotUsed: SafetyCheck = (checking, { fencing: { enabled, devices } }
 };
 
 /** Warns of settings that require fencing if the cluster has no working fencing. */
-const fencingAsked: SafetyCheck = (checking, config) => {
-  if (fencesNodes(config.fencing)) return;
+const fencingRequired: SafetyCheck = (checking, config) => {
+  if (isFencingEnabled(config.fencing)) return;
   config.resources.forEach(({ id, onFail, monitors }, index) => {
     const [action] = Object.entries(onFail).find(([, reaction]) => reaction === "fence") ?? [
       monitors.some((monitor) => monitor.onFail === "fence") ? "monitor" : undefined,
@@ -121,13 +121,13 @@ const fencingAsked: SafetyCheck = (checking, config) => {
   const { panic } = config.fencing;
   const what = typeof panic === "string" ? `panic = "${panic}"` : `panic: ${panic.join(" ")}`;
   checking.warning(
-    checking.written("cluster", "no_quorum"),
+    checking.firstSetPath("cluster", "no_quorum"),
     'no_quorum = "fence" without a [[fence]] device: a node that loses quorum fences ' +
       `itself (${what}), but no device confirms it`,
   );
 };
 
-const sameMoment: SafetyCheck = (checking, { fencing: { devices } }, { twoNodes, fencing }) => {
+const fenceRace: SafetyCheck = (checking, { fencing: { devices } }, { twoNodes, fencing }) => {
   const isRace = twoNodes && fencing.kind === "covers" && !fencing.delayed;
   if (!isRace || devices.every(({ agent }) => agent.kind === "manual")) return;
   checking.warning(
@@ -140,12 +140,12 @@ const sameMoment: SafetyCheck = (checking, { fencing: { devices } }, { twoNodes,
 
 const watchdogLate: SafetyCheck = (checking, { watchdog, deadtime, fencing }, grounds) => {
   if (watchdog === null || grounds.nodes < 2) return;
-  const path = checking.written("watchdog", "timeout", "device");
+  const path = checking.firstSetPath("watchdog", "timeout", "device");
   const timeout = formatMillis(watchdog.timeout);
   if (fencing.devices.some(({ agent }) => agent.kind === "watchdog")) {
     if (watchdog.timeout <= deadtime) return;
     const silence = formatMillis(
-      Math.ceil((deadtime + 1.25 * latestReset(watchdog.timeout)) / 1000) * 1000,
+      Math.ceil((deadtime + 1.25 * maxWatchdogResetDelay(watchdog.timeout)) / 1000) * 1000,
     );
     checking.warning(
       path,
@@ -166,7 +166,7 @@ const watchdogLate: SafetyCheck = (checking, { watchdog, deadtime, fencing }, gr
 const sbdConflicts: SafetyCheck = (checking, { watchdog, fencing: { devices } }) => {
   if (devices.some(isSbd) && /^\/dev\/watchdog0?$/.test(watchdog?.device ?? "")) {
     checking.warning(
-      checking.written("watchdog", "device"),
+      checking.firstSetPath("watchdog", "device"),
       "Watchdog conflict: sbd uses /dev/watchdog by default, and only one program can open it; " +
         "remove [watchdog], or give it a second device",
     );
@@ -181,7 +181,7 @@ const sbdConflicts: SafetyCheck = (checking, { watchdog, fencing: { devices } })
   });
 };
 
-const arbiterInVain: SafetyCheck = (checking, { arbiter }, { votes }) => {
+const unnecessaryArbiter: SafetyCheck = (checking, { arbiter }, { votes }) => {
   if (arbiter === null || votes % 2 === 1) return;
   checking.warning(
     ["arbiter"],
@@ -190,7 +190,7 @@ const arbiterInVain: SafetyCheck = (checking, { arbiter }, { votes }) => {
   );
 };
 
-const arbiterWithin: SafetyCheck = (checking, { arbiter, links, nodes }) => {
+const arbiterOnClusterNode: SafetyCheck = (checking, { arbiter, links, nodes }) => {
   const [endpoint, ...others] = arbiter?.endpoints ?? [];
   if (endpoint === undefined || others.length > 0) return;
   const host = new URL(endpoint).hostname;
@@ -207,7 +207,7 @@ const arbiterWithin: SafetyCheck = (checking, { arbiter, links, nodes }) => {
   );
 };
 
-const arbiterOverheard: SafetyCheck = (checking, { arbiter }) => {
+const unencryptedArbiter: SafetyCheck = (checking, { arbiter }) => {
   if (arbiter === null || !arbiter.endpoints.some((each) => each.startsWith("http:"))) return;
   const open = (key: string, what: string) =>
     checking.warning(["arbiter", key], `${what}; use https:// endpoints`);

@@ -1,15 +1,15 @@
 /** Rejects target roles that a resource cannot have, and utilization that no node can provide. */
-import { type Check, numbered } from "./checking.ts";
+import { type ConfigCheck, validEntries } from "./checking.ts";
 import type { ResourceDraft } from "../schema/resource_schema.ts";
 
 /** `target_role` must be a role that the resource can have. */
-export const checkTargetRoles: Check = (checking) => {
+export const checkTargetRoles: ConfigCheck = (checking) => {
   const { directory } = checking;
   if (!directory.knowsAllNames) return;
   for (const kind of ["resource", "group", "clone"] as const) {
     const list = checking.draft[kind];
     for (
-      const { index, value } of numbered<Pick<ResourceDraft, "name" | "target_role">>(list)
+      const { index, value } of validEntries<Pick<ResourceDraft, "name" | "target_role">>(list)
     ) {
       const { name, target_role } = value;
       const isOfPromotables = target_role === "promoted" || target_role === "unpromoted";
@@ -26,19 +26,19 @@ export const checkTargetRoles: Check = (checking) => {
 /**
  * With a capacity-based placement strategy, some node must have enough capacity for each resource.
  */
-export const checkCapacities: Check = (checking) => {
+export const checkCapacities: ConfigCheck = (checking) => {
   const { draft, directory } = checking;
   const strategy = draft.cluster?.placement_strategy;
   if (strategy === undefined || draft.node?.some((node) => node?.utilization === undefined)) return;
-  const nodes = numbered(draft.node).map(({ value }) => value.utilization ?? {});
-  for (const { index, value: resource } of numbered(directory.resources)) {
+  const nodes = validEntries(draft.node).map(({ value }) => value.utilization ?? {});
+  for (const { index, value: resource } of validEntries(directory.resources)) {
     for (const [kind, needed = 0] of Object.entries(resource.utilization ?? {})) {
-      const most = Math.max(0, ...nodes.map((capacity) => capacity[kind] ?? 0));
-      if (strategy === "default" || needed <= most) continue;
+      const maxCapacity = Math.max(0, ...nodes.map((capacity) => capacity[kind] ?? 0));
+      if (strategy === "default" || needed <= maxCapacity) continue;
       checking.error(
         ["resource", index, "utilization", kind],
         `Cannot run ${resource.name ?? "this resource"}: it needs ${kind} = ${needed}, and no ` +
-          `node has more than ${most}; add utilization = { ${kind} = … } to a [[node]]`,
+          `node has more than ${maxCapacity}; add utilization = { ${kind} = … } to a [[node]]`,
       );
     }
   }

@@ -1,10 +1,10 @@
 /** Limits the number of tables of each kind. A file that exceeds a limit gets no further checks. */
 import { MAX_INSTANCES, MAX_NODES } from "../../model/mod.ts";
 import type { ProblemList } from "../toml/problem.ts";
-import type { Draft } from "../schema/cluster_schema.ts";
+import type { ConfigDraft } from "../schema/cluster_schema.ts";
 import { locateIn, type TableTree } from "../toml/tree.ts";
 
-const MOST: Readonly<Partial<Record<keyof Draft, number>>> = {
+const MAX_TABLES: Readonly<Partial<Record<keyof ConfigDraft, number>>> = {
   node: MAX_NODES,
   link: 64,
   ping: 64,
@@ -22,9 +22,9 @@ const MOST: Readonly<Partial<Record<keyof Draft, number>>> = {
 /**
  * Reports each exceeded limit. Returns true if the file is small enough for the remaining checks.
  */
-export function checkSizes(draft: Draft, root: TableTree, problems: ProblemList): boolean {
-  const excess = Object.entries(MOST).flatMap(([name, most]) => {
-    const tables = draft[name as keyof Draft];
+export function checkSizes(draft: ConfigDraft, root: TableTree, problems: ProblemList): boolean {
+  const excess = Object.entries(MAX_TABLES).flatMap(([name, most]) => {
+    const tables = draft[name as keyof ConfigDraft];
     return Array.isArray(tables) && tables.length > most
       ? [{ name, most, all: tables.length }]
       : [];

@@ -1,7 +1,7 @@
 /** Warns if a node that loses quorum may not remove all virtual IPs before its peers take over. */
 import { type ClusterConfig, formatMillis, isVirtualIp, type Millis } from "../../model/mod.ts";
 import { addressWords } from "../schema/vip_params.ts";
-import type { Checking } from "./checking.ts";
+import type { CheckContext } from "./checking.ts";
 
 /**
  * The deadtime needed for each virtual IP. Removing one takes about 0.5 ms on a busy host, and all
@@ -9,7 +9,10 @@ import type { Checking } from "./checking.ts";
  */
 const DEADTIME_PER_ADDRESS: Millis = 3;
 
-export function checkStopTime(checking: Checking, { resources, deadtime }: ClusterConfig): void {
+export function checkStopTime(
+  checking: CheckContext,
+  { resources, deadtime }: ClusterConfig,
+): void {
   const { length: count } = resources.filter(({ agent }) => isVirtualIp(agent))
     .flatMap(({ params }) => addressWords(params["address"] ?? ""));
   const needed = Math.ceil(count * DEADTIME_PER_ADDRESS / 100) * 100;

@@ -1,18 +1,21 @@
 /** Checks that keepalive, warntime, deadtime and initdead are consistent with each other. */
 import { formatMillis, type Millis } from "../../model/mod.ts";
-import { KEEPALIVES, timesOf } from "../build/times.ts";
-import type { Check, Checking } from "./checking.ts";
+import { heartbeatTimesOf, MIN_KEEPALIVES_PER_DEADTIME } from "../build/times.ts";
+import type { CheckContext, ConfigCheck } from "./checking.ts";
 
-export const checkTimes: Check = (checking) => {
+export const checkTimes: ConfigCheck = (checking) => {
   const { cluster } = checking.draft;
   if (cluster === undefined) return;
-  const { keepalive, warntime, deadtime, initdead } = timesOf(cluster);
+  const { keepalive, warntime, deadtime, initdead } = heartbeatTimesOf(cluster);
   const refuse = (key: string, other: string, value: Millis, reason: string) =>
     checking.error(
-      checking.written("cluster", key, other),
+      checking.firstSetPath("cluster", key, other),
       `Cannot use ${key} = ${formatMillis(value)}: ${reason}`,
     );
-  if (keepalive !== undefined && deadtime !== undefined && KEEPALIVES * keepalive > deadtime) {
+  if (
+    keepalive !== undefined && deadtime !== undefined &&
+    MIN_KEEPALIVES_PER_DEADTIME * keepalive > deadtime
+  ) {
     refuseLongKeepalive(checking, keepalive, deadtime);
   }
   if (warntime !== undefined && deadtime !== undefined && warntime >= deadtime) {
@@ -48,17 +51,17 @@ export const checkTimes: Check = (checking) => {
  * Reports the error at whichever of the two keys the file sets, and suggests a valid value for
  * each.
  */
-function refuseLongKeepalive(checking: Checking, keepalive: Millis, deadtime: Millis): void {
-  const path = checking.written("cluster", "keepalive", "deadtime");
+function refuseLongKeepalive(checking: CheckContext, keepalive: Millis, deadtime: Millis): void {
+  const path = checking.firstSetPath("cluster", "keepalive", "deadtime");
   const [beat, dead] = [formatMillis(keepalive), formatMillis(deadtime)];
-  const longest = formatMillis(Math.floor(deadtime / KEEPALIVES));
-  const shortest = formatMillis(Math.ceil(KEEPALIVES * keepalive));
+  const maxKeepalive = formatMillis(Math.floor(deadtime / MIN_KEEPALIVES_PER_DEADTIME));
+  const minDeadtime = formatMillis(Math.ceil(MIN_KEEPALIVES_PER_DEADTIME * keepalive));
   const rule = path.at(-1) === "keepalive"
     ? `Cannot use keepalive = ${beat}: it must be at most a third of deadtime (${dead})`
     : `Cannot use deadtime = ${dead}: it must be at least three times keepalive (${beat})`;
   checking.error(
     path,
-    `${rule}, or healthy nodes may stop their resources; set keepalive = "${longest}" or ` +
-      `less, or deadtime = "${shortest}" or more`,
+    `${rule}, or healthy nodes may stop their resources; set keepalive = "${maxKeepalive}" or ` +
+      `less, or deadtime = "${minDeadtime}" or more`,
   );
 }

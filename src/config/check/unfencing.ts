@@ -1,11 +1,11 @@
 /** Checks `[[fence]]` devices that revoke storage access. */
 import { usesReservations } from "../../model/mod.ts";
-import { targetsOf } from "../build/fencing.ts";
+import { fenceTargetsOf } from "../build/fencing.ts";
 import type { FenceDraft } from "../schema/fence_schema.ts";
 import type { Path } from "../toml/tree.ts";
-import type { Checking } from "./checking.ts";
+import type { CheckContext } from "./checking.ts";
 
-export function checkUnfencing(checking: Checking, path: Path, device: FenceDraft): void {
+export function checkUnfencing(checking: CheckContext, path: Path, device: FenceDraft): void {
   const { agent, unfencing, action, params } = device;
   if (agent === undefined || !(unfencing || usesReservations(agent))) return;
   const refuse = (keys: Path, message: string): void => checking.error([...path, ...keys], message);
@@ -56,7 +56,7 @@ const SET_KEYS = "copy each node's reservation_key from /etc/multipath.conf, as 
 function multipathKeyProblem(device: FenceDraft): string | null {
   if (device.nodes === undefined) return null;
   if (device.nodes?.kind !== "plugs") return "the nodes have no reservation keys";
-  const keys = Object.values(targetsOf(device, [])).filter((key) => key !== undefined);
+  const keys = Object.values(fenceTargetsOf(device, [])).filter((key) => key !== undefined);
   const invalid = keys.find((key) => !/^[1-9a-f][0-9a-f]{0,15}$/.test(key));
   if (invalid !== undefined) {
     return `the key "${invalid}" must be 1 to 16 lower-case hexadecimal digits, without 0x or ` +

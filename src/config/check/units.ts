@@ -1,7 +1,7 @@
 /** Checks that names are unique, and that group members and the nodes in `prefer` are valid. */
-import { suggestion } from "../../base/mod.ts";
-import { type Check, type Checking, numbered } from "./checking.ts";
-import { KINDS } from "../build/directory.ts";
+import { didYouMean } from "../../base/mod.ts";
+import { type CheckContext, type ConfigCheck, validEntries } from "./checking.ts";
+import { NAMED_KINDS } from "../build/directory.ts";
 import type { GroupDraft } from "../schema/resource_schema.ts";
 
 /**
@@ -15,7 +15,7 @@ const NAMED = [
       `Cannot use node ${name}: it is already defined on line ${line}; remove the duplicate`,
   },
   {
-    kinds: KINDS,
+    kinds: NAMED_KINDS,
     again: (name: string, line: number) =>
       `Cannot use name = "${name}": it is already used on line ${line}; each resource, ` +
       "group, clone, template and tag needs a unique name",
@@ -32,31 +32,36 @@ const NAMED = [
   },
 ] as const;
 
-export const checkNames: Check = (checking) => {
+export const checkNames: ConfigCheck = (checking) => {
   for (const { kinds, again } of NAMED) {
     const lines = new Map<string, number>();
     for (const kind of kinds) {
-      const list = numbered<{ name: string | null | undefined }>(checking.draft[kind]);
+      const list = validEntries<{ name: string | null | undefined }>(checking.draft[kind]);
       for (const { index, value: { name } } of list) {
         if (!name) continue;
         // Heartbeat compares node names case-insensitively.
         const compared = kind === "node" ? name.toLowerCase() : name;
-        checking.refuseSecond(lines, compared, [kind, index, "name"], (line) => again(name, line));
+        checking.refuseDuplicate(
+          lines,
+          compared,
+          [kind, index, "name"],
+          (line) => again(name, line),
+        );
       }
     }
   }
 };
 
-export const checkMembers: Check = (checking) => {
+export const checkMembers: ConfigCheck = (checking) => {
   const groupOf = new Map<string, GroupDraft>();
-  for (const { index, value: group } of numbered(checking.draft.group)) {
+  for (const { index, value: group } of validEntries(checking.draft.group)) {
     if (group.members?.length === 0) {
       checking.error(
         ["group", index, "members"],
         `Cannot use group ${group.name ?? ""}: it has no members; add at least one resource`,
       );
     }
-    for (const { index: position, value: member } of numbered(group.members)) {
+    for (const { index: position, value: member } of validEntries(group.members)) {
       const path = ["group", index, "members", position];
       const reason = explainMember(checking, member, group, groupOf);
       if (reason !== null) checking.error(path, `Cannot use member "${member}": ${reason}`);
@@ -66,7 +71,7 @@ export const checkMembers: Check = (checking) => {
 };
 
 function explainMember(
-  checking: Checking,
+  checking: CheckContext,
   member: string,
   group: GroupDraft,
   groupOf: ReadonlyMap<string, GroupDraft>,
@@ -77,7 +82,7 @@ function explainMember(
     if (kind !== null) return `it is a ${kind}; a group can contain only resources`;
     // The member may be a resource whose name is invalid.
     if (!directory.knowsAllNames) return null;
-    return `there is no such resource${suggestion(member, directory.namesOf("resource"))}`;
+    return `there is no such resource${didYouMean(member, directory.namesOf("resource"))}`;
   }
   const first = groupOf.get(member);
   if (first === undefined) return null;
@@ -90,16 +95,16 @@ function explainMember(
  * Checks that each entry of `prefer` is an existing node, is not a witness, and is listed only
  * once.
  */
-export const checkPrefer: Check = (checking) => {
+export const checkPrefer: ConfigCheck = (checking) => {
   const { directory } = checking;
   for (const kind of ["group", "clone", "template", "resource"] as const) {
-    const list = numbered<{ prefer: GroupDraft["prefer"] }>(checking.draft[kind]);
+    const list = validEntries<{ prefer: GroupDraft["prefer"] }>(checking.draft[kind]);
     for (const { index, value: { prefer = [] } } of list) {
       const path = [kind, index, "prefer"];
-      for (const { index: position, value: node } of numbered(prefer)) {
+      for (const { index: position, value: node } of validEntries(prefer)) {
         const reason = directory.isWitness(node)
           ? "a witness cannot run resources; remove it from prefer"
-          : directory.whyNoNode(node);
+          : directory.explainUnknownNode(node);
         if (reason !== null) {
           checking.error([...path, position], `Cannot prefer node "${node}": ${reason}`);
         }

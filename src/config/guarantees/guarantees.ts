@@ -10,14 +10,18 @@ import {
   powerDevicesOf,
   survivesFencing,
 } from "../../model/mod.ts";
-import { type FenceProof, type Grounds, groundsOf } from "./promise_grounds.ts";
+import {
+  type FenceConfirmationMethod,
+  type SafetyFacts,
+  safetyFactsOf,
+} from "./promise_grounds.ts";
 import { timelyStopCondition } from "./slow_stops.ts";
 
 /**
  * Descriptions of the node and network faults, in display order. "Resumes" means after more than
  * deadtime.
  */
-export const FAULT_WORDS = {
+export const FAULT_DESCRIPTIONS = {
   crash: "a node crashes",
   hang: "a node or its daemon hangs, then resumes",
   vmPause: "a virtual machine pauses, then resumes",
@@ -29,14 +33,14 @@ export const FAULT_WORDS = {
   powerUp: "nodes boot during a network partition",
 } as const;
 
-export type Fault = keyof typeof FAULT_WORDS;
-export const FAULTS = Object.keys(FAULT_WORDS) as readonly Fault[];
+export type Fault = keyof typeof FAULT_DESCRIPTIONS;
+export const FAULTS = Object.keys(FAULT_DESCRIPTIONS) as readonly Fault[];
 
 /**
  * Bounds on the number of nodes that run an uncloned resource at the same time, during and after a
  * fault.
  */
-interface PromisedHolders {
+interface ActiveNodeBounds {
   readonly atMostOne: boolean;
   /** True if the resource keeps running or fails over automatically. */
   readonly atLeastOne: boolean;
@@ -52,13 +56,13 @@ interface PromisedHolders {
   readonly strengthen: readonly string[];
 }
 
-export type Guarantee = PromisedHolders & { readonly fault: Fault };
+export type Guarantee = ActiveNodeBounds & { readonly fault: Fault };
 
 /** Returns a guarantee for each fault that applies to this cluster, in the order of `FAULTS`. */
 export function guaranteesOf(config: ClusterConfig): readonly Guarantee[] {
-  const grounds = groundsOf(config);
+  const grounds = safetyFactsOf(config);
   const hasArbiter = grounds.arbiter && config.heartbeat === null;
-  const ofHeartbeat = config.heartbeat && promisesOfHeartbeat(config.deadtime);
+  const ofHeartbeat = config.heartbeat && heartbeat3Guarantees(config.deadtime);
   return FAULTS.filter((fault) => fault !== "arbiterLost" || hasArbiter)
     .map((fault) => ({ fault, ...ofHeartbeat?.[fault] ?? judge(fault, grounds, config) }))
     .map((row) =>
@@ -72,7 +76,7 @@ export function guaranteesOf(config: ClusterConfig): readonly Guarantee[] {
  * Derives the guarantee for one fault. Storage fencing protects only the disks, so the node's
  * running services get the guarantee that applies without fencing.
  */
-function judge(fault: Fault, grounds: Grounds, { fencing }: ClusterConfig): PromisedHolders {
+function judge(fault: Fault, grounds: SafetyFacts, { fencing }: ClusterConfig): ActiveNodeBounds {
   const fenced = JUDGES[fault](grounds);
   const survivors = grounds.runners.filter((node) => survivesFencing(fencing, node));
   if (grounds.fencing.kind === "none" || survivors.length === 0) return fenced;
@@ -83,7 +87,10 @@ function judge(fault: Fault, grounds: Grounds, { fencing }: ClusterConfig): Prom
     return survivors.every((node) => powerDevicesOf(fencing, node).length > 0) ? fenced : unfenced;
   }
   if (fault === "powerUp" && grounds.twoNodes && survivors.length === 2) {
-    return none("a node does not unfence itself while its peer is unreachable", THIRD_VOTE);
+    return outagePossible(
+      "a node does not unfence itself while its peer is unreachable",
+      THIRD_VOTE,
+    );
   }
   if (unfenced.atMostOne || !fenced.atMostOne) return fenced;
   return {
@@ -99,12 +106,12 @@ function judge(fault: Fault, grounds: Grounds, { fencing }: ClusterConfig): Prom
  * Summarizes how many nodes can run a resource, for example "exactly one" or "split brain
  * possible".
  */
-export function holdersIn({ atMostOne, atLeastOne }: PromisedHolders): string {
+export function summarizeGuarantee({ atMostOne, atLeastOne }: ActiveNodeBounds): string {
   if (atMostOne) return atLeastOne ? "exactly one" : "at most one";
   return atLeastOne ? "split brain possible" : "split brain or outage possible";
 }
 
-const JUDGES: Readonly<Record<Fault, (grounds: Grounds) => PromisedHolders>> = {
+const JUDGES: Readonly<Record<Fault, (grounds: SafetyFacts) => ActiveNodeBounds>> = {
   crash,
   hang,
   vmPause,
@@ -124,12 +131,14 @@ const WITHOUT_ARBITER = "an odd number of votes (remove the [arbiter])";
 const DELAY = "delay or random_delay in a [[fence]]";
 const DEVICE = "a fence device instead of watchdog-only fencing";
 
-function crash(grounds: Grounds): PromisedHolders {
+function crash(grounds: SafetyFacts): ActiveNodeBounds {
   const { runners, indispensable, fencing, votes, deadtime } = grounds;
-  if (runners.length === 1) return none(`only ${runners[0]} can run resources`, SECOND_NODE);
+  if (runners.length === 1) {
+    return outagePossible(`only ${runners[0]} can run resources`, SECOND_NODE);
+  }
   if (indispensable !== null) {
     const { node, left } = indispensable;
-    return none(
+    return outagePossible(
       `only ${left} of ${votes} votes remain without ${node}, which is not a majority`,
       THIRD_VOTE,
     );
@@ -138,7 +147,7 @@ function crash(grounds: Grounds): PromisedHolders {
     ? "the survivor reaches a ping node, or both nodes had already lost all ping nodes"
     : null;
   if (fencing.kind === "covers") {
-    return one(
+    return exactlyOne(
       "the surviving nodes fence the failed node and then take over",
       both(confirmed(grounds), ping),
     );
@@ -146,14 +155,14 @@ function crash(grounds: Grounds): PromisedHolders {
   const silence = `the surviving nodes take over after ${
     formatMillis(deadtime)
   } without heartbeats`;
-  return one(silence, grounds.needsArbiter ? "the arbiter is reachable" : ping);
+  return exactlyOne(silence, grounds.needsArbiter ? "the arbiter is reachable" : ping);
 }
 
 /**
  * The state of a hung node's resources is unknown. If only the daemon is stopped, they keep
  * running.
  */
-function hang(grounds: Grounds): PromisedHolders {
+function hang(grounds: SafetyFacts): ActiveNodeBounds {
   const { watchdogInTime, latestWatchdog, fencing } = grounds;
   if (watchdogInTime && fencing.kind === "none" && grounds.runners.length > 1) {
     const gone = crash(grounds);
@@ -172,7 +181,7 @@ function hang(grounds: Grounds): PromisedHolders {
 }
 
 /** A paused virtual machine is like a hung node, except that its watchdog and sbd pause too. */
-function vmPause(grounds: Grounds): PromisedHolders {
+function vmPause(grounds: SafetyFacts): ActiveNodeBounds {
   const { fencing } = grounds;
   const isAsleep = fencing.kind === "covers" && fencing.proof === "watchdog";
   if (reliesOnSbd(grounds) && grounds.runners.length > 1) {
@@ -184,7 +193,7 @@ function vmPause(grounds: Grounds): PromisedHolders {
       strengthen: ["on virtual machines, the hypervisor's fence agent instead of SBD"],
     };
   }
-  const blind: Grounds = isAsleep
+  const blind: SafetyFacts = isAsleep
     ? {
       ...grounds,
       fencing: {
@@ -197,10 +206,10 @@ function vmPause(grounds: Grounds): PromisedHolders {
   return asleep(blind, fencingFor(blind));
 }
 
-const reliesOnSbd = ({ fencing }: Grounds): boolean =>
+const reliesOnSbd = ({ fencing }: SafetyFacts): boolean =>
   fencing.kind === "covers" && fencing.proof === "sbd";
 
-function asleep(grounds: Grounds, strengthen: readonly string[]): PromisedHolders {
+function asleep(grounds: SafetyFacts, strengthen: readonly string[]): ActiveNodeBounds {
   const gone = crash(grounds);
   const { runners, fencing, deadtime } = grounds;
   if (runners.length === 1 || fencing.kind === "covers") return gone;
@@ -213,10 +222,10 @@ function asleep(grounds: Grounds, strengthen: readonly string[]): PromisedHolder
   };
 }
 
-function stopFails(grounds: Grounds): PromisedHolders {
+function stopFails(grounds: SafetyFacts): ActiveNodeBounds {
   const { ignoresStop, fencing, runners } = grounds;
   if (ignoresStop !== null && runners.length > 1) {
-    return several(
+    return splitBrainPossible(
       `the stop operation of ${ignoresStop} has on_fail = "ignore"`,
       'on_fail = "fence" or "block"',
     );
@@ -224,7 +233,7 @@ function stopFails(grounds: Grounds): PromisedHolders {
   if (fencing.kind === "covers" && runners.length > 1) {
     return { ...crash(grounds), because: 'the node is fenced, unless on_fail is "block"' };
   }
-  return none(
+  return outagePossible(
     "the resource is blocked and does not start on another node until you run hb cleanup",
     ...fencingFor(grounds),
   );
@@ -234,23 +243,30 @@ function stopFails(grounds: Grounds): PromisedHolders {
  * The guarantee for a full network partition, in which neither side receives the other's
  * heartbeats.
  */
-function cut(grounds: Grounds): PromisedHolders {
+function cut(grounds: SafetyFacts): ActiveNodeBounds {
   const { nodes, runners, fencing, releases, ignoresQuorum, twoNodes } = grounds;
-  if (nodes === 1) return one("the cluster has only one node", null);
-  if (runners.length === 1) return alone(grounds);
+  if (nodes === 1) return exactlyOne("the cluster has only one node", null);
+  if (runners.length === 1) return singleRunner(grounds);
   if (fencing.kind === "covers") return fenceRace(grounds);
   const fence = fencingFor(grounds);
   if (ignoresQuorum) {
-    return several('with no_quorum = "ignore", every partition runs all resources', ...fence, STOP);
+    return splitBrainPossible(
+      'with no_quorum = "ignore", every partition runs all resources',
+      ...fence,
+      STOP,
+    );
   }
   if (twoNodes) {
     const because = grounds.detectsIsolation
       ? "two nodes that both reach a ping node cannot decide which one has failed"
       : "each of the two nodes assumes that its peer has failed";
-    return { ...several(because, ...fence, THIRD_VOTE), provided: needOfPing(grounds) };
+    return {
+      ...splitBrainPossible(because, ...fence, THIRD_VOTE),
+      provided: pingCondition(grounds),
+    };
   }
   if (!releases) {
-    return several(
+    return splitBrainPossible(
       'with no_quorum = "freeze", the minority keeps its resources while the majority ' +
         "starts them too",
       ...fence,
@@ -264,49 +280,49 @@ function cut(grounds: Grounds): PromisedHolders {
  * The guarantee if only one node can run resources. A split brain is impossible, but that node may
  * lose quorum.
  */
-function alone(grounds: Grounds): PromisedHolders {
+function singleRunner(grounds: SafetyFacts): ActiveNodeBounds {
   const because = `only ${grounds.runners[0]} can run resources`;
   return grounds.halvable && grounds.releases
-    ? none(`${because}, and it may lose quorum`, ODD_VOTES)
-    : one(because, null);
+    ? outagePossible(`${because}, and it may lose quorum`, ODD_VOTES)
+    : exactlyOne(because, null);
 }
 
 /** The guarantee for a partition with fencing: the side that fences the other first survives. */
-function fenceRace(grounds: Grounds): PromisedHolders {
-  if (grounds.halvable) return halves(grounds);
+function fenceRace(grounds: SafetyFacts): ActiveNodeBounds {
+  if (grounds.halvable) return noMajority(grounds);
   if (!grounds.twoNodes && !grounds.ignoresQuorum) {
-    return one(
+    return exactlyOne(
       "the majority partition fences the other nodes and then takes over",
-      both(needOfVotes(grounds), confirmed(grounds)),
+      both(quorumCondition(grounds), confirmed(grounds)),
     );
   }
   const isFair = grounds.fencing.kind === "covers" && grounds.fencing.delayed;
   const race = isFair ? null : "the nodes do not fence each other simultaneously";
   return {
-    ...one(
+    ...exactlyOne(
       "the node that wins the fence race takes over",
-      both(both(confirmed(grounds), race), needOfPing(grounds)),
+      both(both(confirmed(grounds), race), pingCondition(grounds)),
     ),
     strengthen: isFair ? [] : [DELAY],
   };
 }
 
-function majority(grounds: Grounds): PromisedHolders {
-  if (grounds.halvable) return halves(grounds);
-  return one(
+function majority(grounds: SafetyFacts): ActiveNodeBounds {
+  if (grounds.halvable) return noMajority(grounds);
+  return exactlyOne(
     "a node without quorum stops all resources at ¾ deadtime, before the majority " +
       "partition takes over",
-    needOfVotes(grounds),
+    quorumCondition(grounds),
   );
 }
 
-const halves = ({ votes, arbiter }: Grounds): PromisedHolders =>
-  none(
+const noMajority = ({ votes, arbiter }: SafetyFacts): ActiveNodeBounds =>
+  outagePossible(
     `the cluster can split so that no partition has more than half of the ${votes} votes`,
     arbiter ? WITHOUT_ARBITER : ODD_VOTES,
   );
 
-const needOfVotes = ({ votes, nodes, arbiter }: Grounds): string | null =>
+const quorumCondition = ({ votes, nodes, arbiter }: SafetyFacts): string | null =>
   arbiter
     ? "one partition reaches the arbiter"
     : nodes === 2
@@ -317,12 +333,12 @@ const needOfVotes = ({ votes, nodes, arbiter }: Grounds): string | null =>
  * The guarantee for one-way links. A node whose heartbeats are lost detects this because its peers
  * stop echoing them.
  */
-function oneWayCut(grounds: Grounds): PromisedHolders {
+function oneWayCut(grounds: SafetyFacts): ActiveNodeBounds {
   const { nodes, runners, fencing, releases, twoNodes, ignoresQuorum } = grounds;
   if (nodes === 1 || runners.length === 1 || fencing.kind === "covers") return cut(grounds);
   if (!releases) {
     const policy = ignoresQuorum ? "ignore" : "freeze";
-    return several(
+    return splitBrainPossible(
       `with no_quorum = "${policy}", a node whose heartbeats are lost keeps its resources`,
       ...fencingFor(grounds),
       STOP,
@@ -336,7 +352,7 @@ function oneWayCut(grounds: Grounds): PromisedHolders {
  * With two nodes, one that receives no heartbeats cannot distinguish a one-way link from a crash of
  * its peer, except through ping nodes.
  */
-function oneWayPair(grounds: Grounds): PromisedHolders {
+function oneWayPair(grounds: SafetyFacts): ActiveNodeBounds {
   const { detectsIsolation, waitForAll } = grounds;
   const because = detectsIsolation
     ? "a node that receives neither heartbeats nor ping replies gives up quorum; if it loses only " +
@@ -355,19 +371,19 @@ function oneWayPair(grounds: Grounds): PromisedHolders {
     formatMillis(MIN_ISOLATION_DEADTIME)
   }`;
   return {
-    ...one(because, waitForAll ? arp : provided),
+    ...exactlyOne(because, waitForAll ? arp : provided),
     strengthen: [...detectsIsolation ? [] : [ping], THIRD_VOTE],
   };
 }
 
-const needOfPing = ({ detectsIsolation }: Grounds): string | null =>
+const pingCondition = ({ detectsIsolation }: SafetyFacts): string | null =>
   detectsIsolation ? "a node reaches a ping node" : null;
 
 /**
  * The guarantee if a node that lost quorum is still stopping its resources when its peers may take
  * over.
  */
-function slowStop(grounds: Grounds): PromisedHolders {
+function slowStop(grounds: SafetyFacts): ActiveNodeBounds {
   const apart = cut(grounds);
   const { fencing, panics, runners } = grounds;
   if (!apart.atMostOne || fencing.kind === "covers" || runners.length === 1) return apart;
@@ -391,94 +407,103 @@ function slowStop(grounds: Grounds): PromisedHolders {
   };
 }
 
-function arbiterLost({ votes }: Grounds): PromisedHolders {
+function arbiterLost({ votes }: SafetyFacts): ActiveNodeBounds {
   const own = votes - 1;
   return own * 2 > votes
-    ? one(
+    ? exactlyOne(
       `the nodes have ${own} of ${votes} votes while they can reach each other`,
       "no node fails at the same time",
     )
-    : none(`the nodes have only ${own} of ${votes} votes without the arbiter`, SECOND_NODE);
+    : outagePossible(
+      `the nodes have only ${own} of ${votes} votes without the arbiter`,
+      SECOND_NODE,
+    );
 }
 
 /**
  * The guarantee if nodes boot during a partition, and so do not know which resources their peers
  * run.
  */
-function powerUp(grounds: Grounds): PromisedHolders {
+function powerUp(grounds: SafetyFacts): ActiveNodeBounds {
   const { nodes, runners, fencing, waitForAll, twoNodes, ignoresQuorum } = grounds;
   if (nodes === 1) return cut(grounds);
   if (waitForAll) {
-    return none(
+    return outagePossible(
       "no resource starts until all nodes have been online at the same time (wait_for_all)",
       ...twoNodes ? [`${THIRD_VOTE} instead of wait_for_all`] : [],
     );
   }
-  if (runners.length === 1) return alone(grounds);
+  if (runners.length === 1) return singleRunner(grounds);
   if (fencing.kind === "covers" && fencing.startup) {
     return reliesOnSbd(grounds)
-      ? none("SBD cannot fence a node that has not reported the state of its sbd daemon")
+      ? outagePossible("SBD cannot fence a node that has not reported the state of its sbd daemon")
       : fenceRace(grounds);
   }
   if (twoNodes || ignoresQuorum) {
-    const apart = several(
+    const apart = splitBrainPossible(
       "each partition starts all resources after initdead",
       fencing.kind === "covers" ? "startup = true in [fencing]" : fencing.remedy,
       "wait_for_all = true",
       twoNodes ? THIRD_VOTE : STOP,
     );
-    return { ...apart, provided: needOfPing(grounds) };
+    return { ...apart, provided: pingCondition(grounds) };
   }
-  if (grounds.halvable) return halves(grounds);
-  return one("no resource starts without quorum", needOfVotes(grounds));
+  if (grounds.halvable) return noMajority(grounds);
+  return exactlyOne("no resource starts without quorum", quorumCondition(grounds));
 }
 
 /**
  * The guarantees in Heartbeat 3 mode. That mode does not use an arbiter, so `arbiterLost` has no
  * entry.
  */
-function promisesOfHeartbeat(
+function heartbeat3Guarantees(
   deadtime: Millis,
-): Readonly<Partial<Record<Fault, PromisedHolders>>> {
+): Readonly<Partial<Record<Fault, ActiveNodeBounds>>> {
   const silence = formatMillis(deadtime);
-  const asleep = several(
+  const asleep = splitBrainPossible(
     `the peer takes over after ${silence} while the stalled node keeps its resources: ` +
       "Heartbeat has no lease",
     HB,
   );
-  const apart = several(
+  const apart = splitBrainPossible(
     `a node takes over after ${silence} without heartbeats: Heartbeat has no quorum`,
     HB,
   );
   return {
-    crash: one(`the peer takes over after ${silence} without heartbeats`, null),
+    crash: exactlyOne(`the peer takes over after ${silence} without heartbeats`, null),
     hang: asleep,
     vmPause: asleep,
     cut: apart,
     oneWayCut: apart,
-    stopFails: none(
+    stopFails: outagePossible(
       "hb retries the stop while the peer waits; a node that runs Heartbeat reboots",
       HB,
     ),
-    slowStop: several("an isolated node keeps its resources: Heartbeat has no quorum", HB),
-    powerUp: several("each node starts all resources after initdead", HB),
+    slowStop: splitBrainPossible(
+      "an isolated node keeps its resources: Heartbeat has no quorum",
+      HB,
+    ),
+    powerUp: splitBrainPossible("each node starts all resources after initdead", HB),
   };
 }
 
 /** The change that strengthens the guarantees of Heartbeat 3 mode. */
 const HB = "hb on both nodes, without heartbeat3 in [compat]";
 
-const one = (because: string, provided: string | null): PromisedHolders => (
+const exactlyOne = (because: string, provided: string | null): ActiveNodeBounds => (
   { atMostOne: true, atLeastOne: true, provided, because, strengthen: [] }
 );
 
 /** Guarantees at most one active node, but the resource may run nowhere. */
-const none = (because: string, ...strengthen: readonly string[]): PromisedHolders => (
+const outagePossible = (because: string, ...strengthen: readonly string[]): ActiveNodeBounds => (
   { atMostOne: true, atLeastOne: false, provided: null, because, strengthen }
 );
 
 /** Guarantees at least one active node, but the resource may run on several. */
-const several = (because: string, ...strengthen: readonly string[]): PromisedHolders => (
+const splitBrainPossible = (
+  because: string,
+  ...strengthen: readonly string[]
+): ActiveNodeBounds => (
   { atMostOne: false, atLeastOne: true, provided: null, because, strengthen }
 );
 
@@ -487,17 +512,17 @@ const both = (one: string | null, other: string | null): string | null =>
   [one, other].filter((clause) => clause !== null).join(", and ") || null;
 
 /** Returns the change that would make fencing effective, or an empty list if it already is. */
-const fencingFor = ({ fencing }: Grounds): readonly string[] =>
+const fencingFor = ({ fencing }: SafetyFacts): readonly string[] =>
   fencing.kind === "none" ? [fencing.remedy] : [];
 
 /**
  * Returns the condition that fencing must meet before a failover, or null if the cluster has no
  * effective fencing.
  */
-const confirmed = ({ fencing }: Grounds): string | null =>
+const confirmed = ({ fencing }: SafetyFacts): string | null =>
   fencing.kind === "none" ? null : CONFIRMED[fencing.proof];
 
-const CONFIRMED: Readonly<Record<FenceProof, string>> = {
+const CONFIRMED: Readonly<Record<FenceConfirmationMethod, string>> = {
   device: "the fence device confirms the fencing",
   operator: "a device or an administrator (hb fence confirm) confirms the fencing",
   sbd: "the lost node reported a working sbd daemon that nobody has stopped since",

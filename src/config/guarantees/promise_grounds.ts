@@ -1,20 +1,20 @@
 /** Extracts the properties of a configuration that determine its guarantees. */
 import {
   type ClusterConfig,
+  configPartsByName,
   detectsIsolation,
+  effectiveMeta,
   type FenceDeviceConfig,
-  isPair,
-  isQuorumBound,
   isSbd,
-  latestReset,
-  metaOf,
+  isTwoNodeCluster,
+  maxWatchdogResetDelay,
   type Millis,
-  NO_WISHES,
+  NO_OVERRIDES,
   type NodeName,
-  partsOf,
+  stopsWithoutQuorum,
 } from "../../model/mod.ts";
 
-export interface Grounds {
+export interface SafetyFacts {
   /** The nodes that can run resources, which are all except witnesses. */
   readonly runners: readonly NodeName[];
   readonly nodes: number;
@@ -51,7 +51,7 @@ export interface Grounds {
    * resources.
    */
   readonly halvable: boolean;
-  readonly fencing: FencingGrounds;
+  readonly fencing: FencingCoverage;
   /** True if the watchdog resets a hung node before its peers take over. */
   readonly watchdogInTime: boolean;
   /** True if the watchdog resets the node before the takeover even if the hung daemon is killed. */
@@ -71,10 +71,10 @@ export interface Grounds {
  * How effective fencing is. With `covers`, a lost node's resources fail over only after its fencing
  * is confirmed.
  */
-export type FencingGrounds =
+export type FencingCoverage =
   | {
     readonly kind: "covers";
-    readonly proof: FenceProof;
+    readonly proof: FenceConfirmationMethod;
     readonly startup: boolean;
     /** True if a delay prevents two nodes from fencing each other simultaneously. */
     readonly delayed: boolean;
@@ -85,11 +85,11 @@ export type FencingGrounds =
  * How fencing is confirmed. A cluster is rated by the weakest method that any of its nodes relies
  * on.
  */
-export type FenceProof = "device" | "operator" | "sbd" | "watchdog";
+export type FenceConfirmationMethod = "device" | "operator" | "sbd" | "watchdog";
 
-export function groundsOf(config: ClusterConfig): Grounds {
+export function safetyFactsOf(config: ClusterConfig): SafetyFacts {
   const { nodes, arbiter, noQuorum, fencing, watchdog, deadtime, keepalive } = config;
-  const twoNodes = isPair(config);
+  const twoNodes = isTwoNodeCluster(config);
   const votes = nodes.reduce((sum, node) => sum + node.votes, 0) + (arbiter === null ? 0 : 1);
   const ignoresQuorum = noQuorum === "ignore";
   const bound = !ignoresQuorum && !twoNodes;
@@ -102,14 +102,15 @@ export function groundsOf(config: ClusterConfig): Grounds {
     needsArbiter: arbiter !== null && nodes.some((lost) => (votes - 1 - lost.votes) * 2 <= votes),
     twoNodes,
     detectsIsolation: detectsIsolation(config),
-    releases: isQuorumBound(config),
+    releases: stopsWithoutQuorum(config),
     ignoresQuorum,
     panics: noQuorum === "fence" && typeof fencing.panic === "string",
     indispensable: bound ? indispensableOf(config, votes) : null,
     halvable: bound && isHalvable(config, votes),
     fencing: fencingOf(config),
     watchdogInTime: watchdog !== null && watchdog.timeout < latestWatchdog,
-    watchdogInTimeAfterKill: watchdog !== null && latestReset(watchdog.timeout) < latestWatchdog,
+    watchdogInTimeAfterKill: watchdog !== null &&
+      maxWatchdogResetDelay(watchdog.timeout) < latestWatchdog,
     latestWatchdog,
     waitForAll: config.waitForAll && nodes.length > 1,
     deadtime,
@@ -117,7 +118,7 @@ export function groundsOf(config: ClusterConfig): Grounds {
   };
 }
 
-function indispensableOf({ nodes }: ClusterConfig, votes: number): Grounds["indispensable"] {
+function indispensableOf({ nodes }: ClusterConfig, votes: number): SafetyFacts["indispensable"] {
   const lost = nodes.find((node) => (votes - node.votes) * 2 <= votes);
   return lost === undefined ? null : { node: lost.name, left: votes - lost.votes };
 }
@@ -138,10 +139,10 @@ function isHalvable({ nodes, arbiter }: ClusterConfig, votes: number): boolean {
   return [...sums].some(isTie) || (own - theirs) * 2 <= votes - 2 * lent;
 }
 
-function fencingOf(config: ClusterConfig): FencingGrounds {
+function fencingOf(config: ClusterConfig): FencingCoverage {
   const { fencing: { enabled, devices, startup, priorityDelay } } = config;
   const runners = config.nodes.filter(({ witness }) => !witness).map(({ name }) => name);
-  const none = (why: string, remedy: string): FencingGrounds => ({ kind: "none", why, remedy });
+  const none = (why: string, remedy: string): FencingCoverage => ({ kind: "none", why, remedy });
   if (devices.length === 0) {
     return none("fencing is not configured", "a [[fence]] device for every node");
   }
@@ -157,7 +158,7 @@ function fencingOf(config: ClusterConfig): FencingGrounds {
   const isDelayed = ({ delay, randomDelay }: FenceDeviceConfig) =>
     randomDelay > 0 || Object.values(delay).some((millis) => millis > 0);
   const proof = weakest(runners.flatMap((node) => proofsOf(node, devices)));
-  if (proof === "watchdog" && !lapses(config)) {
+  if (proof === "watchdog" && !losesQuorumIfIsolated(config)) {
     return none(
       "the watchdog does not reset a node that is only partitioned",
       "a fence device instead of watchdog-only fencing",
@@ -175,9 +176,10 @@ function fencingOf(config: ClusterConfig): FencingGrounds {
  * Returns true if a partitioned node loses quorum, and so either stops all resources or stops
  * feeding its watchdog.
  */
-const lapses = (config: ClusterConfig): boolean => !isPair(config) && isQuorumBound(config);
+const losesQuorumIfIsolated = (config: ClusterConfig): boolean =>
+  !isTwoNodeCluster(config) && stopsWithoutQuorum(config);
 
-function weakest(proofs: readonly FenceProof[]): FenceProof {
+function weakest(proofs: readonly FenceConfirmationMethod[]): FenceConfirmationMethod {
   if (proofs.includes("watchdog")) return "watchdog";
   if (proofs.includes("sbd")) return "sbd";
   return proofs.includes("operator") ? "operator" : "device";
@@ -185,10 +187,10 @@ function weakest(proofs: readonly FenceProof[]): FenceProof {
 
 /** Returns the first resource that can start elsewhere before its node is fenced, or null. */
 function startedUnfenced(config: ClusterConfig): string | null {
-  const parts = partsOf(config);
+  const parts = configPartsByName(config);
   const hasty = config.resources.find(({ id }) => {
     const part = parts.get(id);
-    const requires = part && metaOf(part, config.defaults, NO_WISHES).requires;
+    const requires = part && effectiveMeta(part, config.defaults, NO_OVERRIDES).requires;
     return requires === "nothing" || requires === "quorum";
   });
   return hasty?.id ?? null;
@@ -198,12 +200,15 @@ function startedUnfenced(config: ClusterConfig): string | null {
  * Returns the confirmation method of each fencing level of the node. All devices on a level must
  * succeed, so the strongest one rates the level.
  */
-function proofsOf(node: NodeName, devices: readonly FenceDeviceConfig[]): readonly FenceProof[] {
+function proofsOf(
+  node: NodeName,
+  devices: readonly FenceDeviceConfig[],
+): readonly FenceConfirmationMethod[] {
   const levels = Map.groupBy(
     devices.filter(({ targets }) => node in targets),
     ({ level }) => level,
   );
-  return [...levels.values()].map((level): FenceProof => {
+  return [...levels.values()].map((level): FenceConfirmationMethod => {
     const kinds = level.map(({ agent }) => agent.kind);
     if (kinds.includes("manual")) return "operator";
     const called = level.filter(({ agent }) => agent.kind !== "watchdog");

@@ -6,8 +6,8 @@
 import {
   type ClusterConfig,
   formatMillis,
-  isAddress,
-  LEASE_PART,
+  isIpAddressAgent,
+  LEASE_FRACTION,
   type Millis,
   type ResourceConfig,
   type ResourceId,
@@ -15,7 +15,7 @@ import {
   type Unit,
   unitsOf,
 } from "../../model/mod.ts";
-import type { Grounds } from "./promise_grounds.ts";
+import type { SafetyFacts } from "./promise_grounds.ts";
 
 const STORAGE =
   "filesystem|fs|mount|disk|storage|drbd(disk)?|lvm|zfs|(md)?raid|crypt|iscsi[a-z]*|" +
@@ -31,13 +31,13 @@ const STATEFUL = new RegExp(`(?<![a-z])(${STORAGE}|${DATABASES})(?![a-z])`, "i")
  * over.
  */
 export const timeToStop = ({ deadtime }: ClusterConfig): Millis =>
-  Math.floor(deadtime * (1 - LEASE_PART));
+  Math.floor(deadtime * (1 - LEASE_FRACTION));
 
 /**
  * Returns the resources whose data a slow stop puts at risk. The list is empty if the takeover does
  * not rely on a timely stop.
  */
-export function slowStops(config: ClusterConfig, grounds: Grounds): readonly ResourceId[] {
+export function slowStops(config: ClusterConfig, grounds: SafetyFacts): readonly ResourceId[] {
   const { fencing, panics, releases, runners } = grounds;
   if (fencing.kind === "covers" || panics || !releases || runners.length < 2) return [];
   if (config.heartbeat !== null) return [];
@@ -53,7 +53,7 @@ export function slowStops(config: ClusterConfig, grounds: Grounds): readonly Res
  * Returns the condition that slow stops add to the guarantee for a network partition, or null if
  * there are none.
  */
-export function timelyStopCondition(config: ClusterConfig, grounds: Grounds): string | null {
+export function timelyStopCondition(config: ClusterConfig, grounds: SafetyFacts): string | null {
   const slow = slowStops(config, grounds);
   if (slow.length === 0) return null;
   const time = formatMillis(timeToStop(config));
@@ -61,7 +61,7 @@ export function timelyStopCondition(config: ClusterConfig, grounds: Grounds): st
 }
 
 function isExclusiveData({ id, agent, overlap }: ResourceConfig, { clone }: Unit): boolean {
-  if (isAddress(agent) || overlap) return false;
+  if (isIpAddressAgent(agent) || overlap) return false;
   // An ordinary clone is meant to run on several nodes.
   if (clone !== null) return clone.meta.promotable === true;
   return STATEFUL.test(agent.type) || STATEFUL.test(id);

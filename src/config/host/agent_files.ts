@@ -1,5 +1,5 @@
 /** Locates resource agents on this host, and explains why a missing one cannot run. */
-import { type AgentRef, isBuiltIn, wholeUnit } from "../../model/mod.ts";
+import { type AgentRef, fullSystemdUnitName, isBuiltIn } from "../../model/mod.ts";
 
 /** The unit search path, in the order of systemd.unit(5). */
 const UNIT_FOLDERS = ["/etc/systemd/system", "/run/systemd/system", "/usr/lib/systemd/system"];
@@ -8,16 +8,16 @@ const UNIT_FOLDERS = ["/etc/systemd/system", "/run/systemd/system", "/usr/lib/sy
 const MORE_UNIT_FOLDERS = ["/lib/systemd/system", "/run/systemd/generator.late"];
 
 /** Functions that look up files and commands on the local host. */
-export interface Installed {
+export interface HostFileLookup {
   readonly fileExists: (path: string) => boolean;
   /** Returns a command's location on the PATH, or null if it is not found. */
   readonly commandPath: (name: string) => string | null;
 }
 
 /** Returns the reason why an agent cannot run on this host, or null if it can. */
-export function explainAgent(
+export function explainMissingAgent(
   agent: AgentRef,
-  { fileExists, commandPath }: Installed,
+  { fileExists, commandPath }: HostFileLookup,
 ): string | null {
   if (agent.class === "systemd" && commandPath("systemctl") === null) {
     return "systemctl is not installed";
@@ -29,7 +29,7 @@ export function explainAgent(
 }
 
 /** Returns the path of the agent's script or systemd unit file, or null if there is none. */
-export const agentPath = (agent: AgentRef, { fileExists }: Installed): string | null =>
+export const agentPath = (agent: AgentRef, { fileExists }: HostFileLookup): string | null =>
   pathsOf(agent).find(fileExists) ?? null;
 
 function pathsOf(agent: AgentRef): readonly string[] {
@@ -55,5 +55,5 @@ function pathsOf(agent: AgentRef): readonly string[] {
  * its template, `getty@.service`.
  */
 function unitFile({ type }: { readonly type: string }): string {
-  return wholeUnit(type).replace(/@.+(?=\.)/, "@");
+  return fullSystemdUnitName(type).replace(/@.+(?=\.)/, "@");
 }

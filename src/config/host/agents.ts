@@ -1,5 +1,5 @@
 /** Checks a configuration against the meta-data of the agents on this host. */
-import { type Result, suggestion } from "../../base/mod.ts";
+import { didYouMean, type Result } from "../../base/mod.ts";
 import {
   type ClusterConfig,
   formatAgentRef,
@@ -8,9 +8,9 @@ import {
   type NodeName,
   type ResourceConfig,
 } from "../../model/mod.ts";
-import { OWN_PARAMS } from "../schema/fence_schema.ts";
-import { type HostProblem, warning } from "./host_safety.ts";
-import { USUAL_MONITOR } from "../schema/resource_schema.ts";
+import { RESERVED_FENCE_PARAMS } from "../schema/fence_schema.ts";
+import { type HostProblem, hostWarning } from "./host_safety.ts";
+import { DEFAULT_MONITOR_INTERVAL } from "../schema/resource_schema.ts";
 import type { Path } from "../toml/tree.ts";
 
 /** The part of an agent's meta-data that these checks use. */
@@ -44,12 +44,12 @@ export interface AgentDescription {
  * `ocf:heartbeat:IPaddr2`, `fence_ipmilan`. A failed entry explains why the agent could not be run
  * or its output not parsed.
  */
-export type AgentsSay = ReadonlyMap<string, Result<AgentDescription, string>>;
+export type AgentDescriptions = ReadonlyMap<string, Result<AgentDescription, string>>;
 
-export function fitOfAgents(
+export function checkAgainstAgentMetaData(
   { resources, clones, groups, fencing }: ClusterConfig,
   node: NodeName,
-  agents: AgentsSay,
+  agents: AgentDescriptions,
 ): readonly HostProblem[] {
   const promotableAt = new Map(clones.flatMap(({ of, meta }, index) => {
     const members: readonly string[] = groups.find(({ name }) => name === of)?.members ?? [of];
@@ -59,27 +59,39 @@ export function fitOfAgents(
   return [
     ...resources.flatMap((resource, index): readonly HostProblem[] => {
       const path = ["resource", index];
-      const said = agents.get(formatAgentRef(resource.agent));
-      if (said === undefined) return [];
-      if (!said.ok) return [warning([...path, "agent"], `${resource.id}: ${said.problem}`)];
-      if (said.value.unitType !== undefined) return checkUnitTimeouts(path, resource, said.value);
+      const described = agents.get(formatAgentRef(resource.agent));
+      if (described === undefined) return [];
+      if (!described.ok) {
+        return [hostWarning([...path, "agent"], `${resource.id}: ${described.problem}`)];
+      }
+      if (described.value.unitType !== undefined) {
+        return checkUnitTimeouts(path, resource, described.value);
+      }
       return [
-        ...checkParameters(path, resource.id, resource.params, said.value, isForAnyAgent),
-        ...checkTimes(path, resource, said.value),
-        ...checkPromotion(promotableAt.get(resource.id), resource, said.value),
+        ...checkParameters(path, resource.id, resource.params, described.value, isForAnyAgent),
+        ...checkTimes(path, resource, described.value),
+        ...checkPromotion(promotableAt.get(resource.id), resource, described.value),
       ];
     }),
     ...fencing.devices.flatMap(
       ({ name, agent, from, params, unfencing }, index): readonly HostProblem[] => {
         const path = ["fence", index];
-        const said = agent.kind === "fence" && from.includes(node)
+        const described = agent.kind === "fence" && from.includes(node)
           ? agents.get(agent.name)
           : undefined;
-        if (said === undefined) return [];
-        if (!said.ok) return [warning([...path, "agent"], `${name}: ${said.problem}`)];
+        if (described === undefined) return [];
+        if (!described.ok) {
+          return [hostWarning([...path, "agent"], `${name}: ${described.problem}`)];
+        }
         return [
-          ...checkParameters(path, name, params, said.value, (param) => OWN_PARAMS.includes(param)),
-          ...checkFencing(path, name, said.value, unfencing),
+          ...checkParameters(
+            path,
+            name,
+            params,
+            described.value,
+            (param) => RESERVED_FENCE_PARAMS.includes(param),
+          ),
+          ...checkFencing(path, name, described.value, unfencing),
         ];
       },
     ),
@@ -104,19 +116,22 @@ function checkParameters(
   );
   return [
     ...lacking.map(({ name }) =>
-      warning([...path, "params"], `${id} lacks the parameter ${name}, which its agent requires`)
+      hostWarning(
+        [...path, "params"],
+        `${id} lacks the parameter ${name}, which its agent requires`,
+      )
     ),
     ...Object.keys(params).filter((name) => !isElsewhere(name)).flatMap((param) => {
       const here = [...path, "params", param];
       const found = parameters.find(({ name }) => name === param);
       if (found === undefined) {
-        const why = `the agent of ${id} has no such parameter${suggestion(param, names)}`;
-        return [warning(here, `${param} has no effect: ${why}`)];
+        const why = `the agent of ${id} has no such parameter${didYouMean(param, names)}`;
+        return [hostWarning(here, `${param} has no effect: ${why}`)];
       }
       if (!found.deprecated) return [];
       const now = parameters.find(({ oldName }) => oldName === param);
       const remedy = now === undefined ? "remove it" : `use ${now.name} instead`;
-      return [warning(here, `Deprecated agent parameter: ${param} of ${id}; ${remedy}`)];
+      return [hostWarning(here, `Deprecated agent parameter: ${param} of ${id}; ${remedy}`)];
     }),
   ];
 }
@@ -132,25 +147,25 @@ function checkTimes(
   const of = (name: string, depth: number) =>
     actions.filter((action) => action.name === name && action.depth === depth);
   const single = Object.entries(timeouts).flatMap(([action, given]) =>
-    shorter(`timeout of ${action}`, given, least(of(action, 0), "timeout"))
+    shorter(`timeout of ${action}`, given, minRecommended(of(action, 0), "timeout"))
   );
   const recurring = monitors.flatMap(({ depth, interval, timeout, role }) => {
     const advised = of("monitor", depth);
-    const given = timeout ?? timeouts.monitor ?? least(of("monitor", 0), "timeout");
+    const given = timeout ?? timeouts.monitor ?? minRecommended(of("monitor", 0), "timeout");
     const name = depth === 0 ? "monitor" : `monitor with depth = ${depth}`;
     return [
       ...timeout === undefined && depth === 0
         ? []
-        : shorter(`timeout of ${name}`, given, least(advised, "timeout")),
+        : shorter(`timeout of ${name}`, given, minRecommended(advised, "timeout")),
       // The monitor of a role also updates the promotion scores, so a short interval is intended.
-      ...depth === 0 && (isUsual(interval) || role !== null)
+      ...depth === 0 && (isDefaultInterval(interval) || role !== null)
         ? []
-        : shorter(`interval of ${name}`, interval, least(advised, "interval")),
+        : shorter(`interval of ${name}`, interval, minRecommended(advised, "interval")),
     ];
   });
   const all = [...new Set([...single, ...recurring])];
   return all.length === 0 ? [] : [
-    warning(
+    hostWarning(
       path,
       `Timeouts or intervals below the agent's recommendation (in parentheses) for ${id}: ` +
         `${all.join(", ")}`,
@@ -165,8 +180,8 @@ function checkUnitTimeouts(
 ): readonly HostProblem[] {
   return (["start", "stop"] as const).flatMap((action) => {
     const configured = timeouts[action];
-    const own = least(actions.filter(({ name }) => name === action), "timeout");
-    return configured === undefined || configured >= own ? [] : [warning(
+    const own = minRecommended(actions.filter(({ name }) => name === action), "timeout");
+    return configured === undefined || configured >= own ? [] : [hostWarning(
       path,
       `Timeout shorter than the systemd unit's: the ${action} of ${id} fails after ` +
         `${formatMillis(configured)}, but systemd allows ${formatMillis(own)}. Remove or raise ` +
@@ -179,7 +194,7 @@ function checkUnitTimeouts(
  * Returns the smallest recommendation among the actions, of which there may be one for each role.
  * Returns 0 if there is none.
  */
-const least = (
+const minRecommended = (
   actions: AgentDescription["actions"],
   key: "timeout" | "interval",
 ): Millis => {
@@ -191,8 +206,8 @@ const least = (
  * Returns true if the interval is within 10% of the default, because `buildMonitors` slightly
  * offsets the monitors that it adds.
  */
-const isUsual = (interval: Millis): boolean =>
-  Math.abs(interval - USUAL_MONITOR) <= USUAL_MONITOR / 10;
+const isDefaultInterval = (interval: Millis): boolean =>
+  Math.abs(interval - DEFAULT_MONITOR_INTERVAL) <= DEFAULT_MONITOR_INTERVAL / 10;
 
 function checkPromotion(
   path: Path | undefined,
@@ -201,7 +216,7 @@ function checkPromotion(
 ): readonly HostProblem[] {
   const names = [...new Set(actions.map(({ name }) => name))];
   if (path === undefined || names.includes("promote") && names.includes("demote")) return [];
-  return [warning(
+  return [hostWarning(
     path,
     `${id} can never be promoted: its agent ${formatAgentRef(agent)} does not support ` +
       `promote and demote, only ${names.join(", ")}; remove promotable, or use another agent`,
@@ -225,7 +240,7 @@ function checkFencing(
     }];
   }
   return !unfencing && actions.some(({ name, automatic }) => name === "on" && automatic)
-    ? [warning(
+    ? [hostWarning(
       here,
       `Manual unfencing required: hb does not restore a node's access after ${device} has ` +
         "fenced it; set unfencing = true, or run: hb fence NODE --action on",

@@ -3,13 +3,13 @@ import { type ClusterConfig, linkInterface, type NodeName } from "../../model/mo
 import { isInNetwork, parseNetwork } from "../schema/address.ts";
 import type { HostFacts } from "./host.ts";
 
-export type Protocol = "tcp" | "udp";
+export type FirewallProtocol = "tcp" | "udp";
 
 /** A reload or a reboot replaces the runtime rules with the permanent rules. */
-export const SCOPES = ["runtime", "permanent"] as const;
-export type Scope = typeof SCOPES[number];
+export const FIREWALL_SCOPES = ["runtime", "permanent"] as const;
+export type FirewallScope = typeof FIREWALL_SCOPES[number];
 
-export interface Zone {
+export interface FirewallZone {
   readonly name: string;
   readonly interfaces: readonly string[];
   readonly sources: readonly string[];
@@ -19,7 +19,7 @@ export interface Zone {
   readonly ports: readonly string[];
 }
 
-export interface Firewall extends Readonly<Record<Scope, readonly Zone[]>> {
+export interface Firewall extends Readonly<Record<FirewallScope, readonly FirewallZone[]>> {
   readonly defaultZone: string;
 }
 
@@ -28,7 +28,10 @@ export interface ZonePort {
   readonly port: number;
 }
 
-export const commandLine = (scope: Scope, ...options: readonly string[]): readonly string[] => [
+export const firewallCmdLine = (
+  scope: FirewallScope,
+  ...options: readonly string[]
+): readonly string[] => [
   "firewall-cmd",
   ...scope === "permanent" ? ["--permanent"] : [],
   ...options,
@@ -37,17 +40,22 @@ export const commandLine = (scope: Scope, ...options: readonly string[]): readon
 export const portOptions = (
   verb: "add" | "remove",
   { zone, port }: ZonePort,
-  protocol: Protocol = "udp",
+  protocol: FirewallProtocol = "udp",
 ): readonly string[] => [`--zone=${zone}`, `--${verb}-port=${port}/${protocol}`];
 
-const accepts = ({ acceptsAll, ports }: Zone, port: number): boolean =>
+const accepts = ({ acceptsAll, ports }: FirewallZone, port: number): boolean =>
   acceptsAll || ports.some((range) => {
     const [first = 0, last = first] = range.split("-").map(Number);
     return first <= port && port <= last;
   });
 
-export const closedScopes = (firewall: Firewall, { zone, port }: ZonePort): readonly Scope[] =>
-  SCOPES.filter((scope) => !firewall[scope].some((one) => one.name === zone && accepts(one, port)));
+export const closedScopes = (
+  firewall: Firewall,
+  { zone, port }: ZonePort,
+): readonly FirewallScope[] =>
+  FIREWALL_SCOPES.filter((scope) =>
+    !firewall[scope].some((one) => one.name === zone && accepts(one, port))
+  );
 
 /**
  * Returns the zones and ports on which this node receives heartbeats, with the index of each link.

@@ -1,5 +1,5 @@
 /** Checks a configuration against the local host. */
-import { sharePrefix, suggestion } from "../../base/mod.ts";
+import { didYouMean, sharePrefix } from "../../base/mod.ts";
 import {
   isVirtualIp,
   type LinkConfig,
@@ -10,22 +10,22 @@ import {
 } from "../../model/mod.ts";
 import { isIpv6, parseAddress, shortIpv6 } from "../schema/address.ts";
 import { addressWords, vipInterface } from "../schema/vip_params.ts";
-import { explainAgent } from "./agent_files.ts";
-import { type AgentsSay, fitOfAgents } from "./agents.ts";
-import { explainOpenSecret } from "./path_trust.ts";
-import { type Guarded, safetyOfHost } from "./host_safety.ts";
-import { trustOfHost } from "./host_trust.ts";
+import { explainMissingAgent } from "./agent_files.ts";
+import { type AgentDescriptions, checkAgainstAgentMetaData } from "./agents.ts";
+import { explainExposedSecretFile } from "./path_trust.ts";
+import { checkHostPrerequisites, type HostPermissionFacts } from "./host_safety.ts";
+import { checkHostPermissions } from "./host_trust.ts";
 import type { ParsedConfig } from "../parse.ts";
 import { type Problem, ProblemList } from "../toml/problem.ts";
 
 /** Facts about the local host, which the caller collects. */
-export interface HostFacts extends Guarded {
+export interface HostFacts extends HostPermissionFacts {
   /** The host name, as printed by `uname -n`. */
   readonly hostname: string;
   readonly interfaces: readonly InterfaceFacts[];
   readonly keysFile: KeysFileFacts;
   /** The agents' meta-data. Absent if the agents were not queried. */
-  readonly agents?: AgentsSay;
+  readonly agents?: AgentDescriptions;
 }
 
 export interface InterfaceFacts {
@@ -61,16 +61,16 @@ export function checkHost(
   const problems = new ProblemList(file);
   const names = config.nodes.map(({ name }) => name);
   if (!names.includes(node)) {
-    problems.error(locate(["node"]), explainStranger(node, names, facts.hostname));
+    problems.error(locate(["node"]), explainUnlistedNode(node, names, facts.hostname));
   }
   const keysProblem = explainKeysFile(config.keysFile, facts.keysFile);
   if (keysProblem !== null) problems.error(locate(["cluster", "keys"]), keysProblem);
   const isWitness = config.nodes.some((each) => each.name === node && each.witness);
   const resources = isWitness ? [] : config.resources;
   const risks = [
-    ...safetyOfHost(config, node, facts),
-    ...trustOfHost(config, node, facts, file),
-    ...fitOfAgents({ ...config, resources }, node, facts.agents ?? new Map()),
+    ...checkHostPrerequisites(config, node, facts),
+    ...checkHostPermissions(config, node, facts, file),
+    ...checkAgainstAgentMetaData({ ...config, resources }, node, facts.agents ?? new Map()),
   ];
   for (const { severity, path, message } of risks) {
     problems[severity](locate(path), message);
@@ -78,14 +78,14 @@ export function checkHost(
   config.links.forEach((link, index) => checkLink(link, index, node, parsed, facts, problems));
   resources.forEach((resource, index) => {
     const path = ["resource", index];
-    const unreachable = explainVip(resource, node, facts.interfaces);
+    const unreachable = explainMissingVipInterface(resource, node, facts.interfaces);
     if (unreachable !== null) {
       problems.error(
         locate([...path, "params", unreachable.param]),
         `Cannot bring up ${resource.id}: ${unreachable.reason}`,
       );
     }
-    const absent = explainAgent(resource.agent, facts);
+    const absent = explainMissingAgent(resource.agent, facts);
     if (absent !== null) {
       problems.warning(
         locate([...path, "agent"]),
@@ -96,12 +96,12 @@ export function checkHost(
   return problems.inOrder();
 }
 
-function explainStranger(node: string, names: readonly string[], hostname: string): string {
+function explainUnlistedNode(node: string, names: readonly string[], hostname: string): string {
   const called = node === hostname
     ? `this host is called ${node} (uname -n)`
     : `the requested name is ${node}`;
   return `Cannot find this node in the file: ${called}, but the nodes are ${names.join(", ")}; ` +
-    `add it, or select a node with --node${suggestion(node, names)}`;
+    `add it, or select a node with --node${didYouMean(node, names)}`;
 }
 
 /**
@@ -114,7 +114,7 @@ function explainKeysFile(path: string, keys: KeysFileFacts): string | null {
     return `${thing}: there is no such file; create it once with (umask 077; hb keygen > ` +
       `${path}), and copy it to every node`;
   }
-  const why = explainOpenSecret(path, keys.mode, keys.owner) ?? keys.problem;
+  const why = explainExposedSecretFile(path, keys.mode, keys.owner) ?? keys.problem;
   return why === null ? null : `${thing}: ${why}`;
 }
 
@@ -147,30 +147,32 @@ function checkLink(
   }
   if (link.kind === "mcast") return;
   const own = link.addresses[node];
-  if (own === undefined || holds(found, own)) return;
-  const holder = interfaces.find((other) => holds(other, own));
+  if (own === undefined || hasAddress(found, own)) return;
+  const owningInterface = interfaces.find((other) => hasAddress(other, own));
   problems.error(
     locate(["link", index, "addresses", node]),
     `Cannot use address ${own} of ${node}: interface ${found.name} of this host ` +
       `has ${found.addresses.join(", ") || "no address"}` +
-      (holder === undefined ? "" : `; ${own} is on ${holder.name}`) +
-      (holder?.name === LOOPBACK ? '; to follow the routing table, set interface = "lo"' : ""),
+      (owningInterface === undefined ? "" : `; ${own} is on ${owningInterface.name}`) +
+      (owningInterface?.name === LOOPBACK
+        ? '; to follow the routing table, set interface = "lo"'
+        : ""),
   );
 }
 
-const holds = ({ addresses }: InterfaceFacts, address: string): boolean =>
+const hasAddress = ({ addresses }: InterfaceFacts, address: string): boolean =>
   addresses.some((held) => held.split("/")[0] === (isIpv6(address) ? shortIpv6(address) : address));
 
 function explainAbsent(name: string, interfaces: readonly InterfaceFacts[]): string {
   const names = interfaces.map((found) => found.name);
-  return `this host has no interface ${name}; it has ${names.join(", ")}${suggestion(name, names)}`;
+  return `this host has no interface ${name}; it has ${names.join(", ")}${didYouMean(name, names)}`;
 }
 
 /**
  * Returns a problem if a virtual IP has no interface on this host: the named one is missing, or
  * none is in the address's subnet.
  */
-export function explainVip(
+export function explainMissingVipInterface(
   { agent, params }: ResourceConfig,
   node: NodeName,
   interfaces: readonly InterfaceFacts[],

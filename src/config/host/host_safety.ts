@@ -12,19 +12,24 @@ import {
   SENDMAIL,
   type StatusConfig,
 } from "../../model/mod.ts";
-import type { Installed } from "./agent_files.ts";
-import { explainOpenSecret, isOpen, type PathFacts, type Self } from "./path_trust.ts";
+import type { HostFileLookup } from "./agent_files.ts";
+import {
+  explainExposedSecretFile,
+  isReadableByOthers,
+  type PathFacts,
+  type ProcessUser,
+} from "./path_trust.ts";
 import type { Path } from "../toml/tree.ts";
 
 /** The host facts for checking file permissions, here and in `host_trust.ts`. */
-export interface Guarded extends Installed {
+export interface HostPermissionFacts extends HostFileLookup {
   /**
    * Returns each component of a path, from the root directory to the file. The list is empty if the
    * file is missing or was not examined.
    */
   readonly wayTo: (path: string) => readonly PathFacts[];
   /** The user that hb runs as. */
-  readonly self: Self;
+  readonly self: ProcessUser;
 }
 
 export interface HostProblem {
@@ -33,17 +38,17 @@ export interface HostProblem {
   readonly message: string;
 }
 
-export function safetyOfHost(
+export function checkHostPrerequisites(
   config: ClusterConfig,
   node: NodeName,
-  host: Guarded,
+  host: HostPermissionFacts,
 ): readonly HostProblem[] {
   const { fencing: { devices, panic }, watchdog, arbiter, heartbeat } = config;
   return [
     ...devices.flatMap((device, index) => checkDevice(device, index, node, host)),
     ...typeof panic === "string" ? [] : checkPanic(panic, host),
     ...watchdog === null || host.fileExists(watchdog.device) ? [] : [
-      warning(
+      hostWarning(
         ["watchdog", "device"],
         `Watchdog device missing: ${watchdog.device} does not exist; load its driver at ` +
           "boot or, without watchdog hardware, use softdog: echo softdog > " +
@@ -56,17 +61,17 @@ export function safetyOfHost(
     ...config.runs.flatMap(({ name, command: [program = ""] }, index) => {
       const absent = explainProgram(program, host);
       const message = `${name} cannot run on this host: ${absent}`;
-      return absent === null ? [] : [warning(["run", index, "command"], message)];
+      return absent === null ? [] : [hostWarning(["run", index, "command"], message)];
     }),
     ...config.notifyScripts.flatMap(({ command: [program = ""], nodes }, index) => {
       const absent = nodes.length === 0 || nodes.includes(node)
         ? explainProgram(program, host)
         : null;
       const message = `Notify script cannot run on this host: ${absent}`;
-      return absent === null ? [] : [warning(["notify", index, "command"], message)];
+      return absent === null ? [] : [hostWarning(["notify", index, "command"], message)];
     }),
     ...config.alerts.flatMap(({ name, mail }, index) =>
-      mail === null || host.fileExists(SENDMAIL) ? [] : [warning(
+      mail === null || host.fileExists(SENDMAIL) ? [] : [hostWarning(
         ["alert", index, "mail"],
         `Alert ${name} cannot send mail from this host: ${SENDMAIL} does not exist; ` +
           "install a mail server such as postfix",
@@ -79,11 +84,11 @@ function checkDevice(
   { name, agent, from }: FenceDeviceConfig,
   index: number,
   node: NodeName,
-  host: Guarded,
+  host: HostPermissionFacts,
 ): readonly HostProblem[] {
   const absent = from.includes(node) ? explainAbsent(agent, host) : null;
   return absent === null ? [] : [
-    warning(
+    hostWarning(
       ["fence", index, "agent"],
       `Fence device ${name} cannot be used on this host: ${absent}`,
     ),
@@ -96,7 +101,7 @@ const GLUE = ["/usr/lib", "/usr/lib64"].map((folder) => `${folder}/stonith/plugi
  * Returns the path of the program that a fence device runs on this host. Null if the device runs no
  * program or the program is missing.
  */
-export function fenceProgram(agent: FenceAgentRef, host: Installed): string | null {
+export function fenceProgram(agent: FenceAgentRef, host: HostFileLookup): string | null {
   switch (agent.kind) {
     case "fence":
       return host.commandPath(agent.name);
@@ -113,7 +118,7 @@ export function fenceProgram(agent: FenceAgentRef, host: Installed): string | nu
 }
 
 /** Returns the reason why this host cannot run the device's agent, or null if it can. */
-function explainAbsent(agent: FenceAgentRef, host: Installed): string | null {
+function explainAbsent(agent: FenceAgentRef, host: HostFileLookup): string | null {
   if (agent.kind === "manual" || agent.kind === "watchdog") return null;
   if (agent.kind === "command") return explainProgram(agent.command[0] ?? "", host);
   if (fenceProgram(agent, host) !== null) return null;
@@ -127,27 +132,27 @@ function explainAbsent(agent: FenceAgentRef, host: Installed): string | null {
 }
 
 /** Resolves a program that the configuration names to its path, or to null if it does not exist. */
-export const programPath = (program: string, host: Installed): string | null => {
+export const programPath = (program: string, host: HostFileLookup): string | null => {
   if (!program.includes("/")) return host.commandPath(program);
   return host.fileExists(program) ? program : null;
 };
 
-const explainProgram = (program: string, host: Installed): string | null =>
+const explainProgram = (program: string, host: HostFileLookup): string | null =>
   programPath(program, host) === null
     ? `cannot find ${program}; copy it to this host, or correct the name`
     : null;
 
-function checkPanic(panic: readonly string[], host: Guarded): readonly HostProblem[] {
+function checkPanic(panic: readonly string[], host: HostPermissionFacts): readonly HostProblem[] {
   const absent = explainProgram(panic[0] ?? "", host);
   return absent === null ? [] : [
-    warning(
+    hostWarning(
       ["fencing", "panic", 0],
       `Panic command missing, so this host cannot fence itself: ${absent}`,
     ),
   ];
 }
 
-function checkArbiter(arbiter: ArbiterConfig, host: Guarded): readonly HostProblem[] {
+function checkArbiter(arbiter: ArbiterConfig, host: HostPermissionFacts): readonly HostProblem[] {
   const { passwordFile, caFile, certFile, keyFile } = arbiter;
   const files = {
     password_file: passwordFile,
@@ -163,13 +168,16 @@ function checkArbiter(arbiter: ArbiterConfig, host: Guarded): readonly HostProbl
       return [{ severity: "error", path, message }];
     }
     const isSecret = key === "password_file" || key === "key_file";
-    return isSecret && isOpen(host.wayTo(file), host.self)
-      ? [warning(path, `Non-root users can read ${file}: chmod 600 ${file}`)]
+    return isSecret && isReadableByOthers(host.wayTo(file), host.self)
+      ? [hostWarning(path, `Non-root users can read ${file}: chmod 600 ${file}`)]
       : [];
   });
 }
 
-function checkStatus({ tls, tokenFile }: StatusConfig, host: Guarded): readonly HostProblem[] {
+function checkStatus(
+  { tls, tokenFile }: StatusConfig,
+  host: HostPermissionFacts,
+): readonly HostProblem[] {
   const files = [
     ...tls === undefined ? [] : [["tls", tls.certificate], ["tls", tls.key]] as const,
     ...tokenFile === undefined ? [] : [["token_file", tokenFile]] as const,
@@ -180,13 +188,13 @@ function checkStatus({ tls, tokenFile }: StatusConfig, host: Guarded): readonly 
     const why = !host.fileExists(file)
       ? "there is no such file; copy it to this host"
       : key === "token_file"
-      ? explainOpenSecret(file, found?.mode ?? null, found?.uid ?? null)
+      ? explainExposedSecretFile(file, found?.mode ?? null, found?.uid ?? null)
       : null;
     if (why !== null) {
       return [{ severity: "error", path, message: `Cannot use ${file} in [status]: ${why}` }];
     }
-    return file === tls?.key && isOpen(host.wayTo(file), host.self)
-      ? [warning(path, `Non-root users can read ${file}: chmod 600 ${file}`)]
+    return file === tls?.key && isReadableByOthers(host.wayTo(file), host.self)
+      ? [hostWarning(path, `Non-root users can read ${file}: chmod 600 ${file}`)]
       : [];
   });
 }
@@ -195,17 +203,20 @@ function checkStatus({ tls, tokenFile }: StatusConfig, host: Guarded): readonly 
  * Rejects an authkeys file that is missing or that other users can read, as Heartbeat does
  * (authkeys(5)).
  */
-function checkAuthkeys({ authkeys }: HeartbeatConfig, host: Guarded): readonly HostProblem[] {
+function checkAuthkeys(
+  { authkeys }: HeartbeatConfig,
+  host: HostPermissionFacts,
+): readonly HostProblem[] {
   const why = !host.fileExists(authkeys)
     ? "there is no such file; copy it from a node that runs Heartbeat"
-    : isOpen(host.wayTo(authkeys), host.self)
+    : isReadableByOthers(host.wayTo(authkeys), host.self)
     ? `non-root users can read it; chmod 600 ${authkeys}`
     : null;
   const message = `Cannot use authkeys = "${authkeys}": ${why}`;
   return why === null ? [] : [{ severity: "error", path: ["compat", "authkeys"], message }];
 }
 
-export const warning = (path: Path, message: string): HostProblem => ({
+export const hostWarning = (path: Path, message: string): HostProblem => ({
   severity: "warning",
   path,
   message,

@@ -11,30 +11,35 @@ import {
 import { agentPath } from "./agent_files.ts";
 import {
   fenceProgram,
-  type Guarded,
+  type HostPermissionFacts,
   type HostProblem,
+  hostWarning,
   programPath,
-  warning,
 } from "./host_safety.ts";
-import { explainDistrust, isOpen } from "./path_trust.ts";
+import { explainUntrustedPath, isReadableByOthers } from "./path_trust.ts";
 import type { Path } from "../toml/tree.ts";
 
 /** @param file the path of the configuration file. */
-export function trustOfHost(
+export function checkHostPermissions(
   config: ClusterConfig,
   node: NodeName,
-  host: Guarded,
+  host: HostPermissionFacts,
   file: string,
 ): readonly HostProblem[] {
   const { fencing: { devices, panic }, arbiter, keysFile } = config;
   const isWitness = config.nodes.some((each) => each.name === node && each.witness);
   const resources = isWitness ? [] : config.resources;
   return [
-    ...distrust([], "this file", file, host),
-    ...distrust(["cluster", "keys"], "the directory of the keys file", folderOf(keysFile), host),
+    ...warnIfModifiable([], "this file", file, host),
+    ...warnIfModifiable(
+      ["cluster", "keys"],
+      "the directory of the keys file",
+      folderOf(keysFile),
+      host,
+    ),
     ...checkAgents(resources, host),
     ...resources.flatMap(({ id, preflight: [program] = [] }, index) =>
-      program === undefined ? [] : distrust(
+      program === undefined ? [] : warnIfModifiable(
         ["resource", index, "preflight"],
         `the preflight command of ${id}`,
         programPath(program, host),
@@ -44,7 +49,7 @@ export function trustOfHost(
     ...resources.flatMap((resource, index) => trustOfCheck(resource, index, host, file)),
     ...devices.flatMap(({ name, agent, from }, index) =>
       from.includes(node)
-        ? distrust(
+        ? warnIfModifiable(
           ["fence", index, "agent"],
           `the agent of fence device ${name}`,
           fenceProgram(agent, host),
@@ -53,11 +58,11 @@ export function trustOfHost(
         : []
     ),
     ...config.alerts.flatMap(({ name, command }, index) =>
-      distrust(["alert", index, "command"], `the command of alert ${name}`, command, host)
+      warnIfModifiable(["alert", index, "command"], `the command of alert ${name}`, command, host)
     ),
     ...config.notifyScripts.flatMap(({ command: [program = ""], user }, index) =>
       (user ?? "root") === "root"
-        ? distrust(
+        ? warnIfModifiable(
           ["notify", index, "command"],
           "a notify script",
           programPath(program, host),
@@ -67,11 +72,16 @@ export function trustOfHost(
     ),
     ...config.runs.flatMap(({ name, command: [program = ""], user }, index) =>
       user === "root"
-        ? distrust(["run", index, "command"], `the command of [[run]] ${name}`, program, host)
+        ? warnIfModifiable(
+          ["run", index, "command"],
+          `the command of [[run]] ${name}`,
+          program,
+          host,
+        )
         : []
     ),
     ...openWebhooks(config, host, file),
-    ...typeof panic === "string" ? [] : distrust(
+    ...typeof panic === "string" ? [] : warnIfModifiable(
       ["fencing", "panic", 0],
       "the panic command",
       programPath(panic[0] ?? "", host),
@@ -80,7 +90,7 @@ export function trustOfHost(
     ...arbiter === null
       ? []
       : FILES.flatMap(([key, property]) =>
-        distrust(["arbiter", key], key, arbiter[property], host)
+        warnIfModifiable(["arbiter", key], key, arbiter[property], host)
       ),
     ...openSecrets(config, node, host, file),
   ];
@@ -96,21 +106,21 @@ const FILES = [
 /** Checks each agent once, and reports at the first resource that uses it. */
 function checkAgents(
   resources: readonly ResourceConfig[],
-  host: Guarded,
+  host: HostPermissionFacts,
 ): readonly HostProblem[] {
   const seen = new Set<string>();
   return resources.flatMap(({ agent }, index) => {
     const name = formatAgentRef(agent);
     if (seen.has(name)) return [];
     seen.add(name);
-    return distrust(["resource", index, "agent"], name, agentPath(agent, host), host);
+    return warnIfModifiable(["resource", index, "agent"], name, agentPath(agent, host), host);
   });
 }
 
 function trustOfCheck(
   { id, check }: ResourceConfig,
   index: number,
-  host: Guarded,
+  host: HostPermissionFacts,
   file: string,
 ): readonly HostProblem[] {
   if (check === undefined) return [];
@@ -120,21 +130,26 @@ function trustOfCheck(
   const hasSecrets = Object.keys(headers).length > 0 ||
     secretsAmong({ http, words: command.join(" ") }).length > 0;
   return [
-    ...distrust([...path, "command"], `the check command of ${id}`, program, host),
-    ...hasSecrets && isOpen(host.wayTo(file), host.self)
-      ? [warning(path, `Non-root users can read secrets in the check of ${id}: chmod 600 ${file}`)]
+    ...warnIfModifiable([...path, "command"], `the check command of ${id}`, program, host),
+    ...hasSecrets && isReadableByOthers(host.wayTo(file), host.self)
+      ? [
+        hostWarning(
+          path,
+          `Non-root users can read secrets in the check of ${id}: chmod 600 ${file}`,
+        ),
+      ]
       : [],
   ];
 }
 
-function distrust(
+function warnIfModifiable(
   path: Path,
   what: string,
   file: string | null,
-  { wayTo, self }: Guarded,
+  { wayTo, self }: HostPermissionFacts,
 ): readonly HostProblem[] {
-  const why = file === null ? null : explainDistrust(wayTo(file), self);
-  return why === null ? [] : [warning(path, `Non-root users can modify ${what}: ${why}`)];
+  const why = file === null ? null : explainUntrustedPath(wayTo(file), self);
+  return why === null ? [] : [hostWarning(path, `Non-root users can modify ${what}: ${why}`)];
 }
 
 const folderOf = (path: string): string => path.replace(/\/[^/]*$/, "") || "/";
@@ -146,13 +161,13 @@ const folderOf = (path: string): string => path.replace(/\/[^/]*$/, "") || "/";
 function openSecrets(
   { resources, fencing: { devices } }: ClusterConfig,
   node: NodeName,
-  { wayTo, self }: Guarded,
+  { wayTo, self }: HostPermissionFacts,
   file: string,
 ): readonly HostProblem[] {
-  if (!isOpen(wayTo(file), self)) return [];
-  const told = (table: string, index: number, name: string, params: Params, hint = "") =>
+  if (!isReadableByOthers(wayTo(file), self)) return [];
+  const warnOfSecret = (table: string, index: number, name: string, params: Params, hint = "") =>
     secretParams(params).slice(0, 1).map((param) =>
-      warning(
+      hostWarning(
         [table, index, "params", param],
         `Non-root users can read ${param} of ${name}: chmod 600 ${file}` +
           (/^pass(wd|word)$/.test(param) && hint !== ""
@@ -161,10 +176,10 @@ function openSecrets(
       )
     );
   return [
-    ...resources.flatMap(({ id, params }, index) => told("resource", index, id, params)),
+    ...resources.flatMap(({ id, params }, index) => warnOfSecret("resource", index, id, params)),
     ...devices.flatMap(({ name, agent, from, params }, index) =>
       from.includes(node)
-        ? told(
+        ? warnOfSecret(
           "fence",
           index,
           name,
@@ -181,13 +196,13 @@ function openSecrets(
  */
 const openWebhooks = (
   { alerts }: ClusterConfig,
-  { wayTo, self }: Guarded,
+  { wayTo, self }: HostPermissionFacts,
   file: string,
 ): readonly HostProblem[] =>
-  !isOpen(wayTo(file), self)
+  !isReadableByOthers(wayTo(file), self)
     ? []
     : alerts.flatMap(({ name, webhook }, index) =>
-      webhook === null ? [] : [warning(
+      webhook === null ? [] : [hostWarning(
         ["alert", index, "webhook"],
         `Non-root users can read the webhook of ${name}: chmod 600 ${file}`,
       )]

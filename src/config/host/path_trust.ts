@@ -14,7 +14,7 @@ export interface PathFacts {
 }
 
 /** The user that hb runs as. Files owned by this user or by root are trusted. */
-export interface Self {
+export interface ProcessUser {
   readonly uid: number;
   readonly gid: number;
 }
@@ -26,7 +26,7 @@ const STICKY = 0o1000;
  * user can.
  * @param way the path components from the root directory to the file, with symbolic links followed.
  */
-export function explainDistrust(way: readonly PathFacts[], self: Self): string | null {
+export function explainUntrustedPath(way: readonly PathFacts[], self: ProcessUser): string | null {
   for (const each of way) {
     const why = explainOne(each, self);
     if (why !== null) return why;
@@ -34,7 +34,7 @@ export function explainDistrust(way: readonly PathFacts[], self: Self): string |
   return null;
 }
 
-function explainOne({ path, mode, uid, gid }: PathFacts, self: Self): string | null {
+function explainOne({ path, mode, uid, gid }: PathFacts, self: ProcessUser): string | null {
   if (uid !== null && uid !== 0 && uid !== self.uid) {
     return `${path} belongs to user ${uid}; chown root ${path}`;
   }
@@ -48,19 +48,19 @@ function explainOne({ path, mode, uid, gid }: PathFacts, self: Self): string | n
 }
 
 /** Returns true if a user other than root or hb's own can read the file at the end of `way`. */
-export function isOpen(way: readonly PathFacts[], self: Self): boolean {
+export function isReadableByOthers(way: readonly PathFacts[], self: ProcessUser): boolean {
   const { mode, gid } = way.at(-1) ?? { mode: 0, gid: null };
   return (mode & 0o004) !== 0 || ((mode & 0o040) !== 0 && isForeignGroup(gid, self));
 }
 
-const isForeignGroup = (gid: number | null, self: Self): boolean =>
+const isForeignGroup = (gid: number | null, self: ProcessUser): boolean =>
   gid !== null && gid !== 0 && gid !== self.gid;
 
 /**
  * Returns the reason why a file is unsafe for a secret, or null if only root can read it.
  * @param mode null if unknown.
  */
-export function explainOpenSecret(
+export function explainExposedSecretFile(
   path: string,
   mode: number | null,
   owner: number | null,

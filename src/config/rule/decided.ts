@@ -2,7 +2,7 @@
 import type { Rule } from "../../model/mod.ts";
 
 /** Returns whether the rule matches the node, or null if that depends on attributes or the time. */
-export function decidedFor(rule: Rule, node: string): boolean | null {
+export function evaluateRuleStatically(rule: Rule, node: string): boolean | null {
   switch (rule.kind) {
     case "all":
       return combine(rule.of, node, false);
@@ -29,7 +29,7 @@ export function decidedFor(rule: Rule, node: string): boolean | null {
  * "and", true for "or".
  */
 function combine(rules: readonly Rule[], node: string, decisive: boolean): boolean | null {
-  const each = rules.map((rule) => decidedFor(rule, node));
+  const each = rules.map((rule) => evaluateRuleStatically(rule, node));
   if (each.includes(decisive)) return decisive;
   return each.includes(null) ? null : !decisive;
 }

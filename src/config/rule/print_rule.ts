@@ -2,7 +2,7 @@
 import { assert } from "../../base/mod.ts";
 import type { AttributeRule, DateRule, Rule } from "../../model/mod.ts";
 import { printDate } from "./rule_dates.ts";
-import { RULE_WORDS } from "./rule_text.ts";
+import { RULE_KEYWORDS } from "./rule_text.ts";
 
 export function printRule(rule: Rule): string {
   switch (rule.kind) {
@@ -48,6 +48,6 @@ function printDateRule({ operation, start = 0, end = 0, spec = {} }: DateRule): 
 
 /** Quotes the text if the parser could mistake it for a keyword or other syntax. */
 const word = (text: string): string =>
-  /^[^\s()"'\\]+$/.test(text) && !RULE_WORDS.includes(text) && !/^(param|meta):/.test(text)
+  /^[^\s()"'\\]+$/.test(text) && !RULE_KEYWORDS.includes(text) && !/^(param|meta):/.test(text)
     ? text
     : `'${text.replaceAll(/['\\]/g, "\\$&")}'`;

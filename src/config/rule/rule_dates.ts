@@ -17,7 +17,7 @@ export const DATE_UNITS: Readonly<Record<string, readonly [low: number, high: nu
 export const isDateUnit = (word: string): boolean => Object.hasOwn(DATE_UNITS, word);
 
 /** Returns the reason why `range` is invalid for `unit`, or null if it is valid. */
-export function explainRange(unit: string, range: string): string | null {
+export function explainInvalidDateRange(unit: string, range: string): string | null {
   const [low, high] = DATE_UNITS[unit] ?? [0, 0];
   const [, from, to = from] = /^(\d{1,4})(?:-(\d{1,4}))?$/.exec(range) ?? [];
   if (from === undefined || to === undefined) {

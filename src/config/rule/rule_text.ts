@@ -10,11 +10,11 @@
  *
  * A quoted token is never a keyword. A syntax error is reported with its offset.
  */
-import { ok, refuse, type Result, suggestion } from "../../base/mod.ts";
+import { didYouMean, ok, refuse, type Result } from "../../base/mod.ts";
 import type { AttributeRule, DateRule, Rule } from "../../model/mod.ts";
-import { DATE_UNITS, explainRange, isDateUnit, parseDate } from "./rule_dates.ts";
+import { DATE_UNITS, explainInvalidDateRange, isDateUnit, parseDate } from "./rule_dates.ts";
 
-export interface RuleFault {
+export interface RuleSyntaxError {
   /** The zero-based offset of the error in the rule's text. */
   readonly offset: number;
   /** A clause that completes the message "Cannot use this rule: …". */
@@ -25,7 +25,7 @@ const COMPARISONS = ["lt", "gt", "lte", "gte", "eq", "ne"] as const;
 const TYPES = ["string", "integer", "number", "version"] as const;
 
 /** The keywords, which must be quoted to serve as an attribute name or a value. */
-export const RULE_WORDS: readonly string[] = [
+export const RULE_KEYWORDS: readonly string[] = [
   "and",
   "or",
   "not",
@@ -36,7 +36,7 @@ export const RULE_WORDS: readonly string[] = [
 ];
 
 /** Maps operators from other languages to the keywords that error messages suggest instead. */
-const MEANT: ReadonlyMap<string, string> = new Map(Object.entries({
+const FOREIGN_OPERATORS: ReadonlyMap<string, string> = new Map(Object.entries({
   "=": "eq",
   "==": "eq",
   "!=": "ne",
@@ -50,9 +50,9 @@ const MEANT: ReadonlyMap<string, string> = new Map(Object.entries({
 }));
 
 /** The maximum nesting depth of parentheses. */
-const DEEPEST = 20;
+const MAX_DEPTH = 20;
 
-export function parseRule(text: string): Result<Rule, RuleFault> {
+export function parseRule(text: string): Result<Rule, RuleSyntaxError> {
   const words = splitRule(text);
   if (!words.ok) return words;
   const parser = new RuleParser(words.value, text.length);
@@ -66,19 +66,19 @@ export function parseRule(text: string): Result<Rule, RuleFault> {
 
 /** Unwinds the recursive parser after a syntax error. `parseRule` always catches it. */
 class Fault extends Error {
-  constructor(readonly told: RuleFault) {
+  constructor(readonly told: RuleSyntaxError) {
     super(told.reason);
   }
 }
 
 class RuleParser {
-  readonly #words: readonly RuleWord[];
+  readonly #tokens: readonly RuleToken[];
   readonly #end: number;
   #next = 0;
   #depth = 0;
 
-  constructor(words: readonly RuleWord[], end: number) {
-    this.#words = words;
+  constructor(words: readonly RuleToken[], end: number) {
+    this.#tokens = words;
     this.#end = end;
   }
 
@@ -112,7 +112,9 @@ class RuleParser {
     if (isDateUnit(word.text)) {
       return this.#comparisonFollows() ? this.#comparison(word) : this.#spec(word);
     }
-    if (RULE_WORDS.includes(word.text) || MEANT.has(word.text) || word.text === ")") {
+    if (
+      RULE_KEYWORDS.includes(word.text) || FOREIGN_OPERATORS.has(word.text) || word.text === ")"
+    ) {
       const advice = word.text === "not" || word.text === "!"
         ? '"not" is not supported; use the opposite operator: not_defined for defined, ne ' +
           "for eq, gte for lt"
@@ -122,15 +124,15 @@ class RuleParser {
     return this.#comparison(word);
   }
 
-  #bracket(open: RuleWord): Rule {
-    if (++this.#depth > DEEPEST) this.#fail(open, "parentheses are nested too deeply");
+  #bracket(open: RuleToken): Rule {
+    if (++this.#depth > MAX_DEPTH) this.#fail(open, "parentheses are nested too deeply");
     const rule = this.#any();
     if (!this.#takes(")")) this.#fail(this.#peek() ?? open, 'a parenthesis is not closed; add ")"');
     this.#depth--;
     return rule;
   }
 
-  #comparison({ text: attribute }: RuleWord): AttributeRule {
+  #comparison({ text: attribute }: RuleToken): AttributeRule {
     const word = this.#take(`a comparison operator (${COMPARISONS.join(", ")})`);
     const [first = "", second] = word.text.split(":");
     const operation = COMPARISONS.find((known) => known === (second ?? first));
@@ -188,12 +190,12 @@ class RuleParser {
     );
   }
 
-  #spec(first: RuleWord): DateRule {
+  #spec(first: RuleToken): DateRule {
     const spec: Record<string, string> = {};
-    let unit: RuleWord = first;
+    let unit: RuleToken = first;
     while (true) {
       const range = this.#take(`a range, e.g. ${unit.text} ${DATE_UNITS[unit.text]?.join("-")}`);
-      const reason = explainRange(unit.text, range.text);
+      const reason = explainInvalidDateRange(unit.text, range.text);
       if (reason !== null) this.#fail(range, reason);
       if (spec[unit.text] !== undefined) this.#fail(unit, `${unit.text} is specified twice`);
       spec[unit.text] = range.text;
@@ -213,8 +215,8 @@ class RuleParser {
     return COMPARISONS.some((known) => known === operation);
   }
 
-  #peek(): RuleWord | null {
-    return this.#words[this.#next] ?? null;
+  #peek(): RuleToken | null {
+    return this.#tokens[this.#next] ?? null;
   }
 
   #takes(text: string): boolean {
@@ -224,29 +226,29 @@ class RuleParser {
     return true;
   }
 
-  #take(expected: string): RuleWord {
+  #take(expected: string): RuleToken {
     const word = this.#peek();
     if (word === null) this.#fail(null, `the rule is incomplete; expected ${expected}`);
     this.#next++;
     return word;
   }
 
-  #hint(word: RuleWord): string {
+  #hint(word: RuleToken): string {
     const meant = this.#meant(word);
     if (meant !== "") return meant.slice(2);
-    return word.text === "(" || RULE_WORDS.includes(word.text)
+    return word.text === "(" || RULE_KEYWORDS.includes(word.text)
       ? 'write "and" or "or" before it'
       : "quote a value that contains spaces";
   }
 
-  #meant({ text }: RuleWord): string {
-    const meant = MEANT.get(text);
+  #meant({ text }: RuleToken): string {
+    const meant = FOREIGN_OPERATORS.get(text);
     return meant === undefined
-      ? suggestion(text, ["and", "or", "lt", "gt", "in"])
+      ? didYouMean(text, ["and", "or", "lt", "gt", "in"])
       : `; write ${meant}`;
   }
 
-  #fail(at: RuleWord | null, reason: string): never {
+  #fail(at: RuleToken | null, reason: string): never {
     throw new Fault({ offset: at?.at ?? this.#end, reason });
   }
 }
@@ -254,17 +256,17 @@ class RuleParser {
 const isJoint = (text: string): boolean => text === "and" || text === "or";
 
 function explainComparison(text: string): string {
-  const meant = MEANT.get(text);
+  const meant = FOREIGN_OPERATORS.get(text);
   if (meant !== undefined) return `"${text}" is not a comparison operator; write ${meant}`;
   const [type = "", operation] = text.split(":");
   const isType = operation === undefined || TYPES.some((known) => known === type);
   return isType
     ? `"${text}" is not a comparison operator ` +
-      `(${COMPARISONS.join(", ")})${suggestion(operation ?? type, COMPARISONS)}`
-    : `"${type}" is not a type (${TYPES.join(", ")})${suggestion(type, TYPES)}`;
+      `(${COMPARISONS.join(", ")})${didYouMean(operation ?? type, COMPARISONS)}`
+    : `"${type}" is not a type (${TYPES.join(", ")})${didYouMean(type, TYPES)}`;
 }
 
-export interface RuleWord {
+export interface RuleToken {
   readonly text: string;
   /** The token's zero-based offset in the rule. */
   readonly at: number;
@@ -277,8 +279,8 @@ const BARE = /[^\s()"']+/y;
  * Splits a rule into tokens. Each parenthesis is a token, and inside quotes a backslash escapes the
  * next character.
  */
-function splitRule(text: string): Result<readonly RuleWord[], RuleFault> {
-  const words: RuleWord[] = [];
+function splitRule(text: string): Result<readonly RuleToken[], RuleSyntaxError> {
+  const words: RuleToken[] = [];
   for (let at = 0; at < text.length;) {
     const character = text[at] ?? "";
     if (/\s/.test(character)) at++;

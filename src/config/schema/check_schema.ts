@@ -1,21 +1,21 @@
 /** The keys of a resource's health check. */
 import { checkEndpoint } from "../../model/mod.ts";
 import { locateIn } from "../toml/tree.ts";
-import { commandWord, hostName, path } from "./cluster_values.ts";
+import { absolutePath, commandWord, hostName } from "./cluster_values.ts";
 import {
   type Decoded,
-  formed,
   list,
   optional,
-  type Reader,
   record,
   sensitive,
   table,
+  type ValueReader,
+  withForm,
+  withWriter,
   writeTable,
-  writtenBy,
 } from "./decode.ts";
 import { explainHeaderName, headerValue, userName, webhook } from "./outside_values.ts";
-import { choice, text, time, whole } from "./values.ts";
+import { choice, text, time, wholeNumber } from "./values.ts";
 
 const hostAndPort = text(
   (tcp) =>
@@ -26,8 +26,8 @@ const hostAndPort = text(
   "127.0.0.1:5432",
 );
 
-const statusCode = whole(200, 599);
-const statusCodes: Reader<readonly (number | undefined)[]> = formed(
+const statusCode = wholeNumber(200, 599);
+const statusCodes: ValueReader<readonly (number | undefined)[]> = withForm(
   (tree, reading) =>
     tree.kind === "array" ? list(statusCode)(tree, reading) : [statusCode(tree, reading)],
   { is: "HTTP status code, or a list of them", example: 200 },
@@ -43,7 +43,7 @@ export const CHECK = {
   http: sensitive(
     "url",
     optional(
-      formed(webhook, { example: "http://127.0.0.1/" }),
+      withForm(webhook, { example: "http://127.0.0.1/" }),
       null,
       "The URL for a GET request. hb uses no proxy and does not follow redirects.",
     ),
@@ -52,13 +52,13 @@ export const CHECK = {
   command: sensitive(
     "command",
     optional(
-      list(formed(commandWord, { example: "/usr/bin/pg_isready" })),
+      list(withForm(commandWord, { example: "/usr/bin/pg_isready" })),
       null,
       "A program and its arguments, run without a shell. The check passes on exit status 0.",
     ),
   ),
   user: optional(
-    formed(userName, { example: "postgres" }),
+    withForm(userName, { example: "postgres" }),
     null,
     "The command runs as this user.",
     "root",
@@ -74,7 +74,7 @@ export const CHECK = {
   headers: sensitive(
     "secret",
     optional(
-      formed(
+      withForm(
         record(
           headerValue,
           (key) =>
@@ -87,7 +87,7 @@ export const CHECK = {
     ),
   ),
   ca_file: optional(
-    formed(path, { example: "/etc/pki/tls/certs/internal-ca.pem" }),
+    withForm(absolutePath, { example: "/etc/pki/tls/certs/internal-ca.pem" }),
     null,
     "The PEM file with the CA certificate that verifies an HTTPS server.",
     "the system's trusted CAs",
@@ -105,18 +105,18 @@ export const CHECK = {
     "the resource's monitor interval, or 10s without a monitor",
   ),
   timeout: optional(
-    formed(time("50ms", "1h"), { example: "2s" }),
+    withForm(time("50ms", "1h"), { example: "2s" }),
     null,
     "An attempt fails if it takes longer than this.",
     "the interval, but from 1s to 5s",
   ),
   rise: optional(
-    whole(1, 100),
+    wholeNumber(1, 100),
     1,
     "The number of consecutive passes that complete a start or end a failure.",
   ),
   fall: optional(
-    whole(1, 100),
+    wholeNumber(1, 100),
     2,
     "The number of consecutive failed attempts after which the resource has failed.",
   ),
@@ -127,7 +127,7 @@ export type CheckDraft = Decoded<typeof CHECK>;
 const readKeys = table(CHECK, "check");
 const EXAMPLE = 'check = { http = "http://127.0.0.1/" }';
 
-export const healthCheck: Reader<CheckDraft> = writtenBy(
+export const healthCheck: ValueReader<CheckDraft> = withWriter(
   (check) => writeTable(CHECK, check),
   (tree, reading) => {
     if (tree.kind === "unreadable") return undefined;

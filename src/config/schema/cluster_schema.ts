@@ -3,34 +3,34 @@ import { DEFAULT_OPTIONS, INFINITY } from "../../model/mod.ts";
 import { COLOCATION, LOCATION, ORDER } from "./constraint_schema.ts";
 import { explainAttributeName } from "./constraint_values.ts";
 import {
+  arrayOfTables,
   type Decoded,
-  type Form,
-  formed,
   list,
   optional,
   optionalRecord,
   record,
   required,
   table,
-  tables,
+  type ValueForm,
   withDefaults,
+  withForm,
   writeTable,
 } from "./decode.ts";
 import { FENCE, FENCING, WATCHDOG } from "./fence_schema.ts";
-import { baud, DEFAULT_GROUP, linkAddress, multicastGroup } from "./link_values.ts";
+import { baudRate, DEFAULT_MULTICAST_GROUP, linkAddress, multicastGroup } from "./link_values.ts";
 import { NOTIFY } from "./notify_schema.ts";
 import { ALERT, ARBITER, COMPAT, PING, RUN } from "./outside_schema.ts";
 import { CLONE, DEFAULTS, GROUP, RESOURCE, TAG, TEMPLATE, UTILIZATION } from "./resource_schema.ts";
-import { boolean, choice, score, time, whole } from "./values.ts";
+import { boolean, choice, score, time, wholeNumber } from "./values.ts";
 import {
+  absolutePath,
+  agentParam,
   hostName,
   interfaceName,
-  listen,
-  name,
-  network,
-  nodeNamed,
-  param,
-  path,
+  listenAddress,
+  networkAddress,
+  nodeReference,
+  objectName,
 } from "./cluster_values.ts";
 
 const NODE_HEALTH = {
@@ -65,7 +65,7 @@ const NODE_HEALTH = {
 };
 
 /** The minimum and maximum of each heartbeat timer. */
-export const CLUSTER_TIMES = {
+export const CLUSTER_TIME_RANGES = {
   keepalive: ["10ms", "1m"],
   deadtime: ["50ms", "1h"],
   warntime: ["20ms", "1h"],
@@ -74,35 +74,39 @@ export const CLUSTER_TIMES = {
 
 export const CLUSTER = {
   name: required(
-    name,
+    objectName,
     'name = "web"',
     "The cluster name. Nodes ignore messages from clusters with a different name.",
   ),
   keepalive: optional(
-    time(...CLUSTER_TIMES.keepalive),
+    time(...CLUSTER_TIME_RANGES.keepalive),
     1000,
     "The interval between heartbeats. It must be at most a third of deadtime.",
   ),
   deadtime: optional(
-    time(...CLUSTER_TIMES.deadtime),
+    time(...CLUSTER_TIME_RANGES.deadtime),
     10_000,
     "A node is declared dead, and failover begins, after this long without a heartbeat.",
   ),
   warntime: optional(
-    formed(time(...CLUSTER_TIMES.warntime), { example: "2s" }),
+    withForm(time(...CLUSTER_TIME_RANGES.warntime), { example: "2s" }),
     null,
     "hb logs a warning after this long without a heartbeat from a node. It must be between " +
       "keepalive and deadtime.",
     "half of deadtime",
   ),
   initdead: optional(
-    formed(time(...CLUSTER_TIMES.initdead), { example: "30s" }),
+    withForm(time(...CLUSTER_TIME_RANGES.initdead), { example: "30s" }),
     null,
     "Replaces deadtime when hb starts, so that the other nodes have time to boot. It must " +
       "be at least deadtime.",
     "twice deadtime, but at least 12s",
   ),
-  udpport: optional(whole(1, 65535), 694, "The UDP port for links that do not set their own port."),
+  udpport: optional(
+    wholeNumber(1, 65535),
+    694,
+    "The UDP port for links that do not set their own port.",
+  ),
   auto_failback: optional(
     boolean,
     false,
@@ -110,7 +114,7 @@ export const CLUSTER = {
       "outweighs the preference. If false, they stay on their current node.",
   ),
   failback_delay: optional(
-    formed(time("1s", "24h"), { example: "5m" }),
+    withForm(time("1s", "24h"), { example: "5m" }),
     null,
     "With auto_failback, a running resource moves to a better node only after the nodes have been " +
       "stable for this long. A node that joins or leaves restarts the delay, and so does a change " +
@@ -125,7 +129,7 @@ export const CLUSTER = {
       "failure_timeout, as Pacemaker does.",
   ),
   keys: optional(
-    path,
+    absolutePath,
     "/etc/hb/keys",
     "The file with the shared keys that sign cluster messages. Create it with `hb keygen`.",
   ),
@@ -154,7 +158,7 @@ export const CLUSTER = {
 };
 
 /** Further keys of [cluster], which correspond to Pacemaker's cluster options. */
-export const OPTIONS = {
+export const CLUSTER_OPTIONS = {
   symmetric_cluster: optional(
     boolean,
     DEFAULT_OPTIONS.symmetric,
@@ -200,13 +204,13 @@ export const OPTIONS = {
       "possible.",
   ),
   batch_limit: optional(
-    whole(0, 10_000),
+    wholeNumber(0, 10_000),
     DEFAULT_OPTIONS.batchLimit,
     "The maximum number of concurrent actions in the cluster. With 0, only " +
       "node_action_limit applies.",
   ),
   node_action_limit: optional(
-    whole(0, 10_000),
+    wholeNumber(0, 10_000),
     DEFAULT_OPTIONS.nodeActionLimit,
     "The maximum number of concurrent actions on one node. 0 means twice the number of CPUs.",
   ),
@@ -214,19 +218,19 @@ export const OPTIONS = {
 
 export const NODE = {
   name: required(
-    nodeNamed,
+    nodeReference,
     'name = "…" (the output of uname -n)',
     "The host name, as printed by `uname -n`.",
   ),
   votes: optional(
-    whole(0, 100),
+    wholeNumber(0, 100),
     1,
     "The node's quorum votes. A partition needs more than half of all votes, except in a " +
       "cluster of two nodes with one vote each and no arbiter.",
   ),
   witness: optional(boolean, false, "If true, the node votes for quorum but never runs resources."),
   attributes: optionalRecord(
-    param,
+    agentParam,
     explainAttributeName,
     { site: "north" },
     "Node attributes, such as the site or disk type, for use in [[location]] rules.",
@@ -248,19 +252,19 @@ const LINK = {
     "The network interface. Required, unless the link is serial or interfaces lists every node.",
   ),
   interfaces: optional(
-    formed(record(interfaceName, () => null), { example: { node1: "eth0", node2: "ens192" } }),
+    withForm(record(interfaceName, () => null), { example: { node1: "eth0", node2: "ens192" } }),
     null,
     "The interface on each node, if the names differ. A node that is not listed uses interface.",
   ),
   addresses: optional(
-    formed(record(linkAddress, () => null), {
+    withForm(record(linkAddress, () => null), {
       example: { node1: "192.168.1.1", node2: "192.168.1.2" },
     }),
     null,
     "Each node's IPv4 or IPv6 address on a ucast link. Required for ucast.",
   ),
   port: optional(
-    formed(whole(1, 65535), { example: 695 }),
+    withForm(wholeNumber(1, 65535), { example: 695 }),
     null,
     "The UDP port of this link.",
     "udpport in [cluster]",
@@ -269,28 +273,28 @@ const LINK = {
     multicastGroup,
     null,
     "The multicast group address of an mcast link.",
-    DEFAULT_GROUP,
+    DEFAULT_MULTICAST_GROUP,
   ),
   ttl: optional(
-    formed(whole(1, 255), { example: 2 }),
+    withForm(wholeNumber(1, 255), { example: 2 }),
     null,
     "The time to live (hop limit) of packets on an mcast link.",
     "1 (local subnet only)",
   ),
   device: optional(
-    formed(path, { example: "/dev/ttyS0" }),
+    withForm(absolutePath, { example: "/dev/ttyS0" }),
     null,
     "The device of a serial link, if it is the same on both nodes of a two-node cluster.",
   ),
   devices: optional(
-    formed(record(path, () => null), {
+    withForm(record(absolutePath, () => null), {
       example: { node1: "/dev/ttyS0", node2: "/dev/ttyUSB0" },
     }),
     null,
     "The two nodes of a serial link and the device on each. Use instead of device.",
   ),
   baud: optional(
-    baud,
+    baudRate,
     null,
     "The baud rate of a serial link.",
     "19200",
@@ -303,12 +307,12 @@ local2 local3 local4 local5 local6 local7".split(" ");
 
 const LOG = {
   file: optional(
-    formed(path, { example: "/var/log/hb.log" }),
+    withForm(absolutePath, { example: "/var/log/hb.log" }),
     null,
     "If set, hb logs to this file in addition to standard error.",
   ),
   facility: optional(
-    formed(choice(LOG_FACILITIES), { example: "daemon" }),
+    withForm(choice(LOG_FACILITIES), { example: "daemon" }),
     null,
     "If set, hb also logs to syslog with this facility.",
   ),
@@ -322,12 +326,12 @@ const LOG = {
 /** The keys of [status.tls], which name PEM files. */
 const TLS = {
   certificate: required(
-    path,
+    absolutePath,
     'certificate = "/etc/hb/status.crt"',
     "The PEM file with the server certificate and its intermediate certificates.",
   ),
   key: required(
-    path,
+    absolutePath,
     "the path of the private key file",
     "The PEM file with the certificate's private key.",
   ),
@@ -335,7 +339,7 @@ const TLS = {
 
 const STATUS = {
   listen: optional(
-    listen,
+    listenAddress,
     { hostname: "127.0.0.1", port: 7694 },
     'The address of the read-only status page and HTTP API. ":PORT" listens on all IPv4 ' +
       'addresses. "off" disables the listener.',
@@ -347,7 +351,7 @@ const STATUS = {
       "are always accepted.",
   ),
   allow: optional(
-    list(network),
+    list(networkAddress),
     [],
     "The networks from which remote clients may connect. If empty, any client may connect. " +
       "Local clients are always allowed.",
@@ -358,7 +362,7 @@ const STATUS = {
     "Serves the status page and API over HTTPS instead of HTTP.",
   ),
   token_file: optional(
-    formed(path, { example: "/etc/hb/status-token" }),
+    withForm(absolutePath, { example: "/etc/hb/status-token" }),
     null,
     "A file with a token that clients must send as `Authorization: Bearer TOKEN`. Without " +
       'the token, health checks such as /active return only "ok" or "no".',
@@ -367,55 +371,55 @@ const STATUS = {
 
 const FILE = {
   cluster: required(
-    table({ ...CLUSTER, ...OPTIONS }, "[cluster]"),
+    table({ ...CLUSTER, ...CLUSTER_OPTIONS }, "[cluster]"),
     "[cluster]",
     "Cluster-wide settings: name, timers, quorum policy and scheduling.",
   ),
-  node: optional(tables(table(NODE, "[[node]]")), [], "A cluster node."),
+  node: optional(arrayOfTables(table(NODE, "[[node]]")), [], "A cluster node."),
   link: optional(
-    tables(table(LINK, "[[link]]")),
+    arrayOfTables(table(LINK, "[[link]]")),
     [],
     "A heartbeat link between the nodes. A node is declared dead only if its heartbeats " +
       "stop on all links.",
   ),
   defaults: withDefaults(DEFAULTS, "[defaults]", "Default settings for all resources."),
   group: optional(
-    tables(table(GROUP, "[[group]]")),
+    arrayOfTables(table(GROUP, "[[group]]")),
     [],
     "Resources that run on the same node and start in order.",
   ),
   clone: optional(
-    tables(table(CLONE, "[[clone]]")),
+    arrayOfTables(table(CLONE, "[[clone]]")),
     [],
     "A resource or group that runs on several nodes at the same time.",
   ),
   resource: optional(
-    tables(table(RESOURCE, "[[resource]]")),
+    arrayOfTables(table(RESOURCE, "[[resource]]")),
     [],
     "A service, virtual IP or other resource that an agent starts, stops and monitors.",
   ),
   template: optional(
-    tables(table(TEMPLATE, "[[template]]")),
+    arrayOfTables(table(TEMPLATE, "[[template]]")),
     [],
     "Shared settings that resources inherit through their template key.",
   ),
   tag: optional(
-    tables(table(TAG, "[[tag]]")),
+    arrayOfTables(table(TAG, "[[tag]]")),
     [],
     "A name that refers to several resources in constraints.",
   ),
   location: optional(
-    tables(table(LOCATION, "[[location]]")),
+    arrayOfTables(table(LOCATION, "[[location]]")),
     [],
     "A constraint that makes a resource prefer or avoid nodes.",
   ),
   colocation: optional(
-    tables(table(COLOCATION, "[[colocation]]")),
+    arrayOfTables(table(COLOCATION, "[[colocation]]")),
     [],
     "A constraint that keeps resources on the same node or on different nodes.",
   ),
   order: optional(
-    tables(table(ORDER, "[[order]]")),
+    arrayOfTables(table(ORDER, "[[order]]")),
     [],
     "A constraint on the order in which resources start, stop, or change role.",
   ),
@@ -426,7 +430,7 @@ const FILE = {
       "before its resources start elsewhere.",
   ),
   fence: optional(
-    tables(table(FENCE, "[[fence]]")),
+    arrayOfTables(table(FENCE, "[[fence]]")),
     [],
     "A fence device, which powers off or reboots nodes.",
   ),
@@ -441,25 +445,25 @@ const FILE = {
     "An external etcd cluster that gives one additional quorum vote to one partition.",
   ),
   ping: optional(
-    tables(table(PING, "[[ping]]")),
+    arrayOfTables(table(PING, "[[ping]]")),
     [],
     "A ping node: an external host that nodes ping to check their connectivity. In a " +
       "two-node cluster without an arbiter and with a deadtime of at least 500ms, a node " +
       "that loses its peer and all ping nodes gives up quorum.",
   ),
   alert: optional(
-    tables(table(ALERT, "[[alert]]")),
+    arrayOfTables(table(ALERT, "[[alert]]")),
     [],
     "A destination for event notifications. Set exactly one of command, webhook and mail.",
   ),
   notify: optional(
-    tables(table(NOTIFY, "[[notify]]")),
+    arrayOfTables(table(NOTIFY, "[[notify]]")),
     [],
     "A script that runs when a node gains or loses a resource, like keepalived's notify " +
       "scripts. The scripts of a resource run in order. A failure is logged and has no other effect.",
   ),
   run: optional(
-    tables(table(RUN, "[[run]]")),
+    arrayOfTables(table(RUN, "[[run]]")),
     [],
     "A program that hb runs on every node and restarts if it exits, like Heartbeat's respawn.",
   ),
@@ -473,15 +477,15 @@ const FILE = {
 };
 
 /** The schema of the whole file, for generating the reference and resolving key paths. */
-export const FILE_FORM: Form = { keys: FILE };
+export const FILE_FORM: ValueForm = { keys: FILE };
 
-export const readFile = table(FILE, "this file");
-export const writeFile = (tables: Readonly<Partial<Record<keyof typeof FILE, unknown>>>) =>
+export const readDraft = table(FILE, "this file");
+export const writeFileTables = (tables: Readonly<Partial<Record<keyof typeof FILE, unknown>>>) =>
   writeTable(FILE, tables) ?? {};
 
 /**
  * The decoded file, before the checks between keys. An invalid value is undefined; an absent key
  * without a default is null.
  */
-export type Draft = Decoded<typeof FILE>;
+export type ConfigDraft = Decoded<typeof FILE>;
 export type LinkDraft = Decoded<typeof LINK>;

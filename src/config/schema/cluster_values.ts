@@ -11,7 +11,7 @@ import {
   type StatusConfig,
 } from "../../model/mod.ts";
 import { explainLoneIpv4, isIpv6, isLinkLocalIpv6 } from "./address.ts";
-import { complain, formed, type Reader, type Reading, writtenBy } from "./decode.ts";
+import { type ReadContext, rejectValue, type ValueReader, withForm, withWriter } from "./decode.ts";
 import type { ArrayTree } from "../toml/tree.ts";
 import { parseNetwork } from "./address.ts";
 import { text } from "./values.ts";
@@ -25,14 +25,14 @@ const NAME = /^[A-Za-z0-9]([A-Za-z0-9_.-]{0,62}[A-Za-z0-9_])?$/;
  * Reads the name of a group, resource or node. The limit of 64 characters is Linux's for host
  * names.
  */
-export const name = text(explainName, "name", "web");
+export const objectName = text(explainInvalidName, "name", "web");
 
 /** Readers for references to objects that the file defines. */
-export const nodeNamed = formed(name, { is: "node name", example: "node1" });
-export const unitNamed = formed(name, { is: "name of a resource, group or clone" });
-export const resourceNamed = formed(name, { is: "resource name", example: "vip" });
+export const nodeReference = withForm(objectName, { is: "node name", example: "node1" });
+export const unitReference = withForm(objectName, { is: "name of a resource, group or clone" });
+export const resourceReference = withForm(objectName, { is: "resource name", example: "vip" });
 
-export function explainName(value: string): string | null {
+export function explainInvalidName(value: string): string | null {
   if (!NAME.test(value)) {
     return "a name must have 1 to 64 characters from A-Z a-z 0-9 _ . -, begin with a letter or " +
       "digit, and not end with . or -";
@@ -79,7 +79,7 @@ export const hostName = text(
 );
 
 /** A network or a single address: `10.0.0.0/24`, `fd00::/8`. */
-export const network = text(
+export const networkAddress = text(
   (value) =>
     parseNetwork(value) === null
       ? 'it must be a network or an address, e.g. "10.0.0.0/24" or "fd00::/8"'
@@ -89,29 +89,29 @@ export const network = text(
 );
 
 /** Reads an etcd endpoint URL without a path, such as `http://10.0.0.1:2379`. */
-export const endpoint: Reader<string> = formed((tree, reading) => {
+export const endpointUrl: ValueReader<string> = withForm((tree, reading) => {
   const found = tree.kind === "string" ? tree.value.replace(/\/$/, "") : "";
   const url = URL.canParse(found) ? new URL(found) : null;
   const isPlain = url !== null && /^https?:$/.test(url.protocol) && url.hostname !== "" &&
     found === `${url.protocol}//${found.split("/")[2]}` && !found.includes("@");
   return isPlain
     ? found
-    : complain(tree, reading, 'it must be "http://HOST:PORT" or "https://HOST:PORT"');
+    : rejectValue(tree, reading, 'it must be "http://HOST:PORT" or "https://HOST:PORT"');
 }, { is: '"http://HOST:PORT" or "https://HOST:PORT"', example: "https://etcd1:2379" });
 
 /** Reads an absolute path. A relative one would depend on the daemon's working directory. */
-export const path = text(
+export const absolutePath = text(
   (value) => value.startsWith("/") && !value.includes("\0") ? null : "it must be an absolute path",
   "absolute path",
   "/etc/hb/file",
 );
 
-export const agent = writtenBy<AgentRef>(formatAgentRef, (tree, reading) => {
+export const resourceAgent = withWriter<AgentRef>(formatAgentRef, (tree, reading) => {
   if (tree.kind !== "string") {
-    return complain(tree, reading, 'it must be a string, e.g. "lsb:nginx"');
+    return rejectValue(tree, reading, 'it must be a string, e.g. "lsb:nginx"');
   }
   const parsed = parseAgentRef(tree.value);
-  return parsed.ok ? parsed.value : complain(tree, reading, parsed.problem);
+  return parsed.ok ? parsed.value : rejectValue(tree, reading, parsed.problem);
 }, {
   is: "one of hb:vip, systemd:UNIT, lsb:SCRIPT, ocf:PROVIDER:TYPE or heartbeat:SCRIPT::ARGUMENT",
   example: "systemd:nginx",
@@ -132,8 +132,8 @@ const writeFenceAgent = (agent: FenceAgentRef): string =>
  * Reads a fence agent. For agent = "command", `buildDevice` later fills in the program from the
  * `command` key.
  */
-export const fenceAgent = writtenBy<FenceAgentRef>(writeFenceAgent, (tree, reading) => {
-  if (tree.kind !== "string") return complain(tree, reading, FENCE_AGENT);
+export const fenceAgent = withWriter<FenceAgentRef>(writeFenceAgent, (tree, reading) => {
+  if (tree.kind !== "string") return rejectValue(tree, reading, FENCE_AGENT);
   const { value } = tree;
   if (value === "manual" || value === "watchdog") return { kind: value };
   if (value === "command") return { kind: value, command: [] };
@@ -144,7 +144,7 @@ export const fenceAgent = writtenBy<FenceAgentRef>(writeFenceAgent, (tree, readi
   if (plugin !== undefined) return { kind: "stonith", name: plugin };
   const foreign: Readonly<Record<string, string>> = { meatware: "manual", ssh: "external/ssh" };
   const here = Object.hasOwn(foreign, value) ? `; in hb this is "${foreign[value]}"` : "";
-  return complain(tree, reading, `${FENCE_AGENT}${here}`);
+  return rejectValue(tree, reading, `${FENCE_AGENT}${here}`);
 }, {
   is: 'one of fence_NAME, external/NAME, "command", "manual" or "watchdog"',
   example: "fence_ipmilan",
@@ -154,11 +154,13 @@ export const fenceAgent = writtenBy<FenceAgentRef>(writeFenceAgent, (tree, readi
  * Reads a fence device's name for a node, such as an outlet number or the name of a virtual
  * machine.
  */
-export const plug: Reader<string> = formed((tree, reading) => {
-  const value = param(tree, reading);
-  return value === undefined || (value !== "" && !/[\r\n]/.test(value))
-    ? value
-    : complain(tree, reading, "it must be the node's plug or port name on the device, on one line");
+export const fencePlug: ValueReader<string> = withForm((tree, reading) => {
+  const value = agentParam(tree, reading);
+  return value === undefined || (value !== "" && !/[\r\n]/.test(value)) ? value : rejectValue(
+    tree,
+    reading,
+    "it must be the node's plug or port name on the device, on one line",
+  );
 }, { is: "single-line string", example: "7" });
 
 /** Reads one element of a command: the program or an argument. */
@@ -177,11 +179,11 @@ const PARAM = "a string, a number, a boolean, or a list of these";
  * Reads an agent parameter. Every value becomes a string, because agents receive parameters in
  * environment variables.
  */
-export const param: Reader<string> = formed((tree, reading) => {
+export const agentParam: ValueReader<string> = withForm((tree, reading) => {
   switch (tree.kind) {
     case "string":
       return tree.value.includes("\0")
-        ? complain(tree, reading, "a parameter cannot contain the NUL character")
+        ? rejectValue(tree, reading, "a parameter cannot contain the NUL character")
         : tree.value;
     case "number":
       return /^[+-]?0[xob]/.test(tree.text) ? String(tree.value) : tree.text.replaceAll("_", "");
@@ -193,20 +195,20 @@ export const param: Reader<string> = formed((tree, reading) => {
       return listParam(tree, reading);
     case "date":
     case "table":
-      return complain(tree, reading, `a parameter must be ${PARAM}`);
+      return rejectValue(tree, reading, `a parameter must be ${PARAM}`);
   }
 }, { is: PARAM, example: "value" });
 
 /** Joins a list into the space-separated string that agents expect. */
-function listParam(tree: ArrayTree, reading: Reading): string | undefined {
+function listParam(tree: ArrayTree, reading: ReadContext): string | undefined {
   const parts = tree.items.map((item) =>
     item.kind === "array"
-      ? complain(item, reading, `a parameter must be ${PARAM}`)
-      : param(item, reading)
+      ? rejectValue(item, reading, `a parameter must be ${PARAM}`)
+      : agentParam(item, reading)
   );
   const odd = tree.items.find((_, at) => /^$|\s/.test(parts[at] ?? "-"));
   if (odd !== undefined) {
-    return complain(
+    return rejectValue(
       odd,
       reading,
       "list items must not be empty or contain spaces, because the agent receives a " +
@@ -216,7 +218,7 @@ function listParam(tree: ArrayTree, reading: Reading): string | undefined {
   return parts.includes(undefined) ? undefined : parts.join(" ");
 }
 
-export const paramName = (key: string): string | null =>
+export const explainInvalidParamName = (key: string): string | null =>
   /^[A-Za-z][A-Za-z0-9_.-]*$/.test(key) && !isPrototypeKey(key)
     ? null
     : "a parameter name must begin with a letter and contain only A-Z a-z 0-9 _ . -";
@@ -225,7 +227,7 @@ export const paramName = (key: string): string | null =>
  * Validates the name of a utilization attribute, such as `cpu` or `memory`. Returns an error
  * message, or null.
  */
-export const capacityName = (key: string): string | null =>
+export const explainInvalidCapacityName = (key: string): string | null =>
   /^[A-Za-z_][A-Za-z0-9_.-]*$/.test(key) && !isPrototypeKey(key)
     ? null
     : "a utilization name must begin with a letter or _ and contain only A-Z a-z 0-9 _ . -";
@@ -242,7 +244,7 @@ const writeListen = (listen: NonNullable<Listen> | "off"): string => {
  * Reads a listen address: "127.0.0.1:7694", ":7694" for all IPv4 addresses, or "off", which gives
  * null.
  */
-export const listen = writtenBy<Listen>(writeListen, (tree, reading) => {
+export const listenAddress = withWriter<Listen>(writeListen, (tree, reading) => {
   const found = tree.kind === "string" ? tree.value : tree.text;
   if (found === "off") return null;
   const match = /^(?:\[([0-9a-fA-F:.]+)\]|([A-Za-z0-9.-]*)):(\d{1,5})$/.exec(found);
@@ -250,7 +252,7 @@ export const listen = writtenBy<Listen>(writeListen, (tree, reading) => {
   if (tree.kind === "string" && port >= 1 && port <= 65535) {
     return { hostname: match?.[1] ?? (match?.[2] || "0.0.0.0"), port };
   }
-  return complain(
+  return rejectValue(
     tree,
     reading,
     'it must be "ADDRESS:PORT", ":PORT" or "off", with a port from 1 to 65535',

@@ -1,12 +1,18 @@
 /** The keys of [[location]], [[colocation]] and [[order]]. */
 import { INFINITY } from "../../model/mod.ts";
-import { type Decoded, formed, optional } from "./decode.ts";
-import { attributeName, constraintName, rule, sets, target } from "./constraint_values.ts";
+import { type Decoded, optional, withForm } from "./decode.ts";
+import {
+  attributeName,
+  constraintName,
+  constraintTarget,
+  resourceSets,
+  ruleExpression,
+} from "./constraint_values.ts";
 import { required } from "./decode.ts";
 import { boolean, choice, score } from "./values.ts";
-import { nodeNamed } from "./cluster_values.ts";
+import { nodeReference } from "./cluster_values.ts";
 
-const ROLE = formed(choice(["started", "stopped", "unpromoted", "promoted"]), {
+const ROLE = withForm(choice(["started", "stopped", "unpromoted", "promoted"]), {
   example: "promoted",
 });
 const ACTION = choice(["start", "stop", "promote", "demote"]);
@@ -22,13 +28,13 @@ const NAME = optional(
 export const LOCATION = {
   name: NAME,
   resource: required(
-    target(ROLE),
+    constraintTarget(ROLE),
     'resource = "web"',
     "The resource, group, clone or tag to place.",
   ),
-  node: optional(nodeNamed, null, "The node that receives the score. Set either node or rule."),
+  node: optional(nodeReference, null, "The node that receives the score. Set either node or rule."),
   rule: optional(
-    rule,
+    ruleExpression,
     null,
     "An expression that selects the nodes that receive the score. Compare attributes with " +
       "lt, gt, lte, gte, eq or ne; test them with defined or not_defined; combine tests with " +
@@ -43,7 +49,7 @@ export const LOCATION = {
     '0 if discovery is "never" or "exclusive"; otherwise score or score_attribute is required',
   ),
   score_attribute: optional(
-    formed(attributeName, { example: "disk-speed" }),
+    withForm(attributeName, { example: "disk-speed" }),
     null,
     "A node attribute whose value is used as the score. Requires rule and replaces score.",
   ),
@@ -66,17 +72,17 @@ export const LOCATION = {
 export const COLOCATION = {
   name: NAME,
   resource: optional(
-    target(ROLE),
+    constraintTarget(ROLE),
     null,
     "The dependent resource, which is placed relative to `with`.",
   ),
   with: optional(
-    formed(target(ROLE), { example: "db" }),
+    withForm(constraintTarget(ROLE), { example: "db" }),
     null,
     "The primary resource, which is placed first.",
   ),
   sets: optional(
-    sets({ role: ROLE, score: SCORE }),
+    resourceSets({ role: ROLE, score: SCORE }),
     null,
     "Resource sets, which colocate several resources. Use instead of `resource` and `with`.",
   ),
@@ -104,7 +110,7 @@ export const COLOCATION = {
     "Nodes with the same value of this attribute count as the same location, such as a site.",
   ),
   influence: optional(
-    formed(boolean, { example: false }),
+    withForm(boolean, { example: false }),
     null,
     "If true, both resources move when `resource` can no longer run on their node. If " +
       "false, `with` stays and `resource` stops.",
@@ -115,13 +121,13 @@ export const COLOCATION = {
 export const ORDER = {
   name: NAME,
   first: optional(
-    formed(target(ACTION), { example: "db" }),
+    withForm(constraintTarget(ACTION), { example: "db" }),
     null,
     "The resource whose action must complete first.",
   ),
-  then: optional(target(ACTION), null, "The resource whose action waits for `first`."),
+  then: optional(constraintTarget(ACTION), null, "The resource whose action waits for `first`."),
   sets: optional(
-    sets({ role: ROLE, action: ACTION }),
+    resourceSets({ role: ROLE, action: ACTION }),
     null,
     "Resource sets, which order several resources. Use instead of `first` and `then`.",
   ),
@@ -133,21 +139,21 @@ export const ORDER = {
       "allows either order but never runs the actions concurrently.",
   ),
   symmetrical: optional(
-    formed(boolean, { example: false }),
+    withForm(boolean, { example: false }),
     null,
     "If true, the opposite actions run in reverse order: `then` stops before `first`. If " +
       "false, only the stated order applies.",
     'true, except with kind = "serialize"',
   ),
   first_action: optional(
-    formed(ACTION, { example: "promote" }),
+    withForm(ACTION, { example: "promote" }),
     null,
     "The action of `first` that must complete.",
     "start",
   ),
   then_action: optional(ACTION, null, "The action of `then` that waits.", "first_action"),
   require_all: optional(
-    formed(boolean, { example: false }),
+    withForm(boolean, { example: false }),
     null,
     "Applies if `first` is a clone. If true, `then` waits for all instances. If false, one " +
       "running instance is enough.",

@@ -2,45 +2,47 @@
 import { isPrototypeKey } from "../../base/mod.ts";
 import type { OrderedAction, ResourceSet, Role, Rule, Score } from "../../model/mod.ts";
 import {
-  complain,
   type Decoded,
-  formed,
   list,
   optional,
-  type Reader,
+  rejectValue,
   required,
   table,
+  type ValueReader,
+  withForm,
+  withWriter,
   writeTable,
-  writtenBy,
 } from "./decode.ts";
 import { printRule } from "../rule/print_rule.ts";
 import { parseRule } from "../rule/rule_text.ts";
 import { boolean, text } from "./values.ts";
 import { shorten, type Tree } from "../toml/tree.ts";
-import { name, unitNamed } from "./cluster_values.ts";
+import { objectName, unitReference } from "./cluster_values.ts";
 
 /**
  * A constraint's reference to a resource: `db`, or `db:promoted` with a role or action in `word`.
  */
-export interface Target<Word extends string> {
+export interface ConstraintTarget<Word extends string> {
   readonly name: string;
   readonly word: Word | null;
 }
 
 /** @param word reads the role or action after the colon. */
-export function target<Word extends string>(word: Reader<Word>): Reader<Target<Word>> {
-  return formed((tree, reading) => {
+export function constraintTarget<Word extends string>(
+  word: ValueReader<Word>,
+): ValueReader<ConstraintTarget<Word>> {
+  return withForm((tree, reading) => {
     if (tree.kind !== "string") {
-      return complain(tree, reading, `it must be a quoted name, e.g. ${reading.what} = "web"`);
+      return rejectValue(tree, reading, `it must be a quoted name, e.g. ${reading.what} = "web"`);
     }
     const [first = "", second, third] = tree.value.split(":");
-    if (third !== undefined) return complain(tree, reading, "it can contain at most one colon");
-    const named = name(part(tree, first), reading);
-    const said = second === undefined ? null : word(part(tree, second), {
+    if (third !== undefined) return rejectValue(tree, reading, "it can contain at most one colon");
+    const named = objectName(part(tree, first), reading);
+    const suffix = second === undefined ? null : word(part(tree, second), {
       ...reading,
       what: `${reading.what} = "${first}:…" with suffix`,
     });
-    return named === undefined || said === undefined ? undefined : { name: named, word: said };
+    return named === undefined || suffix === undefined ? undefined : { name: named, word: suffix };
   }, { is: `NAME or NAME:SUFFIX, where SUFFIX is ${word.form?.is}`, example: "web" });
 }
 
@@ -63,16 +65,18 @@ export interface SetDraft {
   readonly isList: boolean;
 }
 
-interface SetWords {
-  readonly role: Reader<Role>;
-  readonly action?: Reader<OrderedAction>;
-  readonly score?: Reader<Score>;
+interface SetOptionReaders {
+  readonly role: ValueReader<Role>;
+  readonly action?: ValueReader<OrderedAction>;
+  readonly score?: ValueReader<Score>;
 }
 
 /** Reads resource sets, such as `[["a", "b"], { resources = ["c", "d"], sequential = false }]`. */
-export function sets({ role, action, score }: SetWords): Reader<readonly (SetDraft | undefined)[]> {
+export function resourceSets(
+  { role, action, score }: SetOptionReaders,
+): ValueReader<readonly (SetDraft | undefined)[]> {
   const schema = {
-    resources: required(list(unitNamed), 'resources = ["a", "b"]', "The members of the set."),
+    resources: required(list(unitReference), 'resources = ["a", "b"]', "The members of the set."),
     sequential: optional(
       boolean,
       true,
@@ -99,7 +103,7 @@ export function sets({ role, action, score }: SetWords): Reader<readonly (SetDra
     }),
   };
   const asTable = table(schema, "a set");
-  const names = list(name);
+  const names = list(objectName);
   /** Omits default options, and writes a set without any other option as a plain list. */
   const write = ({ sequential, requireAll, ...set }: ResourceSet) => {
     const written = writeTable(schema, {
@@ -109,13 +113,13 @@ export function sets({ role, action, score }: SetWords): Reader<readonly (SetDra
     });
     return Object.keys(written ?? {}).length > 1 ? written : set.resources;
   };
-  return list(writtenBy<SetDraft>(write, (tree, reading) => {
+  return list(withWriter<SetDraft>(write, (tree, reading) => {
     if (tree.kind === "array") {
       const resources = names(tree, { ...reading, what: "a set's resources" });
       return { resources, sequential: true, require_all: true, ...NOTHING, isList: true };
     }
     if (tree.kind !== "table") {
-      return complain(tree, reading, 'each set must be a list: sets = [["a", "b"], ["c"]]');
+      return rejectValue(tree, reading, 'each set must be a list: sets = [["a", "b"], ["c"]]');
     }
     const read = asTable(tree, reading) as Decoded<typeof schema> | undefined;
     return read && { ...NOTHING, ...read } as SetDraft;
@@ -125,9 +129,9 @@ export function sets({ role, action, score }: SetWords): Reader<readonly (SetDra
 const NOTHING = { role: null, action: null, score: null, isList: false };
 
 /** Reads a rule expression, and reports a syntax error at its column inside the string. */
-export const rule = writtenBy<Rule>(printRule, (tree, reading) => {
+export const ruleExpression = withWriter<Rule>(printRule, (tree, reading) => {
   if (tree.kind !== "string") {
-    return complain(
+    return rejectValue(
       tree,
       reading,
       'it must be a string, e.g. rule = "pingd lt 1 or not_defined pingd"',

@@ -3,33 +3,33 @@
  * both directions: it decodes the parsed TOML into a draft, and encodes a configuration as TOML
  * tables.
  */
-import { nearest, suggestion } from "../../base/mod.ts";
+import { closestMatch, didYouMean } from "../../base/mod.ts";
 import type { ProblemList } from "../toml/problem.ts";
-import { foreignWord } from "./foreign_names.ts";
+import { foreignKeyHint } from "./foreign_names.ts";
 import { modelName } from "./model_names.ts";
 import { notSupported } from "./not_supported.ts";
 import type { TomlTable, TomlValue } from "../toml/toml_text.ts";
 import { shorten, type TableTree, type Tree } from "../toml/tree.ts";
 
 /** Decodes a TOML value. For an invalid value, it reports a problem and returns undefined. */
-export interface Reader<Value> {
-  (tree: Tree, reading: Reading): Value | undefined;
+export interface ValueReader<Value> {
+  (tree: Tree, reading: ReadContext): Value | undefined;
   /**
    * Encodes the value for the file. Absent if the value has the same representation in the file and
    * in the model.
    */
   readonly write?: Writer;
-  readonly form?: Form;
+  readonly form?: ValueForm;
 }
 
 /** Describes the valid values of a key, for `hb help config`. */
-export interface Form {
+export interface ValueForm {
   /** A noun phrase, such as `time from 10ms to 1m`. Absent for a nested table. */
   readonly is?: string;
   /** A valid example value. */
   readonly example?: TomlValue;
   /** The schema of the table, or of each table in a list of tables. */
-  readonly keys?: Schema;
+  readonly keys?: TableSchema;
   readonly isMany?: boolean;
 }
 
@@ -41,19 +41,19 @@ type Writer = (value: any) => TomlValue | undefined;
  * Attaches a writer to a reader, for a value whose representation differs between the model and the
  * file.
  */
-export const writtenBy = <Value>(
+export const withWriter = <Value>(
   write: Writer,
-  read: Reader<Value>,
-  form: Form = {},
-): Reader<Value> => Object.assign(read, { write, form });
+  read: ValueReader<Value>,
+  form: ValueForm = {},
+): ValueReader<Value> => Object.assign(read, { write, form });
 
 /**
  * Copies a reader with a more specific description or example, such as "node name" in place of
  * "name".
  */
-export const formed = <Value>(read: Reader<Value>, form: Form): Reader<Value> =>
+export const withForm = <Value>(read: ValueReader<Value>, form: ValueForm): ValueReader<Value> =>
   Object.assign(
-    (tree: Tree, reading: Reading) => read(tree, reading),
+    (tree: Tree, reading: ReadContext) => read(tree, reading),
     read.write === undefined ? {} : { write: read.write },
     { form: { ...read.form, ...form } },
   );
@@ -62,14 +62,14 @@ export const formed = <Value>(read: Reader<Value>, form: Form): Reader<Value> =>
  * The context of a reader: the key that an error message names, and the list that collects the
  * problems.
  */
-export interface Reading {
+export interface ReadContext {
   /** The key or table header that is being read. */
   readonly what: string;
   readonly problems: ProblemList;
 }
 
-export interface Field<Value> {
-  readonly read: Reader<Value>;
+export interface SchemaField<Value> {
+  readonly read: ValueReader<Value>;
   /**
    * Applies if the key is absent: the default value or, for a required key, the line that the error
    * message suggests adding.
@@ -95,24 +95,31 @@ export interface Field<Value> {
  */
 export type Sensitivity = "secret" | "params" | "command" | "agent" | "url" | "webhook";
 
-export const sensitive = <Value>(mark: Sensitivity, field: Field<Value>): Field<Value> => ({
+export const sensitive = <Value>(
+  mark: Sensitivity,
+  field: SchemaField<Value>,
+): SchemaField<Value> => ({
   ...field,
   mark,
 });
 
 // deno-lint-ignore no-explicit-any -- a schema's fields have types of their own
-export type Schema = Readonly<Record<string, Field<any>>>;
+export type TableSchema = Readonly<Record<string, SchemaField<any>>>;
 
 /** A decoded table. An invalid value is undefined, so that later checks skip it. */
-export type Decoded<S extends Schema> = {
-  readonly [Key in keyof S]: (S[Key] extends Field<infer Value> ? Value : never) | undefined;
+export type Decoded<S extends TableSchema> = {
+  readonly [Key in keyof S]: (S[Key] extends SchemaField<infer Value> ? Value : never) | undefined;
 };
 
 /**
  * Declares a required key.
  * @param about the key's help text; a test fails if it is empty.
  */
-export const required = <Value>(read: Reader<Value>, add: string, about = ""): Field<Value> => ({
+export const required = <Value>(
+  read: ValueReader<Value>,
+  add: string,
+  about = "",
+): SchemaField<Value> => ({
   read,
   absent: { add },
   about,
@@ -123,11 +130,11 @@ export const required = <Value>(read: Reader<Value>, add: string, about = ""): F
  * @param otherwise a description of the default, if `value` cannot express it.
  */
 export const optional = <Value, Default>(
-  read: Reader<Value>,
+  read: ValueReader<Value>,
   value: Default,
   about = "",
   otherwise?: string,
-): Field<Value | Default> => ({
+): SchemaField<Value | Default> => ({
   read,
   absent: { value },
   about,
@@ -135,7 +142,11 @@ export const optional = <Value, Default>(
 });
 
 /** Reports an invalid value with the reason, and returns undefined. */
-export function complain(tree: Tree, { what, problems }: Reading, reason: string): undefined {
+export function rejectValue(
+  tree: Tree,
+  { what, problems }: ReadContext,
+  reason: string,
+): undefined {
   if (tree.kind === "unreadable") return;
   // `hb convert` writes `<…>` for values that the old files do not have.
   const isOpen = tree.kind === "string" && /^<.*>$/.test(tree.value);
@@ -144,14 +155,14 @@ export function complain(tree: Tree, { what, problems }: Reading, reason: string
 }
 
 /** @param title how messages name the table, e.g. `[cluster]`. */
-export function table<S extends Schema>(schema: S, title: string): Reader<Decoded<S>> {
-  return writtenBy((values) => writeTable(schema, values), (tree, { problems }) => {
+export function table<S extends TableSchema>(schema: S, title: string): ValueReader<Decoded<S>> {
+  return withWriter((values) => writeTable(schema, values), (tree, { problems }) => {
     if (tree.kind !== "table") return refuseShape(tree, title, problems);
     const meant = new Set<string | null>();
     for (const [key, { keyAt, value }] of tree.entries) {
       if (Object.hasOwn(schema, key)) continue;
       refuseKey(key, value, keyAt, schema, title, problems);
-      meant.add(nearest(key, Object.keys(schema)));
+      meant.add(closestMatch(key, Object.keys(schema)));
     }
     const values = Object.entries(schema).map(([key, field]) => {
       const entry = tree.entries.get(key);
@@ -171,34 +182,34 @@ export function table<S extends Schema>(schema: S, title: string): Reader<Decode
  * Encodes the keys of `schema` from `values`, which uses the model's field names. Returns undefined
  * if no key has a value.
  */
-export function writeTable(schema: Schema, values: object): TomlTable | undefined {
+export function writeTable(schema: TableSchema, values: object): TomlTable | undefined {
   const known = new Map<string, unknown>(Object.entries(values));
   const pairs = Object.entries(schema).flatMap(([key, { read }]) => {
-    const value = write(read, known.get(modelName(key)));
+    const value = encodeValue(read, known.get(modelName(key)));
     return value === undefined ? [] : [[key, value] as const];
   });
   return pairs.length === 0 ? undefined : Object.fromEntries(pairs);
 }
 
 /** Encodes one value for the file. Null and undefined both give undefined, which omits the key. */
-export const write = (read: Reader<unknown>, value: unknown): TomlValue | undefined =>
+export const encodeValue = (read: ValueReader<unknown>, value: unknown): TomlValue | undefined =>
   value === undefined || value === null
     ? undefined
     : read.write === undefined
     ? value as TomlValue
     : read.write(value);
 
-const writeAll = (read: Reader<unknown>, values: readonly unknown[]): readonly TomlValue[] =>
-  values.map((value) => write(read, value)).filter((value) => value !== undefined);
+const writeAll = (read: ValueReader<unknown>, values: readonly unknown[]): readonly TomlValue[] =>
+  values.map((value) => encodeValue(read, value)).filter((value) => value !== undefined);
 
 /** Declares an optional table whose keys all have defaults. */
-export const withDefaults = <S extends Schema>(
+export const withDefaults = <S extends TableSchema>(
   schema: S,
   title: string,
   about = "",
-): Field<Decoded<S>> => optional(table(schema, title), defaultsOf(schema), about);
+): SchemaField<Decoded<S>> => optional(table(schema, title), defaultsOf(schema), about);
 
-function defaultsOf<S extends Schema>(schema: S): Decoded<S> {
+function defaultsOf<S extends TableSchema>(schema: S): Decoded<S> {
   const values = Object.entries(schema).map(([key, { absent }]) => [
     key,
     "value" in absent ? absent.value : undefined,
@@ -210,13 +221,15 @@ function defaultsOf<S extends Schema>(schema: S): Decoded<S> {
  * Reads an array of tables, such as `[[node]]`. An invalid entry becomes undefined, so that indices
  * still match the file.
  */
-export function tables<Value>(read: Reader<Value>): Reader<readonly (Value | undefined)[]> {
+export function arrayOfTables<Value>(
+  read: ValueReader<Value>,
+): ValueReader<readonly (Value | undefined)[]> {
   const writeTables = (values: readonly unknown[]) =>
     values.length === 0 ? undefined : writeAll(read, values);
-  return writtenBy(writeTables, (tree, reading) => {
+  return withWriter(writeTables, (tree, reading) => {
     if (tree.kind === "array") return tree.items.map((item) => read(item, reading));
     if (tree.kind !== "table") {
-      return complain(tree, reading, `it must be a table with the header [[${reading.what}]]`);
+      return rejectValue(tree, reading, `it must be a table with the header [[${reading.what}]]`);
     }
     reading.problems.error(
       tree.at,
@@ -230,16 +243,16 @@ export function tables<Value>(read: Reader<Value>): Reader<readonly (Value | und
  * Reads a table with arbitrary keys. `refusal` validates each key, and `read` decodes each value.
  */
 export function record<Value>(
-  read: Reader<Value>,
+  read: ValueReader<Value>,
   refusal: (key: string) => string | null,
-): Reader<Readonly<Record<string, Value | undefined>>> {
+): ValueReader<Readonly<Record<string, Value | undefined>>> {
   const writeRecord = (values: object) => {
-    const pairs = Object.entries(values).map(([key, value]) => [key, write(read, value)]);
+    const pairs = Object.entries(values).map(([key, value]) => [key, encodeValue(read, value)]);
     return pairs.length === 0 ? undefined : Object.fromEntries(pairs);
   };
-  return writtenBy(writeRecord, (tree, reading) => {
+  return withWriter(writeRecord, (tree, reading) => {
     if (tree.kind !== "table") {
-      return complain(
+      return rejectValue(
         tree,
         reading,
         `it must be a table; write ${reading.what} = { name = "value" }`,
@@ -257,21 +270,21 @@ export function record<Value>(
 
 /** Declares an optional table with arbitrary keys, which is empty by default. */
 export const optionalRecord = <Value>(
-  read: Reader<Value>,
+  read: ValueReader<Value>,
   refusal: (key: string) => string | null,
   example: TomlTable,
   about: string,
-): Field<Readonly<Record<string, Value | undefined>>> =>
-  optional(formed(record(read, refusal), { example }), {}, about);
+): SchemaField<Readonly<Record<string, Value | undefined>>> =>
+  optional(withForm(record(read, refusal), { example }), {}, about);
 
 /** Reads a list, and reports each invalid item at its own position. */
-export function list<Value>(read: Reader<Value>): Reader<readonly (Value | undefined)[]> {
-  return writtenBy(
+export function list<Value>(read: ValueReader<Value>): ValueReader<readonly (Value | undefined)[]> {
+  return withWriter(
     (values) => writeAll(read, values),
     (tree, reading) =>
       tree.kind === "array"
         ? tree.items.map((item) => read(item, reading))
-        : complain(tree, reading, `it must be a list; write ${reading.what} = [${tree.text}]`),
+        : rejectValue(tree, reading, `it must be a list; write ${reading.what} = [${tree.text}]`),
     {
       is: `list; each item: ${read.form?.is}`,
       example: [read.form?.example ?? ""],
@@ -293,7 +306,7 @@ function refuseKey(
   key: string,
   value: Tree,
   at: TableTree["at"],
-  schema: Schema,
+  schema: TableSchema,
   title: string,
   problems: ProblemList,
 ): void {
@@ -312,6 +325,6 @@ function refuseKey(
  * spelled key of this table.
  */
 function hintFor(key: string, known: readonly string[]): string {
-  const foreign = known.includes(key.toLowerCase()) ? null : foreignWord(key);
-  return foreign ?? suggestion(key, known);
+  const foreign = known.includes(key.toLowerCase()) ? null : foreignKeyHint(key);
+  return foreign ?? didYouMean(key, known);
 }

@@ -2,34 +2,34 @@
 import { type Millis, NO_FENCING } from "../../model/mod.ts";
 import {
   type Decoded,
-  formed,
   list,
   optional,
   optionalRecord,
-  type Reader,
   record,
   required,
   sensitive,
-  writtenBy,
+  type ValueReader,
+  withForm,
+  withWriter,
 } from "./decode.ts";
 import {
+  absolutePath,
+  agentParam,
   commandWord,
+  explainInvalidParamName,
   fenceAgent,
-  name,
-  nodeNamed,
-  param,
-  paramName,
-  path,
-  plug,
+  fencePlug,
+  nodeReference,
+  objectName,
 } from "./cluster_values.ts";
-import { boolean, choice, time, whole } from "./values.ts";
+import { boolean, choice, time, wholeNumber } from "./values.ts";
 
 const OFF_OR_REBOOT = choice(["reboot", "off"]);
 const DELAY = time("0s", "10m");
 const TIMEOUT = time("1s", "1h");
 
 /** Reads `panic`: "reboot", "off", or a command with its arguments. */
-const panic: Reader<"reboot" | "off" | readonly (string | undefined)[]> = formed(
+const panic: ValueReader<"reboot" | "off" | readonly (string | undefined)[]> = withForm(
   (tree, reading) =>
     tree.kind === "array" ? list(commandWord)(tree, reading) : OFF_OR_REBOOT(tree, reading),
   { is: '"reboot", "off", or a list with a program and its arguments', example: "off" },
@@ -82,12 +82,12 @@ export type FencedNodes =
   | { readonly kind: "names"; readonly names: readonly (string | undefined)[] }
   | { readonly kind: "plugs"; readonly plugs: Readonly<Record<string, string | undefined>> };
 
-const fencedNodes: Reader<FencedNodes> = formed((tree, reading) => {
+const fencedNodes: ValueReader<FencedNodes> = withForm((tree, reading) => {
   if (tree.kind === "table") {
-    const plugs = record(plug, () => null)(tree, reading);
+    const plugs = record(fencePlug, () => null)(tree, reading);
     return plugs && { kind: "plugs", plugs };
   }
-  const names = list(name)(tree, reading);
+  const names = list(objectName)(tree, reading);
   return names && { kind: "names", names };
 }, {
   is: "list of node names, or a table that maps node names to plugs",
@@ -100,14 +100,14 @@ const DELAYS = record(DELAY, () => null);
  * Reads either one delay for all targets or a table of delays by node. The model always stores the
  * table.
  */
-const delays = writtenBy<Millis | Readonly<Record<string, Millis | undefined>>>(
+const delays = withWriter<Millis | Readonly<Record<string, Millis | undefined>>>(
   (delays) => DELAYS.write?.(delays),
   (tree, reading) => (tree.kind === "table" ? DELAYS : DELAY)(tree, reading),
   { is: `${DELAY.form?.is}, or a table with a time for each target node`, example: "5s" },
 );
 
 export const FENCE = {
-  name: required(name, 'name = "ipmi"', "The device's name in commands and messages."),
+  name: required(objectName, 'name = "ipmi"', "The device's name in commands and messages."),
   agent: required(
     fenceAgent,
     'agent = "fence_ipmilan" or another agent',
@@ -128,8 +128,8 @@ export const FENCE = {
   params: sensitive(
     "params",
     optionalRecord(
-      param,
-      paramName,
+      agentParam,
+      explainInvalidParamName,
       { ip: "192.168.2.1", username: "admin", lanplus: true },
       "The fence agent's parameters. To list them, run e.g. `fence_ipmilan -o metadata`.",
     ),
@@ -142,13 +142,13 @@ export const FENCE = {
     "all nodes",
   ),
   from: optional(
-    formed(list(nodeNamed), { example: ["node1", "node2"] }),
+    withForm(list(nodeReference), { example: ["node1", "node2"] }),
     null,
     "The nodes that may use this device to fence others.",
     "all nodes",
   ),
   level: optional(
-    whole(1, 9),
+    wholeNumber(1, 9),
     1,
     "The fencing level. hb tries lower levels first. All devices on a level must succeed.",
   ),
@@ -172,14 +172,14 @@ export const FENCE = {
     "The maximum random delay added to each fencing action. It breaks ties in a fence race.",
   ),
   timeout: optional(
-    formed(TIMEOUT, { example: "2m" }),
+    withForm(TIMEOUT, { example: "2m" }),
     null,
     "The timeout for each call of the fence agent. It replaces the agent's own power, shell and " +
       "login timeouts, unless params sets one of them or disable_timeout.",
     "the timeout in [fencing]",
   ),
   retries: optional(
-    whole(0, 10),
+    wholeNumber(0, 10),
     2,
     "The number of retries after a failed call, before hb tries the next level.",
   ),
@@ -191,7 +191,7 @@ export const FENCE = {
     "true for fence_NAME agents except fence_scsi and fence_mpath, otherwise false",
   ),
   monitor: optional(
-    formed(time("1s", "24h", { off: 0 }), { example: "5m" }),
+    withForm(time("1s", "24h", { off: 0 }), { example: "5m" }),
     null,
     'The interval between health checks of the device. "off" disables them.',
     '"1m"; "off" for command, manual and watchdog',
@@ -214,7 +214,7 @@ export const FENCE = {
 };
 
 export const WATCHDOG = {
-  device: optional(path, "/dev/watchdog", "The path of the watchdog device."),
+  device: optional(absolutePath, "/dev/watchdog", "The path of the watchdog device."),
   timeout: optional(
     time("1s", "10m"),
     null,
@@ -232,7 +232,7 @@ export const WATCHDOG = {
 };
 
 /** The parameters that hb itself passes in each call of a fence agent. */
-export const OWN_PARAMS: readonly string[] = ["action", "nodename", "plug", "port"];
+export const RESERVED_FENCE_PARAMS: readonly string[] = ["action", "nodename", "plug", "port"];
 
 export type FencingDraft = Decoded<typeof FENCING>;
 export type FenceDraft = Decoded<typeof FENCE>;

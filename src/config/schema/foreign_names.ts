@@ -1,5 +1,5 @@
 /** Keys and values of Heartbeat, Pacemaker and keepalived, and their names in cluster.toml. */
-import { own } from "../../base/mod.ts";
+import { getOwn } from "../../base/mod.ts";
 
 const PCMK_ACTIONS = ["reboot", "off", "on", "status", "monitor", "list"];
 
@@ -7,7 +7,7 @@ const PCMK_ACTIONS = ["reboot", "off", "on", "status", "monitor", "list"];
  * hb's equivalent of a foreign key: a key, with its table if that is unambiguous, or a phrase that
  * completes "in hb this is …".
  */
-type Here = string | readonly [key: string, table?: string];
+type Equivalent = string | readonly [key: string, table?: string];
 
 /** Maps hb's own keys to the tables that they belong in, for the hint about a misplaced key. */
 const IN_OTHER_TABLES = Object.fromEntries(
@@ -27,7 +27,7 @@ const IN_OTHER_TABLES = Object.fromEntries(
   }).flatMap(([here, keys]) => keys.split(" ").map((key) => [key, here])),
 );
 
-const AS_CALLED_HERE: Readonly<Record<string, Here>> = {
+const EQUIVALENTS: Readonly<Record<string, Equivalent>> = {
   // Keys from ha.cf and haresources.
   bcast: '[[link]] with kind = "bcast"',
   ucast: '[[link]] with kind = "ucast"',
@@ -143,7 +143,7 @@ const VALUES: Readonly<Record<string, string>> = {
 };
 
 /** Returns hb's equivalent of another program's value if it is among `words`, otherwise null. */
-export function foreignValue(value: string, words: readonly string[]): string | null {
+export function equivalentValueOf(value: string, words: readonly string[]): string | null {
   const key = value.toLowerCase().replaceAll("-", "_");
   const here = Object.hasOwn(VALUES, key) ? VALUES[key] : undefined;
   return here !== undefined && words.includes(here) ? here : null;
@@ -153,8 +153,8 @@ export function foreignValue(value: string, words: readonly string[]): string | 
  * Returns the hint `; in hb this is …` for a foreign or misplaced key, or null if the key is
  * unknown.
  */
-export function foreignWord(word: string): string | null {
-  const here = hereOf(word);
+export function foreignKeyHint(word: string): string | null {
+  const here = equivalentOf(word);
   if (here === null) return null;
   if (typeof here === "string") return `; in hb this is ${here}`;
   const [key, table] = here;
@@ -165,12 +165,14 @@ export function foreignWord(word: string): string | null {
  * Returns hb's key for another program's key. Null if the name is the same, or if no single key
  * corresponds to it.
  */
-export function keyHere(word: string): { readonly key: string; readonly table?: string } | null {
-  const here = hereOf(word);
+export function equivalentKeyOf(
+  word: string,
+): { readonly key: string; readonly table?: string } | null {
+  const here = equivalentOf(word);
   if (here === null || typeof here === "string") return null;
   const [key, table] = here;
   return { key, ...table === undefined ? {} : { table } };
 }
 
-const hereOf = (word: string): Here | null =>
-  own(AS_CALLED_HERE, word.toLowerCase().replaceAll("-", "_")) ?? null;
+const equivalentOf = (word: string): Equivalent | null =>
+  getOwn(EQUIVALENTS, word.toLowerCase().replaceAll("-", "_")) ?? null;

@@ -1,6 +1,6 @@
 /** Readers for [[link]]: node addresses, the multicast group and the baud rate. */
 import { explainLoneIpv4, isIpv6, parseAddress } from "./address.ts";
-import { complain, formed, type Reader } from "./decode.ts";
+import { rejectValue, type ValueReader, withForm } from "./decode.ts";
 import { text } from "./values.ts";
 
 /**
@@ -22,7 +22,7 @@ export const linkAddress = text(
 );
 
 /** The default multicast group, from the organization-local scope (RFC 2365). */
-export const DEFAULT_GROUP = "239.192.6.94";
+export const DEFAULT_MULTICAST_GROUP = "239.192.6.94";
 
 export const multicastGroup = text(
   (value) =>
@@ -31,16 +31,16 @@ export const multicastGroup = text(
       ? null
       : 'it must be a multicast address, e.g. "239.192.6.94" or "ff05::694"',
   "multicast address",
-  DEFAULT_GROUP,
+  DEFAULT_MULTICAST_GROUP,
 );
 
 const BAUD_RATES = [1200, 2400, 4800, 9600, 19200, 38400, 57600, 115200, 230400, 460800, 921600];
 
-export const baud: Reader<number> = formed(
+export const baudRate: ValueReader<number> = withForm(
   (tree, reading) =>
     tree.kind === "number" && BAUD_RATES.includes(tree.value)
       ? tree.value
-      : complain(tree, reading, `it must be one of ${BAUD_RATES.join(", ")}`),
+      : rejectValue(tree, reading, `it must be one of ${BAUD_RATES.join(", ")}`),
   {
     is: `one of ${BAUD_RATES.join(", ")}`,
     example: 19200,

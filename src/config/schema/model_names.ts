@@ -2,10 +2,10 @@
  * Converts between the keys of cluster.toml and the field names of `ClusterConfig`, such as
  * `auto_failback` and `autoFailback`.
  */
-import { own } from "../../base/mod.ts";
+import { getOwn } from "../../base/mod.ts";
 
 /** The keys whose field name is not simply their camel-case form. */
-const OTHERWISE = {
+const IRREGULAR_NAMES = {
   keys: "keysFile",
   max: "cloneMax",
   min: "cloneMin",
@@ -15,7 +15,8 @@ const OTHERWISE = {
   unique: "globallyUnique",
 } as const;
 
-export type ModelName<Key> = Key extends keyof typeof OTHERWISE ? (typeof OTHERWISE)[Key]
+export type ModelName<Key> = Key extends keyof typeof IRREGULAR_NAMES
+  ? (typeof IRREGULAR_NAMES)[Key]
   : Key extends string ? Camel<Key>
   : never;
 
@@ -24,9 +25,10 @@ type Camel<Key extends string> = Key extends `${infer First}_${infer Rest}`
   : Key;
 
 export const modelName = (key: string): string =>
-  own(OTHERWISE, key) ?? key.replaceAll(/_([a-z])/g, (_, letter: string) => letter.toUpperCase());
+  getOwn(IRREGULAR_NAMES, key) ??
+    key.replaceAll(/_([a-z])/g, (_, letter: string) => letter.toUpperCase());
 
 /** The inverse of `modelName`. */
 export const fileKey = (name: string): string =>
-  Object.entries(OTHERWISE).find(([, other]) => other === name)?.[0] ??
+  Object.entries(IRREGULAR_NAMES).find(([, other]) => other === name)?.[0] ??
     name.replaceAll(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);

@@ -3,7 +3,7 @@
  * unsupported, not as unknown. They are never ignored, because a setting that silently has no
  * effect is worse than an error.
  */
-import { own } from "../../base/mod.ts";
+import { getOwn } from "../../base/mod.ts";
 
 /** The unsupported keys, by the title that messages use for their table. */
 const NOT_SUPPORTED: Readonly<Record<string, readonly string[]>> = {
@@ -16,4 +16,4 @@ export const UNSUPPORTED_VALUES = {
 } as const;
 
 export const notSupported = (title: string, key: string): boolean =>
-  own(NOT_SUPPORTED, title)?.includes(key) ?? false;
+  getOwn(NOT_SUPPORTED, title)?.includes(key) ?? false;

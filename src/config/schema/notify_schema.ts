@@ -1,13 +1,13 @@
 /** The keys of [[notify]]. */
 import { NOTIFY_STATES } from "../../model/mod.ts";
-import { commandWord, explainName, name, nodeNamed } from "./cluster_values.ts";
-import { formed, list, optional, record, required, sensitive } from "./decode.ts";
+import { commandWord, explainInvalidName, nodeReference, objectName } from "./cluster_values.ts";
+import { list, optional, record, required, sensitive, withForm } from "./decode.ts";
 import { userName } from "./outside_values.ts";
-import { boolean, choice, time, whole } from "./values.ts";
+import { boolean, choice, time, wholeNumber } from "./values.ts";
 
 export const NOTIFY = {
   resource: required(
-    formed(name, { is: "name of a resource or group" }),
+    withForm(objectName, { is: "name of a resource or group" }),
     'resource = "vip"',
     "The resource or group whose state on the local node triggers the script.",
   ),
@@ -31,21 +31,21 @@ export const NOTIFY = {
     "If true, hb appends two arguments: the state and the node's priority.",
   ),
   priority: optional(
-    formed(record(whole(1, 255), explainName), { example: { node1: 150 } }),
+    withForm(record(wholeNumber(1, 255), explainInvalidName), { example: { node1: 150 } }),
     {},
     "Each node's priority for append_state. hb adds a tenth of the finite scores of the " +
       "resource's matching location rules. A node that is not listed passes 0. This key does " +
       "not affect placement.",
   ),
-  nodes: optional(list(nodeNamed), [], "The nodes that run the script.", "all nodes"),
+  nodes: optional(list(nodeReference), [], "The nodes that run the script.", "all nodes"),
   user: optional(
-    formed(userName, { example: "keepalived_script" }),
+    withForm(userName, { example: "keepalived_script" }),
     null,
     "The user that runs the script.",
     "keepalived_script if that user exists, otherwise root",
   ),
   group: optional(
-    formed(userName, { is: "group name", example: "keepalived_script" }),
+    withForm(userName, { is: "group name", example: "keepalived_script" }),
     null,
     "The group that runs the script.",
     "the user's primary group",

@@ -3,9 +3,15 @@
  * [compat].
  */
 import { ALERT_KINDS } from "../../model/mod.ts";
-import { type Decoded, formed, list, optional, record, required, sensitive } from "./decode.ts";
+import { type Decoded, list, optional, record, required, sensitive, withForm } from "./decode.ts";
 import { boolean, choice, text, time } from "./values.ts";
-import { commandWord, endpoint, hostAddress, name, path } from "./cluster_values.ts";
+import {
+  absolutePath,
+  commandWord,
+  endpointUrl,
+  hostAddress,
+  objectName,
+} from "./cluster_values.ts";
 import {
   explainHeaderName,
   headerValue,
@@ -40,7 +46,7 @@ export const ARBITER = {
     'The type of arbiter. Only "etcd" is supported.',
   ),
   endpoints: required(
-    list(endpoint),
+    list(endpointUrl),
     'endpoints = ["http://10.0.0.1:2379"]',
     "The etcd client URLs. If an endpoint does not respond, hb tries the next.",
   ),
@@ -51,14 +57,14 @@ export const ARBITER = {
     "/hb/CLUSTER_NAME",
   ),
   ttl: optional(
-    formed(time("2s", "1h"), { example: "10s" }),
+    withForm(time("2s", "1h"), { example: "10s" }),
     null,
     "The duration of the lease on the vote, in whole seconds. If the node with the vote " +
       "fails, other nodes must wait for the lease to expire.",
     "deadtime, but at least 5s",
   ),
   timeout: optional(
-    formed(time("50ms", "5m"), { example: "1s" }),
+    withForm(time("50ms", "5m"), { example: "1s" }),
     null,
     "The timeout for each etcd request. It must be at most a quarter of ttl.",
     "a quarter of ttl",
@@ -69,23 +75,23 @@ export const ARBITER = {
     "An etcd user with read and write access to KEY and KEY/turn. Requires password_file.",
   ),
   password_file: optional(
-    formed(path, { example: "/etc/hb/etcd-password" }),
+    withForm(absolutePath, { example: "/etc/hb/etcd-password" }),
     null,
     "A file that contains only the etcd user's password.",
   ),
   ca_file: optional(
-    formed(path, { example: "/etc/hb/etcd-ca.pem" }),
+    withForm(absolutePath, { example: "/etc/hb/etcd-ca.pem" }),
     null,
     "The PEM file with the CA certificate that verifies the etcd servers.",
     "the system's trusted CAs",
   ),
   cert_file: optional(
-    formed(path, { example: "/etc/hb/etcd.pem" }),
+    withForm(absolutePath, { example: "/etc/hb/etcd.pem" }),
     null,
     "The PEM file with this node's client certificate, if etcd requires one. Requires key_file.",
   ),
   key_file: optional(
-    formed(path, { example: "/etc/hb/etcd.key" }),
+    withForm(absolutePath, { example: "/etc/hb/etcd.key" }),
     null,
     "The PEM file with the client certificate's private key.",
   ),
@@ -93,7 +99,7 @@ export const ARBITER = {
 
 export const PING = {
   name: optional(
-    formed(name, { example: "router" }),
+    withForm(objectName, { example: "router" }),
     null,
     "The ping node's name in the status and the log.",
     "its first address",
@@ -104,13 +110,13 @@ export const PING = {
     "The address to ping, typically a router on the client network.",
   ),
   addresses: optional(
-    formed(list(hostAddress), { example: ["192.168.1.253", "192.168.1.254"] }),
+    withForm(list(hostAddress), { example: ["192.168.1.253", "192.168.1.254"] }),
     null,
     "A group of addresses that counts as reachable if any of them replies. Use instead of " +
       "address.",
   ),
   interval: optional(
-    formed(time("100ms", "10m"), { example: "1s" }),
+    withForm(time("100ms", "10m"), { example: "1s" }),
     null,
     "The interval between pings to each address.",
     "keepalive, but at least 1s",
@@ -129,9 +135,9 @@ export const PING = {
  * agents), a webhook or email recipients.
  */
 export const ALERT = {
-  name: required(name, 'name = "mail"', "The alert's name in the log."),
+  name: required(objectName, 'name = "mail"', "The alert's name in the log."),
   command: optional(
-    formed(path, { example: "/usr/local/bin/alert" }),
+    withForm(absolutePath, { example: "/usr/local/bin/alert" }),
     null,
     "A program to run for each event. Pacemaker alert agents work unchanged.",
   ),
@@ -142,7 +148,7 @@ export const ALERT = {
   headers: sensitive(
     "secret",
     optional(
-      formed(record(headerValue, explainHeaderName), { example: { Authorization: "Bearer x7" } }),
+      withForm(record(headerValue, explainHeaderName), { example: { Authorization: "Bearer x7" } }),
       {},
       "Additional HTTP headers for the webhook. hb treats their values as secrets.",
     ),
@@ -155,7 +161,7 @@ export const ALERT = {
   recipients: sensitive(
     "webhook",
     optional(
-      formed(list(word), { example: ["ops@example.org"] }),
+      withForm(list(word), { example: ["ops@example.org"] }),
       [],
       "hb runs the command once for each recipient, or just once if the list is empty.",
     ),
@@ -172,7 +178,7 @@ export const ALERT = {
 /** The keys of [[run]]: a program that hb keeps running on each node, like `respawn` in ha.cf. */
 export const RUN = {
   name: optional(
-    formed(name, { example: "exporter" }),
+    withForm(objectName, { example: "exporter" }),
     null,
     "The program's name in the status and the log.",
     "the program's file name",
@@ -208,7 +214,7 @@ export const COMPAT = {
     "If true, this node uses the Heartbeat 3 protocol, which has no split-brain protection. " +
       "If false, it uses hb's protocol.",
   ),
-  authkeys: optional(path, "/etc/ha.d/authkeys", "The path of Heartbeat's authkeys file."),
+  authkeys: optional(absolutePath, "/etc/ha.d/authkeys", "The path of Heartbeat's authkeys file."),
   legacy_failback: optional(
     boolean,
     false,
@@ -217,7 +223,7 @@ export const COMPAT = {
   lines: sensitive(
     "agent",
     optional(
-      formed(record(line, () => null), { example: { web: "IPaddr::10.0.0.1/24/eth0" } }),
+      withForm(record(line, () => null), { example: { web: "IPaddr::10.0.0.1/24/eth0" } }),
       {},
       "Maps a group to the first resource on its haresources line. Needed only if that entry " +
         "differs from the one that hb generates.",

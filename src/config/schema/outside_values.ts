@@ -1,5 +1,5 @@
 /** Readers for [[alert]] and [[run]]: URLs, HTTP headers, email addresses and user names. */
-import { formed, type Reader } from "./decode.ts";
+import { type ValueReader, withForm } from "./decode.ts";
 import { text } from "./values.ts";
 
 /** Like `text`, but for a secret: error messages never include the value. */
@@ -7,8 +7,8 @@ const secret = (
   refusal: (value: string) => string | null,
   is: string,
   example: string,
-): Reader<string> =>
-  formed((tree, { what, problems }) => {
+): ValueReader<string> =>
+  withForm((tree, { what, problems }) => {
     if (tree.kind === "unreadable") return undefined;
     const reason = tree.kind === "string" ? refusal(tree.value) : "it must be a quoted string";
     if (tree.kind === "string" && reason === null) return tree.value;

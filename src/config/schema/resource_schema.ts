@@ -1,65 +1,65 @@
 /** The keys of resources, templates, groups, clones, tags and [defaults]. */
 import { INFINITY, type Millis, type ResourceMeta, TIMED_ACTIONS } from "../../model/mod.ts";
 import {
+  arrayOfTables,
   type Decoded,
-  formed,
   list,
   optional,
   optionalRecord,
   required,
   sensitive,
   table,
-  tables,
   withDefaults,
+  withForm,
   writeTable,
 } from "./decode.ts";
 import type { TomlTable } from "../toml/toml_text.ts";
 import { healthCheck } from "./check_schema.ts";
 import { UNSUPPORTED_VALUES } from "./not_supported.ts";
-import { boolean, choice, score, time, whole } from "./values.ts";
+import { boolean, choice, score, time, wholeNumber } from "./values.ts";
 import {
-  agent,
-  capacityName,
+  agentParam,
   commandWord,
-  name,
-  nodeNamed,
-  param,
-  paramName,
-  resourceNamed,
-  unitNamed,
+  explainInvalidCapacityName,
+  explainInvalidParamName,
+  nodeReference,
+  objectName,
+  resourceAgent,
+  resourceReference,
+  unitReference,
 } from "./cluster_values.ts";
 
 /** The default interval between monitors. */
-export const USUAL_MONITOR: Millis = 10_000;
+export const DEFAULT_MONITOR_INTERVAL: Millis = 10_000;
 
-const OPERATION_TIME = formed(time("100ms", "24h"), { example: "2m" });
-const MONITOR = formed(time("100ms", "24h", { off: 0 }), { example: "30s" });
-const ON_FAIL = formed(
+const OPERATION_TIME = withForm(time("100ms", "24h"), { example: "2m" });
+const MONITOR = withForm(time("100ms", "24h", { off: 0 }), { example: "30s" });
+const ON_FAIL = withForm(
   choice(["ignore", "block", "stop", "restart", "standby", "fence", "demote"]),
   { example: "restart" },
 );
-const SIZE = whole(0, 2_147_483_647);
-const COUNT = whole(1, 10_000);
+const SIZE = wholeNumber(0, 2_147_483_647);
+const COUNT = wholeNumber(1, 10_000);
 
 export const UTILIZATION = optionalRecord(
   SIZE,
-  capacityName,
+  explainInvalidCapacityName,
   { memory: 32, cpu: 8 },
   "The capacity that a node provides or a resource requires. " +
     'Ignored if placement_strategy is "default".',
 );
 
-const THRESHOLD = formed(score(1), { example: 3 });
-const FAILURE_TIMEOUT = formed(time("1s", "8784h", { never: 0 }), { example: "10m" });
+const THRESHOLD = withForm(score(1), { example: 3 });
+const FAILURE_TIMEOUT = withForm(time("1s", "8784h", { never: 0 }), { example: "10m" });
 const STICKINESS = score(-INFINITY);
 
-const MOVES =
+const THRESHOLD_HELP =
   "The number of failures on a node after which the resource moves to another node. With " +
   '"INFINITY", ordinary monitor failures always restart it in place.';
-const FORGETS =
+const FAILURE_TIMEOUT_HELP =
   'The fail count expires after this long without a new failure. With "never", it remains ' +
   "until `hb cleanup`.";
-const STAYS =
+const STICKINESS_HELP =
   "The score added to the resource's current node; a higher score makes a move less likely. " +
   "It applies only with auto_failback = true. Otherwise stickiness is infinite.";
 const INHERITED = "inherited from the group, the clone or [defaults]";
@@ -67,23 +67,23 @@ const INHERITED = "inherited from the group, the clone or [defaults]";
 /**
  * The keys for failure handling and stickiness. A resource that does not set them inherits them.
  */
-export const FAILURES = {
-  migration_threshold: optional(THRESHOLD, null, MOVES, INHERITED),
-  failure_timeout: optional(FAILURE_TIMEOUT, null, FORGETS, INHERITED),
-  stickiness: optional(STICKINESS, null, STAYS, INHERITED),
+export const FAILURE_KEYS = {
+  migration_threshold: optional(THRESHOLD, null, THRESHOLD_HELP, INHERITED),
+  failure_timeout: optional(FAILURE_TIMEOUT, null, FAILURE_TIMEOUT_HELP, INHERITED),
+  stickiness: optional(STICKINESS, null, STICKINESS_HELP, INHERITED),
 };
 
 /** The meta attributes that resources, templates, groups, clones and [defaults] share. */
 export const META = {
   target_role: optional(
-    formed(choice(["started", "stopped", "unpromoted", "promoted"]), { example: "stopped" }),
+    withForm(choice(["started", "stopped", "unpromoted", "promoted"]), { example: "stopped" }),
     null,
     'The desired state. "started" and "promoted" run the resource and allow promotion. ' +
       '"stopped" keeps it stopped. "unpromoted" runs a promotable clone without promoting it.',
     '"started"',
   ),
   managed: optional(
-    formed(boolean, { example: false }),
+    withForm(boolean, { example: false }),
     null,
     "If false, hb monitors the resource but does not start or stop it.",
     "true",
@@ -101,7 +101,7 @@ export const META = {
     "0",
   ),
   critical: optional(
-    formed(boolean, { example: false }),
+    withForm(boolean, { example: false }),
     null,
     "If true, a resource that reaches migration_threshold moves together with its group " +
       "and the resources that it is colocated with. If false, it stops and they stay.",
@@ -117,7 +117,7 @@ export const META = {
     "keep the resource running on one node and stop it on the others",
   ),
   requires: optional(
-    formed(choice(["nothing", "quorum", "fencing"], UNSUPPORTED_VALUES.requires), {
+    withForm(choice(["nothing", "quorum", "fencing"], UNSUPPORTED_VALUES.requires), {
       example: "fencing",
     }),
     null,
@@ -173,13 +173,13 @@ const TIMEOUTS = Object.fromEntries(TIMED_ACTIONS.map((action) => [
 ]));
 
 export const DEFAULTS = {
-  migration_threshold: optional(THRESHOLD, INFINITY, MOVES),
-  failure_timeout: optional(FAILURE_TIMEOUT, 0, FORGETS),
-  stickiness: optional(STICKINESS, null, STAYS, "0, or 1 for clones"),
+  migration_threshold: optional(THRESHOLD, INFINITY, THRESHOLD_HELP),
+  failure_timeout: optional(FAILURE_TIMEOUT, 0, FAILURE_TIMEOUT_HELP),
+  stickiness: optional(STICKINESS, null, STICKINESS_HELP, "0, or 1 for clones"),
   ...META,
   monitor: optional(
     MONITOR,
-    USUAL_MONITOR,
+    DEFAULT_MONITOR_INTERVAL,
     'The interval between monitors of each resource. "off" disables them.',
   ),
   timeouts: withDefaults(TIMEOUTS, "[defaults.timeouts]", "Default timeouts for each action."),
@@ -191,24 +191,24 @@ export const DEFAULTS = {
 };
 
 const PREFER = optional(
-  list(nodeNamed),
+  list(nodeReference),
   [],
   "The preferred nodes, with the most preferred first. See also auto_failback.",
 );
 
 export const GROUP = {
-  name: required(name, 'name = "web"', "The group's name in commands and constraints."),
+  name: required(objectName, 'name = "web"', "The group's name in commands and constraints."),
   prefer: PREFER,
   members: required(
-    list(resourceNamed),
+    list(resourceReference),
     'members = ["vip", "nginx"]',
     "The group's resources, which start in this order and stop in reverse order.",
   ),
-  ...FAILURES,
+  ...FAILURE_KEYS,
   ...META,
 };
 
-export const CLONING = {
+export const CLONE_META = {
   promotable: optional(
     boolean,
     null,
@@ -229,7 +229,7 @@ export const CLONING = {
     "1",
   ),
   max: optional(
-    formed(COUNT, { example: 2 }),
+    withForm(COUNT, { example: 2 }),
     null,
     "The maximum number of instances in the cluster.",
     "one for each node",
@@ -241,7 +241,7 @@ export const CLONING = {
     "1",
   ),
   min: optional(
-    whole(0, 10_000),
+    wholeNumber(0, 10_000),
     null,
     "The number of instances that must run before resources ordered after the clone can start.",
     "0",
@@ -276,11 +276,11 @@ export const CLONING = {
 };
 
 export const CLONE = {
-  name: required(name, 'name = "db-clone"', "The clone's name in commands and constraints."),
-  of: required(name, 'of = "db" (a resource or a group)', "The resource or group to clone."),
+  name: required(objectName, 'name = "db-clone"', "The clone's name in commands and constraints."),
+  of: required(objectName, 'of = "db" (a resource or a group)', "The resource or group to clone."),
   prefer: PREFER,
-  ...CLONING,
-  ...FAILURES,
+  ...CLONE_META,
+  ...FAILURE_KEYS,
   ...META,
 };
 
@@ -291,7 +291,7 @@ const OPERATION = {
     "The agent action that these settings apply to.",
   ),
   interval: optional(
-    formed(OPERATION_TIME, { example: "30s" }),
+    withForm(OPERATION_TIME, { example: "30s" }),
     null,
     "The interval between runs of a monitor. Each monitor of a resource needs a different " +
       "interval.",
@@ -305,7 +305,7 @@ const OPERATION = {
       "otherwise 20s",
   ),
   depth: optional(
-    whole(0, 100),
+    wholeNumber(0, 100),
     0,
     "The check level of a monitor (OCF_CHECK_LEVEL). 0 is the basic check; many agents " +
       "check more thoroughly at 10 or 20.",
@@ -324,7 +324,7 @@ const OPERATION = {
     "0s",
   ),
   enabled: optional(
-    formed(boolean, { example: false }),
+    withForm(boolean, { example: false }),
     null,
     "If false, this monitor does not run.",
     "true",
@@ -335,7 +335,7 @@ const SETTINGS = {
   agent: sensitive(
     "agent",
     optional(
-      formed(agent, { example: "ocf:heartbeat:pgsql" }),
+      withForm(resourceAgent, { example: "ocf:heartbeat:pgsql" }),
       null,
       "The resource agent. hb:vip is the built-in virtual IP. The other forms run a systemd " +
         "unit, an init script, an OCF agent or a Heartbeat resource script. `hb agent list` " +
@@ -346,8 +346,8 @@ const SETTINGS = {
   params: sensitive(
     "params",
     optionalRecord(
-      param,
-      paramName,
+      agentParam,
+      explainInvalidParamName,
       { pgdata: "/var/lib/pgsql/data" },
       "The agent's parameters. To list them, run `hb agent meta AGENT`.",
     ),
@@ -362,7 +362,7 @@ const SETTINGS = {
   preflight: sensitive(
     "command",
     optional(
-      formed(list(commandWord), { example: ["nginx", "-t"] }),
+      withForm(list(commandWord), { example: ["nginx", "-t"] }),
       null,
       "A command that tests whether a node could start the resource. Each node runs it as root " +
         "every minute. If it fails, hb warns and refuses planned moves to that node.",
@@ -383,21 +383,21 @@ const SETTINGS = {
       "run on two nodes.",
     "false",
   ),
-  ...FAILURES,
+  ...FAILURE_KEYS,
   ...META,
   utilization: UTILIZATION,
 };
 
 export const RESOURCE = {
-  name: required(name, 'name = "vip"', "The resource's name in commands and constraints."),
+  name: required(objectName, 'name = "vip"', "The resource's name in commands and constraints."),
   template: optional(
-    formed(name, { example: "web-server" }),
+    withForm(objectName, { example: "web-server" }),
     null,
     "The [[template]] that supplies the settings that this resource omits.",
   ),
   ...SETTINGS,
   operation: optional(
-    tables(table(OPERATION, "[[resource.operation]]")),
+    arrayOfTables(table(OPERATION, "[[resource.operation]]")),
     [],
     "Settings for one operation: its timeout, its failure handling, or an additional monitor.",
   ),
@@ -405,17 +405,22 @@ export const RESOURCE = {
 
 /** Converts meta attributes to the TOML keys that set them. */
 export const writeMeta = (meta: ResourceMeta): TomlTable =>
-  writeTable({ ...FAILURES, ...META, ...CLONING }, meta) ?? {};
+  writeTable({ ...FAILURE_KEYS, ...META, ...CLONE_META }, meta) ?? {};
 
 /** Returns true if any of the meta attributes applies only to clones. */
-export const isOfClones = (meta: ResourceMeta): boolean => writeTable(CLONING, meta) !== undefined;
+export const hasCloneOnlyMeta = (meta: ResourceMeta): boolean =>
+  writeTable(CLONE_META, meta) !== undefined;
 
 /** The keys of [[template]], which holds settings that several resources share. */
 export const TEMPLATE = {
-  name: required(name, 'name = "web-server"', "The name that resources use in their template key."),
+  name: required(
+    objectName,
+    'name = "web-server"',
+    "The name that resources use in their template key.",
+  ),
   ...SETTINGS,
   operation: optional(
-    tables(table(OPERATION, "[[template.operation]]")),
+    arrayOfTables(table(OPERATION, "[[template.operation]]")),
     [],
     "Operation settings that the template's resources inherit.",
   ),
@@ -423,9 +428,9 @@ export const TEMPLATE = {
 
 /** The keys of [[tag]], which gives constraints one name for several resources. */
 export const TAG = {
-  name: required(name, 'name = "front"', "The tag's name in constraints."),
+  name: required(objectName, 'name = "front"', "The tag's name in constraints."),
   members: required(
-    list(unitNamed),
+    list(unitReference),
     'members = ["web", "db"]',
     "The resources, groups and clones that the tag refers to.",
   ),

@@ -1,8 +1,8 @@
 /** Readers for scalar values: strings, booleans, integers, scores, choices and durations. */
-import { suggestion } from "../../base/mod.ts";
+import { didYouMean } from "../../base/mod.ts";
 import { formatMillis, formatScore, INFINITY, type Millis, type Score } from "../../model/mod.ts";
-import { complain, formed, type Reader, writtenBy } from "./decode.ts";
-import { foreignValue } from "./foreign_names.ts";
+import { rejectValue, type ValueReader, withForm, withWriter } from "./decode.ts";
+import { equivalentValueOf } from "./foreign_names.ts";
 
 /**
  * Reads a string. `refusal` returns the reason why a value is invalid, or null.
@@ -13,32 +13,36 @@ export function text(
   refusal: (value: string) => string | null,
   is = "text",
   example?: string,
-): Reader<string> {
-  return formed((tree, reading) => {
+): ValueReader<string> {
+  return withForm((tree, reading) => {
     if (tree.kind !== "string") {
-      return complain(tree, reading, `it must be a string; write ${reading.what} = "${tree.text}"`);
+      return rejectValue(
+        tree,
+        reading,
+        `it must be a string; write ${reading.what} = "${tree.text}"`,
+      );
     }
     const reason = refusal(tree.value);
-    return reason === null ? tree.value : complain(tree, reading, reason);
+    return reason === null ? tree.value : rejectValue(tree, reading, reason);
   }, { is, ...example === undefined ? {} : { example } });
 }
 
-export const boolean: Reader<boolean> = formed(
+export const boolean: ValueReader<boolean> = withForm(
   (tree, reading) =>
     tree.kind === "boolean"
       ? tree.value
-      : complain(tree, reading, "it must be true or false, unquoted"),
+      : rejectValue(tree, reading, "it must be true or false, unquoted"),
   { is: "true or false", example: true },
 );
 
-export function whole(low: number, high: number): Reader<number> {
+export function wholeNumber(low: number, high: number): ValueReader<number> {
   const is = `whole number from ${low} to ${high}`;
-  return formed(
+  return withForm(
     (tree, reading) =>
       tree.kind === "number" && Number.isInteger(tree.value) && tree.value >= low &&
         tree.value <= high
         ? tree.value
-        : complain(tree, reading, `it must be a ${is}, unquoted`),
+        : rejectValue(tree, reading, `it must be a ${is}, unquoted`),
     { is, example: Math.max(low, 1) },
   );
 }
@@ -48,14 +52,14 @@ export const writeScore = (score: Score): string | number =>
   Math.abs(score) >= INFINITY ? formatScore(score) : score;
 
 /** Reads a score: an integer, or "INFINITY" as in Pacemaker. */
-export function score(low: number): Reader<Score> {
+export function score(low: number): ValueReader<Score> {
   const is = `whole number from ${low} to ${INFINITY}, or "INFINITY"`;
-  return writtenBy(writeScore, (tree, reading) => {
+  return withWriter(writeScore, (tree, reading) => {
     if (tree.kind === "string" && /^\+?INFINITY$/i.test(tree.value)) return INFINITY;
     if (tree.kind === "string" && low < 0 && /^-INFINITY$/i.test(tree.value)) return -INFINITY;
     const isScore = tree.kind === "number" && Number.isInteger(tree.value) && tree.value >= low &&
       tree.value <= INFINITY;
-    return isScore ? tree.value : complain(tree, reading, `it must be a ${is}`);
+    return isScore ? tree.value : rejectValue(tree, reading, `it must be a ${is}`);
   }, { is, example: 100 });
 }
 
@@ -63,18 +67,18 @@ export function score(low: number): Reader<Score> {
 export function choice<const Word extends string>(
   words: readonly Word[],
   unsupported: readonly string[] = [],
-): Reader<Word> {
+): ValueReader<Word> {
   const allowed = words.map((candidate) => `"${candidate}"`).join(", ");
-  return formed((tree, reading) => {
+  return withForm((tree, reading) => {
     const found = tree.kind === "string" ? tree.value : tree.text;
     const word = words.find((candidate) => candidate === found);
     if (word !== undefined && tree.kind === "string") return word;
     if (unsupported.includes(found)) {
-      return complain(tree, reading, "it is not supported by this version of hb");
+      return rejectValue(tree, reading, "it is not supported by this version of hb");
     }
-    const foreign = foreignValue(found, words);
-    const hint = foreign === null ? suggestion(found, words) : `; in hb this is "${foreign}"`;
-    return complain(tree, reading, `it must be one of ${allowed}${hint}`);
+    const foreign = equivalentValueOf(found, words);
+    const hint = foreign === null ? didYouMean(found, words) : `; in hb this is "${foreign}"`;
+    return rejectValue(tree, reading, `it must be one of ${allowed}${hint}`);
   }, { is: words.length === 1 ? allowed : `one of ${allowed}`, example: words[0] ?? "" });
 }
 
@@ -95,7 +99,7 @@ export function time(
   low: string,
   high: string,
   words: Readonly<Record<string, Millis>> = {},
-): Reader<Millis> {
+): ValueReader<Millis> {
   const beside = Object.keys(words).map((word) => `, or "${word}"`).join("");
   const is = `time from ${low} to ${high}${beside}`;
   const isWithin = (time: string) => {
@@ -104,9 +108,9 @@ export function time(
   };
   const write = (time: Millis) =>
     Object.keys(words).find((word) => words[word] === time) ?? formatMillis(time);
-  return writtenBy(write, (tree, reading) => {
+  return withWriter(write, (tree, reading) => {
     if (tree.kind === "number" && tree.value > 0) {
-      return complain(
+      return rejectValue(
         tree,
         reading,
         `a time needs a unit; write ${reading.what} = "${tree.text}s"`,
@@ -116,9 +120,9 @@ export function time(
     if (Object.hasOwn(words, found)) return words[found];
     const millis = parseTime(found);
     if (millis === null) {
-      return complain(tree, reading, `${explainTime(found, Object.keys(words))}${beside}`);
+      return rejectValue(tree, reading, `${explainTime(found, Object.keys(words))}${beside}`);
     }
-    return isWithin(found) ? millis : complain(tree, reading, `it must be a ${is}`);
+    return isWithin(found) ? millis : rejectValue(tree, reading, `it must be a ${is}`);
   }, { is, example: USUAL_TIMES.find(isWithin) ?? low });
 }
 
@@ -129,7 +133,7 @@ function explainTime(found: string, words: readonly string[]): string {
   const [, number, unit] = /^\s*([\d.]+)\s*(ms|s|m|h)[a-z]*\s*$/i.exec(found) ?? [];
   const meant = `${number}${unit?.toLowerCase()}`;
   if (number !== undefined && parseTime(meant) !== null) return `write "${meant}"`;
-  const hint = suggestion(found, words);
+  const hint = didYouMean(found, words);
   return hint === "" ? 'it must be a number with a unit, e.g. "200ms", "10s", "1m"' : hint.slice(2);
 }
 

@@ -1,6 +1,6 @@
 /** The parameters of the built-in agent `hb:vip`. */
 import { parseTime } from "./values.ts";
-import { suggestion } from "../../base/mod.ts";
+import { didYouMean } from "../../base/mod.ts";
 import type { Millis } from "../../model/mod.ts";
 import { explainUnusable, isIpv6, isLinkLocalIpv6, parseAddress } from "./address.ts";
 import { parseRoutes } from "./vip_routes.ts";
@@ -146,7 +146,7 @@ export const parseLifetime = (text = "forever"): number | null =>
 
 function oneOf(...words: readonly string[]): (text: string) => string | null {
   const allowed = words.map((word) => `"${word}"`).join(" or ");
-  return (text) => words.includes(text) ? null : `it must be ${allowed}${suggestion(text, words)}`;
+  return (text) => words.includes(text) ? null : `it must be ${allowed}${didYouMean(text, words)}`;
 }
 
 const EXAMPLES =

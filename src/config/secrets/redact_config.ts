@@ -5,8 +5,8 @@ import {
   type FenceDeviceConfig,
   formatAgentRef,
 } from "../../model/mod.ts";
-import type { AgentsSay } from "../host/agents.ts";
-import type { Schema, Sensitivity } from "../schema/decode.ts";
+import type { AgentDescriptions } from "../host/agents.ts";
+import type { Sensitivity, TableSchema } from "../schema/decode.ts";
 import { FENCE, FENCING } from "../schema/fence_schema.ts";
 import { modelName } from "../schema/model_names.ts";
 import { NOTIFY } from "../schema/notify_schema.ts";
@@ -19,7 +19,10 @@ import { type MarkedValue, privateParams, redactor, type Rewrite, secretsIn } fr
  *
  * @param agents supply the parameters that are private although their names do not show it.
  */
-export const redactConfig = (config: ClusterConfig, agents: AgentsSay = new Map()): ClusterConfig =>
+export const redactConfig = (
+  config: ClusterConfig,
+  agents: AgentDescriptions = new Map(),
+): ClusterConfig =>
   rewriteMarked(config, (values, agent) => {
     const privateNames = privateParams(agents, agent);
     return redactor(secretsIn(values, privateNames), privateNames);
@@ -37,7 +40,7 @@ type RewriteFor = (values: readonly MarkedValue[], agent: string) => Rewrite;
 
 /** Rewrites the marked values of each object in the configuration. */
 export function rewriteMarked(config: ClusterConfig, rewriteFor: RewriteFor): ClusterConfig {
-  const rewrite = <Table extends object>(schema: Schema, table: Table, agent = ""): Table => {
+  const rewrite = <Table extends object>(schema: TableSchema, table: Table, agent = ""): Table => {
     const values: MarkedValue[] = [];
     rewriteTable(schema, table, (value) => {
       values.push(value);
@@ -63,7 +66,11 @@ export function rewriteMarked(config: ClusterConfig, rewriteFor: RewriteFor): Cl
   };
 }
 
-function rewriteTable<Table extends object>(schema: Schema, table: Table, rewrite: Rewrite): Table {
+function rewriteTable<Table extends object>(
+  schema: TableSchema,
+  table: Table,
+  rewrite: Rewrite,
+): Table {
   const result = { ...table } as Record<string, unknown>;
   for (const [key, { mark, read: { form } }] of Object.entries(schema)) {
     if (mark === undefined && form?.keys === undefined) continue;

@@ -3,7 +3,7 @@
  * many spellings to recognize them all.
  */
 import { type ClusterConfig, REDACTED, secretsAmong } from "../../model/mod.ts";
-import type { AgentsSay } from "../host/agents.ts";
+import type { AgentDescriptions } from "../host/agents.ts";
 import { redactConfig, rewriteMarked } from "./redact_config.ts";
 import { type MarkedValue, privateParams, secretsIn } from "./rules.ts";
 
@@ -11,14 +11,17 @@ import { type MarkedValue, privateParams, secretsIn } from "./rules.ts";
 const PASSWORD_ARGUMENT =
   /(?:\s-[pPaw] ?|\s(?:-u|--user)[ =]?[^\s:]*:|PWD=)["']?(?!\d+\b|[-/])([^\s"']+)/g;
 
-export const redactForReport = (config: ClusterConfig, agents: AgentsSay): ClusterConfig =>
+export const redactForReport = (config: ClusterConfig, agents: AgentDescriptions): ClusterConfig =>
   rewriteMarked(redactConfig(config, agents), () => (value) => {
     const commands = commandsIn(value).map(withoutArguments);
     return value.mark === "command" ? commands.flat() : commands.map((words) => words.join(" "));
   });
 
 /** The strings to redact from the logs in a report: all secrets, and whole command lines. */
-export function secretsForReport(config: ClusterConfig, agents: AgentsSay): readonly string[] {
+export function secretsForReport(
+  config: ClusterConfig,
+  agents: AgentDescriptions,
+): readonly string[] {
   const secrets: string[] = [];
   rewriteMarked(config, (values, agent) => {
     const lines = values.flatMap(commandsIn).filter(hasArguments).map((words) => words.join(" "));

@@ -1,8 +1,8 @@
 /** Redacts the source text of cluster.toml, which also has comments and templates. */
-import { assert, own } from "../../base/mod.ts";
-import type { AgentsSay } from "../host/agents.ts";
+import { assert, getOwn } from "../../base/mod.ts";
+import type { AgentDescriptions } from "../host/agents.ts";
 import { FILE_FORM } from "../schema/cluster_schema.ts";
-import type { Schema } from "../schema/decode.ts";
+import type { TableSchema } from "../schema/decode.ts";
 import { type Span, spansOf } from "../toml/spans.ts";
 import { tomlValue } from "../toml/toml_text.ts";
 import type { Path } from "../toml/tree.ts";
@@ -11,7 +11,7 @@ import { redactText } from "./redact_text.ts";
 import { type MarkedValue, privateParams, redactor, secretsIn } from "./rules.ts";
 
 /** Preserves the line numbers. `text` must be a valid configuration. */
-export function redactToml(text: string, agents: AgentsSay): string {
+export function redactToml(text: string, agents: AgentDescriptions): string {
   const spans = spansOf(text);
   assert(spans !== null, "a valid configuration is valid TOML");
   // A template can supply the agent, so the private parameters of all agents apply everywhere.
@@ -51,9 +51,9 @@ function markedValues(spans: readonly Span[]): readonly MarkedValue[] {
 
 function markedKey(path: Path): Omit<MarkedValue, "words"> | null {
   const names = path.filter((step) => typeof step === "string");
-  let schema: Schema | undefined = FILE_FORM.keys;
+  let schema: TableSchema | undefined = FILE_FORM.keys;
   for (const name of names) {
-    const field: Schema[string] | undefined = own(schema ?? {}, name);
+    const field: TableSchema[string] | undefined = getOwn(schema ?? {}, name);
     if (field?.mark !== undefined) return { mark: field.mark, name: names.at(-1) ?? name };
     schema = field?.read.form?.keys;
   }

@@ -1,6 +1,6 @@
 /** The redaction rule for each mark of the schema. Every output of the configuration uses these rules. */
 import { isSecretName, redact, REDACTED, secretsAmong } from "../../model/mod.ts";
-import type { AgentsSay } from "../host/agents.ts";
+import type { AgentDescriptions } from "../host/agents.ts";
 import type { Sensitivity } from "../schema/decode.ts";
 
 /** The value of a marked key, or one entry if that value is a table. */
@@ -16,7 +16,7 @@ export interface MarkedValue {
 export type Rewrite = (value: MarkedValue) => readonly string[];
 
 /** The parameters that the meta-data of `agent`, or else of any agent, declares private. */
-export const privateParams = (agents: AgentsSay, agent?: string): readonly string[] =>
+export const privateParams = (agents: AgentDescriptions, agent?: string): readonly string[] =>
   (agent === undefined ? [...agents.values()] : [agents.get(agent)])
     .flatMap((metadata) => metadata?.ok ? metadata.value.parameters : [])
     .flatMap(({ name, secret }) => secret ? [name] : []);

@@ -1,6 +1,6 @@
 /** A TOML text as plain values, together with the syntax nodes that define each value. */
 import type { AST } from "toml-eslint-parser";
-import { ok, own, refuse, type Result } from "../../base/mod.ts";
+import { getOwn, ok, refuse, type Result } from "../../base/mod.ts";
 import { outline } from "./outline.ts";
 import { parse } from "./parser.ts";
 import type { TomlTable, TomlValue } from "./toml_text.ts";
@@ -97,7 +97,7 @@ export function resolve(root: TomlTable, wanted: Path): Resolved {
       : step;
     const child: TomlValue | undefined = typeof key === "number"
       ? (isArray(value) ? value[key] : undefined)
-      : (isTable(value) ? own(value, key) : undefined);
+      : (isTable(value) ? getOwn(value, key) : undefined);
     if (child === undefined) break;
     path.push(key);
     value = child;

@@ -6,7 +6,7 @@
  *     ["resource", "web", "params", "port"]   a key of the [[resource]] with the name web
  *     ["link", 0]                             the first [[link]]
  */
-import { nearest, ok, refuse, type Result } from "../../base/mod.ts";
+import { closestMatch, ok, refuse, type Result } from "../../base/mod.ts";
 import {
   definitionsUnder,
   isArray,
@@ -74,7 +74,7 @@ function create(document: TomlDocument, wanted: Path, found: Resolved, value: To
 }
 
 export function explainUnknownName(kind: string, name: string, names: readonly string[]): string {
-  const meant = nearest(name, names);
+  const meant = closestMatch(name, names);
   const known = names.length === 0 ? "" : `; the file defines ${names.join(", ")}`;
   return `there is no ${kind} ${name}${meant === null ? known : `; did you mean ${meant}?`}`;
 }

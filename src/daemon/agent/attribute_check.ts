@@ -4,19 +4,19 @@
  */
 import {
   type AgentHost,
-  checkAttribute,
+  checkAttributeName,
   checkParamsProblem,
   checkTimeout,
-  fileWeight,
   invocationOf,
   type Operation,
   type Outcome,
+  trackedFileWeight,
 } from "../../engine/executor/mod.ts";
 import {
   type CheckCount,
   type CheckResult,
   type CheckStatus,
-  countResult,
+  countCheckResult,
   type ResourceConfig,
 } from "../../model/mod.ts";
 import { runCheck } from "../checks/probe/run_check.ts";
@@ -40,7 +40,7 @@ export async function runAttributeCheck(
   const { action, resource } = operation;
   const { params } = resource;
   const path = `${host.stateDir}/check-${resource.id}`;
-  const name = checkAttribute(resource);
+  const name = checkAttributeName(resource);
   if (action === "stop") {
     await Deno.remove(path).catch(ignoreMissing);
     return { ...exited(OCF.success), attribute: { name, value: null } };
@@ -55,7 +55,7 @@ export async function runAttributeCheck(
 
   const before = action === "start" ? null : readState(path);
   if (action !== "start" && before === null) return exited(OCF.notRunning);
-  const hasScore = fileWeight(params) !== 0;
+  const hasScore = trackedFileWeight(params) !== 0;
   if (action === "probe" && !hasScore) {
     const healthy = before?.healthy === true;
     const checkStatus = statusOf(resource, healthy, "saved result");
@@ -67,7 +67,7 @@ export async function runAttributeCheck(
   }
   const countsImmediately = hasScore || (before === null && params["init_fail"] !== "true");
   const needed = (param: string): number => countsImmediately ? 1 : Number(params[param] || 1);
-  const count = countResult(
+  const count = countCheckResult(
     before ?? { healthy: false, streak: 0 },
     // A check that cannot run must not keep the node eligible.
     { verdict: result.verdict === "passed" ? "passed" : "failed" },
@@ -128,7 +128,7 @@ async function attempt(
   const { params } = operation.resource;
   const timeout = checkTimeout(operation);
   if (params["file"]) {
-    return await within(timeout, checkFile(params["file"], fileWeight(params)), signal) ??
+    return await within(timeout, checkFile(params["file"], trackedFileWeight(params)), signal) ??
       fileFault("reading the file timed out");
   }
   // The text is in the environment, because `pgrep -f` would find it in the shell's arguments.

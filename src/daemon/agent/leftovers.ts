@@ -18,7 +18,7 @@ interface Note {
   readonly until: Instant;
 }
 
-const LOOK_EVERY_MS = 20;
+const POLL_INTERVAL_MS = 20;
 
 export class LeftoverAgents {
   /** Resources that this daemon has already checked for a leftover agent. */
@@ -51,7 +51,7 @@ export class LeftoverAgents {
     const note = this.#read(resource);
     while (note !== null && startTimeOf(note.pid) === note.startedAt && !signal.aborted) {
       if (bootNow() >= note.until) killGroup(note.pid);
-      await new Promise((resolve) => setTimeout(resolve, LOOK_EVERY_MS));
+      await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
     }
     if (signal.aborted) return;
     this.#settled.add(resource);

@@ -7,17 +7,17 @@
  */
 import {
   type AgentHost,
-  type Agents,
   type AgentTraits,
+  type AgentTraitsMap,
+  agentTraitsOf,
   hasMetadata,
   invocationOf,
   METADATA_TIMEOUT,
-  metadataFrom,
+  metadataFromOutcome,
   PROVISIONAL_TIMEOUT,
   PROVISIONAL_TRAITS,
-  traitsOf,
+  standaloneOperation,
   traitsOfScript,
-  trial,
 } from "../../engine/executor/mod.ts";
 import {
   formatAgentRef,
@@ -35,7 +35,7 @@ import { areSameTraits, readSavedTraits, saveTraits } from "./saved_traits.ts";
  * The maximum number of concurrent queries. It is low because agents are shell scripts and the host
  * is busy at startup.
  */
-const AT_ONCE = 4;
+const MAX_CONCURRENT_QUERIES = 4;
 
 interface Timing {
   /** How long `load` waits for the queries. */
@@ -65,13 +65,13 @@ export class AgentCatalog {
   /** @param changed receives all traits if one changes after `load` has returned. */
   constructor(
     private readonly stateDirectory: string,
-    private readonly changed: (agents: Agents) => void,
+    private readonly changed: (agents: AgentTraitsMap) => void,
     private readonly warn: (text: string) => void,
     private readonly timing: Timing = { wait: 5000, repeat: 60_000 },
   ) {}
 
   /** Queries each agent of these resources once. */
-  async load(resources: readonly ResourceConfig[], host: AgentHost): Promise<Agents> {
+  async load(resources: readonly ResourceConfig[], host: AgentHost): Promise<AgentTraitsMap> {
     this.#isLoading = true;
     if (this.#disk === null) await (this.#disk = this.#restore());
     const external = resources.filter(({ agent }) => !runsInProcess(agent));
@@ -124,7 +124,7 @@ export class AgentCatalog {
         pending.delete(resource);
       }
     };
-    await Promise.all(Array.from({ length: AT_ONCE }, work));
+    await Promise.all(Array.from({ length: MAX_CONCURRENT_QUERIES }, work));
   }
 
   async #query(resource: ResourceConfig, host: AgentHost): Promise<void> {
@@ -132,13 +132,13 @@ export class AgentCatalog {
     const outcome = await runInquiry(resource, "meta-data", host, METADATA_TIMEOUT);
     if (this.#isClosed) return;
     if (outcome === null) return this.#use(name, await readScript(resource, host));
-    const metadata = metadataFrom(resource.agent, outcome);
+    const metadata = metadataFromOutcome(resource.agent, outcome);
     if (!metadata.ok) {
       // An OCF agent that exits without meta-data advises no timeouts.
       const hasNone = outcome.kind === "exited" && resource.agent.class === "ocf";
       return this.#fallBack(name, metadata.problem, !hasNone);
     }
-    const traits = traitsOf(metadata.value);
+    const traits = agentTraitsOf(metadata.value);
     this.#failed.delete(name);
     this.#save(name, traits);
     this.#use(name, traits);
@@ -178,7 +178,7 @@ export class AgentCatalog {
 const nameOf = ({ agent }: ResourceConfig): string => formatAgentRef(agent);
 
 async function readScript(resource: ResourceConfig, host: AgentHost): Promise<AgentTraits> {
-  const monitor = trial(resource, "monitor", METADATA_TIMEOUT);
+  const monitor = standaloneOperation(resource, "monitor", METADATA_TIMEOUT);
   for (const path of invocationOf(monitor, host)?.programs ?? []) {
     const text = await readText(path);
     if (text.ok) return traitsOfScript(text.value);

@@ -1,7 +1,7 @@
 /** Sends SIGCONT to a service. After SIGSTOP it would ignore its stop command until a timeout. */
 import type { Operation } from "../../engine/executor/mod.ts";
-import { runsInProcess, wholeUnit } from "../../model/mod.ts";
-import { MARK } from "../../host/process/kill.ts";
+import { fullSystemdUnitName, runsInProcess } from "../../model/mod.ts";
+import { RUN_MARK_VARIABLE } from "../../host/process/kill.ts";
 import { runTool } from "../../host/process/run_tool.ts";
 
 /**
@@ -14,7 +14,7 @@ export async function resumeService(
 ): Promise<void> {
   if (runsInProcess(agent)) return;
   if (agent.class === "systemd") {
-    await runTool(["systemctl", "kill", "--signal=SIGCONT", "--", wholeUnit(agent.type)]);
+    await runTool(["systemctl", "kill", "--signal=SIGCONT", "--", fullSystemdUnitName(agent.type)]);
     return;
   }
   const roots = new Set((await Promise.all(pidFiles.map(read))).map((text) => parseInt(text)));
@@ -33,7 +33,9 @@ export async function resumeService(
 async function belongs(pid: number, roots: ReadonlySet<number>, mark?: string): Promise<boolean> {
   for (; pid > 1; pid = (await statOf(pid)).parent) {
     if (roots.has(pid)) return true;
-    if (mark && (await read(`/proc/${pid}/environ`)).includes(`${MARK}=${mark}`)) return true;
+    if (mark && (await read(`/proc/${pid}/environ`)).includes(`${RUN_MARK_VARIABLE}=${mark}`)) {
+      return true;
+    }
   }
   return false;
 }

@@ -1,19 +1,19 @@
 /** Runs the operations of agents of all classes, and reports their results. */
 import {
   type AgentHost,
+  type AgentInquiry,
   AgentLog,
-  type AgentMessage,
+  type AgentLogMessage,
   CHECK_METADATA,
-  type Inquiry,
-  inquiryOf,
+  inquiryInvocationOf,
+  interpretOutcome,
   invocationOf,
   isCheckAgent,
-  isDoubtfulStop,
   judgeStopByStatus,
-  meaningOf,
+  needsStatusAfterStop,
   type Operation,
   type Outcome,
-  type RefusedCall,
+  type RefusedToolCall,
 } from "../../engine/executor/mod.ts";
 import {
   type AgentAction,
@@ -27,14 +27,18 @@ import {
   since,
 } from "../../model/mod.ts";
 import type { Child } from "../../host/process/child.ts";
-import { type ProcessOptions, runProgram, untilBegun } from "../../host/process/program.ts";
+import {
+  type ProcessOptions,
+  retryTransientSpawn,
+  runProgram,
+} from "../../host/process/program.ts";
 import { runLocalCheck } from "../checks/probe/local_check.ts";
 import { resumeService } from "./resume_service.ts";
 import { bootNow, monotonicNow } from "../../host/system/clock.ts";
 import { runAttributeCheck, validateAttributeCheck } from "./attribute_check.ts";
 import { LeftoverAgents } from "./leftovers.ts";
-import { killEscaped, newMark } from "../../host/process/kill.ts";
-import { ServiceDeaths } from "./service_deaths.ts";
+import { killMarkedProcesses, newRunMark } from "../../host/process/kill.ts";
+import { ServiceExitWatcher } from "./service_deaths.ts";
 import { StartSequence } from "./start_sequence.ts";
 import { batchVip, runVip } from "../vip/vip.ts";
 import { within } from "../../host/system/time_limit.ts";
@@ -49,7 +53,7 @@ export class AgentRunner {
    */
   readonly #spared = new Map<ResourceId, readonly string[]>();
   readonly #startMarks = new Map<ResourceId, string>();
-  readonly #services: ServiceDeaths;
+  readonly #services: ServiceExitWatcher;
   readonly #starts = new StartSequence(monotonicNow);
   readonly #output = new AgentLog();
   readonly #lastOperations = new Map<ResourceId, Operation>();
@@ -63,14 +67,14 @@ export class AgentRunner {
     private readonly host: AgentHost,
     private readonly finished: (id: number, outcome: Outcome, took: Millis) => void,
     died: (id: ResourceId) => void = () => {},
-    private readonly log: (message: AgentMessage) => void = () => {},
+    private readonly log: (message: AgentLogMessage) => void = () => {},
   ) {
     this.#leftovers = new LeftoverAgents(host.stateDir);
-    this.#services = new ServiceDeaths(died);
+    this.#services = new ServiceExitWatcher(died);
   }
 
   /** Ignores a call for a resource whose agent this daemon has never run. */
-  logRefusal(call: RefusedCall): void {
+  logRefusal(call: RefusedToolCall): void {
     const operation = this.#lastOperations.get(call.resource);
     if (operation === undefined) return;
     const secrets = secretsOf(operation.resource, operation.secrets);
@@ -130,7 +134,7 @@ export class AgentRunner {
   async #runAlone(operation: Operation, signal: AbortSignal): Promise<Outcome> {
     const { resource: { id }, action } = operation;
     await this.#leftovers.settle(id, signal);
-    const spared = LEAVES_SERVICE.has(action) ? { sparedMark: newMark() } : {};
+    const spared = LEAVES_SERVICE.has(action) ? { sparedMark: newRunMark() } : {};
     const changes = CHANGES_STATE.has(action);
     const spawned = (child: Child) =>
       changes ? this.#leftovers.note(id, child, later(bootNow(), operation.timeout)) : undefined;
@@ -145,10 +149,10 @@ export class AgentRunner {
     if (outcome.kind === "timedOut" && mark !== undefined) {
       this.#spared.set(id, [...this.#spared.get(id) ?? [], mark]);
     }
-    const { verdict } = meaningOf(operation.resource.agent, action, outcome);
+    const { verdict } = interpretOutcome(operation.resource.agent, action, outcome);
     this.#starts.end(operation, verdict);
     const runs = verdict === "running" || (verdict === "done" && action === "start");
-    if (runs) void this.#services.learn(operation, outcome);
+    if (runs) void this.#services.watchMainProcess(operation, outcome);
     if (action === "stop" && verdict === "done") await this.#endSpared(id);
     return outcome;
   }
@@ -160,7 +164,7 @@ export class AgentRunner {
   async #endSpared(id: ResourceId): Promise<void> {
     const marks = this.#spared.get(id) ?? [];
     this.#spared.delete(id);
-    for (const mark of marks) await killEscaped(mark);
+    for (const mark of marks) await killMarkedProcesses(mark);
   }
 
   /** Aborts a running operation as if it had timed out. */
@@ -191,7 +195,7 @@ export const runOperation = (
   host: AgentHost,
   options: RunOptions = {},
 ): Promise<Outcome> =>
-  untilBegun(() => runOnce(operation, host, options), operation.timeout, options.signal);
+  retryTransientSpawn(() => runOnce(operation, host, options), operation.timeout, options.signal);
 
 type RunOptions = Pick<ProcessOptions, "signal" | "spawned" | "sparedMark">;
 
@@ -220,7 +224,7 @@ async function runOnce(
   const secrets = secretsOf(resource, named);
   const start = bootNow();
   const outcome = await runProgram(invocation, { timeout, secrets, ...options });
-  const question = isDoubtfulStop(operation, outcome)
+  const question = needsStatusAfterStop(operation, outcome)
     ? invocationOf({ ...operation, action: "probe" }, host)
     : null;
   if (question === null) return outcome;
@@ -237,7 +241,7 @@ async function runOnce(
  */
 export async function runInquiry(
   resource: ResourceConfig,
-  inquiry: Inquiry,
+  inquiry: AgentInquiry,
   host: AgentHost,
   timeout: Millis,
 ): Promise<Outcome | null> {
@@ -246,7 +250,7 @@ export async function runInquiry(
       ? { kind: "exited", status: 0, output: CHECK_METADATA, notes: [] }
       : await validateAttributeCheck(resource);
   }
-  const invocation = inquiryOf(resource, inquiry, host);
+  const invocation = inquiryInvocationOf(resource, inquiry, host);
   if (invocation === null) return null;
   if (inquiry !== "meta-data") {
     return await runProgram(invocation, { timeout, secrets: secretsOf(resource) });

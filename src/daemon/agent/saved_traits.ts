@@ -1,6 +1,6 @@
 /** The agents' last valid meta-data, kept in the state directory across restarts and reboots. */
 import * as v from "valibot";
-import type { Agents, AgentTraits } from "../../engine/executor/mod.ts";
+import type { AgentTraits, AgentTraitsMap } from "../../engine/executor/mod.ts";
 import { TIMED_ACTIONS } from "../../model/mod.ts";
 import { writeDurably } from "../../host/file/durable_file.ts";
 import { readText } from "../../host/file/text_file.ts";
@@ -26,14 +26,14 @@ const CONTENT = v.pipe(v.string(), v.parseJson(), v.record(v.string(), TRAITS));
  * Returns no traits if the file is missing or damaged. This is harmless, because the agents are
  * queried anyway.
  */
-export async function readSavedTraits(directory: string): Promise<Agents> {
+export async function readSavedTraits(directory: string): Promise<AgentTraitsMap> {
   const text = await readText(`${directory}/${FILE}`);
   const parsed = v.safeParse(CONTENT, text.ok ? text.value : "{}");
   return new Map(parsed.success ? Object.entries(parsed.output) as [string, AgentTraits][] : []);
 }
 
 /** @throws the file system's error. */
-export const saveTraits = (directory: string, agents: Agents): Promise<void> =>
+export const saveTraits = (directory: string, agents: AgentTraitsMap): Promise<void> =>
   writeDurably(directory, FILE, serialize(Object.fromEntries(agents)));
 
 export const areSameTraits = (one: AgentTraits | undefined, other: AgentTraits): boolean =>

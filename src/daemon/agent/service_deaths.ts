@@ -7,14 +7,14 @@
  * wrong PID only costs one extra monitor.
  */
 import type { Operation, Outcome } from "../../engine/executor/mod.ts";
-import { type ResourceId, wholeUnit } from "../../model/mod.ts";
+import { fullSystemdUnitName, type ResourceId } from "../../model/mod.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
-import { Deaths } from "../../host/process/deaths.ts";
+import { ProcessExitWatcher } from "../../host/process/deaths.ts";
 import { runTool } from "../../host/process/run_tool.ts";
 import { startTimeOf } from "../../host/process/start_time.ts";
 
-export class ServiceDeaths {
-  readonly #deaths = new Deaths();
+export class ServiceExitWatcher {
+  readonly #deaths = new ProcessExitWatcher();
   /** The process that is watched for each resource. */
   readonly #watched = new Map<ResourceId, number>();
   /**
@@ -29,7 +29,7 @@ export class ServiceDeaths {
    * Watches the service's main process. Call it after each operation that started the resource or
    * found it running.
    */
-  async learn(operation: Operation, outcome: Outcome): Promise<void> {
+  async watchMainProcess(operation: Operation, outcome: Outcome): Promise<void> {
     const { id, agent } = operation.resource;
     const pid = await mainProcess(operation, outcome);
     // systemd resets MainPID when the main process exits.
@@ -56,18 +56,24 @@ async function mainProcess(
 ): Promise<number> {
   if (outcome.kind !== "exited") return 0;
   if (agent.class !== "systemd") {
-    const pids = pidFiles.map(processIn).filter((pid) => pid > 1);
+    const pids = pidFiles.map(readPidFile).filter((pid) => pid > 1);
     // Right after a start, the service may not have replaced a stale PID file yet.
     const exited = action === "start" ? undefined : pids[0];
     return pids.find((pid) => startTimeOf(pid) !== null) ?? exited ?? 0;
   }
-  const asked = ["systemctl", "show", "--property=MainPID", "--", wholeUnit(agent.type)] as const;
+  const asked = [
+    "systemctl",
+    "show",
+    "--property=MainPID",
+    "--",
+    fullSystemdUnitName(agent.type),
+  ] as const;
   const { output } = action === "start" ? await runTool(asked) : outcome;
   return Number(/^MainPID=(\d+)$/m.exec(output)?.[1] ?? 0);
 }
 
 /** Reads the PID from the first numeric line, because PostgreSQL's PID file has several lines. */
-function processIn(path: string): number {
+function readPidFile(path: string): number {
   const text = readTextSync(path);
   return text.ok ? Number(/^\s*(\d+)\s*$/m.exec(text.value)?.[1] ?? 0) : 0;
 }

@@ -35,7 +35,7 @@ const X_OK = 1;
 const PERL = "/usr/bin/perl";
 
 /** The directories and the control socket that agents need. */
-export interface AgentPlaces {
+export interface AgentPaths {
   readonly runtime: string;
   readonly agents: string;
   readonly tools: string;
@@ -119,7 +119,7 @@ function replaceAtomically(path: string, create: (temporary: string) => void): v
 
 /** Creates the agents' directories and installs the tools. On success, returns any warnings. */
 export function makeAgentDirectories(
-  { runtime, agents, tools, socket }: AgentPlaces,
+  { runtime, agents, tools, socket }: AgentPaths,
 ): Result<readonly string[], string> {
   try {
     makeDirectory(runtime, 0o755);

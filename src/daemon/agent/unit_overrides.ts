@@ -8,7 +8,7 @@
  * Otherwise systemd would not restart a killed daemon until the unit's pending start or stop had
  * finished.
  */
-import { type ResourceConfig, wholeUnit } from "../../model/mod.ts";
+import { fullSystemdUnitName, type ResourceConfig } from "../../model/mod.ts";
 import { makeDirectory, statOf } from "../../host/file/stat.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 import { runTool } from "../../host/process/run_tool.ts";
@@ -32,11 +32,16 @@ export class UnitOverrides {
     // The directory exists only if the host runs systemd (sd_booted(3)).
     if (statOf(UNITS) === null) return;
     const units = new Set(
-      resources.flatMap(({ agent }) => agent.class === "systemd" ? [wholeUnit(agent.type)] : []),
+      resources.flatMap(({ agent }) =>
+        agent.class === "systemd" ? [fullSystemdUnitName(agent.type)] : []
+      ),
     );
     const gone = this.#units.filter((unit) => !units.has(unit));
     this.#units = [...units];
-    const changes = [...gone.map(takeBack), ...this.#units.map((unit) => this.#emit(unit))];
+    const changes = [
+      ...gone.map(removeOverride),
+      ...this.#units.map((unit) => this.#writeOverride(unit)),
+    ];
     if (!changes.includes(true)) return;
     const { status, output } = await runTool(["systemctl", "daemon-reload"]);
     if (status !== 0) this.complain(`Cannot reload the systemd configuration: ${output}`);
@@ -47,12 +52,12 @@ export class UnitOverrides {
    * an administrator starts it.
    */
   close(): void {
-    this.#units.forEach(takeBack);
+    this.#units.forEach(removeOverride);
     this.#units = [];
   }
 
   /** Writes the unit's drop-in. Returns true if the file changed. */
-  #emit(unit: string): boolean {
+  #writeOverride(unit: string): boolean {
     const [path, text] = [pathOf(unit), textFor(unit)];
     const there = readTextSync(path);
     if (there.ok && there.value === text) return false;
@@ -79,7 +84,7 @@ Before=hb-resources.target
 StartLimitIntervalSec=0
 ${unit.endsWith(".service") ? "\n[Service]\nRestart=no\n" : ""}`;
 
-function takeBack(unit: string): boolean {
+function removeOverride(unit: string): boolean {
   try {
     Deno.removeSync(pathOf(unit));
     return true;

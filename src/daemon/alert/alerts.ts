@@ -4,7 +4,7 @@
  * nor the engine.
  */
 import { type AlertConfig, type Instant, SENDMAIL } from "../../model/mod.ts";
-import { type Alert, mailOf, webhookBody } from "../../views/status/mod.ts";
+import { type Alert, formatAlertMail, webhookBody } from "../../views/status/mod.ts";
 import { bootNow, wallNow } from "../../host/system/clock.ts";
 import { describeFailure, runProgram } from "../../host/process/program.ts";
 import { type WebhookOptions, Webhooks } from "./webhook.ts";
@@ -20,14 +20,14 @@ interface Queue {
   readonly waiting: Alert["kind"][];
   last: Promise<void>;
   /** The errors that were logged since the last successful delivery. */
-  readonly said: Set<string>;
+  readonly output: Set<string>;
 }
 
 /**
  * An alert with the time at which it was queued and its recipient. The recipient is empty if the
  * target has none.
  */
-interface News extends Alert {
+interface QueuedAlert extends Alert {
   readonly at: Instant;
   readonly recipient: string;
 }
@@ -49,23 +49,23 @@ export class Alerts {
     this.#webhooks = new Webhooks(options);
   }
 
-  tell(told: Alert, alerts: readonly AlertConfig[]): void {
+  send(event: Alert, alerts: readonly AlertConfig[]): void {
     this.#sequence += 1;
     const now = wallNow();
     const seconds = Math.floor(now / 1000);
     const facts = {
-      ...told.facts,
+      ...event.facts,
       version: VERSION,
       node_sequence: String(this.#sequence),
       timestamp: new Date(now).toISOString(),
       timestamp_epoch: String(seconds),
       timestamp_usec: String((now - seconds * 1000) * 1000),
     };
-    this.#forget(alerts);
-    for (const alert of alerts.filter(({ on }) => on.includes(told.kind))) {
+    this.#pruneQueues(alerts);
+    for (const alert of alerts.filter(({ on }) => on.includes(event.kind))) {
       const recipients = alert.recipients.length === 0 ? [""] : alert.recipients;
       for (const recipient of recipients) {
-        this.#line(alert, { ...told, facts, recipient, at: bootNow() });
+        this.#enqueue(alert, { ...event, facts, recipient, at: bootNow() });
       }
     }
   }
@@ -76,7 +76,7 @@ export class Alerts {
   }
 
   /** Drops the empty queues of targets that are no longer configured. */
-  #forget(alerts: readonly AlertConfig[]): void {
+  #pruneQueues(alerts: readonly AlertConfig[]): void {
     const known = new Set(alerts.map(targetOf));
     for (const [key, { waiting }] of this.#queues) {
       if (waiting.length === 0 && !known.has(key.split("\n")[0] ?? "")) this.#queues.delete(key);
@@ -84,37 +84,37 @@ export class Alerts {
   }
 
   /** Appends the alert to the queue of its target and recipient. */
-  #line(alert: AlertConfig, news: News): void {
-    const key = `${targetOf(alert)}\n${news.recipient}`;
+  #enqueue(alert: AlertConfig, queued: QueuedAlert): void {
+    const key = `${targetOf(alert)}\n${queued.recipient}`;
     const queue: Queue = this.#queues.get(key) ??
-      { waiting: [], last: Promise.resolve(), said: new Set<string>() };
+      { waiting: [], last: Promise.resolve(), output: new Set<string>() };
     this.#queues.set(key, queue);
     const complain = (why: string) => {
-      if (queue.said.has(why)) return;
-      queue.said.add(why);
+      if (queue.output.has(why)) return;
+      queue.output.add(why);
       this.complain(`Cannot deliver alert ${alert.name}: ${why}`);
     };
-    if (queue.waiting.filter((kind) => kind === news.kind).length >= MAX_WAITING) {
-      return complain(`its queue is full (${MAX_WAITING} ${news.kind} events)`);
+    if (queue.waiting.filter((kind) => kind === queued.kind).length >= MAX_WAITING) {
+      return complain(`its queue is full (${MAX_WAITING} ${queued.kind} events)`);
     }
-    queue.waiting.push(news.kind);
+    queue.waiting.push(queued.kind);
     queue.last = queue.last.then(async () => {
-      const why = await this.#deliver(alert, news);
-      if (why === null) queue.said.clear();
+      const why = await this.#deliver(alert, queued);
+      if (why === null) queue.output.clear();
       else complain(why);
       queue.waiting.shift();
     });
   }
 
   /** Returns null on success, or the reason for the failure. */
-  #deliver(alert: AlertConfig, news: News): Promise<string | null> {
+  #deliver(alert: AlertConfig, queued: QueuedAlert): Promise<string | null> {
     const { command, webhook, mail, timeout } = alert;
-    if (webhook !== null) return this.#webhooks.post(alert, webhookBody(news), news.at);
+    if (webhook !== null) return this.#webhooks.post(alert, webhookBody(queued), queued.at);
     if (mail !== null) {
       const { sendmail = SENDMAIL } = this.options;
-      return run([sendmail, "-t", "-i"], {}, timeout, mailOf(news, mail));
+      return run([sendmail, "-t", "-i"], {}, timeout, formatAlertMail(queued, mail));
     }
-    const facts = { kind: news.kind, ...news.facts, recipient: news.recipient };
+    const facts = { kind: queued.kind, ...queued.facts, recipient: queued.recipient };
     const variables = Object.entries(facts).map(([fact, value]) => [`CRM_alert_${fact}`, value]);
     return run([command ?? ""], Object.fromEntries(variables), timeout);
   }

@@ -5,7 +5,7 @@ import { readText } from "../../host/file/text_file.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import { within } from "../../host/system/time_limit.ts";
 import { CA_BUNDLES } from "../../host/net/ca_bundles.ts";
-import { createClient, proxyFor, type SelectedProxy } from "../../host/net/proxy.ts";
+import { createHttpClient, proxyFor, type SelectedProxy } from "../../host/net/proxy.ts";
 
 /** The delays between attempts. A failover may disconnect this host for a while. */
 const PAUSES: readonly Millis[] = [1000, 4000, 15_000, 60_000, 60_000, 60_000];
@@ -69,7 +69,10 @@ export class Webhooks {
       await answer.body?.cancel();
       if (answer.ok) return null;
       const { status } = answer;
-      return { why: `the server returned HTTP status ${status}${route}`, again: isPassing(status) };
+      return {
+        why: `the server returned HTTP status ${status}${route}`,
+        again: isTransientStatus(status),
+      };
     } catch (error) {
       const why = signal.aborted
         ? `no response within ${timeout / 1000} s`
@@ -86,7 +89,8 @@ interface Refusal {
 }
 
 /** Request Timeout, Too Many Requests and server errors are worth a retry. */
-const isPassing = (status: number): boolean => status === 408 || status === 429 || status >= 500;
+const isTransientStatus = (status: number): boolean =>
+  status === 408 || status === 429 || status >= 500;
 
 async function openClient(
   authorities: readonly string[],
@@ -96,11 +100,11 @@ async function openClient(
   const texts = await Promise.all(authorities.map((path) => readText(path)));
   const caCerts = texts.flatMap((text) => text.ok ? [text.value] : []);
   try {
-    return createClient({ ...options, caCerts });
+    return createHttpClient({ ...options, caCerts });
   } catch {
     // One invalid certificate makes the whole list fail, so fall back to Deno's built-in
     // authorities.
-    return createClient(options);
+    return createHttpClient(options);
   }
 }
 

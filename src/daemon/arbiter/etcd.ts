@@ -19,7 +19,7 @@ import type {
 import type { ArbiterConfig, Millis } from "../../model/mod.ts";
 import type { ArbiterWriteCheck } from "../../views/status/mod.ts";
 import { CA_BUNDLES } from "../../host/net/ca_bundles.ts";
-import { type Call, EtcdGateway, type Fields, isFields } from "./etcd_gateway.ts";
+import { type EtcdCall, EtcdGateway, isJsonFields, type JsonFields } from "./etcd_gateway.ts";
 
 export class EtcdStore implements ArbiterStore {
   readonly #gateway: EtcdGateway;
@@ -48,7 +48,7 @@ export class EtcdStore implements ArbiterStore {
   async checkWrite(): Promise<ArbiterWriteCheck | null> {
     let isReadable = false;
     const result = await this.#gateway.within(async (call) => {
-      await this.#look(call);
+      await this.#fetchRecord(call);
       isReadable = true;
       const lease = await grantLease(this.config.ttl, call);
       const failure = [{ request_put: { key: this.#key, lease } }, this.#putTurn(null)];
@@ -62,15 +62,15 @@ export class EtcdStore implements ArbiterStore {
     return this.#gateway.close();
   }
 
-  async #answer(request: ArbiterRequest, call: Call): Promise<ArbiterAnswer> {
+  async #answer(request: ArbiterRequest, call: EtcdCall): Promise<ArbiterAnswer> {
     switch (request.kind) {
       case "look":
-        return { kind: "found", record: await this.#look(call) };
+        return { kind: "found", record: await this.#fetchRecord(call) };
       case "acquire":
         return await this.#acquire(request, call);
       case "renew": {
         await call("lease/keepalive", { ID: request.lease });
-        const record = await this.#look(call);
+        const record = await this.#fetchRecord(call);
         const { lease, revision } = request;
         const isSame = record.kind === "held" && record.lease === lease &&
           record.revision === revision;
@@ -88,7 +88,7 @@ export class EtcdStore implements ArbiterStore {
 
   async #acquire(
     { by, keep, ttl, after }: Extract<ArbiterRequest, { readonly kind: "acquire" }>,
-    call: Call,
+    call: EtcdCall,
   ): Promise<ArbiterAnswer> {
     const lease = await grantLease(keep, call);
     const { revision, record } = await this.#writeAfter(after, [
@@ -104,7 +104,7 @@ export class EtcdStore implements ArbiterStore {
     return { kind: "found", record };
   }
 
-  async #look(call: Call): Promise<ArbiterRecord> {
+  async #fetchRecord(call: EtcdCall): Promise<ArbiterRecord> {
     return readRecord(await call("kv/txn", { success: this.#reads }));
   }
 
@@ -112,7 +112,7 @@ export class EtcdStore implements ArbiterStore {
    * Compare-and-swap: writes only if the record's revision is `after`. The returned `record` is
    * null on success, and the current record otherwise.
    */
-  async #writeAfter(after: string, writes: readonly unknown[], call: Call): Promise<{
+  async #writeAfter(after: string, writes: readonly unknown[], call: EtcdCall): Promise<{
     readonly revision: string;
     readonly record: ArbiterRecord | null;
   }> {
@@ -124,7 +124,7 @@ export class EtcdStore implements ArbiterStore {
     }];
     const answer = await call("kv/txn", { compare, success: writes, failure: this.#reads });
     const isWritten = answer.succeeded === true;
-    const revision = text((answer.header as Fields | undefined)?.revision);
+    const revision = text((answer.header as JsonFields | undefined)?.revision);
     return { revision, record: isWritten ? null : readRecord(answer) };
   }
 
@@ -137,11 +137,11 @@ export class EtcdStore implements ArbiterStore {
   }
 }
 
-const grantLease = async (duration: Millis, call: Call): Promise<string> =>
+const grantLease = async (duration: Millis, call: EtcdCall): Promise<string> =>
   text((await call("lease/grant", { TTL: String(Math.ceil(duration / 1000)) })).ID);
 
 /** Ignores a failure, because the lease then expires. */
-const revokeLease = (lease: string, call: Call): Promise<unknown> =>
+const revokeLease = (lease: string, call: EtcdCall): Promise<unknown> =>
   call("lease/revoke", { ID: lease }).catch(() => null);
 
 /** Sends the engine's requests to the configured arbiter. Does nothing if there is no arbiter. */
@@ -184,7 +184,7 @@ interface Turn {
 }
 
 /** Builds the record from a transaction that read both keys. */
-function readRecord(answer: Fields): ArbiterRecord {
+function readRecord(answer: JsonFields): ArbiterRecord {
   const [held, turn] = readKeys(answer.responses);
   const revision = turn === undefined ? "0" : text(turn.mod_revision);
   if (held !== undefined) {
@@ -198,18 +198,18 @@ function readRecord(answer: Fields): ArbiterRecord {
 }
 
 /** Returns the key-value pair of each range response, or undefined for a missing key. */
-function readKeys(responses: unknown): readonly (Fields | undefined)[] {
-  if (!Array.isArray(responses) || responses.length !== 2) throw notEtcds(responses);
+function readKeys(responses: unknown): readonly (JsonFields | undefined)[] {
+  if (!Array.isArray(responses) || responses.length !== 2) throw invalidResponse(responses);
   return responses.map((response) => {
-    const range = isFields(response) ? response.response_range : null;
-    if (!isFields(range)) throw notEtcds(response);
+    const range = isJsonFields(response) ? response.response_range : null;
+    if (!isJsonFields(range)) throw invalidResponse(response);
     const found = Array.isArray(range.kvs) ? range.kvs[0] : undefined;
-    return isFields(found) ? found : undefined;
+    return isJsonFields(found) ? found : undefined;
   });
 }
 
 function readTurn(turn: unknown): Turn {
-  const { by, ttl } = isFields(turn) ? turn : {};
+  const { by, ttl } = isJsonFields(turn) ? turn : {};
   if (typeof by !== "string" || typeof ttl !== "number") {
     throw new Error(`the key /turn contains ${JSON.stringify(turn)}, which hb did not write`);
   }
@@ -217,11 +217,11 @@ function readTurn(turn: unknown): Turn {
 }
 
 function text(value: unknown): string {
-  if (typeof value !== "string") throw notEtcds(value);
+  if (typeof value !== "string") throw invalidResponse(value);
   return value;
 }
 
-const notEtcds = (found: unknown): Error =>
+const invalidResponse = (found: unknown): Error =>
   new Error(`invalid etcd response: ${JSON.stringify(found)?.slice(0, 60)}`);
 
 const encode = (plain: string): string =>

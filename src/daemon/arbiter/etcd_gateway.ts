@@ -3,14 +3,14 @@
  * timeout covers all attempts. Source: etcd.io, "gRPC gateway" (`/v3/…`: etcd 3.4 and later).
  */
 import type { Result } from "../../base/mod.ts";
-import { type ArbiterConfig, clip, type Millis } from "../../model/mod.ts";
+import { type ArbiterConfig, type Millis, truncate } from "../../model/mod.ts";
 import { readText, readTextSync } from "../../host/file/text_file.ts";
-import { createClient } from "../../host/net/proxy.ts";
+import { createHttpClient } from "../../host/net/proxy.ts";
 
-export type Fields = Readonly<Record<string, unknown>>;
+export type JsonFields = Readonly<Record<string, unknown>>;
 
 /** Calls one method of etcd's API. @throws if the request fails. */
-export type Call = (method: string, body: unknown) => Promise<Fields>;
+export type EtcdCall = (method: string, body: unknown) => Promise<JsonFields>;
 
 /** The size limit of a response. The expected responses have a few hundred bytes. */
 const MAX_ANSWER = 64 * 1024;
@@ -22,7 +22,7 @@ export class EtcdGateway {
   #token: string | null = null;
   /** The index of the endpoint to try first, normally the last one that responded. */
   #first = 0;
-  readonly #underWay = new Set<Promise<unknown>>();
+  readonly #inFlight = new Set<Promise<unknown>>();
 
   constructor(
     private readonly config: ArbiterConfig,
@@ -33,23 +33,25 @@ export class EtcdGateway {
    * Runs `work` against each endpoint until one succeeds. If none does, returns the errors of all
    * attempts.
    */
-  async within<Value>(work: (call: Call) => Promise<Value>): Promise<Result<Value, string>> {
-    const turn = this.#inTurn(work);
-    this.#underWay.add(turn);
+  async within<Value>(work: (call: EtcdCall) => Promise<Value>): Promise<Result<Value, string>> {
+    const turn = this.#tryEndpoints(work);
+    this.#inFlight.add(turn);
     try {
       return await turn;
     } finally {
-      this.#underWay.delete(turn);
+      this.#inFlight.delete(turn);
     }
   }
 
   async close(): Promise<void> {
-    await Promise.allSettled(this.#underWay);
+    await Promise.allSettled(this.#inFlight);
     this.#client?.close();
     this.#client = null;
   }
 
-  async #inTurn<Value>(work: (call: Call) => Promise<Value>): Promise<Result<Value, string>> {
+  async #tryEndpoints<Value>(
+    work: (call: EtcdCall) => Promise<Value>,
+  ): Promise<Result<Value, string>> {
     const { endpoints, timeout } = this.config;
     const problems: string[] = [];
     const from = this.#first;
@@ -75,12 +77,12 @@ export class EtcdGateway {
   async #tryOne<Value>(
     endpoint: string,
     limit: Millis,
-    work: (call: Call) => Promise<Value>,
+    work: (call: EtcdCall) => Promise<Value>,
   ): Promise<Result<Value, string>> {
     const abort = new AbortController();
     const timer = setTimeout(() => abort.abort(), limit);
     try {
-      const call: Call = (method, body) => this.#call(endpoint, method, body, abort.signal);
+      const call: EtcdCall = (method, body) => this.#call(endpoint, method, body, abort.signal);
       return { ok: true, value: await work(call) };
     } catch (error) {
       const why = abort.signal.aborted
@@ -100,7 +102,7 @@ export class EtcdGateway {
     method: string,
     body: unknown,
     signal: AbortSignal,
-  ): Promise<Fields> {
+  ): Promise<JsonFields> {
     const { username } = this.config;
     if (username === null) return await this.#post(endpoint, method, body, signal);
     const hadToken = this.#token !== null;
@@ -128,7 +130,7 @@ export class EtcdGateway {
     method: string,
     body: unknown,
     signal: AbortSignal,
-  ): Promise<Fields> {
+  ): Promise<JsonFields> {
     this.#client ??= openClient(this.config, this.caBundles);
     const response = await fetch(`${endpoint}/v3/${method}`, {
       method: "POST",
@@ -142,7 +144,7 @@ export class EtcdGateway {
     // A streaming method wraps its message in `result`, or returns an `error` with status 200.
     const { error, result } = fields;
     if (!response.ok || error !== undefined) throw refusal(response.status, fields);
-    return isFields(result) ? result : fields;
+    return isJsonFields(result) ? result : fields;
   }
 }
 
@@ -170,7 +172,7 @@ function openClient(
   const own = certFile === null || keyFile === null
     ? {}
     : { cert: readPem(certFile), key: readPem(keyFile) };
-  return createClient({ caCerts, ...own, http1: true, http2: false });
+  return createHttpClient({ caCerts, ...own, http1: true, http2: false });
 }
 
 function readPem(path: string): string {
@@ -191,14 +193,14 @@ async function readBounded(response: Response): Promise<string> {
   return text;
 }
 
-function readFields(text: string, status: number): Fields {
+function readFields(text: string, status: number): JsonFields {
   try {
     const fields: unknown = JSON.parse(text);
-    if (isFields(fields)) return fields;
+    if (isJsonFields(fields)) return fields;
   } catch {
     // Invalid JSON is reported below.
   }
-  const body = JSON.stringify(clip(text.trim(), MAX_QUOTE));
+  const body = JSON.stringify(truncate(text.trim(), MAX_QUOTE));
   throw new Error(
     `invalid etcd response (HTTP status ${status}): ${body}${adviceOn(status, text)}`,
   );
@@ -210,7 +212,7 @@ function adviceOn(status: number, body: string): string {
   return body.includes("CommonName") ? "; use username and a client certificate without a CN" : "";
 }
 
-export const isFields = (value: unknown): value is Fields =>
+export const isJsonFields = (value: unknown): value is JsonFields =>
   typeof value === "object" && value !== null;
 
 /**
@@ -218,9 +220,9 @@ export const isFields = (value: unknown): value is Fields =>
  * (16), a token issued before the users changed gives "revision of auth store is old", and a
  * missing token gives "user name is empty". Source: api/v3rpc/rpctypes/error.go.
  */
-function refusal(status: number, { message, error }: Fields): Error {
-  const said = message ?? (isFields(error) ? error.message : error);
-  const why = typeof said === "string" ? said : `HTTP status ${status}`;
+function refusal(status: number, { message, error }: JsonFields): Error {
+  const errorMessage = message ?? (isJsonFields(error) ? error.message : error);
+  const why = typeof errorMessage === "string" ? errorMessage : `HTTP status ${status}`;
   const isToken = status === 401 || /auth token|auth store is old|user name is empty/.test(why);
   return isToken ? new TokenRefused(why) : new Error(why);
 }

@@ -2,17 +2,17 @@
 import {
   checkHost,
   formatProblem,
+  liveChangeProblem,
   parseConfig,
   type ParsedConfig,
   parseKeys,
   type Problem,
-  problemOf,
 } from "../../config/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
-import { type ClusterConfig, type Keys, type NodeName, nodeName } from "../../model/mod.ts";
+import { type ClusterConfig, type ClusterKeys, type NodeName, nodeName } from "../../model/mod.ts";
 import { readPreviousRun } from "../state/state.ts";
-import { type DaemonOptions, mayHaveResources, pathsOf } from "./paths.ts";
-import { type FileMark, markOf } from "../../host/file/stat.ts";
+import { type DaemonOptions, daemonPathsOf, mayHaveResources } from "./paths.ts";
+import { type FileMark, fileMarkOf } from "../../host/file/stat.ts";
 import { hostFacts, hostname } from "../../host/facts/host.ts";
 import { readText } from "../../host/file/text_file.ts";
 
@@ -20,7 +20,7 @@ export interface ClusterFiles {
   readonly config: ClusterConfig;
   /** The text of cluster.toml. */
   readonly text: string;
-  readonly keys: Keys;
+  readonly keys: ClusterKeys;
   /** This node's name. */
   readonly self: NodeName;
   /** Non-fatal problems, one per line, in the style of compiler diagnostics. */
@@ -48,7 +48,7 @@ export async function readClusterFiles(
   node: string | undefined,
   when: "start" | "reload",
 ): Promise<Result<ClusterFiles, readonly string[]>> {
-  const mark = markOf(path);
+  const mark = fileMarkOf(path);
   const text = await readText(path);
   if (!text.ok) return refuse([`Cannot read ${path}: ${text.problem}`]);
   return await clusterFilesOf(text.value, mark, path, node, when);
@@ -62,14 +62,14 @@ export async function readFilesForStart(
   options: DaemonOptions,
 ): Promise<Result<ClusterFiles, readonly string[]>> {
   const { config: path, node } = options;
-  const paths = pathsOf(options);
+  const paths = daemonPathsOf(options);
   const files = await readClusterFiles(path, node, "start");
   if (!mayHaveResources(paths)) return files;
   const { configText } = await readPreviousRun(paths.state, paths.copies);
   if (configText === null || (files.ok && files.value.text === configText)) return files;
   const saved = await clusterFilesOf(configText, null, path, node, "start");
   if (!saved.ok) return files;
-  const conflict = files.ok ? problemOf(saved.value.config, files.value.config) : null;
+  const conflict = files.ok ? liveChangeProblem(saved.value.config, files.value.config) : null;
   if (files.ok && conflict === null) return files;
   const problems = files.ok ? [`${path}: ${conflict}`] : files.problem;
   const notice = `Configuration file refused: ${path} has errors, so hb starts from the saved ` +
@@ -93,10 +93,10 @@ async function clusterFilesOf(
   if (parsed.config === null) return refuse(errorsOf(parsed.problems));
   const self = nodeName(node ?? hostname());
   const found = checkHost(parsed, self, hostFacts(parsed.config.keysFile), path);
-  const fatal = when === "reload" ? found : strangerOrKeys(parsed, parsed.config, self, path);
+  const fatal = when === "reload" ? found : fatalHostProblems(parsed, parsed.config, self, path);
   const problems = [...parsed.problems, ...found];
   if (errorsOf(fatal).length > 0) return refuse(errorsOf(problems));
-  const keysMark = markOf(parsed.config.keysFile);
+  const keysMark = fileMarkOf(parsed.config.keysFile);
   const keys = await readKeys(parsed.config.keysFile);
   if (!keys.ok) return refuse([...errorsOf(problems), ...keys.problem]);
   const marks = { config: mark, keys: keysMark };
@@ -129,7 +129,7 @@ export async function validateText(
  * Returns the problems that prevent a start: this node is not in the configuration, or has no
  * usable keys.
  */
-function strangerOrKeys(
+function fatalHostProblems(
   parsed: ParsedConfig,
   config: ClusterConfig,
   self: NodeName,
@@ -139,7 +139,7 @@ function strangerOrKeys(
   return checkHost(bare, self, hostFacts(config.keysFile), path);
 }
 
-async function readKeys(path: string): Promise<Result<Keys, readonly string[]>> {
+async function readKeys(path: string): Promise<Result<ClusterKeys, readonly string[]>> {
   const text = await readText(path);
   if (!text.ok) return refuse([`Cannot read ${path}: ${text.problem}`]);
   const { keys, problems } = parseKeys(text.value, path);

@@ -37,7 +37,7 @@ export class ClusterHistory implements EventSource {
 
   async ofPeer(node: NodeName, bytes = MAX_PEER_HISTORY): Promise<Result<PeerHistory, string>> {
     const peer = this.host.snapshot().nodes.find(({ name }) => name === node);
-    const why = whyNoTransfer(peer, this.host.config());
+    const why = eventTransferProblem(peer, this.host.config());
     return why === null ? await this.transfers.fetch(node, bytes) : refuse(why);
   }
 
@@ -52,7 +52,7 @@ export class ClusterHistory implements EventSource {
  * Returns why the peer cannot send its events, or null if it can. Relays are not used, because they
  * may forward over a serial link.
  */
-export function whyNoTransfer(
+export function eventTransferProblem(
   peer: NodeView | undefined,
   { links, heartbeat }: Pick<ClusterConfig, "links" | "heartbeat">,
 ): string | null {

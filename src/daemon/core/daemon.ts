@@ -8,7 +8,7 @@
  * A startup error ends the daemon before it has sent anything except its early heartbeat
  * (`early_heartbeat.ts`). After startup, it exits only when the engine decides to, or on a bug.
  */
-import type { Agents } from "../../engine/executor/mod.ts";
+import type { AgentTraitsMap } from "../../engine/executor/mod.ts";
 import { type Guarantee, guaranteesOf } from "../../config/mod.ts";
 import { describeBug } from "../../base/mod.ts";
 import type { ClusterConfig, LogConfig, NodeName } from "../../model/mod.ts";
@@ -29,13 +29,19 @@ import {
   type StatusDocument,
 } from "../../views/status/mod.ts";
 import { AgentCatalog } from "../agent/metadata.ts";
-import { ExternalMonitor } from "../checks/external/monitor.ts";
+import { ExternalCheckMonitor } from "../checks/external/monitor.ts";
 import { onUncaught } from "../../host/system/own_process.ts";
 import type { Signals } from "../../host/system/signals.ts";
 import { bootId, bootNow, wallNow } from "../../host/system/clock.ts";
 import { type ClusterFiles, validateText } from "./cluster_files.ts";
-import { type ControlServer, openControl } from "../http/control_server.ts";
-import { agentHost, type DaemonOptions, type DaemonPaths, fenceHost, fromRoot } from "./paths.ts";
+import { type ControlServer, openControlSocket } from "../http/control_server.ts";
+import {
+  absolutePath,
+  agentHost,
+  type DaemonOptions,
+  type DaemonPaths,
+  fenceHost,
+} from "./paths.ts";
 import { NodeHistory } from "./node_history.ts";
 import { ClusterHistory } from "./cluster_history.ts";
 import { Driver } from "./driver.ts";
@@ -44,10 +50,10 @@ import { runFileTask } from "./file_task.ts";
 import { IncidentCache } from "../http/incident_cache.ts";
 import { LiveFeed } from "../http/live_feed.ts";
 import { type Logger, openLogger } from "../log/log.ts";
-import { MassEventLog, subjectOf } from "../log/mass_events.ts";
+import { logSubjectOf, MassEventLog } from "../log/mass_events.ts";
 import { workQueue } from "../../host/system/work_queue.ts";
 import type { EarlyHeartbeat } from "./early_heartbeat.ts";
-import type { HeartbeatLife } from "../state/heartbeat_files.ts";
+import type { Heartbeat3Identity } from "../state/heartbeat_files.ts";
 import { ConfigTexts, NOT_RESUMED } from "../state/kept_config.ts";
 import { ConfigHistory } from "../state/config_history.ts";
 import { LeaseFile } from "../state/lease_file.ts";
@@ -55,10 +61,10 @@ import { Links } from "../link/links.ts";
 import { Notifier } from "../notify/notifier.ts";
 import { makeEngine } from "./make_engine.ts";
 import { Reloader } from "./reloader.ts";
-import { awaitWrites, restartOf, updateOf } from "./restart.ts";
+import { awaitWrites, checkRestart, checkUpgrade } from "./restart.ts";
 import { feedSystemdWatchdog, notify } from "../log/systemd.ts";
 import { hostPower, panic } from "../fence/panic.ts";
-import { readWholeProgram } from "../../host/system/realtime.ts";
+import { prefetchProgram } from "../../host/system/realtime.ts";
 import { testAgentTools } from "../agent/tools.ts";
 import { AgentRunner } from "../agent/run_agent.ts";
 import { FenceRunner } from "../fence/run_fence.ts";
@@ -66,7 +72,7 @@ import { takeWatchdogReset } from "../fence/watchdog_reset.ts";
 import { CrashLoopBackoff } from "../state/crash_loop.ts";
 import type { StateOpened, StateStore } from "../state/state.ts";
 import { StatusEndpoint } from "../http/status_endpoint.ts";
-import { withTools } from "../http/tool_endpoint.ts";
+import { withToolEndpoint } from "../http/tool_endpoint.ts";
 import { repairs } from "../vip/vip.ts";
 import { changedHostName } from "./node_name.ts";
 import { RestartHintWriter } from "./restart_hint_writer.ts";
@@ -74,7 +80,7 @@ import { DaemonServices } from "./services.ts";
 import { UnloadedFile } from "./unloaded_file.ts";
 
 /** The exit status after an internal error: EX_SOFTWARE of sysexits(3). */
-export const BUG = 70;
+export const EXIT_INTERNAL_ERROR = 70;
 
 export class Daemon {
   readonly #self: NodeName;
@@ -83,15 +89,15 @@ export class Daemon {
   readonly #catalog: AgentCatalog;
   readonly #runner: AgentRunner;
   readonly #links: Links;
-  readonly #around: DaemonServices;
+  readonly #services: DaemonServices;
   readonly #notifier: Notifier;
-  readonly #external: ExternalMonitor | null;
+  readonly #external: ExternalCheckMonitor | null;
   /** Null in a Heartbeat 3 cluster, which has no planner. */
   readonly #failover: FailoverMonitor | null;
   readonly #lease: LeaseFile;
-  readonly #succession: RestartHintWriter;
+  readonly #restartHint: RestartHintWriter;
   readonly #endpoint: StatusEndpoint;
-  readonly #chronicle: NodeHistory;
+  readonly #nodeHistory: NodeHistory;
   readonly #clusterHistory: ClusterHistory;
   readonly #history: ConfigHistory;
   readonly #reloader: Reloader;
@@ -107,7 +113,7 @@ export class Daemon {
    * The guarantees of `#config`. They are cached, because agents request the status a dozen times
    * in a row.
    */
-  #promises: readonly Guarantee[];
+  #guarantees: readonly Guarantee[];
   #logger: Logger;
   #control: ControlServer | null = null;
   /** The reason why the engine rejected the file that is being loaded, or null if it did not. */
@@ -120,10 +126,10 @@ export class Daemon {
     private readonly paths: DaemonPaths,
     private files: ClusterFiles,
     { store, generation, saved, config: kept }: StateOpened,
-    private readonly lives: CrashLoopBackoff,
+    private readonly crashLoop: CrashLoopBackoff,
     private readonly signals: Signals,
-    word: EarlyHeartbeat | null,
-    heartbeat: HeartbeatLife | null,
+    earlyHeartbeat: EarlyHeartbeat | null,
+    heartbeat: Heartbeat3Identity | null,
   ) {
     const { config: file, text, keys, self } = files;
     this.#self = self;
@@ -132,10 +138,10 @@ export class Daemon {
     const resumed = resumeConfig(file, before);
     const { config } = resumed;
     this.#config = config;
-    this.#promises = guaranteesOf(config);
+    this.#guarantees = guaranteesOf(config);
     this.#store = store;
     this.#logger = openLogger(config.log, self);
-    this.#chronicle = new NodeHistory(
+    this.#nodeHistory = new NodeHistory(
       paths,
       self,
       config,
@@ -146,17 +152,17 @@ export class Daemon {
       config: () => this.#config,
       snapshot: () => this.#driver.snapshot(),
       send: (to, message) => this.#driver.turn({ kind: "sendTransfer", to, message }),
-      tail: (bytes) => this.#chronicle.tail(bytes),
+      tail: (bytes) => this.#nodeHistory.tail(bytes),
       wall: wallNow,
     });
     this.#history = new ConfigHistory(
       paths.state,
-      fromRoot(options.config),
+      absolutePath(options.config),
       (warning) => this.#logger.warning(warning),
     );
     if (kept !== null && before === null) this.#logger.warning(NOT_RESUMED);
-    this.#links = word?.links ?? new Links();
-    this.#around = new DaemonServices(
+    this.#links = earlyHeartbeat?.links ?? new Links();
+    this.#services = new DaemonServices(
       self,
       config,
       (input) => this.#driver.turn(input),
@@ -180,8 +186,8 @@ export class Daemon {
         this.#driver.post({ kind: "addressInterface", resource, state: "down" }),
       log: (text, subject) => this.#events.log("warning", text, subject),
     };
-    this.#links.watchInterfaces((interfaces) => this.#around.review(interfaces));
-    this.#external = heartbeat !== null ? null : new ExternalMonitor(self, config, {
+    this.#links.watchInterfaces((interfaces) => this.#services.review(interfaces));
+    this.#external = heartbeat !== null ? null : new ExternalCheckMonitor(self, config, {
       snapshot: () => this.#driver.snapshot(),
       report: (report) => this.#driver.turn({ kind: "externalChecks", report }),
     });
@@ -203,7 +209,7 @@ export class Daemon {
         this.#driver.turn({ kind: "fenceFinished", operation, outcome, wall: wallNow(), took }),
     );
     this.#lease = new LeaseFile(paths.runtime, bootId());
-    this.#succession = new RestartHintWriter(store, paths.runtime, options.version);
+    this.#restartHint = new RestartHintWriter(store, paths.runtime, options.version);
     this.#reloader = new Reloader(options, paths.runtime, {
       logger: () => this.#logger,
       upgrade: (beforeExec) => this.#upgrade(beforeExec),
@@ -219,7 +225,7 @@ export class Daemon {
       version: options.version,
       saved,
       lease: this.#lease.read(),
-      spokenAt: word?.at ?? null,
+      earlyHeartbeatAt: earlyHeartbeat?.at ?? null,
       heartbeat,
     });
     this.#driver = new Driver(engine, {
@@ -230,16 +236,16 @@ export class Daemon {
       runAgent: (operation) => this.#runner.run(operation),
       cancelAgent: (operation) => this.#runner.cancel(operation),
       runFence: (operation) => fencer.run(operation),
-      askArbiter: (request) => this.#around.arbiter.ask(request),
-      feedWatchdog: () => this.#around.watchdog.feed(),
-      ping: () => this.#around.pings.askAll(),
-      pingVirtualIps: (resources) => this.#around.virtualIpPings.ask(resources),
-      verifyReadiness: (resources) => void this.#around.readiness.verify(resources),
+      askArbiter: (request) => this.#services.arbiter.ask(request),
+      feedWatchdog: () => this.#services.watchdog.feed(),
+      ping: () => this.#services.pings.askAll(),
+      pingVirtualIps: (resources) => this.#services.virtualIpPings.ask(resources),
+      verifyReadiness: (resources) => void this.#services.readiness.verify(resources),
       transferReceived: (from, message) => this.#clusterHistory.transfers.receive(from, message),
       panic: (why) => this.#panic(why),
       persist: (state) => store.save(state),
       keepsEntries: () => store.marker.mayExist,
-      config: (effect) => this.#takeOver(effect),
+      config: (effect) => this.#applyConfigEffect(effect),
       file: (task) =>
         runFileTask(task, options.config, {
           validate: (text) => validateText(text, options),
@@ -273,7 +279,9 @@ export class Daemon {
     return new FailoverMonitor(this.#self, {
       input: () => {
         const input = engine.failoverInput(bootNow());
-        return this.#around.arbiterWrites.result?.problem ? { ...input, hasArbiter: false } : input;
+        return this.#services.arbiterWrites.result?.problem
+          ? { ...input, hasArbiter: false }
+          : input;
       },
       report: (event) => this.#report(event),
       warn: (text) => this.#logger.warning(text),
@@ -294,13 +302,13 @@ export class Daemon {
       {
         config: () => this.#texts.of(this.#config),
         loaded: () => this.files.text,
-        picture: () => this.#driver.picture(),
+        picture: () => this.#driver.clusterState(),
         uid: Deno.uid(),
       },
     );
     addHistoryRoutes(app, this.#history, Deno.uid());
     addEventRoutes(app, this.#clusterHistory);
-    const handler = withTools(
+    const handler = withToolEndpoint(
       (request, asker) => {
         if (request.url.endsWith(CURRENT_STATUS_PATH)) this.#failover?.refresh();
         return app.fetch(request, asker);
@@ -308,7 +316,7 @@ export class Daemon {
       () => this.#document(),
       (call) => this.#runner.logRefusal(call),
     );
-    const control = await openControl(this.paths.socket, handler);
+    const control = await openControlSocket(this.paths.socket, handler);
     if (!control.ok) return control.problem;
     this.#control = control.value;
     this.#links.configure(this.#config.links, this.#self);
@@ -318,20 +326,20 @@ export class Daemon {
     workQueue.beforeSlice = () => this.#driver.wakeIfDue();
     const reset = takeWatchdogReset(this.paths.runtime);
     if (reset !== null) this.#report(reset);
-    void readWholeProgram();
+    void prefetchProgram();
     this.#reloader.start(this.files, this.#learnAgents());
-    this.#around.start();
+    this.#services.start();
     this.#notifier.configure(this.#config);
     this.#external?.configure(this.#config);
     this.#failover?.start();
     this.#unloadedFile.start();
-    this.#chronicle.follow(() => this.#driver.snapshot());
+    this.#nodeHistory.follow(() => this.#driver.snapshot());
     feedSystemdWatchdog(() => this.#driver.turnedAgo() < this.#config.deadtime);
     await this.#configureStatus(this.#config);
     notify("READY");
     void this.signals.shutdown.then(() => this.#leave());
     this.signals.onReload(() => void this.#reloader.reload());
-    void this.#succession.prepare(this.#config, this.files);
+    void this.#restartHint.prepare(this.#config, this.files);
     void this.#testTools();
     return null;
   }
@@ -352,7 +360,7 @@ export class Daemon {
     if (problem !== null) this.#logger.warning(problem);
   }
 
-  #askAgents({ name, resources }: ClusterConfig): Promise<Agents> {
+  #askAgents({ name, resources }: ClusterConfig): Promise<AgentTraitsMap> {
     return this.#catalog.load(resources, agentHost(name, this.#self, this.paths));
   }
 
@@ -371,31 +379,31 @@ export class Daemon {
           "turnedOut.control": this.#control?.rejected ?? 0,
         },
       },
-      ...this.#chronicle.told,
+      ...this.#nodeHistory.statusFields,
       loopTurnedAgo: this.#driver.turnedAgo(),
       deadtime: this.#config.deadtime,
-      promises: this.#promises,
+      promises: this.#guarantees,
       addressRepairs: Object.fromEntries(repairs.counts),
-      programs: this.#around.programs,
+      programs: this.#services.programs,
       rejected: this.#reloader.rejected,
       hasUnloadedFile: this.#unloadedFile.exists,
       changedHostName: changedHostName(this.options),
       ...this.#failover && { failover: this.#failover.view },
-      arbiterWriteCheck: this.#around.arbiterWrites.result,
+      arbiterWriteCheck: this.#services.arbiterWrites.result,
     };
   }
 
   #report(event: Event): void {
     if (event.kind === "configRefused") this.#refusal = event.why;
-    const { level, text } = this.#chronicle.add(event);
-    this.#around.tell(event, () => this.#driver.snapshotOfStep());
-    this.#events.log(level, text, subjectOf(event));
+    const { level, text } = this.#nodeHistory.add(event);
+    this.#services.sendAlerts(event, () => this.#driver.snapshotOfStep());
+    this.#events.log(level, text, logSubjectOf(event));
     if (level !== "debug") this.#notifier.onEvent(event);
   }
 
   async #leave(): Promise<void> {
     notify("STOPPING");
-    const restart = await restartOf(this.options, this.#config, this.#lease.read());
+    const restart = await checkRestart(this.options, this.#config, this.#lease.read());
     if (restart !== null) {
       const why = restart.why ?? await this.#prepareRestart();
       if (why === null) Deno.exit(0);
@@ -411,17 +419,17 @@ export class Daemon {
   #prepareRestart(): Promise<string | null> {
     this.#events.flush();
     this.#report({ kind: "restarting" });
-    this.lives.forget();
+    this.crashLoop.forget();
     return awaitWrites([
       this.#store.idle(),
-      this.#chronicle.idle(),
+      this.#nodeHistory.idle(),
       this.#history.idle(),
       this.#logger.idle(),
     ]);
   }
 
   async #upgrade(beforeExec: () => void): Promise<string | null> {
-    const update = await updateOf(this.options, this.#config, this.#lease.read());
+    const update = await checkUpgrade(this.options, this.#config, this.#lease.read());
     if (update === null) return null;
     return update.why ?? await this.#prepareRestart() ?? await this.signals.reexec(beforeExec);
   }
@@ -436,7 +444,7 @@ export class Daemon {
     if (this.#refusal !== null) return this.#refusal;
     this.files = files;
     this.#store.saveAccepted(text);
-    this.#succession.note(this.#config, this.files);
+    this.#restartHint.note(this.#config, this.files);
     await this.#configured;
     return null;
   }
@@ -445,10 +453,10 @@ export class Daemon {
    * Applies the configuration that the engine has activated. During a change, `working` also
    * contains the links and arbiters of the next configuration.
    */
-  #takeOver(effect: Effect & { kind: "config" }): Promise<string | null> {
+  #applyConfigEffect(effect: Effect & { kind: "config" }): Promise<string | null> {
     const { working, inForce } = effect;
     this.#links.configure(working.links, this.#self);
-    this.#around.arbiter.configure(working.arbiter);
+    this.#services.arbiter.configure(working.arbiter);
     if (inForce !== this.#config) this.#configure(inForce);
     return this.#store.saveConfig(this.#texts.print(effect));
   }
@@ -456,12 +464,12 @@ export class Daemon {
   #configure(config: ClusterConfig): void {
     this.#logAs(config.log);
     this.#config = config;
-    this.#promises = guaranteesOf(config);
-    this.#succession.note(this.#config, this.files);
-    this.#around.configure(config);
+    this.#guarantees = guaranteesOf(config);
+    this.#restartHint.note(this.#config, this.files);
+    this.#services.configure(config);
     this.#notifier.configure(config);
     this.#external?.configure(config);
-    this.#chronicle.configure(config);
+    this.#nodeHistory.configure(config);
     this.#configured = this.#configured.then(() => this.#configureStatus(config));
   }
 
@@ -491,7 +499,7 @@ export class Daemon {
     this.#failover?.close();
     this.#unloadedFile.close();
     this.#events.flush();
-    this.#chronicle.close();
+    this.#nodeHistory.close();
     await this.#configured;
     await Promise.all([
       this.#control?.close(),
@@ -499,14 +507,14 @@ export class Daemon {
       this.#catalog.close(),
       this.#store.close(code !== "again"),
       awaitWrites([this.#history.idle()]),
-      this.#around.leave(),
+      this.#services.leave(),
     ]);
     this.#links.close();
     this.#lease.close();
-    this.#around.close(code !== 1);
+    this.#services.close(code !== 1);
     // The watchdog is disarmed by now, so a slow script cannot reset the host.
     await this.#notifier.close();
-    this.lives.forget();
+    this.crashLoop.forget();
     if (code !== "again") return this.#end.resolve(code);
     this.#logger.error(`Cannot re-execute the daemon: ${await this.signals.reexec()}`);
     this.#end.resolve(1);
@@ -525,7 +533,7 @@ export class Daemon {
     if (Deno.env.get("HB_DEBUG") === "1" && error instanceof Error) {
       this.#logger.error(error.stack ?? error.message);
     }
-    this.lives.note(`internal error in hb: ${describeBug(error)}`);
-    Deno.exit(BUG);
+    this.crashLoop.note(`internal error in hb: ${describeBug(error)}`);
+    Deno.exit(EXIT_INTERNAL_ERROR);
   }
 }

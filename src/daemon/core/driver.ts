@@ -18,9 +18,9 @@ import type { FenceOperation } from "../../engine/fencing/mod.ts";
 import {
   type ClusterState,
   earliest,
+  type InheritedLease,
   type Instant,
   later,
-  type LeaseLeft,
   type Millis,
   type NodeName,
   type ResourceConfig,
@@ -29,12 +29,12 @@ import {
   since,
 } from "../../model/mod.ts";
 import type {
+  ConfigFileResult,
+  ConfigFileTask,
   Datagram,
   Effect,
   Event,
   ExitCode,
-  FileResult,
-  FileTask,
   Input,
   Request,
   SavedState,
@@ -45,7 +45,7 @@ import type { EventTransfer } from "../../engine/wire/mod.ts";
 import { workQueue } from "../../host/system/work_queue.ts";
 
 /** The kind of message in a datagram, if the engine specifies it. */
-type Says = (Effect & { kind: "send" })["says"];
+type MessageKind = (Effect & { kind: "send" })["messageKind"];
 
 /** The state machine that the loop drives: `Node`, or a member of a Heartbeat 3 cluster. */
 export interface Engine {
@@ -60,14 +60,14 @@ export interface Engine {
   /** The number of received datagrams that were not rejected. */
   readonly accepted: number;
   /** Returns the cluster state, or null if this engine has no planner. */
-  picture(now: Instant): ClusterState | null;
+  clusterState(now: Instant): ClusterState | null;
 }
 
 /** Executes the engine's effects. No method may throw. */
-export interface World {
+export interface DriverHost {
   now(): Instant;
   wall(): number;
-  send(datagram: Uint8Array, to: NodeName | null, says: Says): void;
+  send(datagram: Uint8Array, to: NodeName | null, messageKind: MessageKind): void;
   /** Returns the received datagrams that the engine has not seen yet, in any order. */
   waiting(): readonly Datagram[];
   runAgent(operation: Operation): void;
@@ -90,11 +90,11 @@ export interface World {
    * error.
    */
   config(effect: Effect & { kind: "config" }): Promise<string | null>;
-  file(task: FileTask): Promise<FileResult>;
+  file(task: ConfigFileTask): Promise<ConfigFileResult>;
   /** Receives the loaded revision at the start and after each change. */
   revision(revision: Revision, text: string): void;
   /** Saves the lease, so that a daemon that restarts during this boot can inherit it. */
-  lease(left: LeaseLeft | null): void;
+  lease(left: InheritedLease | null): void;
   report(event: Event): void;
   /** Called when the engine has finished. */
   exit(code: ExitCode): void;
@@ -112,9 +112,9 @@ const MAX_TIMER: Millis = 1000;
  * After a longer delay, the engine reads queued datagrams before it evaluates timeouts. Normal
  * timer and input delays are a few milliseconds.
  */
-const LATE_BY: Millis = 10;
+const MAX_TIMER_DELAY: Millis = 10;
 
-const STOOD_STILL = "this node stalled just before the call";
+const STALLED = "this node stalled just before the call";
 
 /**
  * No list of effects takes this long, so a longer time since the last step means that the process
@@ -143,10 +143,10 @@ export class Driver {
   #isOver = false;
   #timer: ReturnType<typeof setTimeout> | undefined;
   /** When the timer fires, or null if no timer is set. */
-  #ringsAt: Instant | null = null;
+  #timerDueAt: Instant | null = null;
   #turnedAt: Instant;
 
-  constructor(private readonly engine: Engine, private readonly world: World) {
+  constructor(private readonly engine: Engine, private readonly world: DriverHost) {
     this.#turnedAt = world.now();
   }
 
@@ -196,8 +196,8 @@ export class Driver {
     });
   }
 
-  picture(): ClusterState | null {
-    return this.engine.picture(this.world.now());
+  clusterState(): ClusterState | null {
+    return this.engine.clusterState(this.world.now());
   }
 
   /**
@@ -257,8 +257,8 @@ export class Driver {
   }
 
   #wake(): Input {
-    const isLate = since(this.engine.deadline(), this.world.now()) > LATE_BY;
-    return isLate ? { kind: "wake", heard: this.world.waiting() } : { kind: "wake" };
+    const isLate = since(this.engine.deadline(), this.world.now()) > MAX_TIMER_DELAY;
+    return isLate ? { kind: "wake", queued: this.world.waiting() } : { kind: "wake" };
   }
 
   #step(input: Input): void {
@@ -269,14 +269,14 @@ export class Driver {
     while (effects.length > 0) {
       if (this.#isStale()) effects = this.#reconsider(effects);
       const next = effects.shift();
-      if (next !== undefined) this.#carryOut(next);
+      if (next !== undefined) this.#execute(next);
     }
   }
 
-  #carryOut(effect: Effect): void {
+  #execute(effect: Effect): void {
     switch (effect.kind) {
       case "send":
-        return this.world.send(effect.datagram, effect.to, effect.says);
+        return this.world.send(effect.datagram, effect.to, effect.messageKind);
       case "runAgent":
         return this.world.runAgent(effect.operation);
       case "cancelAgent":
@@ -366,12 +366,12 @@ export class Driver {
   }
 
   #notBegun({ id }: Operation): Input {
-    const outcome = { kind: "notSpawned", why: STOOD_STILL, transient: true } as const;
+    const outcome = { kind: "notSpawned", why: STALLED, transient: true } as const;
     return { kind: "agentFinished", operation: id, outcome, wall: this.world.wall(), took: 0 };
   }
 
   #notFenced({ id }: FenceOperation): Input {
-    const outcome = { kind: "failed", why: STOOD_STILL } as const;
+    const outcome = { kind: "failed", why: STALLED } as const;
     return { kind: "fenceFinished", operation: id, outcome, wall: this.world.wall(), took: 0 };
   }
 
@@ -389,14 +389,14 @@ export class Driver {
     if (this.#isOver) return;
     const now = this.world.now();
     const due = earliest(this.engine.deadline(), later(now, MAX_TIMER));
-    if (this.#ringsAt !== null && this.#ringsAt <= later(due, 1)) return;
+    if (this.#timerDueAt !== null && this.#timerDueAt <= later(due, 1)) return;
     clearTimeout(this.#timer);
-    this.#ringsAt = due;
-    this.#timer = setTimeout(() => this.#ring(), Math.max(0, Math.ceil(due - now)));
+    this.#timerDueAt = due;
+    this.#timer = setTimeout(() => this.#onTimer(), Math.max(0, Math.ceil(due - now)));
   }
 
-  #ring(): void {
-    this.#ringsAt = null;
+  #onTimer(): void {
+    this.#timerDueAt = null;
     if (this.world.now() >= this.engine.deadline()) this.turn(this.#wake());
     else this.#arm();
   }

@@ -14,16 +14,16 @@
  * - the host rebooted, the previous daemon shut down cleanly, or a later one has started;
  * - hb's version, the node's name, the configuration or the keys differ.
  */
-import { firstKey, type Instant, type Key, nodeName } from "../../model/mod.ts";
-import { type Heartbeat, LEVELS, MessageCodec } from "../../engine/wire/mod.ts";
+import { type ClusterKey, firstKey, type Instant, nodeName } from "../../model/mod.ts";
+import { type Heartbeat, MessageCodec, PROTOCOL_LEVELS } from "../../engine/wire/mod.ts";
 import { bootId, bootNow } from "../../host/system/clock.ts";
 import type { DaemonOptions, DaemonPaths } from "./paths.ts";
-import { type FileMark, markOf } from "../../host/file/stat.ts";
-import { isKeptFree, lockDirectory } from "../state/own_directory.ts";
+import { type FileMark, fileMarkOf } from "../../host/file/stat.ts";
+import { isReservedGeneration, lockDirectory } from "../state/own_directory.ts";
 import { hostname } from "../../host/facts/host.ts";
 import { LeaseFile } from "../state/lease_file.ts";
 import { Links } from "../link/links.ts";
-import { type RestartHint, takeNextLife } from "../state/restart_hint.ts";
+import { type RestartHint, takeRestartHint } from "../state/restart_hint.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 
 /** The state that the daemon takes over after the early heartbeat was sent. */
@@ -43,15 +43,15 @@ export function sendEarlyHeartbeat(
   options: DaemonOptions,
   paths: DaemonPaths,
 ): EarlyHeartbeat | null {
-  const taken = takeOverLastLife(options, paths);
+  const taken = claimRestartHint(options, paths);
   if (taken === null) return null;
-  const { left, key, unlock } = taken;
+  const { hint, key, unlock } = taken;
   const links = new Links();
-  links.configure(left.links, left.self);
+  links.configure(hint.links, hint.self);
   const at = bootNow();
-  const { cluster, self, generation } = left;
+  const { cluster, self, generation } = hint;
   // The peers' versions are unknown, so the heartbeat uses the lowest protocol level.
-  const release = { version: left.version, ...LEVELS, highest: LEVELS.lowest };
+  const release = { version: hint.version, ...PROTOCOL_LEVELS, highest: PROTOCOL_LEVELS.lowest };
   const codec = new MessageCodec(
     cluster,
     self,
@@ -59,10 +59,10 @@ export function sendEarlyHeartbeat(
     [key],
     new Set(),
     release,
-    left.encrypt,
+    hint.encrypt,
   );
-  const said = codec.write({ to: null, at: Math.round(at), message: keepaliveOf(left) }) ?? [];
-  for (const datagram of said) links.send(datagram, null, "keepalive");
+  const datagrams = codec.write({ to: null, at: Math.round(at), message: keepaliveOf(hint) }) ?? [];
+  for (const datagram of datagrams) links.send(datagram, null, "keepalive");
   return { generation, at, links, unlock };
 }
 
@@ -70,9 +70,9 @@ export function sendEarlyHeartbeat(
  * A valid restart hint, with the signing key and the lock on the state directory. No other daemon
  * can use the hint any more.
  */
-export interface LastLife {
-  readonly left: RestartHint;
-  readonly key: Key;
+export interface ClaimedRestartHint {
+  readonly hint: RestartHint;
+  readonly key: ClusterKey;
   readonly unlock: () => void;
 }
 
@@ -80,33 +80,36 @@ export interface LastLife {
  * Locks the state directory and consumes the restart hint. Returns null if there is no hint or it
  * is out of date.
  */
-export function takeOverLastLife(options: DaemonOptions, paths: DaemonPaths): LastLife | null {
+export function claimRestartHint(
+  options: DaemonOptions,
+  paths: DaemonPaths,
+): ClaimedRestartHint | null {
   const unlock = lockDirectory(paths.state);
   if (!unlock.ok) return null;
-  const left = takeNextLife(paths.runtime, options.version);
-  const key = left !== null && isAsLeft(left, options, paths) ? keyIn(left.keys.path) : null;
-  if (left !== null && key !== null) return { left, key, unlock: unlock.value };
+  const left = takeRestartHint(paths.runtime, options.version);
+  const key = left !== null && isHintCurrent(left, options, paths) ? keyIn(left.keys.path) : null;
+  if (left !== null && key !== null) return { hint: left, key, unlock: unlock.value };
   unlock.value();
   return null;
 }
 
-function isAsLeft(
+function isHintCurrent(
   left: RestartHint,
   options: DaemonOptions,
   { state, runtime }: DaemonPaths,
 ): boolean {
   const lease = new LeaseFile(runtime, bootId()).read();
   return lease?.generation === left.succeeds &&
-    isKeptFree(state, left.generation) &&
+    isReservedGeneration(state, left.generation) &&
     left.self === nodeName(options.node ?? hostname()) &&
     left.config.path === options.config &&
     isSame(left.config) && isSame(left.keys);
 }
 
 const isSame = (mark: NonNullable<FileMark>): boolean =>
-  JSON.stringify(markOf(mark.path)) === JSON.stringify(mark);
+  JSON.stringify(fileMarkOf(mark.path)) === JSON.stringify(mark);
 
-function keyIn(path: string): Key | null {
+function keyIn(path: string): ClusterKey | null {
   const text = readTextSync(path);
   return text.ok ? firstKey(text.value) : null;
 }
@@ -129,5 +132,5 @@ const keepaliveOf = ({ configDigest, succeeds, version }: RestartHint): Heartbea
   terms: null,
   keys: null,
   isolated: false,
-  release: { version, ...LEVELS },
+  release: { version, ...PROTOCOL_LEVELS },
 });

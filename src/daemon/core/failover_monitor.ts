@@ -40,7 +40,7 @@ export class FailoverMonitor {
   /** Updates the result of a small cluster immediately, so that `hb status` reflects the last command. */
   refresh(): void {
     const input = this.host.input();
-    const { resources, nodes } = input.picture.config;
+    const { resources, nodes } = input.cluster.config;
     if (resources.length * nodes.length > MAX_IMMEDIATE_SIZE) return;
     while (this.#advance(input));
   }
@@ -61,7 +61,7 @@ export class FailoverMonitor {
     if (this.#advance(input)) return this.#schedule(PAUSE_FACTOR * since(began, bootNow()));
     this.#schedule(POLL_INTERVAL);
     const event = this.#tracker.takeEvent(began);
-    if (event !== null && input.picture.coordinator === this.self) this.host.report(event);
+    if (event !== null && input.cluster.coordinator === this.self) this.host.report(event);
   }
 
   /** All nodes assess the same state, so a bug in a hypothetical plan must not end the daemon. */

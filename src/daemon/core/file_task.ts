@@ -1,6 +1,6 @@
 /** Executes the engine's operations on cluster.toml. */
 import { hashOfText } from "../../config/mod.ts";
-import type { FileResult, FileTask } from "../../engine/node/mod.ts";
+import type { ConfigFileResult, ConfigFileTask } from "../../engine/node/mod.ts";
 import { tryChecks } from "../checks/probe/try_checks.ts";
 import { StagedFile } from "../../host/file/staged_file.ts";
 import { readText } from "../../host/file/text_file.ts";
@@ -13,10 +13,10 @@ export interface ConfigLoader {
 }
 
 export async function runFileTask(
-  task: FileTask,
+  task: ConfigFileTask,
   path: string,
   loader: ConfigLoader,
-): Promise<FileResult> {
+): Promise<ConfigFileResult> {
   if (task.action === "discard") {
     await new StagedFile(path).discard();
     return { problem: null, found: null };
@@ -41,7 +41,7 @@ const manualEdit = (path: string): string =>
   "for all nodes with: hb apply FILE --force";
 
 async function write(
-  task: Exclude<FileTask, { action: "discard" }>,
+  task: Exclude<ConfigFileTask, { action: "discard" }>,
   path: string,
   before: string,
   loader: ConfigLoader,

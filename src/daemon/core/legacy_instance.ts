@@ -7,12 +7,12 @@
 import { writeTogether } from "../../host/file/durable_file.ts";
 import { statOf } from "../../host/file/stat.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
-import { GENERATION } from "../state/own_directory.ts";
+import { GENERATION_FILE } from "../state/own_directory.ts";
 import type { DaemonOptions, DaemonPaths } from "./paths.ts";
 
 const OWNER = "instance";
 
-const hasState = (directory: string): boolean => statOf(`${directory}/${GENERATION}`) !== null;
+const hasState = (directory: string): boolean => statOf(`${directory}/${GENERATION_FILE}`) !== null;
 
 /** @param paths the instance's own directories. */
 export async function withLegacyDirectories(

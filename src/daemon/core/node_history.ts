@@ -1,8 +1,13 @@
 /**
  * This node's saved history: its events, the record of active nodes over time, and the last status.
  */
-import { baseOf } from "../../engine/executor/mod.ts";
-import { type ClusterConfig, type NodeName, type Part, partsOf } from "../../model/mod.ts";
+import { baseResourceId } from "../../engine/executor/mod.ts";
+import {
+  type ClusterConfig,
+  type ConfigPart,
+  configPartsByName,
+  type NodeName,
+} from "../../model/mod.ts";
 import type { Event, Snapshot } from "../../engine/node/mod.ts";
 import type { Description, HistoryTail, StatusDocument } from "../../views/status/mod.ts";
 import { wallNow } from "../../host/system/clock.ts";
@@ -15,7 +20,7 @@ export class NodeHistory {
   readonly #events: EventLog;
   readonly #activity: ActivityLog;
   readonly #last: LastStatus;
-  #parts: ReadonlyMap<string, Part>;
+  #parts: ReadonlyMap<string, ConfigPart>;
 
   constructor(
     { state, runtime }: DaemonPaths,
@@ -24,7 +29,7 @@ export class NodeHistory {
     document: () => StatusDocument,
     warn: (warning: string) => void,
   ) {
-    this.#parts = partsOf(config);
+    this.#parts = configPartsByName(config);
     this.#events = new EventLog(state, self, warn);
     this.#activity = new ActivityLog(state);
     this.#last = new LastStatus(runtime, document);
@@ -37,7 +42,7 @@ export class NodeHistory {
 
   /** Applies a new active configuration. */
   configure(config: ClusterConfig): void {
-    this.#parts = partsOf(config);
+    this.#parts = configPartsByName(config);
   }
 
   /** Records an event, and returns its log level and text. */
@@ -48,11 +53,11 @@ export class NodeHistory {
 
   #unitsIn(event: Event): readonly string[] | undefined {
     if (!("resource" in event)) return undefined;
-    return this.#parts.get(baseOf(event.resource))?.around.map(({ name }) => name);
+    return this.#parts.get(baseResourceId(event.resource))?.parents.map(({ name }) => name);
   }
 
   /** The history fields of the status document. */
-  get told(): Pick<StatusDocument, "events" | "activity"> {
+  get statusFields(): Pick<StatusDocument, "events" | "activity"> {
     return { events: this.#events.list(), activity: this.#activity.list() };
   }
 

@@ -43,11 +43,11 @@ export interface DaemonPaths {
 /** The file in the runtime directory that holds the node's name; see `node_name.ts`. */
 export const NODE_NAME_FILE = "node-name";
 
-export function pathsOf(options: DaemonOptions): DaemonPaths {
+export function daemonPathsOf(options: DaemonOptions): DaemonPaths {
   const socket = options.socket ?? (Deno.env.get("HB_SOCKET") ||
-    `${ofSystemd("RUNTIME_DIRECTORY") ?? "/run/hb"}/hb.sock`);
+    `${systemdDirectory("RUNTIME_DIRECTORY") ?? "/run/hb"}/hb.sock`);
   return {
-    state: options.state ?? ofSystemd("STATE_DIRECTORY") ?? "/var/lib/hb",
+    state: options.state ?? systemdDirectory("STATE_DIRECTORY") ?? "/var/lib/hb",
     socket,
     runtime: directoryOf(socket),
     copies: `${directoryOf(socket)}/kept`,
@@ -59,14 +59,14 @@ export function pathsOf(options: DaemonOptions): DaemonPaths {
 /** True if a daemon has started in this boot and has not shut down cleanly. */
 export const mayHaveResources = ({ copies }: DaemonPaths): boolean => statOf(copies) !== null;
 
-const directoryOf = (path: string): string => fromRoot(path).replace(/\/[^/]*$/, "");
+const directoryOf = (path: string): string => absolutePath(path).replace(/\/[^/]*$/, "");
 
 /** Makes a path absolute, because agents run with / as their working directory. */
-export const fromRoot = (path: string): string =>
+export const absolutePath = (path: string): string =>
   path.startsWith("/") ? path : `${Deno.cwd()}/${path}`;
 
 /** Returns the first directory in one of systemd's colon-separated variables. */
-const ofSystemd = (variable: string): string | undefined =>
+const systemdDirectory = (variable: string): string | undefined =>
   Deno.env.get(variable)?.split(":")[0] || undefined;
 
 /**
@@ -85,7 +85,7 @@ export const agentHost = (
   initDir: "/etc/init.d",
   heartbeatDir: "/etc/ha.d/resource.d",
   tools: paths?.tools ?? null,
-  socket: paths === null ? null : fromRoot(paths.socket),
+  socket: paths === null ? null : absolutePath(paths.socket),
 });
 
 /** Describes where this host's fence agents are installed. */

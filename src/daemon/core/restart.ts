@@ -7,20 +7,20 @@
  *   sends SIGTERM for both a stop and a restart, so hb reads systemd's job list to distinguish
  *   them.
  */
-import { problemOf } from "../../config/mod.ts";
+import { liveChangeProblem } from "../../config/mod.ts";
 import {
   type ClusterConfig,
   formatMillis,
+  type InheritedLease,
   isSurvivorLease,
-  type LeaseLeft,
   type Millis,
 } from "../../model/mod.ts";
 import { ownProgram } from "../../host/system/own_process.ts";
 import { within } from "../../host/system/time_limit.ts";
-import { markOf } from "../../host/file/stat.ts";
+import { fileMarkOf } from "../../host/file/stat.ts";
 import { runTool } from "../../host/process/run_tool.ts";
 import { readClusterFiles, readFilesForStart } from "./cluster_files.ts";
-import { type DaemonOptions, fromRoot } from "./paths.ts";
+import { absolutePath, type DaemonOptions } from "./paths.ts";
 
 /** A restart suspends heartbeats for 0.3 to 0.6 s, and for longer on a busy host. */
 const MIN_FOR_RESTART: Millis = 2000;
@@ -33,7 +33,7 @@ const MIN_DEADTIME_FOR_REEXEC: Millis = 600;
 
 const PROGRAM = ownProgram();
 /** The executable's metadata at startup, for detecting an update. */
-const BEGAN_AS = JSON.stringify(markOf(PROGRAM));
+const INITIAL_PROGRAM_MARK = JSON.stringify(fileMarkOf(PROGRAM));
 
 /** The timeout for querying systemd's jobs. An unresponsive systemd must not block the shutdown. */
 const ANSWER_WITHIN: Millis = 5000;
@@ -54,14 +54,14 @@ const WRITES_WITHIN: Millis = 5000;
  * Returns null if systemd is not restarting this daemon. Otherwise `why` is the reason why the next
  * daemon cannot resume with the resources running, or null if it can.
  */
-export async function restartOf(
+export async function checkRestart(
   options: DaemonOptions,
   config: ClusterConfig,
-  lease: LeaseLeft | null,
+  lease: InheritedLease | null,
 ): Promise<{ readonly why: string | null } | null> {
-  const shortest = config.watchdog === null ? MIN_FOR_RESTART : MIN_WITH_WATCHDOG;
+  const minDeadtime = config.watchdog === null ? MIN_FOR_RESTART : MIN_WITH_WATCHDOG;
   return await isRestarting()
-    ? { why: await whyNotResumed(options, config, lease, shortest) }
+    ? { why: await whyNotResumed(options, config, lease, minDeadtime) }
     : null;
 }
 
@@ -69,10 +69,10 @@ export async function restartOf(
  * Like `checkRestart`, but for an in-place upgrade. Returns null if the executable has not been
  * replaced.
  */
-export async function updateOf(
+export async function checkUpgrade(
   options: DaemonOptions,
   config: ClusterConfig,
-  lease: LeaseLeft | null,
+  lease: InheritedLease | null,
 ): Promise<{ readonly why: string | null } | null> {
   return isReplaced()
     ? { why: await whyNotResumed(options, config, lease, MIN_DEADTIME_FOR_REEXEC) }
@@ -91,7 +91,7 @@ export async function awaitWrites(writes: readonly Promise<void>[]): Promise<str
   }`;
 }
 
-const isReplaced = (): boolean => JSON.stringify(markOf(PROGRAM)) !== BEGAN_AS;
+const isReplaced = (): boolean => JSON.stringify(fileMarkOf(PROGRAM)) !== INITIAL_PROGRAM_MARK;
 
 async function isRestarting(): Promise<boolean> {
   if (Deno.env.get("NOTIFY_SOCKET") === undefined) return false;
@@ -107,27 +107,27 @@ async function isRestarting(): Promise<boolean> {
 async function whyNotResumed(
   options: DaemonOptions,
   config: ClusterConfig,
-  lease: LeaseLeft | null,
-  shortest: Millis,
+  lease: InheritedLease | null,
+  minDeadtime: Millis,
 ): Promise<string | null> {
   const { deadtime, heartbeat, nodes, watchdog } = config;
   if (heartbeat !== null) return "this node is a member of a Heartbeat cluster";
   // Without a peer, only a watchdog limits the time for a restart.
   const needsNoPeer = nodes.length === 1 || isSurvivorLease(lease) || lease?.proxyFor !== undefined;
   const isUnhurried = watchdog === null && needsNoPeer;
-  if (deadtime < shortest && !isUnhurried) {
-    return `deadtime is shorter than ${formatMillis(shortest)}`;
+  if (deadtime < minDeadtime && !isUnhurried) {
+    return `deadtime is shorter than ${formatMillis(minDeadtime)}`;
   }
   const installed = await readClusterFiles(options.config, options.node, "start");
   // Such a change takes effect only after a clean shutdown.
-  const conflict = installed.ok ? problemOf(config, installed.value.config) : null;
+  const conflict = installed.ok ? liveChangeProblem(config, installed.value.config) : null;
   if (conflict !== null) return conflict;
   const files = installed.ok ? installed : await readFilesForStart(options);
   if (!files.ok) return files.problem[0] ?? "the configuration is invalid";
   if (!isReplaced()) return null;
   // Another version may not support every key. All released versions have this command line.
   const { status, output } = await runTool(
-    [PROGRAM, "check", "--node", files.value.self, fromRoot(options.config)],
+    [PROGRAM, "check", "--node", files.value.self, absolutePath(options.config)],
     CHECK_WITHIN,
     CHECK_OUTPUT_BYTES,
   );

@@ -2,9 +2,9 @@
  * Writes the restart hint to /run, so that the next daemon can send a heartbeat immediately
  * (`early_heartbeat.ts`).
  */
-import { Digests } from "../../config/mod.ts";
+import { ConfigDigests } from "../../config/mod.ts";
 import type { ClusterConfig } from "../../model/mod.ts";
-import { leaveNextLife } from "../state/restart_hint.ts";
+import { writeRestartHint } from "../state/restart_hint.ts";
 import type { StateStore } from "../state/state.ts";
 import type { ClusterFiles } from "./cluster_files.ts";
 
@@ -22,7 +22,7 @@ export class RestartHintWriter {
 
   async prepare(config: ClusterConfig, files: ClusterFiles): Promise<void> {
     if (config.heartbeat !== null) return;
-    this.#generation = await this.store.keepFree();
+    this.#generation = await this.store.reserveNextGeneration();
     this.note(config, files);
   }
 
@@ -30,13 +30,13 @@ export class RestartHintWriter {
   note(config: ClusterConfig, { keys, self, marks }: ClusterFiles): void {
     const generation = this.#generation;
     if (generation === null || marks.config === null || marks.keys === null) return;
-    leaveNextLife(this.runtime, {
+    writeRestartHint(this.runtime, {
       version: this.version,
       generation,
       succeeds: generation - 1,
       cluster: config.name,
       self,
-      configDigest: new Digests(keys).ofConfig(config),
+      configDigest: new ConfigDigests(keys).ofConfig(config),
       links: config.links,
       encrypt: config.encrypt,
       config: marks.config,

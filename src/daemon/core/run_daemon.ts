@@ -2,7 +2,7 @@
  * The daemon's entry point. It raises the priority and sends the early heartbeat, and only then
  * loads the rest of the program (`start_daemon.ts`), because loading takes longer than both.
  */
-import { type DaemonOptions, mayHaveResources, pathsOf } from "./paths.ts";
+import { type DaemonOptions, daemonPathsOf, mayHaveResources } from "./paths.ts";
 import { sendEarlyHeartbeat } from "./early_heartbeat.ts";
 import { withLegacyDirectories } from "./legacy_instance.ts";
 import { withNodeName } from "./node_name.ts";
@@ -14,13 +14,18 @@ const printLater = (text: string): void =>
   void import("../log/log.ts").then(({ printError }) => printError(text));
 
 /** Runs the daemon. @returns its exit status. */
-export async function runDaemon(given: DaemonOptions): Promise<number> {
+export async function runDaemon(initialOptions: DaemonOptions): Promise<number> {
   // This comes first, because a restarted daemon must send its heartbeat before `deadtime` expires.
   const refusal = becomeRealtime();
   const signals = new Signals();
   const isOldSystemd = Deno.env.has("HB_OLD_SYSTEMD");
-  const located = await withLegacyDirectories(given, pathsOf(given), isOldSystemd, printLater);
-  const paths = pathsOf(located);
+  const located = await withLegacyDirectories(
+    initialOptions,
+    daemonPathsOf(initialOptions),
+    isOldSystemd,
+    printLater,
+  );
+  const paths = daemonPathsOf(located);
   const options = withNodeName(located, paths);
   if (options.cleanup !== undefined && !mayHaveResources(paths)) return 0;
   if (options.cleanup === "local") {
@@ -28,15 +33,15 @@ export async function runDaemon(given: DaemonOptions): Promise<number> {
     return await stopAbandoned(options, paths) ? 0 : 1;
   }
   if (options.cleanup === "handover") signals.requestShutdown();
-  const lives = new CrashLoopBackoff(paths.runtime);
-  const delay = lives.begin();
+  const crashLoop = new CrashLoopBackoff(paths.runtime);
+  const delay = crashLoop.begin();
   if (delay !== null) {
     const { backOff } = await import("./start_daemon.ts");
-    const status = await backOff(delay, { options, paths, lives, signals });
+    const status = await backOff(delay, { options, paths, crashLoop, signals });
     if (status !== null) return status;
   }
   const earlyHeartbeat = sendEarlyHeartbeat(options, paths);
   const refusals = [...refusal === null ? [] : [refusal], ...stayInMemory()];
   const { startDaemon } = await import("./start_daemon.ts");
-  return await startDaemon({ options, paths, lives, signals, earlyHeartbeat, refusals });
+  return await startDaemon({ options, paths, crashLoop, signals, earlyHeartbeat, refusals });
 }

@@ -20,7 +20,7 @@ import { SbdMonitor } from "../fence/sbd_monitor.ts";
 import { Watchdog } from "../fence/watchdog.ts";
 import { Pings } from "../ping/pings.ts";
 import { VirtualIpPings } from "../ping/virtual_ip_pings.ts";
-import type { Interfaces } from "../../host/net/interfaces.ts";
+import type { NetworkInterfaces } from "../../host/net/interfaces.ts";
 import { closedLinkPorts } from "../../host/facts/closed_link_ports.ts";
 import { readText } from "../../host/file/text_file.ts";
 import { runTool } from "../../host/process/run_tool.ts";
@@ -28,7 +28,7 @@ import { hostFacts } from "../../host/facts/host.ts";
 import { PrivateRun } from "../checks/readiness/private_run.ts";
 import { ReadinessVerifier } from "../checks/readiness/verifier.ts";
 import { virtualIps } from "../checks/readiness/verify.ts";
-import { KeptPrograms } from "../programs/kept_programs.ts";
+import { ProgramSupervisor } from "../programs/kept_programs.ts";
 import { StrayScanner } from "../checks/strays/scanner.ts";
 import { AddressInterfaces } from "../vip/address_interfaces.ts";
 import { hostAddresses, repairs, reviewAddresses } from "../vip/vip.ts";
@@ -44,7 +44,7 @@ export class DaemonServices {
   readonly #alerts: Alerts;
   readonly #units: UnitOverrides;
   readonly #strays: StrayScanner;
-  readonly #programs: KeptPrograms;
+  readonly #programs: ProgramSupervisor;
   readonly #addresses: AddressInterfaces;
 
   /**
@@ -58,15 +58,15 @@ export class DaemonServices {
     private config: ClusterConfig,
     turn: (input: Input) => void,
     post: (input: Input) => void,
-    private readonly say: (level: "info" | "warning" | "error", text: string) => void,
+    private readonly log: (level: "info" | "warning" | "error", text: string) => void,
     runtime: string,
   ) {
-    const complain = (problem: string) => say("warning", problem);
+    const complain = (problem: string) => log("warning", problem);
     this.arbiter = new ArbiterClient(
       config.arbiter,
       (request, answer) => turn({ kind: "arbiterAnswered", request, answer }),
     );
-    this.arbiterWrites = new WriteChecker(say);
+    this.arbiterWrites = new WriteChecker(log);
     this.watchdog = new Watchdog({
       onState: (state) => turn({ kind: "watchdog", state }),
       onWarning: complain,
@@ -95,7 +95,7 @@ export class DaemonServices {
       (findings) => turn({ kind: "hostScanned", findings }),
       complain,
     );
-    this.#programs = new KeptPrograms(`${runtime}/run`, say);
+    this.#programs = new ProgramSupervisor(`${runtime}/run`, log);
     hostAddresses.configure(virtualIps(config.resources), config.links, self);
     this.#addresses = new AddressInterfaces(self, hostAddresses, repairs, {
       onSwitch: (resource, isOn) =>
@@ -122,7 +122,7 @@ export class DaemonServices {
     this.readiness.start();
     this.#strays.start(this.config);
     const swap = swapWarning();
-    if (swap !== null) this.say("warning", swap);
+    if (swap !== null) this.log("warning", swap);
     void this.#warnOfFirewall();
   }
 
@@ -133,7 +133,7 @@ export class DaemonServices {
       readFile: readText,
       hostFacts,
     });
-    for (const { message } of closed) this.say("warning", message);
+    for (const { message } of closed) this.log("warning", message);
   }
 
   /** The programs of [[run]] on this node. */
@@ -158,14 +158,14 @@ export class DaemonServices {
   }
 
   /** Sends the alerts for an event. `snapshot` is called only if alerts are configured. */
-  tell(event: Event, snapshot: () => Snapshot): void {
+  sendAlerts(event: Event, snapshot: () => Snapshot): void {
     const { alerts } = this.config;
     const alert = alerts.length === 0 ? null : alertOf(event, snapshot());
-    if (alert !== null) this.#alerts.tell(alert, alerts);
+    if (alert !== null) this.#alerts.send(alert, alerts);
   }
 
   /** Call this whenever this host's interfaces may have changed. */
-  review(interfaces: Interfaces): void {
+  review(interfaces: NetworkInterfaces): void {
     reviewAddresses(interfaces);
     this.readiness.noteInterfaceChange();
     this.#addresses.review(interfaces, this.config);
@@ -195,7 +195,7 @@ export class DaemonServices {
     void this.#alerts.close();
     if (isIdle) return this.watchdog.disarm();
     if (!this.watchdog.isArmed) return;
-    this.say(
+    this.log(
       "error",
       "Watchdog left armed: some resources could not be stopped, so the watchdog will reset " +
         "this host soon",

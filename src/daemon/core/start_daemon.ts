@@ -3,12 +3,12 @@ import { describeBug, ok, refuse, type Result } from "../../base/mod.ts";
 import { makeAgentDirectories } from "../agent/tools.ts";
 import { wallNow } from "../../host/system/clock.ts";
 import { type ClusterFiles, readFilesForStart } from "./cluster_files.ts";
-import { BUG, Daemon } from "./daemon.ts";
-import { type DaemonOptions, type DaemonPaths, fromRoot } from "./paths.ts";
+import { Daemon, EXIT_INTERNAL_ERROR } from "./daemon.ts";
+import { absolutePath, type DaemonOptions, type DaemonPaths } from "./paths.ts";
 import type { EarlyHeartbeat } from "./early_heartbeat.ts";
 import { keepNodeName } from "./node_name.ts";
-import { awaitInherited } from "../../host/process/child.ts";
-import { beginHeartbeatLife } from "../state/heartbeat_files.ts";
+import { reapInheritedChildren } from "../../host/process/child.ts";
+import { loadHeartbeat3Identity } from "../state/heartbeat_files.ts";
 import type { BackOff, CrashLoopBackoff } from "../state/crash_loop.ts";
 import { openState, type StateOpened } from "../state/state.ts";
 import type { Signals } from "../../host/system/signals.ts";
@@ -17,12 +17,12 @@ import { printError } from "../log/log.ts";
 import { stopAbandoned } from "./stop_abandoned.ts";
 
 const BAD_CONFIGURATION = 78;
-const COULD_NOT = 1;
+const START_FAILED = 1;
 
-export interface Begun {
+export interface StartContext {
   readonly options: DaemonOptions;
   readonly paths: DaemonPaths;
-  readonly lives: CrashLoopBackoff;
+  readonly crashLoop: CrashLoopBackoff;
   readonly signals: Signals;
   /** The early heartbeat of this daemon, or null if none was sent. */
   readonly earlyHeartbeat: EarlyHeartbeat | null;
@@ -41,7 +41,7 @@ interface StartFailure {
  */
 export async function backOff(
   { wait, text }: BackOff,
-  { options, paths, lives, signals }: Omit<Begun, "earlyHeartbeat" | "refusals">,
+  { options, paths, crashLoop, signals }: Omit<StartContext, "earlyHeartbeat" | "refusals">,
 ): Promise<number | null> {
   printError(text);
   const [isStopped, isShutDown] = await Promise.all([
@@ -49,48 +49,59 @@ export async function backOff(
     within(wait, signals.shutdown),
   ]);
   if (!isShutDown) return null;
-  lives.forget();
-  return isStopped ? 0 : COULD_NOT;
+  crashLoop.forget();
+  return isStopped ? 0 : START_FAILED;
 }
 
 /** Runs the daemon. @returns its exit status. */
-export async function startDaemon(begun: Begun): Promise<number> {
-  const { options, paths, earlyHeartbeat } = begun;
-  awaitInherited();
+export async function startDaemon(context: StartContext): Promise<number> {
+  const { options, paths, earlyHeartbeat } = context;
+  reapInheritedChildren();
   const files = await readFilesForStart(options);
   if (!files.ok) {
     earlyHeartbeat?.unlock();
-    return await refuseStart({ problems: files.problem, status: BAD_CONFIGURATION }, begun);
+    return await refuseStart({ problems: files.problem, status: BAD_CONFIGURATION }, context);
   }
   const state = await openState(paths.state, wallNow(), earlyHeartbeat, paths.copies);
-  if (!state.ok) return await refuseStart({ problems: [state.problem], status: COULD_NOT }, begun);
-  const daemon = await launch(begun, files.value, state.value);
+  if (!state.ok) {
+    return await refuseStart({ problems: [state.problem], status: START_FAILED }, context);
+  }
+  const daemon = await launch(context, files.value, state.value);
   if (daemon.ok) return await daemon.value.ended;
   state.value.store.abandon();
-  return await refuseStart(daemon.problem, begun);
+  return await refuseStart(daemon.problem, context);
 }
 
 async function launch(
-  { options, paths, lives, signals, earlyHeartbeat, refusals }: Begun,
+  { options, paths, crashLoop, signals, earlyHeartbeat, refusals }: StartContext,
   files: ClusterFiles,
   state: StateOpened,
 ): Promise<Result<Daemon, StartFailure>> {
   const fail = (problem: string, status: number) => refuse({ problems: [problem], status });
-  const tools = makeAgentDirectories({ ...paths, socket: fromRoot(paths.socket) });
-  if (!tools.ok) return fail(tools.problem, COULD_NOT);
+  const tools = makeAgentDirectories({ ...paths, socket: absolutePath(paths.socket) });
+  if (!tools.ok) return fail(tools.problem, START_FAILED);
   const { heartbeat: config } = files.config;
-  const heartbeat = config && await beginHeartbeatLife(config, paths.state, wallNow());
+  const heartbeat = config && await loadHeartbeat3Identity(config, paths.state, wallNow());
   if (heartbeat?.ok === false) return fail(heartbeat.problem, BAD_CONFIGURATION);
   // Saved state of hb's own cluster means nothing in a Heartbeat cluster.
   const opened = heartbeat === null ? state : { ...state, saved: null, config: null };
-  const life = heartbeat?.value ?? null;
+  const heartbeat3Identity = heartbeat?.value ?? null;
   let daemon: Daemon;
   try {
-    daemon = new Daemon(options, paths, files, opened, lives, signals, earlyHeartbeat, life);
+    daemon = new Daemon(
+      options,
+      paths,
+      files,
+      opened,
+      crashLoop,
+      signals,
+      earlyHeartbeat,
+      heartbeat3Identity,
+    );
   } catch (error) {
     return fail(
       `Cannot start because of a bug in hb: ${describeBug(error)}; please report it`,
-      BUG,
+      EXIT_INTERNAL_ERROR,
     );
   }
   const warnings = [
@@ -101,18 +112,18 @@ async function launch(
     ...keepNodeName(options, paths),
   ];
   const problem = await daemon.start(warnings);
-  return problem === null ? ok(daemon) : fail(problem, COULD_NOT);
+  return problem === null ? ok(daemon) : fail(problem, START_FAILED);
 }
 
 async function refuseStart(
   { problems, status }: StartFailure,
-  { options, paths, lives }: Begun,
+  { options, paths, crashLoop }: StartContext,
 ): Promise<number> {
   problems.forEach(printError);
-  lives.note(problems[0] ?? "");
+  crashLoop.note(problems[0] ?? "");
   await stopAbandoned(options, paths);
   // systemd does not restart the daemon after this status (RestartPreventExitStatus), and the next
   // manual start must not be delayed.
-  if (status === BAD_CONFIGURATION) lives.forget();
+  if (status === BAD_CONFIGURATION) crashLoop.forget();
   return status;
 }

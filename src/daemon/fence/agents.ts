@@ -11,7 +11,13 @@ import { type AgentMetadata, parseMetadata } from "../../engine/executor/mod.ts"
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import type { Millis } from "../../model/mod.ts";
 import { runProgram } from "../../host/process/program.ts";
-import { commonEnv, type FenceCall, type FenceHost, plugOf, programsOf } from "./call.ts";
+import {
+  fenceAgentEnv,
+  type FenceCall,
+  type FenceHost,
+  fenceProgramPaths,
+  plugOf,
+} from "./call.ts";
 
 const MAX_BYTES = 1024 * 1024;
 
@@ -45,7 +51,7 @@ export class FenceAgents {
   async traitsOf(name: string, bound: Millis, signal?: AbortSignal): Promise<FenceTraits> {
     const known = this.#known.get(name);
     if (known !== undefined) return known;
-    const metadata = await askFenceAgent(name, this.host, bound, signal);
+    const metadata = await queryFenceMetadata(name, this.host, bound, signal);
     if (!metadata.ok) return UNKNOWN_TRAITS;
     const traits = traitsIn(metadata.value);
     this.#known.set(name, traits);
@@ -54,7 +60,7 @@ export class FenceAgents {
 }
 
 /** Queries and parses a fence agent's meta-data. */
-export async function askFenceAgent(
+export async function queryFenceMetadata(
   name: string,
   host: FenceHost,
   timeout: Millis,
@@ -133,9 +139,9 @@ const reservationKey = (cluster: string, node: string): string =>
   `1${createHash("sha256").update(`${cluster}\n${node}`).digest("hex").slice(0, 15)}`;
 
 const agentQuestion = (name: string, host: FenceHost) => ({
-  programs: programsOf(name, host),
+  programs: fenceProgramPaths(name, host),
   args: [],
-  env: commonEnv(host),
+  env: fenceAgentEnv(host),
 });
 
 const linesOf = (options: readonly (readonly [string, string])[]): string =>

@@ -1,8 +1,8 @@
 /** Types and helpers that are shared by all kinds of fence devices. */
-import type { Invocation, Outcome } from "../../engine/executor/mod.ts";
+import type { AgentInvocation, Outcome } from "../../engine/executor/mod.ts";
 import type { FenceOperation, FenceOutcome } from "../../engine/fencing/mod.ts";
-import { withoutCodes } from "../../base/mod.ts";
-import { clip, type NodeName } from "../../model/mod.ts";
+import { stripControlCodes } from "../../base/mod.ts";
+import { type NodeName, truncate } from "../../model/mod.ts";
 
 /** Where fence agents are installed, and the names that hb passes to them. */
 export interface FenceHost {
@@ -19,7 +19,7 @@ export interface FenceHost {
 }
 
 /** One program to run. */
-export interface FenceCall extends Invocation {
+export interface FenceCall extends AgentInvocation {
   /** The text for standard input, if any. */
   readonly input?: string;
 }
@@ -29,7 +29,7 @@ export const plugOf = ({ device, target }: FenceOperation): string =>
   target === null ? "" : device.targets[target] ?? target;
 
 /** The environment of all agents. Nothing is inherited from the daemon. */
-export const commonEnv = (host: FenceHost): Readonly<Record<string, string>> => ({
+export const fenceAgentEnv = (host: FenceHost): Readonly<Record<string, string>> => ({
   PATH: host.path.join(":"),
   LANG: "C.UTF-8",
   HB_CLUSTER: host.cluster,
@@ -37,7 +37,7 @@ export const commonEnv = (host: FenceHost): Readonly<Record<string, string>> => 
 });
 
 /** A name with a slash is a path. Any other name is searched in the directories. */
-export function programsOf(name: string, host: FenceHost): readonly [string, ...string[]] {
+export function fenceProgramPaths(name: string, host: FenceHost): readonly [string, ...string[]] {
   const [first = name, ...others] = name.includes("/")
     ? []
     : host.path.map((directory) => `${directory}/${name}`);
@@ -54,39 +54,39 @@ export function fenceOutcomeOf({ action }: FenceOperation, outcome: Outcome): Fe
     case "exited": {
       if (outcome.status === 0) return { kind: "done" };
       if (outcome.status === 2 && action === "status") return { kind: "isOff" };
-      const line = lineOf(outcome.output);
-      return failed(`${line === "" ? "" : `${line}; `}exit status ${outcome.status}`);
+      const line = fenceReasonLine(outcome.output);
+      return fenceFailure(`${line === "" ? "" : `${line}; `}exit status ${outcome.status}`);
     }
     case "timedOut": {
-      const line = lineOf(outcome.output);
+      const line = fenceReasonLine(outcome.output);
       const after = `no response within ${Math.round(outcome.after / 100) / 10} s`;
-      return failed(line === "" ? after : `${after}; last output: ${line}`);
+      return fenceFailure(line === "" ? after : `${after}; last output: ${line}`);
     }
     case "notSpawned":
-      return failed(outcome.why);
+      return fenceFailure(outcome.why);
   }
 }
 
-export const failed = (why: string): FenceOutcome => ({ kind: "failed", why });
+export const fenceFailure = (why: string): FenceOutcome => ({ kind: "failed", why });
 
-const LONGEST = 200;
+const MAX_REASON_LENGTH = 200;
 
 /** Returns the last line of an agent's output that gives a reason, shortened for display. */
-export function lineOf(output: string): string {
+export function fenceReasonLine(output: string): string {
   const lines = output.split("\n").map(plain).filter((line) => line !== "");
-  const line = lines.findLast((line) => !SAYS_NOTHING.test(line)) ?? lines.at(-1) ?? "";
-  return clip(line, LONGEST);
+  const line = lines.findLast((line) => !UNINFORMATIVE_LINE.test(line)) ?? lines.at(-1) ?? "";
+  return truncate(line, MAX_REASON_LENGTH);
 }
 
 /**
  * Lines without a reason: fencing.py's hints after each error, and ha_log.sh's prefix where the
  * failed command has printed nothing.
  */
-const SAYS_NOTHING = /^Please use '-h' for usage$|^Parse error: Ignoring|:$/;
+const UNINFORMATIVE_LINE = /^Please use '-h' for usage$|^Parse error: Ignoring|:$/;
 
 /** Strips the timestamp and log level that fencing.py and ha_log.sh add to a line. */
 const plain = (line: string): string =>
-  withoutCodes(line)
+  stripControlCodes(line)
     .replace(/^\d{4}-\d\d-\d\d [\d:,]+ (?=[A-Z]+: )/, "")
     .replace(/^[A-Z]+:root:/, "")
     .replace(/^:? *(CRIT|CRITICAL|ERROR|WARN|WARNING|notice|info|INFO): +/, "")

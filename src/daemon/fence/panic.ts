@@ -8,9 +8,9 @@
  * kernel's admin-guide/sysrq.rst, reboot(2), Pacemaker's pcmk__panic.
  */
 import type { Millis, PanicAction } from "../../model/mod.ts";
-import { lastRefusal, libc } from "../../host/system/libc.ts";
+import { lastSystemError, libc } from "../../host/system/libc.ts";
 import { runProgram } from "../../host/process/program.ts";
-import { commonEnv, type FenceHost, lineOf, programsOf } from "./call.ts";
+import { fenceAgentEnv, type FenceHost, fenceProgramPaths, fenceReasonLine } from "./call.ts";
 
 /** The calls that reset or power off a host. Each returns null, or the reason for its failure. */
 export interface HostPower {
@@ -30,16 +30,16 @@ export function panic(
   power: HostPower,
   complain: (problem: string) => void,
 ): void {
-  const tell = (problem: string | null) => problem === null || complain(problem);
-  if (action !== "reboot" && action !== "off") return void power.command(action).then(tell);
+  const report = (problem: string | null) => problem === null || complain(problem);
+  if (action !== "reboot" && action !== "off") return void power.command(action).then(report);
   // If the host is still running, the next method is tried regardless of the result.
-  const { key, how } = WAYS[action];
-  tell(power.sysrq(key));
-  tell(power.reboot(how));
+  const { key, how } = METHODS[action];
+  report(power.sysrq(key));
+  report(power.reboot(how));
 }
 
 /** The methods for each action. `how` is RB_AUTOBOOT or RB_POWER_OFF from linux/reboot.h. */
-const WAYS = {
+const METHODS = {
   reboot: { key: "b", how: 0x01234567 },
   off: { key: "o", how: 0x4321fedc },
 } as const;
@@ -65,7 +65,7 @@ export const hostPower = (host: FenceHost): HostPower => ({
   reboot: (how) =>
     libc().reboot(how) === 0
       ? null
-      : `Cannot self-fence with reboot(2): ${lastRefusal().text}; power off this host manually`,
+      : `Cannot self-fence with reboot(2): ${lastSystemError().text}; power off this host manually`,
   command: (command) => runPanicCommand(command, host),
 });
 
@@ -74,16 +74,16 @@ export async function runPanicCommand(
   [program = "", ...args]: readonly string[],
   host: FenceHost,
 ): Promise<string | null> {
-  const programs = programsOf(program, host);
+  const programs = fenceProgramPaths(program, host);
   const outcome = await runProgram(
-    { programs, args, env: commonEnv(host) },
+    { programs, args, env: fenceAgentEnv(host) },
     { timeout: COMMAND_WITHIN },
   );
   const cannot = `Cannot self-fence with ${program}: `;
   switch (outcome.kind) {
     case "exited": {
       if (outcome.status === 0) return null;
-      return `${cannot}exit status ${outcome.status} (${lineOf(outcome.output)})`;
+      return `${cannot}exit status ${outcome.status} (${fenceReasonLine(outcome.output)})`;
     }
     case "timedOut":
       return `${cannot}timed out after ${COMMAND_WITHIN / 60_000} min`;

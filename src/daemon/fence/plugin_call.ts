@@ -8,7 +8,13 @@
  */
 import type { FenceOperation } from "../../engine/fencing/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
-import { commonEnv, type FenceCall, type FenceHost, plugOf, programsOf } from "./call.ts";
+import {
+  fenceAgentEnv,
+  type FenceCall,
+  type FenceHost,
+  fenceProgramPaths,
+  plugOf,
+} from "./call.ts";
 
 const EXTERNAL = "external/";
 
@@ -23,7 +29,7 @@ export function fencePluginCall(
   if (action === "status") {
     return refuse("a STONITH plugin cannot report a node's power state; set verify = false");
   }
-  const common = commonEnv(host);
+  const common = fenceAgentEnv(host);
   const env = {
     // external/sbd fails if it cannot query Pacemaker's timeout. sbd_check.ts checks hb's instead.
     ...name === "external/sbd" && { timeout_bypass: "yes" },
@@ -38,7 +44,7 @@ export function fencePluginCall(
       args: action === "monitor" ? ["status"] : [VERB[action], plugOf(operation)],
     }
     : {
-      programs: programsOf("stonith", host),
+      programs: fenceProgramPaths("stonith", host),
       args: [
         ...["-t", name, "-E"],
         ...action === "monitor" ? ["-S"] : ["-T", VERB[action], plugOf(operation)],

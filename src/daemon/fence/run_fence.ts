@@ -19,13 +19,13 @@ import { runProgram } from "../../host/process/program.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import { fenceAgentCall, FenceAgents } from "./agents.ts";
 import {
-  commonEnv,
-  failed,
+  fenceAgentEnv,
   type FenceCall,
+  fenceFailure,
   type FenceHost,
   fenceOutcomeOf,
+  fenceProgramPaths,
   plugOf,
-  programsOf,
 } from "./call.ts";
 import { fencePluginCall } from "./plugin_call.ts";
 
@@ -62,7 +62,7 @@ export class FenceRunner {
     const outcome = await ended;
     if (this.#monitors.get(name)?.controller === controller) this.#monitors.delete(name);
     return controller.signal.aborted
-      ? failed("monitor cancelled because the device is needed to fence a node")
+      ? fenceFailure("monitor cancelled because the device is needed to fence a node")
       : outcome;
   }
 
@@ -86,7 +86,7 @@ export async function runFence(
 ): Promise<FenceOutcome> {
   const start = bootNow();
   const call = await callOf(operation, host, agents, signal);
-  if (!call.ok) return failed(call.problem);
+  if (!call.ok) return fenceFailure(call.problem);
   const outcome = await runProgram(call.value, {
     timeout: Math.max(0, operation.timeout - since(start, bootNow())),
     secrets: secretsOf(operation.device),
@@ -144,8 +144,8 @@ function commandCall(
   if (program === undefined) return refuse("the fence command is empty");
   const { action, device, target } = operation;
   return ok({
-    programs: programsOf(program, host),
+    programs: fenceProgramPaths(program, host),
     args: [...args, action, ...target === null ? [] : [plugOf(operation)]],
-    env: { ...device.params, ...commonEnv(host) },
+    env: { ...device.params, ...fenceAgentEnv(host) },
   });
 }

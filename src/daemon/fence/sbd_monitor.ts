@@ -5,15 +5,15 @@
  * fail. sbd then resets the host, and the peers must still be able to fence it and take over.
  */
 import {
-  clip,
   type FenceDeviceConfig,
   type FencingConfig,
-  MAX_REASON,
+  MAX_REASON_LENGTH,
   type Millis,
   type NodeName,
   sbdDevicesFor,
   sbdDisks,
   type SbdReport,
+  truncate,
 } from "../../model/mod.ts";
 import { checkSbd } from "./sbd_check.ts";
 import type { SbdProcess } from "./sbd_process.ts";
@@ -57,7 +57,7 @@ export class SbdMonitor {
   }
 
   async #report(device: FenceDeviceConfig): Promise<SbdReport> {
-    const bounded = (text: string): string => clip(text, MAX_REASON);
+    const bounded = (text: string): string => truncate(text, MAX_REASON_LENGTH);
     const problem = await this.#problem(device);
     return {
       device: device.name,

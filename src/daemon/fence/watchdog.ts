@@ -40,7 +40,7 @@ export class Watchdog {
   #timeout: Millis = 0;
   #retryAt: Instant | null = null;
   /** The last reported state, as JSON. */
-  #told = "";
+  #lastReported = "";
 
   constructor(
     private readonly events: WatchdogEvents,
@@ -58,7 +58,7 @@ export class Watchdog {
     if (isSame) return;
     this.disarm();
     this.#retryAt = null;
-    this.#told = "";
+    this.#lastReported = "";
   }
 
   /** Restarts the device's timer. The first call arms the device. */
@@ -153,9 +153,9 @@ export class Watchdog {
       problem,
       ...timeout > requested && { requested },
     };
-    const told = JSON.stringify(state);
-    if (told === this.#told) return;
-    this.#told = told;
+    const serialized = JSON.stringify(state);
+    if (serialized === this.#lastReported) return;
+    this.#lastReported = serialized;
     this.events.onState(state);
   }
 }

@@ -7,11 +7,11 @@ import {
   type Bytes,
   cInt,
   cString,
-  lastRefusal,
+  lastSystemError,
   libc,
   O_CLOEXEC,
   O_WRONLY,
-  type Refusal,
+  type SystemError,
 } from "../../host/system/libc.ts";
 
 export interface WatchdogDevice {
@@ -25,11 +25,11 @@ export interface WatchdogDevice {
   /** True if the device cannot be stopped, even by a magic close. */
   readonly nowayout: boolean;
   /** Sets the timeout, and returns the seconds that the driver actually chose. */
-  setTimeout(seconds: number): Result<number, Refusal>;
+  setTimeout(seconds: number): Result<number, SystemError>;
   /** Returns the current timeout in seconds. */
-  timeout(): Result<number, Refusal>;
+  timeout(): Result<number, SystemError>;
   /** Feeds the device. Returns null on success. */
-  feed(): Refusal | null;
+  feed(): SystemError | null;
   /** Stops the device, if it can be stopped, and closes it. */
   disarm(): void;
 }
@@ -51,11 +51,11 @@ const MAGIC: Bytes = Uint8Array.of("V".charCodeAt(0));
 export const openWatchdogDevice: OpenWatchdog = (path) => {
   // Without O_NONBLOCK, opening a FIFO that was configured by mistake would wait for a reader.
   const fd = libc().open(cString(path), O_WRONLY | O_CLOEXEC | O_NONBLOCK, 0);
-  if (fd < 0) return refuse(whyNotOpened(path, lastRefusal()));
+  if (fd < 0) return refuse(whyNotOpened(path, lastSystemError()));
   // struct watchdog_info
   const support = new Uint8Array(40);
   if (libc().ioctl(fd, WDIOC_GETSUPPORT, support) === 0) return ok(deviceOf(fd, path, support));
-  const refusal = lastRefusal();
+  const refusal = lastSystemError();
   libc().close(fd);
   return refuse(refusal.name === "ENOTTY" ? "not a watchdog device" : refusal.text);
 };
@@ -76,7 +76,7 @@ function deviceOf(fd: number, path: string, support: Bytes): WatchdogDevice {
   };
 }
 
-function whyNotOpened(path: string, { name, text }: Refusal): string {
+function whyNotOpened(path: string, { name, text }: SystemError): string {
   if (name === "ENXIO") return "not a watchdog device";
   if (name !== "EBUSY") return text;
   return "the device is in use by another program, such as systemd (RuntimeWatchdogSec) or sbd; " +
@@ -84,16 +84,16 @@ function whyNotOpened(path: string, { name, text }: Refusal): string {
 }
 
 /** Performs an ioctl(2) that takes an int and returns one. */
-function exchange(fd: number, request: bigint, value: number): Result<number, Refusal> {
+function exchange(fd: number, request: bigint, value: number): Result<number, SystemError> {
   const lent = cInt(value);
   const answer = libc().ioctl(fd, request, lent);
-  return answer === 0 ? ok(new DataView(lent.buffer).getInt32(0, true)) : refuse(lastRefusal());
+  return answer === 0 ? ok(new DataView(lent.buffer).getInt32(0, true)) : refuse(lastSystemError());
 }
 
-function write(fd: number, bytes: Bytes): Refusal | null {
+function write(fd: number, bytes: Bytes): SystemError | null {
   for (;;) {
     if (libc().write(fd, bytes, BigInt(bytes.length)) >= 0n) return null;
-    const refusal = lastRefusal();
+    const refusal = lastSystemError();
     if (refusal.name !== "EINTR") return refusal;
   }
 }

@@ -43,6 +43,6 @@ const cookieOf = (fd: number): bigint | null =>
 const SHUT_RDWR = 2;
 
 /** Shuts down the connection if it still exists, which ends any pending read or write. */
-export function cut({ fd, cookie }: AcceptedSocket): void {
+export function shutDownSocket({ fd, cookie }: AcceptedSocket): void {
   if (cookieOf(fd) === cookie) libc().shutdown(fd, SHUT_RDWR);
 }

@@ -1,8 +1,8 @@
 /** Serializes HTTP responses. Source: RFC 9112, 6. */
-import type { Refused } from "./request.ts";
+import type { RequestRejection } from "./request.ts";
 
 /** Serializes a complete response. `event_stream.ts` sends streaming responses. */
-export async function answerBytes(
+export async function serializeResponse(
   response: Response,
   method: string,
   keepAlive: boolean,
@@ -11,7 +11,7 @@ export async function answerBytes(
   const { status } = response;
   const hasBody = method !== "HEAD" && status !== 204 && status !== 304;
   const length = hasBody ? [`content-length: ${body.length}`] : [];
-  const head = answerHead(response, length, keepAlive);
+  const head = serializeResponseHead(response, length, keepAlive);
   if (!hasBody) return head;
   const all = new Uint8Array(head.length + body.length);
   all.set(head);
@@ -22,7 +22,7 @@ export async function answerBytes(
 /**
  * Serializes the status line and headers. `framing` holds the headers that give the body's length.
  */
-export function answerHead(
+export function serializeResponseHead(
   { status, headers }: Response,
   framing: readonly string[],
   keepAlive = false,
@@ -35,14 +35,14 @@ export function answerHead(
     `connection: ${keepAlive ? "keep-alive" : "close"}`,
   ];
   return new TextEncoder().encode(
-    `HTTP/1.1 ${status} ${WORDS[status] ?? ""}\r\n${fields.join("\r\n")}\r\n\r\n`,
+    `HTTP/1.1 ${status} ${REASON_PHRASES[status] ?? ""}\r\n${fields.join("\r\n")}\r\n\r\n`,
   );
 }
 
-export const refusalAnswer = ({ status, why }: Refused): Uint8Array => {
+export const serializeRejection = ({ status, why }: RequestRejection): Uint8Array => {
   const text = new TextEncoder().encode(`Invalid request: ${why}\n`);
   const head = new TextEncoder().encode(
-    `HTTP/1.1 ${status} ${WORDS[status]}\r\ncontent-type: text/plain; charset=utf-8\r\n` +
+    `HTTP/1.1 ${status} ${REASON_PHRASES[status]}\r\ncontent-type: text/plain; charset=utf-8\r\n` +
       `content-length: ${text.length}\r\nconnection: close\r\n\r\n`,
   );
   return new Uint8Array([...head, ...text]);
@@ -51,7 +51,7 @@ export const refusalAnswer = ({ status, why }: Refused): Uint8Array => {
 /** Headers that the server sets itself. A handler's values for them are dropped. */
 const FRAMING: ReadonlySet<string> = new Set(["connection", "content-length", "transfer-encoding"]);
 
-const WORDS: Readonly<Record<number, string>> = {
+const REASON_PHRASES: Readonly<Record<number, string>> = {
   200: "OK",
   204: "No Content",
   400: "Bad Request",

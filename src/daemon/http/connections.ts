@@ -13,19 +13,19 @@ export interface OpenConnection {
   disconnect(): void;
 }
 
-export interface Bounds {
-  readonly most: number;
-  readonly mostOf: (peer: string) => number;
+export interface ConnectionLimits {
+  readonly maxTotal: number;
+  readonly maxPerPeer: (peer: string) => number;
 }
 
-export class Connections {
+export class ConnectionTable {
   /** Connections whose request is being answered. */
-  readonly #served = new Set<OpenConnection>();
+  readonly #busy = new Set<OpenConnection>();
   /** Connections without a request, the oldest first. */
-  readonly #awaited = new Set<OpenConnection>();
+  readonly #idle = new Set<OpenConnection>();
   #rejected = 0;
 
-  constructor(private readonly bounds: Bounds) {}
+  constructor(private readonly bounds: ConnectionLimits) {}
 
   /** The number of connections that were evicted or refused at a limit. */
   get rejected(): number {
@@ -37,50 +37,51 @@ export class Connections {
    * evicted.
    */
   accept(client: OpenConnection): boolean {
-    const { most, mostOf } = this.bounds;
+    const { maxTotal, maxPerPeer } = this.bounds;
     const ofPeer = ({ peer }: OpenConnection) => peer === client.peer;
-    const room = this.#makeRoom(ofPeer, mostOf(client.peer)) && this.#makeRoom(() => true, most);
-    if (room) this.#awaited.add(client);
+    const hasCapacity = this.#freeSlot(ofPeer, maxPerPeer(client.peer)) &&
+      this.#freeSlot(() => true, maxTotal);
+    if (hasCapacity) this.#idle.add(client);
     else this.#rejected += 1;
-    return room;
+    return hasCapacity;
   }
 
   /** Marks the connection as busy, after a complete request has arrived. */
-  serve(client: OpenConnection): void {
-    if (this.#awaited.delete(client)) this.#served.add(client);
+  markBusy(client: OpenConnection): void {
+    if (this.#idle.delete(client)) this.#busy.add(client);
   }
 
   /** Marks the connection as idle, after its response was sent. */
-  await(client: OpenConnection): void {
-    if (this.#served.delete(client)) this.#awaited.add(client);
+  markIdle(client: OpenConnection): void {
+    if (this.#busy.delete(client)) this.#idle.add(client);
   }
 
   remove(client: OpenConnection): void {
-    this.#served.delete(client);
-    this.#awaited.delete(client);
+    this.#busy.delete(client);
+    this.#idle.delete(client);
   }
 
   disconnectAll(): void {
-    for (const client of [...this.#served, ...this.#awaited]) this.#disconnect(client);
+    for (const client of [...this.#busy, ...this.#idle]) this.#disconnect(client);
   }
 
   /** Closes all connections without a request. */
   disconnectIdle(): void {
-    for (const client of [...this.#awaited]) this.#disconnect(client);
+    for (const client of [...this.#idle]) this.#disconnect(client);
   }
 
   get count(): number {
-    return this.#served.size + this.#awaited.size;
+    return this.#busy.size + this.#idle.size;
   }
 
-  #makeRoom(which: (client: OpenConnection) => boolean, most: number): boolean {
-    const awaited = [...this.#awaited].filter(which);
-    const served = [...this.#served].filter(which).length;
+  #freeSlot(which: (client: OpenConnection) => boolean, most: number): boolean {
+    const awaited = [...this.#idle].filter(which);
+    const served = [...this.#busy].filter(which).length;
     if (awaited.length + served < most) return true;
-    const [longest] = awaited;
-    if (longest === undefined) return false;
+    const [oldest] = awaited;
+    if (oldest === undefined) return false;
     this.#rejected += 1;
-    this.#disconnect(longest);
+    this.#disconnect(oldest);
     return true;
   }
 

@@ -10,7 +10,7 @@ import { writeAll } from "../../host/file/durable_file.ts";
 import { within } from "../../host/system/time_limit.ts";
 import { ResponseReader } from "../../host/net/http_response.ts";
 
-export interface Answer {
+export interface ControlResponse {
   readonly status: number;
   readonly body: string;
 }
@@ -19,7 +19,7 @@ export interface Answer {
  * A failed request. `noDaemon`: no process listens. `refused`: this user may not connect. `broken`:
  * the response is missing or invalid.
  */
-export interface NoAnswer {
+export interface ControlRequestError {
   readonly kind: "noDaemon" | "refused" | "broken";
   /** The error message for the user. */
   readonly why: string;
@@ -29,13 +29,13 @@ const ANSWER_WITHIN: Millis = 10_000;
 const MAX_ANSWER = 64 * 1024 * 1024;
 
 /** Sends one request with `body` as JSON. `limit` is the timeout for the complete response. */
-export async function request(
+export async function sendControlRequest(
   socket: string,
   method: "GET" | "POST",
   path: string,
   body?: unknown,
   limit: Millis = ANSWER_WITHIN,
-): Promise<Result<Answer, NoAnswer>> {
+): Promise<Result<ControlResponse, ControlRequestError>> {
   const connected = await connect(socket);
   if (!connected.ok) return connected;
   const connection = connected.value;
@@ -49,10 +49,10 @@ export async function request(
   }
 }
 
-const broken = (socket: string, why: string): Result<never, NoAnswer> =>
+const broken = (socket: string, why: string): Result<never, ControlRequestError> =>
   refuse({ kind: "broken", why: `Cannot get a response from the daemon on ${socket}: ${why}` });
 
-async function connect(socket: string): Promise<Result<Deno.Conn, NoAnswer>> {
+async function connect(socket: string): Promise<Result<Deno.Conn, ControlRequestError>> {
   try {
     return ok(await Deno.connect({ transport: "unix", path: socket }));
   } catch (error) {
@@ -75,7 +75,7 @@ async function exchange(
   method: string,
   path: string,
   body: unknown,
-): Promise<Answer> {
+): Promise<ControlResponse> {
   const content = body === undefined ? "" : JSON.stringify(body);
   const encoder = new TextEncoder();
   const head = `${method} ${path} HTTP/1.1\r\nhost: hb\r\nconnection: close\r\n` +
@@ -84,13 +84,15 @@ async function exchange(
   // A server that rejects a large body responds and closes the connection before it has read the
   // whole body.
   await writeAll(connection, encoder.encode(head + content)).catch(() => undefined);
-  const answer = await readAnswer(connection);
+  const answer = await parseHttpResponse(connection);
   if (answer === null) throw new Error("the response is truncated or not HTTP");
   return answer;
 }
 
 /** Returns null if the response is truncated or not HTTP. */
-export async function readAnswer(connection: Pick<Deno.Conn, "read">): Promise<Answer | null> {
+export async function parseHttpResponse(
+  connection: Pick<Deno.Conn, "read">,
+): Promise<ControlResponse | null> {
   const buffer = new Uint8Array(64 * 1024);
   let received = 0;
   const response = new ResponseReader(async () => {

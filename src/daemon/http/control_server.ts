@@ -4,8 +4,14 @@
  */
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import { makeDirectory } from "../../host/file/stat.ts";
-import { groupId, userWords } from "../../host/facts/host.ts";
-import { type Asker, type Client, type Handler, HttpServer, NOBODY } from "./server.ts";
+import { describeUser, groupId } from "../../host/facts/host.ts";
+import {
+  type HttpCaller,
+  type HttpClientIdentity,
+  type HttpHandler,
+  HttpServer,
+  UNKNOWN_CALLER,
+} from "./server.ts";
 import { PeerCredentials } from "./peer_credentials.ts";
 
 /** Members of this group may use the socket. Heartbeat and Pacemaker have the same group. */
@@ -18,8 +24,8 @@ const MODE = 0o660;
  * requests. No other user can exhaust root's connections.
  */
 const BOUNDS = {
-  most: 64,
-  mostOf: (peer: string) => peer === ROOT ? 40 : 12,
+  maxTotal: 64,
+  maxPerPeer: (peer: string) => peer === ROOT ? 40 : 12,
 };
 
 const ROOT = "0";
@@ -34,14 +40,14 @@ export interface ControlServer {
  * Listens on `path`. The socket gets mode 0660 and the group haclient, if that exists. A stale
  * socket is replaced, but a running daemon's socket or any other file is left in place.
  */
-export async function openControl(
+export async function openControlSocket(
   path: string,
-  handler: Handler,
+  handler: HttpHandler,
 ): Promise<Result<ControlServer, string>> {
   const cannot = `Cannot listen on control socket ${path}`;
   try {
     if (path.includes("/")) makeDirectory(path.replace(/\/[^/]*$/, "") || "/", 0o755);
-    const obstacle = await clearWay(path);
+    const obstacle = await removeStaleSocket(path);
     if (obstacle !== null) return refuse(`${cannot}: ${obstacle}`);
     return ok(serve(path, listen(path), handler));
   } catch (error) {
@@ -50,7 +56,7 @@ export async function openControl(
 }
 
 /** Removes a stale socket. Returns null if the path is now free, or else the obstacle. */
-async function clearWay(path: string): Promise<string | null> {
+async function removeStaleSocket(path: string): Promise<string | null> {
   const found = await Deno.lstat(path).catch((error) => {
     if (error instanceof Deno.errors.NotFound) return null;
     throw error;
@@ -82,7 +88,7 @@ function listen(path: string): Deno.UnixListener {
     Deno.umask(before);
   }
   const group = groupId(GROUP);
-  if (group !== null) giveTo(path, group);
+  if (group !== null) setGroup(path, group);
   Deno.chmodSync(path, MODE);
   return listener;
 }
@@ -91,7 +97,7 @@ function listen(path: string): Deno.UnixListener {
  * Sets the socket's group. Without the privilege to do so, as in a demo or test, the group stays
  * unchanged.
  */
-function giveTo(path: string, group: number): void {
+function setGroup(path: string, group: number): void {
   try {
     Deno.chownSync(path, null, group);
   } catch {
@@ -99,7 +105,7 @@ function giveTo(path: string, group: number): void {
   }
 }
 
-function serve(path: string, listener: Deno.UnixListener, handler: Handler): ControlServer {
+function serve(path: string, listener: Deno.UnixListener, handler: HttpHandler): ControlServer {
   const credentials = new PeerCredentials(path);
   const server = new HttpServer({
     listener,
@@ -118,14 +124,16 @@ function serve(path: string, listener: Deno.UnixListener, handler: Handler): Con
   };
 }
 
-const admissionOf = (uid: number | null): Client =>
-  uid === null ? { peer: "unknown", asker: NOBODY } : { peer: String(uid), asker: new User(uid) };
+const admissionOf = (uid: number | null): HttpClientIdentity =>
+  uid === null
+    ? { peer: "unknown", asker: UNKNOWN_CALLER }
+    : { peer: String(uid), asker: new User(uid) };
 
 /** A local caller. Its user name is looked up only on demand. */
-class User implements Asker {
+class User implements HttpCaller {
   constructor(readonly uid: number) {}
 
   get by(): string {
-    return userWords(this.uid);
+    return describeUser(this.uid);
   }
 }

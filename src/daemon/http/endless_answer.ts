@@ -1,17 +1,17 @@
 /** Sends a streaming response of server-sent events. */
-import { answerHead } from "./answer.ts";
-import type { Line } from "./request.ts";
+import { serializeResponseHead } from "./answer.ts";
+import type { ByteStream } from "./request.ts";
 
 /** True for an event stream. It has no length, and its connection carries no further request. */
-export const isEndless = ({ body, headers }: Response): boolean =>
+export const isEventStream = ({ body, headers }: Response): boolean =>
   body !== null && headers.get("content-type") === "text/event-stream";
 
 /**
  * Resolves when the stream or the connection has ended.
  * @param send writes to the connection, and throws if the client does not read.
  */
-export async function sendEndless(
-  line: Line,
+export async function sendEventStream(
+  line: ByteStream,
   response: Response,
   send: (bytes: Uint8Array) => Promise<void>,
 ): Promise<void> {
@@ -20,7 +20,7 @@ export async function sendEndless(
   // The client sends nothing more, so a completed read means that it closed the connection.
   line.read(new Uint8Array(1)).then(cancel, cancel);
   try {
-    await send(answerHead(response, []));
+    await send(serializeResponseHead(response, []));
     for (;;) {
       const { done, value } = await pieces.read();
       if (done) return;

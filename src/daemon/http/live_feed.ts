@@ -12,16 +12,16 @@ import type { Instant, Millis } from "../../model/mod.ts";
 import type { LiveUpdate } from "../../views/status/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
 
-const LOOKS_EVERY: Millis = 1000;
+const POLL_INTERVAL: Millis = 1000;
 
 /** The fraction of the engine's thread that rendering may use. */
-const PART_OF_TIME = 0.02;
+const MAX_TIME_SHARE = 0.02;
 
-const SIGN_EVERY: Millis = 5000;
+const ALIVE_INTERVAL: Millis = 5000;
 
 /** The browser's reconnect delay. The server ends each stream after `MAX_STREAM_DURATION`. */
-const AGAIN_AFTER: Millis = 2000;
-const LASTS: Millis = 600_000;
+const RECONNECT_DELAY: Millis = 2000;
+const MAX_STREAM_DURATION: Millis = 600_000;
 
 /**
  * Matches durations, which grow constantly in warnings. A change in only these waits until the next
@@ -29,24 +29,24 @@ const LASTS: Millis = 600_000;
  */
 const AGES = /\b\d+(\.\d+)?(ms|s|m|h|d)\b/g;
 
-interface Told {
+interface FeedEvent {
   readonly serial: number;
   readonly at: Instant;
   readonly bytes: Uint8Array;
 }
 
 export class LiveFeed {
-  #status: (Told & { readonly text: string }) | null = null;
-  #sign: Told | null = null;
+  #status: (FeedEvent & { readonly text: string }) | null = null;
+  #alive: FeedEvent | null = null;
   #serial = 0;
   #listeners = 0;
   #timer: ReturnType<typeof setTimeout> | undefined;
-  #news = Promise.withResolvers<void>();
+  #nextEvent = Promise.withResolvers<void>();
 
   constructor(
     private readonly update: () => LiveUpdate,
-    private readonly looksEvery: Millis = LOOKS_EVERY,
-    private readonly signEvery: Millis = SIGN_EVERY,
+    private readonly pollInterval: Millis = POLL_INTERVAL,
+    private readonly aliveInterval: Millis = ALIVE_INTERVAL,
   ) {}
 
   /**
@@ -56,7 +56,7 @@ export class LiveFeed {
   open(): ReadableStream<Uint8Array> {
     let seen = 0;
     let isOpen = false;
-    const ends = bootNow() + LASTS;
+    const ends = bootNow() + MAX_STREAM_DURATION;
     const end = () => {
       if (isOpen) this.#leave();
       isOpen = false;
@@ -67,7 +67,7 @@ export class LiveFeed {
         isOpen = true;
         let next = this.#after(seen);
         while (next === null && isOpen) {
-          await this.#news.promise;
+          await this.#nextEvent.promise;
           next = this.#after(seen);
         }
         if (next === null || !isOpen) return;
@@ -81,14 +81,14 @@ export class LiveFeed {
     }, { highWaterMark: 0 });
   }
 
-  #after(seen: number): Told | null {
+  #after(seen: number): FeedEvent | null {
     if (this.#status !== null && this.#status.serial > seen) return this.#status;
-    return this.#sign !== null && this.#sign.serial > seen ? this.#sign : null;
+    return this.#alive !== null && this.#alive.serial > seen ? this.#alive : null;
   }
 
   #join(): void {
     this.#listeners += 1;
-    if (this.#listeners === 1) this.#timer = setTimeout(() => this.#look());
+    if (this.#listeners === 1) this.#timer = setTimeout(() => this.#poll());
   }
 
   #leave(): void {
@@ -97,11 +97,11 @@ export class LiveFeed {
     clearTimeout(this.#timer);
     // The cached events would be stale when the next client connects.
     this.#status = null;
-    this.#sign = null;
+    this.#alive = null;
     this.#emit();
   }
 
-  #look(): void {
+  #poll(): void {
     const start = bootNow();
     try {
       this.#compare(start);
@@ -110,33 +110,33 @@ export class LiveFeed {
     }
     const took = bootNow() - start;
     this.#timer = setTimeout(
-      () => this.#look(),
-      Math.max(this.looksEvery, took / PART_OF_TIME),
+      () => this.#poll(),
+      Math.max(this.pollInterval, took / MAX_TIME_SHARE),
     );
   }
 
   #compare(now: Instant): void {
     const { time, ...rest } = this.update();
     const text = JSON.stringify(rest);
-    const last = Math.max(this.#status?.at ?? -Infinity, this.#sign?.at ?? -Infinity);
-    const isDue = now - last >= this.signEvery;
+    const last = Math.max(this.#status?.at ?? -Infinity, this.#alive?.at ?? -Infinity);
+    const isDue = now - last >= this.aliveInterval;
     const before = this.#status?.text;
     if (text !== before && (isDue || text.replace(AGES, "") !== before?.replace(AGES, ""))) {
       this.#status = { ...this.#made("status", { time, ...rest }, now), text };
     } else if (isDue) {
-      this.#sign = this.#made("alive", { time }, now);
+      this.#alive = this.#made("alive", { time }, now);
     } else return;
     this.#emit();
   }
 
-  #made(event: string, data: unknown, at: Instant): Told {
-    const text = `event: ${event}\nretry: ${AGAIN_AFTER}\ndata: ${JSON.stringify(data)}\n\n`;
+  #made(event: string, data: unknown, at: Instant): FeedEvent {
+    const text = `event: ${event}\nretry: ${RECONNECT_DELAY}\ndata: ${JSON.stringify(data)}\n\n`;
     return { serial: ++this.#serial, at, bytes: new TextEncoder().encode(text) };
   }
 
   #emit(): void {
-    const { resolve } = this.#news;
-    this.#news = Promise.withResolvers();
+    const { resolve } = this.#nextEvent;
+    this.#nextEvent = Promise.withResolvers();
     resolve();
   }
 }

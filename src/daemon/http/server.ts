@@ -7,26 +7,26 @@
  */
 import { printable } from "../../base/mod.ts";
 import type { Millis } from "../../model/mod.ts";
-import { answerBytes, refusalAnswer } from "./answer.ts";
-import { isEndless, sendEndless } from "./endless_answer.ts";
-import { type Line, RequestReader } from "./request.ts";
+import { serializeRejection, serializeResponse } from "./answer.ts";
+import { isEventStream, sendEventStream } from "./endless_answer.ts";
+import { type ByteStream, RequestReader } from "./request.ts";
 import { Throttle } from "./throttle.ts";
-import { type Bounds, Connections, type OpenConnection } from "./connections.ts";
+import { type ConnectionLimits, ConnectionTable, type OpenConnection } from "./connections.ts";
 import { writeAll } from "../../host/file/durable_file.ts";
 import { within } from "../../host/system/time_limit.ts";
 import { workQueue } from "../../host/system/work_queue.ts";
 
 /** The sender of a request. */
-export interface Asker {
+export interface HttpCaller {
   /** The caller's name, such as `alice (uid 1001)`, or null if it is unknown. */
   readonly by: string | null;
   readonly uid: number | null;
 }
 
-export const NOBODY: Asker = { by: null, uid: null };
+export const UNKNOWN_CALLER: HttpCaller = { by: null, uid: null };
 
 /** Answers a request. */
-export type Handler = (request: Request, asker: Asker) => Response | Promise<Response>;
+export type HttpHandler = (request: Request, asker: HttpCaller) => Response | Promise<Response>;
 
 /** The timeout for receiving a complete request. It is also the idle timeout. */
 const ARRIVES_WITHIN: Millis = 10_000;
@@ -38,44 +38,44 @@ const READ_WITHIN: Millis = 10_000;
 const ACCEPTS_AGAIN_AFTER: Millis = 200;
 
 /** The maximum rate of new connections. Further ones wait in the kernel's backlog. */
-const MAX_A_SECOND = 1000;
+const MAX_ACCEPTS_PER_SECOND = 1000;
 
 /** How long `close` waits for clients that do not read their responses. */
 const CLOSE_WITHIN: Millis = 1000;
 
-type Connection = Line & { close(): void };
+type Connection = ByteStream & { close(): void };
 
 interface Listener<Peer extends Connection> {
   accept(): Promise<Peer>;
   close(): void;
 }
 
-export interface Client {
+export interface HttpClientIdentity {
   /** The peer whose limit the connection counts against, or null if the client may not connect. */
   readonly peer: string | null;
-  readonly asker: Asker;
+  readonly asker: HttpCaller;
 }
 
-export interface ServerOptions<Peer extends Connection> {
+export interface HttpServerOptions<Peer extends Connection> {
   readonly listener: Listener<Peer>;
-  readonly handler: Handler;
-  readonly bounds: Bounds;
-  readonly clientOf: (connection: Peer) => Client;
+  readonly handler: HttpHandler;
+  readonly bounds: ConnectionLimits;
+  readonly clientOf: (connection: Peer) => HttpClientIdentity;
   readonly arrivesWithin?: Millis;
   /** Limits the request rate. Without it, requests are handled as they arrive. */
   readonly throttle?: Throttle;
 }
 
 export class HttpServer<Peer extends Connection> {
-  readonly #connections: Connections;
+  readonly #connections: ConnectionTable;
   readonly #over = Promise.withResolvers<void>();
   /** Resolves when the port is free again. */
   readonly #accepting: Promise<void>;
   #isOpen = true;
   #forbidden = 0;
 
-  constructor(private readonly options: ServerOptions<Peer>) {
-    this.#connections = new Connections(options.bounds);
+  constructor(private readonly options: HttpServerOptions<Peer>) {
+    this.#connections = new ConnectionTable(options.bounds);
     this.#accepting = this.#acceptAll();
   }
 
@@ -99,7 +99,7 @@ export class HttpServer<Peer extends Connection> {
   }
 
   async #acceptAll(): Promise<void> {
-    const throttle = new Throttle(MAX_A_SECOND, MAX_A_SECOND / 10);
+    const throttle = new Throttle(MAX_ACCEPTS_PER_SECOND, MAX_ACCEPTS_PER_SECOND / 10);
     while (this.#isOpen) {
       await throttle.turn();
       const connection = await this.options.listener.accept().catch(() => null);
@@ -128,14 +128,14 @@ export class HttpServer<Peer extends Connection> {
       });
   }
 
-  async #serve(connection: Peer, client: OpenConnection, asker: Asker): Promise<void> {
+  async #serve(connection: Peer, client: OpenConnection, asker: HttpCaller): Promise<void> {
     const { handler, throttle, arrivesWithin = ARRIVES_WITHIN } = this.options;
     const reader = new RequestReader(connection);
     for (;;) {
       const read = await within(arrivesWithin, reader.next());
       if (read === null) return;
-      this.#connections.serve(client);
-      if (!read.ok) return await send(connection, refusalAnswer(read.problem));
+      this.#connections.markBusy(client);
+      if (!read.ok) return await send(connection, serializeRejection(read.problem));
       const { request, keepAlive } = read.value;
       const again = keepAlive && this.#isOpen;
       await throttle?.turn();
@@ -143,19 +143,23 @@ export class HttpServer<Peer extends Connection> {
       const answer = await new Promise<Response>((resolve) =>
         workQueue.add("result", () => resolve(answerOf(request, asker, handler)))
       );
-      if (isEndless(answer)) {
+      if (isEventStream(answer)) {
         // An event stream counts as idle, so that a new client can evict it.
-        this.#connections.await(client);
-        return await sendEndless(connection, answer, (bytes) => send(connection, bytes));
+        this.#connections.markIdle(client);
+        return await sendEventStream(connection, answer, (bytes) => send(connection, bytes));
       }
-      await send(connection, await answerBytes(answer, request.method, again));
+      await send(connection, await serializeResponse(answer, request.method, again));
       if (!again || !this.#isOpen) return;
-      this.#connections.await(client);
+      this.#connections.markIdle(client);
     }
   }
 }
 
-const answerOf = async (request: Request, asker: Asker, handler: Handler): Promise<Response> => {
+const answerOf = async (
+  request: Request,
+  asker: HttpCaller,
+  handler: HttpHandler,
+): Promise<Response> => {
   try {
     return await handler(request, asker);
   } catch (error) {

@@ -4,23 +4,23 @@
  */
 import { Buffer } from "node:buffer";
 import { createHash, timingSafeEqual } from "node:crypto";
-import { explainOpenSecret } from "../../config/mod.ts";
+import { explainExposedSecretFile } from "../../config/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import type { StatusConfig } from "../../model/mod.ts";
 import { isProbe } from "../../views/status/mod.ts";
 import { statOf } from "../../host/file/stat.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
-import type { Asker, Handler } from "./server.ts";
+import type { HttpCaller, HttpHandler } from "./server.ts";
 import { explainKeyPair, type TlsKeyPair } from "./tls_listener.ts";
 
-export interface Access {
+export interface StatusAccess {
   readonly tls: TlsKeyPair | null;
   /** Null if every client that can connect may read the status. */
   readonly token: string | null;
 }
 
 /** Reads the certificate and token files. An error is a clause for the caller's message. */
-export function readAccess({ tls, tokenFile }: StatusConfig): Result<Access, string> {
+export function readStatusAccess({ tls, tokenFile }: StatusConfig): Result<StatusAccess, string> {
   const pair = tls === undefined ? ok(null) : readPair(tls);
   if (!pair.ok) return pair;
   const token = tokenFile === undefined ? ok(null) : readToken(tokenFile);
@@ -41,18 +41,18 @@ function readPair(
 }
 
 /** The minimum token length. A shorter token could be guessed at 50 requests per second. */
-const SHORTEST = 16;
+const MIN_TOKEN_LENGTH = 16;
 
 function readToken(path: string): Result<string, string> {
   const found = statOf(path);
   const open = found &&
-    explainOpenSecret(path, found.mode, found.uid === Deno.uid() ? 0 : found.uid);
+    explainExposedSecretFile(path, found.mode, found.uid === Deno.uid() ? 0 : found.uid);
   if (open) return refuse(`${path}: ${open}`);
   const text = readTextSync(path);
   if (!text.ok) return refuse(`${path}: ${text.problem}`);
   const token = text.value.trim();
-  return /^[!-~]+$/.test(token) && token.length >= SHORTEST ? ok(token) : refuse(
-    `${path}: the file must contain one token of at least ${SHORTEST} characters; create one ` +
+  return /^[!-~]+$/.test(token) && token.length >= MIN_TOKEN_LENGTH ? ok(token) : refuse(
+    `${path}: the file must contain one token of at least ${MIN_TOKEN_LENGTH} characters; create one ` +
       `with (umask 077; openssl rand -hex 32 > ${path})`,
   );
 }
@@ -63,11 +63,11 @@ function readToken(path: string): Result<string, string> {
  * Load balancers have no token, so the health endpoints also respond without one, but only with
  * `ok` or `no`. Load balancers need only the status code, and this body reveals no names.
  */
-export async function answerWith(
+export async function handleWithToken(
   token: string | null,
   request: Request,
-  asker: Asker,
-  handler: Handler,
+  asker: HttpCaller,
+  handler: HttpHandler,
 ): Promise<Response> {
   if (token === null || hasToken(request, token)) return await handler(request, asker);
   const headers = { "cache-control": "no-store", "content-type": "text/plain; charset=utf-8" };
@@ -91,12 +91,12 @@ export async function answerWith(
  * Accepts the token as a bearer token (RFC 6750) or as a basic authentication password (RFC 7617).
  */
 function hasToken(request: Request, token: string): boolean {
-  const [, scheme = "", word = ""] = /^(Bearer|Basic) +(\S+)$/i.exec(
+  const [, scheme = "", credentials = ""] = /^(Bearer|Basic) +(\S+)$/i.exec(
     request.headers.get("authorization") ?? "",
   ) ?? [];
   const given = scheme.toLowerCase() === "basic"
-    ? Buffer.from(word, "base64").toString().replace(/^[^:]*:/, "")
-    : word;
+    ? Buffer.from(credentials, "base64").toString().replace(/^[^:]*:/, "")
+    : credentials;
   return timingSafeEqual(digestOf(given), digestOf(token));
 }
 

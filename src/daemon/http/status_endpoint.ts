@@ -3,37 +3,37 @@ import { isInNetwork, type Network, parseNetwork } from "../../config/mod.ts";
 import { printable } from "../../base/mod.ts";
 import type { Millis, StatusConfig } from "../../model/mod.ts";
 import { isOwnHost } from "../../views/status/mod.ts";
-import { type Handler, HttpServer, NOBODY } from "./server.ts";
-import { type Access, answerWith, readAccess } from "./status_access.ts";
+import { type HttpHandler, HttpServer, UNKNOWN_CALLER } from "./server.ts";
+import { handleWithToken, readStatusAccess, type StatusAccess } from "./status_access.ts";
 import { Throttle } from "./throttle.ts";
-import { TlsLine, TlsListener } from "./tls_listener.ts";
+import { TlsConnection, TlsListener } from "./tls_listener.ts";
 
 const RETRY_EVERY: Millis = 5000;
 
 /** A browser opens six connections. This host and each remote peer have separate limits. */
-const BOUNDS = { most: 32, mostOf: () => 8 };
+const BOUNDS = { maxTotal: 32, maxPerPeer: () => 8 };
 
 /** The maximum rate of responses, because the engine's thread renders each one. */
-const MAX_A_SECOND = 50;
+const MAX_RESPONSES_PER_SECOND = 50;
 
 type Port = TlsListener | Deno.TcpListener;
 
 export class StatusEndpoint {
   /** The configuration with which the port is open, or is being opened. */
   #config: StatusConfig = {};
-  #access: Access | null = null;
+  #access: StatusAccess | null = null;
   #names: readonly string[] = [];
   /** The networks that may connect, or null for all. */
   #allowed: readonly Network[] | null = null;
   #listener: Port | null = null;
-  #server: HttpServer<Deno.TcpConn | TlsLine> | null = null;
+  #server: HttpServer<Deno.TcpConn | TlsConnection> | null = null;
   #rejectedBefore = 0;
   #retry: ReturnType<typeof setTimeout> | undefined;
-  #said = "";
+  #lastError = "";
 
   /** @param complain receives the error if the port cannot be opened, once for each reason. */
   constructor(
-    private readonly handler: Handler,
+    private readonly handler: HttpHandler,
     private readonly complain: (problem: string) => void,
   ) {}
 
@@ -49,7 +49,7 @@ export class StatusEndpoint {
     const { listen, tls, tokenFile } = this.#config;
     const isSame = isEqual([listen, tls, tokenFile], [config.listen, config.tls, config.tokenFile]);
     if (isSame && this.#server !== null) {
-      const access = readAccess(config);
+      const access = readStatusAccess(config);
       if (!access.ok) {
         return this.#explain(access.problem, "the previously loaded settings remain in use");
       }
@@ -86,25 +86,25 @@ export class StatusEndpoint {
     const { listen } = this.#config;
     if (listen === undefined) return;
     try {
-      const access = readAccess(this.#config);
+      const access = readStatusAccess(this.#config);
       if (!access.ok) throw new Error(access.problem);
       this.#access = access.value;
       const { tls } = access.value;
       const listener = tls === null ? Deno.listen(listen) : new TlsListener(listen, tls);
       this.#listener = listener;
-      this.#server = new HttpServer<Deno.TcpConn | TlsLine>({
+      this.#server = new HttpServer<Deno.TcpConn | TlsConnection>({
         listener,
         handler: (request, asker) =>
           this.#refusal(request) ??
-            answerWith(this.#access?.token ?? null, request, asker, this.handler),
+            handleWithToken(this.#access?.token ?? null, request, asker, this.handler),
         bounds: BOUNDS,
-        throttle: new Throttle(MAX_A_SECOND, MAX_A_SECOND),
+        throttle: new Throttle(MAX_RESPONSES_PER_SECOND, MAX_RESPONSES_PER_SECOND),
         clientOf: ({ remoteAddr, localAddr }) => ({
-          peer: peerOf(remoteAddr.hostname, localAddr.hostname, this.#allowed),
-          asker: NOBODY,
+          peer: connectionPeerOf(remoteAddr.hostname, localAddr.hostname, this.#allowed),
+          asker: UNKNOWN_CALLER,
         }),
       });
-      this.#said = "";
+      this.#lastError = "";
     } catch (error) {
       this.#explain((error as Error).message, `retrying every ${RETRY_EVERY / 1000}s`);
       this.#retry = setTimeout(() => this.#open(), RETRY_EVERY);
@@ -113,12 +113,12 @@ export class StatusEndpoint {
 
   #explain(why: string, consequence: string): void {
     const { hostname, port } = this.#config.listen ?? {};
-    if (why !== this.#said) {
+    if (why !== this.#lastError) {
       this.complain(
         `Cannot serve the status endpoint on ${hostname}:${port}: ${why}; ${consequence}`,
       );
     }
-    this.#said = why;
+    this.#lastError = why;
   }
 
   /**
@@ -145,7 +145,7 @@ const LOOPBACK = ["127.0.0.0/8", "::1"].flatMap((text) => parseNetwork(text) ?? 
  * All addresses of this host are one peer. So is an IPv6 /64, because one host may own all of it.
  * @param allowed the networks that may connect besides this host, or null for all.
  */
-export function peerOf(
+export function connectionPeerOf(
   remote: string,
   local: string,
   allowed: readonly Network[] | null,

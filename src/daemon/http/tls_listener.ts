@@ -9,7 +9,7 @@
 import type { Millis } from "../../model/mod.ts";
 import { AF_INET, AF_INET6, type Bytes } from "../../host/system/libc.ts";
 import { within } from "../../host/system/time_limit.ts";
-import { type AcceptedSocket, AcceptedSockets, cut } from "./accepted_sockets.ts";
+import { type AcceptedSocket, AcceptedSockets, shutDownSocket } from "./accepted_sockets.ts";
 
 /** A certificate and its private key, in PEM format. */
 export interface TlsKeyPair {
@@ -18,7 +18,7 @@ export interface TlsKeyPair {
 }
 
 /** The timeout for flushing the last response and the TLS close notification. */
-const LEAVES_WITHIN: Millis = 1000;
+const CLOSE_TIMEOUT: Millis = 1000;
 
 export class TlsListener {
   readonly #listener: Deno.TlsListener;
@@ -37,9 +37,9 @@ export class TlsListener {
     return this.#listener.addr as Deno.NetAddr;
   }
 
-  async accept(): Promise<TlsLine> {
+  async accept(): Promise<TlsConnection> {
     const connection = await this.#listener.accept();
-    return new TlsLine(connection, this.#sockets.latest());
+    return new TlsConnection(connection, this.#sockets.latest());
   }
 
   close(): void {
@@ -54,8 +54,8 @@ function portOf(address: Bytes): number | null {
   return isInternet ? view.getUint16(2) : null;
 }
 
-export class TlsLine {
-  #isGreeted = false;
+export class TlsConnection {
+  #isHandshakeDone = false;
   #isClosing = false;
 
   constructor(
@@ -73,7 +73,7 @@ export class TlsLine {
 
   async read(into: Uint8Array): Promise<number | null> {
     const count = await this.connection.read(into);
-    this.#isGreeted = true;
+    this.#isHandshakeDone = true;
     return count;
   }
 
@@ -84,18 +84,18 @@ export class TlsLine {
   close(): void {
     if (this.#isClosing) return;
     this.#isClosing = true;
-    if (this.#isGreeted) void this.#takeLeave();
+    if (this.#isHandshakeDone) void this.#closeGracefully();
     else this.#end();
   }
 
-  async #takeLeave(): Promise<void> {
-    await within(LEAVES_WITHIN, this.connection.closeWrite().catch(() => {}));
+  async #closeGracefully(): Promise<void> {
+    await within(CLOSE_TIMEOUT, this.connection.closeWrite().catch(() => {}));
     this.#end();
   }
 
   #end(): void {
     this.connection.close();
-    if (this.socket !== null) cut(this.socket);
+    if (this.socket !== null) shutDownSocket(this.socket);
   }
 }
 

@@ -8,21 +8,21 @@
  * The format is simple enough for a few lines of Perl (`agent/tools.ts`).
  */
 import * as v from "valibot";
-import { REFUSED_CALL, type RefusedCall } from "../../engine/executor/mod.ts";
+import { REFUSED_TOOL_CALL, type RefusedToolCall } from "../../engine/executor/mod.ts";
 import { AGENT_QUERY, isRefusal, REFUSAL_PATH, runTool } from "../../interop/tools/mod.ts";
 import { ok, printable } from "../../base/mod.ts";
 import { resourceId } from "../../model/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
-import { type Asker, type Handler, NOBODY } from "./server.ts";
+import { type HttpCaller, type HttpHandler, UNKNOWN_CALLER } from "./server.ts";
 
 const PATH = "/tool";
 
 /** Wraps `handler` so that it also serves the tool requests. */
-export const withTools = (
-  handler: Handler,
+export const withToolEndpoint = (
+  handler: HttpHandler,
   document: () => StatusDocument,
-  refused: (call: RefusedCall) => void = () => {},
-): Handler =>
+  refused: (call: RefusedToolCall) => void = () => {},
+): HttpHandler =>
 (request, asker) => {
   if (request.method !== "POST") return handler(request, asker);
   const { pathname, search } = new URL(request.url);
@@ -32,13 +32,13 @@ export const withTools = (
 };
 
 /** An agent's change is not logged as an administrator's command. Only root can be an agent. */
-const asAgent = (asker: Asker): Asker => asker.uid === 0 ? NOBODY : asker;
+const asAgent = (asker: HttpCaller): HttpCaller => asker.uid === 0 ? UNKNOWN_CALLER : asker;
 
 async function acceptRefusal(
   request: Request,
-  refused: (call: RefusedCall) => void,
+  refused: (call: RefusedToolCall) => void,
 ): Promise<Response> {
-  const call = v.safeParse(REFUSED_CALL, await request.json().catch(() => null));
+  const call = v.safeParse(REFUSED_TOOL_CALL, await request.json().catch(() => null));
   if (!call.success) return Response.json({ problem: "the report is malformed" }, { status: 400 });
   refused(call.output);
   return Response.json({ problem: null });
@@ -46,33 +46,35 @@ async function acceptRefusal(
 
 async function answerTool(
   request: Request,
-  asker: Asker,
-  handler: Handler,
+  asker: HttpCaller,
+  handler: HttpHandler,
   document: () => StatusDocument,
-  refused: (call: RefusedCall) => void,
+  refused: (call: RefusedToolCall) => void,
 ): Promise<Response> {
   const [name = "", node = "", instance = "", ...args] = (await request.text()).split("\0");
   const by = instance === "" ? asker : asAgent(asker);
   const environment = new Map([["HB_NODE", node], ["OCF_RESOURCE_INSTANCE", instance]]);
-  const said: string[] = [];
-  const say = (to: "1" | "2") => (line: string) => void said.push(`${to}${line}\n`);
+  const outputLines: string[] = [];
+  const writerFor = (to: "1" | "2") => (line: string) => void outputLines.push(`${to}${line}\n`);
   const outcome = await runTool(name, args, {
-    print: say("1"),
-    complain: say("2"),
+    print: writerFor("1"),
+    complain: writerFor("2"),
     environment: (variable) => environment.get(variable) || undefined,
     status: () => Promise.resolve(ok(document())),
     config: null,
     ask: (path, body) => ask(path, body, by, handler),
     watched: false,
   });
-  const errors = said.filter((line) => line.startsWith("2")).map((line) => line.slice(1, -1));
+  const errors = outputLines.filter((line) => line.startsWith("2")).map((line) =>
+    line.slice(1, -1)
+  );
   if (instance !== "" && typeof outcome === "number" && isRefusal(outcome, errors)) {
     refused({ resource: resourceId(instance), command: [name, ...args], status: outcome, errors });
   }
   // A tool that needs an hb command gets status 404, so its client runs hb itself; see
   // `agent/tools.ts`.
   return typeof outcome === "number"
-    ? new Response(`${outcome}\n${said.join("")}`)
+    ? new Response(`${outcome}\n${outputLines.join("")}`)
     : new Response(`the daemon does not implement the command ${printable(name)}\n`, {
       status: 404,
     });
@@ -82,8 +84,8 @@ async function answerTool(
 async function ask(
   path: string,
   body: unknown,
-  asker: Asker,
-  handler: Handler,
+  asker: HttpCaller,
+  handler: HttpHandler,
 ): Promise<string | null> {
   const request = new Request(`http://hb${path}`, { method: "POST", body: JSON.stringify(body) });
   const answer = await handler(request, asker);

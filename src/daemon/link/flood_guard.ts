@@ -15,7 +15,7 @@ const FLOOD = 1000;
 const PERIOD: Millis = 1000;
 
 /** The interval for checking whether a flood has ended. */
-export const FLOOD_LASTS: Millis = 5000;
+export const FLOOD_CHECK_INTERVAL: Millis = 5000;
 
 /**
  * The maximum number of remembered senders. An address is learned only from a datagram signed with
@@ -42,8 +42,8 @@ export class FloodGuard {
    * Counts a datagram. Returns true if the flood threshold is reached and at least one peer's
    * address is known.
    */
-  note(sender: string, isPeers: boolean, now: Instant): boolean {
-    if (isPeers) {
+  note(sender: string, isFromPeer: boolean, now: Instant): boolean {
+    if (isFromPeer) {
       this.#senders.add(sender);
       const [oldest] = this.#senders;
       if (this.#senders.size > MAX_SENDERS && oldest !== undefined) this.#senders.delete(oldest);
@@ -63,6 +63,6 @@ export class FloodGuard {
    */
   isOver(dropped: number): boolean {
     this.#countedFrom = null;
-    return dropped < FLOOD * FLOOD_LASTS / PERIOD;
+    return dropped < FLOOD * FLOOD_CHECK_INTERVAL / PERIOD;
   }
 }

@@ -5,10 +5,15 @@
  * After each change, and periodically, every link is reconciled with the kernel's state. No problem
  * is fatal, and a send never throws: errors are counted.
  */
-import { isAtLink, type LinkConfig, type LinkName, type NodeName } from "../../model/mod.ts";
+import {
+  isAttachedToLink,
+  type LinkConfig,
+  type LinkName,
+  type NodeName,
+} from "../../model/mod.ts";
 import type { Datagram } from "../../engine/node/mod.ts";
-import { type Interfaces, readInterfaces } from "../../host/net/interfaces.ts";
-import type { LinkEvents, Medium, MessageKind } from "./medium.ts";
+import { type NetworkInterfaces, readInterfaces } from "../../host/net/interfaces.ts";
+import type { LinkEvents, LinkTransport, MessageKind } from "./medium.ts";
 import { NetworkLink } from "./network_link.ts";
 import { SerialLink } from "./serial_link.ts";
 import { LinkMonitor } from "./monitor.ts";
@@ -22,10 +27,10 @@ export class Links {
   readonly #monitor: LinkMonitor;
   #events: LinkEvents | null = null;
   /** Datagrams and state changes that arrived before `listen`. */
-  readonly #untold: ((events: LinkEvents) => void)[] = [];
-  #links: ReadonlyMap<LinkName, Medium> = new Map();
+  readonly #buffered: ((events: LinkEvents) => void)[] = [];
+  #links: ReadonlyMap<LinkName, LinkTransport> = new Map();
   #self: NodeName | null = null;
-  #watch: (interfaces: Interfaces) => void = () => {};
+  #watch: (interfaces: NetworkInterfaces) => void = () => {};
 
   constructor() {
     this.#monitor = new LinkMonitor(() => this.#review());
@@ -34,11 +39,11 @@ export class Links {
   /** Starts delivering events, beginning with the buffered ones. */
   listen(events: LinkEvents): void {
     this.#events = events;
-    for (const tell of this.#untold.splice(0)) tell(events);
+    for (const deliver of this.#buffered.splice(0)) deliver(events);
   }
 
   /** Calls `watch` whenever this host's interfaces may have changed. */
-  watchInterfaces(watch: (interfaces: Interfaces) => void): void {
+  watchInterfaces(watch: (interfaces: NetworkInterfaces) => void): void {
     this.#watch = watch;
   }
 
@@ -48,15 +53,15 @@ export class Links {
    */
   configure(links: readonly LinkConfig[], self: NodeName): void {
     const before = this.#links;
-    const kept = (config: LinkConfig): Medium => {
+    const kept = (config: LinkConfig): LinkTransport => {
       const known = before.get(config.name);
       const isSame = self === this.#self && known !== undefined && isEqual(known.config, config);
       if (isSame) return known;
       return config.kind === "serial"
-        ? new SerialLink(config, self, this.#teller)
-        : new NetworkLink(config, self, this.#teller);
+        ? new SerialLink(config, self, this.#forwarder)
+        : new NetworkLink(config, self, this.#forwarder);
     };
-    const own = links.filter((config) => isAtLink(config, self));
+    const own = links.filter((config) => isAttachedToLink(config, self));
     this.#links = new Map(own.map((config) => [config.name, kept(config)]));
     this.#self = self;
     for (const [name, link] of before) if (this.#links.get(name) !== link) link.close();
@@ -67,8 +72,8 @@ export class Links {
    * Sends on all links. A ucast link sends to `to`, or to all peers if it is null. Other links
    * always reach every peer.
    */
-  send(bytes: Uint8Array, to: NodeName | null, says: MessageKind): void {
-    for (const link of this.#links.values()) link.send(bytes, to, says);
+  send(bytes: Uint8Array, to: NodeName | null, kind: MessageKind): void {
+    for (const link of this.#links.values()) link.send(bytes, to, kind);
   }
 
   /** Datagrams that have arrived on any link and were not delivered yet. */
@@ -96,21 +101,21 @@ export class Links {
     this.#links = new Map();
   }
 
-  readonly #teller: LinkEvents = {
+  readonly #forwarder: LinkEvents = {
     onDatagram: (link, bytes) => {
       if (this.#events !== null) return this.#events.onDatagram(link, bytes);
-      if (this.#untold.length < MAX_KEPT) {
-        this.#untold.push((events) => events.onDatagram(link, bytes));
+      if (this.#buffered.length < MAX_KEPT) {
+        this.#buffered.push((events) => events.onDatagram(link, bytes));
       }
       return false;
     },
-    onFlood: (says) => this.#emit((events) => events.onFlood(says)),
+    onFlood: (kind) => this.#emit((events) => events.onFlood(kind)),
     onState: (link, state, why) => this.#emit((events) => events.onState(link, state, why)),
   };
 
-  #emit(tell: (events: LinkEvents) => void): void {
-    if (this.#events === null) this.#untold.push(tell);
-    else tell(this.#events);
+  #emit(deliver: (events: LinkEvents) => void): void {
+    if (this.#events === null) this.#buffered.push(deliver);
+    else deliver(this.#events);
   }
 
   #review(): void {

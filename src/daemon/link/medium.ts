@@ -1,7 +1,7 @@
 /** The interface that all kinds of link implement, and the events that they report. */
 import type { LinkConfig, LinkName, NodeName } from "../../model/mod.ts";
-import type { SentMessage } from "../../engine/wire/mod.ts";
-import type { Interfaces } from "../../host/net/interfaces.ts";
+import type { WireMessage } from "../../engine/wire/mod.ts";
+import type { NetworkInterfaces } from "../../host/net/interfaces.ts";
 import type { LinkCounters } from "./counters.ts";
 
 export interface LinkEvents {
@@ -14,13 +14,13 @@ export interface LinkEvents {
 }
 
 /** The kind of an outgoing message. Undefined for a datagram that is relayed for another node. */
-export type MessageKind = SentMessage["kind"] | undefined;
+export type MessageKind = WireMessage["kind"] | undefined;
 
-export interface Medium {
+export interface LinkTransport {
   readonly config: LinkConfig;
   readonly counters: LinkCounters;
   /** Reconciles the link with the host's interfaces, and reports a change of its state. */
-  review(interfaces: Interfaces): void;
+  review(interfaces: NetworkInterfaces): void;
   /**
    * Sends a datagram to `to`, or to all peers if it is null. Errors are counted. A slow link
    * prioritizes by the kind of message.

@@ -12,9 +12,9 @@ const EFD_CLOEXEC = 0o2000000;
  * Interfaces are also polled this often, for changes that the kernel does not report. A poll costs
  * a millisecond.
  */
-const PERIOD_MS = 10_000;
+const POLL_INTERVAL_MS = 10_000;
 /** Interfaces are polled this often if the netlink socket is unavailable. */
-const ALONE_MS = 2000;
+const FALLBACK_POLL_INTERVAL_MS = 2000;
 /** The shortest time between two calls during a burst of changes. */
 const BATCH_MS = 25;
 const MAX_BATCH_MS = 200;
@@ -30,7 +30,10 @@ export class LinkMonitor {
   /** Calls `changed` after each change, and periodically. */
   constructor(private readonly changed: () => void) {
     const { socket } = interfaceCache;
-    this.#timer = setInterval(changed, socket === null ? ALONE_MS : PERIOD_MS);
+    this.#timer = setInterval(
+      changed,
+      socket === null ? FALLBACK_POLL_INTERVAL_MS : POLL_INTERVAL_MS,
+    );
     if (socket === null) return;
     this.#ending = libc().eventfd(0, EFD_CLOEXEC);
     interfaceCache.listeners.add(this.#schedule);

@@ -1,6 +1,6 @@
 /** A UDP link on one interface: its socket, its destinations and its state. */
 import { linkInterface, LOOPBACK, type NetworkLinkConfig, type NodeName } from "../../model/mod.ts";
-import type { Interface, Interfaces } from "../../host/net/interfaces.ts";
+import type { NetworkInterface, NetworkInterfaces } from "../../host/net/interfaces.ts";
 import {
   formatIpv6,
   ipv4SocketAddress,
@@ -9,8 +9,8 @@ import {
 } from "../../host/net/ip.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import { LinkCounters } from "./counters.ts";
-import { FLOOD_LASTS, FloodGuard } from "./flood_guard.ts";
-import type { LinkEvents, Medium } from "./medium.ts";
+import { FLOOD_CHECK_INTERVAL, FloodGuard } from "./flood_guard.ts";
+import type { LinkEvents, LinkTransport } from "./medium.ts";
 import { LinkSocket } from "./socket.ts";
 import { broadcastOf, parseIpv4, parseIpv6 } from "../../base/mod.ts";
 
@@ -23,9 +23,9 @@ const MAX_WAITING = 1000;
 /**
  * The limited broadcast address 255.255.255.255, which reaches hosts in any subnet on the segment.
  */
-const EVERYONE = 0xffffffff;
+const LIMITED_BROADCAST = 0xffffffff;
 
-export class NetworkLink implements Medium {
+export class NetworkLink implements LinkTransport {
   readonly counters = new LinkCounters();
   #socket: LinkSocket | null = null;
   readonly #isIpv6: boolean;
@@ -52,9 +52,9 @@ export class NetworkLink implements Medium {
       : config.kind === "ucast" && Object.values(config.addresses).some((one) => one.includes(":"));
   }
 
-  review(interfaces: Interfaces): void {
+  review(interfaces: NetworkInterfaces): void {
     const at = this.#interfaceIn(interfaces);
-    const why = this.#open(at) ?? this.#whyUseless(at);
+    const why = this.#open(at) ?? this.#interfaceProblem(at);
     if (why === this.#why) return;
     this.#why = why;
     this.events.onState(this.config.name, why === "" ? "up" : "down", why);
@@ -97,40 +97,40 @@ export class NetworkLink implements Medium {
     this.#socket = null;
   }
 
-  #hear(bytes: Uint8Array, sender: string): void {
+  #receive(bytes: Uint8Array, sender: string): void {
     this.counters.received(bytes.length);
-    const isPeers = this.events.onDatagram(this.config.name, bytes);
-    const isFlood = this.#guard.note(sender, isPeers, bootNow());
-    if (isFlood && this.#flood === undefined) this.#holdOff();
+    const isFromPeer = this.events.onDatagram(this.config.name, bytes);
+    const isFlood = this.#guard.note(sender, isFromPeer, bootNow());
+    if (isFlood && this.#flood === undefined) this.#filterFlood();
   }
 
   /** Installs a socket filter that admits only known peers, until the flood ends. */
-  #holdOff(): void {
+  #filterFlood(): void {
     const { senders } = this.#guard;
-    if (this.#socket?.hearOnly(senders) !== null) return;
+    if (this.#socket?.acceptOnlyFrom(senders) !== null) return;
     this.countDrops();
     const { name } = this.config;
-    const heard = senders.join(", ");
+    const allowed = senders.join(", ");
     this.events.onFlood(
-      `Packet flood on ${name}: until it ends, hb accepts datagrams only from ${heard}`,
+      `Packet flood on ${name}: until it ends, hb accepts datagrams only from ${allowed}`,
     );
-    const look = () => {
+    const scheduleCheck = () => {
       const before = this.counters.filteredPackets;
       this.#flood = setTimeout(() => {
         this.countDrops();
-        if (!this.#guard.isOver(this.counters.filteredPackets - before)) return look();
+        if (!this.#guard.isOver(this.counters.filteredPackets - before)) return scheduleCheck();
         this.#flood = undefined;
-        this.#socket?.hearOnly(null);
+        this.#socket?.acceptOnlyFrom(null);
         this.events.onFlood(
           `Packet flood ended on ${name}: hb accepts datagrams from all hosts again`,
         );
-      }, FLOOD_LASTS);
+      }, FLOOD_CHECK_INTERVAL);
     };
-    look();
+    scheduleCheck();
   }
 
   /** A socket on the named interface could not use an address on lo, so that address takes precedence. */
-  #interfaceIn(interfaces: Interfaces): Interface | undefined {
+  #interfaceIn(interfaces: NetworkInterfaces): NetworkInterface | undefined {
     const loopback = interfaces.get(LOOPBACK);
     const own = this.#ownAddress;
     const isRouted = own !== undefined && loopback !== undefined && whyNotOwn(own, loopback) === "";
@@ -142,7 +142,7 @@ export class NetworkLink implements Medium {
   }
 
   /** Opens the socket if necessary. Returns null on success, or the error. */
-  #open(at: Interface | undefined): string | null {
+  #open(at: NetworkInterface | undefined): string | null {
     if (this.#socket !== null && this.#socket.index === at?.index) return null;
     this.close();
     const { config } = this;
@@ -151,7 +151,7 @@ export class NetworkLink implements Medium {
     const opened = LinkSocket.open(
       at,
       { port: config.port, isIpv6: this.#isIpv6, routedFrom },
-      (bytes, sender) => this.#hear(bytes, sender),
+      (bytes, sender) => this.#receive(bytes, sender),
     );
     if (!opened.ok) return whyNotOwn(routedFrom ?? undefined, at) || opened.problem;
     this.#socket = opened.value;
@@ -163,7 +163,7 @@ export class NetworkLink implements Medium {
   }
 
   /** Returns why peers could not receive from this interface, or an empty string if they can. */
-  #whyUseless(at: Interface | undefined): string {
+  #interfaceProblem(at: NetworkInterface | undefined): string {
     if (!at?.up) return `interface ${linkInterface(this.config, this.self)} is down`;
     if (!at.carrier) return `no carrier on ${at.name}`;
     const [first] = at.addresses;
@@ -171,7 +171,9 @@ export class NetworkLink implements Medium {
     if (!this.#isIpv6 && first === undefined) return `${at.name} has no IPv4 address`;
     if (this.config.kind === "ucast") return whyNotOwn(this.#ownAddress, at);
     if (this.config.kind === "mcast" || first === undefined) return "";
-    const broadcast = first.prefix <= 30 ? broadcastOf(first.address, first.prefix) : EVERYONE;
+    const broadcast = first.prefix <= 30
+      ? broadcastOf(first.address, first.prefix)
+      : LIMITED_BROADCAST;
     this.#everyone = ipv4SocketAddress(first.broadcast ?? broadcast, this.config.port);
     return "";
   }
@@ -188,7 +190,7 @@ export class NetworkLink implements Medium {
 function peerAddresses(
   config: NetworkLinkConfig,
   self: NodeName,
-  at: Interface,
+  at: NetworkInterface,
 ): ReadonlyMap<NodeName, SocketAddress> {
   const addresses = config.kind === "ucast" ? config.addresses : {};
   const known = Object.entries(addresses) as [NodeName, string][];
@@ -199,14 +201,14 @@ function peerAddresses(
 }
 
 /** Returns null if the text is not an IP address. */
-function socketAddress(text: string, port: number, at: Interface): SocketAddress | null {
+function socketAddress(text: string, port: number, at: NetworkInterface): SocketAddress | null {
   const ipv4 = parseIpv4(text);
   if (ipv4 !== null) return ipv4SocketAddress(ipv4, port);
   const ipv6 = parseIpv6(text);
   return ipv6 === null ? null : ipv6SocketAddress(ipv6, at.index, port);
 }
 
-function whyNotOwn(own: string | undefined, at: Interface): string {
+function whyNotOwn(own: string | undefined, at: NetworkInterface): string {
   const [ipv4, ipv6] = own === undefined ? [null, null] : [parseIpv4(own), parseIpv6(own)];
   const has = ipv4 !== null
     ? at.addresses.some(({ address }) => address === ipv4)

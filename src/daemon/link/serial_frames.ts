@@ -15,14 +15,14 @@ import { deflateSync, inflateSync } from "fflate";
 
 const FLAG = 0x7e;
 const ESCAPE = 0x7d;
-const TURNED = 0x20;
+const ESCAPE_MASK = 0x20;
 
 /**
  * The format number, which identifies the dictionary below. The most frequent strings are last in
  * it, where references are cheapest.
  */
-const FORM = 2;
-const WORDS = new TextEncoder().encode(
+const FORMAT = 2;
+const DICTIONARY = new TextEncoder().encode(
   '{"kind":"fence","epoch":,"orders":[{"serial":1,"target":"","targetGeneration":17,"device":"",' +
     '"action":"reboot","because":""}]}{"kind":"want","lost":[]}{"kind":"write","attributes":[]}' +
     '"fencing":{"attempts":[],"devices":[{"device":"","state":"works","why":""}]},"watchdog":{"armed":' +
@@ -53,29 +53,29 @@ const WORDS = new TextEncoder().encode(
  * not fragmented.
  */
 const [BEGIN, MIDDLE, END] = [0x40, 0x80, 0xc0] as const;
-const PLACE = 0xc0;
+const POSITION_MASK = 0xc0;
 
 /** A longer frame is noise, or has lost its closing flag. */
-const LONGEST = 4096;
+const MAX_FRAME_BYTES = 4096;
 
 /**
  * Compresses and frames a datagram, in fragments of at most `piece` bytes. The frames must be sent
  * in order.
  */
-export function frame(datagram: Uint8Array, piece = Infinity): readonly Uint8Array[] {
-  const packed = deflateSync(datagram, { level: 6, dictionary: WORDS });
-  if (packed.length <= piece) return [framed(FORM, packed)];
+export function encodeSerialFrames(datagram: Uint8Array, piece = Infinity): readonly Uint8Array[] {
+  const packed = deflateSync(datagram, { level: 6, dictionary: DICTIONARY });
+  if (packed.length <= piece) return [framed(FORMAT, packed)];
   const last = Math.ceil(packed.length / piece) - 1;
   return Array.from({ length: last + 1 }, (_, at) => {
     const place = at === 0 ? BEGIN : at === last ? END : MIDDLE;
-    return framed(FORM | place, packed.subarray(at * piece, (at + 1) * piece));
+    return framed(FORMAT | place, packed.subarray(at * piece, (at + 1) * piece));
   });
 }
 
 function framed(mark: number, packed: Uint8Array): Uint8Array {
   const bytes = [FLAG];
   for (const byte of [mark, ...packed]) {
-    if (byte === FLAG || byte === ESCAPE) bytes.push(ESCAPE, byte ^ TURNED);
+    if (byte === FLAG || byte === ESCAPE) bytes.push(ESCAPE, byte ^ ESCAPE_MASK);
     else bytes.push(byte);
   }
   return Uint8Array.of(...bytes, FLAG);
@@ -102,8 +102,8 @@ export class FrameReader {
         this.#isEscaped = false;
       } else if (byte === ESCAPE) {
         this.#isEscaped = true;
-      } else if (this.#bytes.length <= LONGEST) {
-        this.#bytes.push(this.#isEscaped ? byte ^ TURNED : byte);
+      } else if (this.#bytes.length <= MAX_FRAME_BYTES) {
+        this.#bytes.push(this.#isEscaped ? byte ^ ESCAPE_MASK : byte);
         this.#isEscaped = false;
       }
     }
@@ -112,11 +112,11 @@ export class FrameReader {
 
   /** Handles a complete frame. Returns null unless it completes a datagram. */
   #end([mark = 0, ...packed]: readonly number[]): Uint8Array | null {
-    if ((mark & ~PLACE) !== FORM) return null;
-    const place = mark & PLACE;
+    if ((mark & ~POSITION_MASK) !== FORMAT) return null;
+    const place = mark & POSITION_MASK;
     if (place === 0) return unpack(packed);
     const before = place === BEGIN ? [] : this.#pieces;
-    const isGood = before !== null && before.length <= LONGEST;
+    const isGood = before !== null && before.length <= MAX_FRAME_BYTES;
     const pieces = isGood ? [...before, ...packed] : null;
     this.#pieces = place === END ? null : pieces;
     return place === END && pieces !== null ? unpack(pieces) : null;
@@ -125,12 +125,12 @@ export class FrameReader {
 
 /** Decompresses a datagram. Returns null if the data is invalid. */
 function unpack(packed: readonly number[]): Uint8Array | null {
-  if (packed.length === 0 || packed.length > LONGEST) return null;
+  if (packed.length === 0 || packed.length > MAX_FRAME_BYTES) return null;
   try {
     // The fixed output buffer limits the decompressed size.
     return inflateSync(Uint8Array.from(packed), {
-      dictionary: WORDS,
-      out: new Uint8Array(LONGEST),
+      dictionary: DICTIONARY,
+      out: new Uint8Array(MAX_FRAME_BYTES),
     });
   } catch {
     return null;

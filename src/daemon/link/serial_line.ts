@@ -5,7 +5,7 @@
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import {
   cString,
-  lastRefusal,
+  lastSystemError,
   libc,
   O_CLOEXEC,
   O_NOCTTY,
@@ -60,7 +60,7 @@ export class SerialLine {
   ): Result<SerialLine, string> {
     const c = libc();
     const fd = c.open(cString(device), O_RDWR | O_NOCTTY | O_NONBLOCK | O_CLOEXEC, 0);
-    if (fd < 0) return refuse(`cannot open ${device}: ${lastRefusal().text}`);
+    if (fd < 0) return refuse(`cannot open ${device}: ${lastSystemError().text}`);
     const problem = setUp(fd, baud);
     if (problem !== null) {
       c.close(fd);
@@ -101,7 +101,7 @@ export class SerialLine {
       if (!this.#isOpen) break;
       const length = Number(c.read(this.fd, buffer, BigInt(CHUNK)));
       if (length > 0) onBytes(buffer.slice(0, length));
-      else if (length === 0 || lastRefusal().name !== "EAGAIN") {
+      else if (length === 0 || lastSystemError().name !== "EAGAIN") {
         this.#isOpen = false;
         onEnd();
       }
@@ -115,7 +115,7 @@ export class SerialLine {
 function setUp(fd: number, baud: number): string | null {
   const c = libc();
   const settings = new Uint8Array(TERMIOS.size);
-  if (c.tcgetattr(fd, settings) !== 0) return lastRefusal().text;
+  if (c.tcgetattr(fd, settings) !== 0) return lastSystemError().text;
   c.cfmakeraw(settings);
   const flags = new DataView(settings.buffer);
   const before = flags.getUint32(TERMIOS.cflag, true);
@@ -124,6 +124,6 @@ function setUp(fd: number, baud: number): string | null {
   if (speed === undefined || c.cfsetspeed(settings, speed) !== 0) {
     return `unsupported baud rate ${baud}`;
   }
-  if (c.tcsetattr(fd, TCSANOW, settings) !== 0) return lastRefusal().text;
-  return c.ioctl(fd, TIOCEXCL, null) === 0 ? null : lastRefusal().text;
+  if (c.tcsetattr(fd, TCSANOW, settings) !== 0) return lastSystemError().text;
+  return c.ioctl(fd, TIOCEXCL, null) === 0 ? null : lastSystemError().text;
 }

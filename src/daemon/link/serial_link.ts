@@ -10,11 +10,16 @@
  * fragmented message is useless if one part is missing, and a node that misses a report requests it
  * again.
  */
-import { type Millis, type NodeName, type SerialLinkConfig, timeOnLine } from "../../model/mod.ts";
+import {
+  type Millis,
+  type NodeName,
+  type SerialLinkConfig,
+  serialTransmitTime,
+} from "../../model/mod.ts";
 import { isEventTransfer } from "../../engine/wire/mod.ts";
 import { LinkCounters } from "./counters.ts";
-import type { LinkEvents, Medium, MessageKind } from "./medium.ts";
-import { frame, FrameReader } from "./serial_frames.ts";
+import type { LinkEvents, LinkTransport, MessageKind } from "./medium.ts";
+import { encodeSerialFrames, FrameReader } from "./serial_frames.ts";
 import { SerialLine } from "./serial_line.ts";
 
 /**
@@ -31,7 +36,7 @@ const RETRY_MS = 2000;
 const PIECE_MS = 30;
 const MIN_PIECE = 48;
 
-export class SerialLink implements Medium {
+export class SerialLink implements LinkTransport {
   readonly counters = new LinkCounters();
   #line: SerialLine | null = null;
   #reader = new FrameReader();
@@ -90,17 +95,17 @@ export class SerialLink implements Medium {
    * Queues a datagram for the only peer. Event transfers are dropped, because they would delay
    * reports for seconds.
    */
-  send(datagram: Uint8Array, _to: unknown, says: MessageKind): void {
-    if (isEventTransfer(says)) return;
+  send(datagram: Uint8Array, _to: unknown, messageKind: MessageKind): void {
+    if (isEventTransfer(messageKind)) return;
     if (this.#line === null) return this.counters.notSent("ENODEV");
-    const isLong = says === "report" || says === undefined;
-    const isLeftOut = says !== "keepalive" && says !== "beat" &&
+    const isLong = messageKind === "report" || messageKind === undefined;
+    const isLeftOut = messageKind !== "keepalive" && messageKind !== "beat" &&
       (isLong ? this.#isFull() : this.#waitOf(this.#short) > MAX_WAIT.short);
     if (isLeftOut) return this.counters.notSent("ENOBUFS");
-    const frames = frame(datagram, isLong ? this.#piece : Infinity);
+    const frames = encodeSerialFrames(datagram, isLong ? this.#piece : Infinity);
     const [first = null] = frames;
-    if (says === "keepalive") [this.#keepalive, this.#beat] = [first, null];
-    else if (says === "beat") this.#beat = first;
+    if (messageKind === "keepalive") [this.#keepalive, this.#beat] = [first, null];
+    else if (messageKind === "beat") this.#beat = first;
     else (isLong ? this.#reports : this.#short).push(...frames);
     if (this.#timer === null) this.#write();
   }
@@ -126,13 +131,13 @@ export class SerialLink implements Medium {
   }
 
   get #piece(): number {
-    return Math.max(MIN_PIECE, Math.floor(PIECE_MS / timeOnLine(1, this.config)));
+    return Math.max(MIN_PIECE, Math.floor(PIECE_MS / serialTransmitTime(1, this.config)));
   }
 
   #waitOf = (frames: readonly Uint8Array[]): number =>
     frames.reduce((sum, one) => sum + this.#timeFor(one), 0);
 
-  #timeFor = ({ length }: Uint8Array): Millis => timeOnLine(length, this.config);
+  #timeFor = ({ length }: Uint8Array): Millis => serialTransmitTime(length, this.config);
 
   #isFull(): boolean {
     if (this.#isLeftOut === null) {

@@ -9,18 +9,18 @@
  * interface.
  */
 import { ok, parseIpv4, parseIpv6, refuse, type Result } from "../../base/mod.ts";
-import type { Interface } from "../../host/net/interfaces.ts";
+import type { NetworkInterface } from "../../host/net/interfaces.ts";
 import { ipv4Bytes, type SocketAddress } from "../../host/net/ip.ts";
 import {
+  ACCEPT_PACKET,
   attachFilter,
+  type BpfInstruction,
+  DROP_PACKET,
   IN_IP_HEADER,
-  type Instruction,
   JUMP_IF_EQUAL,
-  LEAVE,
   LOAD_WORD,
-  TAKE,
 } from "../../host/net/socket_filter.ts";
-import { ownSockets, sendOn, socketOption, takeArrived } from "../../host/net/socket.ts";
+import { ownSockets, readQueuedDatagrams, sendOn, socketOption } from "../../host/net/socket.ts";
 import {
   AF_INET,
   AF_INET6,
@@ -29,9 +29,8 @@ import {
   cString,
   IPPROTO_IP,
   IPPROTO_IPV6,
-  lastRefusal,
+  lastSystemError,
   libc,
-  type Refusal,
   SO_BINDTODEVICE,
   SO_MEMINFO,
   SO_PRIORITY,
@@ -40,6 +39,7 @@ import {
   SO_TYPE,
   SOCK_DGRAM,
   SOL_SOCKET,
+  type SystemError,
 } from "../../host/system/libc.ts";
 
 const RECEIVE_BUFFER = 1 << 20;
@@ -56,7 +56,7 @@ const DATAGRAM = 65536;
 /** The pause after a failed receive. Only a closed or vanished interface is known to cause one. */
 const RETRY_MS = 100;
 
-export interface Binding {
+export interface LinkSocketBinding {
   readonly port: number;
   readonly isIpv6: boolean;
   /** The local address of a routed link. Null if the socket uses all addresses of one interface. */
@@ -75,8 +75,8 @@ export class LinkSocket {
 
   /** Opens a socket on the interface, and starts receiving. */
   static open(
-    at: Interface,
-    { port, isIpv6, routedFrom }: Binding,
+    at: NetworkInterface,
+    { port, isIpv6, routedFrom }: LinkSocketBinding,
     onDatagram: (bytes: Uint8Array, sender: string) => void,
   ): Result<LinkSocket, string> {
     const opened = listen(routedFrom ?? (isIpv6 ? "::" : "0.0.0.0"), port);
@@ -84,31 +84,31 @@ export class LinkSocket {
     const { socket, fd } = opened.value;
     const name = cString(routedFrom === null ? at.name : "");
     if (libc().setsockopt(fd, SOL_SOCKET, SO_BINDTODEVICE, name, name.length) !== 0) {
-      const why = lastRefusal().text;
+      const why = lastSystemError().text;
       socket.close();
       return refuse(`Cannot bind UDP port ${port} to ${at.name}: ${why}; run as root`);
     }
     tune(fd);
     // Discard datagrams that arrived from other interfaces before the socket was bound.
-    takeArrived(fd, 1, 1000);
+    readQueuedDatagrams(fd, 1, 1000);
     const made = new LinkSocket(at.index, socket, fd);
     made.#receive(onDatagram);
     return ok(made);
   }
 
   /** Joins a multicast group. Returns null on success, or the error. */
-  join(group: string, ttl: number, at: Interface): string | null {
+  join(group: string, ttl: number, at: NetworkInterface): string | null {
     const ipv4 = parseIpv4(group);
     const options = ipv4 === null ? ipv6Group(group, ttl, at) : ipv4Group(ipv4, ttl, at);
     for (const [level, option, value] of options) {
       if (libc().setsockopt(this.fd, level, option, value, value.length) === 0) continue;
-      return `Cannot join multicast group ${group} on ${at.name}: ${lastRefusal().text}`;
+      return `Cannot join multicast group ${group} on ${at.name}: ${lastSystemError().text}`;
     }
     return null;
   }
 
   /** Sends one datagram synchronously. Returns null on success. */
-  send(bytes: Uint8Array, to: SocketAddress): Refusal | null {
+  send(bytes: Uint8Array, to: SocketAddress): SystemError | null {
     return sendOn(this.fd, bytes, to);
   }
 
@@ -118,8 +118,8 @@ export class LinkSocket {
   }
 
   /** Reads up to `limit` queued datagrams without blocking. */
-  waiting(most: number): readonly Uint8Array[] {
-    return takeArrived(this.fd, DATAGRAM, most);
+  waiting(limit: number): readonly Uint8Array[] {
+    return readQueuedDatagrams(this.fd, DATAGRAM, limit);
   }
 
   close(): void {
@@ -131,8 +131,8 @@ export class LinkSocket {
    * Makes the kernel discard datagrams from all other hosts.
    * @param senders at most 200 addresses of the socket's family, or null to accept all hosts.
    */
-  hearOnly(senders: readonly string[] | null): Refusal | null {
-    return attachFilter(this.fd, senders === null ? [TAKE] : sentBy(senders));
+  acceptOnlyFrom(senders: readonly string[] | null): SystemError | null {
+    return attachFilter(this.fd, senders === null ? [ACCEPT_PACKET] : sentBy(senders));
   }
 
   async #receive(onDatagram: (bytes: Uint8Array, sender: string) => void): Promise<void> {
@@ -152,7 +152,7 @@ export class LinkSocket {
  * Builds a BPF program that accepts only these senders. It compares only the last 32 bits of an
  * IPv6 address, which is enough against a flood; the filter does not authenticate.
  */
-function sentBy(senders: readonly string[]): readonly Instruction[] {
+function sentBy(senders: readonly string[]): readonly BpfInstruction[] {
   const [SOURCE, SOURCE_IPV6] = [12, 8 + 12];
   const known = senders.map((sender) => {
     const ipv4 = parseIpv4(sender);
@@ -162,14 +162,14 @@ function sentBy(senders: readonly string[]): readonly Instruction[] {
   const isIpv6 = senders.some((sender) => parseIpv4(sender) === null);
   return [
     [LOAD_WORD, 0, 0, IN_IP_HEADER + (isIpv6 ? SOURCE_IPV6 : SOURCE)],
-    ...known.map((last, at): Instruction => [
+    ...known.map((last, at): BpfInstruction => [
       JUMP_IF_EQUAL,
       known.length - at,
       0,
       new DataView(last.buffer).getUint32(0),
     ]),
-    LEAVE,
-    TAKE,
+    DROP_PACKET,
+    ACCEPT_PACKET,
   ];
 }
 
@@ -179,7 +179,7 @@ type SocketOption = readonly [level: number, option: number, value: Bytes];
  * The options that join an IPv4 group (ip(7)). They exclude this host's own datagrams and the
  * groups that other programs have joined.
  */
-function ipv4Group(group: number, ttl: number, at: Interface): readonly SocketOption[] {
+function ipv4Group(group: number, ttl: number, at: NetworkInterface): readonly SocketOption[] {
   // struct ip_mreqn
   const membership = new Uint8Array(12);
   membership.set(ipv4Bytes(group));
@@ -196,7 +196,7 @@ function ipv4Group(group: number, ttl: number, at: Interface): readonly SocketOp
 }
 
 /** The options that join an IPv6 group (ipv6(7)). */
-function ipv6Group(group: string, ttl: number, at: Interface): readonly SocketOption[] {
+function ipv6Group(group: string, ttl: number, at: NetworkInterface): readonly SocketOption[] {
   // struct ipv6_mreq
   const membership = new Uint8Array(20);
   membership.set(parseIpv6(group) ?? []);

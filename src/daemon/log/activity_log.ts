@@ -5,24 +5,24 @@
 import * as v from "valibot";
 import type { Millis } from "../../model/mod.ts";
 import type { Snapshot } from "../../engine/node/mod.ts";
-import { ACTIVITY, type Activity, withLook } from "../../views/status/mod.ts";
+import { ACTIVITY, type ActivityHistory, recordActivity } from "../../views/status/mod.ts";
 import { replaceSync, writeDurably } from "../../host/file/durable_file.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 import { wallNow } from "../../host/system/clock.ts";
 
-const LOOKS_EVERY: Millis = 10_000;
+const SAMPLE_INTERVAL: Millis = 10_000;
 /** A longer gap between two samples means that hb was not running or the host was suspended. */
-const PATIENCE: Millis = 35_000;
+const MAX_SAMPLE_GAP: Millis = 35_000;
 /** A crash loses at most this much of the record. That period then counts as unknown. */
-const SAVES_EVERY: Millis = 300_000;
+const SAVE_INTERVAL: Millis = 300_000;
 
 /** The size limit of the file. */
-const LARGEST = 16;
+const MAX_MIB = 16;
 
 const NAME = "activity.json";
 
 export class ActivityLog {
-  #activity: Activity;
+  #activity: ActivityHistory;
   #savedAt = wallNow();
 
   constructor(private readonly directory: string) {
@@ -30,20 +30,20 @@ export class ActivityLog {
     globalThis.addEventListener("unload", () => this.#saveLast());
   }
 
-  list(): Activity {
+  list(): ActivityHistory {
     return this.#activity;
   }
 
   /** Samples the snapshot periodically until the process exits. */
   follow(snapshot: () => Snapshot): void {
-    setInterval(() => this.#look(snapshot), LOOKS_EVERY);
+    setInterval(() => this.#sample(snapshot), SAMPLE_INTERVAL);
   }
 
   /** This is async, so that a bug in it is logged as a rejection and does not end the daemon. */
-  async #look(snapshot: () => Snapshot): Promise<void> {
+  async #sample(snapshot: () => Snapshot): Promise<void> {
     const now = wallNow();
-    this.#activity = withLook(this.#activity, snapshot(), now, PATIENCE);
-    if (Math.abs(now - this.#savedAt) < SAVES_EVERY) return;
+    this.#activity = recordActivity(this.#activity, snapshot(), now, MAX_SAMPLE_GAP);
+    if (Math.abs(now - this.#savedAt) < SAVE_INTERVAL) return;
     this.#savedAt = now;
     // A failure is ignored. Nothing depends on this file, and a failed state write is already
     // reported.
@@ -60,8 +60,8 @@ export class ActivityLog {
 }
 
 /** Returns an empty record if the file is missing or invalid. */
-function read(path: string): Activity {
-  const text = readTextSync(path, LARGEST);
+function read(path: string): ActivityHistory {
+  const text = readTextSync(path, MAX_MIB);
   try {
     const found = v.safeParse(ACTIVITY, text.ok ? JSON.parse(text.value) : []);
     return found.success ? found.output : [];

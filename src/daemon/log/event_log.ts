@@ -20,10 +20,10 @@ import { appendTo } from "./line_file.ts";
 import type { LineWriter } from "./line_writer.ts";
 
 /** The number of events that are kept in memory. */
-const KEPT = 500;
+const MAX_EVENTS_IN_MEMORY = 500;
 
 /** The file is rotated at this size, which holds roughly ten thousand events. */
-const LARGEST = 4 * 1024 * 1024;
+const MAX_FILE_BYTES = 4 * 1024 * 1024;
 
 /** The maximum bytes that `tail` returns: about 2,000 events. More would delay the engine. */
 const MAX_TAIL = 512 * 1024;
@@ -59,13 +59,13 @@ export class EventLog {
    */
   add(event: Event, wall: WallTime, units?: readonly string[]): ReturnType<typeof describe> {
     this.#events.push({ wall, event });
-    if (this.#events.length > KEPT) this.#events.shift();
-    const said = describe(event);
+    if (this.#events.length > MAX_EVENTS_IN_MEMORY) this.#events.shift();
+    const description = describe(event);
     const { self: node } = this;
-    if (said.level !== "debug") {
-      this.#write(JSON.stringify({ at: wall, node, ...said, event, units }));
+    if (description.level !== "debug") {
+      this.#write(JSON.stringify({ at: wall, node, ...description, event, units }));
     }
-    return said;
+    return description;
   }
 
   /** Resolves when no write is in progress. */
@@ -87,8 +87,8 @@ export class EventLog {
 
   #write(line: string): void {
     this.#lines.push(line);
-    if (this.#lines.length > KEPT) this.#lines.shift();
-    if (this.#size > LARGEST) {
+    if (this.#lines.length > MAX_EVENTS_IN_MEMORY) this.#lines.shift();
+    if (this.#size > MAX_FILE_BYTES) {
       // The rename runs in the background, because a busy disk may be slow. If it fails, the file
       // keeps growing.
       this.#file.reopen(() => Deno.rename(this.#path, `${this.#path}.old`));

@@ -6,7 +6,7 @@ const NEWLINE = 0x0a;
 /** The whole lines within the last `bytes` of the file and its predecessor. */
 export async function readTail(path: string, bytes: number): Promise<HistoryTail> {
   let lines: readonly string[] = [];
-  let room = bytes;
+  let remaining = bytes;
   for (const file of [path, `${path}.old`]) {
     let content: Uint8Array;
     try {
@@ -15,20 +15,20 @@ export async function readTail(path: string, bytes: number): Promise<HistoryTail
       if (error instanceof Deno.errors.NotFound) continue;
       return { lines, truncated: true };
     }
-    const truncated = content.length > room;
+    const truncated = content.length > remaining;
     const start = truncated
-      ? content.indexOf(NEWLINE, content.length - room - 1) + 1 || content.length
+      ? content.indexOf(NEWLINE, content.length - remaining - 1) + 1 || content.length
       : 0;
     lines = [...new TextDecoder().decode(content.subarray(start)).split("\n"), ...lines];
     if (truncated) return { lines, truncated };
-    room -= content.length;
+    remaining -= content.length;
   }
   return { lines, truncated: false };
 }
 
 /** Drops the oldest lines until the others fit into `bytes`. */
 export function limitTail({ lines, truncated }: HistoryTail, bytes: number): HistoryTail {
-  let room = bytes;
-  const dropped = lines.findLastIndex((line) => (room -= line.length + 1) < 0) + 1;
+  let remaining = bytes;
+  const dropped = lines.findLastIndex((line) => (remaining -= line.length + 1) < 0) + 1;
   return { lines: lines.slice(dropped), truncated: truncated || dropped > 0 };
 }

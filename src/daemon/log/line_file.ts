@@ -1,5 +1,5 @@
 /** Opens append-only log files. */
-import { made } from "../../host/file/new_file.ts";
+import { createFileIfMissing } from "../../host/file/new_file.ts";
 import { LineWriter } from "./line_writer.ts";
 
 /** Readable by the administrators' group only: agents may print secrets. */
@@ -14,7 +14,7 @@ export function appendTo(path: string, what: string, warn: (text: string) => voi
   return new LineWriter({
     async open() {
       // Deno opens on this thread, and O_CREAT blocks on a frozen file system.
-      const exists = await made(path, FILE_MODE);
+      const exists = await createFileIfMissing(path, FILE_MODE);
       return await Deno.open(path, { ...options, create: !exists });
     },
     writeNow(bytes) {

@@ -4,14 +4,14 @@
  */
 import { writeAll } from "../../host/file/durable_file.ts";
 
-export interface Destination {
+export interface LineDestination {
   write(bytes: Uint8Array): Promise<number>;
   close(): void;
 }
 
 export interface LineTarget {
   /** Called at the first line, and again after an error or `reopen`. */
-  open(): Promise<Destination>;
+  open(): Promise<LineDestination>;
   /** Writes the last lines synchronously before the process exits. May throw. */
   writeNow(bytes: Uint8Array): void;
   /** Called once when lines start being dropped, and with null when writing works again. */
@@ -29,12 +29,12 @@ export const LAST_WRITE_MS = 250;
 const MAX_WAITING = 10_000;
 
 export class LineWriter {
-  #destination: Destination | null = null;
+  #destination: LineDestination | null = null;
   #waiting: string[] = [];
   /** Null if no line is queued or being written. */
   #draining: Promise<void> | null = null;
   /** True while the other thread may be writing. */
-  #isUnderWay = false;
+  #isWriting = false;
   #isStale = false;
   #beforeOpening: (() => Promise<unknown>) | null = null;
   #problem: string | null = null;
@@ -71,7 +71,7 @@ export class LineWriter {
   /** Writes all waiting lines on this thread. It may block, so call it only when the process exits. */
   flushAtExit(): void {
     const bytes = this.#take();
-    if (this.#isUnderWay) standStill(LAST_WRITE_MS);
+    if (this.#isWriting) sleepSync(LAST_WRITE_MS);
     if (bytes.length === 0) return;
     try {
       this.target.writeNow(bytes);
@@ -88,21 +88,21 @@ export class LineWriter {
       const bytes = this.#take();
       if (destination === null) continue;
       try {
-        this.#isUnderWay = true;
+        this.#isWriting = true;
         await writeAll(destination, bytes);
         this.#emit(null);
       } catch (error) {
         this.#close();
         this.#emit(reasonOf(error));
       } finally {
-        this.#isUnderWay = false;
+        this.#isWriting = false;
       }
     }
     this.#draining = null;
   }
 
   /** Returns null, and reports the problem, if the destination cannot be opened. */
-  async #open(): Promise<Destination | null> {
+  async #open(): Promise<LineDestination | null> {
     try {
       if (this.#isStale) {
         this.#close();
@@ -128,13 +128,13 @@ export class LineWriter {
   }
 
   #emit(problem: string | null): void {
-    const isNews = (problem === null) !== (this.#problem === null);
+    const hasChanged = (problem === null) !== (this.#problem === null);
     this.#problem = problem;
-    if (isNews) this.target.onProblem(problem);
+    if (hasChanged) this.target.onProblem(problem);
   }
 }
 
-function standStill(millis: number): void {
+function sleepSync(millis: number): void {
   Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, millis);
 }
 

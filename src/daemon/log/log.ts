@@ -28,11 +28,11 @@ export interface Logger {
 
 /** Only one logger may be open at a time, so close the previous one first. */
 export function openLogger(config: LogConfig, node: NodeName): Logger {
-  const say = sayOn(STANDARD_ERROR, node);
-  const warn = (text: string) => say(wallNow(), "warning", text);
+  const writeLine = consoleWriter(STANDARD_ERROR, node);
+  const warn = (text: string) => writeLine(wallNow(), "warning", text);
   const file = config.file === undefined ? null : appendTo(config.file, "log", warn);
-  const sinks: Record<string, Sink> = { console: toSink(say) };
-  if (file !== null) sinks.file = toSink(inFullOn(file, node));
+  const sinks: Record<string, Sink> = { console: toSink(writeLine) };
+  if (file !== null) sinks.file = toSink(timestampedWriter(file, node));
   if (config.facility !== undefined) sinks.syslog = toSink(toSyslog(config.facility, warn));
   configureSync({
     reset: true,
@@ -65,24 +65,24 @@ globalThis.addEventListener("unload", () => {
   for (const writer of [...openFiles, STANDARD_ERROR]) writer.flushAtExit();
 });
 
-type Say = (wall: WallTime, level: LogLevel, text: string) => void;
+type WriteLine = (wall: WallTime, level: LogLevel, text: string) => void;
 
 /**
  * Uses the raw message and bypasses logtape's placeholders, because a message may contain braces.
  */
-function toSink(say: Say): Sink {
+function toSink(writeLine: WriteLine): Sink {
   return ({ timestamp, level, rawMessage }: LogRecord) => {
     const text = typeof rawMessage === "string" ? rawMessage : rawMessage.join("");
-    say(timestamp, level === "trace" ? "debug" : level === "fatal" ? "error" : level, text);
+    writeLine(timestamp, level === "trace" ? "debug" : level === "fatal" ? "error" : level, text);
   };
 }
 
-const inFullOn = (writer: LineWriter, node: NodeName): Say => (wall, level, text) =>
+const timestampedWriter = (writer: LineWriter, node: NodeName): WriteLine => (wall, level, text) =>
   writer.write(formatLogLine(wall, node, level, text));
 
 /** The journal stamps lines itself and reads `<4>` as their priority (sd-daemon(3)). */
-function sayOn(console: LineWriter, node: NodeName): Say {
-  if (!isJournal()) return inFullOn(console, node);
+function consoleWriter(console: LineWriter, node: NodeName): WriteLine {
+  if (!isJournal()) return timestampedWriter(console, node);
   return (_, level, text) => console.write(`<${SEVERITIES[level]}>${oneLine(text)}`);
 }
 
@@ -116,7 +116,7 @@ const STANDARD_ERROR = new LineWriter({
   onProblem: () => {},
 });
 
-function toSyslog(facility: string, warn: (text: string) => void): Say {
+function toSyslog(facility: string, warn: (text: string) => void): WriteLine {
   let isLosing = false;
   return (wall, level, text) => {
     const why = sendToSyslog(facility, wall, level, text);

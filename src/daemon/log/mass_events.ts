@@ -3,7 +3,7 @@ import type { Event, Millis } from "../../model/mod.ts";
 import type { LogLevel } from "./line.ts";
 
 /** Lines with the same topic differ mainly in their resource. */
-export interface Subject {
+export interface LogSubject {
   readonly topic: string;
   readonly resource: string;
 }
@@ -26,7 +26,7 @@ export class MassEventLog {
   constructor(private readonly write: (level: LogLevel, text: string) => void) {}
 
   /** A line that the summary replaces is still written at debug level. */
-  log(level: LogLevel, text: string, subject: Subject | null): void {
+  log(level: LogLevel, text: string, subject: LogSubject | null): void {
     if (subject === null || level === "debug") return this.write(level, text);
     const { topic, resource } = subject;
     const { logged, omitted } = this.#bursts.get(topic) ?? this.#begin(topic, level);
@@ -58,7 +58,7 @@ export class MassEventLog {
 }
 
 /** Returns null for an event that always has its own line, such as a failed operation. */
-export function subjectOf(event: Event): Subject | null {
+export function logSubjectOf(event: Event): LogSubject | null {
   switch (event.kind) {
     case "action":
       return { topic: `Scheduled ${event.action} on ${event.node}`, resource: event.resource };

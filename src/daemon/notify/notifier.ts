@@ -6,14 +6,14 @@
  */
 import {
   type ClusterConfig,
+  type ConfigPart,
+  configPartsByName,
   type Event,
   type Millis,
   type NodeName,
   NOTIFY_STATES,
   type NotifyScript,
   type NotifyState,
-  type Part,
-  partsOf,
 } from "../../model/mod.ts";
 import {
   notifyObserver,
@@ -23,7 +23,7 @@ import {
 } from "../../engine/node/mod.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 import { wallNow } from "../../host/system/clock.ts";
-import { type Log, ScriptQueue } from "./script_queue.ts";
+import { type NotifyLog, ScriptQueue } from "./script_queue.ts";
 
 /** The states are also polled, because node attributes change without an event. */
 const POLL_INTERVAL: Millis = 1000;
@@ -37,7 +37,7 @@ export class Notifier {
   /** Unmanaged active resources. A STOP script would disrupt a service that outlives the daemon. */
   readonly #leftRunning = new Set<string>();
   #scripts: ReadonlyMap<string, readonly NotifyScript[]> = new Map();
-  #parts: ReadonlyMap<string, Part> = new Map();
+  #parts: ReadonlyMap<string, ConfigPart> = new Map();
   #locations: ClusterConfig["locations"] = [];
   #poll: ReturnType<typeof setInterval> | undefined;
   #pending: ReturnType<typeof setTimeout> | undefined;
@@ -46,7 +46,7 @@ export class Notifier {
     private readonly self: NodeName,
     private readonly stateFile: string,
     private readonly snapshot: () => Snapshot,
-    private readonly log: Log,
+    private readonly log: NotifyLog,
   ) {
     this.#queue = new ScriptQueue(log, () => this.#save());
     const saved = readTextSync(stateFile);
@@ -68,7 +68,7 @@ export class Notifier {
     }
     clearInterval(this.#poll);
     if (local.length === 0) return;
-    this.#parts = partsOf(config);
+    this.#parts = configPartsByName(config);
     this.#locations = config.locations;
     this.#poll = setInterval(() => this.refresh(), POLL_INTERVAL);
   }
@@ -77,7 +77,7 @@ export class Notifier {
     // A fast first start can finish before any snapshot has shown the resource as stopped.
     const isStart = event.kind === "operation" && event.action === "start";
     const part = isStart ? this.#parts.get(event.resource) : undefined;
-    for (const { name } of part === undefined ? [] : [part, ...part.around]) {
+    for (const { name } of part === undefined ? [] : [part, ...part.parents]) {
       if (this.#scripts.has(name) && !this.#states.has(name)) this.#states.set(name, "INIT");
     }
     this.refresh();

@@ -2,11 +2,11 @@
 import { type Millis, type NotifyScript, type NotifyState, secretsAmong } from "../../model/mod.ts";
 import { within } from "../../host/system/time_limit.ts";
 import { EXEC_AS_USER } from "../../host/process/as_user.ts";
-import { newMark } from "../../host/process/kill.ts";
-import { describeFailure, runProgram, untilBegun } from "../../host/process/program.ts";
+import { newRunMark } from "../../host/process/kill.ts";
+import { describeFailure, retryTransientSpawn, runProgram } from "../../host/process/program.ts";
 import { COMMAND_ENV } from "../../host/facts/host.ts";
 
-export type Log = (level: "info" | "warning", text: string) => void;
+export type NotifyLog = (level: "info" | "warning", text: string) => void;
 
 interface Call {
   readonly script: NotifyScript;
@@ -26,7 +26,7 @@ export class ScriptQueue {
   #isClosing = false;
 
   /** @param onIdle called whenever the last queued script has finished. */
-  constructor(private readonly log: Log, private readonly onIdle: () => void) {}
+  constructor(private readonly log: NotifyLog, private readonly onIdle: () => void) {}
 
   has(resource: string): boolean {
     return this.#queued.has(resource);
@@ -89,7 +89,7 @@ async function runScript({ script, command }: Call): Promise<string | null> {
   };
   const secrets = secretsAmong({ words: command.join(" ") });
   // A timeout must not kill a daemon that the script has started.
-  const options = { timeout, secrets, sparedMark: newMark() };
-  const outcome = await untilBegun(() => runProgram(invocation, options), timeout);
+  const options = { timeout, secrets, sparedMark: newRunMark() };
+  const outcome = await retryTransientSpawn(() => runProgram(invocation, options), timeout);
   return describeFailure(outcome, `killed after ${timeout / 1000} s`);
 }

@@ -12,21 +12,21 @@ import {
   AF_INET6,
   cString,
   libc,
-  type Refusal,
   SOCK_DGRAM,
   SOCK_RAW,
+  type SystemError,
 } from "../../host/system/libc.ts";
-import { openSocket, sendOn, takeArrived } from "../../host/net/socket.ts";
+import { openSocket, readQueuedDatagrams, sendOn } from "../../host/net/socket.ts";
 import {
+  ACCEPT_PACKET,
   attachFilter,
-  type Instruction,
+  type BpfInstruction,
+  DROP_PACKET,
   JUMP_IF_EQUAL,
-  LEAVE,
   LOAD_BYTE,
   LOAD_BYTE_AT_X,
   LOAD_HALF,
   LOAD_HALF_AT_X,
-  TAKE,
   X_IS_IPV4_HEADER_LENGTH,
 } from "../../host/net/socket_filter.ts";
 import { ipv4SocketAddress, ipv6SocketAddress, type SocketAddress } from "../../host/net/ip.ts";
@@ -52,7 +52,7 @@ export class IcmpSocket {
   }
 
   /** `identifier`: 16 bits that no other ping of this host is likely to have. */
-  static open(version: IpVersion, identifier: number): Result<IcmpSocket, Refusal> {
+  static open(version: IpVersion, identifier: number): Result<IcmpSocket, SystemError> {
     const raw = openSocket(FAMILY[version], SOCK_RAW, PROTOCOL[version]);
     if (!raw.ok) {
       const ping = openSocket(FAMILY[version], SOCK_DGRAM, PROTOCOL[version]);
@@ -65,13 +65,13 @@ export class IcmpSocket {
   }
 
   /** Sends an echo request. Returns null on success. */
-  send(echo: Echo, to: SocketAddress): Refusal | null {
+  send(echo: Echo, to: SocketAddress): SystemError | null {
     return sendOn(this.fd, echoRequest(this.version, this.identifier, echo), to);
   }
 
   /** Returns the replies that have arrived since the last call. */
   receive(): readonly Echo[] {
-    return takeArrived(this.fd, REPLY).flatMap((bytes) => {
+    return readQueuedDatagrams(this.fd, REPLY).flatMap((bytes) => {
       const begin = this.#hasHeader ? 4 * ((bytes[0] ?? 0) & 15) : 0;
       return readEchoReply(this.version, bytes.subarray(begin)) ?? [];
     });
@@ -86,8 +86,8 @@ export class IcmpSocket {
  * Builds a BPF program that accepts the echo replies with this identifier. On a raw socket it sees
  * the IPv4 header, but not the IPv6 header.
  */
-function repliesTo(version: IpVersion, identifier: number): readonly Instruction[] {
-  const [first, byte, half]: [Instruction[], number, number] = version === 4
+function repliesTo(version: IpVersion, identifier: number): readonly BpfInstruction[] {
+  const [first, byte, half]: [BpfInstruction[], number, number] = version === 4
     ? [[[X_IS_IPV4_HEADER_LENGTH, 0, 0, 0]], LOAD_BYTE_AT_X, LOAD_HALF_AT_X]
     : [[], LOAD_BYTE, LOAD_HALF];
   return [
@@ -96,8 +96,8 @@ function repliesTo(version: IpVersion, identifier: number): readonly Instruction
     [JUMP_IF_EQUAL, 0, 3, ECHO_REPLY[version]],
     [half, 0, 0, 4],
     [JUMP_IF_EQUAL, 0, 1, identifier],
-    TAKE,
-    LEAVE,
+    ACCEPT_PACKET,
+    DROP_PACKET,
   ];
 }
 

@@ -14,7 +14,7 @@ import {
 import { bootNow } from "../../host/system/clock.ts";
 import type { IpVersion } from "./icmp_echo.ts";
 import { IcmpSocket, pingAddress } from "./icmp_socket.ts";
-import type { Bytes, Refusal } from "../../host/system/libc.ts";
+import type { Bytes, SystemError } from "../../host/system/libc.ts";
 
 export interface PingEvents {
   /** Called when one of the ping node's addresses has replied. */
@@ -24,12 +24,12 @@ export interface PingEvents {
 }
 
 /** The delay before replies are read. A reply on a local network is faster. */
-const LOOK_AFTER: Millis = 50;
+const REPLY_DELAY: Millis = 50;
 
 type Target = Omit<PingConfig, "deadping">;
 
 /** An echo request that awaits its reply. */
-interface Asked {
+interface PendingEcho {
   readonly config: Target;
   readonly at: Instant;
 }
@@ -41,9 +41,9 @@ export class Pings {
   readonly #identifier = crypto.getRandomValues(new Uint16Array(1))[0] ?? 0;
   readonly #sockets = new Map<IpVersion, IcmpSocket>();
   /** Pending requests, by sequence number. */
-  readonly #asked = new Map<number, Asked>();
+  readonly #pending = new Map<number, PendingEcho>();
   #timers: ReturnType<typeof setInterval>[] = [];
-  #look: ReturnType<typeof setTimeout> | undefined;
+  #replyTimer: ReturnType<typeof setTimeout> | undefined;
   #configs: readonly PingConfig[] = [];
   #sequence = 0;
   /** The last reported problem for each address. */
@@ -72,13 +72,13 @@ export class Pings {
 
   close(): void {
     for (const timer of this.#timers) clearInterval(timer);
-    clearTimeout(this.#look);
+    clearTimeout(this.#replyTimer);
     for (const socket of this.#sockets.values()) socket.close();
     this.#timers = [];
     this.#configs = [];
-    this.#look = undefined;
+    this.#replyTimer = undefined;
     this.#sockets.clear();
-    this.#asked.clear();
+    this.#pending.clear();
     this.#problems.clear();
   }
 
@@ -87,10 +87,10 @@ export class Pings {
     this.#readReplies();
     this.#forget();
     for (const address of config.addresses) this.#note(address, this.#send(config, address));
-    this.#look ??= setTimeout(() => {
-      this.#look = undefined;
+    this.#replyTimer ??= setTimeout(() => {
+      this.#replyTimer = undefined;
       this.#readReplies();
-    }, Math.min(LOOK_AFTER, config.interval / 2));
+    }, Math.min(REPLY_DELAY, config.interval / 2));
   }
 
   /** Sends one echo request. Returns null on success, or the error. */
@@ -104,11 +104,11 @@ export class Pings {
     const sequence = this.#sequence++ % SEQUENCES;
     const refusal = socket.send({ sequence, token: this.#token }, address.to);
     if (refusal !== null) return refusal.text;
-    this.#asked.set(sequence, { config, at: bootNow() });
+    this.#pending.set(sequence, { config, at: bootNow() });
     return null;
   }
 
-  #open(version: IpVersion): IcmpSocket | Refusal {
+  #open(version: IpVersion): IcmpSocket | SystemError {
     const known = this.#sockets.get(version);
     if (known !== undefined) return known;
     const opened = IcmpSocket.open(version, this.#identifier);
@@ -121,17 +121,17 @@ export class Pings {
     const answered = new Set<PingName>();
     const replies = [...this.#sockets.values()].flatMap((socket) => socket.receive());
     for (const { sequence, token } of replies) {
-      const asked = this.#asked.get(sequence);
+      const asked = this.#pending.get(sequence);
       if (asked === undefined || String(token) !== String(this.#token)) continue;
-      this.#asked.delete(sequence);
+      this.#pending.delete(sequence);
       if (isFresh(asked)) answered.add(asked.config.name);
     }
     for (const ping of answered) this.events.onAnswer(ping);
   }
 
   #forget(): void {
-    for (const [sequence, asked] of this.#asked) {
-      if (!isFresh(asked)) this.#asked.delete(sequence);
+    for (const [sequence, asked] of this.#pending) {
+      if (!isFresh(asked)) this.#pending.delete(sequence);
     }
   }
 
@@ -150,4 +150,5 @@ export class Pings {
  * A reply to an old request is ignored. If this process was paused or the path is that slow, the
  * reply does not prove that the ping node is reachable now.
  */
-const isFresh = ({ config, at }: Asked): boolean => since(at, bootNow()) <= 2 * config.interval;
+const isFresh = ({ config, at }: PendingEcho): boolean =>
+  since(at, bootNow()) <= 2 * config.interval;

@@ -2,8 +2,14 @@
 import { isLinkLocalIpv6 } from "../../config/mod.ts";
 import { type NodeName, pingName, type ResourceConfig } from "../../model/mod.ts";
 import { ADDRESS_PING_INTERVAL } from "../../engine/node/mod.ts";
-import { type Interfaces, readInterfaces } from "../../host/net/interfaces.ts";
-import { findPlace, heldOn, nameOf, readVipParams, type VipParams } from "../vip/params.ts";
+import { type NetworkInterfaces, readInterfaces } from "../../host/net/interfaces.ts";
+import {
+  addressEntriesOn,
+  findVipInterface,
+  formatVipAddress,
+  readVipParams,
+  type VipParams,
+} from "../vip/params.ts";
 import { Pings } from "./pings.ts";
 
 /**
@@ -36,7 +42,9 @@ export class VirtualIpPings {
     const vips = resources.flatMap(({ params }) => {
       const read = readVipParams(params, this.self);
       return read.ok ? read.value : [];
-    }).filter(({ address }) => places.every((place) => heldOn(place, address).length === 0));
+    }).filter(({ address }) =>
+      places.every((place) => addressEntriesOn(place, address).length === 0)
+    );
     for (const vip of vips.slice(0, MAX_ADDRESSES)) {
       const address = targetOf(vip, interfaces.value);
       this.#pings.ask({
@@ -57,8 +65,8 @@ export class VirtualIpPings {
 }
 
 /** A link-local IPv6 address needs its interface. */
-function targetOf(vip: VipParams, interfaces: Interfaces): string {
-  const name = nameOf(vip);
-  const zone = isLinkLocalIpv6(name) ? findPlace(vip, interfaces)?.name : undefined;
+function targetOf(vip: VipParams, interfaces: NetworkInterfaces): string {
+  const name = formatVipAddress(vip);
+  const zone = isLinkLocalIpv6(name) ? findVipInterface(vip, interfaces)?.name : undefined;
   return zone === undefined ? name : `${name}%${zone}`;
 }

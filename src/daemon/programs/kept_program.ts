@@ -11,16 +11,16 @@ import {
   type Instant,
   type Millis,
   redact,
-  type RunConfig,
   secretsAmong,
   since,
+  type SupervisedProgramConfig,
 } from "../../model/mod.ts";
 import type { ProgramView } from "../../views/status/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import { within } from "../../host/system/time_limit.ts";
 import { type Child, startChild } from "../../host/process/child.ts";
 import { execProblem } from "../../host/process/exec_problem.ts";
-import { killEscaped, killGroup, MARK } from "../../host/process/kill.ts";
+import { killGroup, killMarkedProcesses, RUN_MARK_VARIABLE } from "../../host/process/kill.ts";
 import { EXEC_AS_USER, NO_USER } from "../../host/process/as_user.ts";
 import { runTool } from "../../host/process/run_tool.ts";
 import { startTimeOf } from "../../host/process/start_time.ts";
@@ -32,15 +32,16 @@ const STEADY_AFTER: Millis = 60_000;
 const MAX_PAUSE: Millis = 300_000;
 
 /** Returns the restart delay after this many consecutive exits: 1 s, 2 s, 4 s … 5 min. */
-export const pauseAfter = (ends: number): Millis => Math.min(1000 * 2 ** (ends - 1), MAX_PAUSE);
+export const restartDelayAfter = (ends: number): Millis =>
+  Math.min(1000 * 2 ** (ends - 1), MAX_PAUSE);
 
 /** The grace period between SIGTERM and SIGKILL. */
 const ENDS_WITHIN: Millis = 5000;
-const LOOK_EVERY: Millis = 50;
+const POLL_INTERVAL: Millis = 50;
 const READ_EVERY: Millis = 250;
 
 /** The exit status with which a program asks not to be restarted. Source: ha.cf(5), respawn. */
-const NOT_WANTED = 100;
+const NO_RESPAWN_STATUS = 100;
 
 /**
  * Runs the program as its user, with all of that user's groups, and without the daemon's protection
@@ -52,7 +53,7 @@ read -r score </proc/self/oom_score_adj
 case $score in -*) echo 0 >/proc/self/oom_score_adj ;; esac
 ${EXEC_AS_USER}`;
 
-export type Say = (level: "info" | "warning", text: string) => void;
+export type ProgramLog = (level: "info" | "warning", text: string) => void;
 
 export class SupervisedProgram {
   readonly #end = new AbortController();
@@ -68,10 +69,10 @@ export class SupervisedProgram {
    * @param free resolves when any previous program of this name has exited.
    */
   constructor(
-    readonly config: RunConfig,
+    readonly config: SupervisedProgramConfig,
     private readonly note: string,
     free: Promise<void>,
-    private readonly say: Say,
+    private readonly log: ProgramLog,
   ) {
     this.#secrets = secretsAmong({ words: config.command.join(" ") });
     this.#over = free.then(() => this.#keepRunning());
@@ -101,13 +102,13 @@ export class SupervisedProgram {
       this.#state = why.isFinal ? "over" : "waits";
       const { name } = this.config;
       if (why.isFinal) {
-        return this.say(
+        return this.log(
           "info",
           `[[run]] program ${name} exited and will not be restarted: ${why.text}`,
         );
       }
-      const pause = pauseAfter(this.#ends);
-      this.say(
+      const pause = restartDelayAfter(this.#ends);
+      this.log(
         "warning",
         `[[run]] program ${name} exited: ${why.text}; restarting in ${pause / 1000} s`,
       );
@@ -118,17 +119,17 @@ export class SupervisedProgram {
   async #runOnce(): Promise<Ending> {
     const { command, user } = this.config;
     const output = new LinePipe();
-    const tell = (isLast = false) => {
+    const logOutput = (isLast = false) => {
       for (const line of output.read(isLast)) {
-        this.say("info", `${this.config.name}: ${redact(line, this.#secrets)}`);
+        this.log("info", `${this.config.name}: ${redact(line, this.#secrets)}`);
       }
     };
-    const reading = setInterval(tell, READ_EVERY);
+    const reading = setInterval(logOutput, READ_EVERY);
     try {
       const child = await startChild({
         script: AS_USER,
         operands: ["sh", ...command],
-        env: { ...COMMAND_ENV, USER: user, LOGNAME: user, [MARK]: this.note },
+        env: { ...COMMAND_ENV, USER: user, LOGNAME: user, [RUN_MARK_VARIABLE]: this.note },
         stdin: "/dev/null",
         stdout: output.path,
         stderr: output.path,
@@ -138,7 +139,7 @@ export class SupervisedProgram {
       this.#since = bootNow();
       this.#state = "runs";
       const status = await this.#ending(child.value);
-      tell(true);
+      logOutput(true);
       return await explain(status, this.config, COMMAND_ENV.PATH);
     } finally {
       clearInterval(reading);
@@ -159,7 +160,7 @@ export class SupervisedProgram {
     }
     signal.removeEventListener("abort", stop);
     killGroup(pid);
-    await killEscaped(this.note);
+    await killMarkedProcesses(this.note);
     const status = await ended;
     removeNote(this.note);
     return status;
@@ -174,11 +175,11 @@ interface Ending {
 
 async function explain(
   status: number,
-  { command: [program = ""], user }: RunConfig,
+  { command: [program = ""], user }: SupervisedProgramConfig,
   path: string,
 ): Promise<Ending> {
   const text = `exit status ${status}`;
-  if (status === NOT_WANTED) return { text, isFinal: true };
+  if (status === NO_RESPAWN_STATUS) return { text, isFinal: true };
   if (status === NO_USER && (await runTool(["id", "--", user])).status !== 0) {
     return { text: `user ${user} does not exist`, isFinal: false };
   }
@@ -207,14 +208,14 @@ function removeNote(path: string): void {
 }
 
 /** Terminates a program that an earlier daemon left running. */
-export async function endLeftover(note: string): Promise<void> {
+export async function killLeftoverProgram(note: string): Promise<void> {
   const [pid = "", startedAt] = (await Deno.readTextFile(note).catch(() => "")).split(" ");
   const runs = () => pid !== "" && startTimeOf(Number(pid)) === startedAt;
   if (runs()) killGroup(Number(pid), "SIGTERM");
   for (const begun = bootNow(); runs() && since(begun, bootNow()) < ENDS_WITHIN;) {
-    await new Promise((resolve) => setTimeout(resolve, LOOK_EVERY));
+    await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL));
   }
   if (runs()) killGroup(Number(pid));
-  await killEscaped(note);
+  await killMarkedProcesses(note);
   removeNote(note);
 }

@@ -23,7 +23,7 @@ export class LinePipe {
   readonly #ends: readonly [read: number, write: number] | null;
   readonly #decoder = new TextDecoder();
   /** The incomplete last line. */
-  #begun = "";
+  #partialLine = "";
 
   constructor() {
     const ends = new Int32Array(2);
@@ -37,13 +37,13 @@ export class LinePipe {
    * last lines instead of the first.
    */
   read(isLast = false): readonly string[] {
-    const lines = (this.#begun + this.#take(isLast)).split("\n").flatMap(inParts);
-    this.#begun = isLast ? "" : lines.pop() ?? "";
-    const said = lines.filter((line) => line.trim() !== "");
-    const left = said.length - MAX_LINES;
-    if (left <= 0) return said;
+    const lines = (this.#partialLine + this.#take(isLast)).split("\n").flatMap(inParts);
+    this.#partialLine = isLast ? "" : lines.pop() ?? "";
+    const nonEmpty = lines.filter((line) => line.trim() !== "");
+    const left = nonEmpty.length - MAX_LINES;
+    if (left <= 0) return nonEmpty;
     const note = `… ${left} more lines`;
-    return isLast ? [note, ...said.slice(-MAX_LINES)] : [...said.slice(0, MAX_LINES), note];
+    return isLast ? [note, ...nonEmpty.slice(-MAX_LINES)] : [...nonEmpty.slice(0, MAX_LINES), note];
   }
 
   #take(all: boolean): string {

@@ -8,13 +8,13 @@
  */
 import * as v from "valibot";
 import { ok, refuse, type Result } from "../../base/mod.ts";
-import { type Read, REVISION, type Revision } from "../../model/mod.ts";
+import { type Infer, REVISION, type Revision } from "../../model/mod.ts";
 import type { HistoryEntry, HistoryListing, HistorySource } from "../../views/status/mod.ts";
 import { writeDurably } from "../../host/file/durable_file.ts";
-import { namesIn, NO_SUCH_FILE, readText } from "../../host/file/text_file.ts";
+import { listDirectoryNames, NO_SUCH_FILE, readText } from "../../host/file/text_file.ts";
 
 const STORED = v.object({ format: v.literal(1), revision: REVISION, text: v.string() });
-type Stored = Read<typeof STORED>;
+type Stored = Infer<typeof STORED>;
 
 const MAX_MIB = 16;
 
@@ -119,7 +119,7 @@ export class ConfigHistory implements HistorySource {
 
   /** Returns the IDs of the saved revisions, oldest first. */
   async #savedIds(): Promise<Result<readonly number[], string>> {
-    const names = await namesIn(this.#directory);
+    const names = await listDirectoryNames(this.#directory);
     if (!names.ok) {
       return names.problem === NO_SUCH_FILE
         ? ok([])

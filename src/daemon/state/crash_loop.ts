@@ -7,7 +7,7 @@
  * its start exponentially and logs the reason.
  */
 import * as v from "valibot";
-import { type Instant, type Millis, type Read, since, typed } from "../../model/mod.ts";
+import { type Infer, type Instant, type Millis, narrowSchema, since } from "../../model/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import { notify } from "../log/systemd.ts";
 
@@ -15,27 +15,27 @@ import { notify } from "../log/systemd.ts";
  * A shorter run counts as an early exit. The limit is lower for a run that recorded no reason,
  * because an administrator may have killed it.
  */
-const SHORT: Millis = 10_000;
-const SHORT_UNTOLD: Millis = 2000;
+const EARLY_EXIT: Millis = 10_000;
+const UNEXPLAINED_EARLY_EXIT: Millis = 2000;
 
 /** The number of early exits that are tolerated without a delay. */
-const AT_ONCE = 5;
+const MAX_IMMEDIATE_RESTARTS = 5;
 
 /** The longest delay. It must be shorter than systemd's TimeoutStartSec. */
 const MAX_WAIT: Millis = 30_000;
 
 /** The record that each run of the daemon leaves for the next one. */
-const LAST_LIFE = v.object({
+const LAST_RUN = v.object({
   /** When the run began, after any delay. */
-  begun: typed<Instant>(v.pipe(v.number(), v.finite())),
+  begun: narrowSchema<Instant>(v.pipe(v.number(), v.finite())),
   /** The number of consecutive early exits before this run. */
   count: v.pipe(v.number(), v.integer()),
   /** Why the run ended, or null if it recorded no reason. */
   why: v.nullable(v.string()),
 });
-export interface LastLife extends Read<typeof LAST_LIFE> {}
+export interface LastRun extends Infer<typeof LAST_RUN> {}
 
-export interface Turn {
+export interface StartDelay {
   readonly count: number;
   readonly wait: Millis;
 }
@@ -44,15 +44,19 @@ export interface Turn {
  * Returns the count of early exits and the delay for a daemon that starts `now`, after the run
  * `last`.
  */
-export function turnAfter(last: LastLife | null, now: Instant): Turn {
+export function startDelayAfter(last: LastRun | null, now: Instant): StartDelay {
   if (last === null) return { count: 0, wait: 0 };
   const lasted = since(last.begun, now);
   // A start this far in the future belongs to another boot. A nearer one means that the daemon
   // exited during its delay.
   if (lasted < -MAX_WAIT) return { count: 0, wait: 0 };
-  if (lasted >= (last.why === null ? SHORT_UNTOLD : SHORT)) return { count: 0, wait: 0 };
+  if (lasted >= (last.why === null ? UNEXPLAINED_EARLY_EXIT : EARLY_EXIT)) {
+    return { count: 0, wait: 0 };
+  }
   const count = last.count + 1;
-  const wait = count <= AT_ONCE ? 0 : Math.min(MAX_WAIT, 1000 * 2 ** (count - AT_ONCE - 1));
+  const wait = count <= MAX_IMMEDIATE_RESTARTS
+    ? 0
+    : Math.min(MAX_WAIT, 1000 * 2 ** (count - MAX_IMMEDIATE_RESTARTS - 1));
   return { count, wait };
 }
 
@@ -66,7 +70,7 @@ export class CrashLoopBackoff {
   readonly #path: string;
   /** Exits are counted only under systemd, because nothing else restarts the daemon. */
   readonly #isCounting = Deno.env.get("NOTIFY_SOCKET") !== undefined;
-  #own: LastLife | null = null;
+  #own: LastRun | null = null;
 
   constructor(directory: string) {
     this.#path = `${directory}/last-life`;
@@ -77,7 +81,7 @@ export class CrashLoopBackoff {
     if (!this.#isCounting) return null;
     const last = this.#read();
     const now = bootNow();
-    const { count, wait } = turnAfter(last, now);
+    const { count, wait } = startDelayAfter(last, now);
     this.#write({ begun: now + wait as Instant, count, why: null });
     if (wait === 0) return null;
     const why = last?.why ?? "the daemon was killed or exited without reporting a reason";
@@ -109,9 +113,9 @@ export class CrashLoopBackoff {
     }
   }
 
-  #read(): LastLife | null {
+  #read(): LastRun | null {
     try {
-      const read = v.safeParse(LAST_LIFE, JSON.parse(Deno.readTextFileSync(this.#path)));
+      const read = v.safeParse(LAST_RUN, JSON.parse(Deno.readTextFileSync(this.#path)));
       return read.success ? read.output : null;
     } catch {
       return null;
@@ -119,10 +123,10 @@ export class CrashLoopBackoff {
   }
 
   /** A failed write is ignored, so that run is not counted. */
-  #write(life: LastLife): void {
-    this.#own = life;
+  #write(run: LastRun): void {
+    this.#own = run;
     try {
-      Deno.writeTextFileSync(this.#path, JSON.stringify(life), { mode: 0o600 });
+      Deno.writeTextFileSync(this.#path, JSON.stringify(run), { mode: 0o600 });
     } catch {
       return;
     }

@@ -5,7 +5,7 @@ import { ok, refuse, type Result } from "../../base/mod.ts";
 import { writeDurably } from "../../host/file/durable_file.ts";
 import { readText } from "../../host/file/text_file.ts";
 
-export interface HeartbeatLife {
+export interface Heartbeat3Identity {
   readonly authkeys: AuthKeys;
   /** Rises with each start, and is at least the time in seconds since 1970. */
   readonly heartbeatGeneration: number;
@@ -19,11 +19,11 @@ const HEARTBEAT = "/var/lib/heartbeat";
 const GENERATION = "hb_generation";
 
 /** Reads authkeys and increments the generation. `state` is hb's state directory. */
-export async function beginHeartbeatLife(
+export async function loadHeartbeat3Identity(
   { authkeys: path }: HeartbeatConfig,
   state: string,
   wall: WallTime,
-): Promise<Result<HeartbeatLife, string>> {
+): Promise<Result<Heartbeat3Identity, string>> {
   const text = await readText(path);
   const authkeys = text.ok ? parseAuthkeys(text.value) : text;
   if (!authkeys.ok) return refuse(`Cannot use authkeys ${path}: ${authkeys.problem}`);

@@ -8,12 +8,18 @@
 import * as v from "valibot";
 import { parseConfig } from "../../config/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
-import { type ClusterConfig, MAX_EPOCH, type NodeName, type Read, upTo } from "../../model/mod.ts";
-import type { Effect, KeptConfig } from "../../engine/node/mod.ts";
+import {
+  type ClusterConfig,
+  type Infer,
+  MAX_EPOCH,
+  type NodeName,
+  wholeNumberUpTo,
+} from "../../model/mod.ts";
+import type { Effect, SavedConfigState } from "../../engine/node/mod.ts";
 
-const KEPT = v.object({
+const SAVED_CONFIG_TEXTS = v.object({
   format: v.literal(1),
-  number: upTo(MAX_EPOCH),
+  number: wholeNumberUpTo(MAX_EPOCH),
   inForce: v.string(),
   next: v.nullable(v.string()),
 });
@@ -23,11 +29,11 @@ export const NOT_RESUMED =
   "not list this node. Using cluster.toml instead";
 
 /** The TOML text of the active configuration (`inForce`), and of the next one during a change. */
-export type SavedConfigTexts = Read<typeof KEPT>;
+export type SavedConfigTexts = Infer<typeof SAVED_CONFIG_TEXTS>;
 
-export function readKeptTexts(text: string): Result<SavedConfigTexts, string> {
+export function parseSavedConfigTexts(text: string): Result<SavedConfigTexts, string> {
   try {
-    const read = v.safeParse(KEPT, JSON.parse(text));
+    const read = v.safeParse(SAVED_CONFIG_TEXTS, JSON.parse(text));
     return read.success ? ok(read.output) : refuse("it does not contain an active configuration");
   } catch {
     return refuse("it is corrupt");
@@ -48,7 +54,7 @@ export class ConfigTexts {
   }
 
   /** Returns null if this version cannot parse a saved configuration, or `self` is not in it. */
-  parse({ inForce, number, next }: SavedConfigTexts, self: NodeName): KeptConfig | null {
+  parse({ inForce, number, next }: SavedConfigTexts, self: NodeName): SavedConfigState | null {
     const [first, second] = [
       this.#parse(inForce, self),
       next === null ? null : this.#parse(next, self),

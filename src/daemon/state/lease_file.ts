@@ -9,7 +9,7 @@
  * (`"never"` means no expiry). A file that this version cannot parse is ignored.
  */
 import * as v from "valibot";
-import { LEASE_LEFT, type LeaseLeft, neverAsWord } from "../../model/mod.ts";
+import { INHERITED_LEASE, type InheritedLease, neverReplacer } from "../../model/mod.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 
 export class LeaseFile {
@@ -22,7 +22,7 @@ export class LeaseFile {
   }
 
   /** Returns null if no daemon has left a lease during this boot. */
-  read(): LeaseLeft | null {
+  read(): InheritedLease | null {
     const text = readTextSync(this.#path);
     const [line = ""] = text.ok ? text.value.split("\n") : [];
     const space = line.indexOf(" ");
@@ -33,8 +33,8 @@ export class LeaseFile {
    * A failed write is ignored. Only the first write needs free space in /run, because later ones
    * overwrite it.
    */
-  write(left: LeaseLeft | null): void {
-    const line = `${this.boot} ${left === null ? NONE : JSON.stringify(left, neverAsWord)}`;
+  write(left: InheritedLease | null): void {
+    const line = `${this.boot} ${left === null ? NONE : JSON.stringify(left, neverReplacer)}`;
     const isFirst = this.#file === null;
     // Padding overwrites the remainder of a longer previous line.
     this.#length = Math.max(this.#length, line.length);
@@ -58,9 +58,9 @@ export class LeaseFile {
 
 const NONE = "none";
 
-function parse(text: string): LeaseLeft | null {
+function parse(text: string): InheritedLease | null {
   try {
-    const read = v.safeParse(LEASE_LEFT, JSON.parse(text));
+    const read = v.safeParse(INHERITED_LEASE, JSON.parse(text));
     return read.success ? read.output : null;
   } catch {
     return null;

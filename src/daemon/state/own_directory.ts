@@ -6,31 +6,31 @@ import { ok, refuse, type Result } from "../../base/mod.ts";
 import { MAX_GENERATION } from "../../model/mod.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 import { O_DIRECTORY } from "../../host/system/architecture.ts";
-import { cString, lastRefusal, libc, O_CLOEXEC } from "../../host/system/libc.ts";
+import { cString, lastSystemError, libc, O_CLOEXEC } from "../../host/system/libc.ts";
 
 /**
  * The name of the generation file. No daemon on this node has used a greater generation than it
  * holds.
  */
-export const GENERATION = "generation";
+export const GENERATION_FILE = "generation";
 
 /** Parses the generation file. An error is a clause for the caller's message. */
 export function readGeneration(text: string): Result<number, string> {
-  const word = text.trim();
-  if (!/^\d+$/.test(word)) {
+  const digits = text.trim();
+  if (!/^\d+$/.test(digits)) {
     return refuse(`${JSON.stringify(text.slice(0, 40))} is not a whole number`);
   }
-  return Number(word) < MAX_GENERATION
-    ? ok(Number(word))
-    : refuse(`${word.slice(0, 40)} is too large: a generation must be below ${MAX_GENERATION}`);
+  return Number(digits) < MAX_GENERATION
+    ? ok(Number(digits))
+    : refuse(`${digits.slice(0, 40)} is too large: a generation must be below ${MAX_GENERATION}`);
 }
 
 /**
  * True if `generation` is the number that the previous daemon reserved
  * (`StateStore.reserveNextGeneration`).
  */
-export function isKeptFree(directory: string, generation: number): boolean {
-  const text = readTextSync(`${directory}/${GENERATION}`);
+export function isReservedGeneration(directory: string, generation: number): boolean {
+  const text = readTextSync(`${directory}/${GENERATION_FILE}`);
   const stored = text.ok ? readGeneration(text.value) : text;
   return stored.ok && stored.value === generation;
 }
@@ -48,14 +48,14 @@ const LOCK_UN = 8;
  */
 export function lockDirectory(path: string): Result<() => void, string> {
   const fd = libc().open(cString(path), O_DIRECTORY | O_CLOEXEC, 0);
-  if (fd < 0) return refuse(`Cannot open state directory ${path}: ${lastRefusal().text}`);
+  if (fd < 0) return refuse(`Cannot open state directory ${path}: ${lastSystemError().text}`);
   if (libc().flock(fd, LOCK_EX | LOCK_NB) === 0) {
     return ok(() => {
       libc().flock(fd, LOCK_UN);
       libc().close(fd);
     });
   }
-  const refusal = lastRefusal();
+  const refusal = lastSystemError();
   libc().close(fd);
   return refuse(
     refusal.name === "EAGAIN"

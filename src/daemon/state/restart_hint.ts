@@ -7,12 +7,19 @@
  * first heartbeat.
  */
 import * as v from "valibot";
-import { GENERATION, LINK_CONFIG, NAME, named, type NodeName, type Read } from "../../model/mod.ts";
+import {
+  GENERATION,
+  type Infer,
+  LINK_CONFIG,
+  NAME,
+  nameSchema,
+  type NodeName,
+} from "../../model/mod.ts";
 import { replaceSync } from "../../host/file/durable_file.ts";
 import { FILE_MARK } from "../../host/file/stat.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 
-const NEXT_LIFE = v.object({
+const RESTART_HINT = v.object({
   /**
    * The hb version that wrote the hint. Another version may interpret the configuration
    * differently.
@@ -23,7 +30,7 @@ const NEXT_LIFE = v.object({
   /** The generation of the daemon that wrote the hint. */
   succeeds: GENERATION,
   cluster: NAME,
-  self: named<NodeName>(),
+  self: nameSchema<NodeName>(),
   configDigest: NAME,
   links: v.array(LINK_CONFIG),
   encrypt: v.optional(v.boolean(), false),
@@ -31,12 +38,12 @@ const NEXT_LIFE = v.object({
   config: FILE_MARK,
   keys: FILE_MARK,
 });
-export interface RestartHint extends Read<typeof NEXT_LIFE> {}
+export interface RestartHint extends Infer<typeof RESTART_HINT> {}
 
 /** Writes the hint. A failure is ignored. */
-export function leaveNextLife(directory: string, left: RestartHint): void {
+export function writeRestartHint(directory: string, hint: RestartHint): void {
   try {
-    replaceSync(pathIn(directory), `${JSON.stringify(left)}\n`, 0o600);
+    replaceSync(pathIn(directory), `${JSON.stringify(hint)}\n`, 0o600);
   } catch {
     // The next daemon then sends its first heartbeat a little later.
   }
@@ -46,13 +53,13 @@ export function leaveNextLife(directory: string, left: RestartHint): void {
  * Reads and removes the hint. Returns null if it is missing, invalid, from another version, or
  * cannot be removed.
  */
-export function takeNextLife(directory: string, version: string): RestartHint | null {
+export function takeRestartHint(directory: string, version: string): RestartHint | null {
   const path = pathIn(directory);
   const text = readTextSync(path);
   if (!text.ok) return null;
   try {
     Deno.removeSync(path);
-    const read = v.safeParse(NEXT_LIFE, JSON.parse(text.value));
+    const read = v.safeParse(RESTART_HINT, JSON.parse(text.value));
     return read.success && read.output.version === version ? read.output : null;
   } catch {
     return null;

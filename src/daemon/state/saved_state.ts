@@ -16,36 +16,36 @@
  */
 import * as v from "valibot";
 import { ok, printableJson, refuse, type Result } from "../../base/mod.ts";
-import { MAX_SAVED_EPOCH, MAX_SAVED_STAMP, WHOLE } from "../../model/mod.ts";
+import { MAX_SAVED_EPOCH, MAX_SAVED_STAMP, WHOLE_NUMBER } from "../../model/mod.ts";
 import { SAVED_STATE, type SavedState } from "../../engine/node/mod.ts";
 
-export const FORMAT = 1;
+export const SAVED_STATE_FORMAT = 1;
 
 /**
  * Serializes the state. Counters beyond the limits are clamped or dropped, so that `readSavedState`
  * always accepts the result.
  */
 export function printSavedState(state: SavedState): string {
-  const believable: SavedState = {
+  const bounded: SavedState = {
     ...state,
     epoch: Math.min(state.epoch, MAX_SAVED_EPOCH),
     settings: entriesUpTo(MAX_SAVED_STAMP, state.settings, ({ stamp }) => stamp.counter),
     cleaned: entriesUpTo(MAX_SAVED_STAMP, state.cleaned, (counter) => counter),
   };
-  return `${printableJson({ format: FORMAT, ...believable }, 1)}\n`;
+  return `${printableJson({ format: SAVED_STATE_FORMAT, ...bounded }, 1)}\n`;
 }
 
 const entriesUpTo = <Value>(
-  most: number,
+  max: number,
   entries: Readonly<Record<string, Value>>,
   counterOf: (value: Value) => number,
 ): Readonly<Record<string, Value>> =>
-  Object.fromEntries(Object.entries(entries).filter(([, value]) => counterOf(value) <= most));
+  Object.fromEntries(Object.entries(entries).filter(([, value]) => counterOf(value) <= max));
 
 /** Returns the file's format if it is newer than this version's, or else null. */
 export function newerFormat(text: string): number | null {
   const format = Number(/^\s*\{\s*"format"\s*:\s*(\d{1,6})\s*[,}]/.exec(text)?.[1] ?? 0);
-  return format > FORMAT ? format : null;
+  return format > SAVED_STATE_FORMAT ? format : null;
 }
 
 /** Parses and validates the state. An error is a clause for the caller's message. */
@@ -59,10 +59,10 @@ export function readSavedState(text: string): Result<SavedState, string> {
   const header = v.safeParse(HEADER, json);
   if (!header.success) return refuse(explain(header.issues));
   const { format, readableFrom = format } = header.output;
-  if (readableFrom > FORMAT) {
+  if (readableFrom > SAVED_STATE_FORMAT) {
     return refuse(
       `a newer version of hb wrote it in format ${format}; this version supports formats up ` +
-        `to ${FORMAT}`,
+        `to ${SAVED_STATE_FORMAT}`,
     );
   }
   const read = v.safeParse(SAVED_STATE, json);
@@ -73,6 +73,6 @@ const explain = ([issue]: readonly [v.BaseIssue<unknown>, ...unknown[]]): string
   `${v.getDotPath(issue) ?? "top level"}: ${issue.message}`;
 
 const HEADER = v.object({
-  format: v.pipe(WHOLE, v.minValue(1)),
-  readableFrom: v.optional(v.pipe(WHOLE, v.minValue(1))),
+  format: v.pipe(WHOLE_NUMBER, v.minValue(1)),
+  readableFrom: v.optional(v.pipe(WHOLE_NUMBER, v.minValue(1))),
 });

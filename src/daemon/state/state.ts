@@ -22,9 +22,9 @@ import { MAX_GENERATION } from "../../model/mod.ts";
 import type { SavedState } from "../../engine/node/mod.ts";
 import { writeDurably } from "../../host/file/durable_file.ts";
 import { EntriesMarker } from "./entries_marker.ts";
-import { GENERATION, lockDirectory, readGeneration } from "./own_directory.ts";
+import { GENERATION_FILE, lockDirectory, readGeneration } from "./own_directory.ts";
 import { newerFormat, printSavedState, readSavedState } from "./saved_state.ts";
-import { readKeptTexts, type SavedConfigTexts } from "./kept_config.ts";
+import { parseSavedConfigTexts, type SavedConfigTexts } from "./kept_config.ts";
 import { NO_SUCH_FILE, readText } from "../../host/file/text_file.ts";
 import { statOf } from "../../host/file/stat.ts";
 import { within } from "../../host/system/time_limit.ts";
@@ -39,7 +39,7 @@ const ACCEPTED = "cluster.toml";
  */
 const RESTART_WRITE_LIMIT: Millis = 100;
 /** The size limit of a state file. The state of ten thousand resources has about 20 MiB. */
-const LARGEST = 64;
+const MAX_MIB = 64;
 
 export interface StateOpened {
   readonly store: StateStore;
@@ -69,7 +69,7 @@ export interface StateOpened {
 export async function openState(
   directory: string,
   wall: WallTime,
-  word: { readonly generation: number; readonly unlock: () => void } | null = null,
+  earlyHeartbeat: { readonly generation: number; readonly unlock: () => void } | null = null,
   copies: string | null = null,
 ): Promise<Result<StateOpened, string>> {
   const problems: string[] = [];
@@ -78,14 +78,20 @@ export async function openState(
     const saved = marker.screen(await read(directory, STATE, readSavedState, problems));
     return {
       saved: await readCopy(copies, STATE, readSavedState, saved === null ? problems : []) ?? saved,
-      config: await read(directory, CONFIG, readKeptTexts, problems) ??
-        await readCopy(copies, CONFIG, readKeptTexts, problems),
+      config: await read(directory, CONFIG, parseSavedConfigTexts, problems) ??
+        await readCopy(copies, CONFIG, parseSavedConfigTexts, problems),
     };
   };
-  if (word !== null) {
+  if (earlyHeartbeat !== null) {
     const { saved, config } = await readKept();
-    const store = new StateStore(directory, word.generation, word.unlock, true, copies);
-    return ok({ store, generation: word.generation, saved, config, problems });
+    const store = new StateStore(
+      directory,
+      earlyHeartbeat.generation,
+      earlyHeartbeat.unlock,
+      true,
+      copies,
+    );
+    return ok({ store, generation: earlyHeartbeat.generation, saved, config, problems });
   }
   try {
     await Deno.mkdir(directory, { recursive: true, mode: 0o750 });
@@ -94,14 +100,14 @@ export async function openState(
   }
   const unlock = lockDirectory(directory);
   if (!unlock.ok) return unlock;
-  const stored = await read(directory, GENERATION, readGeneration, problems);
+  const stored = await read(directory, GENERATION_FILE, readGeneration, problems);
   const { saved, config } = await readKept();
   const generation = Math.max((stored ?? 0) + 1, Math.floor(wall));
   const store = new StateStore(directory, generation, unlock.value, false, copies);
   const written = store.reserveGeneration().then((problem) => ({ problem }));
   const isRestart = copies !== null && statOf(copies) !== null;
   const { problem } = await (isRestart ? within(RESTART_WRITE_LIMIT, written) : written) ??
-    { problem: `Slow state directory: ${directory}/${GENERATION} is still being written` };
+    { problem: `Slow state directory: ${directory}/${GENERATION_FILE} is still being written` };
   if (problem !== null) {
     problems.push(`${problem}; continuing with generation ${generation}, derived from the clock`);
   }
@@ -120,7 +126,7 @@ export async function readPreviousRun(directory: string, copies: string): Promis
   const newest = async <Value>(name: string, parse: (text: string) => Result<Value, string>) =>
     await readCopy(copies, name, parse, []) ?? await readCopy(directory, name, parse, []);
   const accepted = await readCopy<string>(copies, ACCEPTED, ok, []);
-  const kept = await newest(CONFIG, readKeptTexts);
+  const kept = await newest(CONFIG, parseSavedConfigTexts);
   return {
     saved: await newest(STATE, readSavedState),
     configText: accepted ?? kept?.next ?? kept?.inForce ?? null,
@@ -184,7 +190,7 @@ export class StateStore {
   }
 
   async #saveGeneration(): Promise<string | null> {
-    const problem = await this.#replace(GENERATION, `${this.generation}\n`);
+    const problem = await this.#replace(GENERATION_FILE, `${this.generation}\n`);
     this.#generationSaved = problem === null;
     return problem;
   }
@@ -194,11 +200,11 @@ export class StateStore {
    * writing first. A daemon that does not know of the reservation takes a greater number. Returns
    * null if the write fails.
    */
-  async keepFree(): Promise<number | null> {
+  async reserveNextGeneration(): Promise<number | null> {
     const next = this.generation + 1;
     await this.#last;
     if (!this.#generationSaved || next >= MAX_GENERATION) return null;
-    const written = this.#last.then(() => this.#replace(GENERATION, `${next}\n`));
+    const written = this.#last.then(() => this.#replace(GENERATION_FILE, `${next}\n`));
     this.#last = written;
     return await written === null ? next : null;
   }
@@ -299,7 +305,7 @@ async function read<Value>(
   problems: string[],
 ): Promise<Value | null> {
   const path = `${directory}/${name}`;
-  const text = await readText(path, LARGEST);
+  const text = await readText(path, MAX_MIB);
   if (!text.ok && text.problem === NO_SUCH_FILE) return null;
   const value = text.ok ? parse(text.value) : text;
   const newer = text.ok ? newerFormat(text.value) : null;
@@ -331,7 +337,7 @@ async function readCopy<Value>(
   problems: string[],
 ): Promise<Value | null> {
   if (copies === null) return null;
-  const text = await readText(`${copies}/${name}`, LARGEST);
+  const text = await readText(`${copies}/${name}`, MAX_MIB);
   const value = text.ok ? parse(text.value) : text;
   if (!value.ok) return null;
   problems.push(`State file lost: recovering ${name} from the copy ${copies}/${name}`);
@@ -346,15 +352,15 @@ const besides = (path: string, format: number): string => `${path}.format${forma
  */
 async function keepNewer(path: string, format: number): Promise<string> {
   const aside = besides(path, format);
-  const said =
+  const notice =
     `Newer state format: ${path} has format ${format}. This version of hb uses only the fields ` +
     "that it supports";
   try {
     await Deno.remove(aside).catch(() => {});
     await Deno.link(path, aside);
-    return `${said}. The original is saved for the newer version as ${aside}`;
+    return `${notice}. The original is saved for the newer version as ${aside}`;
   } catch (error) {
-    return `${said}. The other fields will be lost because the original cannot be saved: ` +
+    return `${notice}. The other fields will be lost because the original cannot be saved: ` +
       `${(error as Error).message}`;
   }
 }

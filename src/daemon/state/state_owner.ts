@@ -2,11 +2,11 @@
 import { parseConfig } from "../../config/mod.ts";
 import type { ClusterConfig } from "../../model/mod.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
-import { readKeptTexts } from "./kept_config.ts";
+import { parseSavedConfigTexts } from "./kept_config.ts";
 
 /** Returns the first file with the saved text, or else the files that match it most closely. */
 export function likelyOwners(state: string, paths: readonly string[]): readonly string[] {
-  const kept = readKeptTexts(textOf(`${state}/config.json`));
+  const kept = parseSavedConfigTexts(textOf(`${state}/config.json`));
   const texts = kept.ok ? [kept.value.inForce, kept.value.next] : [];
   const identical = paths.find((path) => texts.includes(textOf(path)));
   if (identical !== undefined) return [identical];

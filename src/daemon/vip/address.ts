@@ -9,60 +9,67 @@ import { type IpAddress, ok, type Result } from "../../base/mod.ts";
 import { readTextSync } from "../../host/file/text_file.ts";
 import {
   addAddress,
-  type Interface,
-  type Interfaces,
+  type NetworkInterface,
+  type NetworkInterfaces,
   readInterfaces,
   removeAddress,
 } from "../../host/net/interfaces.ts";
 import { formatIpv4 } from "../../host/net/ip.ts";
-import type { Bytes, Refusal } from "../../host/system/libc.ts";
-import { arpAnnouncement, arpQuestion, ETH_P_ARP } from "./arp.ts";
-import { ETH_P_IPV6, neighbourAnnouncement, neighbourQuestion } from "./neighbour_discovery.ts";
-import { askWhoHas, formatMac, type Patience, sendFrames } from "./packet_socket.ts";
-import { heldOn, nameOf, newAddress, type VipParams } from "./params.ts";
+import type { Bytes, SystemError } from "../../host/system/libc.ts";
+import { arpAnnouncement, arpProbe, ETH_P_ARP } from "./arp.ts";
+import { ETH_P_IPV6, neighbourAnnouncement, neighbourProbe } from "./neighbour_discovery.ts";
+import { formatMac, probeForDuplicate, type ProbeTiming, sendFrames } from "./packet_socket.ts";
+import { addressEntriesOn, formatVipAddress, newVipEntry, type VipParams } from "./params.ts";
 
 export interface VipAddress {
   /** The address as text, such as `10.0.0.5`. */
   readonly name: string;
-  readonly place: Interface;
+  readonly place: NetworkInterface;
   /** The kernel's current entries for this address, one for each prefix length. */
-  readonly held: readonly Held[];
+  readonly held: readonly AssignedAddress[];
   /** Adds the address. */
   readonly adding: AddressChange;
   /**
    * Probes for a duplicate. Returns the MAC of another host that has the address, or null if none
    * replies or the interface has no MAC.
    */
-  askWhoHas(patience: Patience, signal: AbortSignal): Promise<Result<string | null, Refusal>>;
+  probeDuplicate(
+    patience: ProbeTiming,
+    signal: AbortSignal,
+  ): Promise<Result<string | null, SystemError>>;
   /**
    * Sends gratuitous ARP or an unsolicited neighbour advertisement. It does so only if the address
    * is on the interface, because it would otherwise divert traffic. Nothing is sent on `lo`.
    *
    * @param isPresent true skips the check, because the kernel has just confirmed the address.
    */
-  tellEveryone(isThere?: boolean): Telling;
+  advertise(isPresent?: boolean): AdvertiseResult;
 }
 
-export type Telling = Refusal | "sent" | "nothing";
+export type AdvertiseResult = SystemError | "sent" | "nothing";
 
 export interface AddressChange {
   /** The arguments of `ip addr add` or `ip addr del`: `["10.0.0.5/24", "brd", "10.0.0.255"]`. */
-  readonly words: readonly string[];
-  make(): Result<null, Refusal>;
+  readonly ipArguments: readonly string[];
+  make(): Result<null, SystemError>;
 }
 
-export interface Held extends AddressChange {
+export interface AssignedAddress extends AddressChange {
   /**
    * True if the kernel's duplicate address detection failed, so that it does not use the address.
    */
   readonly refused: boolean;
 }
 
-export function vipAddress(vip: VipParams, place: Interface, interfaces: Interfaces): VipAddress {
+export function vipAddress(
+  vip: VipParams,
+  place: NetworkInterface,
+  interfaces: NetworkInterfaces,
+): VipAddress {
   const { address } = vip;
   const { index, mac } = place;
-  const name = nameOf(vip);
-  const wanted = newAddress(vip, place);
+  const name = formatVipAddress(vip);
+  const wanted = newVipEntry(vip, place);
   const { broadcast, label } = wanted;
   const more = [
     ...broadcast === null ? [] : ["brd", formatIpv4(broadcast)],
@@ -73,43 +80,46 @@ export function vipAddress(vip: VipParams, place: Interface, interfaces: Interfa
   return {
     name,
     place,
-    held: heldOn(place, address).map((each) => ({
+    held: addressEntriesOn(place, address).map((each) => ({
       refused: each.refused,
-      words: [`${name}/${each.prefix}`],
+      ipArguments: [`${name}/${each.prefix}`],
       make: () => removeAddress(place, each),
     })),
     adding: {
-      words: [`${name}/${wanted.prefix}`, ...more],
+      ipArguments: [`${name}/${wanted.prefix}`, ...more],
       make: () => addAddress(index, wanted),
     },
-    askWhoHas: async (patience, signal) => {
+    probeDuplicate: async (patience, signal) => {
       if (mac === null) return ok(null);
       const question = typeof address === "number"
-        ? arpQuestion(address, index, mac)
-        : neighbourQuestion(address, index, mac);
+        ? arpProbe(address, index, mac)
+        : neighbourProbe(address, index, mac);
       const own = [...interfaces.values()].flatMap(({ mac }) => mac === null ? [] : formatMac(mac));
-      return await askWhoHas(question, new Set(own), patience, signal);
+      return await probeForDuplicate(question, new Set(own), patience, signal);
     },
-    tellEveryone: (isThere = false) =>
-      isThere ? announce(address, place) : announceIfHeld(address, place.name),
+    advertise: (isPresent = false) =>
+      isPresent ? announce(address, place) : announceIfHeld(address, place.name),
   };
 }
 
 /** Rereads the interface first, because it may have changed or lost the address. */
-function announceIfHeld(address: IpAddress, at: string): Telling {
+function announceIfHeld(address: IpAddress, at: string): AdvertiseResult {
   const interfaces = readInterfaces();
   if (!interfaces.ok) return interfaces.problem;
   const found = interfaces.value.get(at);
-  const isHeld = found !== undefined && heldOn(found, address).length > 0;
+  const isHeld = found !== undefined && addressEntriesOn(found, address).length > 0;
   return isHeld ? announce(address, found) : "nothing";
 }
 
-const INFINIBAND: Refusal = {
+const INFINIBAND: SystemError = {
   name: "EOPNOTSUPP",
   text: "hb:vip cannot send it on InfiniBand (use ocf:heartbeat:IPaddr2)",
 };
 
-function announce(address: IpAddress, { index, name, mac, isInfiniBand }: Interface): Telling {
+function announce(
+  address: IpAddress,
+  { index, name, mac, isInfiniBand }: NetworkInterface,
+): AdvertiseResult {
   if (isInfiniBand) return INFINIBAND;
   if (mac === null) return "nothing";
   const [protocol, frames]: [number, readonly Bytes[]] = typeof address === "number"

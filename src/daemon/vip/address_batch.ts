@@ -8,21 +8,21 @@
  */
 import type { IpAddress, Result } from "../../base/mod.ts";
 import type { ResourceId } from "../../model/mod.ts";
-import type { Refusal } from "../../host/system/libc.ts";
+import type { SystemError } from "../../host/system/libc.ts";
 import { workQueue } from "../../host/system/work_queue.ts";
 import { resetConnections } from "../../host/net/connections.ts";
 import { addressMessage, RTM_DELADDR, RTM_NEWADDR } from "../../host/net/interface_messages.ts";
 import {
-  type Address,
-  type Interface,
-  type Interfaces,
+  type InterfaceAddress,
+  type NetworkInterface,
+  type NetworkInterfaces,
   readInterfaces,
   secondariesOf,
 } from "../../host/net/interfaces.ts";
-import { changeUnconfirmed, NLM_F_CREATE, NLM_F_EXCL } from "../../host/net/netlink.ts";
+import { netlinkChangeUnconfirmed, NLM_F_CREATE, NLM_F_EXCL } from "../../host/net/netlink.ts";
 import type { HostAddresses } from "./host_addresses.ts";
-import { findPlace, heldOn, newAddress, type VipParams } from "./params.ts";
-import type { Repairs } from "./repairs.ts";
+import { addressEntriesOn, findVipInterface, newVipEntry, type VipParams } from "./params.ts";
+import type { VipRepairs } from "./repairs.ts";
 import { removeRoutes } from "./vip_routes.ts";
 
 /** The batch size. The kernel needs about 5 ms for this many addresses. */
@@ -47,10 +47,10 @@ export class AddressBatch {
    * The interfaces before the pending additions. Reading the notifications after each call would take
    * as long as the additions. Removals always read them, because a removal can affect other addresses.
    */
-  #beforeAdding: Result<Interfaces, Refusal> | null = null;
+  #beforeAdding: Result<NetworkInterfaces, SystemError> | null = null;
 
   constructor(
-    private readonly repairs: Pick<Repairs, "forget" | "supervisor">,
+    private readonly repairs: Pick<VipRepairs, "forget" | "supervisor">,
     private readonly host: HostAddresses,
   ) {}
 
@@ -81,28 +81,31 @@ export class AddressBatch {
     const interfaces = change === "add" ? this.#readBeforeAdding() : readInterfaces();
     if (!interfaces.ok) return;
     const messages = next.flatMap(({ resource, vip, signal }) => {
-      const place = signal.aborted ? undefined : findPlace(vip, interfaces.value);
+      const place = signal.aborted ? undefined : findVipInterface(vip, interfaces.value);
       if (place === undefined) return [];
       if (change === "remove") this.repairs.forget(resource, vip);
       const addresses = change === "add" ? addable(vip, place, this.host) : removable(vip, place);
       return addresses.map((address) => addressMessage(place.index, address));
     });
-    if (change === "add") changeUnconfirmed(RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL, messages);
-    else {
+    if (change === "add") {
+      netlinkChangeUnconfirmed(RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL, messages);
+    } else {
       const planned = next.filter(({ signal, isUrgent }) => !signal.aborted && !isUrgent);
       // The resets may need the routes. A route must not outlast its address if the daemon dies.
       this.#resetConnections(planned, interfaces.value);
       for (const { vip } of planned) {
-        if (vip.routes.length > 0) removeRoutes(vip.routes, findPlace(vip, interfaces.value));
+        if (vip.routes.length > 0) {
+          removeRoutes(vip.routes, findVipInterface(vip, interfaces.value));
+        }
       }
-      changeUnconfirmed(RTM_DELADDR, 0, messages);
+      netlinkChangeUnconfirmed(RTM_DELADDR, 0, messages);
     }
   }
 
-  #resetConnections(batch: readonly Pending[], interfaces: Interfaces): void {
+  #resetConnections(batch: readonly Pending[], interfaces: NetworkInterfaces): void {
     const held = batch.filter(({ vip }) => {
-      const place = vip.resetsConnections ? findPlace(vip, interfaces) : undefined;
-      return place !== undefined && heldOn(place, vip.address).length > 0;
+      const place = vip.resetsConnections ? findVipInterface(vip, interfaces) : undefined;
+      return place !== undefined && addressEntriesOn(place, vip.address).length > 0;
     });
     const problem = held.length === 0 ? null : resetConnections(held.map(({ vip }) => vip.address));
     if (problem === null) return;
@@ -114,7 +117,7 @@ export class AddressBatch {
   }
 
   /** A failed read is repeated for the next addresses. */
-  #readBeforeAdding(): Result<Interfaces, Refusal> {
+  #readBeforeAdding(): Result<NetworkInterfaces, SystemError> {
     if (!this.#beforeAdding?.ok) this.#beforeAdding = readInterfaces();
     return this.#beforeAdding;
   }
@@ -122,13 +125,19 @@ export class AddressBatch {
 
 const addable = (
   vip: VipParams,
-  place: Interface,
+  place: NetworkInterface,
   host: HostAddresses,
-): readonly Address<IpAddress>[] =>
-  place.up && heldOn(place, vip.address).length === 0 && host.obstacle(vip, place) === null
-    ? [newAddress(vip, place)]
+): readonly InterfaceAddress<IpAddress>[] =>
+  place.up && addressEntriesOn(place, vip.address).length === 0 &&
+    host.obstacle(vip, place) === null
+    ? [newVipEntry(vip, place)]
     : [];
 
 /** The kernel may remove secondary addresses with their primary, and only the stop restores them. */
-const removable = (vip: VipParams, place: Interface): readonly Address<IpAddress>[] =>
-  heldOn(place, vip.address).filter((address) => secondariesOf(place, address).length === 0);
+const removable = (
+  vip: VipParams,
+  place: NetworkInterface,
+): readonly InterfaceAddress<IpAddress>[] =>
+  addressEntriesOn(place, vip.address).filter((address) =>
+    secondariesOf(place, address).length === 0
+  );

@@ -14,7 +14,7 @@ import {
   CONNECTIVITIES,
   type Connectivity,
   type Instant,
-  isAtLink,
+  isAttachedToLink,
   isVirtualIp,
   linkInterface,
   type Millis,
@@ -23,11 +23,11 @@ import {
   since,
 } from "../../model/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
-import type { Interface, Interfaces } from "../../host/net/interfaces.ts";
+import type { NetworkInterface, NetworkInterfaces } from "../../host/net/interfaces.ts";
 import { DefaultRoutes } from "./default_routes.ts";
 import type { HostAddresses } from "./host_addresses.ts";
-import { heldOn, readVipParams, type VipParams } from "./params.ts";
-import type { Repairs } from "./repairs.ts";
+import { addressEntriesOn, readVipParams, type VipParams } from "./params.ts";
+import type { VipRepairs } from "./repairs.ts";
 
 export interface InterfaceEvents {
   /** Called when the resource's interface is enabled or disabled. */
@@ -55,7 +55,7 @@ interface Watched {
 
 interface Placed {
   readonly vip: VipParams;
-  readonly place: Interface;
+  readonly place: NetworkInterface;
 }
 
 export class AddressInterfaces {
@@ -66,11 +66,11 @@ export class AddressInterfaces {
   constructor(
     private readonly self: NodeName,
     private readonly host: HostAddresses,
-    private readonly repairs: Pick<Repairs, "isTracked">,
+    private readonly repairs: Pick<VipRepairs, "isTracked">,
     private readonly events: InterfaceEvents,
   ) {}
 
-  review(interfaces: Interfaces, config: ClusterConfig): void {
+  review(interfaces: NetworkInterfaces, config: ClusterConfig): void {
     this.#repeatReview = () => this.review(interfaces, config);
     const resources = config.resources.flatMap(({ id, agent, params }) => {
       const vips = isVirtualIp(agent) ? readVipParams(params, this.self) : null;
@@ -106,7 +106,7 @@ export class AddressInterfaces {
       watched.lostAt = [bootNow(), ...watched.lostAt.slice(0, 1)];
     }
     const isActive = placed.some(({ vip, place }) =>
-      this.repairs.isTracked(id, vip) || heldOn(place, vip.address).length > 0
+      this.repairs.isTracked(id, vip) || addressEntriesOn(place, vip.address).length > 0
     );
     const isLoss = CONNECTIVITIES.indexOf(current) > CONNECTIVITIES.indexOf(reported ?? "full");
     const [last, previous] = watched.lostAt;
@@ -127,7 +127,7 @@ export class AddressInterfaces {
    */
   #awaitsDeadtime(id: ResourceId, placed: readonly Placed[], config: ClusterConfig): boolean {
     const dead = placed.flatMap(({ place }) => place.carrier ? [] : [place.name]);
-    const isCutOff = config.links.filter((link) => isAtLink(link, this.self))
+    const isCutOff = config.links.filter((link) => isAttachedToLink(link, this.self))
       .every((link) => link.kind !== "serial" && dead.includes(linkInterface(link, this.self)));
     return isCutOff &&
       !config.locations.some((location) =>

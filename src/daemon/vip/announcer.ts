@@ -6,12 +6,12 @@
  * the address is announced every `garp_refresh`, which corrects neighbours that learned another MAC
  * from a restored or partitioned host.
  */
-import type { AgentNote } from "../../engine/executor/mod.ts";
+import type { AddressConflictNote } from "../../engine/executor/mod.ts";
 import type { Instant, Millis } from "../../model/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import { workQueue } from "../../host/system/work_queue.ts";
-import type { Interface, Interfaces } from "../../host/net/interfaces.ts";
-import type { Refusal } from "../../host/system/libc.ts";
+import type { NetworkInterface, NetworkInterfaces } from "../../host/net/interfaces.ts";
+import type { SystemError } from "../../host/system/libc.ts";
 import { formatMac } from "./packet_socket.ts";
 import type { VipAddress } from "./address.ts";
 
@@ -27,10 +27,10 @@ const repeatsWith = (delay: Millis): readonly Millis[] =>
  * A repeat that is later than this needs the engine's approval, because this process may have
  * stalled and another node may have the address by now.
  */
-const LATEST: Millis = 250;
+const MAX_REPEAT_LATENESS: Millis = 250;
 
 /** The periodic announcements of an address. */
-export interface Refresh {
+export interface AnnouncementRefresh {
   /** The time between periodic announcements. Infinity disables them. */
   readonly interval: Millis;
   /** After this time, the first announcements are repeated once. Infinity disables that. */
@@ -40,7 +40,7 @@ export interface Refresh {
 }
 
 interface Known {
-  readonly refresh: Refresh;
+  readonly refresh: AnnouncementRefresh;
   readonly address: VipAddress;
   readonly mac: string;
   /** True if the interface was up and had a carrier. */
@@ -55,7 +55,7 @@ export class GratuitousArpSender {
   /** The MAC of another host that also replies for one of these addresses. */
   readonly #rivals = new Map<string, string>();
   /** Changes of those conflicts that have not been reported yet. */
-  readonly #notes = new Map<string, AgentNote>();
+  readonly #notes = new Map<string, AddressConflictNote>();
 
   /**
    * Announces the address now, and schedules the repeats. Returns the error of the first
@@ -63,19 +63,23 @@ export class GratuitousArpSender {
    *
    * @param isPresent see `VipAddress.advertise`.
    */
-  announce(address: VipAddress, refresh: Refresh, isThere = false): Refusal | null {
-    this.#silence(address);
+  announce(
+    address: VipAddress,
+    refresh: AnnouncementRefresh,
+    isPresent = false,
+  ): SystemError | null {
+    this.#cancelTimer(address);
     this.#held.set(keyOf(address), knownOf(address, refresh));
-    const said = address.tellEveryone(isThere);
-    if (said === "sent") this.#repeat(address, refresh, 1, bootNow());
-    return typeof said === "string" ? null : said;
+    const result = address.advertise(isPresent);
+    if (result === "sent") this.#repeat(address, refresh, 1, bootNow());
+    return typeof result === "string" ? null : result;
   }
 
   /**
    * Tracks an address that was found on this host, so that it is refreshed and reviewed from now
    * on.
    */
-  found(address: VipAddress, refresh: Refresh): void {
+  found(address: VipAddress, refresh: AnnouncementRefresh): void {
     const key = keyOf(address);
     if (!this.#held.has(key)) this.#held.set(key, knownOf(address, refresh));
     if (!this.#timers.has(key)) this.#refresh(address, refresh);
@@ -86,7 +90,7 @@ export class GratuitousArpSender {
    * or has regained its carrier, perhaps on another switch port. Neighbours and switches would
    * otherwise keep stale entries.
    */
-  review(interfaces: Interfaces): void {
+  review(interfaces: NetworkInterfaces): void {
     for (const [key, before] of this.#held) {
       const place = interfaces.get(before.address.place.name);
       if (!place?.mac) continue;
@@ -120,7 +124,7 @@ export class GratuitousArpSender {
     this.#rivals.delete(keyOf(address));
   }
 
-  takeNotes(address: VipAddress): readonly AgentNote[] {
+  takeNotes(address: VipAddress): readonly AddressConflictNote[] {
     const note = this.#notes.get(keyOf(address));
     this.#notes.delete(keyOf(address));
     return note === undefined ? [] : [note];
@@ -128,37 +132,37 @@ export class GratuitousArpSender {
 
   /** Stops the repeats. */
   stop(address: VipAddress): void {
-    this.#silence(address);
+    this.#cancelTimer(address);
     this.#held.delete(keyOf(address));
     this.#rivals.delete(keyOf(address));
     this.#notes.delete(keyOf(address));
   }
 
-  #silence(address: VipAddress): void {
+  #cancelTimer(address: VipAddress): void {
     const key = keyOf(address);
     clearTimeout(this.#timers.get(key));
     this.#timers.delete(key);
   }
 
   /** Schedules the repeat with index `round`. `start` is the time of the first announcement. */
-  #repeat(address: VipAddress, refresh: Refresh, round: number, start: Instant): void {
+  #repeat(address: VipAddress, refresh: AnnouncementRefresh, round: number, start: Instant): void {
     const after = repeatsWith(refresh.delay)[round];
     if (after === undefined) return this.#refresh(address, refresh);
     const due = start + after;
     this.#schedule(address, Math.max(0, due - bootNow()), () => {
-      const needsApproval = bootNow() > due + LATEST || after >= refresh.delay;
+      const needsApproval = bootNow() > due + MAX_REPEAT_LATENESS || after >= refresh.delay;
       if (needsApproval && !refresh.isAllowed()) return this.#refresh(address, refresh);
-      if (address.tellEveryone() === "nothing") return this.#silence(address);
+      if (address.advertise() === "nothing") return this.#cancelTimer(address);
       this.#repeat(address, refresh, round + 1, start);
     });
   }
 
-  #refresh(address: VipAddress, refresh: Refresh): void {
-    if (refresh.interval === Infinity) return this.#silence(address);
+  #refresh(address: VipAddress, refresh: AnnouncementRefresh): void {
+    if (refresh.interval === Infinity) return this.#cancelTimer(address);
     // The jitter spreads the announcements of addresses that started together.
     const timer = this.#schedule(address, refresh.interval * (1 - Math.random() / 10), () => {
       this.#refresh(address, refresh);
-      if (refresh.isAllowed() && address.tellEveryone() === "nothing") this.#silence(address);
+      if (refresh.isAllowed() && address.advertise() === "nothing") this.#cancelTimer(address);
     });
     // A command that has tested an address must not wait for this timer.
     Deno.unrefTimer(timer);
@@ -179,7 +183,7 @@ export class GratuitousArpSender {
 
 const keyOf = ({ name, place }: VipAddress): string => `${place.name} ${name}`;
 
-const knownOf = (address: VipAddress, refresh: Refresh): Known => ({
+const knownOf = (address: VipAddress, refresh: AnnouncementRefresh): Known => ({
   refresh,
   address,
   mac: macOf(address.place),
@@ -187,4 +191,4 @@ const knownOf = (address: VipAddress, refresh: Refresh): Known => ({
 });
 
 /** Returns an empty string if the interface has no MAC. */
-const macOf = ({ mac }: Interface): string => mac === null ? "" : formatMac(mac);
+const macOf = ({ mac }: NetworkInterface): string => mac === null ? "" : formatMac(mac);

@@ -1,36 +1,36 @@
 /** Builds and parses ARP probes and gratuitous ARP. */
 import { ipv4Bytes } from "../../host/net/ip.ts";
 import type { Bytes } from "../../host/system/libc.ts";
-import { formatMac, type Question } from "./packet_socket.ts";
+import { type AddressProbe, formatMac } from "./packet_socket.ts";
 import { ipv4FromBytes } from "../../base/mod.ts";
 
 export const ETH_P_ARP = 0x0806;
 const REQUEST = 1;
 const REPLY = 2;
 const FRAME = 42;
-const EVERYONE = Uint8Array.of(255, 255, 255, 255, 255, 255);
-const NOBODY = new Uint8Array(6);
+const BROADCAST_MAC = Uint8Array.of(255, 255, 255, 255, 255, 255);
+const ZERO_MAC = new Uint8Array(6);
 
 /**
  * Builds an ARP probe for the interface with this index and MAC. Its sender address is 0, so that
  * it changes no ARP cache (RFC 5227, 2.1.1).
  */
-export const arpQuestion = (address: number, index: number, mac: Bytes): Question => ({
+export const arpProbe = (address: number, index: number, mac: Bytes): AddressProbe => ({
   index,
   protocol: ETH_P_ARP,
   filter: [],
-  probe: arpFrame(REQUEST, mac, 0, NOBODY, address),
+  probe: arpFrame(REQUEST, mac, 0, ZERO_MAC, address),
   address: ipv4Bytes(address),
   offset: 28,
-  holderIn: (frame) => holderIn(frame, address),
+  claimantIn: (frame) => arpSenderMac(frame, address),
 });
 
 /**
  * Builds gratuitous ARP as both a request and a reply, because some hosts accept only one of them.
  */
 export const arpAnnouncement = (address: number, mac: Bytes): readonly Bytes[] => [
-  arpFrame(REQUEST, mac, address, NOBODY, address),
-  arpFrame(REPLY, mac, address, EVERYONE, address),
+  arpFrame(REQUEST, mac, address, ZERO_MAC, address),
+  arpFrame(REPLY, mac, address, BROADCAST_MAC, address),
 ];
 
 /** Builds a broadcast Ethernet frame with an ARP packet. Source: RFC 826. */
@@ -42,7 +42,7 @@ export function arpFrame(
   target: number,
 ): Bytes {
   const frame = new Uint8Array(FRAME);
-  frame.set(EVERYONE, 0);
+  frame.set(BROADCAST_MAC, 0);
   frame.set(mac, 6);
   frame.set([8, 6, 0, 1, 8, 0, 6, 4, 0, operation], 12);
   frame.set(mac, 22);
@@ -53,7 +53,7 @@ export function arpFrame(
 }
 
 /** Returns the sender's MAC if this is an ARP frame from `address`, or else null. */
-export function holderIn(frame: Bytes, address: number): string | null {
+export function arpSenderMac(frame: Bytes, address: number): string | null {
   if (frame.length < FRAME || frame[12] !== 8 || frame[13] !== 6) return null;
   if (ipv4FromBytes(frame.subarray(28, 32)) !== address) return null;
   return formatMac(frame.subarray(22, 28));

@@ -5,7 +5,7 @@
  * router with a full routing table.
  */
 import type { Millis } from "../../model/mod.ts";
-import type { Interface, Interfaces } from "../../host/net/interfaces.ts";
+import type { NetworkInterface, NetworkInterfaces } from "../../host/net/interfaces.ts";
 import { defaultRouteInterface } from "../../host/net/routes.ts";
 
 type Version = 4 | 6;
@@ -20,13 +20,13 @@ interface Route {
 
 export class DefaultRoutes {
   readonly #routes = new Map<Version, Route>();
-  #interfaces: Interfaces = new Map();
+  #interfaces: NetworkInterfaces = new Map();
   #timer: ReturnType<typeof setInterval> | undefined;
 
   constructor(private readonly onChange: () => void) {}
 
   /** Looks up the routes of these IP versions, now and periodically. */
-  watch(versions: ReadonlySet<Version>, interfaces: Interfaces): void {
+  watch(versions: ReadonlySet<Version>, interfaces: NetworkInterfaces): void {
     this.#interfaces = interfaces;
     for (const version of [4, 6] as const) {
       if (versions.has(version)) this.#update(version);
@@ -40,7 +40,7 @@ export class DefaultRoutes {
   }
 
   /** True if the default route used this interface, and the host has none now. */
-  isLost(version: Version, place: Interface): boolean {
+  isLost(version: Version, place: NetworkInterface): boolean {
     const route = this.#routes.get(version);
     return route?.interface === place.name && route.isLost;
   }

@@ -11,7 +11,7 @@
  */
 import {
   type Instant,
-  isAtLink,
+  isAttachedToLink,
   type LinkConfig,
   linkInterface,
   type Millis,
@@ -19,18 +19,22 @@ import {
   since,
 } from "../../model/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
-import type { Address, Interface, Interfaces } from "../../host/net/interfaces.ts";
+import type {
+  InterfaceAddress,
+  NetworkInterface,
+  NetworkInterfaces,
+} from "../../host/net/interfaces.ts";
 import { isSameAddress } from "../../host/net/ip.ts";
-import { findPlace, heldOn, type VipParams } from "./params.ts";
+import { addressEntriesOn, findVipInterface, type VipParams } from "./params.ts";
 import { type IpAddress, parseIp, sharePrefix } from "../../base/mod.ts";
 
 /**
  * Why an interface is not ready. "settling" means that the carrier has just returned, and the
  * interface may be about to get an address.
  */
-export type Obstacle = "noCarrier" | "noHostAddress" | "settling";
+export type InterfaceObstacle = "noCarrier" | "noHostAddress" | "settling";
 
-export const OBSTACLE_TEXTS: Readonly<Record<Obstacle, string>> = {
+export const OBSTACLE_TEXTS: Readonly<Record<InterfaceObstacle, string>> = {
   noCarrier: "has no carrier",
   noHostAddress: "has lost the host's own address",
   settling: "has only just regained its carrier",
@@ -42,7 +46,7 @@ export const OBSTACLE_TEXTS: Readonly<Record<Obstacle, string>> = {
  */
 const SETTLING_TIME: Millis = 2000;
 
-type HostAddress = Pick<Address<IpAddress>, "address" | "prefix">;
+type HostAddress = Pick<InterfaceAddress<IpAddress>, "address" | "prefix">;
 
 interface LinkAddress extends HostAddress {
   readonly interface: string;
@@ -58,7 +62,7 @@ export class HostAddresses {
   readonly #seen = new Map<string, HostAddress[]>();
   /** When each interface regained its carrier, by name. Null while it has none. */
   readonly #carrierSince = new Map<string, Instant | null>();
-  #current = new WeakMap<Interface, readonly Address<IpAddress>[]>();
+  #current = new WeakMap<NetworkInterface, readonly InterfaceAddress<IpAddress>[]>();
   #links: readonly LinkAddress[] = [];
   #hasOtherLinks = false;
 
@@ -67,7 +71,7 @@ export class HostAddresses {
       const parsed = parseIp(address);
       if (parsed !== null) this.noteVirtual(parsed);
     }
-    const own = links.filter((link) => isAtLink(link, self));
+    const own = links.filter((link) => isAttachedToLink(link, self));
     this.#links = own.flatMap((link) => {
       if (link.kind !== "ucast") return [];
       const text = link.addresses[self] ?? "";
@@ -89,7 +93,7 @@ export class HostAddresses {
   }
 
   /** Must be called whenever the interfaces may have changed. */
-  observe(interfaces: Interfaces): void {
+  observe(interfaces: NetworkInterfaces): void {
     for (const name of this.#carrierSince.keys()) {
       if (!interfaces.has(name)) this.#carrierSince.delete(name);
     }
@@ -103,14 +107,14 @@ export class HostAddresses {
     }
   }
 
-  #remember(name: string, own: Address<IpAddress>): void {
+  #remember(name: string, own: InterfaceAddress<IpAddress>): void {
     const seen = this.#seen.get(name) ?? [];
     const isKnown = seen.some((one) => one.prefix === own.prefix && contains(one, own.address));
     if (!isKnown && !own.isSecondary) this.#seen.set(name, [...seen, own]);
   }
 
   /** The interface's current addresses that are neither virtual nor link-local. */
-  on(place: Interface): readonly Address<IpAddress>[] {
+  on(place: NetworkInterface): readonly InterfaceAddress<IpAddress>[] {
     const own = this.#current.get(place) ?? [...place.addresses, ...place.ipv6Addresses]
       .filter(({ address, scope }) => scope === 0 && !this.#virtual.has(keyOf(address)));
     this.#current.set(place, own);
@@ -118,8 +122,8 @@ export class HostAddresses {
   }
 
   /** Like `findPlace`, but also finds an interface that has lost the virtual IP's subnet. */
-  placeOf(vip: VipParams, interfaces: Interfaces): Interface | undefined {
-    const found = findPlace(vip, interfaces);
+  placeOf(vip: VipParams, interfaces: NetworkInterfaces): NetworkInterface | undefined {
+    const found = findVipInterface(vip, interfaces);
     if (found !== undefined || vip.interface !== null) return found;
     return [...interfaces.values()].find(({ name }) =>
       this.#expectedOn(name).some((own) => sharesSubnet(vip, own))
@@ -127,7 +131,7 @@ export class HostAddresses {
   }
 
   /** Null if the virtual IP may be added to the interface now. */
-  obstacle(vip: VipParams, place: Interface): Obstacle | null {
+  obstacle(vip: VipParams, place: NetworkInterface): InterfaceObstacle | null {
     if (!place.carrier) return "noCarrier";
     const present = relevance(vip, this.on(place));
     if (present < relevance(vip, this.#expectedOn(place.name))) return "noHostAddress";
@@ -138,10 +142,10 @@ export class HostAddresses {
   }
 
   /** True if all links of this node are unicast links that have lost their address on `place`. */
-  hasLostAllLinks(place: Interface): boolean {
+  hasLostAllLinks(place: NetworkInterface): boolean {
     return !this.#hasOtherLinks &&
       this.#links.every((link) =>
-        link.interface === place.name && heldOn(place, link.address).length === 0
+        link.interface === place.name && addressEntriesOn(place, link.address).length === 0
       );
   }
 

@@ -1,21 +1,25 @@
 /** Corrects a virtual IP that has taken the place of the host's own address. */
 import {
   addAddress,
-  type Interface,
+  type NetworkInterface,
   removeAddress,
   secondariesOf,
 } from "../../host/net/interfaces.ts";
 import type { HostAddresses } from "./host_addresses.ts";
-import { heldOn, newAddress, type VipParams } from "./params.ts";
+import { addressEntriesOn, newVipEntry, type VipParams } from "./params.ts";
 
 /**
  * True if the host's address was added after the virtual IP. The virtual IP is then the primary
  * address of the subnet, and the source of the host's connections.
  */
-export function precedesHost(vip: VipParams, place: Interface, host: HostAddresses): boolean {
+export function precedesHost(
+  vip: VipParams,
+  place: NetworkInterface,
+  host: HostAddresses,
+): boolean {
   const secondaries = host.on(place).filter(({ isSecondary }) => isSecondary);
   return secondaries.length > 0 &&
-    heldOn(place, vip.address).some((held) =>
+    addressEntriesOn(place, vip.address).some((held) =>
       secondariesOf(place, held).some((one) => secondaries.includes(one))
     );
 }
@@ -25,13 +29,16 @@ export function precedesHost(vip: VipParams, place: Interface, host: HostAddress
  * heartbeats and pings from the virtual IP but receives no heartbeats, so it would neither stop its
  * resources nor let a peer take them over.
  */
-export const masksIsolation = (vip: VipParams, place: Interface, host: HostAddresses): boolean =>
-  host.hasLostAllLinks(place) && host.obstacle(vip, place) === "noHostAddress";
+export const masksIsolation = (
+  vip: VipParams,
+  place: NetworkInterface,
+  host: HostAddresses,
+): boolean => host.hasLostAllLinks(place) && host.obstacle(vip, place) === "noHostAddress";
 
 /** Removes the virtual IP from the interface. Returns false if the kernel refuses. */
-export const withdraw = (vip: VipParams, place: Interface): boolean =>
-  heldOn(place, vip.address).every((held) => removeAddress(place, held).ok);
+export const withdrawVip = (vip: VipParams, place: NetworkInterface): boolean =>
+  addressEntriesOn(place, vip.address).every((held) => removeAddress(place, held).ok);
 
 /** Adds the address again, after the other addresses of its subnet. Its connections survive. */
-export const makeSecondary = (vip: VipParams, place: Interface): boolean =>
-  withdraw(vip, place) && addAddress(place.index, newAddress(vip, place)).ok;
+export const makeSecondary = (vip: VipParams, place: NetworkInterface): boolean =>
+  withdrawVip(vip, place) && addAddress(place.index, newVipEntry(vip, place)).ok;

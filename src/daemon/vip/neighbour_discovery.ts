@@ -1,8 +1,14 @@
 /** Builds and parses Neighbour Discovery packets, IPv6's equivalent of ARP (RFC 4861). */
 import { internetChecksum } from "../../host/net/ip.ts";
 import type { Bytes } from "../../host/system/libc.ts";
-import { formatMac, type Question } from "./packet_socket.ts";
-import { JUMP_IF_EQUAL, LEAVE, LOAD_BYTE, LOAD_HALF, TAKE } from "../../host/net/socket_filter.ts";
+import { type AddressProbe, formatMac } from "./packet_socket.ts";
+import {
+  ACCEPT_PACKET,
+  DROP_PACKET,
+  JUMP_IF_EQUAL,
+  LOAD_BYTE,
+  LOAD_HALF,
+} from "../../host/net/socket_filter.ts";
 
 export const ETH_P_IPV6 = 0x86dd;
 const ICMPV6 = 58;
@@ -29,7 +35,7 @@ const ALL_NODES = Uint8Array.of(0xff, 2, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 
  * Builds a duplicate address probe for the interface with this index and MAC. It has no source
  * address, so that it changes no neighbour cache (RFC 4862, 5.4.2).
  */
-export const neighbourQuestion = (address: Bytes, index: number, mac: Bytes): Question => ({
+export const neighbourProbe = (address: Bytes, index: number, mac: Bytes): AddressProbe => ({
   index,
   protocol: ETH_P_IPV6,
   filter: [
@@ -39,13 +45,13 @@ export const neighbourQuestion = (address: Bytes, index: number, mac: Bytes): Qu
     [JUMP_IF_EQUAL, 0, 3, ICMPV6],
     [LOAD_BYTE, 0, 0, ICMP],
     [JUMP_IF_EQUAL, 0, 1, ADVERTISEMENT],
-    TAKE,
-    LEAVE,
+    ACCEPT_PACKET,
+    DROP_PACKET,
   ],
   probe: frame(mac, UNSPECIFIED, solicitedNode(address), message(SOLICITATION, 0, address)),
   address,
   offset: ICMP + 8,
-  holderIn: (received) => advertiserIn(received, address),
+  claimantIn: (received) => advertiserIn(received, address),
 });
 
 /** Builds an unsolicited neighbour advertisement to all nodes. Source: RFC 4861, 7.2.6. */

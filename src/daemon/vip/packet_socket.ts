@@ -5,18 +5,18 @@ import {
   AF_PACKET,
   type Bytes,
   cInt,
-  lastRefusal,
+  lastSystemError,
   libc,
-  type Refusal,
   SO_RCVBUFFORCE,
   SOCK_RAW,
   SOL_SOCKET,
+  type SystemError,
 } from "../../host/system/libc.ts";
-import { openSocket, sendOn, socketOption, takeArrived } from "../../host/net/socket.ts";
-import { attachFilter, type Instruction } from "../../host/net/socket_filter.ts";
+import { openSocket, readQueuedDatagrams, sendOn, socketOption } from "../../host/net/socket.ts";
+import { attachFilter, type BpfInstruction } from "../../host/net/socket_filter.ts";
 
 /** The number of duplicate address probes, and how long to wait for a reply to each. */
-export interface Patience {
+export interface ProbeTiming {
   readonly probes: number;
   readonly wait: Millis;
 }
@@ -33,13 +33,13 @@ const BUFFER_BYTES = 2 << 20;
 /** An unused receiving socket stays open this long, for the next start of a failover. */
 const LINGER: Millis = 1000;
 
-export interface Question {
+export interface AddressProbe {
   /** The index of the interface. */
   readonly index: number;
   /** ETH_P_ARP or ETH_P_IPV6. */
   readonly protocol: number;
   /** The socket filter for replies. */
-  readonly filter: readonly Instruction[];
+  readonly filter: readonly BpfInstruction[];
   readonly probe: Bytes;
   /** The probed address, and its offset in a reply. */
   readonly address: Bytes;
@@ -48,7 +48,7 @@ export interface Question {
    * Returns the MAC of the host that claims the address in this frame, or null if the frame makes
    * no such claim.
    */
-  holderIn(frame: Bytes): string | null;
+  claimantIn(frame: Bytes): string | null;
 }
 
 /**
@@ -56,27 +56,27 @@ export interface Question {
  * replies.
  * @param own the MACs of this host.
  */
-export async function askWhoHas(
-  question: Question,
+export async function probeForDuplicate(
+  probe: AddressProbe,
   own: ReadonlySet<string>,
-  { probes, wait }: Patience,
+  { probes, wait }: ProbeTiming,
   signal: AbortSignal,
-): Promise<Result<string | null, Refusal>> {
-  const receiver = Receiver.for(question);
+): Promise<Result<string | null, SystemError>> {
+  const receiver = Receiver.for(probe);
   if (!receiver.ok) return receiver;
-  let holder: string | null = null;
-  const unsubscribe = receiver.value.subscribe(question.address, (frame) => {
-    const mac = question.holderIn(frame);
-    if (mac !== null && !own.has(mac)) holder ??= mac;
+  let otherMac: string | null = null;
+  const unsubscribe = receiver.value.subscribe(probe.address, (frame) => {
+    const mac = probe.claimantIn(frame);
+    if (mac !== null && !own.has(mac)) otherMac ??= mac;
   });
   try {
-    for (let sent = 0; sent < probes && holder === null && !signal.aborted; sent++) {
-      const refusal = sendFrames(question.index, question.protocol, [question.probe]);
+    for (let sent = 0; sent < probes && otherMac === null && !signal.aborted; sent++) {
+      const refusal = sendFrames(probe.index, probe.protocol, [probe.probe]);
       if (refusal !== null) return refuse(refusal);
       await new Promise((resolve) => setTimeout(resolve, wait));
       receiver.value.deliver();
     }
-    return ok(holder);
+    return ok(otherMac);
   } finally {
     unsubscribe();
   }
@@ -97,17 +97,17 @@ class Receiver {
   private constructor(
     private readonly key: string,
     private readonly socket: number,
-    private readonly layout: Pick<Question, "address" | "offset">,
+    private readonly layout: Pick<AddressProbe, "address" | "offset">,
   ) {}
 
-  static for(question: Question): Result<Receiver, Refusal> {
-    const { index, protocol, filter } = question;
+  static for(probe: AddressProbe): Result<Receiver, SystemError> {
+    const { index, protocol, filter } = probe;
     const key = `${index} ${protocol}`;
     const known = Receiver.#open.get(key);
     if (known !== undefined) return ok(known);
     const socket = open(index, protocol, filter);
     if (!socket.ok) return socket;
-    const receiver = new Receiver(key, socket.value, question);
+    const receiver = new Receiver(key, socket.value, probe);
     Receiver.#open.set(key, receiver);
     return ok(receiver);
   }
@@ -136,7 +136,7 @@ class Receiver {
 
   deliver(): void {
     const { offset, address: { length } } = this.layout;
-    for (const frame of takeArrived(this.socket, MAX_FRAME)) {
+    for (const frame of readQueuedDatagrams(this.socket, MAX_FRAME)) {
       const key = String(frame.subarray(offset, offset + length));
       for (const listener of this.#listeners.get(key) ?? []) listener(frame);
     }
@@ -154,7 +154,7 @@ export function sendFrames(
   index: number,
   protocol: number,
   frames: readonly Bytes[],
-): Refusal | null {
+): SystemError | null {
   if (sender === null) {
     const opened = openSocket(AF_PACKET, SOCK_RAW);
     if (!opened.ok) return opened.problem;
@@ -162,7 +162,7 @@ export function sendFrames(
     libc().setsockopt(sender, SOL_SOCKET, SO_SNDBUFFORCE, cInt(BUFFER_BYTES), 4);
   }
   const to = linkAddress(index, protocol);
-  let refusal: Refusal | null = null;
+  let refusal: SystemError | null = null;
   for (const frame of frames) refusal ??= sendOn(sender, frame, to);
   return refusal;
 }
@@ -174,8 +174,8 @@ export const formatMac = (mac: Bytes): string =>
 function open(
   index: number,
   protocol: number,
-  filter: readonly Instruction[],
-): Result<number, Refusal> {
+  filter: readonly BpfInstruction[],
+): Result<number, SystemError> {
   const opened = openSocket(AF_PACKET, SOCK_RAW);
   if (!opened.ok) return opened;
   const socket = opened.value;
@@ -183,7 +183,7 @@ function open(
   const address = linkAddress(index, protocol);
   const unfiltered = filter.length === 0 ? null : attachFilter(socket, filter);
   if (unfiltered === null && libc().bind(socket, address, address.length) === 0) return opened;
-  const refusal = unfiltered ?? lastRefusal();
+  const refusal = unfiltered ?? lastSystemError();
   close(socket);
   return refuse(refusal);
 }

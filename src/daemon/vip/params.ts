@@ -16,7 +16,11 @@ import {
   sharePrefix,
 } from "../../base/mod.ts";
 import type { Millis } from "../../model/mod.ts";
-import type { Address, Interface, Interfaces } from "../../host/net/interfaces.ts";
+import type {
+  InterfaceAddress,
+  NetworkInterface,
+  NetworkInterfaces,
+} from "../../host/net/interfaces.ts";
 import { formatIpv4, formatIpv6, isSameAddress } from "../../host/net/ip.ts";
 import type { Bytes } from "../../host/system/libc.ts";
 
@@ -101,9 +105,9 @@ function parseVipParams(params: Params, node: string): Parsed {
   for (const text of texts) {
     const one = readAddress(text);
     if (one === null) {
-      const said = text === "" ? "it is missing" : `got "${text}"`;
+      const problem = text === "" ? "it is missing" : `got "${text}"`;
       return refuse(
-        `Cannot use params.address: ${said}; expected an address such as 10.0.0.5, ` +
+        `Cannot use params.address: ${problem}; expected an address such as 10.0.0.5, ` +
           "10.0.0.5/24 or fd00::5/64",
       );
     }
@@ -132,7 +136,10 @@ function readAddress(
  * Returns the configured interface, or else the one with the narrowest matching subnet, or else the
  * one that has the address.
  */
-export function findPlace(params: VipParams, interfaces: Interfaces): Interface | undefined {
+export function findVipInterface(
+  params: VipParams,
+  interfaces: NetworkInterfaces,
+): NetworkInterface | undefined {
   if (params.interface !== null) return interfaces.get(params.interface);
   const all = [...interfaces.values()];
   const fitting = all.flatMap((each) => {
@@ -141,13 +148,16 @@ export function findPlace(params: VipParams, interfaces: Interfaces): Interface 
   });
   const narrowest = Math.max(...fitting.map(({ prefix }) => prefix));
   return fitting.find(({ prefix }) => prefix === narrowest)?.each ??
-    all.find((each) => heldOn(each, params.address).length > 0);
+    all.find((each) => addressEntriesOn(each, params.address).length > 0);
 }
 
 /**
  * Returns the kernel entry to add for a virtual IP, with its prefix, broadcast address and label.
  */
-export function newAddress(params: VipParams, place: Interface): Address<IpAddress> {
+export function newVipEntry(
+  params: VipParams,
+  place: NetworkInterface,
+): InterfaceAddress<IpAddress> {
   const { address } = params;
   const rest = { scope: 0, refused: false, preferredLifetime: params.preferredLifetime };
   if (params.version === 6) {
@@ -160,22 +170,24 @@ export function newAddress(params: VipParams, place: Interface): Address<IpAddre
 }
 
 /** Formats the virtual IP without its prefix length. */
-export const nameOf = (params: VipParams): string =>
+export const formatVipAddress = (params: VipParams): string =>
   params.version === 4 ? formatIpv4(params.address) : formatIpv6(params.address);
 
 /** Explains why `findVipInterface` found no interface. */
-export function whyNoPlace(params: VipParams): string {
+export function explainMissingInterface(params: VipParams): string {
   if (params.interface !== null) {
     return `interface ${params.interface} does not exist`;
   }
-  return `no interface is on a subnet that contains ${nameOf(params)}; set params.interface`;
+  return `no interface is on a subnet that contains ${
+    formatVipAddress(params)
+  }; set params.interface`;
 }
 
 /**
  * Returns the prefix of the interface's narrowest subnet that contains the virtual IP, ignoring the
  * virtual IP's own entry.
  */
-function networkPrefix({ address: wanted }: VipParams, place: Interface): number | null {
+function networkPrefix({ address: wanted }: VipParams, place: NetworkInterface): number | null {
   let longest = -1;
   for (const { address, prefix } of sameFamily(place, wanted)) {
     if (prefix <= longest || isSameAddress(address, wanted)) continue;
@@ -185,12 +197,15 @@ function networkPrefix({ address: wanted }: VipParams, place: Interface): number
 }
 
 /** The kernel's entries for an address, one for each prefix length. */
-export function heldOn(place: Interface, address: IpAddress): readonly Address<IpAddress>[] {
+export function addressEntriesOn(
+  place: NetworkInterface,
+  address: IpAddress,
+): readonly InterfaceAddress<IpAddress>[] {
   if (typeof address !== "number") {
     return place.ipv6Addresses.filter((each) => isSameAddress(each.address, address));
   }
   // This runs for every pair of virtual IPs, so it avoids a callback.
-  const held: Address[] = [];
+  const held: InterfaceAddress[] = [];
   for (let at = 0, { addresses } = place; at < addresses.length; at++) {
     const each = addresses[at];
     if (each?.address === address) held.push(each);
@@ -198,5 +213,8 @@ export function heldOn(place: Interface, address: IpAddress): readonly Address<I
   return held;
 }
 
-const sameFamily = (place: Interface, address: IpAddress): readonly Address<IpAddress>[] =>
+const sameFamily = (
+  place: NetworkInterface,
+  address: IpAddress,
+): readonly InterfaceAddress<IpAddress>[] =>
   typeof address === "number" ? place.addresses : place.ipv6Addresses;

@@ -12,21 +12,25 @@
  */
 import { type Instant, type Millis, type ResourceId, since } from "../../model/mod.ts";
 import { bootNow } from "../../host/system/clock.ts";
-import type { Subject } from "../log/mass_events.ts";
-import { type Interface, type Interfaces, readInterfaces } from "../../host/net/interfaces.ts";
+import type { LogSubject } from "../log/mass_events.ts";
+import {
+  type NetworkInterface,
+  type NetworkInterfaces,
+  readInterfaces,
+} from "../../host/net/interfaces.ts";
 import { type VipAddress, vipAddress } from "./address.ts";
-import { type HostAddresses, type Obstacle, OBSTACLE_TEXTS } from "./host_addresses.ts";
-import { makeSecondary, masksIsolation, precedesHost, withdraw } from "./host_precedence.ts";
-import { heldOn, nameOf, newAddress, type VipParams } from "./params.ts";
+import { type HostAddresses, type InterfaceObstacle, OBSTACLE_TEXTS } from "./host_addresses.ts";
+import { makeSecondary, masksIsolation, precedesHost, withdrawVip } from "./host_precedence.ts";
+import { addressEntriesOn, formatVipAddress, newVipEntry, type VipParams } from "./params.ts";
 
 /** The daemon's callbacks for repairs. A process without them repairs nothing. */
-export interface Supervisor {
+export interface RepairSupervisor {
   /** The engine's decision, which is valid only until the caller yields. */
   mayClaim(resource: ResourceId): boolean;
   hasOnlinePeer(): boolean;
   /** Called if an address is missing and will not be restored. */
   onLost(resource: ResourceId): void;
-  log(text: string, subject: Subject): void;
+  log(text: string, subject: LogSubject): void;
 }
 
 /** The steps that a repair shares with a start. Each returns a problem, or an empty string. */
@@ -49,10 +53,10 @@ interface Tracked {
 
 interface Repair {
   /** Resolves when the attempt ends, with the obstacle if the address has to wait. */
-  attempt: PromiseWithResolvers<Obstacle | null>;
+  attempt: PromiseWithResolvers<InterfaceObstacle | null>;
   conflictCheck: "due" | "running" | "passed";
   /** The last obstacle that was logged. */
-  logged: Obstacle | null;
+  logged: InterfaceObstacle | null;
 }
 
 const MAX_REPAIRS = 10;
@@ -61,8 +65,8 @@ const WINDOW: Millis = 60_000;
 /** Repairs run in slices of this length, with equally long pauses for the engine. */
 const SLICE: Millis = 10;
 
-export class Repairs {
-  supervisor: Supervisor | null = null;
+export class VipRepairs {
+  supervisor: RepairSupervisor | null = null;
   /** The number of restored addresses of each resource that has run in this process. */
   readonly counts = new Map<ResourceId, number>();
   readonly #tracked = new Map<string, Tracked>();
@@ -74,13 +78,13 @@ export class Repairs {
   constructor(private readonly steps: StartSteps, private readonly host: HostAddresses) {}
 
   /** Records that the address is on this interface, or has just been added to it. */
-  track(resource: ResourceId, wanted: VipParams, place: Interface): void {
-    const { prefix } = heldOn(place, wanted.address)[0] ?? newAddress(wanted, place);
+  track(resource: ResourceId, wanted: VipParams, place: NetworkInterface): void {
+    const { prefix } = addressEntriesOn(place, wanted.address)[0] ?? newVipEntry(wanted, place);
     this.#track(resource, { ...wanted, prefix, interface: place.name }, "removed");
   }
 
   /** Adds the address of a start as soon as its interface is ready. */
-  defer(resource: ResourceId, wanted: VipParams, place: Interface): void {
+  defer(resource: ResourceId, wanted: VipParams, place: NetworkInterface): void {
     void this.#begin(this.#track(resource, { ...wanted, interface: place.name }, "deferred"));
   }
 
@@ -110,7 +114,7 @@ export class Repairs {
   }
 
   /** Begins to repair all missing addresses, and those that displace the host's own address. */
-  review(interfaces: Interfaces): void {
+  review(interfaces: NetworkInterfaces): void {
     const { supervisor, host } = this;
     if (supervisor === null) return;
     let hasPeer: boolean | undefined;
@@ -121,7 +125,7 @@ export class Repairs {
       else if (precedesHost(vip, place, host)) {
         if (supervisor.mayClaim(resource)) this.#reorder(tracked, place, interfaces);
       } else if (masksIsolation(vip, place, host) && (hasPeer ??= supervisor.hasOnlinePeer())) {
-        if (supervisor.mayClaim(resource) && withdraw(vip, place)) tracked.absence = "withdrawn";
+        if (supervisor.mayClaim(resource) && withdrawVip(vip, place)) tracked.absence = "withdrawn";
       }
     }
   }
@@ -133,22 +137,28 @@ export class Repairs {
   repair(
     resource: ResourceId,
     vip: VipParams,
-    interfaces: Interfaces,
-  ): Promise<Obstacle | null> | null {
+    interfaces: NetworkInterfaces,
+  ): Promise<InterfaceObstacle | null> | null {
     const tracked = this.#tracked.get(keyOf(resource, vip));
     if (tracked === undefined || this.supervisor === null) return null;
     return placeWith(tracked.vip, interfaces) === null ? this.#begin(tracked) : null;
   }
 
-  #reorder({ resource, vip }: Tracked, place: Interface, interfaces: Interfaces): void {
+  #reorder(
+    { resource, vip }: Tracked,
+    place: NetworkInterface,
+    interfaces: NetworkInterfaces,
+  ): void {
     const isDone = makeSecondary(vip, place);
     if (isDone) this.steps.announce(resource, vip, vipAddress(vip, place, interfaces));
     const topic = isDone ? "Virtual IP made secondary" : "Cannot make virtual IP secondary";
-    const text = `${nameOf(vip)} (${resource}) had become the primary address of ${place.name}`;
+    const text = `${
+      formatVipAddress(vip)
+    } (${resource}) had become the primary address of ${place.name}`;
     this.supervisor?.log(`${topic}: ${text}`, { topic, resource });
   }
 
-  #begin(tracked: Tracked): Promise<Obstacle | null> {
+  #begin(tracked: Tracked): Promise<InterfaceObstacle | null> {
     const repair: Repair = this.#pending.get(tracked) ??
       { attempt: Promise.withResolvers(), conflictCheck: firstCheck(tracked), logged: null };
     this.#pending.set(tracked, repair);
@@ -208,7 +218,7 @@ export class Repairs {
     this.#finish(tracked);
   }
 
-  #wait(tracked: Tracked, repair: Repair, obstacle: Obstacle): void {
+  #wait(tracked: Tracked, repair: Repair, obstacle: InterfaceObstacle): void {
     const { resource, vip } = tracked;
     repair.attempt.resolve(obstacle);
     repair.attempt = Promise.withResolvers();
@@ -221,7 +231,7 @@ export class Repairs {
     const why = `${vip.interface} ${OBSTACLE_TEXTS[obstacle]}`;
     this.supervisor?.log(
       `Virtual IP waiting: ${why}; hb adds ${
-        nameOf(vip)
+        formatVipAddress(vip)
       } (${resource}) when the interface is ready`,
       { topic: `Virtual IP waiting (${why})`, resource },
     );
@@ -258,13 +268,13 @@ const firstCheck = ({ vip }: Tracked): Repair["conflictCheck"] =>
   vip.conflict === "refuse" ? "due" : "passed";
 
 /** The address's interface, or null if the address is missing. */
-function placeWith(vip: Tracked["vip"], interfaces: Interfaces): Interface | null {
+function placeWith(vip: Tracked["vip"], interfaces: NetworkInterfaces): NetworkInterface | null {
   const place = interfaces.get(vip.interface);
-  return place !== undefined && heldOn(place, vip.address).length > 0 ? place : null;
+  return place !== undefined && addressEntriesOn(place, vip.address).length > 0 ? place : null;
 }
 
 const describeAbsence = ({ resource, vip, absence }: Tracked): string =>
-  `${nameOf(vip)} (${resource}) ` + {
+  `${formatVipAddress(vip)} (${resource}) ` + {
     removed: `was removed from ${vip.interface} outside hb`,
     withdrawn: `was withdrawn from ${vip.interface}, which had lost the host's own address`,
     deferred: `had to wait for ${vip.interface}`,

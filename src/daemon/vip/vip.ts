@@ -14,18 +14,29 @@ import {
   since,
 } from "../../model/mod.ts";
 import { AddressBatch } from "./address_batch.ts";
-import { GratuitousArpSender, type Refresh } from "./announcer.ts";
-import { HostAddresses, type Obstacle, OBSTACLE_TEXTS } from "./host_addresses.ts";
+import { type AnnouncementRefresh, GratuitousArpSender } from "./announcer.ts";
+import { HostAddresses, type InterfaceObstacle, OBSTACLE_TEXTS } from "./host_addresses.ts";
 import { bootNow } from "../../host/system/clock.ts";
 import { priorityOf, workQueue } from "../../host/system/work_queue.ts";
-import { interfaceCache, type Interfaces, readInterfaces } from "../../host/net/interfaces.ts";
+import {
+  interfaceCache,
+  type NetworkInterfaces,
+  readInterfaces,
+} from "../../host/net/interfaces.ts";
 import { preferSource } from "../../host/net/routes.ts";
 import { runProgram } from "../../host/process/program.ts";
-import { isScarcity, type Refusal } from "../../host/system/libc.ts";
-import type { Patience } from "./packet_socket.ts";
-import { Repairs } from "./repairs.ts";
+import { isResourceExhaustion, type SystemError } from "../../host/system/libc.ts";
+import type { ProbeTiming } from "./packet_socket.ts";
+import { VipRepairs } from "./repairs.ts";
 import { type AddressChange, type VipAddress, vipAddress } from "./address.ts";
-import { findPlace, heldOn, nameOf, readVipParams, type VipParams, whyNoPlace } from "./params.ts";
+import {
+  addressEntriesOn,
+  explainMissingInterface,
+  findVipInterface,
+  formatVipAddress,
+  readVipParams,
+  type VipParams,
+} from "./params.ts";
 import { addRoutes, removeRoutes } from "./vip_routes.ts";
 
 const OCF_SUCCESS = 0;
@@ -39,16 +50,16 @@ const OCF_NOT_RUNNING = 7;
  * The timing of duplicate address probes. RFC 5227 waits for seconds, but a live host that is not
  * busy replies within a millisecond.
  */
-const PATIENCE: Patience = { probes: 5, wait: 30 };
+const PROBE_TIMING: ProbeTiming = { probes: 5, wait: 30 };
 
 /**
  * If probing took longer, this process was paused. Another host may have the address by now, so the
  * probe is repeated.
  */
-const MAX_QUESTION: Millis = 400;
+const MAX_PROBE_DURATION: Millis = 400;
 
 /** The context of one action on one address. */
-interface Scene {
+interface ActionContext {
   readonly address: VipAddress;
   readonly vip: VipParams;
   readonly resource: ResourceId;
@@ -70,33 +81,33 @@ const ROUTE_RETRIES: readonly Millis[] = [100, 300, 1000, 3000];
 
 export const hostAddresses: HostAddresses = new HostAddresses();
 
-export const repairs: Repairs = new Repairs({
+export const repairs: VipRepairs = new VipRepairs({
   async checkConflict(address) {
-    const other = await askOthersFreshly({ address, signal: new AbortController().signal });
-    if (!other.ok) return whyNotAsked(other.problem);
+    const other = await probeWithoutStall({ address, signal: new AbortController().signal });
+    if (!other.ok) return describeProbeError(other.problem);
     return other.value === null ? "" : inUse(other.value);
   },
   announce(resource, vip, address) {
     for (const delay of vip.isSource || vip.routes.length > 0 ? ROUTE_RETRIES : []) {
       Deno.unrefTimer(setTimeout(() => mayClaim(resource) && setRoutes(vip, address), delay));
     }
-    const scene = { resource, vip, address, signal: new AbortController().signal };
-    const { output } = announceHeld(scene);
-    if (vip.conflict === "warn") noteOthers(scene);
+    const context = { resource, vip, address, signal: new AbortController().signal };
+    const { output } = announceHeld(context);
+    if (vip.conflict === "warn") probeInBackground(context);
     return output;
   },
 }, hostAddresses);
 
 const mayClaim = (resource: ResourceId): boolean => repairs.supervisor?.mayClaim(resource) ?? false;
 
-const refreshOf = ({ resource, vip }: Scene): Refresh => ({
+const refreshOf = ({ resource, vip }: ActionContext): AnnouncementRefresh => ({
   interval: vip.refresh,
   delay: vip.garpDelay,
   isAllowed: () => mayClaim(resource),
 });
 
 /** Call this whenever the interfaces may have changed. */
-export function reviewAddresses(interfaces: Interfaces): void {
+export function reviewAddresses(interfaces: NetworkInterfaces): void {
   hostAddresses.observe(interfaces);
   announcer.review(interfaces);
   repairs.review(interfaces);
@@ -128,7 +139,7 @@ export async function runVip(
   if (!vips.ok) return exited(OCF_ERR_CONFIGURED, vips.problem);
   // Each address reads the interfaces after the changes of the previous ones.
   const runAll = async (action: AgentAction, vips: readonly VipParams[]) =>
-    together(
+    combineOutcomes(
       await Promise.all(vips.map(async (vip, index) => {
         const begin = (): Promise<Outcome> => runOne(action, vip, signal, id);
         const outcome = index === 0 ? begin() : workQueue.run(priorityOf(action), begin, signal);
@@ -145,7 +156,7 @@ export async function runVip(
   const isStopped = stopped.kind === "exited" && stopped.status === OCF_SUCCESS;
   if (!isStopped) return stopped;
   // As at a stop, a leftover route is only reported.
-  return together([
+  return combineOutcomes([
     exited(OCF_SUCCESS, problems.join("; ")),
     stopped,
     await runAll("start", vips.value),
@@ -180,7 +191,7 @@ function removeObsoleteRoutes(
  * Combines the outcomes of a resource's addresses. Any failure fails the resource, and so does a
  * mix of present and missing addresses.
  */
-function together(outcomes: readonly Outcome[]): Outcome {
+function combineOutcomes(outcomes: readonly Outcome[]): Outcome {
   const exits = outcomes.filter((outcome) => outcome.kind === "exited");
   const isPlain = ({ status }: Exited) => status === OCF_SUCCESS || status === OCF_NOT_RUNNING;
   const failed = outcomes.find((outcome) => outcome.kind !== "exited" || !isPlain(outcome));
@@ -193,8 +204,8 @@ function together(outcomes: readonly Outcome[]): Outcome {
       `${first.output}; other addresses of the resource are still assigned`,
     );
   }
-  const said = exits.map(({ output }) => output).filter((output) => output !== "");
-  return { ...exited(OCF_SUCCESS, said.join("; ")), notes: exits.flatMap(({ notes }) => notes) };
+  const outputs = exits.map(({ output }) => output).filter((output) => output !== "");
+  return { ...exited(OCF_SUCCESS, outputs.join("; ")), notes: exits.flatMap(({ notes }) => notes) };
 }
 
 async function runOne(
@@ -221,40 +232,40 @@ async function runOne(
     return await runOne(action, vip, signal, resource);
   }
   const place = hostAddresses.placeOf(vip, interfaces.value);
-  if (place === undefined) return nowhere(action, vip);
+  if (place === undefined) return outcomeWithoutInterface(action, vip);
   const address = vipAddress(vip, place, interfaces.value);
   return await act(action, { address, vip, resource, signal });
 }
 
 /** Confirms the absence of an IPv6 address with the kernel, which does not report every addition. */
-function readInterfacesFor(vip: VipParams): Result<Interfaces, Refusal> {
+function readInterfacesFor(vip: VipParams): Result<NetworkInterfaces, SystemError> {
   const interfaces = readInterfaces();
   if (!interfaces.ok || vip.version === 4) return interfaces;
-  const place = findPlace(vip, interfaces.value);
-  if (place !== undefined && heldOn(place, vip.address).length > 0) return interfaces;
+  const place = findVipInterface(vip, interfaces.value);
+  if (place !== undefined && addressEntriesOn(place, vip.address).length > 0) return interfaces;
   interfaceCache.refreshIpv6(place?.index ?? 0, vip.address);
   return readInterfaces();
 }
 
-async function act(action: AgentAction, scene: Scene): Promise<Outcome> {
+async function act(action: AgentAction, context: ActionContext): Promise<Outcome> {
   switch (action) {
     case "probe":
     case "monitor":
-      return monitor(scene);
+      return monitor(context);
     case "start":
-      return await start(scene);
+      return await start(context);
     case "stop":
-      return await stop(scene);
+      return await stop(context);
     case "announce":
-      return scene.address.held.length > 0 ? announceHeld(scene) : monitor(scene);
+      return context.address.held.length > 0 ? announceHeld(context) : monitor(context);
     default:
       return unknown(action);
   }
 }
 
 /** The result if there is no interface for the address. */
-function nowhere(action: AgentAction, vip: VipParams): Exited {
-  const why = whyNoPlace(vip);
+function outcomeWithoutInterface(action: AgentAction, vip: VipParams): Exited {
+  const why = explainMissingInterface(vip);
   switch (action) {
     case "probe":
     case "monitor":
@@ -264,7 +275,7 @@ function nowhere(action: AgentAction, vip: VipParams): Exited {
       // A missing interface may exist on another node. An address without a matching subnet is
       // treated as a configuration error.
       const status = vip.interface === null ? OCF_ERR_CONFIGURED : OCF_ERR_GENERIC;
-      return exited(status, `Cannot start ${nameOf(vip)}: ${why}`);
+      return exited(status, `Cannot start ${formatVipAddress(vip)}: ${why}`);
     }
     case "stop":
       return exited(OCF_SUCCESS, removeRoutes(vip.routes).join("; "));
@@ -273,8 +284,8 @@ function nowhere(action: AgentAction, vip: VipParams): Exited {
   }
 }
 
-function monitor(scene: Scene): Exited {
-  const { address, vip, resource } = scene;
+function monitor(context: ActionContext): Exited {
+  const { address, vip, resource } = context;
   const { name, place, held } = address;
   if (held.length === 0) return exited(OCF_NOT_RUNNING, `${name} is not assigned to ${place.name}`);
   if (held.every(({ refused }) => refused)) {
@@ -283,48 +294,48 @@ function monitor(scene: Scene): Exited {
   if (!place.up) {
     return exited(OCF_ERR_GENERIC, `interface ${place.name} with virtual IP ${name} is down`);
   }
-  announcer.found(address, refreshOf(scene));
+  announcer.found(address, refreshOf(context));
   repairs.track(resource, vip, place);
   // Another program, such as NetworkManager, may have removed the routes.
   const problems = setRoutes(vip, address);
-  if (announcer.hasRival(address)) noteOthers(scene);
+  if (announcer.hasRival(address)) probeInBackground(context);
   return { ...exited(OCF_SUCCESS, problems.join("; ")), notes: announcer.takeNotes(address) };
 }
 
-async function start(scene: Scene): Promise<Outcome> {
-  const { address: { name, place, held, adding }, vip: { conflict }, signal } = scene;
+async function start(context: ActionContext): Promise<Outcome> {
+  const { address: { name, place, held, adding }, vip: { conflict }, signal } = context;
   const cannot = `Cannot start ${name}`;
   if (!place.up) {
     const advice = `bring it up with: ip link set ${place.name} up`;
     return exited(OCF_ERR_GENERIC, `${cannot}: interface ${place.name} is down; ${advice}`);
   }
-  if (held.length > 0) return announceAndAsk(scene);
-  const obstacle = hostAddresses.obstacle(scene.vip, place);
-  if (obstacle !== null) return deferStart(scene, obstacle);
+  if (held.length > 0) return announceAndProbe(context);
+  const obstacle = hostAddresses.obstacle(context.vip, place);
+  if (obstacle !== null) return deferStart(context, obstacle);
   if (conflict === "refuse") {
-    const other = await askOthersFreshly(scene);
+    const other = await probeWithoutStall(context);
     if (signal.aborted) return exited(OCF_ERR_GENERIC, `${cannot}: cancelled`);
     if (!other.ok) {
-      return refusedBy(other.problem, `${cannot}: ${whyNotAsked(other.problem)}`);
+      return refusedBy(other.problem, `${cannot}: ${describeProbeError(other.problem)}`);
     }
     if (other.value !== null) return exited(OCF_ERR_GENERIC, `${cannot}: ${inUse(other.value)}`);
     const latest = readInterfaces();
     const now = latest.ok ? latest.value.get(place.name) : undefined;
-    const arisen = hostAddresses.obstacle(scene.vip, now ?? place);
-    if (arisen !== null) return deferStart(scene, arisen);
+    const arisen = hostAddresses.obstacle(context.vip, now ?? place);
+    if (arisen !== null) return deferStart(context, arisen);
   }
   const added = adding.make();
   if (!added.ok && added.problem.name !== "EEXIST") {
-    const why = await orByCommand(added.problem, "add", adding, scene);
+    const why = await retryWithIpCommand(added.problem, "add", adding, context);
     if (why !== null) return refusedBy(added.problem, `${cannot} on ${place.name}: ${why}`);
   }
-  return announceAndAsk(scene);
+  return announceAndProbe(context);
 }
 
 /** The start succeeds, and the daemon adds the address later. Without a daemon it fails. */
 function deferStart(
-  { resource, vip, address: { name, place } }: Scene,
-  obstacle: Obstacle,
+  { resource, vip, address: { name, place } }: ActionContext,
+  obstacle: InterfaceObstacle,
 ): Exited {
   if (repairs.supervisor === null) {
     const why = `interface ${place.name} ${OBSTACLE_TEXTS[obstacle]}`;
@@ -338,18 +349,18 @@ function deferStart(
  * Announces the address, and probes for a duplicate in the background. A conflict does not affect
  * the start; the next monitor reports it.
  */
-function announceAndAsk(scene: Scene): Exited {
-  const announced = announceHeld(scene);
-  repairs.track(scene.resource, scene.vip, scene.address.place);
-  announcer.forgetRival(scene.address);
-  if (scene.vip.conflict === "warn") noteOthers(scene);
+function announceAndProbe(context: ActionContext): Exited {
+  const announced = announceHeld(context);
+  repairs.track(context.resource, context.vip, context.address.place);
+  announcer.forgetRival(context.address);
+  if (context.vip.conflict === "warn") probeInBackground(context);
   return announced;
 }
 
 /** Probes for a duplicate in the background. A probe that cannot be sent is ignored. */
-function noteOthers({ address, signal }: Scene): void {
+function probeInBackground({ address, signal }: ActionContext): void {
   workQueue.add("background", async () => {
-    const other = await address.askWhoHas(PATIENCE, signal);
+    const other = await address.probeDuplicate(PROBE_TIMING, signal);
     if (other.ok) announcer.noteAnswer(address, other.value);
   });
 }
@@ -358,33 +369,34 @@ function noteOthers({ address, signal }: Scene): void {
  * Probes for a duplicate, and repeats the probe if this process was paused during it. That also
  * gives the engine time to cancel the start.
  */
-async function askOthersFreshly(
-  { address, signal }: Pick<Scene, "address" | "signal">,
-): Promise<OtherHolder> {
+async function probeWithoutStall(
+  { address, signal }: Pick<ActionContext, "address" | "signal">,
+): Promise<ProbeResult> {
   for (;;) {
     const began = bootNow();
-    const other = await address.askWhoHas(PATIENCE, signal);
-    if (signal.aborted || since(began, bootNow()) <= MAX_QUESTION) return other;
+    const other = await address.probeDuplicate(PROBE_TIMING, signal);
+    if (signal.aborted || since(began, bootNow()) <= MAX_PROBE_DURATION) return other;
   }
 }
 
 /** The MAC of another host that has the address, or null if none replied. */
-type OtherHolder = Result<string | null, Refusal>;
+type ProbeResult = Result<string | null, SystemError>;
 
 const inUse = (mac: string): string =>
   `the address is in use by ${mac}; remove it from that host, then run: hb cleanup`;
 
-const whyNotAsked = ({ text }: Refusal): string => `cannot check for a duplicate address: ${text}`;
+const describeProbeError = ({ text }: SystemError): string =>
+  `cannot check for a duplicate address: ${text}`;
 
-async function stop(scene: Scene): Promise<Outcome> {
-  const { address } = scene;
+async function stop(context: ActionContext): Promise<Outcome> {
+  const { address } = context;
   announcer.stop(address);
   // If the daemon dies here, the next probe finds the address. It would not find a leftover route.
-  const problems = removeRoutes(scene.vip.routes, address.place);
+  const problems = removeRoutes(context.vip.routes, address.place);
   for (const held of address.held) {
     const removed = held.make();
     if (removed.ok || ["ENODEV", "EADDRNOTAVAIL"].includes(removed.problem.name)) continue;
-    const why = await orByCommand(removed.problem, "del", held, scene);
+    const why = await retryWithIpCommand(removed.problem, "del", held, context);
     if (why === null) continue;
     const cannot = `Cannot stop ${address.name} on ${address.place.name}`;
     return refusedBy(removed.problem, `${cannot}: ${why}`);
@@ -397,16 +409,16 @@ async function stop(scene: Scene): Promise<Outcome> {
  * Announces the address and sets its routes. An unannounced address still works, so an error is
  * only reported.
  */
-function announceHeld(scene: Scene): Exited {
-  const { address, vip } = scene;
-  const refusal = announcer.announce(address, refreshOf(scene), true);
+function announceHeld(context: ActionContext): Exited {
+  const { address, vip } = context;
+  const refusal = announcer.announce(address, refreshOf(context), true);
   const effect = "neighbors may use the old MAC address until their cache entries expire";
   const what = `${address.name} on ${address.place.name}`;
-  const unsaid = refusal === null ? [] : [
+  const problems = refusal === null ? [] : [
     `Cannot send gratuitous ARP or neighbor advertisement for ${what}: ${refusal.text}; ` +
     `${effect}`,
   ];
-  return exited(OCF_SUCCESS, [...unsaid, ...setRoutes(vip, address)].join("; "));
+  return exited(OCF_SUCCESS, [...problems, ...setRoutes(vip, address)].join("; "));
 }
 
 /**
@@ -415,14 +427,14 @@ function announceHeld(scene: Scene): Exited {
  */
 const setRoutes = (vip: VipParams, address: VipAddress): readonly string[] => [
   ...addRoutes(vip.routes, address.place),
-  ...beSource(vip, address),
+  ...setSourceAddress(vip, address),
 ];
 
 /**
  * Implements `source = true`. Returns any problems, which do not fail the resource because the
  * address still works.
  */
-function beSource(
+function setSourceAddress(
   { isSource, address }: VipParams,
   { name, place }: VipAddress,
 ): readonly string[] {
@@ -437,16 +449,16 @@ function beSource(
  * Retries a change with `ip`, which may be permitted where netlink is denied to this process.
  * Returns null on success, or the error.
  */
-async function orByCommand(
-  refusal: Refusal,
+async function retryWithIpCommand(
+  refusal: SystemError,
   verb: "add" | "del",
-  { words }: AddressChange,
-  { address: { place }, signal }: Scene,
+  { ipArguments }: AddressChange,
+  { address: { place }, signal }: ActionContext,
 ): Promise<string | null> {
   if (!["EPERM", "EACCES", "EOPNOTSUPP"].includes(refusal.name)) return refusal.text;
   const outcome = await runProgram({
     programs: ["/usr/sbin/ip", "/sbin/ip"],
-    args: ["addr", verb, ...words, "dev", place.name],
+    args: ["addr", verb, ...ipArguments, "dev", place.name],
     env: { PATH: "/usr/sbin:/sbin:/usr/bin:/bin", LANG: "C" },
   }, { timeout: COMMAND_WITHIN, signal });
   if (outcome.kind === "exited" && outcome.status === 0) return null;
@@ -465,15 +477,15 @@ const COMMAND_WITHIN: Millis = 60_000;
  * Converts a system error to an outcome. Resource exhaustion is transient: nothing was done, and
  * the address's state is unknown.
  */
-const refusedBy = (refusal: Refusal, why: string): Outcome =>
-  isScarcity(refusal.name)
+const refusedBy = (refusal: SystemError, why: string): Outcome =>
+  isResourceExhaustion(refusal.name)
     ? { kind: "notSpawned", why, transient: true }
     : exited(statusOf(refusal), why);
 
 const unknown = (action: AgentAction): Exited =>
   exited(OCF_ERR_UNIMPLEMENTED, `hb:vip does not support the ${action} action`);
 
-const statusOf = ({ name }: Refusal): number =>
+const statusOf = ({ name }: SystemError): number =>
   name === "EPERM" || name === "EACCES" ? OCF_ERR_PERM : OCF_ERR_GENERIC;
 
 const exited = (status: number, output = ""): Exited => ({

@@ -4,12 +4,15 @@
  */
 import { isLinkLocalIpv6, type VipRoute } from "../../config/mod.ts";
 import { ok, type Result } from "../../base/mod.ts";
-import type { Refusal } from "../../host/system/libc.ts";
-import { type Interface, readInterfaces } from "../../host/net/interfaces.ts";
+import type { SystemError } from "../../host/system/libc.ts";
+import { type NetworkInterface, readInterfaces } from "../../host/net/interfaces.ts";
 import { addRoute, removeRoute } from "../../host/net/routes.ts";
 
 /** Adds the missing routes. @param place the virtual IP's interface. */
-export const addRoutes = (routes: readonly VipRoute[], place: Interface): readonly string[] =>
+export const addRoutes = (
+  routes: readonly VipRoute[],
+  place: NetworkInterface,
+): readonly string[] =>
   routes.flatMap((route) => {
     const index = interfaceOf(route, place);
     if (!index.ok) return `Cannot add route ${route.text}: ${whyUnknown(index.problem)}`;
@@ -23,7 +26,10 @@ export const addRoutes = (routes: readonly VipRoute[], place: Interface): readon
  * Removes the routes. A route whose interface is gone counts as removed. Without `place`, a route
  * may be on any interface.
  */
-export const removeRoutes = (routes: readonly VipRoute[], place?: Interface): readonly string[] =>
+export const removeRoutes = (
+  routes: readonly VipRoute[],
+  place?: NetworkInterface,
+): readonly string[] =>
   routes.toReversed().flatMap((route) => {
     const index = interfaceOf(route, place);
     if (!index.ok) return `Cannot remove route ${route.text}: ${whyUnknown(index.problem)}`;
@@ -33,7 +39,7 @@ export const removeRoutes = (routes: readonly VipRoute[], place?: Interface): re
       : [];
   });
 
-const whyUnknown = ({ text }: Refusal): string => `cannot read the network interfaces: ${text}`;
+const whyUnknown = ({ text }: SystemError): string => `cannot read the network interfaces: ${text}`;
 
 /**
  * Returns the index of the route's interface: null if the route needs none, and undefined if it
@@ -41,8 +47,8 @@ const whyUnknown = ({ text }: Refusal): string => `cannot read the network inter
  */
 function interfaceOf(
   { type, device, gateway, isOnLink }: VipRoute,
-  place: Interface | undefined,
-): Result<number | null | undefined, Refusal> {
+  place: NetworkInterface | undefined,
+): Result<number | null | undefined, SystemError> {
   if (device !== null) {
     const interfaces = readInterfaces();
     return interfaces.ok ? ok(interfaces.value.get(device)?.index) : interfaces;

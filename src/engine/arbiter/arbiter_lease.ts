@@ -24,23 +24,23 @@ import type { ArbiterAnswer, ArbiterRecord, ArbiterRequest } from "./arbiter_req
  * whole `ttl` after it sees the lease expire, which leaves a quarter for stopping resources. A
  * clock drift of 0.1%, more than any working clock has, uses 1/250 of that quarter.
  */
-const COUNTED_PART = 0.75;
+const VALID_FRACTION = 0.75;
 
 /**
  * The lease is renewed after this fraction of `ttl`, which leaves time for a second attempt if the
  * first one times out.
  */
-const RENEW_PART = 0.2;
+const RENEW_FRACTION = 0.2;
 
 /**
  * The store keeps an unrenewed lease for this fraction of `ttl`. The vote may outlast the stored
  * lease, because other nodes wait and the owner may reacquire it first. This value therefore only
  * decides how soon the other nodes begin to wait.
  */
-const KEPT_PART = 0.5;
+const STORE_TTL_FRACTION = 0.5;
 
 /** A node that does not need the vote checks the arbiter's health at this fraction of `ttl`. */
-const LOOK_PART = 0.5;
+const POLL_FRACTION = 0.5;
 
 /** A node that needs the vote polls for it, and retries a failed request, at this interval. */
 const RETRY_EVERY: Millis = 250;
@@ -49,10 +49,10 @@ const RETRY_EVERY: Millis = 250;
  * The daemon aborts a request after `timeout`. After this multiple of `timeout`, the response
  * counts as lost.
  */
-const GIVEN_UP_PART = 2;
+const RESPONSE_TIMEOUT_FACTOR = 2;
 
 /** The arbiter is reported as failing only after this many consecutive failures. */
-const FAILURES_TOLD = 2;
+const FAILURES_BEFORE_WARNING = 2;
 
 /** The store's lease and revision for a vote that this generation has acquired. */
 interface OwnRecord {
@@ -88,11 +88,11 @@ export class ArbiterLease {
    */
   #seen: { readonly record: ArbiterRecord; readonly since: Instant } | null = null;
   #pending: { readonly request: ArbiterRequest; readonly sentAt: Instant } | null = null;
-  #askAt: Instant;
+  #nextRequestAt: Instant;
   #requests = 0;
   #problem: string | null = null;
   #failures = 0;
-  #toldHeld = false;
+  #reportedHeld = false;
 
   /**
    * @param inheritedUntil the time until which this node's previous generation may have relied on
@@ -101,11 +101,11 @@ export class ArbiterLease {
   constructor(
     config: ArbiterConfig,
     private readonly self: NodeName,
-    private readonly left: Instant | null,
+    private readonly inheritedUntil: Instant | null,
     now: Instant,
   ) {
     this.#config = config;
-    this.#askAt = now;
+    this.#nextRequestAt = now;
   }
 
   /**
@@ -115,7 +115,7 @@ export class ArbiterLease {
     const isOther = config.kind !== this.#config.kind || config.key !== this.#config.key;
     this.#config = config;
     if (isOther) this.#forget();
-    this.#askAt = now;
+    this.#nextRequestAt = now;
     return this.#settle("the arbiter key was changed", now);
   }
 
@@ -129,15 +129,15 @@ export class ArbiterLease {
   want(wanted: boolean, now: Instant): readonly Event[] {
     if (wanted === this.#wanted) return [];
     this.#wanted = wanted;
-    this.#askAt = now;
+    this.#nextRequestAt = now;
     return this.#settle("the vote is no longer needed", now);
   }
 
   /** Suspends the vote after a pause of this node, until the store confirms it again. */
-  startOver(now: Instant): readonly Event[] {
+  resetAfterPause(now: Instant): readonly Event[] {
     this.#until = null;
     this.#pending = null;
-    this.#askAt = now;
+    this.#nextRequestAt = now;
     return this.#settle("this node stalled", now);
   }
 
@@ -149,24 +149,27 @@ export class ArbiterLease {
     if (this.#pending?.request.id !== id) return [];
     const { request, sentAt } = this.#pending;
     this.#pending = null;
-    const news = this.#noteReach(answer.kind === "failed" ? answer.why : null);
+    const news = this.#trackReachability(answer.kind === "failed" ? answer.why : null);
     switch (answer.kind) {
       case "held":
-        this.#hold(request, answer.lease, answer.revision, sentAt, now);
+        this.#onAcquired(request, answer.lease, answer.revision, sentAt, now);
         break;
       case "found":
-        this.#find(answer.record, now);
+        this.#onRecord(answer.record, now);
         break;
       case "failed":
-        this.#askAt = later(sentAt, this.#wanted || this.#isOurs ? RETRY_EVERY : this.#lookEvery);
+        this.#nextRequestAt = later(
+          sentAt,
+          this.#wanted || this.#isOurs ? RETRY_EVERY : this.#pollInterval,
+        );
         break;
     }
-    return [...news, ...this.#settle(lossOf(answer), now)];
+    return [...news, ...this.#settle(lossReasonOf(answer), now)];
   }
 
   /** Handles timeouts and sends the request that is due. */
   tick(now: Instant): readonly Event[] {
-    if (this.#pending === null || now < this.#givenUpAt()) {
+    if (this.#pending === null || now < this.#responseDeadline()) {
       return this.#settle(this.#problem ?? "the lease was not renewed in time", now);
     }
     const { id } = this.#pending.request;
@@ -175,8 +178,8 @@ export class ArbiterLease {
 
   /** The time at which `tick` must be called next. */
   deadline(): Instant {
-    const asking = this.#pending === null ? this.#askAt : this.#givenUpAt();
-    return earliest(asking, this.#toldHeld ? this.until ?? NEVER : NEVER);
+    const asking = this.#pending === null ? this.#nextRequestAt : this.#responseDeadline();
+    return earliest(asking, this.#reportedHeld ? this.until ?? NEVER : NEVER);
   }
 
   /** Returns and clears the requests that must be sent. */
@@ -206,7 +209,7 @@ export class ArbiterLease {
     return { kind, key, held, leaseFor, holder, problem: this.#problem };
   }
 
-  #hold(
+  #onAcquired(
     request: ArbiterRequest,
     lease: string,
     revision: string,
@@ -215,9 +218,9 @@ export class ArbiterLease {
   ): void {
     const ttl = request.kind === "acquire" ? request.ttl : this.#own?.ttl ?? this.#config.ttl;
     this.#own = { lease, revision, ttl };
-    this.#until = later(sentAt, ttl * COUNTED_PART);
-    this.#see({ kind: "held", by: this.self, lease, revision }, now);
-    this.#askAt = this.#wanted ? later(sentAt, ttl * RENEW_PART) : now;
+    this.#until = later(sentAt, ttl * VALID_FRACTION);
+    this.#storeRecord({ kind: "held", by: this.self, lease, revision }, now);
+    this.#nextRequestAt = this.#wanted ? later(sentAt, ttl * RENEW_FRACTION) : now;
   }
 
   /**
@@ -225,14 +228,14 @@ export class ArbiterLease {
    * still counts for its full duration, because other nodes wait that long and this node may
    * reacquire it first.
    */
-  #find(record: ArbiterRecord, now: Instant): void {
+  #onRecord(record: ArbiterRecord, now: Instant): void {
     this.#own = null;
-    this.#see(record, now);
+    this.#storeRecord(record, now);
     if (!this.#isOurs) this.#until = null;
-    this.#askAt = this.#nextLook(now);
+    this.#nextRequestAt = this.#nextPollAt(now);
   }
 
-  #see(record: ArbiterRecord, now: Instant): void {
+  #storeRecord(record: ArbiterRecord, now: Instant): void {
     const before = this.#seen?.record;
     const isSame = before?.kind === record.kind && before.revision === record.revision;
     if (!isSame) this.#seen = { record, since: now };
@@ -240,15 +243,15 @@ export class ArbiterLease {
 
   /** Sends the request that is due. Returns an event if the vote was gained or lost. */
   #settle(lossBecause: string, now: Instant): readonly Event[] {
-    if (this.#pending === null && now >= this.#askAt) this.#ask(this.#next(now), now);
+    if (this.#pending === null && now >= this.#nextRequestAt) this.#send(this.#next(now), now);
     const held = this.holds(now);
-    if (held === this.#toldHeld) return [];
-    this.#toldHeld = held;
+    if (held === this.#reportedHeld) return [];
+    this.#reportedHeld = held;
     const why = held ? "" : lossBecause;
     return [{ kind: "arbiterVote", held, wanted: this.#wanted, why }];
   }
 
-  #ask(request: ArbiterRequest, now: Instant): void {
+  #send(request: ArbiterRequest, now: Instant): void {
     assert(this.#pending === null, "the arbiter is asked one thing at a time");
     assert(request.kind !== "release" || this.#until === null, "a vote given back does not count");
     this.#pending = { request, sentAt: now };
@@ -263,32 +266,32 @@ export class ArbiterLease {
   #next(now: Instant): ArbiterRequest {
     const id = ++this.#requests;
     const record = this.#seen?.record;
-    if (!this.#wanted) return this.#giveBack(id, record, now);
+    if (!this.#wanted) return this.#release(id, record, now);
     if (this.#own !== null) {
       const { lease, revision } = this.#own;
       return { id, kind: "renew", lease, revision };
     }
     if (record === undefined || now < this.#replaceableAt()) return { id, kind: "look" };
     const { ttl } = this.#config;
-    const keep = ttl * KEPT_PART;
+    const keep = ttl * STORE_TTL_FRACTION;
     return { id, kind: "acquire", by: this.self, keep, ttl, after: record.revision };
   }
 
   /**
    * Stops counting the vote and releases it, unless the previous generation may still rely on it.
    */
-  #giveBack(id: number, record: ArbiterRecord | undefined, now: Instant): ArbiterRequest {
-    const isLeft = this.#isLeft(now);
+  #release(id: number, record: ArbiterRecord | undefined, now: Instant): ArbiterRequest {
+    const isInherited = this.#isInherited(now);
     this.#own = null;
     this.#until = null;
     const isOwn = record?.kind === "held" && record.by === this.self;
-    if (!isOwn || isLeft) return { id, kind: "look" };
+    if (!isOwn || isInherited) return { id, kind: "look" };
     return { id, kind: "release", lease: record.lease, revision: record.revision };
   }
 
   /** Whether the previous generation acquired the vote and may still rely on it. */
-  #isLeft(now: Instant): boolean {
-    return this.#own === null && this.left !== null && now <= this.left;
+  #isInherited(now: Instant): boolean {
+    return this.#own === null && this.inheritedUntil !== null && now <= this.inheritedUntil;
   }
 
   /**
@@ -310,10 +313,11 @@ export class ArbiterLease {
     }
   }
 
-  #nextLook(now: Instant): Instant {
+  #nextPollAt(now: Instant): Instant {
     if (!this.#wanted) {
-      const isToGive = this.#seen?.record.kind === "held" && this.#isOurs && !this.#isLeft(now);
-      return isToGive ? now : later(now, this.#lookEvery);
+      const mustRelease = this.#seen?.record.kind === "held" && this.#isOurs &&
+        !this.#isInherited(now);
+      return mustRelease ? now : later(now, this.#pollInterval);
     }
     const at = this.#replaceableAt();
     return at <= now ? now : earliest(later(now, RETRY_EVERY), at);
@@ -328,20 +332,22 @@ export class ArbiterLease {
     return record?.kind === "none" && record.last?.by === this.self;
   }
 
-  get #lookEvery(): Millis {
-    return this.#config.ttl * LOOK_PART;
+  get #pollInterval(): Millis {
+    return this.#config.ttl * POLL_FRACTION;
   }
 
-  #givenUpAt(): Instant {
-    return later(this.#pending?.sentAt ?? NEVER, this.#config.timeout * GIVEN_UP_PART);
+  #responseDeadline(): Instant {
+    return later(this.#pending?.sentAt ?? NEVER, this.#config.timeout * RESPONSE_TIMEOUT_FACTOR);
   }
 
-  #noteReach(problem: string | null): readonly Event[] {
-    const wasTold = this.#failures >= FAILURES_TOLD;
+  #trackReachability(problem: string | null): readonly Event[] {
+    const wasReported = this.#failures >= FAILURES_BEFORE_WARNING;
     this.#problem = problem;
     this.#failures = problem === null ? 0 : this.#failures + 1;
-    if (problem === null) return wasTold ? [{ kind: "arbiterAnswers" }] : [];
-    return this.#failures === FAILURES_TOLD ? [{ kind: "arbiterFails", why: problem }] : [];
+    if (problem === null) return wasReported ? [{ kind: "arbiterAnswers" }] : [];
+    return this.#failures === FAILURES_BEFORE_WARNING
+      ? [{ kind: "arbiterFails", why: problem }]
+      : [];
   }
 
   #forget(): void {
@@ -353,7 +359,7 @@ export class ArbiterLease {
 }
 
 /** The reason to log if this response costs the node its vote. */
-function lossOf(answer: ArbiterAnswer): string {
+function lossReasonOf(answer: ArbiterAnswer): string {
   if (answer.kind === "failed") return answer.why;
   if (answer.kind === "held") return "the response arrived too late";
   const { record } = answer;

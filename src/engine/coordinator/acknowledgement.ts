@@ -3,7 +3,12 @@
  * lease exemptions all use these rules; see docs/internals/safety.md, "Acknowledgement".
  */
 import { hasQuorum, type Membership } from "../membership/mod.ts";
-import { type ClusterConfig, type Instant, isPair, type NodeName } from "../../model/mod.ts";
+import {
+  type ClusterConfig,
+  type Instant,
+  isTwoNodeCluster,
+  type NodeName,
+} from "../../model/mod.ts";
 import type { Leadership } from "./leadership.ts";
 
 export interface Partition {
@@ -36,7 +41,7 @@ export function meetsEveryQuorum(
   membership: Membership,
   config: ClusterConfig,
 ): boolean {
-  return membership.shareOf(nodes) >= (isPair(config) ? 1 : 1 / 2);
+  return membership.shareOf(nodes) >= (isTwoNodeCluster(config) ? 1 : 1 / 2);
 }
 
 const nameOf = ({ name }: { readonly name: NodeName }): NodeName => name;

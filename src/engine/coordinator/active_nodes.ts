@@ -2,18 +2,18 @@
  * The DC's memory, within one epoch, of where resources run: the last active node of each resource,
  * the location of each unit, and the node that keeps a unit after a split brain.
  */
-import { baseOf } from "../executor/mod.ts";
+import { baseResourceId } from "../executor/mod.ts";
 import {
   type ClusterConfig,
   type ClusterNodeState,
+  configPartsByName,
+  effectiveMeta,
   type Event,
   type Instant,
-  isHeld,
+  isFullyActive,
   isMember,
-  metaOf,
   type NodeName,
   type Overrides,
-  partsOf,
   type ResourceId,
   since,
   stopEvidence,
@@ -21,13 +21,13 @@ import {
   type UnitName,
 } from "../../model/mod.ts";
 import {
-  type Action,
   activeNodesOf,
-  type Instance,
-  instancesIn,
+  type ConfiguredInstance,
+  configuredInstancesOf,
   isMultipleActive,
+  type PlannedAction,
 } from "../scheduler/mod.ts";
-import { type Holder, keepOne, type Kept } from "./split_brain.ts";
+import { type ActiveCopy, chooseSplitBrainWinner, type SplitBrainWinner } from "./split_brain.ts";
 
 /**
  * Tracks the node on which each single-instance resource was last seen active or ordered to start.
@@ -35,27 +35,27 @@ import { type Holder, keepOne, type Kept } from "./split_brain.ts";
  * evidence").
  */
 export class LastActiveNodes {
-  readonly #holders = new Map<ResourceId, NodeName>();
+  readonly #lastNodes = new Map<ResourceId, NodeName>();
   /** The nodes that reported each resource active, until there is evidence that it ended there. */
   readonly #seenOn = new Map<ResourceId, Set<NodeName>>();
   /** Resources that ran on a node in maintenance, until all members have probed them since. */
   readonly #mayHaveMoved = new Set<ResourceId>();
   #config: ClusterConfig | null = null;
-  #instances: readonly Instance[] = [];
+  #instances: readonly ConfiguredInstance[] = [];
 
   get byResource(): ReadonlyMap<ResourceId, NodeName> {
-    return this.#holders;
+    return this.#lastNodes;
   }
 
   clear(): void {
-    this.#holders.clear();
+    this.#lastNodes.clear();
   }
 
   /**
    * Updates the last active nodes from the reports. For a promotable resource, only the promoted
    * instance counts.
    */
-  see(
+  observe(
     nodes: readonly ClusterNodeState[],
     config: ClusterConfig,
     exempt: ReadonlySet<ResourceId>,
@@ -73,7 +73,7 @@ export class LastActiveNodes {
             !exempt.has(id))) &&
           (limit.promoted === 0 || report.promoted);
         if (active) seenOn.add(node.name);
-        if (active && isMember(node)) this.#holders.set(id, node.name);
+        if (active && isMember(node)) this.#lastNodes.set(id, node.name);
         else if (seenOn.has(node.name)) {
           const isDemoted = isMember(node) && report?.state === "started";
           if (isDemoted || stopEvidence(node, id) !== null) seenOn.delete(node.name);
@@ -81,12 +81,12 @@ export class LastActiveNodes {
         }
       }
       // After a split brain, the last active node is not the only one that may run the resource.
-      if (unconfirmed.some((name) => name !== this.#holders.get(id))) this.#holders.delete(id);
+      if (unconfirmed.some((name) => name !== this.#lastNodes.get(id))) this.#lastNodes.delete(id);
       if (nodes.some(({ name, standing }) => standing === "maintenance" && seenOn.has(name))) {
         this.#mayHaveMoved.add(id);
       }
       if (!this.#mayHaveMoved.has(id)) continue;
-      this.#holders.delete(id);
+      this.#lastNodes.delete(id);
       const isProbed = ({ resources }: ClusterNodeState) =>
         resources?.[id]?.state !== "unknown" && resources?.[id]?.busy !== "probe";
       if (nodes.every(isProbed) && nodes.every(({ standing }) => standing !== "maintenance")) {
@@ -103,35 +103,35 @@ export class LastActiveNodes {
     exempt: ReadonlySet<ResourceId>,
     nodes: readonly ClusterNodeState[],
     config: ClusterConfig,
-    wishes: Overrides,
+    overrides: Overrides,
   ): void {
-    const parts = partsOf(config);
+    const parts = configPartsByName(config);
     for (const id of exempt) {
-      const holder = this.#holders.get(id);
-      const node = nodes.find(({ name }) => name === holder);
+      const lastNode = this.#lastNodes.get(id);
+      const node = nodes.find(({ name }) => name === lastNode);
       const report = node?.resources?.[id];
       if (report?.state === "started" || node?.ordered[id] !== undefined) continue;
-      const part = parts.get(baseOf(id));
-      const meta = part === undefined ? {} : metaOf(part, config.defaults, wishes);
+      const part = parts.get(baseResourceId(id));
+      const meta = part === undefined ? {} : effectiveMeta(part, config.defaults, overrides);
       const isUnmanaged = meta.managed === false || meta.maintenance === true ||
-        (wishes.maintenance ?? config.options.maintenanceMode);
+        (overrides.maintenance ?? config.options.maintenanceMode);
       const isGoneAtProbe = report?.state === "stopped" &&
         report.history.at(-1)?.action === "probe";
-      if (isUnmanaged || isGoneAtProbe) this.#holders.delete(id);
+      if (isUnmanaged || isGoneAtProbe) this.#lastNodes.delete(id);
     }
   }
 
   /**
    * Records the target nodes of the starts, migrations and promotions that were just dispatched.
    */
-  begin(orders: readonly Action[]): void {
+  begin(orders: readonly PlannedAction[]): void {
     if (orders.length === 0) return;
     const instances = new Map(this.#instances.map((one) => [one.resource.id, one]));
     for (const { kind, resource, node } of orders) {
       const instance = instances.get(resource);
       if (instance === undefined) continue;
-      const gives = instance.limit.promoted > 0 ? ["promote"] : ["start", "migrate_from"];
-      if (gives.includes(kind)) this.#holders.set(resource, node);
+      const activatingKinds = instance.limit.promoted > 0 ? ["promote"] : ["start", "migrate_from"];
+      if (activatingKinds.includes(kind)) this.#lastNodes.set(resource, node);
     }
   }
 
@@ -139,17 +139,17 @@ export class LastActiveNodes {
     if (config === this.#config) return;
     // A resource that is added again may have been started manually in the meantime.
     const before = new Set(this.#instances.map(({ resource }) => resource.id));
-    for (const { resource: { id } } of instancesIn(config)) {
-      if (!before.has(id)) this.#holders.delete(id);
+    for (const { resource: { id } } of configuredInstancesOf(config)) {
+      if (!before.has(id)) this.#lastNodes.delete(id);
     }
     this.#config = config;
-    this.#instances = instancesIn(config).filter(({ limit: { active, promoted } }) =>
+    this.#instances = configuredInstancesOf(config).filter(({ limit: { active, promoted } }) =>
       promoted === 1 || (promoted === 0 && active === 1)
     );
   }
 }
 
-interface Place {
+interface UnitLocation {
   readonly node: NodeName | null;
   /** False if the node has reported that it no longer runs the unit. */
   readonly holds: boolean;
@@ -159,24 +159,24 @@ interface Place {
  * Tracks where each unit runs or is promoted, and emits an event when it recovers or moves.
  * Ordinary clones are ignored.
  */
-export class Places {
-  readonly #known = new Map<UnitName, Place>();
+export class UnitLocationTracker {
+  readonly #known = new Map<UnitName, UnitLocation>();
 
-  see(units: readonly Unit[], nodes: readonly ClusterNodeState[]): readonly Event[] {
+  observe(units: readonly Unit[], nodes: readonly ClusterNodeState[]): readonly Event[] {
     return units.flatMap((unit): readonly Event[] => {
       const { name, clone, members } = unit;
       const promoted = clone?.meta.promotable === true;
       if (clone !== null && !promoted) return [];
       const holds = ({ resources }: ClusterNodeState) =>
-        isHeld(members.map(({ id }) => resources?.[id]), promoted);
+        isFullyActive(members.map(({ id }) => resources?.[id]), promoted);
       const known = this.#known.get(name);
       const last = nodes.find((node) => node.name === known?.node);
       if (known?.holds === true && last !== undefined && holds(last)) return [];
       const node = nodes.find((one) => isMember(one) && holds(one))?.name;
       if (node === undefined) {
         // An unreachable node has not reported a stop, so its entry stays.
-        const isSilent = known?.holds === true && last !== undefined && !isMember(last);
-        if (!isSilent) this.#known.set(name, { node: known?.node ?? null, holds: false });
+        const isUnreachable = known?.holds === true && last !== undefined && !isMember(last);
+        if (!isUnreachable) this.#known.set(name, { node: known?.node ?? null, holds: false });
         return [];
       }
       this.#known.set(name, { node, holds: true });
@@ -187,7 +187,7 @@ export class Places {
   }
 }
 
-interface Resolution extends Kept {
+interface Resolution extends SplitBrainWinner {
   readonly foundAt: Instant;
   /** The copies are the instances of a removed clone, so they are not reported as a split brain. */
   readonly wasCloned: boolean;
@@ -233,18 +233,27 @@ export class SplitBrainResolver {
     this.#units = view.units;
     return view.units.flatMap((unit): readonly Event[] => {
       const known = this.#kept.get(unit.name);
-      const holders = isMultipleActive(unit, nodes, view) ? activeNodesOf(unit, nodes) : [];
-      if (known === undefined && holders.length < 2) return [];
+      const activeNodes = isMultipleActive(unit, nodes, view) ? activeNodesOf(unit, nodes) : [];
+      if (known === undefined && activeNodes.length < 2) return [];
       if (known === undefined) {
-        const kept = keepOne(unit, holders.map((name) => holderOf(name, nodes, view)));
+        const kept = chooseSplitBrainWinner(
+          unit,
+          activeNodes.map((name) => activeCopyOn(name, nodes, view)),
+        );
         const wasCloned = cloned.has(unit.name);
         this.#kept.set(unit.name, { ...kept, foundAt: now, wasCloned });
         this.#announce.add(unit.name);
         if (wasCloned) return [];
         const { node, rule } = kept;
-        return [{ kind: "severalHolders", unit: unit.name, holders, kept: node, rule }];
+        return [{
+          kind: "severalHolders",
+          unit: unit.name,
+          holders: activeNodes,
+          kept: node,
+          rule,
+        }];
       }
-      if (holders.length > 1 && holders.includes(known.node)) return [];
+      if (activeNodes.length > 1 && activeNodes.includes(known.node)) return [];
       this.#kept.delete(unit.name);
       if (known.wasCloned) return [];
       const together = known.together + since(known.foundAt, now);
@@ -253,7 +262,7 @@ export class SplitBrainResolver {
   }
 
   /** Notes the dispatched actions, so that gratuitous ARP is ordered only once. */
-  begin(orders: readonly Action[], units: readonly Unit[]): void {
+  begin(orders: readonly PlannedAction[], units: readonly Unit[]): void {
     const announced = new Set(
       orders.filter(({ kind }) => kind === "announce").map(({ resource }) => resource),
     );
@@ -264,11 +273,11 @@ export class SplitBrainResolver {
   }
 }
 
-function holderOf(
+function activeCopyOn(
   name: NodeName,
   nodes: readonly ClusterNodeState[],
   { cutOffFor }: SplitBrainView,
-): Holder {
+): ActiveCopy {
   const node = nodes.find((one) => one.name === name);
   const inStandby = node?.standing === "standby";
   const lacksStorage = node?.unfencing !== undefined;

@@ -41,7 +41,7 @@ export class CleanupWait {
   }
 
   /** Whether planning must wait. Each cleanup delays it for at most `timeout`. */
-  holds(
+  mustWait(
     view: CleanupView,
     nodes: readonly ClusterNodeState[],
     timeout: Millis,

@@ -17,9 +17,9 @@ import { bansIn, overridesIn, pendingMoves } from "../settings/mod.ts";
 /**
  * A node's state without its outstanding orders. `version` changes whenever its resources change.
  */
-export type SeenNode = Omit<ClusterNodeState, "ordered"> & { readonly version: string };
+export type ObservedNode = Omit<ClusterNodeState, "ordered"> & { readonly version: string };
 
-export interface PictureSources {
+export interface ClusterStateSources {
   readonly config: ClusterConfig;
   readonly definitions: ClusterState["definitions"];
   readonly settings: Settings;
@@ -41,15 +41,16 @@ export interface CoordinatorMemory {
   readonly isFailbackDue: boolean;
 }
 
-export const NO_MEMORY: CoordinatorMemory = {
+export const EMPTY_COORDINATOR_MEMORY: CoordinatorMemory = {
   kept: new Map(),
   announce: new Set(),
   lastHolders: new Map(),
   isFailbackDue: false,
 };
 
-export const pictureOf = (
-  { config, definitions, settings, coordinator, quorum, hadQuorum, wallSeconds }: PictureSources,
+export const buildClusterState = (
+  { config, definitions, settings, coordinator, quorum, hadQuorum, wallSeconds }:
+    ClusterStateSources,
   nodes: readonly ClusterNodeState[],
   { kept, announce, lastHolders, isFailbackDue }: CoordinatorMemory,
 ): ClusterState => ({
@@ -69,8 +70,8 @@ export const pictureOf = (
   ...isFailbackDue && { isFailbackDue },
 });
 
-export const withOrders = (
-  nodes: readonly SeenNode[],
+export const withOutstandingOrders = (
+  nodes: readonly ObservedNode[],
   ordered: (node: NodeName) => ReadonlyMap<ResourceId, OrderAction>,
-): readonly (SeenNode & ClusterNodeState)[] =>
+): readonly (ObservedNode & ClusterNodeState)[] =>
   nodes.map((node) => ({ ...node, ordered: Object.fromEntries(ordered(node.name)) }));

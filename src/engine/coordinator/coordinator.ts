@@ -14,7 +14,6 @@ import {
   type Event,
   type Instant,
   isMember,
-  isQuorumBound,
   type Millis,
   type NodeName,
   type NodeReport,
@@ -22,76 +21,77 @@ import {
   reasonText,
   type Settings,
   since,
+  stopsWithoutQuorum,
   type Unit,
   type UnitName,
 } from "../../model/mod.ts";
 import {
-  type Action,
-  type Blocked,
-  instancesIn,
-  nextInput,
+  type BlockedUnit,
+  configuredInstancesOf,
+  nextScheduleInput,
   type Placement,
+  type PlannedAction,
   readinessKey,
 } from "../scheduler/mod.ts";
 import { exemptionOf, overridesIn } from "../settings/mod.ts";
-import { InFlightActions, type Limits, Notices } from "../transition/mod.ts";
-import type { Order } from "../wire/mod.ts";
-import { LastActiveNodes, Places, SplitBrainResolver } from "./active_nodes.ts";
+import { type ActionLimits, CloneNotifications, InFlightActions } from "../transition/mod.ts";
+import type { DispatchedAction } from "../wire/mod.ts";
+import { LastActiveNodes, SplitBrainResolver, UnitLocationTracker } from "./active_nodes.ts";
 import { type CleanupView, CleanupWait } from "./cleanup_wait.ts";
 import {
+  buildClusterState,
+  type ClusterStateSources,
   type CoordinatorMemory,
-  pictureOf,
-  type PictureSources,
-  type SeenNode,
-  withOrders,
+  type ObservedNode,
+  withOutstandingOrders,
 } from "./cluster_state.ts";
 import {
   CoordinatorFencing,
   type CoordinatorFencingView,
-  type EndedLife,
+  type EndedGeneration,
 } from "./coordinator_fencing.ts";
 import { FailbackDelay } from "./failback_delay.ts";
-import { endMoves, endRestarts, settleMoves } from "./moves_and_restarts.ts";
-import { type Basis, type Planned, Planner } from "./planner.ts";
+import { endImpossibleMoves, endRestarts, settleMoves } from "./moves_and_restarts.ts";
+import { type PlanCacheKey, Planner, type PlanWithInput } from "./planner.ts";
 import { RemovedResources } from "./removed_resources.ts";
 import { awaitRenames } from "./renamed_resources.ts";
-import { SeenResources } from "./seen_resources.ts";
+import { ResourceChangeTracker } from "./seen_resources.ts";
 import { SplitBrainRecorder } from "./split_brain_recorder.ts";
 
 export interface CoordinatorView
-  extends PictureSources, CleanupView, Omit<CoordinatorFencingView, "fencing"> {
+  extends ClusterStateSources, CleanupView, Omit<CoordinatorFencingView, "fencing"> {
   readonly units: readonly Unit[];
-  readonly nodes: readonly SeenNode[];
+  readonly nodes: readonly ObservedNode[];
   readonly cutOffFor: (node: NodeName) => number | null;
   /** This node is shutting down. Blocked resources are then expected, and are not logged. */
   readonly leaving: boolean;
 }
 
-export interface Decision {
+export interface CoordinatorDecision {
   /** The actions to dispatch now. */
-  readonly begun: readonly Action[];
+  readonly begun: readonly PlannedAction[];
   readonly events: readonly Event[];
   /** The runtime settings, with finished moves and restarts removed. */
   readonly settings: Settings;
   /** The generations that were just confirmed as fenced. */
-  readonly ended: readonly EndedLife[];
+  readonly ended: readonly EndedGeneration[];
 }
 
 export class Coordinator {
   readonly #orders: InFlightActions;
-  readonly #notices = new Notices();
-  readonly #severalHolders = new SplitBrainResolver();
+  readonly #notices = new CloneNotifications();
+  readonly #splitBrainResolver = new SplitBrainResolver();
   readonly #splitBrains = new SplitBrainRecorder();
-  readonly #lastHolders = new LastActiveNodes();
-  readonly #places = new Places();
-  #blocked: readonly Blocked[] = [];
+  readonly #lastActiveNodes = new LastActiveNodes();
+  readonly #unitLocations = new UnitLocationTracker();
+  #blocked: readonly BlockedUnit[] = [];
   /** Since when each unit has been blocked. */
   readonly #waitingSince = new Map<UnitName, Instant>();
   readonly #planner = new Planner();
   readonly #cleanups = new CleanupWait();
   readonly #failback = new FailbackDelay();
   readonly #removed = new RemovedResources();
-  readonly #seen = new SeenResources();
+  readonly #seen = new ResourceChangeTracker();
   readonly fencing: CoordinatorFencing;
 
   /** Whether the partition had a quorum when the votes were last counted. */
@@ -103,7 +103,7 @@ export class Coordinator {
   }
 
   /** The blocked units, except those whose obstacle is expected to clear by itself. */
-  get blocked(): readonly Blocked[] {
+  get blocked(): readonly BlockedUnit[] {
     return this.#blocked;
   }
 
@@ -112,13 +112,13 @@ export class Coordinator {
   }
 
   /** The last plan and its input. */
-  get last(): Planned | null {
+  get last(): PlanWithInput | null {
     return this.#planner.last;
   }
 
   /** Computes the next stage of a large plan. Returns true if `decide` can be skipped for now. */
-  goOn(now: Instant): boolean {
-    return this.#planner.goOn(now);
+  continuePlanning(now: Instant): boolean {
+    return this.#planner.continuePlanning(now);
   }
 
   /** The time at which `decide` must run even if nothing changes. */
@@ -140,7 +140,7 @@ export class Coordinator {
   }
 
   noteSent(node: NodeName, now: Instant): void {
-    this.#orders.noteSaid(node, now);
+    this.#orders.noteSent(node, now);
   }
 
   giveUp(node: NodeName, before: Instant): void {
@@ -152,7 +152,7 @@ export class Coordinator {
     return this.underWay(node).size > 0;
   }
 
-  unacknowledged(node: NodeName): readonly Order[] {
+  unacknowledged(node: NodeName): readonly DispatchedAction[] {
     return this.#orders.unacknowledged(node);
   }
 
@@ -160,32 +160,38 @@ export class Coordinator {
    * Plans from the current cluster state, and dispatches the actions that have no pending
    * prerequisites.
    */
-  decide(view: CoordinatorView, now: Instant): Decision {
+  decide(view: CoordinatorView, now: Instant): CoordinatorDecision {
     assert(
-      view.quorum || !isQuorumBound(view.config),
+      view.quorum || !stopsWithoutQuorum(view.config),
       "a coordinator without a quorum gives orders only where no_quorum permits that",
     );
-    const nodes = withOrders(view.nodes, (name) => this.#orders.underWay(name));
-    this.#noteHolders(view, nodes);
+    const nodes = withOutstandingOrders(view.nodes, (name) => this.#orders.underWay(name));
+    this.#updateLastActiveNodes(view, nodes);
     this.#failback.observe(view.config, nodes, now);
     const found = [
-      ...this.#severalHolders.resolve(view, nodes, now),
-      ...this.#places.see(view.units, nodes),
+      ...this.#splitBrainResolver.resolve(view, nodes, now),
+      ...this.#unitLocations.observe(view.units, nodes),
     ];
     this.#removed.configure(view.config);
     const cleared = this.#removed.clearSettings(view, nodes);
-    const current = this.#splitBrains.record(cleared, view, this.#severalHolders.kept, nodes, now);
-    const asked = endRestarts(endMoves(current, view, nodes), view, nodes);
+    const current = this.#splitBrains.record(
+      cleared,
+      view,
+      this.#splitBrainResolver.kept,
+      nodes,
+      now,
+    );
+    const asked = endRestarts(endImpossibleMoves(current, view, nodes), view, nodes);
     const { settings, ended } = this.fencing.conclude({ ...view, settings: asked }, now);
     const known = { ...view, settings };
-    const basis = this.#basisOf(known);
+    const cacheKey = this.#cacheKeyOf(known);
     if (this.#cleanups.hasNewRequest(settings, nodes)) this.#planner.retryNow(now);
-    const isHeld = this.#cleanups.holds(view, nodes, view.config.deadtime, now);
+    const awaitsCleanup = this.#cleanups.mustWait(view, nodes, view.config.deadtime, now);
     // `nodes` predates the confirmations in `ended`, so a plan would fence a node that was just
     // confirmed off.
-    const transition = isHeld || ended.length > 0 ? null : this.#planner.plan(
-      basis,
-      () => nextInput(this.last, pictureOf(known, nodes, this.memory)),
+    const transition = awaitsCleanup || ended.length > 0 ? null : this.#planner.plan(
+      cacheKey,
+      () => nextScheduleInput(this.last, buildClusterState(known, nodes, this.memory)),
       now,
     );
     if (transition === null) {
@@ -198,31 +204,33 @@ export class Coordinator {
       (resource, name) => this.#orders.underWay(name).has(resource),
     );
     const ordered = this.#removed.orderStops(awaitRenames(prepared, { ...view, nodes }), nodes);
-    const begun = this.#orders.release(ordered, limitsOf(view.config));
+    const begun = this.#orders.dispatch(ordered, limitsOf(view.config));
     this.#notices.begin(begun, transition);
-    this.#lastHolders.begin(begun);
+    this.#lastActiveNodes.begin(begun);
     const members = new Set(nodes.filter(isMember).map(({ name }) => name));
-    const blocked = this.#tellable(
+    const blocked = this.#reportableBlocks(
       transition.blocked.filter(({ reason }) => !isUnderWay(reason, members)),
       view.config.deadtime,
       now,
     );
-    this.#severalHolders.begin(begun, this.last?.input.units ?? []);
-    if (begun.length > 0) this.#planner.noteBegun(basis, this.#basisOf(known));
+    this.#splitBrainResolver.begin(begun, this.last?.input.units ?? []);
+    if (begun.length > 0) this.#planner.noteDispatched(cacheKey, this.#cacheKeyOf(known));
     return {
       begun,
       events: [
         ...found,
         ...this.fencing.drain(),
-        ...this.#tellBlocked(blocked, view.leaving),
-        ...begun.map(tellAction),
+        ...this.#blockedEvents(blocked, view.leaving),
+        ...begun.map(actionEvent),
       ],
       settings: settleMoves(settings, transition, view, nodes),
       ended,
     };
   }
 
-  #basisOf({ config, definitions, nodes, quorum, settings, wallSeconds }: CoordinatorView): Basis {
+  #cacheKeyOf(
+    { config, definitions, nodes, quorum, settings, wallSeconds }: CoordinatorView,
+  ): PlanCacheKey {
     return [
       config,
       definitions,
@@ -232,9 +240,9 @@ export class Coordinator {
       Math.floor(wallSeconds / 60),
       this.#orders.version,
       this.#failback.isDue,
-      [...this.#severalHolders.kept].map(([unit, { node }]) => `${unit} ${node}`).join(),
-      [...this.#severalHolders.announce].join(),
-      [...this.#lastHolders.byResource].join(),
+      [...this.#splitBrainResolver.kept].map(([unit, { node }]) => `${unit} ${node}`).join(),
+      [...this.#splitBrainResolver.announce].join(),
+      [...this.#lastActiveNodes.byResource].join(),
       ...nodes.flatMap((node) => [
         this.#seen.revisionOf(node, this.#orders.underWay(node.name)),
         node.standing,
@@ -252,9 +260,9 @@ export class Coordinator {
 
   /** What this coordinator remembers besides the nodes' reports. */
   get memory(): CoordinatorMemory {
-    const { kept, announce } = this.#severalHolders;
+    const { kept, announce } = this.#splitBrainResolver;
     const isFailbackDue = this.#failback.isDue;
-    return { kept, announce, lastHolders: this.#lastHolders.byResource, isFailbackDue };
+    return { kept, announce, lastHolders: this.#lastActiveNodes.byResource, isFailbackDue };
   }
 
   /** The node's outstanding orders: those whose results it has not reported yet. */
@@ -266,25 +274,29 @@ export class Coordinator {
    * The last active nodes are reliable only with quorum, because otherwise another DC may start
    * resources.
    */
-  #noteHolders(
+  #updateLastActiveNodes(
     { config, quorum, settings }: CoordinatorView,
     nodes: readonly ClusterNodeState[],
   ): void {
-    if (!quorum) return this.#lastHolders.clear();
+    if (!quorum) return this.#lastActiveNodes.clear();
     const exempt = new Set(nodes.flatMap(({ name }) => {
       const exemption = exemptionOf(settings, name);
       return exemption === "all"
-        ? instancesIn(config).map(({ resource }) => resource.id)
+        ? configuredInstancesOf(config).map(({ resource }) => resource.id)
         : exemption;
     }));
-    this.#lastHolders.see(nodes, config, exempt);
+    this.#lastActiveNodes.observe(nodes, config, exempt);
     if (exempt.size > 0) {
-      this.#lastHolders.forgetMovedManually(exempt, nodes, config, overridesIn(settings));
+      this.#lastActiveNodes.forgetMovedManually(exempt, nodes, config, overridesIn(settings));
     }
   }
 
   /** Filters out transient obstacles until they have lasted for `patience`. */
-  #tellable(blocked: readonly Blocked[], patience: Millis, now: Instant): readonly Blocked[] {
+  #reportableBlocks(
+    blocked: readonly BlockedUnit[],
+    patience: Millis,
+    now: Instant,
+  ): readonly BlockedUnit[] {
     const units = new Set(blocked.map(({ unit }) => unit));
     for (const unit of this.#waitingSince.keys()) {
       if (!units.has(unit)) this.#waitingSince.delete(unit);
@@ -296,13 +308,13 @@ export class Coordinator {
     });
   }
 
-  #tellBlocked(blocked: readonly Blocked[], leaving: boolean): readonly Event[] {
+  #blockedEvents(blocked: readonly BlockedUnit[], leaving: boolean): readonly Event[] {
     const before = this.#blocked;
     this.#blocked = blocked;
     if (leaving) return [];
-    const told = blocked.map(({ unit, reason }) => ({ unit, why: reasonText(reason) }));
+    const reasons = blocked.map(({ unit, reason }) => ({ unit, why: reasonText(reason) }));
     const known = new Map(before.map(({ unit, reason }) => [unit, reasonText(reason)]));
-    const news = told.filter(({ unit, why }) => known.get(unit) !== why);
+    const news = reasons.filter(({ unit, why }) => known.get(unit) !== why);
     const units = new Set(blocked.map(({ unit }) => unit));
     const over = before.filter(({ unit }) => !units.has(unit));
     return [
@@ -319,7 +331,7 @@ const isUnderWay = (reason: Reason, members: ReadonlySet<NodeName>): boolean =>
   reason.kind === "operation" || reason.kind === "before" ||
   (reason.kind === "unknown" && members.has(reason.node));
 
-const limitsOf = ({ options }: ClusterConfig): Limits => ({
+const limitsOf = ({ options }: ClusterConfig): ActionLimits => ({
   cluster: options.batchLimit === 0 ? Infinity : options.batchLimit,
   node: options.nodeActionLimit === 0 ? Infinity : options.nodeActionLimit,
 });
@@ -333,7 +345,7 @@ function reportsOf(node: ClusterNodeState | undefined): NodeReport["resources"] 
   return isMember(node) ? node.resources : null;
 }
 
-const tellAction = ({ node, resource, kind, because }: Action): Event => ({
+const actionEvent = ({ node, resource, kind, because }: PlannedAction): Event => ({
   kind: "action",
   node,
   resource,

@@ -21,13 +21,13 @@ import {
   type Settings,
   since,
 } from "../../model/mod.ts";
-import type { FenceNeed } from "../scheduler/mod.ts";
+import type { PlannedFencing } from "../scheduler/mod.ts";
 import {
-  confirmations,
-  endConfirmation,
-  endFence,
-  fenceRequests,
-  type LivesOn,
+  clearFenceConfirmation,
+  clearFenceRequest,
+  fenceConfirmationsIn,
+  fenceRequestsIn,
+  type IsGenerationAlive,
 } from "../settings/mod.ts";
 
 export interface CoordinatorFencingView extends Omit<FencerView, "fencing"> {
@@ -35,19 +35,19 @@ export interface CoordinatorFencingView extends Omit<FencerView, "fencing"> {
   readonly config: ClusterConfig;
   readonly quorum: boolean;
   readonly settings: Settings;
-  readonly livesOn: LivesOn;
-  readonly isHeard: (node: NodeName) => boolean;
+  readonly isGenerationAlive: IsGenerationAlive;
+  readonly isReachable: (node: NodeName) => boolean;
   /**
    * Whether the node is absent: no member receives its heartbeats, and its lease has certainly
    * expired.
    */
-  readonly isGone: (node: NodeName) => boolean;
+  readonly isAbsent: (node: NodeName) => boolean;
   /** The fencing reports of this node and the other members. */
-  readonly told: readonly (readonly [NodeName, FencingReport])[];
+  readonly fencingReports: readonly (readonly [NodeName, FencingReport])[];
 }
 
 /** A generation of a node that is confirmed to have ended, together with all earlier ones. */
-export interface EndedLife {
+export interface EndedGeneration {
   readonly node: NodeName;
   readonly generation: number;
   /**
@@ -60,7 +60,7 @@ export interface EndedLife {
 export interface FencingDecision {
   /** The runtime settings, with completed fence requests removed. */
   readonly settings: Settings;
-  readonly ended: readonly EndedLife[];
+  readonly ended: readonly EndedGeneration[];
 }
 
 export class CoordinatorFencing {
@@ -75,7 +75,7 @@ export class CoordinatorFencing {
     NodeName,
     { readonly action: FenceAction; readonly at: Instant }
   >();
-  #needs: readonly FenceNeed[] = [];
+  #needs: readonly PlannedFencing[] = [];
 
   constructor(epoch: Epoch, random: Random) {
     this.#fencer = new Fencer(epoch, random);
@@ -83,11 +83,11 @@ export class CoordinatorFencing {
 
   /** Collects the results of fence devices and `hb fence confirm`. It runs before each plan. */
   conclude(view: CoordinatorFencingView, now: Instant): FencingDecision {
-    const confirmed = this.#takeConfirmations(view);
-    for (const [node, report] of view.told) this.#fencer.confirm(node, report);
+    const confirmed = this.#applyConfirmations(view);
+    for (const [node, report] of view.fencingReports) this.#fencer.confirm(node, report);
     this.pursue(this.#needs, view, now);
     const over = [...confirmed.ended];
-    let settings = withoutDone(confirmed.settings, view);
+    let settings = withoutCompletedRequests(confirmed.settings, view);
     for (const result of this.#fencer.drain()) {
       const { target: node } = result;
       if (result.kind === "fenced") {
@@ -97,13 +97,13 @@ export class CoordinatorFencing {
           );
         over.push({ node, generation: result.generation, mayBeRunning });
       }
-      settings = endFence(settings, node, view.self);
+      settings = clearFenceRequest(settings, node, view.self);
       this.#unconfirmed.delete(node);
     }
     const failed = this.#fencer.progress.filter(({ problem }) => problem !== null);
-    for (const { node, action } of fenceRequests(settings, view.livesOn)) {
+    for (const { node, action } of fenceRequestsIn(settings, view.isGenerationAlive)) {
       if (!failed.some((one) => one.node === node)) continue;
-      settings = endFence(settings, node, view.self);
+      settings = clearFenceRequest(settings, node, view.self);
       this.#unconfirmed.set(node, { action, at: now });
     }
     return { settings, ended: over };
@@ -113,12 +113,12 @@ export class CoordinatorFencing {
    * Fences the nodes that administrators requested, and those in `fences`, which come from the last
    * plan.
    */
-  pursue(fences: readonly FenceNeed[], view: CoordinatorFencingView, now: Instant): void {
+  pursue(fences: readonly PlannedFencing[], view: CoordinatorFencingView, now: Instant): void {
     this.#needs = fences;
     const { fencing, deadtime } = view.config;
     for (const [node, { at }] of this.#unconfirmed) {
       // The node still sends heartbeats after the request, so it is not off.
-      if (view.isHeard(node) && since(at, now) >= deadtime) this.#unconfirmed.delete(node);
+      if (view.isReachable(node) && since(at, now) >= deadtime) this.#unconfirmed.delete(node);
     }
     const meant = fences.map((need) => {
       const action = this.#unconfirmed.get(need.node)?.action ?? need.action;
@@ -135,15 +135,17 @@ export class CoordinatorFencing {
    * Applies `hb fence confirm` once the DC has quorum and the node's lease has expired. A
    * confirmation is discarded if the node still sends heartbeats, because it must be wrong.
    */
-  #takeConfirmations(
-    { settings, quorum, livesOn, isHeard, isGone, self }: CoordinatorFencingView,
+  #applyConfirmations(
+    { settings, quorum, isGenerationAlive, isReachable, isAbsent, self }: CoordinatorFencingView,
   ): FencingDecision {
     const asked = quorum
-      ? confirmations(settings, livesOn).filter(({ node }) => isHeard(node) || isGone(node))
+      ? fenceConfirmationsIn(settings, isGenerationAlive).filter(({ node }) =>
+        isReachable(node) || isAbsent(node)
+      )
       : [];
     return {
-      settings: asked.reduce((all, { node }) => endConfirmation(all, node, self), settings),
-      ended: asked.filter(({ node }) => !isHeard(node)),
+      settings: asked.reduce((all, { node }) => clearFenceConfirmation(all, node, self), settings),
+      ended: asked.filter(({ node }) => !isReachable(node)),
     };
   }
 
@@ -179,34 +181,37 @@ export class CoordinatorFencing {
 }
 
 /** Removes the fence requests that an earlier DC executed but could not remove. */
-function withoutDone(
+function withoutCompletedRequests(
   settings: Settings,
-  { livesOn, told, self, config }: CoordinatorFencingView,
+  { isGenerationAlive, fencingReports, self, config }: CoordinatorFencingView,
 ): Settings {
-  const attempts = told.flatMap(([, report]) => report.attempts);
-  return fenceRequests(settings, livesOn).reduce((all, { node, action, askedAt }) => {
-    const isDone = attempts.some((attempt) =>
-      attempt.target === node && attempt.wall >= askedAt * 1000 &&
-      (attempt.action === action ||
-        (action === "reboot" && isStorageFencing(config.fencing, attempt))) &&
-      provesOff(config.fencing, attempt)
-    );
-    return isDone ? endFence(all, node, self) : all;
-  }, settings);
+  const attempts = fencingReports.flatMap(([, report]) => report.attempts);
+  return fenceRequestsIn(settings, isGenerationAlive).reduce(
+    (all, { node, action, requestedAt }) => {
+      const isDone = attempts.some((attempt) =>
+        attempt.target === node && attempt.wall >= requestedAt * 1000 &&
+        (attempt.action === action ||
+          (action === "reboot" && isStorageFencing(config.fencing, attempt))) &&
+        provesOff(config.fencing, attempt)
+      );
+      return isDone ? clearFenceRequest(all, node, self) : all;
+    },
+    settings,
+  );
 }
 
 const FAILURES: readonly Reason["kind"][] = ["notStoppedThere", "failedThere"];
 
 /** Without a quorum a node is fenced only on an operator's request, or with `no_quorum = "ignore"`. */
 function needsFrom(
-  fences: readonly FenceNeed[],
+  fences: readonly PlannedFencing[],
   view: CoordinatorFencingView,
 ): readonly FencerNeed[] {
   const mayFence = view.quorum || view.config.noQuorum === "ignore";
-  const wishes = fenceRequests(view.settings, view.livesOn);
-  const asked = new Set(wishes.map(({ node }) => node));
+  const requests = fenceRequestsIn(view.settings, view.isGenerationAlive);
+  const asked = new Set(requests.map(({ node }) => node));
   return [
-    ...wishes.map(({ node, action }) => ({
+    ...requests.map(({ node, action }) => ({
       node,
       action,
       because: "an administrator requested it",

@@ -3,7 +3,7 @@
  * no vote requests: a node claims a higher epoch, and peers follow the highest claim.
  */
 import { assert } from "../../base/mod.ts";
-import { type ApartReason, compareEpochs, type Epoch, type NodeName } from "../../model/mod.ts";
+import { compareEpochs, type Epoch, type NoDcReason, type NodeName } from "../../model/mod.ts";
 import type { Heartbeat, SenderPhase } from "../wire/mod.ts";
 
 export interface ElectionView {
@@ -39,7 +39,7 @@ export type ElectionResult =
   | { readonly kind: "lead" }
   | { readonly kind: "claim"; readonly epoch: Epoch }
   | { readonly kind: "follow"; readonly node: NodeName; readonly epoch: Epoch }
-  | { readonly kind: "apart"; readonly because: ApartReason }
+  | { readonly kind: "apart"; readonly because: NoDcReason }
   /** This node would be DC, but lacks the votes. */
   | { readonly kind: "unable" };
 
@@ -54,15 +54,15 @@ export type ElectionResult =
  * No node claims while a peer follows a DC that it cannot reach, so one deaf node does not unseat a
  * working DC. A node without a possible majority never leads, so no node waits for it.
  */
-export function elect(view: ElectionView): ElectionResult {
-  const verdict = electAble(view);
-  const isLater = !("epoch" in verdict) || compareEpochs(verdict.epoch, view.accepted) >= 0;
+export function electCoordinator(view: ElectionView): ElectionResult {
+  const result = electIgnoringVotes(view);
+  const isLater = !("epoch" in result) || compareEpochs(result.epoch, view.accepted) >= 0;
   assert(isLater, "a generation never returns to an earlier epoch");
-  const leads = verdict.kind === "lead" || verdict.kind === "claim";
-  return leads && !view.able ? { kind: "unable" } : verdict;
+  const leads = result.kind === "lead" || result.kind === "claim";
+  return leads && !view.able ? { kind: "unable" } : result;
 }
 
-function electAble(view: ElectionView): ElectionResult {
+function electIgnoringVotes(view: ElectionView): ElectionResult {
   const { accepted, leading, peers } = view;
   const claims = peers.flatMap(({ name, keepalive: { leads, epoch } }) =>
     leads !== null && epoch?.node === name ? [{ name, epoch, hasQuorum: leads.quorum }] : []
@@ -76,20 +76,23 @@ function electAble(view: ElectionView): ElectionResult {
     return { kind: "follow", node: best.name, epoch: best.epoch };
   }
   const followers = followersOfOthers(view);
-  const ofStranger = followers.find(({ coordinator }) =>
+  const followerOfUnreachableDc = followers.find(({ coordinator }) =>
     !peers.some(({ name }) => name === coordinator)
   );
-  if (ofStranger !== undefined && (!leading || isOutdated(view))) {
-    const { follower, coordinator } = ofStranger;
+  if (followerOfUnreachableDc !== undefined && (!leading || isOutdated(view))) {
+    const { follower, coordinator } = followerOfUnreachableDc;
     return { kind: "apart", because: { kind: "stranger", follower, coordinator } };
   }
   // A peer follows a later claim that has not arrived here yet, perhaps because it is relayed.
   // Outbidding it could cause an endless series of claims.
-  const ofLaterClaim = followers.find(({ coordinator, epoch }) =>
+  const followerOfLaterClaim = followers.find(({ coordinator, epoch }) =>
     epoch?.node === coordinator && compareEpochs(epoch, accepted) > 0
   );
-  if (ofLaterClaim !== undefined) {
-    return { kind: "apart", because: { kind: "awaitsClaim", node: ofLaterClaim.coordinator } };
+  if (followerOfLaterClaim !== undefined) {
+    return {
+      kind: "apart",
+      because: { kind: "awaitsClaim", node: followerOfLaterClaim.coordinator },
+    };
   }
   if (leading) return isOutdated(view) ? claim(view) : { kind: "lead" };
   if (best !== undefined) {

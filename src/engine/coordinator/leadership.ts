@@ -4,7 +4,13 @@
  *
  * Invariants: a DC follows itself, in an epoch of its current generation. Epochs only increase.
  */
-import { Absences, aliveIn, hasQuorum, lastHeartbeat, type Membership } from "../membership/mod.ts";
+import {
+  Absences,
+  hasQuorum,
+  lastHeartbeat,
+  liveEchoFor,
+  type Membership,
+} from "../membership/mod.ts";
 import { assert, type Random } from "../../base/mod.ts";
 import {
   type ClusterConfig,
@@ -12,28 +18,28 @@ import {
   type Epoch,
   type Event,
   type FencePending,
-  type Following,
+  type FollowedDc,
   type Instant,
-  isQuorumBound,
   type NodeName,
   type Reason,
   type Settings,
   since,
+  stopsWithoutQuorum,
 } from "../../model/mod.ts";
-import { confirmations } from "../settings/mod.ts";
-import type { Heartbeat, Leads, NodeGeneration, SenderPhase } from "../wire/mod.ts";
+import { fenceConfirmationsIn } from "../settings/mod.ts";
+import type { Heartbeat, LeaderStatus, NodeGeneration, SenderPhase } from "../wire/mod.ts";
 import { Coordinator } from "./coordinator.ts";
-import { elect, type ElectionResult } from "./election.ts";
+import { electCoordinator, type ElectionResult } from "./election.ts";
 import { MissingReports } from "./missing_reports.ts";
-import type { Reports } from "./reports.ts";
+import type { PeerReports } from "./reports.ts";
 
-export interface Quorum {
+export interface QuorumState {
   readonly held: boolean;
   readonly votes: number;
   readonly of: number;
 }
 
-const TWIN: ElectionResult = { kind: "apart", because: { kind: "twin" } };
+const DUPLICATE_NAME: ElectionResult = { kind: "apart", because: { kind: "twin" } };
 
 type MutualPeer = { readonly name: NodeName; readonly keepalive: Heartbeat };
 
@@ -41,7 +47,7 @@ export class Leadership {
   /** The latest epoch that this generation has accepted. */
   accepted: Epoch | null = null;
   coordinator: NodeName | null = null;
-  quorum: Quorum = { held: false, votes: 0, of: 0 };
+  quorum: QuorumState = { held: false, votes: 0, of: 0 };
   /** This node's partition has had quorum since the daemon's start. */
   hadQuorum = false;
   coordinating: Coordinator | null = null;
@@ -53,7 +59,7 @@ export class Leadership {
   /** Whether this node had quorum before it detected another host with its name. */
   #isEstablished = false;
   /** The result of the last election. */
-  #verdict: ElectionResult = { kind: "apart", because: { kind: "started" } };
+  #electionResult: ElectionResult = { kind: "apart", because: { kind: "started" } };
   /** Whether this partition lacks quorum but would have it with the arbiter's vote. */
   lacksVote = false;
   #members: readonly NodeName[] = [];
@@ -74,7 +80,7 @@ export class Leadership {
     /** The highest epoch counter ever seen. */
     public highest: number,
     private readonly membership: Membership,
-    private readonly reports: Reports,
+    private readonly reports: PeerReports,
     private readonly random: Random,
   ) {
     this.absences = new Absences(membership);
@@ -86,7 +92,7 @@ export class Leadership {
     return this.coordinator === null ? [] : this.#members;
   }
 
-  get leads(): Leads | null {
+  get leads(): LeaderStatus | null {
     return this.coordinating === null ? null : { members: this.#members, quorum: this.quorum.held };
   }
 
@@ -104,21 +110,24 @@ export class Leadership {
    * The reason why this node follows no DC. Null if it follows one, or only lacks the votes to
    * become DC.
    */
-  get apart(): Reason | null {
-    return this.#verdict.kind === "apart" ? this.#verdict.because : null;
+  get noCoordinatorReason(): Reason | null {
+    return this.#electionResult.kind === "apart" ? this.#electionResult.because : null;
   }
 
   /** The reason why this node's partition cannot dispatch actions. Null if it can. */
-  standstill(config: ClusterConfig): Reason | null {
-    const verdict = this.#verdict;
-    if (verdict.kind === "apart") return verdict;
+  blockedReason(config: ClusterConfig): Reason | null {
+    const result = this.#electionResult;
+    if (result.kind === "apart") return result;
     const dc = this.coordinator;
     const isOutdated = dc === this.self
       ? this.lacksRevision
       : dc !== null && lastHeartbeat(this.membership.peer(dc))?.lacksRevision;
     if (dc !== null && isOutdated) return { kind: "outdatedDc", node: dc };
-    const isShort = verdict.kind === "unable" || (this.coordinating !== null && !this.quorum.held);
-    return isShort && isQuorumBound(config) ? { kind: "noQuorum", policy: config.noQuorum } : null;
+    const lacksVotes = result.kind === "unable" ||
+      (this.coordinating !== null && !this.quorum.held);
+    return lacksVotes && stopsWithoutQuorum(config)
+      ? { kind: "noQuorum", policy: config.noQuorum }
+      : null;
   }
 
   /** Runs the election on the current membership, and updates the quorum. */
@@ -130,25 +139,31 @@ export class Leadership {
     const counting = this.#voters(now);
     const votes = this.membership.votes(counting, now);
     const enough = hasQuorum(votes) || this.membership.hasQuorumLease(now);
-    const able = enough || !isQuorumBound(config);
+    const able = enough || !stopsWithoutQuorum(config);
     const hasVote = this.membership.hasArbiter(now) &&
       !hasQuorum(this.membership.votes(counting, now, false));
     const hears = this.membership.onlinePeers.length;
     const overdue = this.missing.update(now);
     const { lacksRevision } = this;
     const own = { self, generation, phase, accepted, highest, leading, lacksRevision };
-    const verdict = this.#losesToTwin(now)
-      ? TWIN
-      : elect({ ...own, able, hasVote, hears, order, peers, hasAllReports: this.missing.hasAll });
-    this.#verdict = verdict;
-    const mayLead = verdict.kind === "apart"
-      ? verdict.because.kind === "awaitsClaim"
-      : verdict.kind !== "follow";
+    const result = this.#losesToDuplicate(now) ? DUPLICATE_NAME : electCoordinator({
+      ...own,
+      able,
+      hasVote,
+      hears,
+      order,
+      peers,
+      hasAllReports: this.missing.hasAll,
+    });
+    this.#electionResult = result;
+    const mayLead = result.kind === "apart"
+      ? result.because.kind === "awaitsClaim"
+      : result.kind !== "follow";
     this.lacksVote = mayLead && !enough && config.arbiter !== null &&
       hasQuorum(this.membership.votes(counting, now, true));
     const events = [
       ...overdue,
-      ...this.#apply(verdict, now),
+      ...this.#apply(result, now),
       ...this.#countVotes(hasQuorum(votes), now),
     ];
     this.#check(phase);
@@ -157,7 +172,7 @@ export class Leadership {
 
   #voters(now: Instant): readonly NodeName[] {
     return this.mutualPeers().map(({ name }) => name)
-      .filter((name) => this.membership.holdsLease(name, now));
+      .filter((name) => this.membership.hasLeaseFrom(name, now));
   }
 
   /** Asserts the invariants in this file's header. */
@@ -175,10 +190,10 @@ export class Leadership {
    * Whether this node must yield to another host with the same name. The host that had quorum first
    * stays.
    */
-  #losesToTwin(now: Instant): boolean {
-    const hasRival = this.membership.identity.hasDuplicate(this.membership.deadtime, now);
-    if (this.quorum.held !== hasRival) this.#isEstablished = this.quorum.held;
-    return hasRival && !this.#isEstablished;
+  #losesToDuplicate(now: Instant): boolean {
+    const hasDuplicate = this.membership.identity.hasDuplicate(this.membership.deadtime, now);
+    if (this.quorum.held !== hasDuplicate) this.#isEstablished = this.quorum.held;
+    return hasDuplicate && !this.#isEstablished;
   }
 
   stepDown(now: Instant): readonly Event[] {
@@ -192,23 +207,23 @@ export class Leadership {
   }
 
   /** The DC and epoch that this node names in its reports. Null if it follows no DC. */
-  get follows(): Following | null {
+  get follows(): FollowedDc | null {
     const { coordinator: node, accepted: epoch } = this;
     return node === null || epoch === null ? null : { node, epoch };
   }
 
-  #apply(verdict: ElectionResult, now: Instant): readonly Event[] {
-    switch (verdict.kind) {
+  #apply(result: ElectionResult, now: Instant): readonly Event[] {
+    switch (result.kind) {
       case "lead":
         return [];
       case "claim":
-        this.coordinating = new Coordinator(verdict.epoch, this.random.fork(), now);
+        this.coordinating = new Coordinator(result.epoch, this.random.fork(), now);
         this.absences = new Absences(this.membership);
         this.#readSince = new Set();
-        return this.#accept(verdict.epoch, this.self);
+        return this.#accept(result.epoch, this.self);
       case "follow":
         this.coordinating = null;
-        return this.#accept(verdict.epoch, verdict.node);
+        return this.#accept(result.epoch, result.node);
       case "apart":
       case "unable":
         this.coordinating = null;
@@ -247,7 +262,7 @@ export class Leadership {
       since(last.at, now) < this.membership.deadtime;
   }
 
-  #votes(now: Instant): Quorum {
+  #votes(now: Instant): QuorumState {
     const { of } = this.membership.votes([], now);
     if (this.coordinator === null || this.accepted === null) {
       return { held: false, votes: this.membership.presentVotes(this.#voters(now), now), of };
@@ -261,7 +276,7 @@ export class Leadership {
       return { held: leads?.quorum ?? false, votes: this.membership.presentVotes(others, now), of };
     }
     const following = this.followers().filter((name) =>
-      this.membership.mutual(name) && this.membership.holdsLease(name, now)
+      this.membership.isMutual(name) && this.membership.hasLeaseFrom(name, now)
     );
     this.#members = [this.self, ...following];
     // The DC keeps quorum while its own lease lasts, because no other node can have taken over. A
@@ -280,7 +295,7 @@ export class Leadership {
   /** Reports carry the cluster record, so a quorum's current reports contain every acknowledged change. */
   #noteQuorumRead(following: readonly NodeName[], now: Instant): void {
     const { membership, reports } = this;
-    const gone = new Set(membership.names.filter((name) => this.absences.isSure(name)));
+    const gone = new Set(membership.names.filter((name) => this.absences.isLeaseExpired(name)));
     const isCurrent = (name: NodeName): boolean =>
       reports.currentOf(name, membership.peer(name)) !== null;
     const hasRead = gone.isSubsetOf(this.#readSince) ||
@@ -300,10 +315,10 @@ export class Leadership {
   generationOf(name: NodeName): number {
     const peer = this.membership.peer(name);
     const own = peer.kind === "unseen" ? 0 : peer.generation;
-    const told = this.mutualPeers().flatMap(({ keepalive }) =>
-      aliveIn(keepalive, name)?.generation ?? []
+    const reported = this.mutualPeers().flatMap(({ keepalive }) =>
+      liveEchoFor(keepalive, name)?.generation ?? []
     );
-    return Math.max(own, ...told);
+    return Math.max(own, ...reported);
   }
 
   /** The nodes that await fencing, according to the DC. */
@@ -315,9 +330,9 @@ export class Leadership {
   /**
    * Whether this node or a connected peer has received a heartbeat from the node within deadtime.
    */
-  isHeard(name: NodeName): boolean {
+  isReachable(name: NodeName): boolean {
     if (name === this.self || this.membership.peer(name).kind === "alive") return true;
-    return this.mutualPeers().some(({ keepalive }) => aliveIn(keepalive, name) !== undefined);
+    return this.mutualPeers().some(({ keepalive }) => liveEchoFor(keepalive, name) !== undefined);
   }
 
   /**
@@ -325,11 +340,13 @@ export class Leadership {
    * generation that accepted the command.
    */
   confirmedOff(settings: Settings): readonly NodeName[] {
-    return confirmations(settings, (asker) => this.livesOn(asker)).map(({ node }) => node);
+    return fenceConfirmationsIn(settings, (asker) => this.isGenerationAlive(asker)).map((
+      { node },
+    ) => node);
   }
 
   /** Whether that generation of the node is still running, as far as this node knows. */
-  livesOn({ node, generation }: NodeGeneration): boolean {
+  isGenerationAlive({ node, generation }: NodeGeneration): boolean {
     if (node === this.self) return generation === this.generation;
     const peer = this.membership.peer(node);
     return peer.kind === "alive" && peer.generation === generation;
@@ -339,15 +356,15 @@ export class Leadership {
    * On the DC, whether the node is absent: its lease expired long enough ago that it has stopped
    * its resources.
    */
-  isGone(name: NodeName): boolean {
-    return this.absences.isSure(name);
+  isAbsent(name: NodeName): boolean {
+    return this.absences.isLeaseExpired(name);
   }
 
   /**
    * Discards the absences after a change of the quorum configuration, because they were based on
    * the old votes.
    */
-  recount(): void {
+  resetAbsences(): void {
     this.absences.clear();
   }
 
@@ -361,10 +378,13 @@ export class Leadership {
     if (name === this.self) return true;
     const keepalive = lastHeartbeat(this.membership.peer(name));
     return keepalive !== null && this.accepted !== null &&
-      saysToFollow(keepalive, this.self, this.accepted);
+      followsCoordinator(keepalive, this.self, this.accepted);
   }
 }
 
 /** Whether the heartbeat's sender follows `coordinator` in `epoch`. */
-export const saysToFollow = (keepalive: Heartbeat, coordinator: NodeName, epoch: Epoch): boolean =>
-  keepalive.coordinator === coordinator && compareEpochs(keepalive.epoch, epoch) === 0;
+export const followsCoordinator = (
+  keepalive: Heartbeat,
+  coordinator: NodeName,
+  epoch: Epoch,
+): boolean => keepalive.coordinator === coordinator && compareEpochs(keepalive.epoch, epoch) === 0;

@@ -9,7 +9,7 @@
 import { lastHeartbeat, type Membership } from "../membership/mod.ts";
 import { type Event, type Instant, type Millis, type NodeName, since } from "../../model/mod.ts";
 import { PACKET_LIMIT } from "../wire/mod.ts";
-import type { Reports } from "./reports.ts";
+import type { PeerReports } from "./reports.ts";
 
 /**
  * The minimum wait for a report. Even on a healthy network, a large report can take longer than a
@@ -31,7 +31,7 @@ export class MissingReports {
   constructor(
     private readonly self: NodeName,
     private readonly membership: Membership,
-    private readonly reports: Reports,
+    private readonly reports: PeerReports,
   ) {}
 
   /** The peers whose reports have been missing for too long. */

@@ -10,11 +10,16 @@
  * - Only a node itself writes its report, and the report is valid only for that generation.
  */
 export { isQuorum, meetsEveryQuorum } from "./acknowledgement.ts";
-export { NO_MEMORY, pictureOf, type SeenNode, withOrders } from "./cluster_state.ts";
-export { Coordinator, type CoordinatorView, type Decision } from "./coordinator.ts";
-export { type CoordinatorFencingView, type EndedLife } from "./coordinator_fencing.ts";
-export { elect, type ElectionView } from "./election.ts";
-export { Leadership, saysToFollow } from "./leadership.ts";
+export {
+  buildClusterState,
+  EMPTY_COORDINATOR_MEMORY,
+  type ObservedNode,
+  withOutstandingOrders,
+} from "./cluster_state.ts";
+export { Coordinator, type CoordinatorDecision, type CoordinatorView } from "./coordinator.ts";
+export { type CoordinatorFencingView, type EndedGeneration } from "./coordinator_fencing.ts";
+export { electCoordinator, type ElectionView } from "./election.ts";
+export { followsCoordinator, Leadership } from "./leadership.ts";
 export { PingScores } from "./reach.ts";
-export { Reports } from "./reports.ts";
-export { type Holder, keepOne } from "./split_brain.ts";
+export { PeerReports } from "./reports.ts";
+export { type ActiveCopy, chooseSplitBrainWinner } from "./split_brain.ts";

@@ -3,58 +3,63 @@
  * resources colocated with it run on the new node. A restart stops the resource everywhere, then
  * starts it on its previous node.
  */
-import { baseOf } from "../executor/mod.ts";
+import { baseResourceId } from "../executor/mod.ts";
 import {
   type ClusterConfig,
   type ClusterNodeState,
-  isHeld,
+  configPartsByName,
+  isFullyActive,
   type NodeName,
-  partsOf,
   type ResourceId,
   type Settings,
   type Unit,
 } from "../../model/mod.ts";
-import { type Action, type Placement, tiedTo, type Transition } from "../scheduler/mod.ts";
 import {
-  askMove,
-  endMove,
+  colocationClosureOf,
+  type Placement,
+  type PlannedAction,
+  type Transition,
+} from "../scheduler/mod.ts";
+import {
+  clearMove,
   overridesIn,
   pendingMoves,
-  restartsAt,
+  requestMove,
+  restartNodeOf,
   setOverride,
 } from "../settings/mod.ts";
 
-export interface OperatorWishView {
+export interface OperatorRequestView {
   readonly self: NodeName;
   readonly config: ClusterConfig;
   readonly units: readonly Unit[];
 }
 
 /** Removes the moves whose unit no longer exists or whose target is not online. */
-export const endMoves = (
+export const endImpossibleMoves = (
   settings: Settings,
-  { units, self }: OperatorWishView,
+  { units, self }: OperatorRequestView,
   nodes: readonly ClusterNodeState[],
 ): Settings =>
   pendingMoves(settings).reduce((all, { unit: name, to }) => {
     const unit = units.find((each) => each.name === name);
     const target = nodes.find((node) => node.name === to);
     const canGo = unit !== undefined && (to === null || target?.standing === "online");
-    return canGo ? all : endMove(all, name, self, 0);
+    return canGo ? all : clearMove(all, name, self, 0);
   }, settings);
 
 const hasArrived = ({ members, clone }: Unit, target: ClusterNodeState | undefined): boolean =>
-  isHeld(members.map(({ id }) => target?.resources?.[id]), clone?.meta.promotable === true);
+  isFullyActive(members.map(({ id }) => target?.resources?.[id]), clone?.meta.promotable === true);
 
 /** Whether the plan promotes an instance on a node that does not have the promoted role now. */
 const gainsPromotedRole = (
   { members }: Unit,
   target: ClusterNodeState | undefined,
-  actions: readonly Action[],
+  actions: readonly PlannedAction[],
 ): boolean =>
   actions.some(({ kind, node, resource }) =>
     kind === "promote" && node === target?.name && !target.resources?.[resource]?.promoted &&
-    members.some(({ id }) => id === baseOf(resource))
+    members.some(({ id }) => id === baseResourceId(resource))
   );
 
 /**
@@ -67,13 +72,13 @@ const gainsPromotedRole = (
 export const settleMoves = (
   settings: Settings,
   { placements, actions }: Transition,
-  { units, self, config }: OperatorWishView,
+  { units, self, config }: OperatorRequestView,
   nodes: readonly ClusterNodeState[],
 ): Settings =>
   pendingMoves(settings).reduce((all, { unit: name, to }) => {
     const placement = placements.find((each) => each.unit === name);
     const candidates = placement?.candidates ?? [];
-    const most = Math.max(1, ...candidates.map(({ room }) => room));
+    const bestFit = Math.max(1, ...candidates.map(({ room }) => room));
     const unit = units.find((each) => each.name === name);
     const isDestination = ({ node, parts }: Placement["candidates"][number]): boolean => {
       if (to !== null) return node === to;
@@ -81,19 +86,20 @@ export const settleMoves = (
         ? gainsPromotedRole(unit, nodes.find((each) => each.name === node), actions)
         : parts.some(({ kind }) => kind === "move");
     };
-    const able = candidates.filter((one) => one.room === most && isDestination(one))
+    const destinations = candidates.filter((one) => one.room === bestFit && isDestination(one))
       .map(({ node }) => node);
     const target = nodes.find((node) => node.name === to);
-    if (able.length === 0 || unit === undefined || hasArrived(unit, target)) {
-      const tied = tiedTo(config, [name]);
-      const isTied = (id: string) => tied.has(baseOf(id as ResourceId));
-      const isOnItsWay = actions.some(({ resource }) => isTied(resource)) ||
+    if (destinations.length === 0 || unit === undefined || hasArrived(unit, target)) {
+      const tied = colocationClosureOf(config, [name]);
+      const isTied = (id: string) => tied.has(baseResourceId(id as ResourceId));
+      const hasPendingActions = actions.some(({ resource }) => isTied(resource)) ||
         nodes.some(({ ordered }) => Object.keys(ordered).some(isTied));
-      return isOnItsWay ? all : endMove(all, name, self, 0);
+      return hasPendingActions ? all : clearMove(all, name, self, 0);
     }
     if (to !== null) return all;
-    const chosen = able.find((node) => node === placement?.node) ?? able[0] as NodeName;
-    return askMove(all, name, chosen, self, 0);
+    const chosen = destinations.find((node) => node === placement?.node) ??
+      destinations[0] as NodeName;
+    return requestMove(all, name, chosen, self, 0);
   }, settings);
 
 /**
@@ -102,21 +108,21 @@ export const settleMoves = (
  */
 export function endRestarts(
   settings: Settings,
-  { self, config, units }: OperatorWishView,
+  { self, config, units }: OperatorRequestView,
   nodes: readonly ClusterNodeState[],
 ): Settings {
   const { restarting } = overridesIn(settings);
   if (restarting.length === 0) return settings;
-  const parts = partsOf(config);
+  const parts = configPartsByName(config);
   return restarting.reduce((all, name) => {
     const resources = new Set(parts.get(name)?.resources);
     if (nodes.some((node) => isActiveOn(node, resources))) return all;
     const ended = setOverride(all, { kind: "restart", name, value: null }, self, 0);
-    const place = restartsAt(all, name);
+    const previousNode = restartNodeOf(all, name);
     const unit = units.find(({ members }) => members.some(({ id }) => resources.has(id)));
-    return place === null || !canReturn(unit, place, nodes)
+    return previousNode === null || !canReturn(unit, previousNode, nodes)
       ? ended
-      : askMove(ended, unit.name, place, self, 0);
+      : requestMove(ended, unit.name, previousNode, self, 0);
   }, settings);
 }
 
@@ -126,13 +132,13 @@ export function endRestarts(
  */
 function canReturn(
   unit: Unit | undefined,
-  place: NodeName,
+  previousNode: NodeName,
   nodes: readonly ClusterNodeState[],
 ): unit is Unit {
   if (unit === undefined || (unit.clone !== null && unit.clone.meta.promotable !== true)) {
     return false;
   }
-  return nodes.some(({ name, standing }) => name === place && standing === "online");
+  return nodes.some(({ name, standing }) => name === previousNode && standing === "online");
 }
 
 /**
@@ -143,7 +149,7 @@ const isActiveOn = (
   { resources, ordered }: ClusterNodeState,
   wanted: ReadonlySet<ResourceId>,
 ): boolean =>
-  Object.keys(ordered).some((id) => wanted.has(baseOf(id as ResourceId))) ||
+  Object.keys(ordered).some((id) => wanted.has(baseResourceId(id as ResourceId))) ||
   Object.entries(resources ?? {}).some(([id, { state, busy }]) =>
-    wanted.has(baseOf(id as ResourceId)) && (state !== "stopped" || busy !== null)
+    wanted.has(baseResourceId(id as ResourceId)) && (state !== "stopped" || busy !== null)
   );

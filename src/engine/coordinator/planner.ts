@@ -4,26 +4,26 @@
  */
 import { type Instant, later, type Millis, NEVER } from "../../model/mod.ts";
 import {
-  hasChangedOutside,
-  isPaused,
-  retried,
-  retryDelay,
+  cycleRetryDelay,
+  hasExternalChange,
+  inputForCycleRetry,
+  isPausedByCycle,
   schedule,
   type ScheduleInput,
   scheduleInStages,
   type Transition,
 } from "../scheduler/mod.ts";
 
-export interface Planned {
+export interface PlanWithInput {
   readonly input: ScheduleInput;
   readonly transition: Transition;
 }
 
 /** The cache key of a plan: cheaply compared values that change whenever a new plan is needed. */
-export type Basis = readonly unknown[];
+export type PlanCacheKey = readonly unknown[];
 
 interface Planning {
-  readonly basis: Basis;
+  readonly cacheKey: PlanCacheKey;
   readonly input: ScheduleInput;
   readonly stages: Generator<void, Transition>;
   /** Null until the last stage has finished. */
@@ -34,56 +34,57 @@ interface Planning {
  * Plans of at least this size (resources times nodes) are computed in stages. A smaller plan takes
  * at most tens of milliseconds.
  */
-const STAGED_FROM = 500;
+const MIN_STAGED_SIZE = 500;
 
 /** The minimum time between plans, so that one plan covers a burst of reports. */
-const BURST: Millis = 5;
+const MIN_PLAN_INTERVAL: Millis = 5;
 /**
  * Plans of at least this size (resources times nodes) are rate-limited. A smaller plan takes less
  * than a millisecond.
  */
-const BURSTS_FROM = 100;
+const MIN_RATE_LIMITED_SIZE = 100;
 
 /**
  * The cost of a plan in the leaky bucket that rate-limits planning: a few times its computing time.
  * The bucket allows a short burst of plans. The limit cuts the DC's busy time for 200 starting
  * resources from 14 s to 4 s.
  */
-const priceOf = (size: number): Millis => size < BURSTS_FROM ? 0 : Math.min(1000, size / 4);
+const planCost = (size: number): Millis =>
+  size < MIN_RATE_LIMITED_SIZE ? 0 : Math.min(1000, size / 4);
 /**
  * The bucket holds at least three plans, because a move needs one for its stops and up to two for
  * its starts.
  */
-const mostOwed = (size: number): Millis => Math.max(400, 3 * priceOf(size));
+const bucketCapacity = (size: number): Millis => Math.max(400, 3 * planCost(size));
 
 /**
  * After this many staged plans were outdated on completion, the next is computed in one step, even
  * if that delays a heartbeat.
  */
-const MAX_BEGINNINGS = 5;
+const MAX_STAGED_ATTEMPTS = 5;
 
 export class Planner {
-  #basis: Basis = [];
-  #last: Planned | null = null;
+  #cacheKey: PlanCacheKey = [];
+  #last: PlanWithInput | null = null;
   #planning: Planning | null = null;
-  #begun = 0;
+  #attempts = 0;
   /** The time at which the rate limiter's leaky bucket is empty. */
-  #paidAt = -Infinity as Instant;
+  #bucketEmptyAt = -Infinity as Instant;
   /** When the next plan may begin. */
-  #next = -Infinity as Instant;
+  #nextPlanAt = -Infinity as Instant;
   /** Whether a plan was postponed until `#nextPlanAt`. */
-  #waits = false;
+  #isPostponed = false;
   /** When a plan that is paused because of a cycle is tried again. */
   #retryAt: Instant = NEVER;
 
-  get last(): Planned | null {
+  get last(): PlanWithInput | null {
     return this.#last;
   }
 
   /** The time at which `plan` must be called even if nothing changes. */
   deadline(now: Instant): Instant {
     if (this.#planning !== null) return later(now, 1);
-    const due = this.#waits ? this.#next : this.#retryAt;
+    const due = this.#isPostponed ? this.#nextPlanAt : this.#retryAt;
     // An overdue plan sets no timer: the DC is waiting for nodes to join, and plans once they have.
     return due > now ? due : NEVER;
   }
@@ -92,7 +93,7 @@ export class Planner {
    * Computes the next stage of a large plan. Returns true if the plan is unfinished or the next one
    * is rate-limited, so that the DC need not rebuild the cluster state yet.
    */
-  goOn(now: Instant): boolean {
+  continuePlanning(now: Instant): boolean {
     if (this.#planning === null) return this.#mustWait(now);
     if (this.#planning.made === null) {
       const { done, value } = this.#planning.stages.next();
@@ -103,35 +104,35 @@ export class Planner {
   }
 
   #mustWait(now: Instant): boolean {
-    this.#waits ||= now < this.#next;
-    return now < this.#next;
+    this.#isPostponed ||= now < this.#nextPlanAt;
+    return now < this.#nextPlanAt;
   }
 
   /** Returns the plan for the current state, or null if it is unfinished or rate-limited. */
-  plan(basis: Basis, input: () => ScheduleInput, now: Instant): Transition | null {
-    this.#waits = false;
+  plan(cacheKey: PlanCacheKey, input: () => ScheduleInput, now: Instant): Transition | null {
+    this.#isPostponed = false;
     const isRetry = now >= this.#retryAt;
-    if (this.#last !== null && !isRetry && isSame(basis, this.#basis)) {
+    if (this.#last !== null && !isRetry && isSame(cacheKey, this.#cacheKey)) {
       this.#planning = null;
       return this.#last.transition;
     }
     if (this.#planning !== null) {
-      const { made, input: planned, basis: old } = this.#planning;
+      const { made, input: planned, cacheKey: old } = this.#planning;
       if (made === null) return null;
-      if (!hasChangedOutside(planned, input())) {
+      if (!hasExternalChange(planned, input())) {
         this.#finish(old, planned, made, now);
         // Actions that completed during planning need another plan.
-        this.#waits = !isSame(basis, old);
+        this.#isPostponed = !isSame(cacheKey, old);
         return made;
       }
       this.#planning = null;
     } else if (this.#mustWait(now)) return null;
-    this.#begun += 1;
-    const known = isRetry ? retried(input()) : input();
-    if (sizeOf(known) < STAGED_FROM || this.#begun > MAX_BEGINNINGS) {
-      return this.#finish(basis, known, schedule(known), now);
+    this.#attempts += 1;
+    const known = isRetry ? inputForCycleRetry(input()) : input();
+    if (sizeOf(known) < MIN_STAGED_SIZE || this.#attempts > MAX_STAGED_ATTEMPTS) {
+      return this.#finish(cacheKey, known, schedule(known), now);
     }
-    this.#planning = { basis, input: known, stages: scheduleInStages(known), made: null };
+    this.#planning = { cacheKey, input: known, stages: scheduleInStages(known), made: null };
     return null;
   }
 
@@ -144,32 +145,33 @@ export class Planner {
    * Keeps the last plan valid after its actions were dispatched, which changes the cache key but
    * not the plan.
    */
-  noteBegun(before: Basis, now: Basis): void {
-    if (isSame(before, this.#basis)) this.#basis = now;
+  noteDispatched(before: PlanCacheKey, now: PlanCacheKey): void {
+    if (isSame(before, this.#cacheKey)) this.#cacheKey = now;
   }
 
   #finish(
-    basis: Basis,
+    cacheKey: PlanCacheKey,
     input: ScheduleInput,
     transition: Transition,
     now: Instant,
   ): Transition {
     const size = sizeOf(input);
-    this.#paidAt = later(Math.max(this.#paidAt, now) as Instant, priceOf(size));
-    this.#next = size < BURSTS_FROM
-      ? now
-      : Math.max(later(now, BURST), later(this.#paidAt, -mostOwed(size))) as Instant;
-    if (!isPaused(transition)) this.#retryAt = NEVER;
-    else if (this.#retryAt === NEVER) this.#retryAt = later(now, retryDelay(input));
-    this.#basis = basis;
+    this.#bucketEmptyAt = later(Math.max(this.#bucketEmptyAt, now) as Instant, planCost(size));
+    this.#nextPlanAt = size < MIN_RATE_LIMITED_SIZE ? now : Math.max(
+      later(now, MIN_PLAN_INTERVAL),
+      later(this.#bucketEmptyAt, -bucketCapacity(size)),
+    ) as Instant;
+    if (!isPausedByCycle(transition)) this.#retryAt = NEVER;
+    else if (this.#retryAt === NEVER) this.#retryAt = later(now, cycleRetryDelay(input));
+    this.#cacheKey = cacheKey;
     this.#last = { input, transition };
     this.#planning = null;
-    this.#begun = 0;
+    this.#attempts = 0;
     return transition;
   }
 }
 
 const sizeOf = ({ config, nodes }: ScheduleInput): number => config.resources.length * nodes.length;
 
-const isSame = (one: Basis, other: Basis): boolean =>
+const isSame = (one: PlanCacheKey, other: PlanCacheKey): boolean =>
   one.length === other.length && one.every((part, index) => part === other[index]);

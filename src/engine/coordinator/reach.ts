@@ -18,7 +18,7 @@ type Pings = NodeReport["pings"];
 type Config = Pick<ClusterConfig, "pings" | "deadtime">;
 
 export class PingScores {
-  readonly #said = new Map<NodeName, Pings>();
+  readonly #reported = new Map<NodeName, Pings>();
   #settled: ReadonlyMap<NodeName, number | null> = new Map();
   /** The time at which the latest counts take effect. `NEVER` if they already have. */
   #settlesAt: Instant = NEVER;
@@ -32,22 +32,22 @@ export class PingScores {
 
   /** Records the ping results from a node's latest report. */
   note(node: NodeName, pings: Pings, now: Instant): void {
-    const before = this.#said.get(node);
-    this.#said.set(node, pings);
+    const before = this.#reported.get(node);
+    this.#reported.set(node, pings);
     if (before !== undefined && sameAnswers(before, pings)) return;
     this.#settlesAt = later(now, this.config.deadtime);
   }
 
   /** Removes a node that has left. This does not restart the dampening timer. */
   forget(node: NodeName): void {
-    this.#said.delete(node);
+    this.#reported.delete(node);
   }
 
   /** Applies the latest counts if they have been stable for long enough. */
   tick(now: Instant): void {
     if (now < this.#settlesAt) return;
     this.#settlesAt = NEVER;
-    this.#settled = new Map([...this.#said].map(([node, pings]) => [node, this.#count(pings)]));
+    this.#settled = new Map([...this.#reported].map(([node, pings]) => [node, this.#count(pings)]));
   }
 
   /** The time at which `tick` must be called next. */
@@ -57,7 +57,7 @@ export class PingScores {
 
   /** The number of ping nodes that the node reaches. Null if it is unknown or not stable yet. */
   of(node: NodeName): number | null {
-    return this.#said.has(node) ? this.#settled.get(node) ?? null : null;
+    return this.#reported.has(node) ? this.#settled.get(node) ?? null : null;
   }
 
   /** Null until every ping node has replied or timed out after deadping. */

@@ -5,13 +5,13 @@
  * would unmount a file system under a running database, so the DC remembers their former order.
  * It also clears their runtime settings, which would otherwise apply to a new resource of that name.
  */
-import { baseOf, stopOrder } from "../executor/mod.ts";
+import { baseResourceId, stopOrder } from "../executor/mod.ts";
 import {
   type ClusterConfig,
   type ClusterNodeState,
+  configPartsByName,
   isMember,
   type NodeName,
-  partsOf,
   type ResourceId,
   type Settings,
 } from "../../model/mod.ts";
@@ -35,7 +35,7 @@ export class RemovedResources {
   configure(config: ClusterConfig): void {
     const before = this.#config;
     if (config === before) return;
-    const configured = new Set(partsOf(config).keys());
+    const configured = new Set(configPartsByName(config).keys());
     const removed = this.#configured.difference(configured);
     this.#config = config;
     this.#configured = configured;
@@ -59,10 +59,10 @@ export class RemovedResources {
       ...ready.map(({ resource, kind }) => [resource, kind]),
       ...nodes.flatMap(({ ordered }) => Object.entries(ordered)),
     ].flatMap(([id, kind]) =>
-      kind === "stop" || kind === "demote" ? baseOf(id as ResourceId) : []
+      kind === "stop" || kind === "demote" ? baseResourceId(id as ResourceId) : []
     ));
     const actions = transition.actions.map((action) =>
-      this.#dependents.get(baseOf(action.resource))?.isDisjointFrom(stopping) === false
+      this.#dependents.get(baseResourceId(action.resource))?.isDisjointFrom(stopping) === false
         ? { ...action, waits: true }
         : action
     );

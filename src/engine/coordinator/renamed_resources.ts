@@ -6,30 +6,31 @@
  * the probe of the new name finds the service, the node drops the old name. Otherwise the old name
  * stops, and the new name starts after that.
  */
-import { baseOf } from "../executor/mod.ts";
-import { type ClusterState, isMember, successorsOf } from "../../model/mod.ts";
-import { type Action, statusOn, type Transition } from "../scheduler/mod.ts";
+import { baseResourceId } from "../executor/mod.ts";
+import { type ClusterState, isMember, renameCandidatesOf } from "../../model/mod.ts";
+import { type PlannedAction, resourceStatusOn, type Transition } from "../scheduler/mod.ts";
 
 export function awaitRenames(
   transition: Transition,
   { nodes, definitions }: Pick<ClusterState, "nodes" | "definitions">,
 ): Transition {
-  const unprobed = new Set<Action>();
+  const unprobed = new Set<PlannedAction>();
   const successors = new Set<string>();
   for (const action of transition.actions) {
     const node = nodes.find(({ name }) => name === action.node);
     const definition = node?.resources?.[action.resource]?.definition;
     if (node === undefined || !isMember(node)) continue;
-    for (const id of successorsOf(action.resource, definition, definitions)) {
+    for (const id of renameCandidatesOf(action.resource, definition, definitions)) {
       successors.add(id);
       // A node that shuts down may never load the new name.
-      const isUnknown = statusOn(node, { id }).state === "unknown";
+      const isUnknown = resourceStatusOn(node, { id }).state === "unknown";
       if (isUnknown && node.standing !== "leaving") unprobed.add(action);
     }
   }
   if (successors.size === 0) return transition;
   const actions = transition.actions.map((action) =>
-    unprobed.has(action) || (action.kind === "start" && successors.has(baseOf(action.resource)))
+    unprobed.has(action) ||
+      (action.kind === "start" && successors.has(baseResourceId(action.resource)))
       ? { ...action, waits: true }
       : action
   );

@@ -8,20 +8,20 @@ import {
   type ResourceId,
   type Settings,
 } from "../../model/mod.ts";
-import type { Blocked, ReportMessage } from "../wire/mod.ts";
+import type { BlockedUnit, ReportMessage } from "../wire/mod.ts";
 
-interface Known {
+interface StoredReport {
   readonly report: NodeReport;
   readonly settings: Settings;
-  readonly blocked: readonly Blocked[];
+  readonly blocked: readonly BlockedUnit[];
   readonly pending: readonly FencePending[];
 }
 
 /** The number of a node's reports that may overtake an earlier one without being discarded. */
 const MAX_EARLY = 8;
 
-export class Reports {
-  readonly #known = new Map<NodeName, Known>();
+export class PeerReports {
+  readonly #known = new Map<NodeName, StoredReport>();
   readonly #last = new Map<NodeName, NodeReport>();
   /** Deltas that arrived before the version that they build on. */
   readonly #early = new Map<NodeName, readonly ReportMessage[]>();
@@ -41,9 +41,9 @@ export class Reports {
     const { report, base, blocked, pending, gone } = message;
     const { generation } = report;
     const known = this.of(from);
-    const sameLife = known?.generation === generation;
-    if (sameLife && known.version > report.version) return true;
-    if (base > 0 && (!sameLife || known.version < base)) return false;
+    const sameGeneration = known?.generation === generation;
+    if (sameGeneration && known.version > report.version) return true;
+    if (base > 0 && (!sameGeneration || known.version < base)) return false;
     const before = base > 0 ? known : null;
     const resources = { ...before?.resources, ...report.resources };
     for (const id of gone) delete (resources as Record<ResourceId, unknown>)[id];
@@ -111,7 +111,7 @@ export class Reports {
     return this.#known.get(node)?.pending ?? [];
   }
 
-  blockedBy(node: NodeName): readonly Blocked[] {
+  blockedBy(node: NodeName): readonly BlockedUnit[] {
     return this.#known.get(node)?.blocked ?? [];
   }
 

@@ -3,29 +3,29 @@
  * because the plan that ordered it already accounts for it.
  */
 import type { NodeName, OrderAction, ResourceId, ResourceReport } from "../../model/mod.ts";
-import type { SeenNode } from "./cluster_state.ts";
+import type { ObservedNode } from "./cluster_state.ts";
 
-interface Known extends Pick<SeenNode, "version" | "resources"> {
+interface Known extends Pick<ObservedNode, "version" | "resources"> {
   readonly revision: number;
 }
 
-export class SeenResources {
+export class ResourceChangeTracker {
   readonly #known = new Map<NodeName, Known>();
 
   /**
    * A counter that increases whenever the node's resources change in a way that affects planning.
    */
   revisionOf(
-    { name, version, resources }: SeenNode,
+    { name, version, resources }: ObservedNode,
     ordered: ReadonlyMap<ResourceId, OrderAction>,
   ): number {
     const known = this.#known.get(name);
     if (known?.version === version && (known.resources === null) === (resources === null)) {
       return known.revision;
     }
-    const isNews = !known?.resources || resources === null ||
-      hasNews(known.resources, resources, ordered);
-    const revision = (known?.revision ?? 0) + (isNews ? 1 : 0);
+    const hasChanged = !known?.resources || resources === null ||
+      hasRelevantChange(known.resources, resources, ordered);
+    const revision = (known?.revision ?? 0) + (hasChanged ? 1 : 0);
     this.#known.set(name, { version, resources, revision });
     return revision;
   }
@@ -33,7 +33,7 @@ export class SeenResources {
 
 type Resources = Readonly<Record<ResourceId, ResourceReport>>;
 
-function hasNews(
+function hasRelevantChange(
   before: Resources,
   now: Resources,
   ordered: ReadonlyMap<ResourceId, OrderAction>,
@@ -45,24 +45,28 @@ function hasNews(
     const begun = ordered.get(id);
     const hasBegun = begun !== undefined && one.busy === begun &&
       one.instruction?.finished === false;
-    return old !== one && !isSame(old, one, hasBegun ? BEGINNING : NOT_PLANNED);
+    return old !== one && !isSame(old, one, hasBegun ? IGNORED_AT_OPERATION_START : IGNORED_FIELDS);
   });
 }
 
 /** Fields that no plan depends on. */
-const TOLD = ["startedFor", "history", "remark"] as const;
-const NOT_PLANNED: ReadonlySet<string> = new Set(TOLD);
+const INFORMATIONAL_FIELDS = ["startedFor", "history", "remark"] as const;
+const IGNORED_FIELDS: ReadonlySet<string> = new Set(INFORMATIONAL_FIELDS);
 /** The fields to ignore when an ordered operation has just begun. */
-const BEGINNING: ReadonlySet<string> = new Set([
-  ...TOLD,
+const IGNORED_AT_OPERATION_START: ReadonlySet<string> = new Set([
+  ...INFORMATIONAL_FIELDS,
   "busy",
   "instruction",
   "definition",
   "reloadsTo",
 ]);
 
-const isSame = (one: ResourceReport, other: ResourceReport, but: ReadonlySet<string>): boolean =>
+const isSame = (
+  one: ResourceReport,
+  other: ResourceReport,
+  ignored: ReadonlySet<string>,
+): boolean =>
   (Object.keys(other) as (keyof ResourceReport)[]).every((key) =>
-    but.has(key) || one[key] === other[key] ||
+    ignored.has(key) || one[key] === other[key] ||
     JSON.stringify(one[key]) === JSON.stringify(other[key])
   );

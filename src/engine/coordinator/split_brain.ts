@@ -2,7 +2,7 @@
 import { assert } from "../../base/mod.ts";
 import type { Millis, NodeName, ResourceReport, Unit } from "../../model/mod.ts";
 
-export interface Holder {
+export interface ActiveCopy {
   readonly node: NodeName;
   /** The node is not unfenced. */
   readonly lacksStorage?: boolean;
@@ -16,7 +16,7 @@ export interface Holder {
   readonly cutOffFor: Millis | null;
 }
 
-export interface Kept {
+export interface SplitBrainWinner {
   readonly node: NodeName;
   /** The rule that chose this node, as a clause for the log. */
   readonly rule: string;
@@ -35,15 +35,18 @@ export interface Kept {
  *
  * @param copies two or more, in the order of the configuration.
  */
-export function keepOne(unit: Unit, holders: readonly Holder[]): Kept {
-  const together = togetherFor(unit, holders);
-  const judged = holders.map((holder) => ({
-    node: holder.node,
-    lacksStorage: holder.lacksStorage === true,
-    inStandby: holder.inStandby,
-    started: unit.members.filter(({ id }) => holder.resources[id]?.state === "started").length,
-    cutOff: holder.cutOffFor !== null && holder.cutOffFor <= together,
-    heldFor: heldFor(unit, holder),
+export function chooseSplitBrainWinner(
+  unit: Unit,
+  copies: readonly ActiveCopy[],
+): SplitBrainWinner {
+  const together = overlapDurationOf(unit, copies);
+  const judged = copies.map((copy) => ({
+    node: copy.node,
+    lacksStorage: copy.lacksStorage === true,
+    inStandby: copy.inStandby,
+    started: unit.members.filter(({ id }) => copy.resources[id]?.state === "started").length,
+    cutOff: copy.cutOffFor !== null && copy.cutOffFor <= together,
+    heldFor: activeDurationOf(unit, copy),
   }));
   const ranked = [...judged].sort((one, other) =>
     Number(one.lacksStorage) - Number(other.lacksStorage) ||
@@ -67,11 +70,11 @@ export function keepOne(unit: Unit, holders: readonly Holder[]): Kept {
   return { node: first.node, rule, together };
 }
 
-function heldFor(unit: Unit, { resources }: Holder): Millis {
+function activeDurationOf(unit: Unit, { resources }: ActiveCopy): Millis {
   return Math.max(0, ...unit.members.map(({ id }) => resources[id]?.startedFor ?? 0));
 }
 
-function togetherFor(unit: Unit, holders: readonly Holder[]): Millis {
-  const [, second = 0] = holders.map((holder) => heldFor(unit, holder)).sort((a, b) => b - a);
+function overlapDurationOf(unit: Unit, copies: readonly ActiveCopy[]): Millis {
+  const [, second = 0] = copies.map((copy) => activeDurationOf(unit, copy)).sort((a, b) => b - a);
   return second;
 }

@@ -19,12 +19,12 @@ import {
   type UnitName,
   type WallTime,
 } from "../../model/mod.ts";
-import { instancesIn } from "../scheduler/mod.ts";
+import { configuredInstancesOf } from "../scheduler/mod.ts";
 import { recordSplitBrains } from "../settings/mod.ts";
 import type { SplitBrainResolver } from "./active_nodes.ts";
-import type { PictureSources } from "./cluster_state.ts";
+import type { ClusterStateSources } from "./cluster_state.ts";
 
-interface RecorderView extends Pick<PictureSources, "config" | "wallSeconds"> {
+interface RecorderView extends Pick<ClusterStateSources, "config" | "wallSeconds"> {
   readonly self: NodeName;
   readonly units: readonly Unit[];
 }
@@ -82,8 +82,9 @@ export class SplitBrainRecorder {
         .find((one) => hasRun(one) && one?.promoted);
       return report === undefined ? [] : [{ node: node.name, report }];
     });
-    const limit = instancesIn(config).find(({ resource }) => resource.id === members[0]?.id)
-      ?.limit.promoted ?? Infinity;
+    const limit =
+      configuredInstancesOf(config).find(({ resource }) => resource.id === members[0]?.id)
+        ?.limit.promoted ?? Infinity;
     if (promoted.length <= limit) this.#promotedMax.set(name, limit);
     const allowed = Math.max(1, limit, this.#promotedMax.get(name) ?? 0);
     if (promoted.length <= allowed) return null;

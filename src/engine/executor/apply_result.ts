@@ -1,43 +1,48 @@
 /** Applies the result of a finished operation to its resource's record. */
 import {
   type AgentAction,
-  clip,
   type Event,
   type HistoryEntry,
   type Instant,
   isVirtualIp,
-  MAX_REASON,
+  MAX_REASON_LENGTH,
   type Millis,
+  truncate,
   type WallTime,
 } from "../../model/mod.ts";
 import { noteCheckStatus } from "./monitoring/check_status.ts";
-import { failcountOf, failureAsks, failuresEvent, noteFailure } from "./failure/failures.ts";
-import { isFinal, type Meaning, meaningOf, ocfStatusesOf } from "./agent/exit_status.ts";
+import { configuredOnFail, failCountEvent, failcountOf, noteFailure } from "./failure/failures.ts";
+import {
+  type InterpretedResult,
+  interpretOutcome,
+  isHardFailure,
+  ocfStatusesOf,
+} from "./agent/exit_status.ts";
 import {
   clearMonitors,
-  keyOf,
+  monitorKeyOf,
   rescheduleMonitor,
   scheduleMonitors,
 } from "./monitoring/monitors.ts";
 import type { Operation, Outcome } from "./operation.ts";
-import { crashedAtStart, reasonIn } from "./agent/output.ts";
+import { crashedAtStart, exitReasonOf } from "./agent/output.ts";
 import {
+  addToHistory,
   isPromotable,
   noteMigratedAway,
   noteStopped,
-  remember,
   type ResourceRecord,
 } from "./resource_record.ts";
 import { checkStopEvidence } from "./stop_evidence.ts";
 import { wasAwaitingSystemd } from "./agent/systemd_scripts.ts";
 
-export interface Conclusion {
+export interface AppliedResult {
   readonly events: readonly Event[];
   /** Whether the report has changed. False for a monitor that repeats its previous result. */
-  readonly news: boolean;
+  readonly changesReport: boolean;
 }
 
-interface Ended {
+interface OperationContext {
   readonly wall: WallTime;
   readonly took: Millis;
   readonly now: Instant;
@@ -47,19 +52,19 @@ interface Ended {
 /** The result of an operation. */
 interface Result {
   readonly operation: Operation;
-  readonly meaning: Meaning;
+  readonly meaning: InterpretedResult;
   readonly entry: HistoryEntry;
-  readonly ended: Ended;
+  readonly ended: OperationContext;
   /** True if the agent could not be executed. */
   readonly notBegun: boolean;
 }
 
 /** Applies a cancelled operation. Its result is unknown, and it may have been partly executed. */
-export function concludeCancelled(record: ResourceRecord, action: AgentAction): Conclusion {
+export function applyCancellation(record: ResourceRecord, action: AgentAction): AppliedResult {
   const changed = PARTIAL_IF_CANCELLED.has(action);
   if (changed) record.state = "failed";
   if (action === "promote") record.promoted = true;
-  return { events: [], news: changed };
+  return { events: [], changesReport: changed };
 }
 
 const PARTIAL_IF_CANCELLED: ReadonlySet<AgentAction> = new Set([
@@ -70,23 +75,23 @@ const PARTIAL_IF_CANCELLED: ReadonlySet<AgentAction> = new Set([
   "migrate_from",
 ]);
 
-export function conclude(
+export function applyOperationResult(
   record: ResourceRecord,
   operation: Operation,
   outcome: Outcome,
-  ended: Ended,
-): Conclusion {
+  ended: OperationContext,
+): AppliedResult {
   const { action, interval, role } = operation;
-  const isQuestion = action === "probe" || action === "monitor";
-  const notLooked = isQuestion ? whyUnanswered(record, operation, outcome) : null;
+  const isProbeOrMonitor = action === "probe" || action === "monitor";
+  const noResultReason = isProbeOrMonitor ? missingResultReason(record, operation, outcome) : null;
   const notBegun = outcome.kind === "notSpawned";
-  if (notLooked !== null) {
+  if (noResultReason !== null) {
     const isLasting = notBegun && !outcome.transient;
-    return concludeUnanswered(record, operation, notLooked, isLasting, ended);
+    return applyMissingResult(record, operation, noResultReason, isLasting, ended);
   }
   const wasUnwatched = record.monitorProblem !== null;
-  const said = meaningOf(operation.resource.agent, action, outcome);
-  const proven = checkStopEvidence(record, action, outcome, said);
+  const reported = interpretOutcome(operation.resource.agent, action, outcome);
+  const proven = checkStopEvidence(record, action, outcome, reported);
   const meaning = checkCrash(
     record,
     operation,
@@ -95,19 +100,19 @@ export function conclude(
     ended,
   );
   const { status, text } = meaning;
-  const reason = clip(meaning.reason, MAX_REASON);
+  const reason = truncate(meaning.reason, MAX_REASON_LENGTH);
   const { wall, took } = ended;
   const origin = notBegun && !outcome.transient ? { notExecuted: true } : {};
   const entry = { action, interval, role, status, meaning: text, reason, wall, took, ...origin };
   const repeated = isRepeated(record, operation, meaning);
-  if (!repeated && action !== "notify") remember(record, entry);
+  if (!repeated && action !== "notify") addToHistory(record, entry);
   const before = failcountOf(record);
   const state = stateOf(record);
   const result: Result = { operation, meaning, entry, ended, notBegun };
   const events = repeated ? [] : eventsOf(record, result);
   const changes = apply(record, result, repeated);
   const failcount = failcountOf(record);
-  const answers = noteAnswers(record, outcome);
+  const answers = recordAddressConflicts(record, outcome);
   const { check } = record;
   const checked = outcome.kind === "exited" && outcome.checkStatus !== undefined
     ? noteCheckStatus(record, outcome.checkStatus)
@@ -118,9 +123,9 @@ export function conclude(
       ...checked,
       ...events,
       ...changes,
-      ...failcount > before && action !== "probe" ? [failuresEvent(record)] : [],
+      ...failcount > before && action !== "probe" ? [failCountEvent(record)] : [],
     ],
-    news: !repeated || wasUnwatched || answers.length > 0 || failcount !== before ||
+    changesReport: !repeated || wasUnwatched || answers.length > 0 || failcount !== before ||
       stateOf(record) !== state || record.check?.detail !== check?.detail,
   };
 }
@@ -130,40 +135,40 @@ export function conclude(
  * running resource does not fail just because its agent can no longer be executed. If the resource
  * was never started here, a missing agent is a result: "not installed".
  */
-function whyUnanswered(
+function missingResultReason(
   { startedAt }: ResourceRecord,
   { action, resource }: Operation,
   outcome: Outcome,
 ): string | null {
   if (outcome.kind === "notSpawned") {
-    const isAsItWas = outcome.transient || action === "monitor" || startedAt !== null;
-    return isAsItWas ? outcome.why : null;
+    const keepsState = outcome.transient || action === "monitor" || startedAt !== null;
+    return keepsState ? outcome.why : null;
   }
-  const isSilent = outcome.kind === "timedOut" && resource.agent.class === "systemd" &&
+  const isSystemdUnresponsive = outcome.kind === "timedOut" && resource.agent.class === "systemd" &&
     wasAwaitingSystemd(outcome.output);
-  return isSilent ? reasonIn(outcome.output) : null;
+  return isSystemdUnresponsive ? exitReasonOf(outcome.output) : null;
 }
 
 /**
  * Handles a probe or monitor that produced no result. The resource keeps running, and the event is
  * emitted only the first time.
  */
-function concludeUnanswered(
+function applyMissingResult(
   record: ResourceRecord,
   operation: Operation,
   why: string,
   isLasting: boolean,
-  { now }: Ended,
-): Conclusion {
+  { now }: OperationContext,
+): AppliedResult {
   const { action } = operation;
-  const isSaid = record.monitorProblem !== null;
-  record.monitorProblem = clip(why, MAX_REASON);
+  const wasReported = record.monitorProblem !== null;
+  record.monitorProblem = truncate(why, MAX_REASON_LENGTH);
   if (action === "monitor") rescheduleMonitor(record, operation, now);
   else if (isLasting) record.state = "started";
   if (action === "probe" && record.state === "started") scheduleMonitors(record, now);
   return {
-    events: isSaid ? [] : [{ kind: "notLooked", resource: record.id, action, why }],
-    news: !isSaid,
+    events: wasReported ? [] : [{ kind: "notLooked", resource: record.id, action, why }],
+    changesReport: !wasReported,
   };
 }
 
@@ -175,9 +180,9 @@ function checkCrash(
   record: ResourceRecord,
   { action, resource }: Operation,
   outcome: Outcome,
-  meaning: Meaning,
-  { startFailureIsFatal, now }: Ended,
-): Meaning {
+  meaning: InterpretedResult,
+  { startFailureIsFatal, now }: OperationContext,
+): InterpretedResult {
   const crashed = action === "monitor" && resource.agent.class === "systemd" &&
     outcome.kind === "exited" && meaning.verdict !== "running" &&
     (crashedAtStart(outcome.output) || isCrashLoop(record, now));
@@ -210,7 +215,11 @@ const isCrashLoop = (record: ResourceRecord, now: Instant): boolean =>
 const stateOf = ({ state, promoted }: ResourceRecord): string => `${state} ${promoted}`;
 
 /** Fails a monitor that finds a promotable instance in the wrong role. */
-function checkRole(record: ResourceRecord, { action }: Operation, meaning: Meaning): Meaning {
+function checkRole(
+  record: ResourceRecord,
+  { action }: Operation,
+  meaning: InterpretedResult,
+): InterpretedResult {
   if (action !== "monitor" || meaning.verdict !== "running" || !isPromotable(record)) {
     return meaning;
   }
@@ -275,12 +284,12 @@ function applyProbe(record: ResourceRecord, { meaning, entry, ended }: Result): 
       noteStopped(record);
       // The software is not installed on this node. Counting the failure now avoids a failed
       // takeover later.
-      if (isFinal(meaning)) noteFailure(record, entry, true, now);
+      if (isHardFailure(meaning)) noteFailure(record, entry, true, now);
       return [];
     case "failed":
       record.state = "failed";
       record.runningAs ??= record.config;
-      noteFailure(record, entry, isFinal(meaning), now);
+      noteFailure(record, entry, isHardFailure(meaning), now);
       return [];
   }
 }
@@ -289,14 +298,14 @@ function applyProbe(record: ResourceRecord, { meaning, entry, ended }: Result): 
 function applyMonitor(record: ResourceRecord, result: Result, repeated: boolean): void {
   const { operation, meaning, entry, ended: { now } } = result;
   rescheduleMonitor(record, operation, now);
-  record.monitorSaid.set(keyOf(operation), saidBy(meaning));
+  record.lastMonitorResults.set(monitorKeyOf(operation), resultKeyOf(meaning));
   if (meaning.verdict === "running") {
     if (!record.failedByCheck) record.state = "started";
     return;
   }
   record.state = "failed";
   if (meaning.promoted && isPromotable(record)) record.promoted = true;
-  if (!repeated) noteFailure(record, entry, isFinal(meaning), now);
+  if (!repeated) noteFailure(record, entry, isHardFailure(meaning), now);
 }
 
 /**
@@ -318,12 +327,12 @@ function applyStart(record: ResourceRecord, result: Result): void {
   const isUntouched = notBegun && !isVirtualIp(operation.resource.agent);
   if (isUntouched && operation.action === "start" && record.state === "stopped") {
     noteStopped(record);
-    return noteFailure(record, entry, isFinal(meaning), now);
+    return noteFailure(record, entry, isHardFailure(meaning), now);
   }
   record.state = "failed";
   record.startedAt = null;
   const fatal = operation.action === "start" && startFailureIsFatal && !notBegun;
-  noteFailure(record, entry, fatal || isFinal(meaning), now);
+  noteFailure(record, entry, fatal || isHardFailure(meaning), now);
 }
 
 function applyStop(record: ResourceRecord, { meaning, entry, ended }: Result): void {
@@ -334,7 +343,7 @@ function applyStop(record: ResourceRecord, { meaning, entry, ended }: Result): v
     return noteFailure(record, entry, true, ended.now);
   }
   noteStopped(record);
-  record.rivals.clear();
+  record.addressConflicts.clear();
 }
 
 /**
@@ -345,14 +354,16 @@ function applyStop(record: ResourceRecord, { meaning, entry, ended }: Result): v
 function applyDemote(record: ResourceRecord, result: Result): void {
   const { meaning, entry, ended: { now } } = result;
   if (meaning.verdict !== "done") {
-    record.promoted = failureAsks(record, entry) === "block";
+    record.promoted = configuredOnFail(record, entry) === "block";
     record.state = "failed";
     clearMonitors(record);
-    return noteFailure(record, entry, isFinal(meaning), now);
+    return noteFailure(record, entry, isHardFailure(meaning), now);
   }
   record.promoted = false;
   const failure = record.state === "failed" ? record.lastFailure : null;
-  if (failure !== null && failureAsks(record, failure) !== "demote") return clearMonitors(record);
+  if (failure !== null && configuredOnFail(record, failure) !== "demote") {
+    return clearMonitors(record);
+  }
   applyRole(record, now);
 }
 
@@ -363,7 +374,7 @@ function applyRole(record: ResourceRecord, now: Instant): void {
 
 function applyFailure(record: ResourceRecord, { meaning, entry, ended }: Result): void {
   record.state = "failed";
-  noteFailure(record, entry, isFinal(meaning), ended.now);
+  noteFailure(record, entry, isHardFailure(meaning), ended.now);
 }
 
 /** Successful probes and monitors are not logged. */
@@ -372,24 +383,29 @@ function eventsOf(record: ResourceRecord, { operation, meaning, entry }: Result)
   const good = meaning.verdict === "done" || meaning.verdict === "running";
   const quiet = action === "probe" || (good && (action === "monitor" || action === "notify"));
   if (quiet) return [];
-  const told = { resource: record.id, action, good, meaning: meaning.text, reason, took };
-  if (good) return [{ kind: "operation", ...told }];
+  const fields = { resource: record.id, action, good, meaning: meaning.text, reason, took };
+  if (good) return [{ kind: "operation", ...fields }];
   const failure = { ...ocfStatusesOf(operation, meaning, record.promoted), interval };
-  return [{ kind: "operation", ...told, failure }];
+  return [{ kind: "operation", ...fields, failure }];
 }
 
-function noteAnswers(record: ResourceRecord, outcome: Outcome): readonly Event[] {
+function recordAddressConflicts(record: ResourceRecord, outcome: Outcome): readonly Event[] {
   if (outcome.kind !== "exited") return [];
   return outcome.notes.map(({ address, mac }) => {
-    if (mac === null) record.rivals.delete(address);
-    else record.rivals.set(address, mac);
+    if (mac === null) record.addressConflicts.delete(address);
+    else record.addressConflicts.set(address, mac);
     return { kind: "addressAnswered", resource: record.id, address, mac };
   });
 }
 
-const saidBy = ({ verdict, status, text }: Meaning): string => `${verdict} ${status} ${text}`;
+const resultKeyOf = ({ verdict, status, text }: InterpretedResult): string =>
+  `${verdict} ${status} ${text}`;
 
 /** Whether a recurring monitor has the same result again. */
-const isRepeated = (record: ResourceRecord, operation: Operation, meaning: Meaning): boolean =>
+const isRepeated = (
+  record: ResourceRecord,
+  operation: Operation,
+  meaning: InterpretedResult,
+): boolean =>
   operation.action === "monitor" &&
-  record.monitorSaid.get(keyOf(operation)) === saidBy(meaning);
+  record.lastMonitorResults.get(monitorKeyOf(operation)) === resultKeyOf(meaning);

@@ -3,7 +3,7 @@
  * since the previous one.
  */
 import type { ResourceId } from "../../model/mod.ts";
-import { busyWith, type ResourceRecord } from "./resource_record.ts";
+import { pendingActionOf, type ResourceRecord } from "./resource_record.ts";
 
 interface Changed {
   readonly records: readonly ResourceRecord[];
@@ -11,7 +11,7 @@ interface Changed {
   readonly gone: readonly ResourceId[];
 }
 
-export class Changes {
+export class ResourceChanges {
   /** Starts at 1, because a base version of 0 requests the full report. */
   #version = 1;
   readonly #gone = new Map<ResourceId, number>();
@@ -25,11 +25,11 @@ export class Changes {
     record.changedIn = this.#version += 1;
   }
 
-  noteGone(id: ResourceId): void {
+  noteRemoved(id: ResourceId): void {
     this.#gone.set(id, this.#version += 1);
   }
 
-  noteBack(id: ResourceId): void {
+  noteAdded(id: ResourceId): void {
     this.#gone.delete(id);
   }
 
@@ -43,5 +43,5 @@ export class Changes {
 }
 
 /** Whether every change is to a resource whose operation has begun but not finished. */
-export const haveOnlyBegun = ({ records, gone }: Changed): boolean =>
-  gone.length === 0 && records.every((record) => busyWith(record) !== null);
+export const hasOnlyPendingOperations = ({ records, gone }: Changed): boolean =>
+  gone.length === 0 && records.every((record) => pendingActionOf(record) !== null);

@@ -6,7 +6,7 @@ import {
   type ResourceConfig,
   type ResourceId,
   type ResourceMeta,
-  stripNumber,
+  stripInstanceSuffix,
   unitsOf,
 } from "../../model/mod.ts";
 
@@ -21,13 +21,13 @@ export interface CloneTraits {
 }
 
 /** `stripNumber` for a resource id. */
-export const baseOf = (id: ResourceId): ResourceId => stripNumber(id) as ResourceId;
+export const baseResourceId = (id: ResourceId): ResourceId => stripInstanceSuffix(id) as ResourceId;
 
 /**
  * Returns every resource that a node can be ordered to run, under its local name. A globally unique
  * clone has one entry per instance.
  */
-export function instancesOf(
+export function resourceInstancesOf(
   config: Pick<ClusterConfig, "resources" | "clones" | "groups" | "nodes" | "defaults">,
 ): readonly (readonly [ResourceConfig, CloneTraits | null])[] {
   const clones = traitsByResource(config);
@@ -44,14 +44,14 @@ export function instancesOf(
 function traitsByResource(
   config: Pick<ClusterConfig, "resources" | "clones" | "groups" | "nodes" | "defaults">,
 ): ReadonlyMap<ResourceId, CloneTraits> {
-  const able = config.nodes.filter(({ witness }) => !witness).length;
+  const runnableNodes = config.nodes.filter(({ witness }) => !witness).length;
   return new Map(
     unitsOf(config).flatMap((unit) => {
       if (unit.clone === null) return [];
       const traits = traitsOfClone(
         { ...config.defaults, ...unit.clone.meta },
         isUniqueClone(unit),
-        able,
+        runnableNodes,
       );
       return unit.members.map(({ id }) => [id, traits] as const);
     }),
@@ -74,7 +74,10 @@ function traitsOfClone(all: ResourceMeta, unique: boolean, nodes: number): Clone
  * Returns the clone variables that Pacemaker passes to agents, including their names from before
  * Pacemaker 2.0.
  */
-export function metaOfClone(id: ResourceId, clone: CloneTraits): Readonly<Record<string, string>> {
+export function cloneMetaVariables(
+  id: ResourceId,
+  clone: CloneTraits,
+): Readonly<Record<string, string>> {
   const { max, nodeMax, unique, notify, promoted } = clone;
   return {
     clone: instanceNumber(id) ?? "0",

@@ -5,80 +5,81 @@
 import { assert } from "../../base/mod.ts";
 import {
   type AgentAction,
-  Effects,
+  EffectQueue,
   type Event,
-  type ForgottenWhy,
+  type FailureClearReason,
   type Instant,
   instant,
-  type InstructionId,
   NEVER,
   type OrderAction,
+  type OrderId,
   type ResourceConfig,
   type ResourceId,
   type ResourceReport,
 } from "../../model/mod.ts";
-import { timeoutOf } from "./agent/agent_traits.ts";
-import { Changes, haveOnlyBegun } from "./changes.ts";
-import { baseOf } from "./clone_traits.ts";
-import { conclude, concludeCancelled, type Conclusion } from "./apply_result.ts";
+import { actionTimeoutOf } from "./agent/agent_traits.ts";
+import { hasOnlyPendingOperations, ResourceChanges } from "./changes.ts";
+import { baseResourceId } from "./clone_traits.ts";
+import { type AppliedResult, applyCancellation, applyOperationResult } from "./apply_result.ts";
 import {
-  givesWayTo,
-  lastingMeta,
+  appliesNewDefinition,
+  isCancelledBy,
   migrationOf,
+  persistentMetaVariables,
   type RequestedAction,
-  takesDefinition,
-  takesMeta,
+  storesMetaVariables,
 } from "./requested_action.ts";
 import { FailureClearing } from "./failure/failure_clearing.ts";
 import { HealthChecks } from "./monitoring/health_checks.ts";
-import { meaningOf } from "./agent/exit_status.ts";
+import { interpretOutcome } from "./agent/exit_status.ts";
 import {
   clearMonitors,
   dueMonitor,
-  hastenMonitor,
+  monitorImmediately,
   monitorsDueAt,
   scheduleMonitors,
 } from "./monitoring/monitors.ts";
 import type { ExecutorEffect, Operation, OperationEnd } from "./operation.ts";
 import { OperationFactory } from "./operation_factory.ts";
 import {
-  busyWith,
-  isActive,
-  isIdle,
-  isStale,
-  isStuck,
+  hasFinishedStopping,
+  isBlockedByFailedStop,
+  isStaleOrder,
   isUnpromoted,
-  keepDefinition,
-  newRecord,
+  keepRemovedDefinition,
+  mayBeActive,
+  newResourceRecord,
   noteStopped,
+  pendingActionOf,
   type ResourceRecord,
 } from "./resource_record.ts";
 import type { ExecutorRules } from "./executor_rules.ts";
 import {
-  reportOf,
-  type ResourceSaved,
-  restore,
-  savedOf,
+  resourceReportOf,
+  restoreRecord,
+  type SavedResource,
   type SavedResources,
+  savedResourcesOf,
 } from "./resource_report.ts";
 import { PausedMonitors, type ResourceFilter } from "./monitoring/paused_monitors.ts";
 import { nextLocalStopActions } from "./local_stop.ts";
 import { isFormerName, mayShareService } from "./renames.ts";
 import type { StopStep } from "./stop_order.ts";
-import { Workload } from "./workload.ts";
+import { OperationQueue } from "./workload.ts";
 
 export class Executor {
   readonly #records = new Map<ResourceId, ResourceRecord>();
   readonly #byOperation = new Map<number, ResourceRecord>();
-  readonly #changes = new Changes();
+  readonly #changes = new ResourceChanges();
   readonly #paused = new PausedMonitors();
-  readonly #workload = new Workload();
+  readonly #workload = new OperationQueue();
   /** The maximum number of agents that run concurrently. */
-  agentsAtOnce = Infinity;
-  readonly #effects = new Effects<ExecutorEffect>();
+  maxConcurrentAgents = Infinity;
+  readonly #effects = new EffectQueue<ExecutorEffect>();
   readonly #checks: HealthChecks = new HealthChecks({
-    run: (record, check) => this.#runBeside(this.#operations.checkAttempt(record, check)),
-    monitor: (record, monitor) => this.#runBeside(this.#operations.monitor(record, monitor)),
+    run: (record, check) => this.#runForHealthCheck(this.#operations.checkAttempt(record, check)),
+    monitor: (record, monitor) =>
+      this.#runForHealthCheck(this.#operations.monitor(record, monitor)),
     cancel: (operation) => this.#effects.push({ kind: "cancelAgent", operation }),
     isPaused: (record) => this.#paused.isPaused(record),
     changed: (record, events) => this.#noteChange(record, events),
@@ -102,17 +103,20 @@ export class Executor {
   ) {
     this.#rules = rules;
     for (const [config, clone] of rules.instances) {
-      this.#records.set(config.id, newRecord(config, clone));
+      this.#records.set(config.id, newResourceRecord(config, clone));
     }
-    for (const [id, memory] of Object.entries(saved)) this.#restore(id as ResourceId, memory);
+    for (const [id, savedResource] of Object.entries(saved)) {
+      this.#restore(id as ResourceId, savedResource);
+    }
     this.#checks.configure(this.#records.values());
   }
 
-  #restore(id: ResourceId, memory: ResourceSaved): void {
-    const record = this.#records.get(id) ?? (memory.running && newRecord(memory.running, null));
+  #restore(id: ResourceId, savedResource: SavedResource): void {
+    const record = this.#records.get(id) ??
+      (savedResource.running && newResourceRecord(savedResource.running, null));
     if (!record) return;
     if (!this.#records.has(id)) record.config = null;
-    restore(record, memory);
+    restoreRecord(record, savedResource);
     this.#records.set(id, record);
   }
 
@@ -128,7 +132,7 @@ export class Executor {
       const [config, clone] = wanted.get(record.id) ?? [null, record.clone];
       record.config = config;
       record.clone = clone;
-      keepDefinition(record, before);
+      keepRemovedDefinition(record, before);
       // The reported digests may have changed, and so may whether a reload can apply the new
       // definition.
       if (record.runningAs !== null) this.#changes.note(record);
@@ -136,9 +140,9 @@ export class Executor {
     }
     for (const [id, [config, clone]] of wanted) {
       if (this.#records.has(id)) continue;
-      const record = newRecord(config, clone);
+      const record = newResourceRecord(config, clone);
       this.#records.set(id, record);
-      this.#changes.noteBack(id);
+      this.#changes.noteAdded(id);
       this.#changes.note(record);
     }
     this.#dropRemoved(this.#records.values());
@@ -159,20 +163,20 @@ export class Executor {
   order(
     id: ResourceId,
     action: OrderAction,
-    instruction: InstructionId,
+    instruction: OrderId,
     meta: Readonly<Record<string, string>> = {},
   ): void {
     const record = this.#records.get(id);
-    if (record === undefined || isStale(record, instruction)) return;
+    if (record === undefined || isStaleOrder(record, instruction)) return;
     record.instruction = { ...instruction, finished: false };
     this.#changes.note(record);
     this.#begin(record, { action, meta });
   }
 
   /** Reports an order as finished without executing it, so that the DC plans again. */
-  decline(id: ResourceId, instruction: InstructionId): void {
+  decline(id: ResourceId, instruction: OrderId): void {
     const record = this.#records.get(id);
-    if (record === undefined || isStale(record, instruction)) return;
+    if (record === undefined || isStaleOrder(record, instruction)) return;
     record.instruction = { ...instruction, finished: true };
     this.#changes.note(record);
   }
@@ -181,17 +185,17 @@ export class Executor {
    * Advances the local stop of all resources except the spared ones. @returns true once no resource
    * is left to stop.
    */
-  release(order: readonly StopStep[], spared: ResourceFilter): boolean {
+  stopLocally(order: readonly StopStep[], spared: ResourceFilter): boolean {
     const records = [...this.#records.values()].filter(({ id }) => !spared(id));
     for (const [record, action] of nextLocalStopActions(order, records)) {
       this.#begin(record, { action, meta: {}, isLocal: true });
     }
-    return records.every(isIdle);
+    return records.every(hasFinishedStopping);
   }
 
   /** Resources that run, may run, or are being started or stopped. */
   active(): readonly ResourceId[] {
-    return [...this.#records.values()].filter(isActive).map(({ id }) => id);
+    return [...this.#records.values()].filter(mayBeActive).map(({ id }) => id);
   }
 
   /** Returns the ids of all resources and clone instances that this node knows. */
@@ -202,7 +206,7 @@ export class Executor {
   /** The active resources, and those whose probe has not finished. */
   notStopped(): readonly ResourceId[] {
     return [...this.#records.values()]
-      .filter((record) => record.state === "unknown" || isActive(record)).map(({ id }) => id);
+      .filter((record) => record.state === "unknown" || mayBeActive(record)).map(({ id }) => id);
   }
 
   /** Whether any resource is still in the state "unknown". */
@@ -211,7 +215,7 @@ export class Executor {
   }
 
   get isStopping(): boolean {
-    return this.#records.values().some((record) => busyWith(record) === "stop");
+    return this.#records.values().some((record) => pendingActionOf(record) === "stop");
   }
 
   /** Probes stopped resources again, because an administrator may have started them manually. */
@@ -244,7 +248,7 @@ export class Executor {
     for (const record of this.#records.values()) {
       const wasUnmonitored = record.isUnmonitored;
       const isUnverified = record.state === "started" &&
-        (this.#paused.isPaused(record) || (wasUnmonitored && busyWith(record) === "probe"));
+        (this.#paused.isPaused(record) || (wasUnmonitored && pendingActionOf(record) === "probe"));
       record.isUnmonitored = isUnverified && !isInDoubt(record.id);
       if (record.isUnmonitored === wasUnmonitored) continue;
       if (wasUnmonitored && isUnverified) record.state = "unknown";
@@ -254,7 +258,7 @@ export class Executor {
 
   reportOf(id: ResourceId, now: Instant): ResourceReport | undefined {
     const record = this.#records.get(id);
-    return record && reportOf(record, this.#rules.agents, this.digest, now);
+    return record && resourceReportOf(record, this.#rules.agents, this.digest, now);
   }
 
   /** Whether the resource is running and healthy, and is neither promoted nor being promoted. */
@@ -267,7 +271,7 @@ export class Executor {
   isMeantToRun(id: ResourceId): boolean {
     const record = this.#records.get(id);
     if (record === undefined || this.#paused.isPaused(record)) return false;
-    const busy = busyWith(record);
+    const busy = pendingActionOf(record);
     if (busy === "start") return record.next === null;
     return record.state === "started" && record.running?.operation.action !== "stop" &&
       (busy === null || busy === "announce" || busy === "notify" || busy === "reload");
@@ -275,28 +279,28 @@ export class Executor {
 
   /** Returns the resources whose stop has failed and that have no operation in progress. */
   stuck(): readonly ResourceId[] {
-    return [...this.#records.values()].filter(isStuck).map(({ id }) => id);
+    return [...this.#records.values()].filter(isBlockedByFailedStop).map(({ id }) => id);
   }
 
   /**
    * Clears the failures of a resource, and probes it again unless it is healthy. @param id null for
    * all resources.
    */
-  cleanUp(id: ResourceId | null, why: ForgottenWhy = "cleanup"): void {
+  cleanUp(id: ResourceId | null, why: FailureClearReason = "cleanup"): void {
     const named = id === null ? undefined : this.#records.get(id);
     if (named !== undefined) return this.#failures.cleanUp(named, why);
     // The instances of a unique clone have numbered records.
     for (const record of this.#records.values()) {
-      if (id === null || baseOf(record.id) === id) this.#failures.cleanUp(record, why);
+      if (id === null || baseResourceId(record.id) === id) this.#failures.cleanUp(record, why);
     }
   }
 
   /** Makes the resource's monitor due immediately, because one of its processes has exited. */
-  suspect(id: ResourceId, now: Instant): void {
+  noteProcessExit(id: ResourceId, now: Instant): void {
     const record = this.#records.get(id);
     if (record === undefined) return;
-    hastenMonitor(record, now);
-    this.#checks.suspect(record, now);
+    monitorImmediately(record, now);
+    this.#checks.noteProcessExit(record, now);
   }
 
   /**
@@ -305,7 +309,7 @@ export class Executor {
    */
   noteReady(resources: ReadonlySet<string>): void {
     for (const record of this.#records.values()) {
-      if (resources.has(baseOf(record.id))) this.#failures.noteReady(record);
+      if (resources.has(baseResourceId(record.id))) this.#failures.noteReady(record);
     }
   }
 
@@ -323,10 +327,10 @@ export class Executor {
   }
 
   #begin(record: ResourceRecord, requested: RequestedAction): void {
-    if (record.running === null) return this.#carryOut(record, requested);
+    if (record.running === null) return this.#execute(record, requested);
     record.next = requested;
     this.#changes.note(record);
-    if (givesWayTo(record.running.operation.action, requested.action)) this.#cancel(record);
+    if (isCancelledBy(record.running.operation.action, requested.action)) this.#cancel(record);
   }
 
   #cancel(record: ResourceRecord): void {
@@ -336,19 +340,19 @@ export class Executor {
     if (succeeded !== null) return this.#conclude(record, succeeded, this.#lastInput);
     record.running.cancelled = true;
     const { id, action } = record.running.operation;
-    if (this.#workload.withdraw(id)) this.#end(record, action, concludeCancelled(record, action));
+    if (this.#workload.withdraw(id)) this.#end(record, action, applyCancellation(record, action));
     else this.#effects.push({ kind: "cancelAgent", operation: id });
   }
 
-  #carryOut(record: ResourceRecord, requested: RequestedAction): void {
+  #execute(record: ResourceRecord, requested: RequestedAction): void {
     const { action, meta } = requested;
     if (action === "start") this.#failures.noteStart(record);
-    if (takesMeta(action)) record.meta = lastingMeta(meta);
+    if (storesMetaVariables(action)) record.meta = persistentMetaVariables(meta);
     const operation = this.#operations.action(record, requested);
-    if (takesDefinition(action)) {
+    if (appliesNewDefinition(action)) {
       // The resource may run with this definition as soon as the operation begins.
       record.runningAs = operation.resource;
-      record.rivals.clear();
+      record.addressConflicts.clear();
       this.#saved += 1;
     }
     record.migration = migrationOf(requested) ?? record.migration;
@@ -368,7 +372,7 @@ export class Executor {
   }
 
   /** Runs an operation for the health checks, concurrently with the resource's own operation. */
-  #runBeside(operation: Operation): number {
+  #runForHealthCheck(operation: Operation): number {
     this.#effects.push({ kind: "runAgent", operation });
     return operation.id;
   }
@@ -388,7 +392,8 @@ export class Executor {
       return this.#dropRemoved([record]);
     }
     if (cancelled || record.config?.check === undefined) return this.#conclude(record, end, now);
-    const succeeded = meaningOf(done.resource.agent, done.action, outcome).verdict === "done";
+    const succeeded =
+      interpretOutcome(done.resource.agent, done.action, outcome).verdict === "done";
     if (succeeded && this.#checks.withhold(record, done, end, now)) return;
     // The service may still be starting: a daemon restart may have interrupted its start, and a
     // demotion or reload may restart it.
@@ -397,7 +402,11 @@ export class Executor {
       : done.action === "demote" || done.action === "reload";
     this.#conclude(record, end, now);
     if (mayBeStarting && record.state === "started" && record.running === null) {
-      this.#checks.awaitStartup(record, timeoutOf(done.resource, "start", this.#rules.agents), now);
+      this.#checks.awaitStartup(
+        record,
+        actionTimeoutOf(done.resource, "start", this.#rules.agents),
+        now,
+      );
     }
   }
 
@@ -407,16 +416,16 @@ export class Executor {
     const { startFailureIsFatal } = this.#rules;
     const isAdoption = done.action === "probe" && record.runningAs === null;
     const conclusion = cancelled
-      ? concludeCancelled(record, done.action)
-      : conclude(record, done, outcome, { wall, took, now, startFailureIsFatal });
+      ? applyCancellation(record, done.action)
+      : applyOperationResult(record, done, outcome, { wall, took, now, startFailureIsFatal });
     this.#end(record, done.action, conclusion);
-    if (needsRecheck) hastenMonitor(record, now);
+    if (needsRecheck) monitorImmediately(record, now);
     const isAdopted = isAdoption && record.state === "started";
     const isRemoved = done.action === "stop" && record.config === null;
     if (!isAdopted && !isRemoved) return;
     for (const other of this.#records.values()) {
       if (isAdopted && isFormerName(other, done.resource)) this.#dropFormerName(other, record.id);
-      if (isRemoved && mayShareService(other, done.resource)) hastenMonitor(other, now);
+      if (isRemoved && mayShareService(other, done.resource)) monitorImmediately(other, now);
     }
   }
 
@@ -430,32 +439,32 @@ export class Executor {
   }
 
   #noteChange(record: ResourceRecord, events: readonly Event[]): void {
-    this.#effects.tell(...events);
+    this.#effects.emit(...events);
     this.#changes.note(record);
     if (events.length > 0) this.#saved += 1;
   }
 
-  #end(record: ResourceRecord, done: AgentAction, { events, news }: Conclusion): void {
-    keepDefinition(record, record.running?.operation.resource ?? null);
+  #end(record: ResourceRecord, done: AgentAction, { events, changesReport }: AppliedResult): void {
+    keepRemovedDefinition(record, record.running?.operation.resource ?? null);
     if (record.running !== null) this.#byOperation.delete(record.running.operation.id);
     record.running = null;
     if (done === "start" || done === "stop") this.#paused.noteProbe(record);
-    this.#effects.tell(...events);
-    if (news || done !== "monitor") {
+    this.#effects.emit(...events);
+    if (changesReport || done !== "monitor") {
       this.#changes.note(record);
       this.#saved += 1;
     }
-    this.#goOn(record, done);
+    this.#runNextOrFinish(record, done);
     this.#dropRemoved([record]);
   }
 
   /** Begins the queued operation. If there is none, marks the order as finished. */
-  #goOn(record: ResourceRecord, done: AgentAction): void {
+  #runNextOrFinish(record: ResourceRecord, done: AgentAction): void {
     if (record.next !== null) {
       const next = record.next;
       record.next = null;
       // A removed resource that has just stopped has no definition to start with.
-      if ((record.config ?? record.runningAs) !== null) return this.#carryOut(record, next);
+      if ((record.config ?? record.runningAs) !== null) return this.#execute(record, next);
     }
     if (record.instruction !== null && done !== "monitor" && done !== "probe") {
       record.instruction = { ...record.instruction, finished: true };
@@ -509,7 +518,7 @@ export class Executor {
   } {
     const { records, gone } = this.#changes.since(base, this.#records.values());
     const reports = records.map((record) =>
-      [record.id, reportOf(record, this.#rules.agents, this.digest, now)] as const
+      [record.id, resourceReportOf(record, this.#rules.agents, this.digest, now)] as const
     );
     return { resources: Object.fromEntries(reports), gone };
   }
@@ -518,16 +527,16 @@ export class Executor {
    * Whether every change since version `base` is to a resource whose operation has begun but not
    * finished.
    */
-  hasOnlyBegun(base: number): boolean {
-    return haveOnlyBegun(this.#changes.since(base, this.#records.values()));
+  hasOnlyPendingSince(base: number): boolean {
+    return hasOnlyPendingOperations(this.#changes.since(base, this.#records.values()));
   }
 
   saved(): SavedResources {
-    return savedOf([...this.#records.values()]);
+    return savedResourcesOf([...this.#records.values()]);
   }
 
   drain(now: Instant): readonly ExecutorEffect[] {
-    const begun = this.#workload.begin(this.agentsAtOnce, now);
+    const begun = this.#workload.begin(this.maxConcurrentAgents, now);
     this.#effects.push(...begun.map((operation) => ({ kind: "runAgent", operation } as const)));
     return this.#effects.drain();
   }
@@ -537,7 +546,7 @@ export class Executor {
     for (const record of records) {
       if (record.config !== null || record.state !== "stopped" || record.running !== null) continue;
       this.#records.delete(record.id);
-      this.#changes.noteGone(record.id);
+      this.#changes.noteRemoved(record.id);
       this.#saved += 1;
     }
   }

@@ -6,8 +6,8 @@ import {
   type NodeName,
   type ResourceConfig,
 } from "../../model/mod.ts";
-import { type Agents, PROVISIONAL_TRAITS } from "./agent/agent_traits.ts";
-import { type CloneTraits, instancesOf } from "./clone_traits.ts";
+import { type AgentTraitsMap, PROVISIONAL_TRAITS } from "./agent/agent_traits.ts";
+import { type CloneTraits, resourceInstancesOf } from "./clone_traits.ts";
 
 export interface ExecutorRules {
   /**
@@ -15,7 +15,7 @@ export interface ExecutorRules {
    * cloned.
    */
   readonly instances: readonly (readonly [ResourceConfig, CloneTraits | null])[];
-  readonly agents: Agents;
+  readonly agents: AgentTraitsMap;
   /** No probe runs until the agents' meta-data is known, because it provides the timeouts. */
   readonly areAgentsKnown: boolean;
   readonly startFailureIsFatal: boolean;
@@ -29,10 +29,10 @@ export interface ExecutorRules {
  */
 export const executorRules = (
   config: ClusterConfig,
-  agents: Agents | null,
+  agents: AgentTraitsMap | null,
   self: NodeName,
 ): ExecutorRules => ({
-  instances: isWitness(config, self) ? [] : instancesOf(config),
+  instances: isWitness(config, self) ? [] : resourceInstancesOf(config),
   agents: agents ??
     new Map(config.resources.map(({ agent }) => [formatAgentRef(agent), PROVISIONAL_TRAITS])),
   areAgentsKnown: agents !== null,

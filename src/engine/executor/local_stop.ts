@@ -5,9 +5,14 @@
  * follows the stop order. A failed stop does not block the later steps: the other nodes take over
  * regardless, so this node stops as many resources as it can.
  */
-import { isAddress } from "../../model/mod.ts";
-import { baseOf } from "./clone_traits.ts";
-import { busyWith, isIdle, isPromotable, type ResourceRecord } from "./resource_record.ts";
+import { isIpAddressAgent } from "../../model/mod.ts";
+import { baseResourceId } from "./clone_traits.ts";
+import {
+  hasFinishedStopping,
+  isPromotable,
+  pendingActionOf,
+  type ResourceRecord,
+} from "./resource_record.ts";
 import { stopSequence, type StopStep } from "./stop_order.ts";
 
 type Action = StopStep["action"];
@@ -19,8 +24,8 @@ export function nextLocalStopActions(
 ): ReadonlyMap<ResourceRecord, Action> {
   // A resource that has not been probed may be running, so the resources that it depends on wait
   // for it.
-  const remaining = records.filter((record) => !isIdle(record));
-  const instances = Map.groupBy(remaining, ({ id }) => baseOf(id));
+  const remaining = records.filter((record) => !hasFinishedStopping(record));
+  const instances = Map.groupBy(remaining, ({ id }) => baseResourceId(id));
   const configured = new Set(order.map(({ resource }) => resource));
   const removed = [...instances.keys()].filter((id) => !configured.has(id));
   const ready = new Set(remaining.filter(managesAddress));
@@ -35,14 +40,14 @@ export function nextLocalStopActions(
 }
 
 function nextAction(record: ResourceRecord): Action {
-  const busy = busyWith(record);
+  const busy = pendingActionOf(record);
   if (busy === "promote" || busy === "demote" || isProbingRole(record)) return "demote";
   const demotionFailed = record.state === "failed" && record.lastFailure?.action === "demote";
   return record.promoted && !demotionFailed ? "demote" : "stop";
 }
 
 function canBegin(record: ResourceRecord): boolean {
-  const busy = busyWith(record);
+  const busy = pendingActionOf(record);
   return busy !== "stop" && busy !== "demote" && !isProbingRole(record);
 }
 
@@ -51,10 +56,10 @@ function canBegin(record: ResourceRecord): boolean {
  * such probe.
  */
 const isProbingRole = (record: ResourceRecord): boolean =>
-  isPromotable(record) && !record.promoted && busyWith(record) === "probe" &&
+  isPromotable(record) && !record.promoted && pendingActionOf(record) === "probe" &&
   record.monitorProblem === null;
 
 function managesAddress({ runningAs, config }: ResourceRecord): boolean {
   const agent = (runningAs ?? config)?.agent;
-  return agent !== undefined && isAddress(agent);
+  return agent !== undefined && isIpAddressAgent(agent);
 }

@@ -19,11 +19,11 @@
  *
  * The rest of the engine does not depend on the agent class (OCF, LSB, systemd and others).
  */
-export { AgentLog, type AgentMessage } from "./agent/agent_log.ts";
+export { AgentLog, type AgentLogMessage } from "./agent/agent_log.ts";
 export * from "./agent/agent_traits.ts";
-export { REFUSED_CALL, type RefusedCall } from "./agent/refused_call.ts";
+export { REFUSED_TOOL_CALL, type RefusedToolCall } from "./agent/refused_call.ts";
 export * from "./agent/check_agent.ts";
-export { baseOf, type CloneTraits, instancesOf } from "./clone_traits.ts";
+export { baseResourceId, type CloneTraits, resourceInstancesOf } from "./clone_traits.ts";
 export * from "./agent/invocation.ts";
 export { Executor } from "./executor.ts";
 export { type ExecutorRules, executorRules } from "./executor_rules.ts";
@@ -32,12 +32,12 @@ export * from "./agent/metadata.ts";
 export * from "./agent/metadata_answer.ts";
 export * from "./operation.ts";
 export {
-  type ResourceSaved,
   SAVED_RESOURCES,
+  type SavedResource,
   type SavedResources,
   UNMONITORED,
 } from "./resource_report.ts";
 export { stopOrder, type StopStep } from "./stop_order.ts";
 export type { CheckAttempt } from "./operation.ts";
-export { reasonIn, unitProperties } from "./agent/output.ts";
+export { exitReasonOf, parseUnitProperties } from "./agent/output.ts";
 export { parseTimespan } from "./agent/metadata_answer.ts";

@@ -59,7 +59,7 @@ export interface CheckAttempt {
 export type ReloadAction = "reload-agent" | "reload";
 
 /** Builds a one-off operation that belongs to no order and no configured monitor. */
-export const trial = (
+export const standaloneOperation = (
   resource: ResourceConfig,
   action: AgentAction,
   timeout: Millis,
@@ -73,7 +73,7 @@ export type Outcome =
     /** The last part of the agent's output, with a limited length. */
     readonly output: string;
     /** Address conflicts that the agent has detected. */
-    readonly notes: readonly AgentNote[];
+    readonly notes: readonly AddressConflictNote[];
     /** The status of `ocf:hb:check`; absent if it is unchanged or not reported. */
     readonly checkStatus?: CheckStatus;
     /** The node attribute that `ocf:hb:check` sets; null deletes it. */
@@ -110,7 +110,7 @@ export type ExecutorEffect =
   | ReportEffect;
 
 /** An address conflict: another host replies for a virtual IP that is active on this node. */
-export interface AgentNote {
+export interface AddressConflictNote {
   readonly kind: "addressAnswered";
   readonly address: string;
   /** The other host's MAC address. Null if the conflict has ended. */

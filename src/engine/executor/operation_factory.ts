@@ -1,12 +1,12 @@
 /** Builds and numbers the operations of the resources on this node. */
 import { formatAgentRef, type HealthCheck, type MonitorConfig } from "../../model/mod.ts";
-import { pidFilesOf, timeoutOf } from "./agent/agent_traits.ts";
-import { metaOfClone } from "./clone_traits.ts";
+import { actionTimeoutOf, pidFilesOf } from "./agent/agent_traits.ts";
+import { cloneMetaVariables } from "./clone_traits.ts";
 import type { ExecutorRules } from "./executor_rules.ts";
-import { roleOf } from "./monitoring/monitors.ts";
-import { type Operation, trial } from "./operation.ts";
+import { expectedRoleOf } from "./monitoring/monitors.ts";
+import { type Operation, standaloneOperation } from "./operation.ts";
 import type { RequestedAction } from "./requested_action.ts";
-import { definitionOf, type ResourceRecord } from "./resource_record.ts";
+import { definitionForAction, type ResourceRecord } from "./resource_record.ts";
 
 const PROBE: MonitorConfig = { interval: 0, depth: 0, role: null };
 
@@ -22,8 +22,8 @@ export class OperationFactory {
       (record.state === "failed" || record.check?.state !== "passing");
     return this.#build(record, {
       action,
-      resource: definitionOf(record, action),
-      ...action === "reload" ? { before: definitionOf(record, "monitor") } : {},
+      resource: definitionForAction(record, action),
+      ...action === "reload" ? { before: definitionForAction(record, "monitor") } : {},
       ...mayBeFrozen ? { resumesService: true } : {},
       ...isLocal && { isLocal },
       ...{ depth: 0, interval: 0, role: null, meta },
@@ -40,7 +40,7 @@ export class OperationFactory {
 
   checkAttempt(record: ResourceRecord, check: HealthCheck): Operation {
     return {
-      ...trial(definitionOf(record, "monitor"), "monitor", check.timeout),
+      ...standaloneOperation(definitionForAction(record, "monitor"), "monitor", check.timeout),
       id: this.#lastId += 1,
       attempt: { check, virtualIps: this.rules().virtualIps ?? new Set() },
     };
@@ -48,17 +48,17 @@ export class OperationFactory {
 
   #query(record: ResourceRecord, action: "probe" | "monitor", monitor: MonitorConfig): Operation {
     const { depth, interval, timeout } = monitor;
-    const resource = definitionOf(record, action);
-    const role = action === "monitor" ? roleOf(record) : null;
+    const resource = definitionForAction(record, action);
+    const role = action === "monitor" ? expectedRoleOf(record) : null;
     return this.#build(record, { action, resource, depth, interval, role, meta: {} }, timeout);
   }
 
   #build(
     record: ResourceRecord,
     base: Omit<Operation, "id" | "timeout">,
-    timeout = timeoutOf(base.resource, base.action, this.rules().agents),
+    timeout = actionTimeoutOf(base.resource, base.action, this.rules().agents),
   ): Operation {
-    const cloneMeta = record.clone === null ? {} : metaOfClone(record.id, record.clone);
+    const cloneMeta = record.clone === null ? {} : cloneMetaVariables(record.id, record.clone);
     const traits = this.rules().agents.get(formatAgentRef(base.resource.agent));
     const reload = base.action === "reload" ? traits?.reload ?? null : null;
     return {

@@ -1,6 +1,6 @@
 /** Relates removed resources to new ones that may manage the same service under another name. */
 import { formatAgentRef, isVirtualIp, type ResourceConfig } from "../../model/mod.ts";
-import { busyWith, isSameService, type ResourceRecord } from "./resource_record.ts";
+import { isSameService, pendingActionOf, type ResourceRecord } from "./resource_record.ts";
 
 /**
  * Whether `record` is a removed resource whose service a probe has just found under the new name
@@ -8,7 +8,7 @@ import { busyWith, isSameService, type ResourceRecord } from "./resource_record.
  */
 export function isFormerName(record: ResourceRecord, adopted: ResourceConfig): boolean {
   const { config, runningAs, state } = record;
-  const busy = busyWith(record);
+  const busy = pendingActionOf(record);
   return config === null && runningAs !== null && isSameService(runningAs, adopted) &&
     state !== "stopFailed" && (busy === null || busy === "probe");
 }

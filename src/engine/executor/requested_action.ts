@@ -21,7 +21,7 @@ export interface RequestedAction {
  * monitor, as in Pacemaker, because some agents make repairs in their monitor, and an interrupted
  * repair is worse than none.
  */
-export function givesWayTo(running: AgentAction, wanted: OrderAction): boolean {
+export function isCancelledBy(running: AgentAction, wanted: OrderAction): boolean {
   const urgent = wanted === "stop" || wanted === "demote";
   switch (running) {
     case "probe":
@@ -43,21 +43,21 @@ export function givesWayTo(running: AgentAction, wanted: OrderAction): boolean {
 }
 
 /** Whether the action applies the currently configured definition to the resource. */
-export const takesDefinition = (action: AgentAction): boolean =>
+export const appliesNewDefinition = (action: AgentAction): boolean =>
   action === "start" || action === "migrate_from" || action === "reload";
 
 /**
  * Whether the action's variables are stored for later operations, so that a reload gets the same
  * clone variables as the start.
  */
-export const takesMeta = (action: AgentAction): boolean =>
+export const storesMetaVariables = (action: AgentAction): boolean =>
   action === "start" || action === "migrate_from";
 
 /**
  * Returns the variables that remain valid after the start: all except those of notifications and
  * migrations.
  */
-export const lastingMeta = (meta: RequestedAction["meta"]): RequestedAction["meta"] =>
+export const persistentMetaVariables = (meta: RequestedAction["meta"]): RequestedAction["meta"] =>
   Object.fromEntries(Object.entries(meta).filter(([name]) => !/^(notify|migrate)_/.test(name)));
 
 /**

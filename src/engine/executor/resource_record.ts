@@ -9,10 +9,10 @@ import {
   formatAgentRef,
   type HistoryEntry,
   type Instant,
-  type InstructionId,
   type Migration,
   type Millis,
   type OperationFailures,
+  type OrderId,
   type ResourceConfig,
   type ResourceId,
   type ResourceState,
@@ -20,7 +20,7 @@ import {
 } from "../../model/mod.ts";
 import type { Backoff } from "./failure/backoff.ts";
 import type { CloneTraits } from "./clone_traits.ts";
-import { type RequestedAction, takesDefinition } from "./requested_action.ts";
+import { appliesNewDefinition, type RequestedAction } from "./requested_action.ts";
 import type { Operation } from "./operation.ts";
 
 /** The mutable state of one local resource. Only the `Executor` changes it. */
@@ -45,7 +45,7 @@ export interface ResourceRecord {
   /** The operation in progress. A resource has at most one, and `next` waits for it. */
   running: RunningOperation | null;
   next: RequestedAction | null;
-  instruction: (InstructionId & { readonly finished: boolean }) | null;
+  instruction: (OrderId & { readonly finished: boolean }) | null;
   failures: readonly OperationFailures[];
   failedAt: Instant | null;
   lastFailure: HistoryEntry | null;
@@ -75,7 +75,7 @@ export interface ResourceRecord {
    * Address conflicts: maps each affected virtual IP to the MAC address of the other host that
    * replies for it.
    */
-  readonly rivals: Map<string, string>;
+  readonly addressConflicts: Map<string, string>;
   /** The reason why the last probe or monitor produced no result. Null if it produced one. */
   monitorProblem: string | null;
   check: CheckStatus | null;
@@ -84,7 +84,7 @@ export interface ResourceRecord {
   /** The time of each monitor's next run, keyed by `monitorKeyOf`. */
   readonly monitorDueAt: Map<string, Instant>;
   /** The last result of each monitor, keyed by `monitorKeyOf`. */
-  readonly monitorSaid: Map<string, string>;
+  readonly lastMonitorResults: Map<string, string>;
   /** The executor's version when this record last changed. */
   changedIn: number;
 }
@@ -106,7 +106,10 @@ interface RunningOperation {
  */
 const HISTORY_LIMIT = 8;
 
-export function newRecord(config: ResourceConfig, clone: CloneTraits | null): ResourceRecord {
+export function newResourceRecord(
+  config: ResourceConfig,
+  clone: CloneTraits | null,
+): ResourceRecord {
   return {
     id: config.id,
     config,
@@ -132,12 +135,12 @@ export function newRecord(config: ResourceConfig, clone: CloneTraits | null): Re
     manualControl: undefined,
     isUnmonitored: false,
     history: [],
-    rivals: new Map(),
+    addressConflicts: new Map(),
     monitorProblem: null,
     check: null,
     failedByCheck: false,
     monitorDueAt: new Map(),
-    monitorSaid: new Map(),
+    lastMonitorResults: new Map(),
     changedIn: 0,
   };
 }
@@ -146,8 +149,8 @@ export function newRecord(config: ResourceConfig, clone: CloneTraits | null): Re
  * Returns the definition to pass to the agent. A running resource keeps the definition of its
  * start, unless the action applies a new one.
  */
-export function definitionOf(record: ResourceRecord, action: AgentAction): ResourceConfig {
-  const definition = takesDefinition(action)
+export function definitionForAction(record: ResourceRecord, action: AgentAction): ResourceConfig {
+  const definition = appliesNewDefinition(action)
     ? record.config ?? record.runningAs
     : record.runningAs ?? record.config;
   assert(definition !== null, "a resource that is not configured is kept with what it runs as");
@@ -155,7 +158,7 @@ export function definitionOf(record: ResourceRecord, action: AgentAction): Resou
 }
 
 /** Keeps the last definition of a removed resource, which is needed to stop it. */
-export function keepDefinition(record: ResourceRecord, last: ResourceConfig | null): void {
+export function keepRemovedDefinition(record: ResourceRecord, last: ResourceConfig | null): void {
   if (record.config === null && record.state !== "stopped") record.runningAs ??= last;
 }
 
@@ -171,19 +174,19 @@ export const isPromotable = (record: ResourceRecord): boolean =>
   (record.clone?.promoted ?? null) !== null;
 
 /** Returns the queued or running action, or null. Monitors and probe retries do not count. */
-export function busyWith(record: ResourceRecord): AgentAction | null {
+export function pendingActionOf(record: ResourceRecord): AgentAction | null {
   if (record.next !== null) return record.next.action;
   const action = record.running?.operation.action ?? null;
   return action === "monitor" || record.running?.isRetry ? null : action;
 }
 
 /** Whether the resource is stopped or has failed to stop, and has no pending action. */
-export const isIdle = (record: ResourceRecord): boolean =>
-  (record.state === "stopped" || record.state === "stopFailed") && busyWith(record) === null;
+export const hasFinishedStopping = (record: ResourceRecord): boolean =>
+  (record.state === "stopped" || record.state === "stopFailed") && pendingActionOf(record) === null;
 
 /** Whether the resource is running, may be running, or is being started or stopped. */
-export function isActive(record: ResourceRecord): boolean {
-  const busy = busyWith(record);
+export function mayBeActive(record: ResourceRecord): boolean {
+  const busy = pendingActionOf(record);
   // After a daemon restart, the saved definition shows that the resource was running.
   if (record.state === "unknown" && record.runningAs !== null) return true;
   return record.state === "started" || record.state === "failed" ||
@@ -192,22 +195,22 @@ export function isActive(record: ResourceRecord): boolean {
 
 /** Whether the resource is running and healthy, and is neither promoted nor being promoted. */
 export function isUnpromoted(record: ResourceRecord): boolean {
-  const busy = busyWith(record);
+  const busy = pendingActionOf(record);
   return record.state === "started" && !record.promoted && (busy === null || busy === "notify");
 }
 
 /** Whether the resource's stop has failed and no action is pending. */
-export const isStuck = (record: ResourceRecord): boolean =>
-  record.state === "stopFailed" && busyWith(record) === null;
+export const isBlockedByFailedStop = (record: ResourceRecord): boolean =>
+  record.state === "stopFailed" && pendingActionOf(record) === null;
 
 /** Whether this order or a later one has already been accepted. */
-export function isStale(record: ResourceRecord, order: InstructionId): boolean {
+export function isStaleOrder(record: ResourceRecord, order: OrderId): boolean {
   if (record.instruction === null) return false;
   const epochs = compareEpochs(order.epoch, record.instruction.epoch);
   return epochs < 0 || (epochs === 0 && order.serial <= record.instruction.serial);
 }
 
-export function remember(record: ResourceRecord, entry: HistoryEntry): void {
+export function addToHistory(record: ResourceRecord, entry: HistoryEntry): void {
   const others = record.history.filter((old) =>
     old.action !== entry.action || old.interval !== entry.interval
   );

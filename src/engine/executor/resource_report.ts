@@ -4,46 +4,46 @@
  */
 import * as v from "valibot";
 import {
-  byName,
-  clip,
   formatAgentRef,
-  historyEntry,
+  historyEntrySchema,
+  type Infer,
   type Instant,
-  MAX_REASON,
-  migration,
-  named,
-  operationFailures,
-  type Read,
+  MAX_REASON_LENGTH,
+  migrationSchema,
+  nameSchema,
+  narrowSchema,
+  operationFailuresSchema,
+  recordByName,
   RESOURCE_CONFIG,
   type ResourceConfig,
   type ResourceId,
   type ResourceReport,
-  SAVED,
+  SAVED_STRICTNESS,
   since,
-  typed,
+  truncate,
 } from "../../model/mod.ts";
-import { type Agents, isReloadable } from "./agent/agent_traits.ts";
+import { type AgentTraitsMap, isReloadable } from "./agent/agent_traits.ts";
 import { nextBackoff } from "./failure/backoff.ts";
 import { failcountOf, failingDefinition } from "./failure/failures.ts";
-import { busyWith, type ResourceRecord } from "./resource_record.ts";
+import { pendingActionOf, type ResourceRecord } from "./resource_record.ts";
 
 /** The `manualControl` tag of a started resource whose monitors are paused. */
 export const UNMONITORED = "unmonitored";
 
-export function reportOf(
+export function resourceReportOf(
   record: ResourceRecord,
-  agents: Agents,
+  agents: AgentTraitsMap,
   digest: (resource: ResourceConfig) => string,
   now: Instant,
 ): ResourceReport {
   const { state, promoted, migration, instruction, failures, lastFailure, history } = record;
-  const { config, runningAs, rivals, monitorProblem, startedAt, manualControl } = record;
+  const { config, runningAs, addressConflicts, monitorProblem, startedAt, manualControl } = record;
   const reloads = config !== null && runningAs !== null && isReloadable(runningAs, config, agents);
   return {
     state,
     promoted,
     migration,
-    busy: busyWith(record),
+    busy: pendingActionOf(record),
     instruction,
     failcount: failcountOf(record),
     failures,
@@ -57,24 +57,24 @@ export function reportOf(
     ...state === "stopped" && manualControl !== undefined ? { manualControl } : {},
     ...record.isUnmonitored ? { manualControl: UNMONITORED } : {},
     remark: monitorProblem === null
-      ? remarkOn(rivals) ?? metadataRemark(runningAs, agents)
+      ? addressConflictRemark(addressConflicts) ?? metadataRemark(runningAs, agents)
       : `cannot be monitored: ${monitorProblem}`,
   };
 }
 
-const moment = typed<Instant>(SAVED.number);
+const moment = narrowSchema<Instant>(SAVED_STRICTNESS.number);
 
 /** The state of one resource that survives a daemon restart. */
-const RESOURCE_SAVED = v.object({
-  failures: v.optional(v.array(operationFailures(SAVED)), []),
+const SAVED_RESOURCE = v.object({
+  failures: v.optional(v.array(operationFailuresSchema(SAVED_STRICTNESS)), []),
   failedAt: v.nullable(moment),
-  lastFailure: v.nullable(historyEntry(SAVED)),
+  lastFailure: v.nullable(historyEntrySchema(SAVED_STRICTNESS)),
   failedAs: v.optional(v.string()),
   backoff: v.optional(
     v.object({
-      failures: SAVED.number,
+      failures: SAVED_STRICTNESS.number,
       at: moment,
-      wall: SAVED.number,
+      wall: SAVED_STRICTNESS.number,
       passedElsewhere: v.boolean(),
     }),
   ),
@@ -86,17 +86,17 @@ const RESOURCE_SAVED = v.object({
   running: v.nullable(RESOURCE_CONFIG),
   startedAt: v.nullable(moment),
   promoted: v.optional(v.boolean(), false),
-  migration: SAVED.addedLater(migration(SAVED)),
+  migration: SAVED_STRICTNESS.addedLater(migrationSchema(SAVED_STRICTNESS)),
   /** The additional variables that the agent received at the start. */
-  meta: v.optional(byName(v.string()), {}),
+  meta: v.optional(recordByName(v.string()), {}),
 });
-export interface ResourceSaved extends Read<typeof RESOURCE_SAVED> {}
+export interface SavedResource extends Infer<typeof SAVED_RESOURCE> {}
 
-export const SAVED_RESOURCES = byName(RESOURCE_SAVED, named<ResourceId>());
-export type SavedResources = Read<typeof SAVED_RESOURCES>;
+export const SAVED_RESOURCES = recordByName(SAVED_RESOURCE, nameSchema<ResourceId>());
+export type SavedResources = Infer<typeof SAVED_RESOURCES>;
 
 /** Returns the state to save for the resources that run on this node or have failures. */
-export const savedOf = (records: readonly ResourceRecord[]): SavedResources =>
+export const savedResourcesOf = (records: readonly ResourceRecord[]): SavedResources =>
   Object.fromEntries(
     records.filter(({ failures, hasFailedCheck, runningAs }) =>
       failures.length > 0 || hasFailedCheck || runningAs !== null
@@ -104,7 +104,7 @@ export const savedOf = (records: readonly ResourceRecord[]): SavedResources =>
       .map((record) => [record.id, savedRecord(record)]),
   );
 
-const savedRecord = (record: ResourceRecord): ResourceSaved => {
+const savedRecord = (record: ResourceRecord): SavedResource => {
   const { failures, failedAt, lastFailure, runningAs, startedAt, promoted } = record;
   const { migration, meta, failedAs, backoff, hasFailedCheck } = record;
   return {
@@ -116,7 +116,7 @@ const savedRecord = (record: ResourceRecord): ResourceSaved => {
   };
 };
 
-export function restore(record: ResourceRecord, { running, ...rest }: ResourceSaved): void {
+export function restoreRecord(record: ResourceRecord, { running, ...rest }: SavedResource): void {
   Object.assign(record, { ...rest, runningAs: running } satisfies Partial<ResourceRecord>);
   // Earlier versions saved failures without their definition and back-off.
   if (record.failedAt === null) return;
@@ -124,14 +124,17 @@ export function restore(record: ResourceRecord, { running, ...rest }: ResourceSa
   record.backoff ??= nextBackoff(null, record.lastFailure?.wall ?? 0, record.failedAt);
 }
 
-function metadataRemark(running: ResourceConfig | null, agents: Agents): string | null {
+function metadataRemark(running: ResourceConfig | null, agents: AgentTraitsMap): string | null {
   const problem = running && agents.get(formatAgentRef(running.agent))?.problem;
   return problem
-    ? clip(`agent meta-data unavailable, using provisional timeouts: ${problem}`, MAX_REASON)
+    ? truncate(
+      `agent meta-data unavailable, using provisional timeouts: ${problem}`,
+      MAX_REASON_LENGTH,
+    )
     : null;
 }
 
-function remarkOn(rivals: ReadonlyMap<string, string>): string | null {
+function addressConflictRemark(rivals: ReadonlyMap<string, string>): string | null {
   const found = [...rivals].map(([address, mac]) => `${mac} for ${address}`);
   return found.length === 0
     ? null

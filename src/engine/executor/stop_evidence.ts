@@ -5,7 +5,7 @@
  * That is normal on a node that never ran the resource. On a node that did, it may still run.
  */
 import type { AgentAction } from "../../model/mod.ts";
-import { isFinal, isUnavailable, type Meaning } from "./agent/exit_status.ts";
+import { type InterpretedResult, isAgentUnavailable, isHardFailure } from "./agent/exit_status.ts";
 import type { Outcome } from "./operation.ts";
 import type { ResourceRecord } from "./resource_record.ts";
 
@@ -13,10 +13,10 @@ export function checkStopEvidence(
   record: ResourceRecord,
   action: AgentAction,
   outcome: Outcome,
-  meaning: Meaning,
-): Meaning {
-  const isUnchecked = isFinal(meaning) &&
-    (outcome.kind === "notSpawned" || isUnavailable(meaning.status));
+  meaning: InterpretedResult,
+): InterpretedResult {
+  const isUnchecked = isHardFailure(meaning) &&
+    (outcome.kind === "notSpawned" || isAgentUnavailable(meaning.status));
   if (!isUnchecked) return meaning;
   if (action === "stop" && record.runningAs === null) {
     return { ...meaning, verdict: "done", severity: "none" };

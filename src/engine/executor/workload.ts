@@ -23,15 +23,15 @@ import type { Operation } from "./operation.ts";
  * An agent that has run for this long is assumed to be blocked, and no longer counts toward the
  * limit.
  */
-const AT_WORK: Millis = 2000;
+const MAX_BUSY_TIME: Millis = 2000;
 
-export class Workload {
+export class OperationQueue {
   readonly #builtIn = new Map<number, Operation>();
   readonly #orders = new Map<number, Operation>();
   readonly #monitors = new Map<number, Operation>();
   /** The start time of each running operation. */
   readonly #begun = new Map<number, Instant>();
-  #roomAt: Instant = NEVER;
+  #slotFreeAt: Instant = NEVER;
 
   submit(operation: Operation): void {
     const limited = isMonitor(operation) ? this.#monitors : this.#orders;
@@ -55,27 +55,27 @@ export class Workload {
     const free = take(this.#builtIn, Infinity).sort((one, other) =>
       Number(isMonitor(one)) - Number(isMonitor(other))
     );
-    let room = limit - this.#atWork(now).length;
+    let freeSlots = limit - this.#busyStartTimes(now).length;
     const begun: Operation[] = [];
     for (const queue of [this.#orders, this.#monitors]) {
-      const next = take(queue, Math.max(0, room));
-      room -= next.length;
+      const next = take(queue, Math.max(0, freeSlots));
+      freeSlots -= next.length;
       begun.push(...next);
     }
     for (const { id } of begun) this.#begun.set(id, now);
-    this.#roomAt = this.#orders.size + this.#monitors.size === 0
+    this.#slotFreeAt = this.#orders.size + this.#monitors.size === 0
       ? NEVER
-      : later(earliest(...this.#atWork(now)), AT_WORK);
+      : later(earliest(...this.#busyStartTimes(now)), MAX_BUSY_TIME);
     return [...free, ...begun];
   }
 
   /** The time at which a queued operation may begin even if no running operation has finished. */
   get deadline(): Instant {
-    return this.#roomAt;
+    return this.#slotFreeAt;
   }
 
-  #atWork(now: Instant): readonly Instant[] {
-    return [...this.#begun.values()].filter((at) => since(at, now) < AT_WORK);
+  #busyStartTimes(now: Instant): readonly Instant[] {
+    return [...this.#begun.values()].filter((at) => since(at, now) < MAX_BUSY_TIME);
   }
 }
 

@@ -4,25 +4,25 @@
  * Beyond the size limit, the oldest calls are dropped.
  */
 import {
-  clip,
   compareEpochs,
   type FenceAttempt,
-  type InstructionId,
-  MAX_REASON,
+  MAX_REASON_LENGTH,
   type Millis,
+  type OrderId,
+  truncate,
 } from "../../model/mod.ts";
 
-const KEPT = 24;
+const MAX_ATTEMPTS = 24;
 /**
  * The number of serials of the current epoch that are remembered to detect duplicates. Older orders
  * are ignored.
  */
-const REMEMBERED = 1000;
+const MAX_SERIALS = 1000;
 
-export class Attempts {
+export class FenceAttemptHistory {
   #all: readonly FenceAttempt[];
   /** The ID of the latest order. `#serials` holds the serials received in its epoch. */
-  #latest: InstructionId | null = null;
+  #latest: OrderId | null = null;
   readonly #serials = new Set<number>();
   #forgotten = -1;
 
@@ -31,7 +31,7 @@ export class Attempts {
    * as failed.
    */
   constructor(saved: readonly FenceAttempt[]) {
-    this.#all = saved.slice(-KEPT).map((attempt) =>
+    this.#all = saved.slice(-MAX_ATTEMPTS).map((attempt) =>
       attempt.state === "underWay"
         ? {
           ...clipped(attempt),
@@ -49,12 +49,12 @@ export class Attempts {
   }
 
   /** Whether the order is a duplicate, or comes from an earlier epoch than the latest order. */
-  knows({ epoch, serial }: InstructionId): boolean {
+  knows({ epoch, serial }: OrderId): boolean {
     const order = compareEpochs(epoch, this.#latest?.epoch ?? null);
     return order < 0 || order === 0 && (serial <= this.#forgotten || this.#serials.has(serial));
   }
 
-  #remember(id: InstructionId): void {
+  #remember(id: OrderId): void {
     const order = compareEpochs(id.epoch, this.#latest?.epoch ?? null);
     if (order < 0) return;
     if (order > 0) {
@@ -63,7 +63,7 @@ export class Attempts {
     }
     this.#latest = id;
     this.#serials.add(id.serial);
-    if (this.#serials.size <= REMEMBERED) return;
+    if (this.#serials.size <= MAX_SERIALS) return;
     this.#forgotten = Math.min(...this.#serials);
     this.#serials.delete(this.#forgotten);
   }
@@ -72,12 +72,12 @@ export class Attempts {
     this.#remember(attempt.id);
     this.#all = [...this.#all, clipped(attempt)];
     const oldest = this.#all.find(({ state }) => state !== "underWay");
-    if (this.#all.length > KEPT) this.#all = this.#all.filter((each) => each !== oldest);
+    if (this.#all.length > MAX_ATTEMPTS) this.#all = this.#all.filter((each) => each !== oldest);
   }
 
   /** Records the result of a call and returns its entry. Null if the call had already ended. */
   end(
-    id: InstructionId,
+    id: OrderId,
     state: "done" | "failed",
     why: string,
     took: Millis,
@@ -87,7 +87,7 @@ export class Attempts {
     );
     if (before === undefined) return null;
     const ended = clipped({ ...before, state, why, took });
-    this.#all = this.#all.filter((each) => !saysTheSame(each, ended))
+    this.#all = this.#all.filter((each) => !isSameFailure(each, ended))
       .map((each) => each === before ? ended : each);
     return ended;
   }
@@ -96,13 +96,13 @@ export class Attempts {
 /** Truncates the texts to the length that peers accept. */
 const clipped = (attempt: FenceAttempt): FenceAttempt => ({
   ...attempt,
-  why: clip(attempt.why, MAX_REASON),
-  because: clip(attempt.because, MAX_REASON),
+  why: truncate(attempt.why, MAX_REASON_LENGTH),
+  because: truncate(attempt.because, MAX_REASON_LENGTH),
 });
 
-const saysTheSame = (one: FenceAttempt, other: FenceAttempt): boolean =>
+const isSameFailure = (one: FenceAttempt, other: FenceAttempt): boolean =>
   one.state === "failed" && other.state === "failed" && one.why === other.why &&
   one.device === other.device && one.target === other.target && one.action === other.action;
 
-export const isSameOrder = (one: InstructionId, other: InstructionId): boolean =>
+export const isSameOrder = (one: OrderId, other: OrderId): boolean =>
   one.serial === other.serial && compareEpochs(one.epoch, other.epoch) === 0;

@@ -6,25 +6,25 @@ import {
   type FenceDeviceReport,
   type FenceOrder,
   type Instant,
-  type InstructionId,
   later,
   type Millis,
   NEVER,
+  type OrderId,
 } from "../../model/mod.ts";
-import type { FenceOperation, Judgement } from "./fence_operation.ts";
+import type { FenceCallVerdict, FenceOperation } from "./fence_operation.ts";
 
 /**
  * The daemon aborts a call at its timeout. If no result arrives within this extra time, it counts
  * as lost.
  */
-export const ANSWER_GRACE: Millis = 5000;
+export const FENCE_RESULT_GRACE: Millis = 5000;
 /** The first monitor of each device runs within this time. */
 const FIRST_MONITOR: Millis = 10_000;
 /** A failed device is monitored at least this often, so that its repair is noticed. */
 const MONITOR_FAILED: Millis = 60_000;
 
 export interface FenceTask {
-  readonly id: InstructionId;
+  readonly id: OrderId;
   readonly order: FenceOrder;
 }
 
@@ -47,7 +47,11 @@ export interface DeviceQueue {
   why: string;
 }
 
-export const newQueue = (device: FenceDeviceConfig, random: Random, now: Instant): DeviceQueue => ({
+export const newDeviceQueue = (
+  device: FenceDeviceConfig,
+  random: Random,
+  now: Instant,
+): DeviceQueue => ({
   device,
   isRemoved: false,
   call: null,
@@ -73,21 +77,21 @@ const firstMonitor = (
 
 /** The state is kept unless the device's definition has changed. */
 export function reconfigureQueue(
-  line: DeviceQueue,
+  queue: DeviceQueue,
   device: FenceDeviceConfig,
   random: Random,
   now: Instant,
 ): void {
-  line.isRemoved = false;
-  if (JSON.stringify(line.device) === JSON.stringify(device)) return;
-  line.device = device;
-  line.state = "unknown";
-  line.why = "";
-  line.monitorDueAt = firstMonitor(device, random, now);
+  queue.isRemoved = false;
+  if (JSON.stringify(queue.device) === JSON.stringify(device)) return;
+  queue.device = device;
+  queue.state = "unknown";
+  queue.why = "";
+  queue.monitorDueAt = firstMonitor(device, random, now);
 }
 
 /** Creates the call for `task`, or a monitor of the device if `task` is null. */
-export function callFor(
+export function newDeviceCall(
   { device }: DeviceQueue,
   task: FenceTask | null,
   id: number,
@@ -96,7 +100,7 @@ export function callFor(
   const { timeout } = device;
   const { action, target } = task?.order ?? { action: "monitor" as const, target: null };
   const operation: FenceOperation = { id, device, action, target, timeout };
-  return { operation, task, begunAt: now, givenUpAt: later(now, timeout + ANSWER_GRACE) };
+  return { operation, task, begunAt: now, givenUpAt: later(now, timeout + FENCE_RESULT_GRACE) };
 }
 
 /**
@@ -104,24 +108,24 @@ export function callFor(
  * failed monitor marks it as failed, because a failure to fence may be specific to the target.
  * @returns an event if the health has changed.
  */
-export function noteAnswer(
-  line: DeviceQueue,
+export function updateDeviceHealth(
+  queue: DeviceQueue,
   isMonitor: boolean,
-  { good, why }: Judgement,
+  { good, why }: FenceCallVerdict,
   now: Instant,
 ): Event | null {
-  const before = line.state;
+  const before = queue.state;
   if (good || isMonitor) {
-    line.state = good ? "works" : "failed";
-    line.why = why;
+    queue.state = good ? "works" : "failed";
+    queue.why = why;
   }
-  const { name: device, monitor } = line.device;
+  const { name: device, monitor } = queue.device;
   if (isMonitor) {
-    line.monitorDueAt = monitor === 0
+    queue.monitorDueAt = monitor === 0
       ? NEVER
       : later(now, good ? monitor : Math.min(monitor, MONITOR_FAILED));
   }
-  if (line.state === before || before === "unknown" && good) return null;
+  if (queue.state === before || before === "unknown" && good) return null;
   return { kind: "fenceDevice", device, works: good, why };
 }
 

@@ -32,7 +32,7 @@ export interface FenceCall {
   readonly givenUpAt: Instant;
 }
 
-export interface CallResult {
+export interface FenceCallResult {
   readonly call: FenceCall;
   /** Null if the call succeeded. */
   readonly problem: string | null;
@@ -77,11 +77,11 @@ export class FenceCalls {
   }
 
   /** Reads a node's fencing report, and returns the calls that have ended. */
-  confirm(node: NodeName, { attempts, devices }: FencingReport): readonly CallResult[] {
+  confirm(node: NodeName, { attempts, devices }: FencingReport): readonly FenceCallResult[] {
     const failing = devices.filter(({ state }) => state === "failed");
     this.#failing.set(node, new Set(failing.map(({ device }) => device)));
     const foreign = new Set<FenceDeviceName>();
-    const over: CallResult[] = [];
+    const over: FenceCallResult[] = [];
     for (const { id, state, device, why } of attempts) {
       if (compareEpochs(id.epoch, this.epoch) !== 0) {
         if (state === "underWay") foreign.add(device);
@@ -97,7 +97,7 @@ export class FenceCalls {
   }
 
   /** Fails the calls of a node that is no longer a member, because their results are unknown. */
-  drop(node: NodeName): readonly CallResult[] {
+  drop(node: NodeName): readonly FenceCallResult[] {
     this.#foreign.delete(node);
     this.#failing.delete(node);
     return this.#all().filter(({ by }) => by === node)
@@ -106,14 +106,14 @@ export class FenceCalls {
       );
   }
 
-  giveUp(now: Instant): readonly CallResult[] {
+  giveUp(now: Instant): readonly FenceCallResult[] {
     return this.#all().filter(({ givenUpAt }) => givenUpAt <= now)
       .map((call) =>
         this.#end(call, "the node that ran the fence agent did not report a result in time")
       );
   }
 
-  #end(call: FenceCall, problem: string | null): CallResult {
+  #end(call: FenceCall, problem: string | null): FenceCallResult {
     this.#underWay.delete(call.order.serial);
     return { call, problem };
   }

@@ -3,7 +3,7 @@ import type { Random } from "../../base/mod.ts";
 import {
   compareEpochs,
   earliest,
-  Effects,
+  EffectQueue,
   type FenceAttempt,
   type FenceDeviceName,
   type FenceOrder,
@@ -11,28 +11,28 @@ import {
   type FencingConfig,
   type FencingReport,
   type Instant,
-  type InstructionId,
   MAX_NODES,
   type Millis,
   type NodeName,
+  type OrderId,
   type WallTime,
 } from "../../model/mod.ts";
-import { Attempts, isSameOrder } from "./attempts.ts";
+import { FenceAttemptHistory, isSameOrder } from "./attempts.ts";
 import {
-  callFor,
   type DeviceQueue,
   type FenceTask,
-  newQueue,
-  noteAnswer,
+  newDeviceCall,
+  newDeviceQueue,
   queueDueAt,
   reconfigureQueue,
+  updateDeviceHealth,
 } from "./device_queue.ts";
-import { isCallable } from "./fence_level.ts";
+import { hasFenceAgent } from "./fence_level.ts";
 import {
+  evaluateFenceOutcome,
+  type FenceCallVerdict,
   type FenceExecutorEffect,
   type FenceOutcome,
-  judge,
-  type Judgement,
 } from "./fence_operation.ts";
 import { Unfencer, type UnfencingObstacle } from "./unfencer.ts";
 
@@ -41,14 +41,14 @@ const MAX_WAITING = MAX_NODES;
 
 export class FenceExecutor {
   readonly #queues = new Map<FenceDeviceName, DeviceQueue>();
-  readonly #attempts: Attempts;
-  readonly #effects = new Effects<FenceExecutorEffect>();
+  readonly #attempts: FenceAttemptHistory;
+  readonly #effects = new EffectQueue<FenceExecutorEffect>();
   readonly unfencer: Unfencer;
   /** Results of storage fencing that wait for a check of this node's own access. */
-  readonly #unchecked: { id: InstructionId; judgement: Judgement; took: Millis }[] = [];
+  readonly #unchecked: { id: OrderId; judgement: FenceCallVerdict; took: Millis }[] = [];
   #operations = 0;
   /** The wall-clock time minus the engine's monotonic time. */
-  #wallAhead = 0;
+  #wallOffset = 0;
   #report: FencingReport | null = null;
 
   /** @param saved the fence attempts of this node's previous generation. */
@@ -61,7 +61,7 @@ export class FenceExecutor {
     unfenced: readonly string[] = [],
   ) {
     this.unfencer = new Unfencer(self, unfenced, this.#effects, () => ++this.#operations);
-    this.#attempts = new Attempts(saved);
+    this.#attempts = new FenceAttemptHistory(saved);
     this.configure(fencing, now);
   }
 
@@ -70,24 +70,25 @@ export class FenceExecutor {
     this.fencing = fencing;
     this.unfencer.configure(fencing, now);
     const usable = fencing.devices.filter((device) =>
-      isCallable(device) && device.from.includes(this.self)
+      hasFenceAgent(device) && device.from.includes(this.self)
     );
     const names = new Set(usable.map(({ name }) => name));
-    for (const line of this.#queues.values()) {
-      if (!names.has(line.device.name)) this.#remove(line);
+    for (const queue of this.#queues.values()) {
+      if (!names.has(queue.device.name)) this.#remove(queue);
     }
     for (const device of usable) {
       const line = this.#queues.get(device.name);
-      if (line === undefined) this.#queues.set(device.name, newQueue(device, this.random, now));
-      else reconfigureQueue(line, device, this.random, now);
+      if (line === undefined) {
+        this.#queues.set(device.name, newDeviceQueue(device, this.random, now));
+      } else reconfigureQueue(line, device, this.random, now);
     }
     this.#report = null;
   }
 
-  #remove(line: DeviceQueue): void {
-    line.isRemoved = true;
-    line.waiting = [];
-    if (line.call === null) this.#queues.delete(line.device.name);
+  #remove(queue: DeviceQueue): void {
+    queue.isRemoved = true;
+    queue.waiting = [];
+    if (queue.call === null) this.#queues.delete(queue.device.name);
   }
 
   /** The fencing report for the peers. It is the same object until something changes. */
@@ -119,21 +120,21 @@ export class FenceExecutor {
       this.#end(id, judgement.good && !hasAccess ? WITHOUT_ACCESS : judgement, took);
     }
     if (!unfencer.isConfigured) return;
-    for (const line of this.#queues.values()) this.#startNext(line, now);
+    for (const queue of this.#queues.values()) this.#startNext(queue, now);
     if (JSON.stringify(this.#report) !== JSON.stringify(this.#newReport())) this.#report = null;
   }
 
   /** Queues an order, which runs as soon as its device is free. Duplicates are ignored. */
-  order(order: FenceOrder, id: InstructionId, wall: WallTime, now: Instant): void {
-    this.#wallAhead = wall - now;
+  order(order: FenceOrder, id: OrderId, wall: WallTime, now: Instant): void {
+    this.#wallOffset = wall - now;
     if (this.#isKnown(id)) return;
-    this.#dropOverruled(id);
-    const line = this.#queues.get(order.device);
+    this.#dropEarlierEpochs(id);
+    const queue = this.#queues.get(order.device);
     const task = { id, order };
-    if (line === undefined || line.isRemoved) {
+    if (queue === undefined || queue.isRemoved) {
       return this.#refuse(task, `${this.self} has no usable fence device ${order.device}`, now);
     }
-    if (!Object.hasOwn(line.device.targets, order.target)) {
+    if (!Object.hasOwn(queue.device.targets, order.target)) {
       return this.#refuse(
         task,
         `the device is not configured on ${this.self} to fence ${order.target}`,
@@ -143,20 +144,20 @@ export class FenceExecutor {
     // The DC may run an older hb, or have another configuration.
     const refusal = fenceRefusal(this.fencing, order.device, order.target);
     if (refusal !== null) return this.#refuse(task, refusal, now);
-    if (line.waiting.length >= MAX_WAITING) {
+    if (queue.waiting.length >= MAX_WAITING) {
       return this.#refuse(
         task,
         `${MAX_WAITING} calls are already queued for ${order.device}`,
         now,
       );
     }
-    line.waiting = [...line.waiting, task];
+    queue.waiting = [...queue.waiting, task];
     // A hung monitor must not delay fencing. The daemon aborts it when this call begins.
-    if (line.call?.task === null) line.call = null;
-    this.#startNext(line, now);
+    if (queue.call?.task === null) queue.call = null;
+    this.#startNext(queue, now);
   }
 
-  #isKnown(id: InstructionId): boolean {
+  #isKnown(id: OrderId): boolean {
     return this.#attempts.knows(id) ||
       [...this.#queues.values()].some(({ waiting }) =>
         waiting.some((task) => isSameOrder(task.id, id))
@@ -164,9 +165,9 @@ export class FenceExecutor {
   }
 
   /** Drops the queued calls of earlier epochs, because the current DC makes its own decisions. */
-  #dropOverruled({ epoch }: InstructionId): void {
-    for (const line of this.#queues.values()) {
-      line.waiting = line.waiting.filter(({ id }) => compareEpochs(id.epoch, epoch) >= 0);
+  #dropEarlierEpochs({ epoch }: OrderId): void {
+    for (const queue of this.#queues.values()) {
+      queue.waiting = queue.waiting.filter(({ id }) => compareEpochs(id.epoch, epoch) >= 0);
     }
   }
 
@@ -178,33 +179,33 @@ export class FenceExecutor {
     took: Millis,
     now: Instant,
   ): void {
-    this.#wallAhead = wall - now;
+    this.#wallOffset = wall - now;
     this.unfencer.finished(operation, outcome, now);
-    const line = [...this.#queues.values()].find(({ call }) => call?.operation.id === operation);
-    if (!line?.call) return;
-    this.#ended(line, judge(line.call.operation.action, outcome), took, now);
+    const queue = [...this.#queues.values()].find(({ call }) => call?.operation.id === operation);
+    if (!queue?.call) return;
+    this.#ended(queue, evaluateFenceOutcome(queue.call.operation.action, outcome), took, now);
   }
 
-  #ended(line: DeviceQueue, judgement: Judgement, took: Millis, now: Instant): void {
-    const task = line.call?.task ?? null;
-    line.call = null;
-    if (task !== null && line.device.unfencing) {
+  #ended(queue: DeviceQueue, judgement: FenceCallVerdict, took: Millis, now: Instant): void {
+    const task = queue.call?.task ?? null;
+    queue.call = null;
+    if (task !== null && queue.device.unfencing) {
       this.#unchecked.push({ id: task.id, judgement, took });
       this.unfencer.check(now);
     } else if (task !== null) this.#end(task.id, judgement, took);
-    if (line.isRemoved) return this.#remove(line);
-    const event = noteAnswer(line, task === null, judgement, now);
-    if (event !== null) this.#effects.tell(event);
+    if (queue.isRemoved) return this.#remove(queue);
+    const event = updateDeviceHealth(queue, task === null, judgement, now);
+    if (event !== null) this.#effects.emit(event);
     this.#report = null;
-    this.#startNext(line, now);
+    this.#startNext(queue, now);
   }
 
   /** Starts the calls that are due, and fails those that have timed out. */
   tick(now: Instant): void {
-    for (const line of this.#queues.values()) {
-      const { call } = line;
-      if (call === null) this.#startNext(line, now);
-      else if (now >= call.givenUpAt) this.#ended(line, UNANSWERED, now - call.begunAt, now);
+    for (const queue of this.#queues.values()) {
+      const { call } = queue;
+      if (call === null) this.#startNext(queue, now);
+      else if (now >= call.givenUpAt) this.#ended(queue, UNANSWERED, now - call.begunAt, now);
     }
   }
 
@@ -217,21 +218,21 @@ export class FenceExecutor {
     return this.#effects.drain();
   }
 
-  #startNext(line: DeviceQueue, now: Instant): void {
-    if (line.call !== null) return;
-    const [task = null, ...waiting] = line.waiting;
-    if (task === null && now < line.monitorDueAt) return;
+  #startNext(queue: DeviceQueue, now: Instant): void {
+    if (queue.call !== null) return;
+    const [task = null, ...waiting] = queue.waiting;
+    if (task === null && now < queue.monitorDueAt) return;
     const { isConfigured, isGranted, isRunning } = this.unfencer;
-    if (line.device.unfencing && !(isConfigured && isGranted)) {
+    if (queue.device.unfencing && !(isConfigured && isGranted)) {
       if (isRunning) return;
-      for (const each of line.waiting) this.#refuse(each, WITHOUT_ACCESS.why, now);
-      line.waiting = [];
+      for (const each of queue.waiting) this.#refuse(each, WITHOUT_ACCESS.why, now);
+      queue.waiting = [];
       return;
     }
-    line.waiting = waiting;
-    line.call = callFor(line, task, ++this.#operations, now);
+    queue.waiting = waiting;
+    queue.call = newDeviceCall(queue, task, ++this.#operations, now);
     if (task !== null) this.#begin(task, now);
-    this.#effects.push({ kind: "runFence", operation: line.call.operation });
+    this.#effects.push({ kind: "runFence", operation: queue.call.operation });
   }
 
   #refuse(task: FenceTask, why: string, now: Instant): void {
@@ -241,23 +242,26 @@ export class FenceExecutor {
 
   #begin({ id, order }: FenceTask, now: Instant): void {
     const { target, targetGeneration: generation, action, device, because } = order;
-    const wall = Math.round(this.#wallAhead + now);
+    const wall = Math.round(this.#wallOffset + now);
     this.#attempts.begin({
       ...{ id, target, generation, action, device, by: this.self, because, wall },
       ...{ state: "underWay", why: "", took: 0 },
     });
     this.#report = null;
-    this.#effects.tell({ kind: "fenceBegun", node: target, action, device, because });
+    this.#effects.emit({ kind: "fenceBegun", node: target, action, device, because });
   }
 
-  #end(id: InstructionId, { good, why }: Judgement, took: Millis): void {
+  #end(id: OrderId, { good, why }: FenceCallVerdict, took: Millis): void {
     const attempt = this.#attempts.end(id, good ? "done" : "failed", why, took);
     if (attempt === null) return;
     this.#report = null;
     const { target: node, action, device } = attempt;
-    this.#effects.tell({ kind: "fenceEnded", node, action, device, good, why, took });
+    this.#effects.emit({ kind: "fenceEnded", node, action, device, good, why, took });
   }
 }
 
-const WITHOUT_ACCESS: Judgement = { good: false, why: "the calling node has no storage access" };
-const UNANSWERED: Judgement = { good: false, why: "timed out" };
+const WITHOUT_ACCESS: FenceCallVerdict = {
+  good: false,
+  why: "the calling node has no storage access",
+};
+const UNANSWERED: FenceCallVerdict = { good: false, why: "timed out" };

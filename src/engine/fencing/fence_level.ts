@@ -30,13 +30,13 @@ export interface FenceLevel {
  * The target's fencing levels, in the order in which they are tried. Empty if no device covers the
  * target.
  */
-export function levelsOf(
+export function fenceLevelsOf(
   { devices }: FencingConfig,
   target: NodeName,
   action: FenceAction,
 ): readonly FenceLevel[] {
   const own = devices.filter(({ targets }) => Object.hasOwn(targets, target));
-  const usable = action === "on" ? own.filter((one) => isCallable(one) && !one.unfencing) : own;
+  const usable = action === "on" ? own.filter((one) => hasFenceAgent(one) && !one.unfencing) : own;
   const numbers = [...new Set(usable.map(({ level }) => level))].sort((one, other) => one - other);
   return numbers.map((number) => levelOf(usable.filter(({ level }) => level === number), action));
 }
@@ -54,7 +54,7 @@ export function withPowerLevels(fencing: FencingConfig, target: NodeName): Fenci
 function levelOf(devices: readonly FenceDeviceConfig[], action: FenceAction): FenceLevel {
   const asked = devices.map((device) => ({ device, action: actionOf(device, action) }));
   if (devices.length < 2) return { proving: asked.map(stepOf), after: [] };
-  const rebooted = asked.filter((each) => each.action === "reboot" && isCallable(each.device));
+  const rebooted = asked.filter((each) => each.action === "reboot" && hasFenceAgent(each.device));
   return {
     proving: asked.map(({ device, action }) =>
       stepOf({ device, action: action === "reboot" ? "off" : action })
@@ -69,11 +69,11 @@ const actionOf = (device: FenceDeviceConfig, action: FenceAction): FenceAction =
 const stepOf = ({ device, action }: Omit<FenceStep, "verify">): FenceStep => ({
   device,
   action,
-  verify: action === "off" && device.verify && isCallable(device),
+  verify: action === "off" && device.verify && hasFenceAgent(device),
 });
 
 /** Whether the device has an agent that can be called. */
-export const isCallable = ({ agent }: FenceDeviceConfig): boolean =>
+export const hasFenceAgent = ({ agent }: FenceDeviceConfig): boolean =>
   agent.kind !== "manual" && agent.kind !== "watchdog";
 
 /**

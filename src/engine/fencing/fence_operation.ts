@@ -29,7 +29,7 @@ export type FenceOutcome =
   | { readonly kind: "isOff" }
   | { readonly kind: "failed"; readonly why: string };
 
-export interface Judgement {
+export interface FenceCallVerdict {
   readonly good: boolean;
   /** The reason for a failure. */
   readonly why: string;
@@ -38,7 +38,10 @@ export interface Judgement {
 /**
  * Decides whether a call achieved its purpose. A `status` call succeeds only if the target is off.
  */
-export function judge(action: FenceOperation["action"], outcome: FenceOutcome): Judgement {
+export function evaluateFenceOutcome(
+  action: FenceOperation["action"],
+  outcome: FenceOutcome,
+): FenceCallVerdict {
   switch (outcome.kind) {
     case "done":
       return action === "status" ? bad("the node is still powered on") : GOOD;
@@ -51,5 +54,5 @@ export function judge(action: FenceOperation["action"], outcome: FenceOutcome): 
   }
 }
 
-const GOOD: Judgement = { good: true, why: "" };
-const bad = (why: string): Judgement => ({ good: false, why });
+const GOOD: FenceCallVerdict = { good: true, why: "" };
+const bad = (why: string): FenceCallVerdict => ({ good: false, why });

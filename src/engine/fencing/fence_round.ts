@@ -1,6 +1,6 @@
 /** One pass through the levels of a target: the next step, and the results so far. */
 import type { FenceAction, FenceDeviceName, FencingConfig, NodeName } from "../../model/mod.ts";
-import { type FenceLevel, type FenceStep, levelsOf } from "./fence_level.ts";
+import { type FenceLevel, fenceLevelsOf, type FenceStep } from "./fence_level.ts";
 
 export interface FenceRound {
   readonly action: FenceAction;
@@ -26,18 +26,18 @@ export interface FenceRound {
   readonly problems: ReadonlyMap<string, string>;
 }
 
-export const beginRound = (
+export const beginFenceRound = (
   fencing: FencingConfig,
   target: NodeName,
   action: FenceAction,
 ): FenceRound => ({
-  ...{ action, generation: null, levels: levelsOf(fencing, target, action), level: 0 },
+  ...{ action, generation: null, levels: fenceLevelsOf(fencing, target, action), level: 0 },
   ...{ step: 0, tries: 0, verifying: false, passed: false },
   ...{ devices: [], by: [], problems: new Map<string, string>() },
 });
 
 /** The next step, or null if the round is over. */
-export function stepOf({ levels, level, step }: FenceRound): FenceStep | null {
+export function nextFenceStep({ levels, level, step }: FenceRound): FenceStep | null {
   const { proving, after } = levels[level] ?? NO_LEVEL;
   return [...proving, ...after][step] ?? null;
 }
@@ -45,7 +45,7 @@ export function stepOf({ levels, level, step }: FenceRound): FenceStep | null {
 const NO_LEVEL: FenceLevel = { proving: [], after: [] };
 
 /** Records the target's generation at the first call of the round. */
-export const withGeneration = (round: FenceRound, generation: number): FenceRound => ({
+export const withTargetGeneration = (round: FenceRound, generation: number): FenceRound => ({
   ...round,
   generation: round.generation ?? generation,
 });
@@ -53,10 +53,12 @@ export const withGeneration = (round: FenceRound, generation: number): FenceRoun
 /**
  * Advances the round after a successful call or verification. `by` is null if no agent was called.
  */
-export function succeeded(round: FenceRound, by: NodeName | null): FenceRound {
-  const now = stepOf(round);
-  if (now === null) return round;
-  if (now.verify && !round.verifying) return { ...round, verifying: true, by: join(round.by, by) };
+export function afterStepSuccess(round: FenceRound, by: NodeName | null): FenceRound {
+  const current = nextFenceStep(round);
+  if (current === null) return round;
+  if (current.verify && !round.verifying) {
+    return { ...round, verifying: true, by: join(round.by, by) };
+  }
   const step = round.step + 1;
   return {
     ...round,
@@ -64,7 +66,7 @@ export function succeeded(round: FenceRound, by: NodeName | null): FenceRound {
     tries: 0,
     verifying: false,
     passed: round.passed || step === round.levels[round.level]?.proving.length,
-    devices: round.passed ? round.devices : [...round.devices, now.device.name],
+    devices: round.passed ? round.devices : [...round.devices, current.device.name],
     by: round.passed ? round.by : join(round.by, by),
   };
 }
@@ -76,40 +78,40 @@ const join = (nodes: readonly NodeName[], more: NodeName | null): readonly NodeN
  * Advances the round after a call that failed or has an unknown result. The whole step is repeated
  * until the device's retries are used up, and then the next level begins.
  */
-export function failed(round: FenceRound, by: NodeName | null, why: string): FenceRound {
-  const now = stepOf(round);
-  if (now === null) return round;
+export function afterStepFailure(round: FenceRound, by: NodeName | null, why: string): FenceRound {
+  const current = nextFenceStep(round);
+  if (current === null) return round;
   const noted = note(round, by, why);
-  if (round.tries >= now.device.retries) return givenUp(noted);
+  if (round.tries >= current.device.retries) return abandonDevice(noted);
   return { ...noted, tries: round.tries + 1, verifying: false };
 }
 
 /** Gives up the current device without a retry, because a retry would not help. */
-export const refused = (round: FenceRound, why: string): FenceRound =>
-  givenUp(note(round, null, why));
+export const afterStepRefusal = (round: FenceRound, why: string): FenceRound =>
+  abandonDevice(note(round, null, why));
 
 function note(round: FenceRound, by: NodeName | null, why: string): FenceRound {
-  const device = stepOf(round)?.device.name ?? "";
-  const who = by === null ? device : `${device} on ${by}`;
-  return { ...round, problems: new Map([...round.problems, [who, why]]) };
+  const device = nextFenceStep(round)?.device.name ?? "";
+  const label = by === null ? device : `${device} on ${by}`;
+  return { ...round, problems: new Map([...round.problems, [label, why]]) };
 }
 
-function givenUp(round: FenceRound): FenceRound {
+function abandonDevice(round: FenceRound): FenceRound {
   if (round.passed) return { ...round, step: round.step + 1, tries: 0, verifying: false };
   // A `manual` device waits for an administrator, so later levels are not tried.
-  const level = stepOf(round)?.device.agent.kind === "manual"
+  const level = nextFenceStep(round)?.device.agent.kind === "manual"
     ? round.levels.length
     : round.level + 1;
   return { ...round, level, step: 0, tries: 0, verifying: false, devices: [], by: [] };
 }
 
 /** Describes the round's failures for the log. Null if there are none. */
-export function problemOf({ problems, levels, action }: FenceRound): string | null {
+export function describeRoundFailure({ problems, levels, action }: FenceRound): string | null {
   if (levels.length === 0) {
     return action === "on"
       ? "no fence device can power on the node"
       : "no fence device is configured for the node";
   }
-  const said = [...problems].map(([who, why]) => `${who}: ${why}`);
-  return said.length === 0 ? null : said.join("; ");
+  const failures = [...problems].map(([label, why]) => `${label}: ${why}`);
+  return failures.length === 0 ? null : failures.join("; ");
 }

@@ -13,7 +13,7 @@ import {
   type Instant,
   type NodeName,
 } from "../../model/mod.ts";
-import { type CallResult, FenceCalls } from "./fence_call.ts";
+import { type FenceCallResult, FenceCalls } from "./fence_call.ts";
 import type { FenceResult, FencerNeed, FencerView } from "./fencer_view.ts";
 import { TargetFencing } from "./target_fencing.ts";
 
@@ -56,7 +56,7 @@ export class Fencer {
     for (const result of this.#calls.drop(node)) this.#take(result);
   }
 
-  #take(result: CallResult): void {
+  #take(result: FenceCallResult): void {
     const target = this.#targets.get(result.call.order.target);
     target?.take(result);
     if (target !== undefined) this.#collect(target);

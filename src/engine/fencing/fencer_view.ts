@@ -37,7 +37,7 @@ export interface FencerView {
    * How long no member has received a heartbeat from the node. Null if a member may still receive
    * them.
    */
-  readonly silentFor: (target: NodeName) => Millis | null;
+  readonly unreachableFor: (target: NodeName) => Millis | null;
   /**
    * The time from the start of `unreachableFor` until the node's watchdog resets it, according to
    * its last report. By then the node has stopped its resources or stopped feeding the watchdog.

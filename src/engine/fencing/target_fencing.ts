@@ -1,44 +1,44 @@
 /** Fences one target node in rounds, with exponential back-off between them. */
 import { assert, type Random } from "../../base/mod.ts";
 import {
-  clip,
   type Event,
   type FencePending,
   fenceRefusal,
   type FencingConfig,
   type Instant,
   later,
-  MAX_REASON,
+  MAX_REASON_LENGTH,
   type Millis,
   NEVER,
   type NodeName,
   sbdProblem,
+  truncate,
 } from "../../model/mod.ts";
-import type { CallResult, FenceCalls } from "./fence_call.ts";
-import { type FenceStep, levelsOf, withPowerLevels } from "./fence_level.ts";
+import type { FenceCallResult, FenceCalls } from "./fence_call.ts";
+import { fenceLevelsOf, type FenceStep, withPowerLevels } from "./fence_level.ts";
 import {
-  beginRound,
-  failed,
+  afterStepFailure,
+  afterStepRefusal,
+  afterStepSuccess,
+  beginFenceRound,
+  describeRoundFailure,
   type FenceRound,
-  problemOf,
-  refused,
-  stepOf,
-  succeeded,
-  withGeneration,
+  nextFenceStep,
+  withTargetGeneration,
 } from "./fence_round.ts";
 import type { FenceResult, FencerNeed, FencerView } from "./fencer_view.ts";
 
 /** The back-off after the first failed round. It doubles with each further failure. */
-const FIRST_REST: Millis = 2000;
-const MAX_REST: Millis = 60_000;
+const FIRST_BACKOFF: Millis = 2000;
+const MAX_BACKOFF: Millis = 60_000;
 /**
  * The pause after a success, so that all nodes learn of it. A need that outlasts the pause is a new
  * one.
  */
-const REST_AFTER_SUCCESS: Millis = 10_000;
+const PAUSE_AFTER_SUCCESS: Millis = 10_000;
 
 /** The inputs of one fencing step. */
-interface Scene {
+interface StepContext {
   readonly view: FencerView;
   readonly calls: FenceCalls;
   readonly now: Instant;
@@ -48,8 +48,8 @@ export class TargetFencing {
   #need: FencerNeed;
   #isWanted = true;
   #round: FenceRound | null = null;
-  #restsUntil: Instant;
-  #rest: Millis = FIRST_REST;
+  #nextRoundAt: Instant;
+  #backoff: Millis = FIRST_BACKOFF;
   #problem: string | null = null;
   /** The time by which the target's watchdog must have reset it. */
   #resetAt: Instant = NEVER;
@@ -65,7 +65,7 @@ export class TargetFencing {
   ) {
     this.#need = need;
     const delay = this.#delay(fencing);
-    this.#restsUntil = later(now, delay);
+    this.#nextRoundAt = later(now, delay);
     const { action, because } = need;
     this.#events.push({ kind: "fencing", node: target, action, because, delay });
   }
@@ -77,7 +77,7 @@ export class TargetFencing {
   #delay(fencing: FencingConfig): Millis {
     const { action, delay, byOperator } = this.#need;
     if (byOperator || action === "on") return 0;
-    const first = levelsOf(fencing, this.target, action)[0]?.proving[0]?.device;
+    const first = fenceLevelsOf(fencing, this.target, action)[0]?.proving[0]?.device;
     if (first === undefined) return delay;
     const own = first.delay[this.target] ?? 0;
     const drawn = first.randomDelay > 0 ? this.random.between(0, first.randomDelay) : 0;
@@ -94,14 +94,14 @@ export class TargetFencing {
     if (need === null) return;
     if (need.byOperator && !this.#need.byOperator) {
       this.#problem = null;
-      if (this.#round === null) this.#restsUntil = now;
+      if (this.#round === null) this.#nextRoundAt = now;
     }
     this.#need = need;
   }
 
   /** Whether fencing is no longer needed and no call is running or still required. */
   isOver(calls: FenceCalls): boolean {
-    return !this.#isWanted && calls.of(this.target) === null && !this.#goesOn;
+    return !this.#isWanted && calls.of(this.target) === null && !this.#needsPowerOn;
   }
 
   get progress(): FencePending {
@@ -114,14 +114,14 @@ export class TargetFencing {
   }
 
   /** Whether the target is off and must still be powered on to complete a reboot. */
-  get #goesOn(): boolean {
-    return this.#round?.passed === true && stepOf(this.#round) !== null;
+  get #needsPowerOn(): boolean {
+    return this.#round?.passed === true && nextFenceStep(this.#round) !== null;
   }
 
   deadline(calls: FenceCalls): Instant {
     if (calls.of(this.target) !== null) return NEVER;
     if (this.#round !== null) return this.#resetAt;
-    return this.#isWanted ? this.#restsUntil : NEVER;
+    return this.#isWanted ? this.#nextRoundAt : NEVER;
   }
 
   drain(): { readonly results: readonly FenceResult[]; readonly events: readonly Event[] } {
@@ -129,14 +129,16 @@ export class TargetFencing {
   }
 
   /** Handles the result of a call for this target. */
-  take({ call, problem }: CallResult): void {
+  take({ call, problem }: FenceCallResult): void {
     if (this.#round === null) return;
-    this.#move(
-      problem === null ? succeeded(this.#round, call.by) : failed(this.#round, call.by, problem),
+    this.#setRound(
+      problem === null
+        ? afterStepSuccess(this.#round, call.by)
+        : afterStepFailure(this.#round, call.by, problem),
     );
   }
 
-  #move(round: FenceRound): void {
+  #setRound(round: FenceRound): void {
     const before = this.#round;
     this.#round = round;
     if (before?.passed === true || !round.passed) return;
@@ -156,28 +158,28 @@ export class TargetFencing {
   }
 
   /** Runs steps until one has to wait for a call, a timer or a busy device. */
-  advance(scene: Scene): void {
-    const { view, calls, now } = scene;
-    while (calls.of(this.target) === null && this.#mayGoOn()) {
+  advance(context: StepContext): void {
+    const { view, calls, now } = context;
+    while (calls.of(this.target) === null && this.#mayContinue()) {
       if (this.#round === null) {
-        if (now < this.#restsUntil) return;
+        if (now < this.#nextRoundAt) return;
         const fencing = this.#need.needsPowerOff
           ? withPowerLevels(view.fencing, this.target)
           : view.fencing;
-        this.#round = beginRound(fencing, this.target, this.#need.action);
+        this.#round = beginFenceRound(fencing, this.target, this.#need.action);
       }
       this.#resetAt = NEVER;
-      const step = stepOf(this.#round);
+      const step = nextFenceStep(this.#round);
       if (step === null) this.#endRound(this.#round, view.fencing, now);
-      else if (!this.#take(this.#round, step, scene)) return;
+      else if (!this.#beginStep(this.#round, step, context)) return;
     }
   }
 
   /** A round stops once fencing is no longer needed, unless it must still power the target on. */
-  #mayGoOn(): boolean {
-    if (this.#goesOn) return true;
+  #mayContinue(): boolean {
+    if (this.#needsPowerOn) return true;
     const round = this.#round;
-    const isOver = round !== null && stepOf(round) === null;
+    const isOver = round !== null && nextFenceStep(round) === null;
     if (round !== null && !isOver && round.action !== this.#need.action) this.#round = null;
     return this.#isWanted;
   }
@@ -185,72 +187,72 @@ export class TargetFencing {
   #endRound(round: FenceRound, fencing: FencingConfig, now: Instant): void {
     this.#round = null;
     if (round.passed) {
-      this.#rest = FIRST_REST;
-      this.#restsUntil = later(now, REST_AFTER_SUCCESS);
+      this.#backoff = FIRST_BACKOFF;
+      this.#nextRoundAt = later(now, PAUSE_AFTER_SUCCESS);
       return;
     }
-    const again = this.#rest + this.#delay(fencing);
-    this.#restsUntil = later(now, again);
-    this.#rest = Math.min(this.#rest * 2, MAX_REST);
-    const why = problemOf(round) ?? "";
+    const again = this.#backoff + this.#delay(fencing);
+    this.#nextRoundAt = later(now, again);
+    this.#backoff = Math.min(this.#backoff * 2, MAX_BACKOFF);
+    const why = describeRoundFailure(round) ?? "";
     if (why === this.#problem) return;
     this.#problem = why;
     this.#events.push({ kind: "fencingFailed", node: this.target, why, again });
   }
 
   /** Begins a step. Returns false if the step has to wait. */
-  #take(round: FenceRound, step: FenceStep, scene: Scene): boolean {
-    const refusal = fenceRefusal(scene.view.fencing, step.device.name, this.target);
+  #beginStep(round: FenceRound, step: FenceStep, context: StepContext): boolean {
+    const refusal = fenceRefusal(context.view.fencing, step.device.name, this.target);
     if (refusal !== null) {
-      this.#move(refused(round, refusal));
+      this.#setRound(afterStepRefusal(round, refusal));
       return true;
     }
-    const problem = sbdProblem(step.device, this.target, scene.view.sbdOf(this.target));
+    const problem = sbdProblem(step.device, this.target, context.view.sbdOf(this.target));
     if (problem !== null && step.action !== "on") {
-      this.#move(refused(round, `SBD not ready on ${this.target}: ${problem}`));
+      this.#setRound(afterStepRefusal(round, `SBD not ready on ${this.target}: ${problem}`));
       return true;
     }
     switch (step.device.agent.kind) {
       case "manual":
-        this.#move(refused(round, "waiting for manual confirmation"));
+        this.#setRound(afterStepRefusal(round, "waiting for manual confirmation"));
         return true;
       case "watchdog":
-        return this.#awaitReset(round, scene);
+        return this.#awaitReset(round, context);
       case "fence":
       case "stonith":
       case "command":
-        return this.#call(round, step, scene);
+        return this.#call(round, step, context);
     }
   }
 
-  #awaitReset(round: FenceRound, { view, now }: Scene): boolean {
-    const { silentFor, watchdogOf, generationOf } = view;
-    const begun = withGeneration(round, generationOf(this.target));
-    const reset = selfReset(silentFor(this.target), watchdogOf(this.target));
+  #awaitReset(round: FenceRound, { view, now }: StepContext): boolean {
+    const { unreachableFor, watchdogOf, generationOf } = view;
+    const begun = withTargetGeneration(round, generationOf(this.target));
+    const reset = selfReset(unreachableFor(this.target), watchdogOf(this.target));
     switch (reset.kind) {
       case "done":
-        this.#move(succeeded(begun, null));
+        this.#setRound(afterStepSuccess(begun, null));
         return true;
       case "never":
-        this.#move(refused(begun, reset.why));
+        this.#setRound(afterStepRefusal(begun, reset.why));
         return true;
       case "waits":
         this.#round = begun;
-        this.#resetAt = later(now, reset.rest);
+        this.#resetAt = later(now, reset.remaining);
         return false;
     }
   }
 
-  #call(round: FenceRound, { device, action }: FenceStep, scene: Scene): boolean {
-    const { view, calls, now } = scene;
-    const nodes = this.#executors(device, scene);
+  #call(round: FenceRound, { device, action }: FenceStep, context: StepContext): boolean {
+    const { view, calls, now } = context;
+    const nodes = this.#executors(device, context);
     const by = nodes[round.tries % nodes.length];
     if (by === undefined) {
-      this.#move(refused(round, "no online node may use the device"));
+      this.#setRound(afterStepRefusal(round, "no online node may use the device"));
       return true;
     }
     if (calls.isBusy(device.name)) return false;
-    const begun = withGeneration(round, view.generationOf(this.target));
+    const begun = withTargetGeneration(round, view.generationOf(this.target));
     this.#round = begun;
     calls.give(
       by,
@@ -259,7 +261,7 @@ export class TargetFencing {
         targetGeneration: begun.generation ?? 0,
         device: device.name,
         action: begun.verifying ? "status" : action,
-        because: clip(this.#need.because, MAX_REASON),
+        because: truncate(this.#need.because, MAX_REASON_LENGTH),
       },
       device.timeout,
       now,
@@ -271,7 +273,10 @@ export class TargetFencing {
    * The nodes that may call the device, in order of preference. Nodes whose monitor of it failed
    * come last.
    */
-  #executors(device: FenceStep["device"], { view: { usable }, calls }: Scene): readonly NodeName[] {
+  #executors(
+    device: FenceStep["device"],
+    { view: { usable }, calls }: StepContext,
+  ): readonly NodeName[] {
     const may = usable.filter((node) => device.from.includes(node));
     const others = may.filter((node) => node !== this.target);
     if (others.length === 0 && this.#need.byOperator && usable.length === 1) return may;
@@ -282,11 +287,11 @@ export class TargetFencing {
 
 type SelfReset =
   | { readonly kind: "done" }
-  | { readonly kind: "waits"; readonly rest: Millis }
+  | { readonly kind: "waits"; readonly remaining: Millis }
   | { readonly kind: "never"; readonly why: string };
 
 /** A safety factor for clock drift, and for watchdog devices that count whole seconds. */
-const MARGIN = 1.25;
+const WATCHDOG_MARGIN = 1.25;
 
 /**
  * Decides whether the target's own watchdog must have reset it by now.
@@ -294,16 +299,16 @@ const MARGIN = 1.25;
  * @param after the time from the start of the absence to the reset, or null if no watchdog resets
  * it.
  */
-function selfReset(silent: Millis | null, after: Millis | null): SelfReset {
+function selfReset(unreachableFor: Millis | null, after: Millis | null): SelfReset {
   if (after === null) {
     return { kind: "never", why: "the node's last report showed no watchdog that would reset it" };
   }
-  if (silent === null) {
+  if (unreachableFor === null) {
     return {
       kind: "never",
       why: "watchdog fencing works only if the node is unreachable from all peers",
     };
   }
-  const rest = Math.ceil(after * MARGIN - silent);
-  return rest <= 0 ? { kind: "done" } : { kind: "waits", rest };
+  const remaining = Math.ceil(after * WATCHDOG_MARGIN - unreachableFor);
+  return remaining <= 0 ? { kind: "done" } : { kind: "waits", remaining };
 }

@@ -10,23 +10,23 @@
  */
 import { createHash } from "node:crypto";
 import {
-  clip,
   earliest,
-  type Effects,
+  type EffectQueue,
   type FenceDeviceConfig,
   type FenceDeviceName,
   type FenceDeviceReport,
   type FencingConfig,
   type Instant,
   later,
-  MAX_REASON,
+  MAX_REASON_LENGTH,
   type Millis,
   NEVER,
   type NodeName,
+  truncate,
   unfencingDevicesOf,
   type UnfencingReport,
 } from "../../model/mod.ts";
-import { ANSWER_GRACE } from "./device_queue.ts";
+import { FENCE_RESULT_GRACE } from "./device_queue.ts";
 import type { FenceExecutorEffect, FenceOutcome } from "./fence_operation.ts";
 
 const RETRY_AFTER: Millis = 5000;
@@ -66,7 +66,7 @@ export class Unfencer {
   constructor(
     private readonly self: NodeName,
     public saved: readonly string[],
-    private readonly effects: Effects<FenceExecutorEffect>,
+    private readonly effects: EffectQueue<FenceExecutorEffect>,
     private readonly nextId: () => number,
   ) {}
 
@@ -117,7 +117,7 @@ export class Unfencer {
     const { why, passing } = failed !== undefined
       ? { why: `${failed.device.name} failed: ${failed.problem}`, passing: false }
       : (this.isMissing ? this.#obstacle : null) ?? IN_PROGRESS;
-    return { state: passing ? "pending" : "blocked", why: clip(why, MAX_REASON) };
+    return { state: passing ? "pending" : "blocked", why: truncate(why, MAX_REASON_LENGTH) };
   }
 
   /** Null if this node does not unfence itself with the device. */
@@ -190,7 +190,12 @@ export class Unfencer {
     const { device, device: { timeout } } = one;
     const id = this.nextId();
     const action = one.access === "missing" ? "on" : "status";
-    one.call = { id, action, givenUpAt: later(now, timeout + ANSWER_GRACE), isOutdated: false };
+    one.call = {
+      id,
+      action,
+      givenUpAt: later(now, timeout + FENCE_RESULT_GRACE),
+      isOutdated: false,
+    };
     this.effects.push({
       kind: "runFence",
       operation: { id, device, action, target: this.self, timeout },
@@ -203,12 +208,12 @@ export class Unfencer {
     one.dueAt = monitor === 0 ? NEVER : later(now, monitor);
     if (this.saved.includes(one.digest)) return;
     this.saved = [...this.saved, one.digest];
-    this.effects.tell({ kind: "unfenced", device });
+    this.effects.emit({ kind: "unfenced", device });
   }
 
   #lose(one: Registration, now: Instant): void {
     if (this.saved.includes(one.digest)) {
-      this.effects.tell({ kind: "storageAccessLost", device: one.device.name });
+      this.effects.emit({ kind: "storageAccessLost", device: one.device.name });
     }
     if (one.call !== null) one.call.isOutdated = true;
     one.access = "missing";
@@ -226,7 +231,7 @@ export class Unfencer {
   #noteHealth(one: Registration, problem: string | null): void {
     const works = problem === null;
     if (works !== (one.problem === null)) {
-      this.effects.tell({
+      this.effects.emit({
         kind: "fenceDevice",
         device: one.device.name,
         works,

@@ -26,14 +26,14 @@
  */
 import { type Instant, later, type Millis, type NodeName, since } from "../../model/mod.ts";
 import type { Membership } from "./membership.ts";
-import { aliveIn, lastHeartbeat } from "./peer.ts";
+import { lastHeartbeat, liveEchoFor } from "./peer.ts";
 
 /** The DC's evidence that an unreachable node runs no resources. */
-export interface Absence {
+export interface AbsenceEvidence {
   /** The node's leases have expired, so that it cannot have a majority. */
-  readonly isSure: boolean;
+  readonly isLeaseExpired: boolean;
   /** The node shut down cleanly, and no later generation of it can have started a resource. */
-  readonly hasLeftForGood: boolean;
+  readonly isShutdownFinal: boolean;
 }
 
 export class Absences {
@@ -48,9 +48,9 @@ export class Absences {
    * For each unreachable node, the time since which each member is known to have received nothing
    * from it.
    */
-  readonly #deafSince = new Map<NodeName, Map<NodeName, Instant>>();
+  readonly #lostContactSince = new Map<NodeName, Map<NodeName, Instant>>();
   /** For each unreachable node, its latest generation that any member knows of. */
-  readonly #lives = new Map<NodeName, number>();
+  readonly #latestGenerations = new Map<NodeName, number>();
   /** When a member first reported a later generation of the node. */
   readonly #returnedAt = new Map<NodeName, Instant>();
 
@@ -62,7 +62,7 @@ export class Absences {
     this.#members = [];
     this.#majoritySince = null;
     this.#offSince.clear();
-    this.#deafSince.clear();
+    this.#lostContactSince.clear();
     this.#returnedAt.clear();
   }
 
@@ -80,56 +80,61 @@ export class Absences {
     this.#settledAt = now;
     this.#majoritySince = isMajority ? this.#majoritySince ?? now : null;
     for (const name of this.membership.names) {
-      if (this.membership.off(name) && !this.#isHeld(name)) this.#settleOff(name, now);
+      if (this.membership.off(name) && !this.#hasTakeoverHold(name)) this.#settleOff(name, now);
       else {
         this.#offSince.delete(name);
-        this.#deafSince.delete(name);
-        this.#lives.delete(name);
+        this.#lostContactSince.delete(name);
+        this.#latestGenerations.delete(name);
         this.#returnedAt.delete(name);
       }
     }
   }
 
-  #isHeld(name: NodeName): boolean {
+  #hasTakeoverHold(name: NodeName): boolean {
     return this.membership.takeoverHold.nodes.includes(name);
   }
 
   #settleOff(name: NodeName, now: Instant): void {
     if (!this.#offSince.has(name)) this.#offSince.set(name, now);
-    this.#noteLives(name, now);
-    const before = this.#deafSince.get(name);
-    const deaf = this.#members.filter((member) => member !== name && this.#isDeafTo(member, name));
-    this.#deafSince.set(name, new Map(deaf.map((member) => [member, before?.get(member) ?? now])));
+    this.#trackGeneration(name, now);
+    const before = this.#lostContactSince.get(name);
+    const outOfContact = this.#members.filter((member) =>
+      member !== name && this.#hasLostContact(member, name)
+    );
+    this.#lostContactSince.set(
+      name,
+      new Map(outOfContact.map((member) => [member, before?.get(member) ?? now])),
+    );
   }
 
-  #noteLives(name: NodeName, now: Instant): void {
+  #trackGeneration(name: NodeName, now: Instant): void {
     const peer = this.membership.peer(name);
     const known = Math.max(
       peer.kind === "unseen" ? 0 : peer.generation,
-      this.#lives.get(name) ?? 0,
+      this.#latestGenerations.get(name) ?? 0,
     );
-    const told = this.#members.map((member) => {
-      const said = lastHeartbeat(this.membership.peer(member));
-      return said === null ? 0 : aliveIn(said, name)?.generation ?? 0;
+    const reported = this.#members.map((member) => {
+      const heartbeat = lastHeartbeat(this.membership.peer(member));
+      return heartbeat === null ? 0 : liveEchoFor(heartbeat, name)?.generation ?? 0;
     });
-    const latest = Math.max(known, ...told);
+    const latest = Math.max(known, ...reported);
     if (known > 0 && latest > known) this.#returnedAt.set(name, now);
-    this.#lives.set(name, latest);
+    this.#latestGenerations.set(name, latest);
   }
 
   /**
    * Whether the member's last heartbeat states that it has received nothing from the node for
    * deadtime.
    */
-  #isDeafTo(member: NodeName, name: NodeName): boolean {
-    const said = lastHeartbeat(this.membership.peer(member));
-    return said !== null && said.listening >= this.membership.deadtime &&
-      aliveIn(said, name) === undefined;
+  #hasLostContact(member: NodeName, name: NodeName): boolean {
+    const heartbeat = lastHeartbeat(this.membership.peer(member));
+    return heartbeat !== null && heartbeat.listening >= this.membership.deadtime &&
+      liveEchoFor(heartbeat, name) === undefined;
   }
 
   /** How long the node has been known to be absent. Null if it may still run resources. */
-  sureFor(name: NodeName, now: Instant): Millis | null {
-    const start = this.#sureSince(name);
+  absentFor(name: NodeName, now: Instant): Millis | null {
+    const start = this.#absentSince(name);
     return start === null ? null : since(start, now);
   }
 
@@ -137,44 +142,51 @@ export class Absences {
    * Whether the node's lease has certainly expired, so that it has stopped its resources unless a
    * stop overran.
    */
-  isSure(name: NodeName): boolean {
-    return this.#sureSince(name) !== null;
+  isLeaseExpired(name: NodeName): boolean {
+    return this.#absentSince(name) !== null;
   }
 
-  of(name: NodeName, now: Instant): Absence {
-    return { isSure: this.isSure(name), hasLeftForGood: this.#hasLeftForGood(name, now) };
+  of(name: NodeName, now: Instant): AbsenceEvidence {
+    return {
+      isLeaseExpired: this.isLeaseExpired(name),
+      isShutdownFinal: this.#isShutdownFinal(name, now),
+    };
   }
 
-  #hasLeftForGood(name: NodeName, now: Instant): boolean {
-    const left = this.membership.peer(name);
-    if (left.kind !== "silent" || left.cause !== "left" || this.#isHeld(name)) return false;
-    if (this.#majoritySince !== null && this.#majoritySince <= left.heardAt) return true;
-    const saying = this.#members.filter((member) => {
-      const said = lastHeartbeat(this.membership.peer(member));
-      return said !== null && said.listening >= this.membership.deadtime &&
-        (aliveIn(said, name)?.generation ?? 0) <= left.generation;
+  #isShutdownFinal(name: NodeName, now: Instant): boolean {
+    const departed = this.membership.peer(name);
+    if (departed.kind !== "silent" || departed.cause !== "left" || this.#hasTakeoverHold(name)) {
+      return false;
+    }
+    if (this.#majoritySince !== null && this.#majoritySince <= departed.lastHeartbeatAt) {
+      return true;
+    }
+    const confirming = this.#members.filter((member) => {
+      const heartbeat = lastHeartbeat(this.membership.peer(member));
+      return heartbeat !== null && heartbeat.listening >= this.membership.deadtime &&
+        (liveEchoFor(heartbeat, name)?.generation ?? 0) <= departed.generation;
     });
-    const { here, of } = this.membership.votes(saying, now);
+    const { here, of } = this.membership.votes(confirming, now);
     // A later generation could have had the arbiter's vote, but only after listening for deadtime.
-    const isOld = since(left.heardAt, now) >= this.membership.deadtime;
+    const isOld = since(departed.lastHeartbeatAt, now) >= this.membership.deadtime;
     const foreign = isOld && this.membership.hasArbiter(now) ? 1 : 0;
     return (here - foreign) * 2 >= of;
   }
 
   /** The time T in this file's header. Null if too few members have confirmed the absence. */
-  #sureSince(name: NodeName): Instant | null {
+  #absentSince(name: NodeName): Instant | null {
     const off = this.#offSince.get(name);
-    const deaf = this.#deafSince.get(name);
-    if (off === undefined || deaf === undefined) return null;
+    const outOfContact = this.#lostContactSince.get(name);
+    if (off === undefined || outOfContact === undefined) return null;
     const returnedAt = this.#returnedAt.get(name);
     const { deadtime } = this.membership;
     if (returnedAt !== undefined && since(returnedAt, this.#settledAt ?? returnedAt) < deadtime) {
       return null;
     }
-    const starts = [off, ...[...deaf.values()].filter((start) => start > off)];
+    const starts = [off, ...[...outOfContact.values()].filter((start) => start > off)];
     return starts.toSorted((one, other) => one - other).find((start) =>
       this.#areEnough(
-        [...deaf].filter(([, from]) => from <= start).map(([member]) => member),
+        [...outOfContact].filter(([, from]) => from <= start).map(([member]) => member),
         start,
       )
     ) ?? null;
@@ -184,16 +196,16 @@ export class Absences {
    * Whether this node and the members that confirmed the absence recently enough have half of all
    * votes.
    */
-  #areEnough(deaf: readonly NodeName[], start: Instant): boolean {
+  #areEnough(outOfContact: readonly NodeName[], start: Instant): boolean {
     const { deadtime, lease } = this.membership;
     // The arbiter's vote may have changed hands, so with it the members must confirm after T
     // itself.
     const from = later(start, this.#hadArbiter ? 0 : (lease - deadtime) / 2);
-    const saying = deaf.filter((member) => {
+    const confirming = outOfContact.filter((member) => {
       const peer = this.membership.peer(member);
       return peer.kind === "alive" && peer.echoedSentAt !== null && peer.echoedSentAt >= from;
     });
-    const { here, of } = this.membership.votes(saying, this.#settledAt ?? start);
+    const { here, of } = this.membership.votes(confirming, this.#settledAt ?? start);
     return here * 2 >= of;
   }
 }

@@ -4,13 +4,13 @@
 import {
   type ClusterConfig,
   type Instant,
-  type LastHeard,
+  type LastReceived,
   type Millis,
   type NodeName,
   since,
 } from "../../model/mod.ts";
-import type { PeerEcho, Received } from "../wire/mod.ts";
-import { aliveIn, type Peer } from "./peer.ts";
+import type { PeerEcho, ReceivedDatagram } from "../wire/mod.ts";
+import { liveEchoFor, type Peer } from "./peer.ts";
 
 type Config = Pick<ClusterConfig, "keepalive" | "deadtime">;
 type Peers = ReadonlyMap<NodeName, Peer>;
@@ -18,21 +18,28 @@ type Peers = ReadonlyMap<NodeName, Peer>;
 /**
  * A peer counts as relayed once no direct datagram has arrived for this many keepalive intervals.
  */
-const DIRECT_BEATS = 2;
+const DIRECT_TIMEOUT_KEEPALIVES = 2;
 /** The same timeout as a fraction of deadtime. The shorter of the two applies. */
-const DIRECT_PART = 0.5;
+const DIRECT_TIMEOUT_FRACTION = 0.5;
 
 /** Whether the peer's datagrams arrive directly, and not only through a relay. */
-export function isDirect(peer: Peer, { keepalive, deadtime }: Config, now: Instant): boolean {
-  const patience = Math.min(keepalive * DIRECT_BEATS, deadtime * DIRECT_PART);
-  return peer.kind === "alive" && since(peer.directAt, now) <= patience;
+export function isDirectlyReachable(
+  peer: Peer,
+  { keepalive, deadtime }: Config,
+  now: Instant,
+): boolean {
+  const timeout = Math.min(
+    keepalive * DIRECT_TIMEOUT_KEEPALIVES,
+    deadtime * DIRECT_TIMEOUT_FRACTION,
+  );
+  return peer.kind === "alive" && since(peer.directAt, now) <= timeout;
 }
 
 /**
  * The echo of each peer's last message. Unreachable peers are included, because a host that was
  * rolled back to a snapshot detects the rollback from its echo.
  */
-export const heardOf = (peers: Peers, config: Config, now: Instant): readonly PeerEcho[] =>
+export const peerEchoesOf = (peers: Peers, config: Config, now: Instant): readonly PeerEcho[] =>
   [...peers].flatMap(([node, peer]) => {
     if (peer.kind === "unseen") return [];
     const { generation, seq } = peer;
@@ -43,20 +50,22 @@ export const heardOf = (peers: Peers, config: Config, now: Instant): readonly Pe
       generation,
       seq,
       alive: peer.kind === "alive",
-      direct: isDirect(peer, config, now),
+      direct: isDirectlyReachable(peer, config, now),
     }];
   });
 
 /** The fields of the echoes whose change triggers an immediate heartbeat. */
-export const summaryOf = (peers: Peers, config: Config, now: Instant): unknown =>
+export const echoSummaryOf = (peers: Peers, config: Config, now: Instant): unknown =>
   [...peers.values()].map((peer) =>
-    peer.kind === "alive" ? [peer.generation, isDirect(peer, config, now), peer.twins] : null
+    peer.kind === "alive"
+      ? [peer.generation, isDirectlyReachable(peer, config, now), peer.twins]
+      : null
   );
 
 /** The generation and highest sequence number received from each live peer. */
-export const lastHeardOf = (
+export const lastReceivedOf = (
   peers: ReadonlyMap<NodeName, Peer>,
-): Readonly<Record<NodeName, LastHeard>> =>
+): Readonly<Record<NodeName, LastReceived>> =>
   Object.fromEntries(
     [...peers].flatMap(([name, peer]) =>
       peer.kind === "alive" ? [[name, { generation: peer.generation, seq: peer.seq }]] : []
@@ -68,14 +77,14 @@ export const lastHeardOf = (
  * has received no later message from it. The message is then not an old replay.
  */
 export const isVouchedFor = (
-  { from, generation, seq }: Received,
+  { from, generation, seq }: ReceivedDatagram,
   peers: Peers,
-  longest: Millis,
+  maxAge: Millis,
   now: Instant,
 ): boolean =>
   [...peers.values()].some((peer) => {
     if (peer.kind !== "alive" || !peer.hearsUs || peer.keepalive === null) return false;
-    const said = aliveIn(peer.keepalive, from);
-    return since(peer.heardAt, now) <= longest && said?.generation === generation &&
-      said.seq <= seq && !said.twins;
+    const echo = liveEchoFor(peer.keepalive, from);
+    return since(peer.lastHeartbeatAt, now) <= maxAge && echo?.generation === generation &&
+      echo.seq <= seq && !echo.twins;
   });

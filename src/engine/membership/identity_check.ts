@@ -14,20 +14,20 @@
  */
 import { assert } from "../../base/mod.ts";
 import { type Event, type Instant, type Millis, type NodeName, since } from "../../model/mod.ts";
-import type { Heartbeat, PeerEcho, Received } from "../wire/mod.ts";
+import type { Heartbeat, PeerEcho, ReceivedDatagram } from "../wire/mod.ts";
 import { isVouchedFor } from "./echoes.ts";
 import type { Peer } from "./peer.ts";
 import { SentLog } from "./sent_log.ts";
 import { UnverifiedGenerations } from "./unverified_generations.ts";
 
 /** The result of checking a message from an unverified generation. */
-export interface IdentityResult {
+export interface IdentityCheckResult {
   /** Whether the generation is now verified. */
   readonly accepted: boolean;
   readonly events: readonly Event[];
 }
 
-const NOT_YET: IdentityResult = { accepted: false, events: [] };
+const NOT_YET: IdentityCheckResult = { accepted: false, events: [] };
 
 export class IdentityCheck {
   readonly #sent = new SentLog();
@@ -62,19 +62,19 @@ export class IdentityCheck {
    * @param maxAge the maximum age of the echoed message.
    */
   check(
-    received: Received,
+    received: ReceivedDatagram,
     peers: ReadonlyMap<NodeName, Peer>,
-    longest: Millis,
+    maxAge: Millis,
     now: Instant,
-  ): IdentityResult {
+  ): IdentityCheckResult {
     const { from, generation, seq, hops, message } = received;
     const known = peers.get(from) ?? { kind: "unseen" };
     this.#unverified.note(from, { generation, seq, direct: hops === 0 }, now);
     if (message?.kind !== "keepalive") return NOT_YET;
-    this.noticeRollback(message);
+    this.detectRollback(message);
     const isSuccessor = known.kind !== "unseen" && message.succeeds === known.generation;
-    const isCurrent = isSuccessor || this.#isCurrent(from, message, longest, now) ||
-      (from !== this.self && known.kind !== "alive" && isVouchedFor(received, peers, longest, now));
+    const isCurrent = isSuccessor || this.#isCurrent(from, message, maxAge, now) ||
+      (from !== this.self && known.kind !== "alive" && isVouchedFor(received, peers, maxAge, now));
     if (!isCurrent) return NOT_YET;
     if (from === this.self) {
       this.#duplicateAt = now;
@@ -90,23 +90,23 @@ export class IdentityCheck {
     return { accepted: true, events: [] };
   }
 
-  #isCurrent(from: NodeName, message: Heartbeat, longest: Millis, now: Instant): boolean {
-    const answered = this.answeredBy(message);
+  #isCurrent(from: NodeName, message: Heartbeat, maxAge: Millis, now: Instant): boolean {
+    const echoedSentAt = this.echoedSentAtOf(message);
     const earliest = this.#acceptedAt.get(from) ?? -Infinity;
-    return answered !== null && answered >= earliest && this.isFresh(message, longest, now);
+    return echoedSentAt !== null && echoedSentAt >= earliest && this.isFresh(message, maxAge, now);
   }
 
   /** Whether the heartbeat echoes a message that this node sent within `maxAge`. */
-  isFresh(message: Heartbeat, longest: Millis, now: Instant): boolean {
-    const answered = this.answeredBy(message);
-    return answered !== null && since(answered, now) <= longest;
+  isFresh(message: Heartbeat, maxAge: Millis, now: Instant): boolean {
+    const echoedSentAt = this.echoedSentAtOf(message);
+    return echoedSentAt !== null && since(echoedSentAt, now) <= maxAge;
   }
 
   /**
    * When this node sent the message that the heartbeat echoes. Null if it echoes none of this
    * generation.
    */
-  answeredBy({ hears }: Heartbeat): Instant | null {
+  echoedSentAtOf({ hears }: Heartbeat): Instant | null {
     const echo = hears.find((each) => this.#isOwn(each));
     return echo === undefined ? null : this.#sent.sentAt(echo.seq);
   }
@@ -120,14 +120,14 @@ export class IdentityCheck {
    * @param echoedSentAt when this node sent the message that the verified generation has just
    * echoed.
    */
-  reportDuplicate(node: NodeName, answered: Instant): readonly Event[] {
-    const generation = this.#unverified.duplicateOf(node, answered);
+  reportDuplicate(node: NodeName, echoedSentAt: Instant): readonly Event[] {
+    const generation = this.#unverified.duplicateOf(node, echoedSentAt);
     return generation === null ? [] : [{ kind: "sameName", node, generation }];
   }
 
   /** Whether another host has used this node's name within `timeout`. */
-  hasDuplicate(patience: Millis, now: Instant): boolean {
-    return this.#duplicateAt !== null && since(this.#duplicateAt, now) < patience;
+  hasDuplicate(timeout: Millis, now: Instant): boolean {
+    return this.#duplicateAt !== null && since(this.#duplicateAt, now) < timeout;
   }
 
   /**
@@ -135,7 +135,7 @@ export class IdentityCheck {
    * generation has not sent yet, or flags it as cloned. The heartbeat need not be verified, because
    * even a replay cannot echo a future message.
    */
-  noticeRollback({ hears }: Heartbeat): void {
+  detectRollback({ hears }: Heartbeat): void {
     this.#isRolledBack ||= hears.some((each) =>
       this.#isOwn(each) && (each.twins || each.seq > this.#sent.last)
     );
@@ -146,13 +146,13 @@ export class IdentityCheck {
     return this.#isRolledBack;
   }
 
-  tick(patience: Millis, now: Instant): void {
-    this.#unverified.tick(patience, now);
+  tick(timeout: Millis, now: Instant): void {
+    this.#unverified.tick(timeout, now);
   }
 
   /** The echoes for unverified generations. */
-  answers(): readonly PeerEcho[] {
-    return this.#unverified.answers();
+  unverifiedEchoes(): readonly PeerEcho[] {
+    return this.#unverified.echoes();
   }
 
   /** The latest unverified generation of each node. A change triggers an immediate heartbeat. */

@@ -24,10 +24,10 @@ import {
   detectsIsolation,
   earliest,
   type Event,
+  type InheritedLease,
   type Instant,
   isSurvivorLease,
   later,
-  type LeaseLeft,
   type Millis,
   NEVER,
   type NodeName,
@@ -36,21 +36,21 @@ import {
   type PingName,
   since,
 } from "../../model/mod.ts";
-import { isOff, type Peer } from "./peer.ts";
+import { isPeerOffline, type Peer } from "./peer.ts";
 
 /**
  * Extra pings begin after this many keepalive intervals, or after `OVERDUE_FRACTION` of deadtime if
  * that is later.
  */
 const OVERDUE_KEEPALIVES = 1.2;
-const OVERDUE_PART = 0.25;
+const OVERDUE_FRACTION = 0.25;
 /** The interval between extra pings, as a fraction of deadtime. */
-const PING_PART = 0.05;
+const PING_INTERVAL_FRACTION = 0.05;
 /**
  * A node is isolated after this fraction of deadtime without contact. Its flag must reach the peer
  * before ¾.
  */
-const ISOLATED_PART = 0.6;
+const ISOLATED_FRACTION = 0.6;
 /**
  * The minimum number of unanswered pings, so that a stalled daemon that sent none does not consider
  * itself isolated.
@@ -73,7 +73,7 @@ interface Pair {
   readonly peer: Peer;
 }
 
-export class Isolation {
+export class IsolationDetector {
   readonly #repliedAt = new Map<PingName, Instant>();
   #config: ClusterConfig | null = null;
   #attempts: Attempts | null = null;
@@ -87,10 +87,10 @@ export class Isolation {
   constructor(
     /** The peer map that `Membership` owns and updates. */
     private readonly peers: ReadonlyMap<NodeName, Peer>,
-    left: LeaseLeft | null,
+    inherited: InheritedLease | null,
     private startedAt: Instant,
   ) {
-    this.#isSurvivor = isSurvivorLease(left);
+    this.#isSurvivor = isSurvivorLease(inherited);
   }
 
   /** The `isolated` flag in this node's heartbeats. */
@@ -116,7 +116,7 @@ export class Isolation {
     this.#confirmedOff = nodes;
   }
 
-  startOver(now: Instant): void {
+  resetAfterPause(now: Instant): void {
     this.startedAt = now;
   }
 
@@ -176,7 +176,7 @@ export class Isolation {
   #updateSurvivor(): void {
     const peers = [...this.peers.values()];
     if (peers.some(({ kind }) => kind === "alive")) this.#isSurvivor = false;
-    else if (peers.every(isOff) && !this.needsPeer) this.#isSurvivor = true;
+    else if (peers.every(isPeerOffline) && !this.needsPeer) this.#isSurvivor = true;
   }
 
   /** Schedules the extra pings. Returns true once they have all gone unanswered. */
@@ -184,9 +184,12 @@ export class Isolation {
     const { contactAt, count, nextAt } = this.#currentAttempts(pair);
     if (now < nextAt) return nextAt === NEVER;
     const { deadtime } = pair.config;
-    const limit = later(contactAt, deadtime * ISOLATED_PART);
+    const limit = later(contactAt, deadtime * ISOLATED_FRACTION);
     const isOver = count >= MIN_PINGS && now >= limit;
-    const next = earliest(later(now, deadtime * PING_PART), now < limit ? limit : NEVER);
+    const next = earliest(
+      later(now, deadtime * PING_INTERVAL_FRACTION),
+      now < limit ? limit : NEVER,
+    );
     this.#attempts = { contactAt, count: count + 1, nextAt: isOver ? NEVER : next };
     this.#isPingDue = !isOver;
     return isOver;
@@ -203,10 +206,10 @@ export class Isolation {
    * extra ping, because that ping also collects old replies from before the fault.
    */
   #lastContact({ config, peer }: Pair): Instant {
-    const heardAt = peer.kind === "unseen" ? this.startedAt : peer.heardAt;
+    const lastHeartbeatAt = peer.kind === "unseen" ? this.startedAt : peer.lastHeartbeatAt;
     const repliedAt = Math.max(...this.#repliedAt.values()) as Instant;
-    const staleFor = overdueAfter(config) + config.deadtime * PING_PART / 2;
-    return since(heardAt, repliedAt) > staleFor ? repliedAt : heardAt;
+    const staleFor = overdueAfter(config) + config.deadtime * PING_INTERVAL_FRACTION / 2;
+    return since(lastHeartbeatAt, repliedAt) > staleFor ? repliedAt : lastHeartbeatAt;
   }
 
   /**
@@ -214,14 +217,14 @@ export class Isolation {
    * That is so if it replied until the peer was lost, or if the peer still reached it long after
    * this node last did.
    */
-  #shouldReply(ping: PingConfig, peer: Peer, ofPeer: NodeReport["pings"]): boolean {
+  #shouldReply(ping: PingConfig, peer: Peer, peerPings: NodeReport["pings"]): boolean {
     if (peer.kind === "unseen") return true;
-    const lostEarlierBy = since(this.#repliedAt.get(ping.name) ?? LONG_AGO, peer.heardAt);
+    const lostEarlierBy = since(this.#repliedAt.get(ping.name) ?? LONG_AGO, peer.lastHeartbeatAt);
     const slack = 2 * ping.interval;
     return lostEarlierBy <= slack ||
-      (ofPeer[ping.name] === true && lostEarlierBy > ping.deadping + slack);
+      (peerPings[ping.name] === true && lostEarlierBy > ping.deadping + slack);
   }
 }
 
 const overdueAfter = ({ keepalive, deadtime }: ClusterConfig): Millis =>
-  Math.max(keepalive * OVERDUE_KEEPALIVES, deadtime * OVERDUE_PART);
+  Math.max(keepalive * OVERDUE_KEEPALIVES, deadtime * OVERDUE_FRACTION);

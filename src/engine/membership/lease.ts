@@ -3,35 +3,35 @@
  * cannot declare this node dead.
  */
 import { earliest, type Instant, later, type Millis, since } from "../../model/mod.ts";
-import { type Alive, isOff, type Peer } from "./peer.ts";
+import { type AlivePeer, isPeerOffline, type Peer } from "./peer.ts";
 
 /**
  * A node lends only this fraction of its remaining arbiter lease, because clock rates may differ by
  * 10%.
  */
-export const LENT_PART = 0.88;
+export const ARBITER_LOAN_FRACTION = 0.88;
 
-export interface LeaseTerms {
+export interface LeaseParams {
   /** The duration of a lease, from when this node sent the echoed message. */
   readonly lease: Millis;
   /**
    * The end of the lease inherited from the previous generation. It applies until the peer echoes
    * this generation.
    */
-  readonly first: Instant;
+  readonly inheritedUntil: Instant;
   /** A time in the past, used for peers that grant no lease. */
   readonly none: Instant;
 }
 
 /** The time at which the lease from this peer expires. */
-export function leaseOf(peer: Peer, { lease, first, none }: LeaseTerms): Instant {
+export function peerLeaseEnd(peer: Peer, { lease, inheritedUntil, none }: LeaseParams): Instant {
   switch (peer.kind) {
     case "alive":
       if (peer.echoedSentAt !== null) return later(peer.echoedSentAt, lease);
       // The inherited lease can be unlimited if this peer was offline when it was saved.
-      return earliest(first, later(peer.aliveSince, lease));
+      return earliest(inheritedUntil, later(peer.aliveSince, lease));
     case "unseen":
-      return peer.dead ? none : first;
+      return peer.dead ? none : inheritedUntil;
     case "silent":
       // After a clean shutdown, the peer's next generation listens for deadtime before it takes
       // over.
@@ -43,21 +43,25 @@ export function leaseOf(peer: Peer, { lease, first, none }: LeaseTerms): Instant
  * In a two-node cluster, whether the peer may be running and about to take over, because it does
  * not receive this node's heartbeats.
  */
-export function mayTakeOver(peer: Peer, { lease, first }: LeaseTerms, now: Instant): boolean {
-  if (peer.kind === "unseen") return !isOff(peer) && now > first;
+export function mayTakeOver(
+  peer: Peer,
+  { lease, inheritedUntil }: LeaseParams,
+  now: Instant,
+): boolean {
+  if (peer.kind === "unseen") return !isPeerOffline(peer) && now > inheritedUntil;
   if (peer.kind !== "alive") return false;
-  const echoedSentAt = heardUsSince(peer);
+  const echoedSentAt = takeoverTimerStart(peer);
   // A peer that sends nothing may be off. One that keeps sending without a new echo is behind a
   // one-way link.
-  const isDeaf = since(echoedSentAt, peer.heardAt) > lease * DEAF_PART;
-  return isDeaf && since(echoedSentAt, now) > lease;
+  const isOneWay = since(echoedSentAt, peer.lastHeartbeatAt) > lease * ONE_WAY_FRACTION;
+  return isOneWay && since(echoedSentAt, now) > lease;
 }
 
 /**
  * A link counts as one-way once the peer has kept sending for this fraction of a lease without a
  * new echo.
  */
-const DEAF_PART = 2 / 3;
+const ONE_WAY_FRACTION = 2 / 3;
 
 /**
  * The time from which the peer of a two-node cluster cannot take over for one deadtime. It is the
@@ -65,20 +69,20 @@ const DEAF_PART = 2 / 3;
  * period. The grace period restarts after a gap in the peer's heartbeats, because they may have
  * been in transit since before the gap.
  */
-export const heardUsSince = ({ echoedSentAt, graceSince, isolatedAt }: Alive): Instant =>
+export const takeoverTimerStart = ({ echoedSentAt, graceSince, isolatedAt }: AlivePeer): Instant =>
   Math.max(echoedSentAt ?? 0, graceSince, isolatedAt ?? 0) as Instant;
 
 /**
  * In a two-node cluster, the end of the lease that an isolated peer grants. Null if the peer is not
  * isolated.
  */
-export function isolationLease(peer: Peer, lease: Millis): Instant | null {
+export function isolationLeaseEnd(peer: Peer, lease: Millis): Instant | null {
   if (peer.kind !== "alive" || peer.isolatedAt === null) return null;
   return peer.keepalive?.isolated === true ? later(peer.isolatedAt, lease) : null;
 }
 
 /** Votes that count for this node until a given time. */
-export interface Grant {
+export interface VoteGrant {
   readonly votes: number;
   readonly until: Instant;
 }
@@ -86,14 +90,14 @@ export interface Grant {
 /**
  * The time until which the grants add up to more than half of `total` votes. Null if they never do.
  */
-export function majorityUntil(grants: readonly Grant[], of: number): Instant | null {
+export function majorityUntil(grants: readonly VoteGrant[], total: number): Instant | null {
   let sum = 0;
-  for (const { votes, until } of grants.toSorted(byLength)) {
+  for (const { votes, until } of grants.toSorted(byLatestExpiry)) {
     sum += votes;
-    if (sum * 2 > of) return until;
+    if (sum * 2 > total) return until;
   }
   return null;
 }
 
-const byLength = (one: Grant, other: Grant): number =>
+const byLatestExpiry = (one: VoteGrant, other: VoteGrant): number =>
   one.until === other.until ? 0 : other.until - one.until;

@@ -12,30 +12,30 @@ import {
   type AdvertisedQuorumConfig,
   type ClusterConfig,
   earliest,
+  type InheritedLease,
   type Instant,
-  isPair,
   isSameArbiter,
+  isTwoNodeCluster,
   later,
-  type LeaseLeft,
   type Millis,
   NEVER,
   type NodeName,
   type QuorumConfig,
-  votesBy,
+  voteCountsUnder,
 } from "../../model/mod.ts";
 import {
-  type Grant,
-  heardUsSince,
-  isolationLease,
-  leaseOf,
-  type LeaseTerms,
+  isolationLeaseEnd,
+  type LeaseParams,
   majorityUntil,
   mayTakeOver,
+  peerLeaseEnd,
+  takeoverTimerStart,
+  type VoteGrant,
 } from "./lease.ts";
-import { lastHeardOf } from "./echoes.ts";
-import type { Isolation } from "./isolation.ts";
-import { isOff, lastHeartbeat, type Peer } from "./peer.ts";
-import { hasQuorum, type Votes, votesOf } from "./quorum.ts";
+import { lastReceivedOf } from "./echoes.ts";
+import type { IsolationDetector } from "./isolation.ts";
+import { isPeerOffline, lastHeartbeat, type Peer } from "./peer.ts";
+import { hasQuorum, totalVotesOf, type VoteCount } from "./quorum.ts";
 import type { QuorumOverride } from "./quorum_override.ts";
 import { WaitForAll } from "./wait_for_all.ts";
 
@@ -49,70 +49,75 @@ export type MajorityConfig =
     readonly terms?: readonly QuorumConfig[];
   };
 
-interface Count extends QuorumConfig {
+interface VoteTable extends QuorumConfig {
   readonly votesOf: ReadonlyMap<string, number>;
   /** Whether the arbiter that this node uses has a vote in this quorum configuration. */
-  readonly lends: boolean;
+  readonly hasArbiterVote: boolean;
 }
-type Counts = readonly [Count, ...Count[]];
+type VoteTables = readonly [VoteTable, ...VoteTable[]];
 
-type Granted = Pick<LeaseLeft, "peers" | "arbiter" | "lent" | "proxyFor" | "isPeerFailing">;
+type InheritedGrants = Pick<
+  InheritedLease,
+  "peers" | "arbiter" | "lent" | "proxyFor" | "isPeerFailing"
+>;
 
 export interface MajorityInit {
   readonly config: MajorityConfig;
   readonly self: NodeName;
   /** The peer map that `Membership` owns and updates. */
   readonly peers: ReadonlyMap<NodeName, Peer>;
-  readonly isolation: Isolation;
+  readonly isolation: IsolationDetector;
   readonly override: QuorumOverride;
   /**
    * The leases inherited from the previous generation. Null if there are none or they are unknown.
    */
-  readonly left: LeaseLeft | null;
-  readonly leasePart: number;
+  readonly left: InheritedLease | null;
+  readonly leaseFraction: number;
   readonly now: Instant;
 }
 
-export class Majority {
+export class MajorityLease {
   readonly #self: NodeName;
   readonly #peers: ReadonlyMap<NodeName, Peer>;
-  readonly #isolation: Isolation;
+  readonly #isolation: IsolationDetector;
   readonly #override: QuorumOverride;
-  readonly #leasePart: number;
+  readonly #leaseFraction: number;
   readonly #waiting: WaitForAll;
-  readonly #lastHeard: LeaseLeft["heard"];
+  readonly #lastReceived: InheritedLease["heard"];
   /** Each peer's loan of the arbiter's vote. */
   readonly #loans = new Map<NodeName, { readonly generation: number; readonly until: Instant }>();
-  #left: Granted | null;
+  #inherited: InheritedGrants | null;
   #config: MajorityConfig;
-  #terms: Counts;
+  #quorumConfigs: VoteTables;
   #startedAt: Instant;
   /** The time until which this generation has the arbiter's vote. Null if it does not have it. */
   #arbiterUntil: Instant | null = null;
 
-  constructor({ config, self, peers, isolation, override, left, leasePart, now }: MajorityInit) {
+  constructor(
+    { config, self, peers, isolation, override, left: inherited, leaseFraction, now }: MajorityInit,
+  ) {
     this.#self = self;
     this.#peers = peers;
     this.#isolation = isolation;
     this.#override = override;
-    this.#leasePart = leasePart;
-    this.#left = left;
-    this.#lastHeard = left?.heard ?? {};
+    this.#leaseFraction = leaseFraction;
+    this.#inherited = inherited;
+    this.#lastReceived = inherited?.heard ?? {};
     this.#config = config;
-    this.#terms = countsBy(config);
+    this.#quorumConfigs = voteTablesOf(config);
     this.#startedAt = now;
-    override.begin(left?.proxyFor ?? []);
+    override.begin(inherited?.proxyFor ?? []);
     // A predecessor that still had quorum had already satisfied `wait_for_all`.
     this.#waiting = new WaitForAll(
-      left !== null && (now <= this.#majorityOf(left) || override.nodes.length > 0 ||
-        Object.keys(left.peers).some((name) => this.#inheritsFailure(name as NodeName))),
+      inherited !== null && (now <= this.#majorityOf(inherited) || override.nodes.length > 0 ||
+        Object.keys(inherited.peers).some((name) => this.#inheritsFailure(name as NodeName))),
     );
   }
 
   configure(config: MajorityConfig): void {
     if (!isSameArbiter(config.arbiter, this.#config.arbiter)) this.#loseArbiter();
     this.#config = config;
-    this.#terms = countsBy(config);
+    this.#quorumConfigs = voteTablesOf(config);
     this.settle();
   }
 
@@ -120,15 +125,17 @@ export class Majority {
   #loseArbiter(): void {
     this.#loans.clear();
     this.#arbiterUntil = null;
-    if (this.#left !== null) this.#left = { ...this.#left, arbiter: null, lent: null };
+    if (this.#inherited !== null) {
+      this.#inherited = { ...this.#inherited, arbiter: null, lent: null };
+    }
   }
 
-  startOver(now: Instant): void {
+  resetAfterPause(now: Instant): void {
     this.#startedAt = now;
-    this.#left = NOTHING;
+    this.#inherited = NO_GRANTS;
     this.#arbiterUntil = null;
     this.#override.end();
-    this.#waiting.startOver();
+    this.#waiting.resetAfterPause();
     this.settle();
   }
 
@@ -151,15 +158,17 @@ export class Majority {
   reviewOverride(now: Instant): void {
     if (this.#override.nodes.length === 0) return;
     const leaseEnd = (name: NodeName, peer: Peer): Instant => this.leaseEnd(name, peer);
-    if (this.#terms.every((terms) => now < this.#majorityLease(terms, leaseEnd))) {
+    if (
+      this.#quorumConfigs.every((quorumConfig) => now < this.#majorityLease(quorumConfig, leaseEnd))
+    ) {
       this.#override.end();
     }
   }
 
   /** The end of the peer's lease, or of the vote that a proxy casts for it. */
-  #voteEnd(name: NodeName, peer: Peer, terms: QuorumConfig): Instant {
+  #voteEnd(name: NodeName, peer: Peer, quorumConfig: QuorumConfig): Instant {
     const vote = this.#override.voteOf(name);
-    const counts = vote !== undefined && votesFor(this.#peers.get(vote.proxy), terms);
+    const counts = vote !== undefined && votesFor(this.#peers.get(vote.proxy), quorumConfig);
     return latest(this.leaseEnd(name, peer), counts ? vote.until : null);
   }
 
@@ -194,14 +203,17 @@ export class Majority {
    * expires.
    */
   get #arbiterEnd(): Instant {
-    const left = this.#config.arbiter === null ? null : this.#left?.arbiter ?? null;
-    return latest(this.#arbiterUntil, left);
+    const inherited = this.#config.arbiter === null ? null : this.#inherited?.arbiter ?? null;
+    return latest(this.#arbiterUntil, inherited);
   }
 
   /** The end of the latest loan of the arbiter's vote to this node. */
   get #lentEnd(): Instant {
-    const left = this.#config.arbiter === null ? null : this.#left?.lent ?? null;
-    return Math.max(left ?? GONE_BY, ...this.#loans.values().map(({ until }) => until)) as Instant;
+    const inherited = this.#config.arbiter === null ? null : this.#inherited?.lent ?? null;
+    return Math.max(
+      inherited ?? DISTANT_PAST,
+      ...this.#loans.values().map(({ until }) => until),
+    ) as Instant;
   }
 
   /**
@@ -211,10 +223,12 @@ export class Majority {
    */
   #noteLoans(): void {
     for (const [name, peer] of this.#peers) {
-      const said = lastHeartbeat(peer);
+      const advertised = lastHeartbeat(peer);
       if (peer.kind !== "alive" || peer.echoedSentAt === null) this.#loans.delete(name);
-      else if (said !== null && said.lent !== null && this.#asksTheSame(said.terms)) {
-        const until = later(peer.echoedSentAt, Math.min(said.lent, this.lease));
+      else if (
+        advertised !== null && advertised.lent !== null && this.#usesSameArbiter(advertised.terms)
+      ) {
+        const until = later(peer.echoedSentAt, Math.min(advertised.lent, this.lease));
         this.#loans.set(name, { generation: peer.generation, until });
       } else if (this.#loans.get(name)?.generation === peer.generation) this.#loans.delete(name);
     }
@@ -223,18 +237,18 @@ export class Majority {
   /**
    * Whether the peer has the same active quorum configuration, and therefore uses the same arbiter.
    */
-  #asksTheSame(said: AdvertisedQuorumConfig | null): boolean {
-    const [{ digest }] = this.#terms;
-    return said === null || digest === null || said.inForce === digest;
+  #usesSameArbiter(advertised: AdvertisedQuorumConfig | null): boolean {
+    const [{ digest }] = this.#quorumConfigs;
+    return advertised === null || digest === null || advertised.inForce === digest;
   }
 
   /** The lease duration. During a configuration change it is based on the shorter deadtime. */
   get lease(): Millis {
-    return Math.min(...this.#terms.map(({ deadtime }) => deadtime)) * this.#leasePart;
+    return Math.min(...this.#quorumConfigs.map(({ deadtime }) => deadtime)) * this.#leaseFraction;
   }
 
   leaseEnd(name: NodeName, peer: Peer): Instant {
-    return leaseOf(peer, this.#termsOf(name));
+    return peerLeaseEnd(peer, this.#leaseParamsOf(name));
   }
 
   /**
@@ -243,8 +257,8 @@ export class Majority {
    */
   graceStart(name: NodeName, generation: number, now: Instant): Instant {
     const isInherited = this.#peers.get(name)?.kind === "unseen" &&
-      this.#lastHeard[name]?.generation === generation && !this.#isStillOff(name);
-    return isInherited ? later(this.#firstOf(name), -this.lease) : now;
+      this.#lastReceived[name]?.generation === generation && !this.#isStillOff(name);
+    return isInherited ? later(this.#inheritedLeaseEnd(name), -this.lease) : now;
   }
 
   /**
@@ -252,7 +266,7 @@ export class Majority {
    * that boots waits for `initdead`, whether or not this daemon restarts meanwhile.
    */
   #isStillOff(name: NodeName): boolean {
-    return this.#left?.peers[name] === NEVER && this.#peers.get(name)?.kind === "unseen";
+    return this.#inherited?.peers[name] === NEVER && this.#peers.get(name)?.kind === "unseen";
   }
 
   /**
@@ -261,10 +275,10 @@ export class Majority {
    * echo within `deadtime`.
    */
   #inheritsFailure(name: NodeName): boolean {
-    const granted = this.#left?.peers[name];
-    return granted !== undefined && this.#lastHeard[name] !== undefined &&
-      this.#terms.every(isPair) &&
-      (this.#left?.isPeerFailing === true ||
+    const granted = this.#inherited?.peers[name];
+    return granted !== undefined && this.#lastReceived[name] !== undefined &&
+      this.#quorumConfigs.every(isTwoNodeCluster) &&
+      (this.#inherited?.isPeerFailing === true ||
         this.#startedAt <= granted - this.lease + this.#config.deadtime);
   }
 
@@ -280,40 +294,45 @@ export class Majority {
   /**
    * Each peer's generation and last sequence number, which the next daemon accepts without an echo.
    */
-  get lastHeard(): LeaseLeft["heard"] {
-    const inherited = Object.entries(this.#lastHeard)
+  get lastReceived(): InheritedLease["heard"] {
+    const inherited = Object.entries(this.#lastReceived)
       .filter(([name]) => this.#hasJustFailed(name as NodeName) && !this.isAlone);
-    return { ...Object.fromEntries(inherited), ...lastHeardOf(this.#peers) };
+    return { ...Object.fromEntries(inherited), ...lastReceivedOf(this.#peers) };
   }
 
   /** True if no peer is running, as far as this daemon or its predecessor knows. */
   get isAlone(): boolean {
-    const arePairs = this.#terms.every(isPair);
+    const arePairs = this.#quorumConfigs.every(isTwoNodeCluster);
     return [...this.#peers].every(([name, peer]) =>
-      isOff(peer) || this.#override.nodes.includes(name) || (arePairs && this.#isStillOff(name))
+      isPeerOffline(peer) || this.#override.nodes.includes(name) ||
+      (arePairs && this.#isStillOff(name))
     );
   }
 
-  #termsOf(name: NodeName): LeaseTerms {
-    return { lease: this.lease, first: this.#firstOf(name), none: this.#startedAt };
+  #leaseParamsOf(name: NodeName): LeaseParams {
+    return {
+      lease: this.lease,
+      inheritedUntil: this.#inheritedLeaseEnd(name),
+      none: this.#startedAt,
+    };
   }
 
   /**
    * The end of the lease inherited for this peer. It is capped at one lease duration, whatever the
    * lease file contains.
    */
-  #firstOf(name: NodeName): Instant {
-    const left = this.#left?.peers[name] ?? this.#startedAt;
-    return earliest(left, later(this.#startedAt, this.lease));
+  #inheritedLeaseEnd(name: NodeName): Instant {
+    const inherited = this.#inherited?.peers[name] ?? this.#startedAt;
+    return earliest(inherited, later(this.#startedAt, this.lease));
   }
 
-  #majorityOf({ peers, arbiter, lent }: LeaseLeft): Instant {
-    const [terms] = this.#terms;
-    const grants = Object.entries(peers).map(([name, until]): Grant => ({
-      votes: votesIn(terms, name),
+  #majorityOf({ peers, arbiter, lent }: InheritedLease): Instant {
+    const [quorumConfig] = this.#quorumConfigs;
+    const grants = Object.entries(peers).map(([name, until]): VoteGrant => ({
+      votes: votesIn(quorumConfig, name),
       until,
     }));
-    return this.#untilBy(terms, grants, latest(arbiter, lent)) ?? GONE_BY;
+    return this.#majorityEndUnder(quorumConfig, grants, latest(arbiter, lent)) ?? DISTANT_PAST;
   }
 
   /**
@@ -321,30 +340,41 @@ export class Majority {
    * majority.
    * @param hasArbiter whether the arbiter's vote counts.
    */
-  votes(members: readonly NodeName[], hasArbiter: boolean, now: Instant): Votes {
-    const all = this.#terms.map((terms) => this.#votesBy(terms, members, hasArbiter, now));
+  votes(members: readonly NodeName[], hasArbiter: boolean, now: Instant): VoteCount {
+    const all = this.#quorumConfigs.map((quorumConfig) =>
+      this.#votesUnder(quorumConfig, members, hasArbiter, now)
+    );
     return all.reduce((one, other) => isLess(other, one) ? other : one);
   }
 
-  #votesBy(terms: Count, members: readonly NodeName[], hasArbiter: boolean, now: Instant): Votes {
-    const of = votesOf(terms);
+  #votesUnder(
+    quorumConfig: VoteTable,
+    members: readonly NodeName[],
+    hasArbiter: boolean,
+    now: Instant,
+  ): VoteCount {
+    const of = totalVotesOf(quorumConfig);
     if (this.waitsFor.length > 0) return { here: 0, of, survivor: false };
-    const counted = members.filter((name) => votesFor(this.#peers.get(name), terms));
-    const here = this.#sum(terms, [...counted, ...this.proxied(counted, now)], hasArbiter);
-    const isOut = (peer: Peer): boolean => isOff(peer) || now <= this.#isolationEnd(peer);
-    return { here, of, survivor: this.#isPair(terms) && this.#othersOf(terms).every(isOut) };
+    const counted = members.filter((name) => votesFor(this.#peers.get(name), quorumConfig));
+    const here = this.#sum(quorumConfig, [...counted, ...this.proxied(counted, now)], hasArbiter);
+    const isOut = (peer: Peer): boolean => isPeerOffline(peer) || now <= this.#isolationEnd(peer);
+    return {
+      here,
+      of,
+      survivor: this.#isPair(quorumConfig) && this.#othersOf(quorumConfig).every(isOut),
+    };
   }
 
   presentVotes(members: readonly NodeName[], hasArbiter: boolean): number {
-    const [terms] = this.#terms;
-    const counted = members.filter((name) => votesFor(this.#peers.get(name), terms));
-    return this.#sum(terms, counted, hasArbiter);
+    const [quorumConfig] = this.#quorumConfigs;
+    const counted = members.filter((name) => votesFor(this.#peers.get(name), quorumConfig));
+    return this.#sum(quorumConfig, counted, hasArbiter);
   }
 
-  #sum(terms: Count, peers: readonly NodeName[], hasArbiter: boolean): number {
-    const arbiter = terms.lends && hasArbiter ? 1 : 0;
+  #sum(quorumConfig: VoteTable, peers: readonly NodeName[], hasArbiter: boolean): number {
+    const arbiter = quorumConfig.hasArbiterVote && hasArbiter ? 1 : 0;
     return [this.#self, ...new Set(peers)].reduce(
-      (sum, name) => sum + votesIn(terms, name),
+      (sum, name) => sum + votesIn(quorumConfig, name),
       arbiter,
     );
   }
@@ -355,29 +385,33 @@ export class Majority {
    */
   shareOf(nodes: readonly NodeName[]): number {
     if (this.waitsFor.length > 0) return 0;
-    return Math.min(...this.#terms.map((terms) => {
-      const counted = nodes.filter((name) => votesFor(this.#peers.get(name), terms));
-      return counted.reduce((sum, name) => sum + votesIn(terms, name), 0) / (votesOf(terms) || 1);
+    return Math.min(...this.#quorumConfigs.map((quorumConfig) => {
+      const counted = nodes.filter((name) => votesFor(this.#peers.get(name), quorumConfig));
+      return counted.reduce((sum, name) => sum + votesIn(quorumConfig, name), 0) /
+        (totalVotesOf(quorumConfig) || 1);
     }));
   }
 
   #isolationEnd(peer: Peer): Instant {
-    const counts = this.#terms.every((terms) => this.#isPair(terms) && votesFor(peer, terms));
-    return (counts ? isolationLease(peer, this.lease) : null) ?? GONE_BY;
+    const counts = this.#quorumConfigs.every((quorumConfig) =>
+      this.#isPair(quorumConfig) && votesFor(peer, quorumConfig)
+    );
+    return (counts ? isolationLeaseEnd(peer, this.lease) : null) ?? DISTANT_PAST;
   }
 
   hasQuorumLease(now: Instant): boolean {
-    return this.#terms.every((terms) => this.#mayHoldBy(terms, now));
+    return this.#quorumConfigs.every((quorumConfig) => this.#hasLeaseUnder(quorumConfig, now));
   }
 
-  #mayHoldBy(terms: Count, now: Instant): boolean {
-    const voteEnd = (name: NodeName, peer: Peer): Instant => this.#voteEnd(name, peer, terms);
-    if (now <= this.#majorityLease(terms, voteEnd)) return true;
-    return this.#isPair(terms) && !terms.nodes.some(({ name }) => {
+  #hasLeaseUnder(quorumConfig: VoteTable, now: Instant): boolean {
+    const voteEnd = (name: NodeName, peer: Peer): Instant =>
+      this.#voteEnd(name, peer, quorumConfig);
+    if (now <= this.#majorityLease(quorumConfig, voteEnd)) return true;
+    return this.#isPair(quorumConfig) && !quorumConfig.nodes.some(({ name }) => {
       const peer = this.#peers.get(name);
       return peer !== undefined && !this.#isStillOff(name) &&
         !(this.#hasJustFailed(name) && this.#isolation.isRuledOut) &&
-        mayTakeOver(peer, this.#termsOf(name), now);
+        mayTakeOver(peer, this.#leaseParamsOf(name), now);
     });
   }
 
@@ -385,20 +419,20 @@ export class Majority {
    * The leases that the next generation may inherit. They are unlimited for the survivor of two
    * nodes, and empty during `wait_for_all`.
    */
-  leaseLeft(): Granted {
-    if (this.waitsFor.length > 0) return NOTHING;
-    const arePairs = this.#terms.every((terms) => this.#isPair(terms));
-    const isLeft = arePairs && this.isAlone;
+  inheritableLeases(): InheritedGrants {
+    if (this.waitsFor.length > 0) return NO_GRANTS;
+    const arePairs = this.#quorumConfigs.every((quorumConfig) => this.#isPair(quorumConfig));
+    const isSurvivor = arePairs && this.isAlone;
     const proxyFor = this.#override.nodes;
     const endOf = (name: NodeName, peer: Peer): Instant =>
       proxyFor.includes(name)
         ? this.#startedAt
-        : latest(this.#voteEnd(name, peer, this.#terms[0]), this.#isolationEnd(peer));
+        : latest(this.#voteEnd(name, peer, this.#quorumConfigs[0]), this.#isolationEnd(peer));
     const peers = Object.fromEntries(
-      [...this.#peers].map(([name, peer]) => [name, isLeft ? NEVER : endOf(name, peer)]),
+      [...this.#peers].map(([name, peer]) => [name, isSurvivor ? NEVER : endOf(name, peer)]),
     );
     const [arbiter, lent] = [ifAny(this.#arbiterEnd), ifAny(this.#lentEnd)];
-    const isPeerFailing = arePairs && !isLeft &&
+    const isPeerFailing = arePairs && !isSurvivor &&
       [...this.#peers].some(([name, peer]) =>
         peer.kind === "alive" ? peer.late : this.#hasJustFailed(name)
       );
@@ -415,8 +449,9 @@ export class Majority {
    * Whether the two-node rule applies, so that the survivor has quorum alone. It does not during
    * `wait_for_all` or an isolation.
    */
-  #isPair(terms: QuorumConfig): boolean {
-    return isPair(terms) && this.waitsFor.length === 0 && !this.#isolation.needsPeer;
+  #isPair(quorumConfig: QuorumConfig): boolean {
+    return isTwoNodeCluster(quorumConfig) && this.waitsFor.length === 0 &&
+      !this.#isolation.needsPeer;
   }
 
   #othersOf({ nodes }: QuorumConfig): readonly Peer[] {
@@ -424,27 +459,36 @@ export class Majority {
   }
 
   /** The time until which this node has leases for more than half of all votes. */
-  #majorityLease(terms: Count, endOf: (name: NodeName, peer: Peer) => Instant): Instant {
-    const peers = [...this.#peers].filter(([, peer]) => votesFor(peer, terms))
-      .map(([name, peer]): Grant => ({
-        votes: votesIn(terms, name),
+  #majorityLease(quorumConfig: VoteTable, endOf: (name: NodeName, peer: Peer) => Instant): Instant {
+    const peers = [...this.#peers].filter(([, peer]) => votesFor(peer, quorumConfig))
+      .map(([name, peer]): VoteGrant => ({
+        votes: votesIn(quorumConfig, name),
         until: endOf(name, peer),
       }));
-    const third = terms.lends ? latest(this.#arbiterEnd, this.#lentEnd) : GONE_BY;
-    return this.#untilBy(terms, peers, third) ?? this.#startedAt;
+    const arbiterGrant = quorumConfig.hasArbiterVote
+      ? latest(this.#arbiterEnd, this.#lentEnd)
+      : DISTANT_PAST;
+    return this.#majorityEndUnder(quorumConfig, peers, arbiterGrant) ?? this.#startedAt;
   }
 
-  #untilBy(terms: Count, peers: readonly Grant[], arbiter: Instant): Instant | null {
-    const own: Grant = { votes: votesIn(terms, this.#self), until: NEVER };
-    const third: Grant = { votes: terms.arbiter === null ? 0 : 1, until: arbiter };
-    return majorityUntil([own, ...peers, third], votesOf(terms));
+  #majorityEndUnder(
+    quorumConfig: VoteTable,
+    peers: readonly VoteGrant[],
+    arbiter: Instant,
+  ): Instant | null {
+    const own: VoteGrant = { votes: votesIn(quorumConfig, this.#self), until: NEVER };
+    const arbiterGrant: VoteGrant = {
+      votes: quorumConfig.arbiter === null ? 0 : 1,
+      until: arbiter,
+    };
+    return majorityUntil([own, ...peers, arbiterGrant], totalVotesOf(quorumConfig));
   }
 
   /** The times at which the result of `hasQuorumLease` may change. */
   ends(): readonly Instant[] {
     const ofPeers = [...this.#peers].flatMap(([name, peer]) => [
       this.leaseEnd(name, peer),
-      peer.kind === "alive" ? later(heardUsSince(peer), this.lease) : NEVER,
+      peer.kind === "alive" ? later(takeoverTimerStart(peer), this.lease) : NEVER,
     ]);
     return [
       ...ofPeers,
@@ -455,38 +499,38 @@ export class Majority {
   }
 }
 
-const NOTHING: Granted = { peers: {}, arbiter: null, lent: null };
+const NO_GRANTS: InheritedGrants = { peers: {}, arbiter: null, lent: null };
 
 /** A time that is earlier than any clock reading. */
-const GONE_BY = -Infinity as Instant;
+const DISTANT_PAST = -Infinity as Instant;
 
 const latest = (one: Instant | null, other: Instant | null): Instant =>
-  Math.max(one ?? GONE_BY, other ?? GONE_BY) as Instant;
+  Math.max(one ?? DISTANT_PAST, other ?? DISTANT_PAST) as Instant;
 
-function countsBy({ terms: joint, nodes, arbiter, deadtime }: MajorityConfig): Counts {
+function voteTablesOf({ terms: joint, nodes, arbiter, deadtime }: MajorityConfig): VoteTables {
   const asConfigured = { digest: null, nodes, arbiter, deadtime };
   const [first = asConfigured, ...others] = joint ?? [];
-  const countOf = (terms: QuorumConfig): Count => ({
-    ...terms,
-    votesOf: new Map(terms.nodes.map(({ name, votes }) => [name, votes])),
-    lends: terms.arbiter !== null && isSameArbiter(terms.arbiter, arbiter),
+  const tableOf = (quorumConfig: QuorumConfig): VoteTable => ({
+    ...quorumConfig,
+    votesOf: new Map(quorumConfig.nodes.map(({ name, votes }) => [name, votes])),
+    hasArbiterVote: quorumConfig.arbiter !== null && isSameArbiter(quorumConfig.arbiter, arbiter),
   });
-  return [countOf(first), ...others.map(countOf)];
+  return [tableOf(first), ...others.map(tableOf)];
 }
 
-const votesIn = ({ votesOf }: Count, node: string): number => votesOf.get(node) ?? 0;
+const votesIn = ({ votesOf }: VoteTable, node: string): number => votesOf.get(node) ?? 0;
 
 /**
  * Whether the peer's vote counts under this quorum configuration. A peer without a heartbeat
  * counts, so that an inherited lease applies.
  */
-const votesFor = (peer: Peer | undefined, terms: QuorumConfig): boolean =>
-  votesBy(peer === undefined ? null : lastHeartbeat(peer)?.terms ?? null, terms);
+const votesFor = (peer: Peer | undefined, quorumConfig: QuorumConfig): boolean =>
+  voteCountsUnder(peer === undefined ? null : lastHeartbeat(peer)?.terms ?? null, quorumConfig);
 
 /** Whether the first vote count is further from a majority than the second. */
-const isLess = (one: Votes, other: Votes): boolean =>
+const isLess = (one: VoteCount, other: VoteCount): boolean =>
   hasQuorum(one) === hasQuorum(other)
     ? 2 * one.here - one.of < 2 * other.here - other.of
     : !hasQuorum(one);
 
-const ifAny = (moment: Instant): Instant | null => moment > GONE_BY ? moment : null;
+const ifAny = (moment: Instant): Instant | null => moment > DISTANT_PAST ? moment : null;

@@ -6,40 +6,40 @@ import {
   type ClusterConfig,
   earliest,
   type Event,
+  type InheritedLease,
   type Instant,
   later,
-  LEASE_PART,
-  type LeaseLeft,
+  LEASE_FRACTION,
   type LinkName,
   type Millis,
   NEVER,
   type NodeName,
   since,
 } from "../../model/mod.ts";
-import type { Heartbeat, PeerEcho, Received } from "../wire/mod.ts";
-import { IdentityCheck, type IdentityResult } from "./identity_check.ts";
-import { heardOf, isDirect, summaryOf } from "./echoes.ts";
-import { Isolation } from "./isolation.ts";
+import type { Heartbeat, PeerEcho, ReceivedDatagram } from "../wire/mod.ts";
+import { IdentityCheck, type IdentityCheckResult } from "./identity_check.ts";
+import { echoSummaryOf, isDirectlyReachable, peerEchoesOf } from "./echoes.ts";
+import { IsolationDetector } from "./isolation.ts";
 import { TakeoverHold } from "./takeover_hold.ts";
-import { Majority, type MajorityConfig } from "./majority.ts";
+import { type MajorityConfig, MajorityLease } from "./majority.ts";
 import {
-  type Alive,
-  aliveIn,
-  hasLeft,
-  hearsItself,
-  isOff,
+  type AlivePeer,
+  applyPeerTimeouts,
+  hasShutDown,
+  isPeerOffline,
   lastHeartbeat,
-  LongestSilences,
-  newlyHeard,
+  liveEchoFor,
+  LongestHeartbeatGaps,
+  newAlivePeer,
   type Peer,
   peerDeadline,
-  silenceOf,
-  timeOut,
+  receivesDirectly,
+  timeSinceHeartbeat,
 } from "./peer.ts";
 import { PeerLinks } from "./peer_links.ts";
-import type { Votes } from "./quorum.ts";
+import type { VoteCount } from "./quorum.ts";
 import { QuorumOverride } from "./quorum_override.ts";
-import { ageOf, isSignOfLife, type MessageAge } from "./message_age.ts";
+import { estimateMessageAge, isSignOfLife, type MessageAge } from "./message_age.ts";
 
 type Config =
   & MajorityConfig
@@ -49,13 +49,13 @@ export class Membership {
   readonly #peers = new Map<NodeName, Peer>();
   /** The state of each link to each peer. */
   readonly links = new PeerLinks();
-  #silences = new LongestSilences();
+  #longestGaps = new LongestHeartbeatGaps();
   /** Verifies the peers' generations. */
   readonly identity: IdentityCheck;
-  readonly isolation: Isolation;
+  readonly isolation: IsolationDetector;
   readonly takeoverHold: TakeoverHold = new TakeoverHold(this.#peers);
   readonly #override: QuorumOverride;
-  readonly #majority: Majority;
+  readonly #majority: MajorityLease;
   #config: Config;
   #startedAt: Instant;
   #tickedAt: Instant;
@@ -66,21 +66,21 @@ export class Membership {
     private generation: number,
     now: Instant,
     /** The leases inherited from the previous generation. Null if they are unknown. */
-    left: LeaseLeft | null,
-    leasePart: number = LEASE_PART,
+    inherited: InheritedLease | null,
+    leaseFraction: number = LEASE_FRACTION,
   ) {
     this.identity = new IdentityCheck(self, generation);
     const peers = this.#peers;
-    const isolation = this.isolation = new Isolation(peers, left, now);
+    const isolation = this.isolation = new IsolationDetector(peers, inherited, now);
     const override = this.#override = new QuorumOverride(self, peers);
-    this.#majority = new Majority({
+    this.#majority = new MajorityLease({
       config,
       self,
       peers,
       isolation,
       override,
-      left,
-      leasePart,
+      left: inherited,
+      leaseFraction,
       now,
     });
     this.#config = config;
@@ -92,7 +92,7 @@ export class Membership {
   /** Applies a new configuration. Peers that remain in it keep their state. */
   configure(config: Config): void {
     // Gaps that were measured under another deadtime are not comparable.
-    if (config.deadtime !== this.#config.deadtime) this.#silences = new LongestSilences();
+    if (config.deadtime !== this.#config.deadtime) this.#longestGaps = new LongestHeartbeatGaps();
     this.#config = config;
     const names = config.nodes.map((node) => node.name).filter((name) => name !== this.self);
     for (const name of this.names) if (!names.includes(name)) this.#peers.delete(name);
@@ -143,7 +143,7 @@ export class Membership {
   }
 
   /** Checks a message from an unverified generation. */
-  identify(received: Received, now: Instant): IdentityResult {
+  identify(received: ReceivedDatagram, now: Instant): IdentityCheckResult {
     const { message } = received;
     const isEcho = message?.kind === "keepalive" && this.identity.isFresh(message, this.lease, now);
     this.takeoverHold.note(received, isEcho, now);
@@ -154,7 +154,7 @@ export class Membership {
    * Records that two hosts send as the same generation. The echo notifies both, and each begins a
    * new generation.
    */
-  noteTwins(name: NodeName): readonly Event[] {
+  noteClonedHost(name: NodeName): readonly Event[] {
     const peer = this.peer(name);
     if (peer.kind !== "alive" || peer.twins) return [];
     this.#peers.set(name, { ...peer, twins: true });
@@ -165,92 +165,103 @@ export class Membership {
    * Handles a message from a verified generation. Returns null if it is older than deadtime and
    * must be ignored.
    */
-  hear(received: Received, link: LinkName, now: Instant): readonly Event[] | null {
+  receive(received: ReceivedDatagram, link: LinkName, now: Instant): readonly Event[] | null {
     const { from, generation, seq, hops, message } = received;
     const before = this.peer(from);
-    const answered = message?.kind === "keepalive" ? this.identity.answeredBy(message) : null;
-    const { age, offset } = this.#ageOf(received, answered, now);
-    const sameLife = before.kind === "alive" && before.generation === generation;
+    const echoedAt = message?.kind === "keepalive" ? this.identity.echoedSentAtOf(message) : null;
+    const { age, offset } = this.#ageOf(received, echoedAt, now);
+    const sameGeneration = before.kind === "alive" && before.generation === generation;
     const isSign = isSignOfLife(received);
     if (isSign && age >= this.#config.deadtime) {
-      if (sameLife) this.#peers.set(from, { ...before, offset });
+      if (sameGeneration) this.#peers.set(from, { ...before, offset });
       return null;
     }
-    if (hasLeft(before, generation)) return [];
-    const onLink = () => hops === 0 ? this.links.hear(from, link, now) : [];
+    if (hasShutDown(before, generation)) return [];
+    const onLink = () => hops === 0 ? this.links.receive(from, link, now) : [];
     // A duplicate may have been delayed, and a fragment has no timestamp, so these only show that
     // the link works.
     if (!isSign) return onLink();
     const events = [
       ...onLink(),
-      ...(sameLife ? this.#endSilence(from, before, now) : [
-        { kind: "peerAlive", node: from, generation, after: silenceOf(before, now) } as const,
+      ...(sameGeneration ? this.#recordGap(from, before, now) : [
+        {
+          kind: "peerAlive",
+          node: from,
+          generation,
+          after: timeSinceHeartbeat(before, now),
+        } as const,
       ]),
     ];
     // The peer was declared dead although it kept running.
     if (before.kind === "silent" && before.generation === generation) {
-      this.#silences.noteReturn(from, before, seq, this.#config.keepalive, now);
+      this.#longestGaps.noteReturn(from, before, seq, this.#config.keepalive, now);
     }
     const grace = this.#majority.graceStart(from, generation, now);
-    const base = sameLife ? before : newlyHeard(before, generation, later(now, -age), now, grace);
+    const base = sameGeneration
+      ? before
+      : newAlivePeer(before, generation, later(now, -age), now, grace);
     // After a gap longer than a lease, the peer may have been suspended and forgotten the messages
     // that it received.
-    const slept = since(base.heardAt, now) > this.lease;
-    const heard: Alive = {
+    const slept = since(base.lastHeartbeatAt, now) > this.lease;
+    const updated: AlivePeer = {
       ...base,
       offset,
-      heardAt: Math.max(base.heardAt, later(now, -age)) as Instant,
+      lastHeartbeatAt: Math.max(base.lastHeartbeatAt, later(now, -age)) as Instant,
       directAt: hops === 0 ? now : base.directAt,
       aliveSince: slept ? now : base.aliveSince,
       graceSince: slept ? now : base.graceSince,
       late: false,
       seq: Math.max(base.seq, seq),
     };
-    if (message?.kind !== "keepalive" || seq < heard.keepaliveSeq) {
-      this.#peers.set(from, heard);
+    if (message?.kind !== "keepalive" || seq < updated.keepaliveSeq) {
+      this.#peers.set(from, updated);
       return events;
     }
-    const dated = message.isolated ? { ...heard, isolatedAt: later(now, -age) } : heard;
-    return [...events, ...this.#hearKeepalive(received, dated, message, answered, now)];
+    const dated = message.isolated ? { ...updated, isolatedAt: later(now, -age) } : updated;
+    return [...events, ...this.#receiveHeartbeat(received, dated, message, echoedAt, now)];
   }
 
   /** Estimates the message's age. A message without a readable timestamp counts as new. */
-  #ageOf({ from, at, generation }: Received, answered: Instant | null, now: Instant): MessageAge {
+  #ageOf(
+    { from, at, generation }: ReceivedDatagram,
+    echoedAt: Instant | null,
+    now: Instant,
+  ): MessageAge {
     const before = this.peer(from);
     const isKnown = before.kind !== "unseen" && before.generation === generation;
     const known = isKnown ? before.offset : null;
-    return at === null ? { age: 0, offset: known } : ageOf(known, at, answered, now);
+    return at === null ? { age: 0, offset: known } : estimateMessageAge(known, at, echoedAt, now);
   }
 
-  #hearKeepalive(
-    { from, seq }: Received,
-    heard: Alive,
-    keepalive: Heartbeat,
-    answered: Instant | null,
+  #receiveHeartbeat(
+    { from, seq }: ReceivedDatagram,
+    updated: AlivePeer,
+    heartbeat: Heartbeat,
+    echoedAt: Instant | null,
     now: Instant,
   ): readonly Event[] {
-    if (keepalive.phase === "left") {
-      const { generation, echoedSentAt, offset } = heard;
-      const { report } = keepalive;
+    if (heartbeat.phase === "left") {
+      const { generation, echoedSentAt, offset } = updated;
+      const { report } = heartbeat;
       const gone = { kind: "silent", cause: "left", generation, seq } as const;
-      this.#peers.set(from, { ...gone, heardAt: now, echoedSentAt, offset, report });
+      this.#peers.set(from, { ...gone, lastHeartbeatAt: now, echoedSentAt, offset, report });
       this.links.leave(from);
       return [{ kind: "peerLeft", node: from }];
     }
-    const echo = aliveIn(keepalive, this.self);
-    const dated = echo?.generation === this.generation ? answered : null;
+    const echo = liveEchoFor(heartbeat, this.self);
+    const dated = echo?.generation === this.generation ? echoedAt : null;
     // The peer has listened for a whole lease and sends no echo, so it has declared this node dead.
     // If the lease still looks valid here, this virtual machine was paused together with its clock.
-    const isGivenUp = echo === undefined && keepalive.listening >= this.lease;
-    const echoedSentAt = isGivenUp ? null : dated ?? heard.echoedSentAt;
+    const isDeclaredDead = echo === undefined && heartbeat.listening >= this.lease;
+    const echoedSentAt = isDeclaredDead ? null : dated ?? updated.echoedSentAt;
     const hearsUs = dated !== null && since(dated, now) <= this.lease;
-    const news = { keepalive, keepaliveSeq: seq, echoedSentAt, hearsUs };
-    this.#peers.set(from, { ...heard, ...news });
-    this.identity.noticeRollback(keepalive);
+    const news = { keepalive: heartbeat, keepaliveSeq: seq, echoedSentAt, hearsUs };
+    this.#peers.set(from, { ...updated, ...news });
+    this.identity.detectRollback(heartbeat);
     this.#majority.settle();
     return [
-      ...answered === null ? [] : this.identity.reportDuplicate(from, answered),
-      ...heard.hearsUs && !hearsUs ? [{ kind: "notHeard", node: from } as const] : [],
+      ...echoedAt === null ? [] : this.identity.reportDuplicate(from, echoedAt),
+      ...updated.hearsUs && !hearsUs ? [{ kind: "notHeard", node: from } as const] : [],
     ];
   }
 
@@ -260,9 +271,9 @@ export class Membership {
     this.identity.begin(generation);
   }
 
-  #endSilence(node: NodeName, before: Alive, now: Instant): readonly Event[] {
-    const silent = since(before.heardAt, now);
-    this.#silences.note(node, silent, now);
+  #recordGap(node: NodeName, before: AlivePeer, now: Instant): readonly Event[] {
+    const silent = since(before.lastHeartbeatAt, now);
+    this.#longestGaps.note(node, silent, now);
     return before.late ? [{ kind: "peerRecovered", node, silent }] : [];
   }
 
@@ -284,7 +295,7 @@ export class Membership {
   }
 
   #tickPeer(node: NodeName, peer: Peer, now: Instant): readonly Event[] {
-    const change = timeOut(node, peer, this.#config, this.#startedAt, now);
+    const change = applyPeerTimeouts(node, peer, this.#config, this.#startedAt, now);
     if (change === null) return [];
     const [next, event] = change;
     this.#peers.set(node, next);
@@ -295,7 +306,7 @@ export class Membership {
   deadline(): Instant {
     const { warntime, deadtime, initdead } = this.#config;
     const moments = [...this.#peers].map(([node, peer]) => {
-      const unseen = peer.kind === "unseen" && !isOff(peer);
+      const unseen = peer.kind === "unseen" && !isPeerOffline(peer);
       return earliest(
         unseen ? later(this.#startedAt, initdead) : peerDeadline(peer, warntime, deadtime),
         this.links.deadline(node, deadtime),
@@ -317,22 +328,22 @@ export class Membership {
   discountPause(length: Millis, now: Instant): void {
     for (const [node, peer] of this.#peers) {
       if (peer.kind !== "alive") continue;
-      const heardAt = Math.min(now, peer.heardAt + length) as Instant;
-      this.#peers.set(node, { ...peer, heardAt });
+      const lastHeartbeatAt = Math.min(now, peer.lastHeartbeatAt + length) as Instant;
+      this.#peers.set(node, { ...peer, lastHeartbeatAt });
     }
     this.links.discountPause(length, now);
   }
 
   /** Forgets all peers and leases after a long pause, as if the daemon had just started. */
-  startOver(now: Instant): void {
+  resetAfterPause(now: Instant): void {
     this.#startedAt = now;
     for (const node of this.names) this.#peers.set(node, { kind: "unseen", dead: false });
-    this.isolation.startOver(now);
-    this.#majority.startOver(now);
+    this.isolation.resetAfterPause(now);
+    this.#majority.resetAfterPause(now);
   }
 
   /** Whether `initdead`, the wait for peers that have not been seen yet, has passed. */
-  waitedLongEnough(now: Instant): boolean {
+  hasInitdeadPassed(now: Instant): boolean {
     return now >= later(this.#startedAt, this.#config.initdead);
   }
 
@@ -348,25 +359,25 @@ export class Membership {
   }
 
   /** Whether this node and the peer receive each other's heartbeats. */
-  mutual(name: NodeName): boolean {
+  isMutual(name: NodeName): boolean {
     const peer = this.peer(name);
     return peer.kind === "alive" && peer.hearsUs;
   }
 
   get areAllMutual(): boolean {
-    return this.names.every((name) => this.mutual(name));
+    return this.names.every((name) => this.isMutual(name));
   }
 
   /**
    * Whether the lease from this peer is valid, so that the peer cannot have declared this node
    * dead.
    */
-  holdsLease(name: NodeName, now: Instant): boolean {
+  hasLeaseFrom(name: NodeName, now: Instant): boolean {
     return now <= this.#majority.leaseEnd(name, this.peer(name));
   }
 
   off(name: NodeName): boolean {
-    return isOff(this.peer(name));
+    return isPeerOffline(this.peer(name));
   }
 
   get isAlone(): boolean {
@@ -411,7 +422,7 @@ export class Membership {
    * Counts the votes of this node and `members`. `arbiter` decides whether the arbiter's vote
    * counts.
    */
-  votes(members: readonly NodeName[], now: Instant, arbiter = this.hasArbiter(now)): Votes {
+  votes(members: readonly NodeName[], now: Instant, arbiter = this.hasArbiter(now)): VoteCount {
     return this.#majority.votes(members, arbiter, now);
   }
 
@@ -438,38 +449,38 @@ export class Membership {
    * The end of each lease if no further heartbeat arrives. The daemon saves this for the next
    * generation to inherit.
    */
-  get leaseLeft(): LeaseLeft {
-    const heard = this.#majority.lastHeard;
-    return { generation: this.generation, ...this.#majority.leaseLeft(), heard };
+  get inheritableLease(): InheritedLease {
+    const updated = this.#majority.lastReceived;
+    return { generation: this.generation, ...this.#majority.inheritableLeases(), heard: updated };
   }
 
   /** The echoes for this node's heartbeats. */
-  hears(now: Instant): readonly PeerEcho[] {
-    return [...heardOf(this.#peers, this.#config, now), ...this.identity.answers()];
+  echoes(now: Instant): readonly PeerEcho[] {
+    return [...peerEchoesOf(this.#peers, this.#config, now), ...this.identity.unverifiedEchoes()];
   }
 
   /** The fields of the echoes whose change triggers an immediate heartbeat. */
-  hearsSummary(now: Instant): unknown {
-    return [this.identity.latest(), summaryOf(this.#peers, this.#config, now)];
+  echoSummary(now: Instant): unknown {
+    return [this.identity.latest(), echoSummaryOf(this.#peers, this.#config, now)];
   }
 
   /** Whether the peer's datagrams arrive directly, and not only through a relay. */
-  hearsDirectly(name: NodeName, now: Instant): boolean {
-    return isDirect(this.peer(name), this.#config, now);
+  receivesDirectlyFrom(name: NodeName, now: Instant): boolean {
+    return isDirectlyReachable(this.peer(name), this.#config, now);
   }
 
   /**
    * Whether the peer appeared within the last keepalive interval, so that the echoes may not show
    * its paths yet.
    */
-  isFresh(name: NodeName, now: Instant): boolean {
+  hasJustAppeared(name: NodeName, now: Instant): boolean {
     const peer = this.peer(name);
     return peer.kind === "alive" && since(peer.aliveSince, now) < this.#config.keepalive;
   }
 
   /** Whether the peer reports that it receives this node's datagrams directly. */
-  isHeardDirectlyBy(name: NodeName): boolean {
-    return hearsItself(lastHeartbeat(this.peer(name)), this.self);
+  isReceivedDirectlyBy(name: NodeName): boolean {
+    return receivesDirectly(lastHeartbeat(this.peer(name)), this.self);
   }
 
   /** How long this node has been listening since its start or its last long pause. */
@@ -478,7 +489,7 @@ export class Membership {
   }
 
   /** The longest gap between the peer's heartbeats in the last one to two days. */
-  worstSilence(name: NodeName, now: Instant): Millis {
-    return this.#silences.worst(name, now);
+  longestGap(name: NodeName, now: Instant): Millis {
+    return this.#longestGaps.worst(name, now);
   }
 }

@@ -10,7 +10,7 @@
  * still.
  */
 import { type Instant, type Millis, since } from "../../model/mod.ts";
-import type { Received } from "../wire/mod.ts";
+import type { ReceivedDatagram } from "../wire/mod.ts";
 
 export interface ClockOffset {
   readonly least: Millis;
@@ -18,7 +18,7 @@ export interface ClockOffset {
 }
 
 /** The maximum relative drift of two clocks that each run within 5% of real time. */
-const DRIFT = 0.12;
+const MAX_DRIFT = 0.12;
 
 export interface MessageAge {
   readonly age: Millis;
@@ -32,16 +32,16 @@ export interface MessageAge {
  * @param echoedSentAt when this node sent the message that this one echoes, or null without an
  * echo.
  */
-export function ageOf(
+export function estimateMessageAge(
   before: ClockOffset | null,
   at: Millis,
-  youngerThan: Instant | null,
+  echoedSentAt: Instant | null,
   now: Instant,
 ): MessageAge {
   const offset = now - at;
-  const grown = before === null ? offset : before.least + DRIFT * since(before.notedAt, now);
+  const grown = before === null ? offset : before.least + MAX_DRIFT * since(before.notedAt, now);
   const byClock = offset - Math.min(offset, grown);
-  const age = youngerThan === null ? byClock : Math.min(byClock, since(youngerThan, now));
+  const age = echoedSentAt === null ? byClock : Math.min(byClock, since(echoedSentAt, now));
   return { age, offset: { least: offset - age, notedAt: now } };
 }
 
@@ -49,5 +49,5 @@ export function ageOf(
  * Whether the datagram shows that its sender is alive. Duplicates and fragments of an incomplete
  * message do not.
  */
-export const isSignOfLife = ({ first, refused, at }: Received): boolean =>
+export const isSignOfLife = ({ first, refused, at }: ReceivedDatagram): boolean =>
   first && (at !== null || refused !== null);

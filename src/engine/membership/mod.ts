@@ -19,20 +19,20 @@
  * - A pause of this process does not count against its peers (`discountPause`).
  * - A lease expires before the peer that granted it can declare this node dead.
  */
-export { type Absence, Absences } from "./absences.ts";
-export type { IdentityResult } from "./identity_check.ts";
-export { LENT_PART } from "./lease.ts";
-export { LEASE_PART } from "../../model/mod.ts";
+export { type AbsenceEvidence, Absences } from "./absences.ts";
+export type { IdentityCheckResult } from "./identity_check.ts";
+export { ARBITER_LOAN_FRACTION } from "./lease.ts";
+export { LEASE_FRACTION } from "../../model/mod.ts";
 export { Membership } from "./membership.ts";
 export {
-  type Alive,
-  aliveIn,
-  hearsItself,
+  type AlivePeer,
   lastHeartbeat,
+  liveEchoFor,
   type Peer,
-  type Silent,
-  type Unseen,
+  receivesDirectly,
+  type UnreachablePeer,
+  type UnseenPeer,
 } from "./peer.ts";
 export { PingNodes } from "./ping_nodes.ts";
-export { isPair } from "../../model/mod.ts";
-export { hasQuorum, type Votes, votesOf } from "./quorum.ts";
+export { isTwoNodeCluster } from "../../model/mod.ts";
+export { hasQuorum, totalVotesOf, type VoteCount } from "./quorum.ts";

@@ -7,19 +7,19 @@ import {
   type Millis,
   NEVER,
   type NodeName,
-  RecentWorst,
+  RecentMaximum,
   since,
 } from "../../model/mod.ts";
 import type { Heartbeat, PeerEcho } from "../wire/mod.ts";
 import type { ClockOffset } from "./message_age.ts";
 
-export type Peer = Unseen | Alive | Silent;
+export type Peer = UnseenPeer | AlivePeer | UnreachablePeer;
 
 /**
  * A peer that has sent no heartbeat since this node started. `dead` is set once `initdead` has
  * passed.
  */
-export interface Unseen {
+export interface UnseenPeer {
   readonly kind: "unseen";
   readonly dead: boolean;
   /** The node is being added, so no node waits for it. This is no evidence about its resources. */
@@ -27,14 +27,14 @@ export interface Unseen {
 }
 
 /** A peer whose last heartbeat is more recent than deadtime. */
-export interface Alive {
+export interface AlivePeer {
   readonly kind: "alive";
   readonly generation: number;
   /**
    * The estimated send time of the peer's latest message, on this node's clock. It is never later
    * than the arrival.
    */
-  readonly heardAt: Instant;
+  readonly lastHeartbeatAt: Instant;
   /** When a datagram last arrived from the peer directly, without a relay. */
   readonly directAt: Instant;
   /** Whether two hosts send as this generation, as after the cloning of a virtual machine. */
@@ -71,13 +71,13 @@ export interface Alive {
 }
 
 /** A peer that was declared dead after deadtime (`silence`) or that shut down cleanly (`left`). */
-export interface Silent {
+export interface UnreachablePeer {
   readonly kind: "silent";
   readonly cause: "silence" | "left";
   readonly generation: number;
   /** The highest sequence number received from the peer. */
   readonly seq: number;
-  readonly heardAt: Instant;
+  readonly lastHeartbeatAt: Instant;
   readonly offset: ClockOffset | null;
   /** The report version in the peer's final heartbeat. Null unless it shut down cleanly. */
   readonly report: number | null;
@@ -88,11 +88,11 @@ export interface Silent {
 }
 
 /** True if no heartbeat is awaited from the peer. */
-export const isOff = (peer: Peer): boolean =>
+export const isPeerOffline = (peer: Peer): boolean =>
   peer.kind === "silent" || (peer.kind === "unseen" && (peer.dead || peer.isUnexpected === true));
 
 /** Returns the peer's new state and an event if it has become late or dead, otherwise null. */
-export function timeOut(
+export function applyPeerTimeouts(
   node: NodeName,
   peer: Peer,
   { warntime, deadtime, initdead }: Pick<ClusterConfig, "warntime" | "deadtime" | "initdead">,
@@ -100,43 +100,43 @@ export function timeOut(
   now: Instant,
 ): readonly [Peer, Event] | null {
   if (peer.kind !== "alive") {
-    if (isOff(peer) || now < later(startedAt, initdead)) return null;
+    if (isPeerOffline(peer) || now < later(startedAt, initdead)) return null;
     return [{ kind: "unseen", dead: true }, { kind: "peerDead", node, silent: null }];
   }
-  const { heardAt, late, generation, seq, offset } = peer;
-  const silent = since(heardAt, now);
-  if (now >= later(heardAt, deadtime)) {
+  const { lastHeartbeatAt, late, generation, seq, offset } = peer;
+  const silent = since(lastHeartbeatAt, now);
+  if (now >= later(lastHeartbeatAt, deadtime)) {
     const gone = { kind: "silent", cause: "silence", generation, seq } as const;
-    return [{ ...gone, heardAt, offset, echoedSentAt: null, report: null }, {
+    return [{ ...gone, lastHeartbeatAt, offset, echoedSentAt: null, report: null }, {
       kind: "peerDead",
       node,
       silent,
     }];
   }
-  if (now < later(heardAt, warntime) || late) return null;
+  if (now < later(lastHeartbeatAt, warntime) || late) return null;
   return [{ ...peer, late: true }, { kind: "peerLate", node, silent }];
 }
 
 /** The time at which the peer becomes late or dead if no heartbeat arrives. */
 export function peerDeadline(peer: Peer, warntime: Millis, deadtime: Millis): Instant {
   if (peer.kind !== "alive") return NEVER;
-  return later(peer.heardAt, peer.late ? deadtime : Math.min(warntime, deadtime));
+  return later(peer.lastHeartbeatAt, peer.late ? deadtime : Math.min(warntime, deadtime));
 }
 
 /**
  * The state of a peer at the first message of a generation. A lease from its previous generation
  * still counts, because the new one listens for deadtime before it takes over.
  */
-export const newlyHeard = (
+export const newAlivePeer = (
   before: Peer,
   generation: number,
-  heardAt: Instant,
+  lastHeartbeatAt: Instant,
   now: Instant,
   graceSince: Instant = now,
-): Alive => ({
+): AlivePeer => ({
   kind: "alive",
   generation,
-  heardAt,
+  lastHeartbeatAt,
   directAt: -Infinity as Instant,
   twins: false,
   offset: null,
@@ -151,31 +151,31 @@ export const newlyHeard = (
   isolatedAt: null,
 });
 
-export const silenceOf = (peer: Peer, now: Instant): Millis | null =>
-  peer.kind === "unseen" ? null : since(peer.heardAt, now);
+export const timeSinceHeartbeat = (peer: Peer, now: Instant): Millis | null =>
+  peer.kind === "unseen" ? null : since(peer.lastHeartbeatAt, now);
 
 /** The peer's last heartbeat. Null if it is not alive or has sent none. */
 export const lastHeartbeat = (peer: Peer): Heartbeat | null =>
   peer.kind === "alive" ? peer.keepalive : null;
 
 /** The heartbeat's echo for `name`, if its sender considers that node alive. */
-export const aliveIn = ({ hears }: Heartbeat, name: NodeName): PeerEcho | undefined =>
+export const liveEchoFor = ({ hears }: Heartbeat, name: NodeName): PeerEcho | undefined =>
   hears.find(({ node, alive }) => alive && node === name);
 
 /** Whether the heartbeat's sender receives datagrams from `name` directly, without a relay. */
-export const hearsItself = (keepalive: Heartbeat | null, name: NodeName): boolean =>
-  keepalive !== null && aliveIn(keepalive, name)?.direct === true;
+export const receivesDirectly = (keepalive: Heartbeat | null, name: NodeName): boolean =>
+  keepalive !== null && liveEchoFor(keepalive, name)?.direct === true;
 
 /** Whether this generation of the peer has sent its final heartbeat. */
-export const hasLeft = (peer: Peer, generation: number): boolean =>
+export const hasShutDown = (peer: Peer, generation: number): boolean =>
   peer.kind === "silent" && peer.cause === "left" && peer.generation === generation;
 
 /** Tracks the longest gap between each peer's heartbeats in the last one to two days. */
-export class LongestSilences {
-  readonly #worst = new Map<NodeName, RecentWorst>();
+export class LongestHeartbeatGaps {
+  readonly #worst = new Map<NodeName, RecentMaximum>();
 
   note(node: NodeName, silent: Millis, now: Instant): void {
-    const worst = this.#worst.get(node) ?? new RecentWorst();
+    const worst = this.#worst.get(node) ?? new RecentMaximum();
     worst.note(silent, now);
     this.#worst.set(node, worst);
   }
@@ -184,8 +184,14 @@ export class LongestSilences {
    * Records the gap of a peer that was wrongly declared dead. The gap is ignored if the peer kept
    * sending throughout, because that was a network partition, which no deadtime would have covered.
    */
-  noteReturn(node: NodeName, before: Silent, seq: number, keepalive: Millis, now: Instant): void {
-    const silent = since(before.heardAt, now);
+  noteReturn(
+    node: NodeName,
+    before: UnreachablePeer,
+    seq: number,
+    keepalive: Millis,
+    now: Instant,
+  ): void {
+    const silent = since(before.lastHeartbeatAt, now);
     const lost = seq - before.seq - 1;
     if (lost < silent / keepalive / 2) this.note(node, silent, now);
   }

@@ -3,14 +3,14 @@ import {
   earliest,
   type Event,
   type Instant,
-  isAtLink,
+  isAttachedToLink,
   later,
   type LinkConfig,
   type LinkName,
   type Millis,
   NEVER,
   type NodeName,
-  timeOnLine,
+  serialTransmitTime,
 } from "../../model/mod.ts";
 import { RecentGaps } from "./recent_gaps.ts";
 
@@ -35,7 +35,7 @@ export interface PeerLink {
  * The bytes of reports that a heartbeat can overtake on a serial link: one write to the line, plus
  * one datagram.
  */
-const OVERTAKEN = 2000;
+const MAX_OVERTAKEN_BYTES = 2000;
 
 export class PeerLinks {
   readonly #links = new Map<NodeName, Map<LinkName, LinkRecord>>();
@@ -46,23 +46,25 @@ export class PeerLinks {
   configure(self: NodeName, names: readonly NodeName[], links: readonly LinkConfig[]): void {
     this.#delays = new Map(links.map((link) => [
       link.name,
-      link.kind === "serial" ? timeOnLine(OVERTAKEN, link) : 0,
+      link.kind === "serial" ? serialTransmitTime(MAX_OVERTAKEN_BYTES, link) : 0,
     ]));
     for (const name of this.#links.keys()) if (!names.includes(name)) this.#links.delete(name);
     for (const name of names) {
       const known = this.#links.get(name);
       const record = (link: LinkName): LinkRecord =>
         known?.get(link) ?? { heardAt: null, up: false, isLeft: false, gaps: new RecentGaps() };
-      const joining = links.filter((link) => isAtLink(link, self) && isAtLink(link, name));
+      const joining = links.filter((link) =>
+        isAttachedToLink(link, self) && isAttachedToLink(link, name)
+      );
       this.#links.set(name, new Map(joining.map((link) => [link.name, record(link.name)])));
     }
   }
 
-  hear(node: NodeName, link: LinkName, now: Instant): readonly Event[] {
+  receive(node: NodeName, link: LinkName, now: Instant): readonly Event[] {
     const record = this.#links.get(node)?.get(link);
     if (record === undefined) return [];
     const wasUp = record.up;
-    noteSilence(record, now);
+    recordGap(record, now);
     record.isLeft = false;
     record.heardAt = now;
     record.up = true;
@@ -116,7 +118,7 @@ export class PeerLinks {
 
   of(node: NodeName, now: Instant): readonly PeerLink[] {
     return [...this.#links.get(node) ?? []].map(([link, record]) => {
-      noteSilence(record, now);
+      recordGap(record, now);
       const { up, heardAt, gaps } = record;
       return { link, up, heardAt, gaps: gaps.list(now) };
     });
@@ -124,6 +126,6 @@ export class PeerLinks {
 }
 
 /** Records the gap from the last datagram until now, even if the gap has not ended. */
-function noteSilence({ heardAt, isLeft, gaps }: LinkRecord, now: Instant): void {
+function recordGap({ heardAt, isLeft, gaps }: LinkRecord, now: Instant): void {
   if (heardAt !== null && !isLeft) gaps.note(heardAt, now);
 }

@@ -27,7 +27,7 @@ interface PingState {
  * without a gap of that length. This hysteresis dampens a flapping ping node and tolerates a single
  * lost reply.
  */
-const PROOF_PART = 0.5;
+const RECOVERY_FRACTION = 0.5;
 
 export class PingNodes {
   readonly #states = new Map<PingName, PingState>();
@@ -54,8 +54,9 @@ export class PingNodes {
     const state = this.#states.get(ping);
     const config = this.#config.find(({ name }) => name === ping);
     if (state === undefined || config === undefined) return;
-    const goesOn = state.answersSince !== null && since(state.heardAt, now) < proofOf(config);
-    const answersSince = goesOn ? state.answersSince : now;
+    const isContinuous = state.answersSince !== null &&
+      since(state.heardAt, now) < recoveryTimeOf(config);
+    const answersSince = isContinuous ? state.answersSince : now;
     this.#states.set(ping, { ...state, heardAt: now, answersSince });
   }
 
@@ -115,11 +116,11 @@ function reachedNow(
     case true:
       return true;
     case false:
-      return answersSince !== null && since(answersSince, heardAt) >= proofOf(config);
+      return answersSince !== null && since(answersSince, heardAt) >= recoveryTimeOf(config);
   }
 }
 
-const proofOf = ({ deadping }: PingConfig): Millis => deadping * PROOF_PART;
+const recoveryTimeOf = ({ deadping }: PingConfig): Millis => deadping * RECOVERY_FRACTION;
 
 const unknownSince = (now: Instant): PingState => ({
   reached: null,

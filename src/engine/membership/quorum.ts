@@ -1,7 +1,7 @@
 /** Vote counts and the quorum rule. */
 import type { QuorumConfig } from "../../model/mod.ts";
 
-export interface Votes {
+export interface VoteCount {
   /** The votes of this node and its members, plus the arbiter's if this node has it. */
   readonly here: number;
   /** The total of the configured votes, including the arbiter's. */
@@ -17,12 +17,12 @@ export interface Votes {
  * Quorum requires more than half of all votes, which two partitions can never both have. The
  * survivor of two nodes also has quorum (corosync: two_node).
  */
-export function hasQuorum({ here, of, survivor }: Votes): boolean {
+export function hasQuorum({ here, of, survivor }: VoteCount): boolean {
   return here * 2 > of || survivor;
 }
 
 type Voters = Pick<QuorumConfig, "nodes" | "arbiter">;
 
 /** The total of the nodes' votes, plus one for an arbiter. */
-export const votesOf = ({ nodes, arbiter }: Voters): number =>
+export const totalVotesOf = ({ nodes, arbiter }: Voters): number =>
   nodes.reduce((sum, { votes }) => sum + votes, arbiter === null ? 0 : 1);

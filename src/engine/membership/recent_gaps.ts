@@ -3,7 +3,7 @@ import type { Instant, Millis } from "../../model/mod.ts";
 
 const MINUTE: Millis = 60_000;
 
-const KEPT = 60;
+const MINUTES_KEPT = 60;
 
 /**
  * The longest heartbeat gap in each of the last 60 minutes. A gap counts in every minute that it
@@ -15,17 +15,17 @@ export class RecentGaps {
    * A ring buffer, indexed by the minute of the boot clock modulo 60. 0 means that nothing was
    * recorded.
    */
-  readonly #worst = new Float64Array(KEPT);
+  readonly #worst = new Float64Array(MINUTES_KEPT);
   #latest = -Infinity;
 
   /** Records that no heartbeat arrived from `start` to `end`. */
   note(start: Instant, end: Instant): void {
     const last = Math.floor(end / MINUTE);
-    this.#turnTo(last);
-    for (let at = Math.max(Math.floor(start / MINUTE), last - KEPT + 1); at <= last; at++) {
+    this.#advanceTo(last);
+    for (let at = Math.max(Math.floor(start / MINUTE), last - MINUTES_KEPT + 1); at <= last; at++) {
       const slot = slotOf(at);
-      const silent = Math.min(end, (at + 1) * MINUTE) - start;
-      if (silent > (this.#worst[slot] ?? 0)) this.#worst[slot] = silent;
+      const gap = Math.min(end, (at + 1) * MINUTE) - start;
+      if (gap > (this.#worst[slot] ?? 0)) this.#worst[slot] = gap;
     }
   }
 
@@ -35,10 +35,10 @@ export class RecentGaps {
    */
   list(now: Instant): readonly Millis[] {
     const last = Math.floor(now / MINUTE);
-    this.#turnTo(last);
+    this.#advanceTo(last);
     return Array.from(
-      { length: KEPT },
-      (_, index) => Math.ceil(this.#worst[slotOf(last - KEPT + 1 + index)] ?? 0),
+      { length: MINUTES_KEPT },
+      (_, index) => Math.ceil(this.#worst[slotOf(last - MINUTES_KEPT + 1 + index)] ?? 0),
     );
   }
 
@@ -46,8 +46,8 @@ export class RecentGaps {
    * Advances the ring buffer, and clears the slots of the minutes that have begun since the last
    * call.
    */
-  #turnTo(last: number): void {
-    for (let at = Math.max(this.#latest + 1, last - KEPT + 1); at <= last; at++) {
+  #advanceTo(last: number): void {
+    for (let at = Math.max(this.#latest + 1, last - MINUTES_KEPT + 1); at <= last; at++) {
       this.#worst[slotOf(at)] = 0;
     }
     this.#latest = Math.max(this.#latest, last);
@@ -55,4 +55,4 @@ export class RecentGaps {
 }
 
 /** Minutes before the host's start are negative. */
-const slotOf = (minute: number): number => ((minute % KEPT) + KEPT) % KEPT;
+const slotOf = (minute: number): number => ((minute % MINUTES_KEPT) + MINUTES_KEPT) % MINUTES_KEPT;

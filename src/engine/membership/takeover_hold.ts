@@ -12,14 +12,14 @@ import {
   type ClusterConfig,
   earliest,
   type Event,
-  fencesNodes,
   type Instant,
-  isPair,
+  isFencingEnabled,
+  isTwoNodeCluster,
   later,
   NEVER,
   type NodeName,
 } from "../../model/mod.ts";
-import type { Heartbeat, Received } from "../wire/mod.ts";
+import type { Heartbeat, ReceivedDatagram } from "../wire/mod.ts";
 import type { Peer } from "./peer.ts";
 
 /** The heartbeats of one unverified generation. */
@@ -38,7 +38,7 @@ interface Stream {
  */
 const MAX_STREAMS = 256;
 /** A healthy peer echoes this node within this fraction of deadtime. */
-const HANDSHAKE_PART = 0.25;
+const HANDSHAKE_FRACTION = 0.25;
 
 export class TakeoverHold {
   #streams: readonly Stream[] = [];
@@ -57,15 +57,19 @@ export class TakeoverHold {
    * Records an unverified heartbeat. `isEcho` is true if it echoes this node, so that its sender is
    * about to be verified.
    */
-  note({ from: node, generation, seq, message }: Received, isEcho: boolean, now: Instant): void {
+  note(
+    { from: node, generation, seq, message }: ReceivedDatagram,
+    isEcho: boolean,
+    now: Instant,
+  ): void {
     const config = this.#config;
     if (config === null || message?.kind !== "keepalive") return;
     const before = this.#streams.find((one) => one.node === node && one.generation === generation);
     if (before !== undefined && seq <= before.seq) return;
     const firstAt = before?.firstAt ?? now;
     // Every generation begins unverified, until this node's reply has reached it.
-    const isDeaf = !isEcho && now >= later(firstAt, config.deadtime * HANDSHAKE_PART);
-    const until = isDeaf && mayRunResources(message, config) ? later(now, config.deadtime) : null;
+    const isOneWay = !isEcho && now >= later(firstAt, config.deadtime * HANDSHAKE_FRACTION);
+    const until = isOneWay && mayRunResources(message, config) ? later(now, config.deadtime) : null;
     const stream = { node, generation, seq, firstAt, until };
     this.#streams = [...this.#streams.filter((one) => one !== before), stream].slice(-MAX_STREAMS);
   }
@@ -100,8 +104,8 @@ export class TakeoverHold {
 
 /** A majority or fencing makes the takeover safe, and `no_quorum = "ignore"` accepts the risk. */
 const needsHold = (config: ClusterConfig): boolean =>
-  isPair(config) && config.noQuorum !== "ignore" &&
-  !(fencesNodes(config.fencing) && config.fencing.startup);
+  isTwoNodeCluster(config) && config.noQuorum !== "ignore" &&
+  !(isFencingEnabled(config.fencing) && config.fencing.startup);
 
 /** False if the sender has no quorum and cannot gain it alone. */
 function mayRunResources(

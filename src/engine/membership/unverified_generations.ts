@@ -24,24 +24,27 @@ interface UnverifiedGeneration {
  * The number of generations kept for each node. The latest is always kept, so that replays cannot
  * evict it.
  */
-const MOST = 3;
+const MAX_GENERATIONS_PER_NODE = 3;
 
 export class UnverifiedGenerations {
   readonly #known = new Map<NodeName, readonly UnverifiedGeneration[]>();
 
   note(
     node: NodeName,
-    said: Pick<UnverifiedGeneration, "generation" | "seq" | "direct">,
+    received: Pick<UnverifiedGeneration, "generation" | "seq" | "direct">,
     now: Instant,
   ): void {
     const known = this.#known.get(node) ?? [];
-    const before = known.find(({ generation }) => generation === said.generation);
-    const seq = Math.max(before?.seq ?? 0, said.seq);
+    const before = known.find(({ generation }) => generation === received.generation);
+    const seq = Math.max(before?.seq ?? 0, received.seq);
     const { duplicateSince = null, isReported = false } = before ?? {};
-    const one = { ...said, seq, lastReceivedAt: now, duplicateSince, isReported };
+    const one = { ...received, seq, lastReceivedAt: now, duplicateSince, isReported };
     const others = known.filter((each) => each !== before);
     const latest = [one, ...others].toSorted((a, b) => b.generation - a.generation)[0];
-    const rest = [one, ...others].filter((each) => each !== latest).slice(0, MOST - 1);
+    const rest = [one, ...others].filter((each) => each !== latest).slice(
+      0,
+      MAX_GENERATIONS_PER_NODE - 1,
+    );
     this.#known.set(node, latest === undefined ? rest : [latest, ...rest]);
   }
 
@@ -61,9 +64,9 @@ export class UnverifiedGenerations {
    * verified one has echoed a message that was sent (at `echoedSentAt`) after the second proved
    * current. Null if there is none to report.
    */
-  duplicateOf(node: NodeName, answered: Instant): number | null {
+  duplicateOf(node: NodeName, echoedSentAt: Instant): number | null {
     const duplicate = this.#known.get(node)?.find(({ duplicateSince, isReported }) =>
-      duplicateSince !== null && duplicateSince < answered && !isReported
+      duplicateSince !== null && duplicateSince < echoedSentAt && !isReported
     );
     if (duplicate === undefined) return null;
     this.#change(node, duplicate.generation, (one) => ({ ...one, isReported: true }));
@@ -88,9 +91,9 @@ export class UnverifiedGenerations {
     this.#known.clear();
   }
 
-  tick(patience: Millis, now: Instant): void {
+  tick(timeout: Millis, now: Instant): void {
     for (const node of this.#known.keys()) {
-      this.#keep(node, ({ lastReceivedAt }) => since(lastReceivedAt, now) < patience);
+      this.#keep(node, ({ lastReceivedAt }) => since(lastReceivedAt, now) < timeout);
     }
   }
 
@@ -101,7 +104,7 @@ export class UnverifiedGenerations {
   }
 
   /** The echoes for these generations, with each node's latest generation first. */
-  answers(): readonly PeerEcho[] {
+  echoes(): readonly PeerEcho[] {
     return [...this.#known].flatMap(([node, known]) =>
       known.map(({ generation, seq, direct }) => ({
         node,

@@ -3,7 +3,7 @@
  * nodes have been online together, because it cannot know what the absent nodes have done.
  */
 import type { NodeName } from "../../model/mod.ts";
-import { type Alive, type Peer } from "./peer.ts";
+import { type AlivePeer, type Peer } from "./peer.ts";
 
 export class WaitForAll {
   #isOver: boolean;
@@ -11,22 +11,22 @@ export class WaitForAll {
   #assumedOff: readonly NodeName[] = [];
 
   /** @param isSatisfied whether the previous generation had already completed the wait. */
-  constructor(goesOn: boolean) {
-    this.#isOver = goesOn;
+  constructor(isSatisfied: boolean) {
+    this.#isOver = isSatisfied;
   }
 
   /**
    * Ends the wait once this node exchanges heartbeats with all peers, or with a DC that has quorum,
    * whose members have already waited.
    */
-  settle(isAsked: boolean, peers: ReadonlyMap<NodeName, Peer>): void {
+  settle(isEnabled: boolean, peers: ReadonlyMap<NodeName, Peer>): void {
     if (this.#isOver) return;
     this.#absent = [...peers].filter(([name, peer]) =>
       !isMutual(peer) && !(peer.kind === "unseen" && peer.isUnexpected) &&
       !this.#isAssumedOff(name, peer)
     )
       .map(([name]) => name);
-    this.#isOver = !isAsked || this.#absent.length === 0 ||
+    this.#isOver = !isEnabled || this.#absent.length === 0 ||
       [...peers.values()].some((peer) => isMutual(peer) && peer.keepalive?.leads?.quorum === true);
   }
 
@@ -45,7 +45,7 @@ export class WaitForAll {
   }
 
   /** Waits again after a long pause, because this node cannot know what happened meanwhile. */
-  startOver(): void {
+  resetAfterPause(): void {
     this.#isOver = false;
   }
 
@@ -55,4 +55,4 @@ export class WaitForAll {
   }
 }
 
-const isMutual = (peer: Peer): peer is Alive => peer.kind === "alive" && peer.hearsUs;
+const isMutual = (peer: Peer): peer is AlivePeer => peer.kind === "alive" && peer.hearsUs;

@@ -5,14 +5,14 @@
  *     reports, heartbeats ─► deriveNodeStates ─► ClusterState ─► Coordinator.decide ─► orders
  */
 import {
+  buildClusterState,
   Coordinator,
+  type CoordinatorDecision,
   type CoordinatorFencingView,
   type CoordinatorView,
-  type Decision,
-  NO_MEMORY,
-  pictureOf,
-  type SeenNode,
-  withOrders,
+  EMPTY_COORDINATOR_MEMORY,
+  type ObservedNode,
+  withOutstandingOrders,
 } from "../coordinator/mod.ts";
 import { Random } from "../../base/mod.ts";
 import {
@@ -20,21 +20,21 @@ import {
   type ClusterState,
   type Event,
   type Instant,
-  isQuorumBound,
   isWitness,
   later,
   type Millis,
   type NodeName,
   since,
+  stopsWithoutQuorum,
 } from "../../model/mod.ts";
 import type { ClusterView } from "../reconfiguration/mod.ts";
 import type { NodeGeneration } from "../wire/mod.ts";
 import type { FailoverInput } from "./failover/suppositions.ts";
 import type { NodeParts } from "./node_parts.ts";
-import { seeNodes } from "./node_states.ts";
+import { deriveNodeStates } from "./node_states.ts";
 
 /** Every node rejects an order that is this many deadtimes old, even with the worst clock error. */
-const TOO_OLD = 1.5;
+const STALE_ORDER_DEADTIMES = 1.5;
 
 /**
  * The rehearsal repeats because V8 discards the compiled code of functions that have not run
@@ -67,25 +67,29 @@ export class Coordination {
   }
 
   /** The planner's input, as known to this node. */
-  picture(view: ClusterView, now: Instant): ClusterState {
-    return this.#pictureOf(seeNodes(this.parts, view, now), view, now);
+  clusterState(view: ClusterView, now: Instant): ClusterState {
+    return this.#buildClusterState(deriveNodeStates(this.parts, view, now), view, now);
   }
 
   failoverInput(view: ClusterView, now: Instant): FailoverInput {
-    const seen = seeNodes(this.parts, view, now);
+    const seen = deriveNodeStates(this.parts, view, now);
     return {
       view,
-      picture: this.#pictureOf(seen, view, now),
+      cluster: this.#buildClusterState(seen, view, now),
       versions: seen.map(({ version }) => version),
       hasArbiter: this.parts.safeguards.arbiterView(now)?.problem === null,
     };
   }
 
-  #pictureOf(seen: readonly SeenNode[], view: ClusterView, now: Instant): ClusterState {
+  #buildClusterState(seen: readonly ObservedNode[], view: ClusterView, now: Instant): ClusterState {
     const { coordinating } = this.parts.leadership;
     const ordered = (name: NodeName) => coordinating?.underWay(name) ?? new Map();
-    const nodes = withOrders(seen, ordered);
-    return pictureOf(this.#common(view, now), nodes, coordinating?.memory ?? NO_MEMORY);
+    const nodes = withOutstandingOrders(seen, ordered);
+    return buildClusterState(
+      this.#common(view, now),
+      nodes,
+      coordinating?.memory ?? EMPTY_COORDINATOR_MEMORY,
+    );
   }
 
   #common(view: ClusterView, now: Instant) {
@@ -98,25 +102,27 @@ export class Coordination {
    * Plans and returns the orders that can begin now. Returns null if this node is not DC or must
    * not plan yet.
    */
-  coordinate(view: ClusterView, now: Instant): Decision | null {
+  coordinate(view: ClusterView, now: Instant): CoordinatorDecision | null {
     const { leadership } = this.parts;
     const { coordinating } = leadership;
     const { config } = view;
-    if (coordinating === null || coordinating.goOn(now)) return null;
-    const nodes = seeNodes(this.parts, view, now);
+    if (coordinating === null || coordinating.continuePlanning(now)) return null;
+    const nodes = deriveNodeStates(this.parts, view, now);
     for (const { name, resources } of nodes) {
       if (resources !== null) coordinating.confirm(name, resources);
-      const hasTurned = resources !== null && !leadership.isFollowedBy(name);
-      if (hasTurned) coordinating.giveUp(name, later(now, -config.deadtime * TOO_OLD));
+      const hasStoppedFollowing = resources !== null && !leadership.isFollowedBy(name);
+      if (hasStoppedFollowing) {
+        coordinating.giveUp(name, later(now, -config.deadtime * STALE_ORDER_DEADTIMES));
+      }
     }
     const isNew = since(coordinating.since, now) < config.deadtime;
-    if (isNew && this.#isGathering(nodes, config)) return null;
+    if (isNew && this.#isWaitingForJoins(nodes, config)) return null;
     // Without quorum, the DC's orders could stop resources that other nodes may keep. Each node
     // stops its own resources when its lease expires.
-    if (isQuorumBound(config) && !leadership.quorum.held) return null;
+    if (stopsWithoutQuorum(config) && !leadership.quorum.held) return null;
     // A plan from a superseded configuration could start a disabled resource, or skip fencing.
     if (this.parts.transactions.isBehind) return null;
-    return coordinating.decide(this.#decisive(view, nodes, now), now);
+    return coordinating.decide(this.#coordinatorView(view, nodes, now), now);
   }
 
   /**
@@ -126,19 +132,23 @@ export class Coordination {
    */
   rehearse(view: () => ClusterView, now: Instant): void {
     const { coordinating, coordinator, accepted, quorum } = this.parts.leadership;
-    if (this.#rehearsal?.goOn(now) === false) this.#rehearsal = null;
+    if (this.#rehearsal?.continuePlanning(now) === false) this.#rehearsal = null;
     const isStandby = coordinating === null && accepted !== null && quorum.held;
     if (now < this.#rehearseAt || !isStandby) return;
     this.#rehearseAt = later(now, REHEARSE_EVERY);
     const known = view();
-    const nodes = seeNodes(this.parts, known, now).map((node): SeenNode =>
+    const nodes = deriveNodeStates(this.parts, known, now).map((node): ObservedNode =>
       node.name === coordinator ? { ...node, standing: "offline", resources: null } : node
     );
     this.#rehearsal = new Coordinator(accepted, new Random(0), now);
-    this.#rehearsal.decide(this.#decisive(known, nodes, now), now);
+    this.#rehearsal.decide(this.#coordinatorView(known, nodes, now), now);
   }
 
-  #decisive(view: ClusterView, nodes: readonly SeenNode[], now: Instant): CoordinatorView {
+  #coordinatorView(
+    view: ClusterView,
+    nodes: readonly ObservedNode[],
+    now: Instant,
+  ): CoordinatorView {
     const { self, reports, lifecycle: { phase } } = this.parts;
     return {
       ...this.#common(view, now),
@@ -167,13 +177,13 @@ export class Coordination {
       self,
       usable: [self, ...others],
       generationOf: (name: NodeName) => leadership.generationOf(name),
-      silentFor: (name: NodeName) => leadership.absences.sureFor(name, now),
+      unreachableFor: (name: NodeName) => leadership.absences.absentFor(name, now),
       sbdOf: (name: NodeName) => safeguards.sbdOf(name),
       watchdogOf: (name: NodeName) => safeguards.watchdogOf(name, config),
-      livesOn: (asker: NodeGeneration) => leadership.livesOn(asker),
-      isHeard: (name: NodeName) => name === self || membership.peer(name).kind === "alive",
-      isGone: (name: NodeName) => leadership.isGone(name),
-      told: [
+      isGenerationAlive: (asker: NodeGeneration) => leadership.isGenerationAlive(asker),
+      isReachable: (name: NodeName) => name === self || membership.peer(name).kind === "alive",
+      isAbsent: (name: NodeName) => leadership.isAbsent(name),
+      fencingReports: [
         [self, safeguards.fencing] as const,
         ...others.flatMap((name) => {
           const report = reports.of(name);
@@ -187,7 +197,7 @@ export class Coordination {
    * A new DC waits until its connected peers have joined, so that it spreads resources over all of
    * them. That takes one exchange of messages, or longer on busy hosts.
    */
-  #isGathering(nodes: readonly SeenNode[], config: ClusterConfig): boolean {
+  #isWaitingForJoins(nodes: readonly ObservedNode[], config: ClusterConfig): boolean {
     const peers = this.parts.leadership.mutualPeers();
     const joining = peers.filter(({ keepalive }) => keepalive.phase !== "releasing");
     return joining.some(({ name }) =>

@@ -2,14 +2,14 @@
 import { earliest, type Instant, NEVER } from "../../model/mod.ts";
 
 /** Maps each component's name to a function that returns its next deadline. */
-export type DeadlineOf = Readonly<Record<string, () => Instant>>;
+export type DeadlineSources = Readonly<Record<string, () => Instant>>;
 
 export class Deadlines {
-  constructor(private readonly parts: DeadlineOf) {}
+  constructor(private readonly parts: DeadlineSources) {}
 
   /** The earliest deadline of any component. */
   get next(): Instant {
-    return this.besides([]);
+    return this.except([]);
   }
 
   /** The earliest deadline of the named components. */
@@ -18,7 +18,7 @@ export class Deadlines {
   }
 
   /** The earliest deadline of all components except the named ones. */
-  besides(names: readonly string[]): Instant {
+  except(names: readonly string[]): Instant {
     return this.of(Object.keys(this.parts).filter((name) => !names.includes(name)));
   }
 

@@ -2,9 +2,9 @@
 import type { Operation } from "../executor/mod.ts";
 import type { ArbiterRequest } from "../arbiter/mod.ts";
 import type { FenceOperation } from "../fencing/mod.ts";
-import type { Event, LeaseLeft, NodeName, ResourceConfig } from "../../model/mod.ts";
+import type { Event, InheritedLease, NodeName, ResourceConfig } from "../../model/mod.ts";
 import type { ConfigEffect } from "../reconfiguration/mod.ts";
-import type { EventTransfer, SentMessage } from "../wire/mod.ts";
+import type { EventTransfer, WireMessage } from "../wire/mod.ts";
 import type { SavedState } from "./saved_state.ts";
 
 export type Effect =
@@ -17,7 +17,7 @@ export type Effect =
      * The message kind, by which a slow link prioritizes. Absent if the datagram is relayed for
      * another node.
      */
-    readonly says?: SentMessage["kind"];
+    readonly messageKind?: WireMessage["kind"];
   }
   | { readonly kind: "runAgent"; readonly operation: Operation }
   /** Kills an operation's process group. An `agentFinished` input still follows. */
@@ -46,7 +46,7 @@ export type Effect =
    * generation may keep running resources until that lease expires. These writes are frequent and
    * may be lost. `left` is null if there is no lease to inherit.
    */
-  | { readonly kind: "lease"; readonly left: LeaseLeft | null }
+  | { readonly kind: "lease"; readonly left: InheritedLease | null }
   /** Publishes an event to the log, the status and notifications. */
   | { readonly kind: "report"; readonly event: Event }
   /** Answers a request. `problem` is the reason for a refusal; an accepted one may have a `warning`. */

@@ -8,7 +8,12 @@
  * a lease, because each has a deadline.
  */
 import { earliest, type Instant, later, type Millis, NEVER } from "../../model/mod.ts";
-import { type Heartbeat, isEventTransfer, type Received, saysTheSame } from "../wire/mod.ts";
+import {
+  equalsIgnoringCounters,
+  type Heartbeat,
+  isEventTransfer,
+  type ReceivedDatagram,
+} from "../wire/mod.ts";
 import type { Deadlines } from "./deadlines.ts";
 import type { Effect } from "./effect.ts";
 import type { Input } from "./input.ts";
@@ -18,18 +23,18 @@ import type { NodeParts } from "./node_parts.ts";
  * An idle node still runs a full step this often, or with every fifth heartbeat if that is less
  * frequent.
  */
-const LOOK_EVERY: Millis = 1000;
-const LOOK_BEATS = 5;
+const FULL_STEP_INTERVAL: Millis = 1000;
+const FULL_STEP_HEARTBEATS = 5;
 /** The components whose deadlines the fast path handles itself. */
 const ROUTINE = ["keepalive", "agents"];
 /** The components whose deadlines each message from a peer postpones. */
-const SILENCE = ["membership"];
+const PEER_TIMEOUTS = ["membership"];
 /** The kinds of input that may carry no new information. */
 const MAY_REPEAT: readonly Input["kind"][] = ["wake", "datagram", "agentFinished"];
 
 export class IdleFastPath {
   /** When the next full step is due. Null if this node is not idle. */
-  #lookAt: Instant | null = null;
+  #fullStepAt: Instant | null = null;
   /** The earliest deadline that the fast path cannot handle. */
   #due: Instant = NEVER;
   /** The earliest of the deadlines that cannot change while idle, cached at the last full step. */
@@ -56,11 +61,11 @@ export class IdleFastPath {
   /**
    * Notes whether a message carries new information. @param last the sender's previous heartbeat.
    */
-  hear(message: Received, last: Heartbeat | null): void {
+  noteMessage(message: ReceivedDatagram, last: Heartbeat | null): void {
     this.#hasNews ||= !isRepetition(message, last);
-    const isPart = message.proven && message.message === null && message.refused === null;
-    const isTransfer = message.proven && isEventTransfer(message.message?.kind);
-    this.#hasNoMessage = (isPart || isTransfer) && this.#hasNoMessage !== false;
+    const isFragment = message.verified && message.message === null && message.refused === null;
+    const isTransfer = message.verified && isEventTransfer(message.message?.kind);
+    this.#hasNoMessage = (isFragment || isTransfer) && this.#hasNoMessage !== false;
   }
 
   /** Notes a datagram that the inbox has discarded. */
@@ -86,9 +91,9 @@ export class IdleFastPath {
    * True if this step can take the fast path. The periodic full step waits for a heartbeat, because
    * only a step that sends one can return to idle.
    */
-  lasts(now: Instant): boolean {
-    return !this.hasNews && this.#lookAt !== null && now < this.#due &&
-      (!this.#wasDue || now < this.#lookAt);
+  canSkipFullStep(now: Instant): boolean {
+    return !this.hasNews && this.#fullStepAt !== null && now < this.#due &&
+      (!this.#wasDue || now < this.#fullStepAt);
   }
 
   /**
@@ -96,13 +101,14 @@ export class IdleFastPath {
    */
   end(effects: readonly Effect[] | null, deadlines: Deadlines, now: Instant): Instant {
     if (effects !== null) {
-      this.#others = deadlines.besides([...ROUTINE, ...SILENCE]);
-      const isQuiet = this.#wasDue && effects.every(isBeat) && this.#isWhole(now);
-      const { keepalive } = this.parts.change.inForce.config;
-      const pause = Math.max(LOOK_EVERY, LOOK_BEATS * keepalive);
-      this.#lookAt = isQuiet ? later(now, pause) : null;
+      this.#others = deadlines.except([...ROUTINE, ...PEER_TIMEOUTS]);
+      const isQuiet = this.#wasDue && effects.every(isHeartbeatEffect) &&
+        this.#isFullyConnected(now);
+      const { keepalive } = this.parts.change.active.config;
+      const pause = Math.max(FULL_STEP_INTERVAL, FULL_STEP_HEARTBEATS * keepalive);
+      this.#fullStepAt = isQuiet ? later(now, pause) : null;
     }
-    this.#due = earliest(deadlines.of(SILENCE), this.#others);
+    this.#due = earliest(deadlines.of(PEER_TIMEOUTS), this.#others);
     return earliest(deadlines.of(ROUTINE), this.#due);
   }
 
@@ -110,7 +116,7 @@ export class IdleFastPath {
    * True if this node has a DC and a lease, and all nodes are connected. Otherwise any message may
    * unblock a decision.
    */
-  #isWhole(now: Instant): boolean {
+  #isFullyConnected(now: Instant): boolean {
     const { leadership, lifecycle, membership } = this.parts;
     return lifecycle.phase === "ready" && leadership.coordinator !== null &&
       membership.hasQuorumLease(now) && membership.areAllMutual;
@@ -120,10 +126,10 @@ export class IdleFastPath {
 const mayRepeat = (input: Input): boolean =>
   input.kind === "batch" ? input.inputs.every(mayRepeat) : MAY_REPEAT.includes(input.kind);
 
-const isBeat = (effect: Effect): boolean =>
+const isHeartbeatEffect = (effect: Effect): boolean =>
   effect.kind === "lease" ||
-  (effect.kind === "send" && (effect.says === "beat" || effect.says === "keepalive"));
+  (effect.kind === "send" && (effect.messageKind === "beat" || effect.messageKind === "keepalive"));
 
 /** True if a message adds nothing to the sender's last heartbeat. */
-const isRepetition = ({ message, first }: Received, last: Heartbeat | null): boolean =>
-  message === null ? !first : saysTheSame(message, last);
+const isRepetition = ({ message, first }: ReceivedDatagram, last: Heartbeat | null): boolean =>
+  message === null ? !first : equalsIgnoringCounters(message, last);

@@ -1,5 +1,5 @@
 /** The inputs that a driver passes to `Node.step`. */
-import type { Agents, OperationEnd } from "../executor/mod.ts";
+import type { AgentTraitsMap, OperationEnd } from "../executor/mod.ts";
 import type { ArbiterAnswer } from "../arbiter/mod.ts";
 import type { FenceOutcome } from "../fencing/mod.ts";
 import type {
@@ -17,7 +17,7 @@ import type {
   WallTime,
   WatchdogReport,
 } from "../../model/mod.ts";
-import type { ConfigInput, FileRequest } from "../reconfiguration/mod.ts";
+import type { ConfigFileRequest, ConfigInput } from "../reconfiguration/mod.ts";
 import type { EventTransfer } from "../wire/mod.ts";
 import type { ReadinessFinding } from "./readiness/findings.ts";
 
@@ -31,7 +31,7 @@ export type Input =
    * The time from `deadline()` has come. After a late wake, this input carries the datagrams that
    * arrived meanwhile, so that the engine reads them before it declares a peer dead.
    */
-  | { readonly kind: "wake"; readonly heard?: readonly Datagram[] }
+  | { readonly kind: "wake"; readonly queued?: readonly Datagram[] }
   | { readonly kind: "datagram" } & Datagram
   /** Inputs from this host that share one step, because each step visits every resource. */
   | { readonly kind: "batch"; readonly inputs: readonly Input[] }
@@ -89,7 +89,7 @@ export type Input =
   | { readonly kind: "sendTransfer"; readonly to: NodeName; readonly message: EventTransfer }
   | ConfigInput
   /** Supplies the agents' meta-data if it was not available at start-up. */
-  | { readonly kind: "agents"; readonly agents: Agents }
+  | { readonly kind: "agents"; readonly agents: AgentTraitsMap }
   /** The result of a `persist` effect. `problem` is null if the write succeeded. */
   | {
     readonly kind: "persisted";
@@ -104,7 +104,7 @@ export type Input =
 
 /** A request from an administrator or a resource agent. */
 export type Request =
-  | { readonly kind: "standby"; readonly node: NodeName; readonly on: boolean } & Limited & Forced
+  | { readonly kind: "standby"; readonly node: NodeName; readonly on: boolean } & Expiring & Forced
   /**
    * Moves a unit once, without leaving a constraint. If `to` is null, the best other node is
    * chosen.
@@ -130,7 +130,7 @@ export type Request =
     /** The dampening of a transient attribute. Absent if unchanged. */
     readonly delay?: Millis | undefined;
   } & FromAgent
-  | WishRequest
+  | OverrideRequest
   | BanRequest
   | ClearRequest
   /** Clears the record of a split brain; of all split brains if `unit` is null. */
@@ -145,7 +145,7 @@ export type Request =
   | { readonly kind: "fenceConfirm"; readonly node: NodeName }
   /** Confirms that the nodes are off. If this partition has no quorum, this node casts their votes. */
   | { readonly kind: "overrideQuorum"; readonly nodes: readonly NodeName[] }
-  | FileRequest
+  | ConfigFileRequest
   /** Sets a cluster-wide property for a resource agent. */
   | { readonly kind: "property"; readonly name: string; readonly value: string | null } & FromAgent;
 
@@ -153,7 +153,7 @@ export type Request =
  * A request for a runtime setting that lasts until it is undone. `name` is a resource, group or
  * clone.
  */
-export type WishRequest =
+export type OverrideRequest =
   | { readonly kind: "target"; readonly name: string; readonly role: "started" | "stopped" }
   /** With `on: false`, hb neither starts nor stops the resource, but still monitors it. */
   | { readonly kind: "manage"; readonly name: string; readonly on: boolean }
@@ -164,9 +164,9 @@ export type WishRequest =
    * cluster.
    */
   | { readonly kind: "maintenance"; readonly node: NodeName | null; readonly on: boolean }
-    & Limited;
+    & Expiring;
 
-interface Limited {
+interface Expiring {
   /** The setting expires after this time. If absent, it lasts until it is undone. */
   readonly lasts?: Millis | undefined;
 }
@@ -181,7 +181,7 @@ interface FromAgent {
   readonly fromAgent?: boolean | undefined;
 }
 
-export interface BanRequest extends BanScope, Limited, Forced {
+export interface BanRequest extends BanScope, Expiring, Forced {
   readonly kind: "ban";
   readonly name: string;
   /** Null selects the default ID, which requires exactly one node. */

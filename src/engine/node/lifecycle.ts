@@ -5,28 +5,28 @@
  * Invariants (Lease, in docs/safety.md): a node without leases from a majority stops all resources
  * that are not exempt. During that local stop it is not DC and starts nothing.
  */
-import { baseOf, type Executor, stopOrder, type StopStep } from "../executor/mod.ts";
+import { baseResourceId, type Executor, stopOrder, type StopStep } from "../executor/mod.ts";
 import type { Leadership } from "../coordinator/mod.ts";
-import { isPair, LEASE_PART, type Membership } from "../membership/mod.ts";
+import { isTwoNodeCluster, LEASE_FRACTION, type Membership } from "../membership/mod.ts";
 import {
   type ClusterConfig,
   type Event,
   type Instant,
-  isQuorumBound,
   type NodeName,
   type ResourceId,
   since,
+  stopsWithoutQuorum,
   type Unit,
 } from "../../model/mod.ts";
 import type { SenderPhase } from "../wire/mod.ts";
 import type { Effect } from "./effect.ts";
 import type { LeaseExemption } from "./safeguards/lease_exemption.ts";
-import { leftRunning } from "./resources/left_running.ts";
+import { resourcesToLeaveRunning } from "./resources/left_running.ts";
 import type { ShutdownProgress } from "./shutdown_progress.ts";
 import type { RuntimeSettings } from "./requests/runtime_settings.ts";
 
 /** A local stop: this node stops its resources without orders from a DC. */
-interface Releasing {
+interface LocalStopState {
   readonly since: Instant;
   /**
    * If true, the node neither sends nor receives until the stop ends, because peers may have taken
@@ -34,16 +34,16 @@ interface Releasing {
    */
   readonly mute: boolean;
   /** Selects the resources that keep running. */
-  readonly keeps: Which;
+  readonly keeps: ResourcePredicate;
   /** Set if the node still had a lease. Until it loses that, the stops have no deadline and spare these. */
-  readonly keepsWithLease?: () => Which;
+  readonly keepsWithLease?: () => ResourcePredicate;
 }
 
-type Which = (id: ResourceId) => boolean;
+type ResourcePredicate = (id: ResourceId) => boolean;
 
 export class Lifecycle {
   #phase: Exclude<SenderPhase, "releasing"> = "starting";
-  #releasing: Releasing | null = null;
+  #localStop: LocalStopState | null = null;
   #stopOrder: { readonly config: ClusterConfig; readonly steps: readonly StopStep[] } | null = null;
   #leaving = false;
   /** Since when the shutdown has waited for peers to acknowledge the lease exemption. */
@@ -55,7 +55,7 @@ export class Lifecycle {
     private readonly membership: Membership,
     private readonly executor: Executor,
     private readonly leadership: Leadership,
-    private readonly wishes: RuntimeSettings,
+    private readonly runtimeSettings: RuntimeSettings,
     private readonly exemption: LeaseExemption,
     private readonly progress: ShutdownProgress,
   ) {}
@@ -69,7 +69,7 @@ export class Lifecycle {
 
   /** The phase that this node's heartbeats advertise. */
   get phase(): SenderPhase {
-    return this.#releasing === null ? this.#phase : "releasing";
+    return this.#localStop === null ? this.#phase : "releasing";
   }
 
   /**
@@ -77,25 +77,27 @@ export class Lifecycle {
    * not run resources.
    */
   overdue(config: ClusterConfig, now: Instant): boolean {
-    if (this.#releasing?.keepsWithLease && this.isCountedOn(config, now)) return false;
-    if (this.#releasing !== null) {
-      return since(this.#releasing.since, now) > config.deadtime * (1 - LEASE_PART);
+    if (this.#localStop?.keepsWithLease && this.hasLeaseOrNeedsNone(config, now)) return false;
+    if (this.#localStop !== null) {
+      return since(this.#localStop.since, now) > config.deadtime * (1 - LEASE_FRACTION);
     }
     return this.executor.stuck().length > 0 && !this.mayRun(config, now);
   }
 
   get mute(): boolean {
-    return this.#releasing?.mute ?? false;
+    return this.#localStop?.mute ?? false;
   }
 
   /**
    * Returns a predicate for the resources that the current shutdown leaves running. It matches none
    * outside a shutdown.
    */
-  leftByShutdown(config: ClusterConfig): Which {
+  leftByShutdown(config: ClusterConfig): ResourcePredicate {
     if (!this.#leaving) return () => false;
-    const ids = new Set(leftRunning(config, this.executor, this.wishes.unmanaged.here));
-    return (id) => ids.has(id) || this.wishes.unmanaged.here(id);
+    const ids = new Set(
+      resourcesToLeaveRunning(config, this.executor, this.runtimeSettings.unmanaged.here),
+    );
+    return (id) => ids.has(id) || this.runtimeSettings.unmanaged.here(id);
   }
 
   /**
@@ -113,28 +115,32 @@ export class Lifecycle {
    */
   startOver(why: string, now: Instant): readonly Event[] {
     this.#phase = "starting";
-    this.membership.startOver(now);
+    this.membership.resetAfterPause(now);
     const events = this.leadership.stepDown(now);
-    return this.#releasable().length > 0
-      ? [...events, ...this.#release(why, true, this.exemption.covers, now)]
+    return this.#resourcesToStop().length > 0
+      ? [...events, ...this.#beginLocalStop(why, true, this.exemption.covers, now)]
       : events;
   }
 
   /** Resources from before a fencing must not regain access to the storage. */
   stopBeforeUnfencing(now: Instant): readonly Event[] {
-    const isReady = this.#releasing === null && !this.executor.isProbing;
-    if (!isReady || this.#releasable().length === 0) return [];
-    return this.#releaseWithLease("this node is not unfenced", () => this.exemption.covers, now);
+    const isReady = this.#localStop === null && !this.executor.isProbing;
+    if (!isReady || this.#resourcesToStop().length === 0) return [];
+    return this.#beginLocalStopWithLease(
+      "this node is not unfenced",
+      () => this.exemption.covers,
+      now,
+    );
   }
 
   settle(config: ClusterConfig, units: readonly Unit[], now: Instant): readonly Event[] {
     if (this.#awaitsPeersSince !== null) this.exemption.updateForShutdown(config);
     else this.exemption.update(config, this.mayRun(config, now));
     this.#probeIfLeaseEnded(config, now);
-    const events = [...this.#releaseIfUnheard(config, units, now)];
-    if (this.#releasing !== null) events.push(...this.#continueRelease(config, now));
-    if (this.#releasing !== null) return events;
-    if (this.#phase === "starting" && this.#knowsItsPeers(now)) this.#phase = "ready";
+    const events = [...this.#stopIfLeaseExpired(config, units, now)];
+    if (this.#localStop !== null) events.push(...this.#continueLocalStop(config, now));
+    if (this.#localStop !== null) return events;
+    if (this.#phase === "starting" && this.#isStartupComplete(now)) this.#phase = "ready";
     return this.#leaving && this.#phase !== "left"
       ? [...events, ...this.#handOver(config, now)]
       : events;
@@ -142,20 +148,20 @@ export class Lifecycle {
 
   /** Whether this node may start resources and keep those that it runs. */
   mayRun(config: ClusterConfig, now: Instant): boolean {
-    return this.#releasing === null && this.isCountedOn(config, now);
+    return this.#localStop === null && this.hasLeaseOrNeedsNone(config, now);
   }
 
   /**
    * True if no other node can have taken over this node's resources, or if `no_quorum` accepts that
    * risk.
    */
-  isCountedOn(config: ClusterConfig, now: Instant): boolean {
-    return !isQuorumBound(config) || this.membership.hasQuorumLease(now);
+  hasLeaseOrNeedsNone(config: ClusterConfig, now: Instant): boolean {
+    return !stopsWithoutQuorum(config) || this.membership.hasQuorumLease(now);
   }
 
   /** The other nodes will assume that nothing runs here, so a manual start must be found and undone. */
   #probeIfLeaseEnded(config: ClusterConfig, now: Instant): void {
-    const hasLease = this.isCountedOn(config, now);
+    const hasLease = this.hasLeaseOrNeedsNone(config, now);
     if (this.#hadLease && !hasLease) {
       this.executor.reprobe((id, tag) => tag !== undefined && !this.exemption.covers(id));
     }
@@ -166,55 +172,68 @@ export class Lifecycle {
    * Begins a local stop if the lease has expired, so that the resources are down before peers take
    * over.
    */
-  #releaseIfUnheard(config: ClusterConfig, units: readonly Unit[], now: Instant): readonly Event[] {
-    if (this.#releasing !== null || this.mayRun(config, now)) return [];
+  #stopIfLeaseExpired(
+    config: ClusterConfig,
+    units: readonly Unit[],
+    now: Instant,
+  ): readonly Event[] {
+    if (this.#localStop !== null || this.mayRun(config, now)) return [];
     // A daemon that starts without a lease gets one round of heartbeats to obtain one.
     if (this.executor.isProbing && this.membership.listening(now) < config.keepalive / 2) return [];
     const keeps = config.noQuorum === "demote"
       ? this.#keptWhenDemoting(units)
       : this.exemption.covers;
-    if (this.#releasable(keeps).length === 0) return [];
+    if (this.#resourcesToStop(keeps).length === 0) return [];
     const why = this.membership.isolation.needsPeer
       ? "this node lost contact with its peer and all ping nodes"
-      : isPair(config)
+      : isTwoNodeCluster(config)
       ? "the peer is not receiving this node's heartbeats and is about to take over"
       : "too few nodes acknowledge this node's heartbeats to keep quorum";
     // Pacemaker: no-quorum-policy=suicide. The local stop also runs, in case the panic command
     // leaves the host up.
     if (config.noQuorum === "fence") this.#panic = why;
-    return this.#release(why, false, keeps, now);
+    return this.#beginLocalStop(why, false, keeps, now);
   }
 
   /** Exempt resources, and healthy instances of promotable clones that are not promoted. */
-  #keptWhenDemoting(units: readonly Unit[]): Which {
+  #keptWhenDemoting(units: readonly Unit[]): ResourcePredicate {
     const promotable = new Set(
       units.filter(({ clone }) => clone?.meta.promotable === true)
         .flatMap(({ members }) => members.map(({ id }) => id)),
     );
     return (id) =>
       this.exemption.covers(id) ||
-      (promotable.has(baseOf(id)) && this.executor.isUnpromoted(id));
+      (promotable.has(baseResourceId(id)) && this.executor.isUnpromoted(id));
   }
 
   /**
    * The active resources that a local stop must stop, excluding those whose stop has already
    * failed.
    */
-  #releasable(keeps: Which = this.exemption.covers): readonly ResourceId[] {
+  #resourcesToStop(keeps: ResourcePredicate = this.exemption.covers): readonly ResourceId[] {
     const stuck = this.executor.stuck();
     return this.executor.active().filter((id) => !keeps(id) && !stuck.includes(id));
   }
 
-  #release(why: string, mute: boolean, keeps: Which, now: Instant): readonly Event[] {
-    this.#releasing = { since: now, mute, keeps };
-    const resources = this.#releasable(keeps);
+  #beginLocalStop(
+    why: string,
+    mute: boolean,
+    keeps: ResourcePredicate,
+    now: Instant,
+  ): readonly Event[] {
+    this.#localStop = { since: now, mute, keeps };
+    const resources = this.#resourcesToStop(keeps);
     const steppedDown = this.leadership.coordinating === null ? [] : this.leadership.stepDown(now);
     return [{ kind: "releasing", why, resources }, ...steppedDown];
   }
 
-  #releaseWithLease(why: string, keepsWithLease: () => Which, now: Instant): readonly Event[] {
-    const events = this.#release(why, false, keepsWithLease(), now);
-    this.#releasing = { since: now, mute: false, keeps: this.exemption.covers, keepsWithLease };
+  #beginLocalStopWithLease(
+    why: string,
+    keepsWithLease: () => ResourcePredicate,
+    now: Instant,
+  ): readonly Event[] {
+    const events = this.#beginLocalStop(why, false, keepsWithLease(), now);
+    this.#localStop = { since: now, mute: false, keeps: this.exemption.covers, keepsWithLease };
     return events;
   }
 
@@ -223,15 +242,17 @@ export class Lifecycle {
     return this.#stopOrder.steps;
   }
 
-  #continueRelease(config: ClusterConfig, now: Instant): readonly Event[] {
-    if (this.#releasing === null) return [];
-    const { since: start, mute, keeps, keepsWithLease } = this.#releasing;
-    const spared = keepsWithLease && this.isCountedOn(config, now) ? keepsWithLease() : keeps;
-    if (!this.executor.release(this.#stopSteps(config), spared)) return [];
+  #continueLocalStop(config: ClusterConfig, now: Instant): readonly Event[] {
+    if (this.#localStop === null) return [];
+    const { since: start, mute, keeps, keepsWithLease } = this.#localStop;
+    const spared = keepsWithLease && this.hasLeaseOrNeedsNone(config, now)
+      ? keepsWithLease()
+      : keeps;
+    if (!this.executor.stopLocally(this.#stopSteps(config), spared)) return [];
     const took = since(start, now);
-    this.#releasing = null;
+    this.#localStop = null;
     // The node ignored all messages during the stop, so its wait for peers restarts now.
-    if (mute) this.membership.startOver(now);
+    if (mute) this.membership.resetAfterPause(now);
     return [{ kind: "released", took }];
   }
 
@@ -240,14 +261,14 @@ export class Lifecycle {
    * has passed and all peers are alive or off. With `wait_for_all`, all nodes must first have been
    * online together.
    */
-  #knowsItsPeers(now: Instant): boolean {
+  #isStartupComplete(now: Instant): boolean {
     const { membership } = this;
     if (membership.waitsFor.length > 0) return false;
-    const heard = (name: NodeName) =>
+    const isAliveOrOff = (name: NodeName) =>
       membership.off(name) || membership.peer(name).kind === "alive";
     return this.leadership.mutualPeers().some(({ keepalive }) => keepalive.leads !== null) ||
-      membership.names.every((name) => membership.mutual(name) || membership.off(name)) ||
-      (membership.waitedLongEnough(now) && membership.names.every(heard));
+      membership.names.every((name) => membership.isMutual(name) || membership.off(name)) ||
+      (membership.hasInitdeadPassed(now) && membership.names.every(isAliveOrOff));
   }
 
   /**
@@ -266,20 +287,20 @@ export class Lifecycle {
     }
     this.#awaitsPeersSince = null;
     if (this.leadership.coordinator === null) {
-      const keeps: Which = (id) => remains(id) && exemption.covers(id);
-      return this.#release("hb is shutting down and there is no DC", false, keeps, now);
+      const keeps: ResourcePredicate = (id) => remains(id) && exemption.covers(id);
+      return this.#beginLocalStop("hb is shutting down and there is no DC", false, keeps, now);
     }
     if (!this.progress.hasStalled(config, now)) return [];
     const why =
       "hb is shutting down and the DC cannot plan their stops; check the order constraints";
-    return this.#releaseWithLease(why, () => this.leftByShutdown(config), now);
+    return this.#beginLocalStopWithLease(why, () => this.leftByShutdown(config), now);
   }
 
   /** Resources keep running without hb only if the other nodes know about them. */
   #leaveOnceAcknowledged(config: ClusterConfig, now: Instant): readonly Event[] {
     this.exemption.updateForShutdown(config);
     this.#awaitsPeersSince ??= now;
-    if (this.#releasable().length === 0) {
+    if (this.#resourcesToStop().length === 0) {
       this.#phase = "left";
       const [running, stopFailed] = [this.executor.active(), this.executor.stuck()];
       return [{
@@ -290,6 +311,6 @@ export class Lifecycle {
     }
     if (since(this.#awaitsPeersSince, now) < config.deadtime) return [];
     const why = "hb is shutting down and no majority of nodes acknowledged that they keep running";
-    return this.#release(why, false, this.exemption.covers, now);
+    return this.#beginLocalStop(why, false, this.exemption.covers, now);
   }
 }

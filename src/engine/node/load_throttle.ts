@@ -11,11 +11,11 @@ import {
   later,
   type Millis,
   NEVER,
-  RecentWorst,
+  RecentMaximum,
   since,
 } from "../../model/mod.ts";
 import type { SenderPhase } from "../wire/mod.ts";
-import type { PaceView } from "./snapshot/snapshot.ts";
+import type { LoadThrottleView } from "./snapshot/snapshot.ts";
 
 type Config = Pick<ClusterConfig, "keepalive" | "deadtime" | "options">;
 
@@ -23,19 +23,19 @@ type Config = Pick<ClusterConfig, "keepalive" | "deadtime" | "options">;
  * Lateness thresholds, as fractions of `keepalive`: the first logs a warning, and the second halves
  * the limit.
  */
-const NOTICED = 0.5;
-const SLOWING = 0.25;
+const WARN_FRACTION = 0.5;
+const THROTTLE_FRACTION = 0.25;
 
 /** The minimum interval between warnings about lateness. */
-const TOLD_EVERY: Millis = 60_000;
+const WARNING_INTERVAL: Millis = 60_000;
 
 export class LoadThrottle {
-  readonly #worst = new RecentWorst();
+  readonly #worst = new RecentMaximum();
   /** The number of times that the agent limit is currently halved. */
   #halves = 0;
   #changedAt: Instant = NEVER;
-  #toldAt: Instant = NEVER;
-  #untold: Millis = 0;
+  #warnedAt: Instant = NEVER;
+  #worstUnreported: Millis = 0;
 
   constructor(private readonly processors: number) {}
 
@@ -43,21 +43,21 @@ export class LoadThrottle {
   note(late: Millis, { keepalive }: Config, now: Instant): readonly Event[] {
     if (late <= 0) return [];
     this.#worst.note(late, now);
-    if (late <= keepalive * SLOWING) return [];
+    if (late <= keepalive * THROTTLE_FRACTION) return [];
     if (this.#changedAt === NEVER || since(this.#changedAt, now) >= keepalive) {
       this.#halves += 1;
       this.#changedAt = now;
     }
-    if (late <= keepalive * NOTICED) return [];
-    this.#untold = Math.max(this.#untold, late);
-    if (this.#toldAt !== NEVER && now < later(this.#toldAt, TOLD_EVERY)) return [];
-    this.#toldAt = now;
-    const by = this.#untold;
-    this.#untold = 0;
+    if (late <= keepalive * WARN_FRACTION) return [];
+    this.#worstUnreported = Math.max(this.#worstUnreported, late);
+    if (this.#warnedAt !== NEVER && now < later(this.#warnedAt, WARNING_INTERVAL)) return [];
+    this.#warnedAt = now;
+    const by = this.#worstUnreported;
+    this.#worstUnreported = 0;
     return [{ kind: "heldUp", by }];
   }
 
-  view(phase: SenderPhase, config: Config, now: Instant): PaceView {
+  view(phase: SenderPhase, config: Config, now: Instant): LoadThrottleView {
     const agentsAtOnce = this.agentsAtOnce(phase, config, now);
     return { worstLateness: this.#worst.at(now), agentsAtOnce };
   }
@@ -68,12 +68,12 @@ export class LoadThrottle {
    */
   agentsAtOnce(phase: SenderPhase, { deadtime, options }: Config, now: Instant): number {
     if (phase === "releasing") return Infinity;
-    const most = options.nodeActionLimit > 0 ? options.nodeActionLimit : 2 * this.processors;
-    this.#halves = Math.min(this.#halves, Math.ceil(Math.log2(most)));
+    const limit = options.nodeActionLimit > 0 ? options.nodeActionLimit : 2 * this.processors;
+    this.#halves = Math.min(this.#halves, Math.ceil(Math.log2(limit)));
     while (this.#halves > 0 && since(this.#changedAt, now) >= deadtime) {
       this.#halves -= 1;
       this.#changedAt = later(this.#changedAt, deadtime);
     }
-    return Math.max(1, Math.floor(most / 2 ** this.#halves));
+    return Math.max(1, Math.floor(limit / 2 ** this.#halves));
   }
 }

@@ -35,27 +35,27 @@ export type { Event } from "../../model/mod.ts";
 export type { FailoverInput } from "./failover/suppositions.ts";
 export { cannotFailOver, describeObstacles, FailoverTracker } from "./failover/tracker.ts";
 export type { FailoverView, UnitFailover } from "./failover/view.ts";
-export { takeHostNews } from "./resources/host_events.ts";
+export { handleHostEvent } from "./resources/host_events.ts";
 export * from "./input.ts";
 export { Deadlines } from "./deadlines.ts";
-export { JunkLog } from "./messaging/limited_events.ts";
+export { RejectedDatagramLog } from "./messaging/limited_events.ts";
 export { LocalStop } from "./resources/local_stop.ts";
 export { Node } from "./node.ts";
 export type { NodeInit } from "./node_init.ts";
 export type { ReadinessFinding, ReadinessProblem } from "./readiness/findings.ts";
 export type { ReadinessEntry } from "./readiness/view.ts";
 export {
-  type ChangeRequest,
   type CheckTrial,
-  type ConfigView,
+  type ConfigChangeRequest,
+  type ConfigChangeStatus,
+  type ConfigFileResult,
+  type ConfigFileTask,
   describeTrial,
   describeTwoNodePeer,
-  type FileResult,
-  type FileTask,
-  isRejected,
-  type KeptConfig,
+  isTrialRejected,
   type NodeTrials,
   resumeConfig,
+  type SavedConfigState,
   type TrialResult,
 } from "../reconfiguration/mod.ts";
 export { OwnLinks } from "./messaging/own_links.ts";

@@ -4,7 +4,7 @@ import type { Coordinator } from "../coordinator/mod.ts";
 import { lastHeartbeat } from "../membership/mod.ts";
 import {
   type ClusterState,
-  Effects,
+  EffectQueue,
   type Event,
   type Instant,
   type LinkName,
@@ -18,29 +18,29 @@ import {
   type ActiveConfig,
   type ClusterView,
   ConfigMismatches,
-  isFileRequest,
+  isConfigFileRequest,
 } from "../reconfiguration/mod.ts";
-import type { Heartbeat, Received } from "../wire/mod.ts";
+import type { Heartbeat, ReceivedDatagram } from "../wire/mod.ts";
 import { mayClaimAddress } from "./safeguards/address_claim.ts";
 import { CommandQueue } from "./requests/command_queue.ts";
 import { Coordination } from "./coordination.ts";
 import { Deadlines } from "./deadlines.ts";
 import type { Effect } from "./effect.ts";
 import type { FailoverInput } from "./failover/suppositions.ts";
-import { takeHostNews } from "./resources/host_events.ts";
+import { handleHostEvent } from "./resources/host_events.ts";
 import type { Input } from "./input.ts";
 import { ActionDispatch } from "./messaging/action_dispatch.ts";
 import { type NodeInit, savedInThisBoot } from "./node_init.ts";
-import { makeParts, type NodeParts } from "./node_parts.ts";
+import { createNodeParts, type NodeParts } from "./node_parts.ts";
 import { storeAttribute } from "./requests/operation_attribute.ts";
-import { noticePause, startOver } from "./safeguards/own_pause.ts";
+import { noticePause, stopAndRejoin } from "./safeguards/own_pause.ts";
 import { type OwnState, ownStateOf } from "./messaging/own_state.ts";
 import { excludedResources } from "./readiness/exclusions.ts";
 import type { ReadinessFinding } from "./readiness/findings.ts";
-import { isPlannedMove, whyTargetUnready } from "./readiness/planned_move.ts";
-import { acceptFrom } from "./requests/requests.ts";
+import { isPlannedMove, unreadyTargetRefusal } from "./readiness/planned_move.ts";
+import { acceptRequest } from "./requests/requests.ts";
 import { IdleFastPath } from "./idle_fast_path.ts";
-import { hasLeftCleanly, seeNodes } from "./node_states.ts";
+import { deriveNodeStates, hasLeftCleanly } from "./node_states.ts";
 import type { Snapshot } from "./snapshot/snapshot.ts";
 import { StorageAccess } from "./safeguards/storage_access.ts";
 import { takeSnapshot } from "./snapshot/take_snapshot.ts";
@@ -52,25 +52,28 @@ export class Node {
   readonly #parts: NodeParts;
   readonly #commands: CommandQueue;
   readonly #coordination: Coordination;
-  readonly #instructions: ActionDispatch;
+  readonly #dispatch: ActionDispatch;
   readonly #mismatches = new ConfigMismatches();
   readonly #deadlines: Deadlines;
-  readonly #rest: IdleFastPath;
+  readonly #fastPath: IdleFastPath;
   readonly #storage: StorageAccess;
   /** When the next step is due. A later step reveals that the process was delayed or paused. */
   #expected: Instant;
   #now: Instant = NEVER;
-  readonly #out = new Effects<Effect>();
+  readonly #out = new EffectQueue<Effect>();
 
   constructor(init: NodeInit) {
     const { generation, lease, now } = init;
     this.#generation = generation;
     this.#succeeds = lease?.generation ?? savedInThisBoot(init)?.generation ?? null;
-    this.#parts = makeParts(init);
-    this.#commands = new CommandQueue(this.#parts, (command, at) => this.#store(command, at));
+    this.#parts = createNodeParts(init);
+    this.#commands = new CommandQueue(
+      this.#parts,
+      (command, at) => this.#applyRequest(command, at),
+    );
     this.#coordination = new Coordination(this.#parts);
-    this.#instructions = new ActionDispatch(this.#parts);
-    this.#rest = new IdleFastPath(this.#parts);
+    this.#dispatch = new ActionDispatch(this.#parts);
+    this.#fastPath = new IdleFastPath(this.#parts);
     this.#storage = new StorageAccess(this.#parts);
     this.#expected = now;
     const { attributes, change, executor, leadership, lifecycle } = this.#parts;
@@ -91,7 +94,11 @@ export class Node {
       plan: () => leadership.coordinating?.deadline(this.#now) ?? NEVER,
       fencing: () => leadership.coordinating?.fencing.deadline(this.#now) ?? NEVER,
     });
-    this.#emit({ kind: "started", generation }, ...attributes.leftOut, ...runtimeSettings.leftOut);
+    this.#emit(
+      { kind: "started", generation },
+      ...attributes.droppedAtStart,
+      ...runtimeSettings.droppedAtStart,
+    );
   }
 
   /**
@@ -101,17 +108,18 @@ export class Node {
    */
   step(input: Input, now: Instant): readonly Effect[] {
     this.#now = now;
-    this.#rest.begin(input, now);
+    this.#fastPath.begin(input, now);
     this.#noticeOwnPause(now);
-    this.#take(input, now);
-    const onlyForwards = this.#rest.hasNoMessage &&
+    this.#handleInput(input, now);
+    const onlyForwards = this.#fastPath.hasNoMessage &&
       this.#out.every(({ kind }) => kind === "send" || kind === "transferReceived");
     if (onlyForwards && now < this.#expected) return this.#out.drain();
-    const rests = this.#commands.isEmpty && this.#out.isEmpty && this.#rest.lasts(now) &&
-      this.#beat(now);
-    if (!rests) this.#settle(now);
+    const isIdle = this.#commands.isEmpty && this.#out.isEmpty &&
+      this.#fastPath.canSkipFullStep(now) &&
+      this.#idleStep(now);
+    if (!isIdle) this.#settle(now);
     const effects = this.#out.drain();
-    this.#expected = this.#rest.end(rests ? null : effects, this.#deadlines, now);
+    this.#expected = this.#fastPath.end(isIdle ? null : effects, this.#deadlines, now);
     return effects;
   }
 
@@ -134,8 +142,8 @@ export class Node {
   }
 
   /** The planner's input, as known to this node. */
-  picture(now: Instant): ClusterState {
-    return this.#coordination.picture(this.#view(now), now);
+  clusterState(now: Instant): ClusterState {
+    return this.#coordination.clusterState(this.#view(now), now);
   }
 
   failoverInput(now: Instant): FailoverInput {
@@ -152,40 +160,40 @@ export class Node {
 
   snapshot(now: Instant): Snapshot {
     const view = this.#view(now);
-    const seen = seeNodes(this.#parts, view, now);
+    const seen = deriveNodeStates(this.#parts, view, now);
     return takeSnapshot({ ...this.#parts, ...view, generation: this.#generation, seen }, now);
   }
 
-  get #inForce(): ActiveConfig {
-    return this.#parts.change.inForce;
+  get #activeConfig(): ActiveConfig {
+    return this.#parts.change.active;
   }
 
   #view(now: Instant): ClusterView {
     const { runtimeSettings: { settings }, links } = this.#parts;
-    return { ...this.#inForce, settings, cutOffFor: links.cutOffFor(now) };
+    return { ...this.#activeConfig, settings, cutOffFor: links.cutOffFor(now) };
   }
 
   #noticeOwnPause(now: Instant): void {
     const expected = this.#expected;
     if (now <= expected) return;
     const { throttle, lifecycle, outbox: { lastKeepaliveAt } } = this.#parts;
-    const { config } = this.#inForce;
-    const heldUp = throttle.note(since(expected, now), config, now);
+    const { config } = this.#activeConfig;
+    const delayEvents = throttle.note(since(expected, now), config, now);
     if (lifecycle.mute) return;
     const paused = noticePause({ ...this.#parts, config, expected, lastKeepaliveAt }, now);
-    this.#emit(...paused.length > 0 ? paused : heldUp);
+    this.#emit(...paused.length > 0 ? paused : delayEvents);
   }
 
-  #take(input: Input, now: Instant): void {
+  #handleInput(input: Input, now: Instant): void {
     const { change, executor, lifecycle, links, transactions } = this.#parts;
     const { persistence, safeguards, wall } = this.#parts;
     switch (input.kind) {
       case "wake":
-        return input.heard?.forEach(({ link, bytes }) => this.#receive(bytes, link, now));
+        return input.queued?.forEach(({ link, bytes }) => this.#receive(bytes, link, now));
       case "datagram":
         return this.#receive(input.bytes, input.link, now);
       case "batch":
-        return input.inputs.forEach((each) => this.#take(each, now));
+        return input.inputs.forEach((each) => this.#handleInput(each, now));
       case "agentFinished": {
         wall.note(input.wall, now);
         executor.finished(storeAttribute(input, this.#parts.attributes, this.#parts.self), now);
@@ -196,13 +204,13 @@ export class Node {
       }
       case "processEnded":
       case "addressInterface":
-        return takeHostNews(input, executor, now);
+        return handleHostEvent(input, executor, now);
       case "fenceFinished":
       case "arbiterAnswered":
       case "pingAnswered":
       case "sbd":
       case "watchdog":
-        return safeguards.take(input, now);
+        return safeguards.handleInput(input, now);
       case "virtualIpAnswered":
         return this.#parts.addressHold.noteReply(input.address);
       case "externalChecks":
@@ -228,9 +236,9 @@ export class Node {
       case "fileAnswered":
         return transactions.finishTask(input, now);
       case "configKept":
-        return this.#emit(...change.kept(input, now));
+        return this.#emit(...change.noteSaved(input, now));
       case "agents":
-        return change.takeAgents(input.agents);
+        return change.setAgents(input.agents);
       case "persisted":
         return this.#emit(...persistence.note(input, now));
       case "leave":
@@ -241,7 +249,7 @@ export class Node {
   #noteReadiness(findings: readonly ReadinessFinding[], now: Instant): void {
     const { self, readiness } = this.#parts;
     this.#emit(...readiness.finish(findings, () => {
-      const picture = this.picture(now);
+      const picture = this.clusterState(now);
       const attributes = picture.nodes.find(({ name }) => name === self)?.attributes ?? {};
       return excludedResources({ name: self, attributes }, this.#view(now), picture.now);
     }, now));
@@ -259,23 +267,28 @@ export class Node {
   #receive(bytes: Uint8Array, link: LinkName, now: Instant): void {
     const { change, inbox, lifecycle, membership } = this.#parts;
     if (lifecycle.mute) return;
-    const { word, unproven, effects } = inbox.receive(bytes, link, this.#inForce.order, now);
+    const { incoming, unverified, effects } = inbox.receive(
+      bytes,
+      link,
+      this.#activeConfig.order,
+      now,
+    );
     this.#out.push(...effects);
-    if (unproven !== undefined) {
-      this.#rest.hear(unproven, null);
-      change.noteUnproven(unproven, now);
-    } else if (word === null) this.#rest.noteDiscarded();
-    else this.#hear(word, link, now);
+    if (unverified !== undefined) {
+      this.#fastPath.noteMessage(unverified, null);
+      change.noteUnverified(unverified, now);
+    } else if (incoming === null) this.#fastPath.noteDiscarded();
+    else this.#acceptMessage(incoming, link, now);
     if (membership.identity.isRolledBack) this.#restartAsNewGeneration(now);
   }
 
-  #hear(word: Received, link: LinkName, now: Instant): void {
-    this.#rest.hear(word, lastHeartbeat(this.#parts.membership.peer(word.from)));
-    const events = this.#parts.membership.hear(word, link, now);
-    this.#out.push(...this.#parts.outbox.askAgain(word.from, word.lacks, now));
+  #acceptMessage(word: ReceivedDatagram, link: LinkName, now: Instant): void {
+    this.#fastPath.noteMessage(word, lastHeartbeat(this.#parts.membership.peer(word.from)));
+    const events = this.#parts.membership.receive(word, link, now);
+    this.#out.push(...this.#parts.outbox.requestRetransmission(word.from, word.lacks, now));
     if (events === null) return;
     this.#emit(...this.#coordination.forgetPeers(events));
-    this.#read(word, now);
+    this.#handleMessage(word, now);
   }
 
   /**
@@ -287,7 +300,7 @@ export class Node {
     this.#parts.entries.discardEndings();
     this.#emit(
       { kind: "putBack" },
-      ...startOver("a snapshot rollback or cloned VM was detected", this.#parts, now),
+      ...stopAndRejoin("a snapshot rollback or cloned VM was detected", this.#parts, now),
     );
   }
 
@@ -302,52 +315,56 @@ export class Node {
     }
   }
 
-  #read(received: Received, now: Instant): void {
+  #handleMessage(received: ReceivedDatagram, now: Instant): void {
     const { attributes, outbox, reports, runtimeSettings } = this.#parts;
     const { from, generation, message } = received;
     switch (message?.kind) {
       case undefined:
         return;
       case "keepalive":
-        return this.#readKeepalive(from, generation, message, now);
+        return this.#handleHeartbeat(from, generation, message, now);
       case "report":
         if (reports.take(from, generation, message)) outbox.noteReport(from);
-        else this.#out.push(...outbox.askForReport(from, this.#inForce.config.keepalive, now));
+        else {this.#out.push(
+            ...outbox.requestReport(from, this.#activeConfig.config.keepalive, now),
+          );}
         attributes.confirm(message.report);
         this.#parts.executor.notePeerReports(message.report.resources);
         this.#parts.readiness.notePeer(reports.of(from));
         this.#emit(...this.#parts.strays.notePeer(reports.of(from)));
-        return this.#emit(...runtimeSettings.take(from, message.settings, now));
+        return this.#emit(...runtimeSettings.merge(from, message.settings, now));
       case "want":
         return void this.#out.push(...outbox.answer(message, this.#ownState(now), from, now));
       case "fence":
       case "instruct":
-        return this.#instructions.obey(received, message, this.#inForce.config, now);
+        return this.#dispatch.obey(received, message, this.#activeConfig.config, now);
       case "write":
-        return this.#emit(...attributes.take(from, generation, message.attributes, now));
+        return this.#emit(...attributes.receive(from, generation, message.attributes, now));
       case "getEvents":
       case "events":
         return void this.#out.push({ kind: "transferReceived", from, message });
     }
   }
 
-  #readKeepalive(from: NodeName, generation: number, keepalive: Heartbeat, now: Instant): void {
+  #handleHeartbeat(from: NodeName, generation: number, keepalive: Heartbeat, now: Instant): void {
     const { change, leadership, outbox, reports } = this.#parts;
     const { highest, report, phase } = keepalive;
     leadership.highest = Math.max(leadership.highest, highest);
     const isMissed = reports.current(from, generation, report) === null;
-    const likeness = change.likenessOf(keepalive);
+    const likeness = change.compareWith(keepalive);
     // The missing report may contain a transaction that explains the different configuration.
     const isExpected = likeness === "other" &&
       (isMissed || this.#parts.transactions.isInstalling(from));
     if (!isExpected) this.#emit(...this.#mismatches.note(from, likeness));
     if (!isMissed || phase === "left") return;
-    this.#out.push(...outbox.missReport(from, this.#inForce.config.keepalive, now));
+    this.#out.push(...outbox.noteMissingReport(from, this.#activeConfig.config.keepalive, now));
   }
 
   /** Validates and applies a request. Returns the reason if it is refused, otherwise null. */
-  #store({ request, by, wall }: Input & { kind: "request" }, now: Instant): string | null {
-    if (isFileRequest(request)) return this.#parts.transactions.request(request, by ?? null, now);
+  #applyRequest({ request, by, wall }: Input & { kind: "request" }, now: Instant): string | null {
+    if (isConfigFileRequest(request)) {
+      return this.#parts.transactions.request(request, by ?? null, now);
+    }
     let made: Snapshot | undefined;
     const snapshot = () => made ??= this.snapshot(now);
     const view = {
@@ -357,13 +374,13 @@ export class Node {
       snapshot,
       now,
     };
-    const accepted = acceptFrom(by, request, view, wall);
+    const accepted = acceptRequest(by, request, view, wall);
     if (!accepted.ok) return accepted.problem;
     const { settings, events } = accepted.value;
     const after = (): ClusterState =>
-      this.#coordination.picture({ ...this.#view(now), settings }, now);
+      this.#coordination.clusterState({ ...this.#view(now), settings }, now);
     const unready = isPlannedMove(request)
-      ? whyTargetUnready(request, view, this.picture(now), after)
+      ? unreadyTargetRefusal(request, view, this.clusterState(now), after)
       : null;
     if (unready === null) this.#adoptSettings(settings, events);
     return unready;
@@ -372,10 +389,10 @@ export class Node {
   #configure(now: Instant): void {
     const { self, change, codec, executor, leadership, links, membership, safeguards } =
       this.#parts;
-    const { config, members, peers } = this.#inForce;
+    const { config, members, peers } = this.#activeConfig;
     codec.configure(change.keys, peers, config.encrypt);
     membership.configure(members);
-    leadership.recount();
+    leadership.resetAbsences();
     links.configure(config.links);
     executor.configure(executorRules(config, change.agents, self), now);
     safeguards.configure(config, now);
@@ -391,12 +408,12 @@ export class Node {
     this.#runTransactions(now);
     this.#updateEntries(now);
     this.#updateSafeguards(now);
-    this.#parts.attributes.dampen(this.#inForce.config.nodes, now);
+    this.#parts.attributes.dampen(this.#activeConfig.config.nodes, now);
     this.#runResources(now);
-    this.#out.push(...this.#parts.readiness.settle(this.#inForce.config, now));
+    this.#out.push(...this.#parts.readiness.settle(this.#activeConfig.config, now));
     this.#emit(...this.#parts.strays.settle());
     // Last, so that peers and the next daemon see the result of the whole step.
-    this.#speak(now);
+    this.#sendMessages(now);
     this.#save(now);
   }
 
@@ -418,16 +435,16 @@ export class Node {
    */
   #detectFailures(now: Instant): void {
     const { entries, leadership, membership, runtimeSettings } = this.#parts;
-    membership.expectNoHeartbeats([...this.#inForce.added, ...entries.endedAs("added")]);
+    membership.expectNoHeartbeats([...this.#activeConfig.added, ...entries.endedAs("added")]);
     for (const event of this.#coordination.forgetPeers(membership.tick(now))) {
       // This node may have missed the final heartbeat of a peer whose shutdown is on record.
       const hasLeft = event.kind === "peerDead" &&
-        entries.endingOf(event.node, this.#inForce.config, now) === "left";
+        entries.endingOf(event.node, this.#activeConfig.config, now) === "left";
       this.#emit(hasLeft ? { kind: "peerLeft", node: event.node } : event);
     }
     membership.assumeOff([
       ...leadership.confirmedOff(runtimeSettings.settings),
-      ...entries.presumedOff(this.#inForce.config),
+      ...entries.presumedOff(this.#activeConfig.config),
     ]);
   }
 
@@ -439,8 +456,8 @@ export class Node {
     const { self, executor, settingExpiry, manualControl, runtimeSettings } = this.#parts;
     this.#out.push(...this.#commands.settle(now));
     this.#adoptSettings(settingExpiry.end(now));
-    runtimeSettings.carryOut(self, this.#inForce.config, executor);
-    manualControl.update(this.#inForce.config, now);
+    runtimeSettings.applyLocally(self, this.#activeConfig.config, executor);
+    manualControl.update(this.#activeConfig.config, now);
   }
 
   /** Runs before `#updateRole`, because a generation that was fenced must not remain DC. */
@@ -458,13 +475,13 @@ export class Node {
   /** The lifecycle precedes the election, because a node that stops all resources must not be DC. */
   #updateRole(now: Instant): void {
     const { leadership, lifecycle, links, membership } = this.#parts;
-    const { config, units } = this.#inForce;
+    const { config, units } = this.#activeConfig;
     this.#emit(...lifecycle.settle(config, units, now));
     this.#out.push(...lifecycle.drain());
     leadership.lacksRevision = this.#parts.transactions.staysBehind(now);
     this.#emit(...leadership.settle(lifecycle.phase, config, now));
-    this.#instructions.settle(config, now);
-    if (!membership.hasQuorumLease(now)) links.noteUnheard(now);
+    this.#dispatch.settle(config, now);
+    if (!membership.hasQuorumLease(now)) links.noteLeaseLost(now);
   }
 
   /** Runs after `#updateRole`, because a transaction needs the current quorum. */
@@ -476,7 +493,7 @@ export class Node {
   /** Runs after `#updateRole`, because only the testimony of members counts. */
   #updateEntries(now: Instant): void {
     const { entries, persistence, rejoining } = this.#parts;
-    const { config, added, isJoint } = this.#inForce;
+    const { config, added, isJoint } = this.#activeConfig;
     this.#emit(...entries.settle({
       config,
       added: isJoint ? added : [],
@@ -488,7 +505,7 @@ export class Node {
   /** The watchdog and the arbiter depend on the role; the plan depends on fencing confirmations. */
   #updateSafeguards(now: Instant): void {
     const { executor, lifecycle, safeguards } = this.#parts;
-    const { config } = this.#inForce;
+    const { config } = this.#activeConfig;
     const overdue = lifecycle.overdue(config, now);
     const runs = () => executor.active().length > 0;
     safeguards.unfence(this.#storage.obstacle(config, now), now);
@@ -499,7 +516,7 @@ export class Node {
   /** Probes begin before the DC plans, so that the plan accounts for them. */
   #runResources(now: Instant): void {
     const { executor, lifecycle: { phase }, throttle, safeguards } = this.#parts;
-    executor.agentsAtOnce = throttle.agentsAtOnce(phase, this.#inForce.config, now);
+    executor.maxConcurrentAgents = throttle.agentsAtOnce(phase, this.#activeConfig.config, now);
     if (phase !== "releasing") {
       executor.tick(now);
       this.#coordinate(now);
@@ -511,14 +528,16 @@ export class Node {
    * The fast path of an idle node. Returns false if something has changed and a full step is
    * needed.
    */
-  #beat(now: Instant): boolean {
+  #idleStep(now: Instant): boolean {
     const { executor, outbox, safeguards } = this.#parts;
-    const { config } = this.#inForce;
+    const { config } = this.#activeConfig;
     executor.tick(now);
-    if (this.#rest.hasNews) return false;
+    if (this.#fastPath.hasNews) return false;
     this.#out.push(...executor.drain(now));
     if (outbox.isDue(now)) {
-      this.#out.push(...outbox.beat(safeguards.lend(config, now), config.keepalive, now));
+      this.#out.push(
+        ...outbox.repeatHeartbeat(safeguards.lend(config, now), config.keepalive, now),
+      );
       this.#save(now);
     } else this.#coordination.rehearse(() => this.#view(now), now);
     return true;
@@ -526,13 +545,13 @@ export class Node {
 
   #coordinate(now: Instant): void {
     const { entries, exemption, safeguards } = this.#parts;
-    exemption.revoke((peer) => entries.endingOf(peer, this.#inForce.config, now) === "off");
+    exemption.revoke((peer) => entries.endingOf(peer, this.#activeConfig.config, now) === "off");
     const work = this.#coordination.coordinate(this.#view(now), now);
     if (work === null) return;
     this.#emit(...work.events);
     this.#adoptSettings(work.settings);
-    safeguards.note(work.ended, now);
-    this.#out.push(...this.#instructions.give(work.begun, now));
+    safeguards.recordFenced(work.ended, now);
+    this.#out.push(...this.#dispatch.dispatch(work.begun, now));
     // A fencing has finished, which may unblock more starts.
     if (work.ended.length > 0) this.#coordinate(now);
   }
@@ -540,14 +559,14 @@ export class Node {
   #ownState(now: Instant): OwnState {
     const { self, attributes, change, leadership, lifecycle, links, safeguards, runtimeSettings } =
       this.#parts;
-    const { config, configDigest } = this.#inForce;
+    const { config, configDigest } = this.#activeConfig;
     return ownStateOf(leadership, {
       self,
       generation: this.#generation,
       phase: lifecycle.phase,
       succeeds: this.#succeeds,
       lent: safeguards.lend(config, now),
-      ...change.toTell,
+      ...change.heartbeatFields,
       configDigest,
       settings: runtimeSettings.settings,
       cutOffFor: links.cutOffFor(now),
@@ -569,12 +588,12 @@ export class Node {
     });
   }
 
-  #speak(now: Instant): void {
+  #sendMessages(now: Instant): void {
     const { self, attributes, executor, lifecycle, outbox } = this.#parts;
-    const { keepalive } = this.#inForce.config;
+    const { keepalive } = this.#activeConfig.config;
     if (lifecycle.mute) return outbox.skip(keepalive, now);
     const ownState = this.#ownState(now);
-    this.#out.push(...outbox.speak(ownState, attributes, keepalive, now));
+    this.#out.push(...outbox.sendDue(ownState, attributes, keepalive, now));
     this.#emit(...outbox.tooLong(self, now));
     if (lifecycle.phase !== "left") return;
     // The final heartbeat is sent three times, because peers cannot request it again.
@@ -609,8 +628,8 @@ export class Node {
         now,
       ),
       ...persistence.saveLease(
-        hasLeft ? null : membership.leaseLeft,
-        this.#inForce.config.keepalive,
+        hasLeft ? null : membership.inheritableLease,
+        this.#activeConfig.config.keepalive,
       ),
     );
   }
@@ -620,6 +639,6 @@ export class Node {
   }
 
   #emit(...events: readonly Event[]): void {
-    this.#out.tell(...events);
+    this.#out.emit(...events);
   }
 }

@@ -11,13 +11,13 @@
  * Testimony that remains on a disk after the node's return would be false, so the node gets no
  * resources until enough disks are corrected (`resources/rejoining.ts`). docs/internals/safety.md has the argument.
  */
-import type { Leadership, Reports } from "../coordinator/mod.ts";
-import { type Membership, votesOf } from "../membership/mod.ts";
+import type { Leadership, PeerReports } from "../coordinator/mod.ts";
+import { type Membership, totalVotesOf } from "../membership/mod.ts";
 import {
   type ClusterConfig,
   type Event,
-  fencesNodes,
   type Instant,
+  isFencingEnabled,
   later,
   type Millis,
   NODE_ENDING,
@@ -29,14 +29,14 @@ import {
   survivesFencing,
 } from "../../model/mod.ts";
 
-export type SavedEntries = Readonly<Record<NodeName, NodeEntry>>;
+export type SavedNodeEntries = Readonly<Record<NodeName, NodeEntry>>;
 type ReportedEntries = Pick<NodeReport, "endings" | "fenced" | "left" | "unreachable">;
 
 export interface EntriesParts {
   readonly self: NodeName;
   readonly membership: Membership;
   readonly leadership: Leadership;
-  readonly reports: Reports;
+  readonly reports: PeerReports;
 }
 
 export interface EntriesView {
@@ -50,11 +50,11 @@ export interface EntriesView {
 const NOTHING_TO_REPORT: ReportedEntries = { fenced: {} };
 
 /** Messages that a node sent before it was powered off arrive within this fraction of deadtime. */
-const GRACE_PART = 0.25;
+const GRACE_FRACTION = 0.25;
 
 export class NodeEntries {
   /** Immutable and replaced on each change, so that callers can compare it by identity. */
-  #entries: SavedEntries;
+  #entries: SavedNodeEntries;
   /** The nodes whose endings are valid. */
   readonly #valid = new Set<NodeName>();
   /** When this daemon learned of each fencing. Only a later heartbeat refutes it. */
@@ -63,12 +63,12 @@ export class NodeEntries {
   readonly #refuted = new Map<NodeName, number>();
   #reported = NOTHING_TO_REPORT;
 
-  constructor(private readonly parts: EntriesParts, saved: SavedEntries, isSameBoot: boolean) {
+  constructor(private readonly parts: EntriesParts, saved: SavedNodeEntries, isSameBoot: boolean) {
     this.#entries = saved;
     if (!isSameBoot) this.noteInterruption();
   }
 
-  get saved(): SavedEntries {
+  get saved(): SavedNodeEntries {
     return this.#entries;
   }
 
@@ -116,7 +116,8 @@ export class NodeEntries {
     // The next heartbeat of a node that sent one a moment ago may still refute its fencing.
     const peer = this.parts.membership.peer(node);
     const maySend = peer.kind === "alive" &&
-      (this.#hasSentAfterFencing(node, keepalive) || since(peer.heardAt, now) <= 2 * keepalive);
+      (this.#hasSentAfterFencing(node, keepalive) ||
+        since(peer.lastHeartbeatAt, now) <= 2 * keepalive);
     return maySend ? null : entry.ending ?? null;
   }
 
@@ -142,7 +143,7 @@ export class NodeEntries {
    */
   presumedOff(config: ClusterConfig): readonly NodeName[] {
     const { self, membership } = this.parts;
-    if (!fencesNodes(config.fencing) || !canVouch([self], config)) return [];
+    if (!isFencingEnabled(config.fencing) || !isTestimonySufficient([self], config)) return [];
     return membership.names.filter((node) =>
       membership.peer(node).kind === "unseen" && this.#entries[node]?.ending !== undefined
     );
@@ -217,12 +218,14 @@ export class NodeEntries {
   ): void {
     const { self, leadership, membership } = this.parts;
     // A quorum override outlives the daemon, and is a confirmation until the node returns.
-    if (membership.proxyFor.includes(node) && !leadership.isHeard(node)) {
+    if (membership.proxyFor.includes(node) && !leadership.isReachable(node)) {
       this.noteFenced(node, this.lastGenerationOf(node), "off", now);
     }
     const fenced = Math.max(...members.map(({ fenced }) => fenced[node] ?? -1));
     if (fenced > (this.#refuted.get(node) ?? -1)) this.noteFenced(node, fenced, "fenced", now);
-    if (this.#valid.has(node) || !fencesNodes(config.fencing) || leadership.isHeard(node)) {
+    if (
+      this.#valid.has(node) || !isFencingEnabled(config.fencing) || leadership.isReachable(node)
+    ) {
       return;
     }
     const generation = this.lastGenerationOf(node);
@@ -237,7 +240,7 @@ export class NodeEntries {
         ending: endings?.[node],
       })),
     ].filter((one) => one.generation === generation && one.ending !== undefined);
-    if (!canVouch(testimony.map(({ by }) => by), config)) return;
+    if (!isTestimonySufficient(testimony.map(({ by }) => by), config)) return;
     const ending = NODE_ENDING.options.find((one) =>
       testimony.some(({ ending }) => ending === one)
     );
@@ -250,7 +253,7 @@ export class NodeEntries {
     // After storage fencing, the node finds the confirmation in the report and restarts itself.
     const isRefutable = isFencing(this.#entries[node]?.ending) && !survivesFencing(fencing, node);
     if (!isRefutable || peer.kind !== "alive") return [];
-    if (!this.#hasSentAfterFencing(node, deadtime * GRACE_PART)) return [];
+    if (!this.#hasSentAfterFencing(node, deadtime * GRACE_FRACTION)) return [];
     const { generation } = peer;
     this.#set(node, { generation });
     this.#refuted.set(node, generation);
@@ -260,7 +263,7 @@ export class NodeEntries {
   #hasSentAfterFencing(node: NodeName, grace: Millis): boolean {
     const [peer, fencedAt] = [this.parts.membership.peer(node), this.#fencedAt.get(node)];
     return peer.kind === "alive" &&
-      (fencedAt === undefined || peer.heardAt > later(fencedAt, grace));
+      (fencedAt === undefined || peer.lastHeartbeatAt > later(fencedAt, grace));
   }
 
   #validate(node: NodeName, entry: NodeEntry, now: Instant): void {
@@ -301,7 +304,7 @@ export class NodeEntries {
  * True if the testimony of `nodes` suffices: an absent node cannot have run resources without one
  * of them knowing.
  */
-export function canVouch(nodes: readonly NodeName[], config: ClusterConfig): boolean {
+export function isTestimonySufficient(nodes: readonly NodeName[], config: ClusterConfig): boolean {
   const voters = config.nodes.filter(({ name }) => nodes.includes(name));
   // One of two nodes runs resources alone only after it has fenced the other. That causes a reboot,
   // and with it `noteInterruption`, unless the fencing leaves the host running.
@@ -310,7 +313,7 @@ export function canVouch(nodes: readonly NodeName[], config: ClusterConfig): boo
     return !hasWatchdog && voters.some(({ name }) => !survivesFencing(config.fencing, name));
   }
   const votes = voters.reduce((sum, { votes }) => sum + votes, 0);
-  return config.noQuorum !== "ignore" && 2 * votes >= votesOf(config);
+  return config.noQuorum !== "ignore" && 2 * votes >= totalVotesOf(config);
 }
 
 const isFencing = (ending: NodeEnding | null | undefined): boolean =>
@@ -319,7 +322,7 @@ const isFencing = (ending: NodeEnding | null | undefined): boolean =>
 const strengthOf = ({ ending }: NodeEntry): number =>
   ending === undefined ? -1 : NODE_ENDING.options.indexOf(ending);
 
-const entriesOf = (entries: SavedEntries): readonly (readonly [NodeName, NodeEntry])[] =>
+const entriesOf = (entries: SavedNodeEntries): readonly (readonly [NodeName, NodeEntry])[] =>
   Object.entries(entries) as [NodeName, NodeEntry][];
 
 const generationsOf = (

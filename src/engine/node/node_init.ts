@@ -1,7 +1,14 @@
 /** The arguments of `Node`: its configuration, and the state that an earlier generation saved. */
-import type { Agents } from "../executor/mod.ts";
+import type { AgentTraitsMap } from "../executor/mod.ts";
 import type { Random } from "../../base/mod.ts";
-import type { Instant, Keys, LeaseLeft, NodeName, Release, WallTime } from "../../model/mod.ts";
+import type {
+  ClusterKeys,
+  InheritedLease,
+  Instant,
+  NodeName,
+  Release,
+  WallTime,
+} from "../../model/mod.ts";
 import type { ResumedConfig } from "../reconfiguration/mod.ts";
 import type { SavedState } from "./saved_state.ts";
 
@@ -9,7 +16,7 @@ export interface NodeInit extends ResumedConfig {
   readonly self: NodeName;
   /** Must be higher than every earlier generation of this node. */
   readonly generation: number;
-  readonly keys: Keys;
+  readonly keys: ClusterKeys;
   /** The text of the cluster.toml that the daemon loaded. */
   readonly text: string;
   /** The version of hb and the protocol levels that it supports. */
@@ -18,18 +25,18 @@ export interface NodeInit extends ResumedConfig {
    * When `daemon/core/early_heartbeat.ts` sent this generation's first datagram. Absent if it sent
    * none.
    */
-  readonly spokenAt?: Instant;
+  readonly earlyHeartbeatAt?: Instant;
   /** The state that the previous generation saved, or null. */
   readonly saved: SavedState | null;
   /**
    * The lease inherited from the previous generation in this boot (its last `lease` effect), or
    * null.
    */
-  readonly lease: LeaseLeft | null;
+  readonly lease: InheritedLease | null;
   /** The kernel's boot id. */
   readonly boot: string;
   /** The agents' meta-data. If null, probes wait until an `agents` input supplies it. */
-  readonly agents: Agents | null;
+  readonly agents: AgentTraitsMap | null;
   /** The host's processor count, which determines the default limit on concurrent agents. */
   readonly processors: number;
   /** For random delays, which should differ between nodes. */

@@ -1,12 +1,12 @@
 /** Constructs and connects the components of a node. `Node` passes each input to them in turn. */
 import { Executor, executorRules } from "../executor/mod.ts";
-import { Leadership, Reports } from "../coordinator/mod.ts";
+import { Leadership, PeerReports } from "../coordinator/mod.ts";
 import { Membership } from "../membership/mod.ts";
 import { WallClock } from "../../model/mod.ts";
 import { ConfigChange, Transactions } from "../reconfiguration/mod.ts";
 import { MessageCodec } from "../wire/mod.ts";
 import { AddressHold } from "./safeguards/address_hold.ts";
-import { Attributes } from "./requests/attributes.ts";
+import { TransientAttributes } from "./requests/attributes.ts";
 import { ExternalResults } from "./resources/external_results.ts";
 import { Inbox } from "./messaging/inbox.ts";
 import { LeaseExemption } from "./safeguards/lease_exemption.ts";
@@ -26,24 +26,24 @@ import { ShutdownProgress } from "./shutdown_progress.ts";
 import { Strays } from "./resources/strays.ts";
 import { RuntimeSettings } from "./requests/runtime_settings.ts";
 
-export type NodeParts = Readonly<ReturnType<typeof makeParts>>;
+export type NodeParts = Readonly<ReturnType<typeof createNodeParts>>;
 
-export function makeParts(init: NodeInit) {
+export function createNodeParts(init: NodeInit) {
   const { self, generation, saved, lease, boot, random, now } = init;
   const { resources = {}, attributes: kept = {}, unfenced = [] } = savedInThisBoot(init) ?? {};
   const change = new ConfigChange(init);
-  const { config, members, peers } = change.inForce;
+  const { config, members, peers } = change.active;
   const { name, encrypt } = config;
   const codec = new MessageCodec(name, self, generation, init.keys, peers, init.release, encrypt);
-  codec.recall(lease?.heard ?? {});
+  codec.admitInherited(lease?.heard ?? {});
   const membership = new Membership(members, self, generation, now, lease);
   const rules = executorRules(config, init.agents, self);
   const executor = new Executor(
     rules,
     resources,
-    (resource) => change.inForce.digests.ofResource(resource),
+    (resource) => change.active.digests.ofResource(resource),
   );
-  const reports = new Reports();
+  const reports = new PeerReports();
   const epoch = saved?.epoch ?? 0;
   const leadership = new Leadership(self, generation, epoch, membership, reports, random.fork());
   const runtimeSettings = new RuntimeSettings(
@@ -64,7 +64,7 @@ export function makeParts(init: NodeInit) {
   return {
     self,
     addressHold: new AddressHold(membership, entries),
-    attributes: new Attributes(self, generation, reports, kept, now),
+    attributes: new TransientAttributes(self, generation, reports, kept, now),
     change,
     codec,
     entries,

@@ -4,16 +4,21 @@
  * Invariant: only `departed` makes a node offline, and it requires stop evidence
  * (`model/state/stop_evidence.ts`).
  */
-import { instancesOf } from "../executor/mod.ts";
-import { saysToFollow, type SeenNode } from "../coordinator/mod.ts";
-import { type Absence, type Alive, isPair, type Peer, type Silent } from "../membership/mod.ts";
+import { resourceInstancesOf } from "../executor/mod.ts";
+import { followsCoordinator, type ObservedNode } from "../coordinator/mod.ts";
+import {
+  type AbsenceEvidence,
+  type AlivePeer,
+  isTwoNodeCluster,
+  type Peer,
+  type UnreachablePeer,
+} from "../membership/mod.ts";
 import {
   compareEpochs,
-  fencesNodes,
   type FencingReport,
-  type Following,
+  type FollowedDc,
   type Instant,
-  isQuorumBound,
+  isFencingEnabled,
   isWitness,
   type NodeName,
   type NodeReport,
@@ -23,11 +28,12 @@ import {
   sameDigest,
   since,
   type StopEvidence,
+  stopsWithoutQuorum,
   type UncleanReason,
   unfencingDevicesOf,
 } from "../../model/mod.ts";
 import type { ClusterView } from "../reconfiguration/mod.ts";
-import { exemptionOf, isInMaintenance, isStandby, nodeFacts } from "../settings/mod.ts";
+import { exemptionOf, isInMaintenance, isStandby, permanentNodeValues } from "../settings/mod.ts";
 import type { Heartbeat, SenderPhase } from "../wire/mod.ts";
 import type { NodeParts } from "./node_parts.ts";
 
@@ -36,10 +42,14 @@ interface Sources extends NodeParts, ClusterView {
   readonly now: Instant;
 }
 
-export function seeNodes(parts: NodeParts, view: ClusterView, now: Instant): readonly SeenNode[] {
+export function deriveNodeStates(
+  parts: NodeParts,
+  view: ClusterView,
+  now: Instant,
+): readonly ObservedNode[] {
   const sources = { ...parts, ...view, now };
   return view.config.nodes.map(({ name }) => {
-    const seen = name === parts.self ? seeSelf(sources) : seePeer(name, sources);
+    const seen = name === parts.self ? ownNodeState(sources) : peerState(name, sources);
     const readiness = parts.readiness.of(name);
     const isDifferent = !seen.sameConfig && seen.departure === undefined;
     const outdated = isDifferent ? parts.transactions.installationOn(name) : null;
@@ -47,9 +57,11 @@ export function seeNodes(parts: NodeParts, view: ClusterView, now: Instant): rea
   });
 }
 
-function seeSelf(sources: Sources): SeenNode {
+function ownNodeState(sources: Sources): ObservedNode {
   const { self, lifecycle: { phase }, executor, leadership, safeguards, now } = sources;
-  const standing = leadership.coordinator === null ? "joining" : standingBy(phase, self, sources);
+  const standing = leadership.coordinator === null
+    ? "joining"
+    : stateForPhase(phase, self, sources);
   const { resources } = executor.changesSince(0, now);
   const attributes = attributesOf(self, sources);
   const version = String(executor.version);
@@ -62,18 +74,18 @@ function seeSelf(sources: Sources): SeenNode {
     version,
     unclean: null,
     fenceProblem: null,
-    reach: safeguards.reachOf(self),
-    ...seeUnfencing(self, safeguards.fencing, false, sources),
+    reach: safeguards.pingScoreOf(self),
+    ...unfencingState(self, safeguards.fencing, false, sources),
   };
 }
 
 /** A node that has not learned of its fencing still reports that it is unfenced. */
-function seeUnfencing(
+function unfencingState(
   name: NodeName,
   { unfencing }: FencingReport,
   wasFenced: boolean,
   { config }: Sources,
-): Pick<SeenNode, "unfencing"> {
+): Pick<ObservedNode, "unfencing"> {
   if (unfencing === undefined && unfencingDevicesOf(config.fencing, name).length === 0) return {};
   const state = wasFenced ? "blocked" : unfencing?.state ?? "blocked";
   return state === "done" ? {} : { unfencing: state };
@@ -88,40 +100,43 @@ function attributesOf(
   { config, settings, attributes }: Sources,
 ): Readonly<Record<string, string>> {
   const configured = config.nodes.find((node) => node.name === name)?.attributes ?? {};
-  return { ...nodeFacts(settings, "attribute", name, configured), ...attributes.dampenedOf(name) };
+  return {
+    ...permanentNodeValues(settings, "attribute", name, configured),
+    ...attributes.dampenedOf(name),
+  };
 }
 
-function seePeer(name: NodeName, sources: Sources): SeenNode {
+function peerState(name: NodeName, sources: Sources): ObservedNode {
   const report = sources.reports.of(name);
   const outdated = report === null ? [] : sources.manualControl.outdatedIn(report);
   return {
     unclean: null,
     fenceProblem: null,
-    ...seeResources(name, sources),
+    ...peerResources(name, sources),
     ...report &&
-      seeUnfencing(
+      unfencingState(
         name,
         report.fencing,
         sources.entries.wasFenced(name, report.generation),
         sources,
       ),
-    reach: sources.safeguards.reachOf(name),
+    reach: sources.safeguards.pingScoreOf(name),
     attributes: attributesOf(name, sources),
     version: `${report?.generation} ${report?.version} ${outdated.join()}`,
   };
 }
 
 type SeenResources =
-  & Pick<SeenNode, "name" | "standing" | "sameConfig" | "resources">
-  & Partial<Pick<SeenNode, "unclean" | "fenceProblem" | "departure">>;
+  & Pick<ObservedNode, "name" | "standing" | "sameConfig" | "resources">
+  & Partial<Pick<ObservedNode, "unclean" | "fenceProblem" | "departure">>;
 
-function seeResources(name: NodeName, sources: Sources): SeenResources {
+function peerResources(name: NodeName, sources: Sources): SeenResources {
   const absence = absenceOf(name, sources);
   const peer = sources.membership.peer(name);
   // With `no_quorum = "ignore"`, each partition runs all resources and does not wait for leases to
   // expire.
-  const isSure = absence.isSure ||
-    (sources.config.noQuorum === "ignore" && !isBackElsewhere(name, peer, sources));
+  const isSure = absence.isLeaseExpired ||
+    (sources.config.noQuorum === "ignore" && !hasReturnedElsewhere(name, peer, sources));
   const report = sources.reports.of(name);
   const ending = sources.entries.endingOf(name, sources.config, sources.now);
   if (ending === "fenced" || ending === "off") return absent(name, "fenced", sources);
@@ -131,23 +146,27 @@ function seeResources(name: NodeName, sources: Sources): SeenResources {
       if (ending === "left") return absent(name, "reported", sources);
       if (!sources.membership.off(name) || !isSure) return unknown(name, sources);
       return sources.config.fencing.startup
-        ? gone(name, { kind: "unheard" }, sources)
+        ? stateAfterLeaseExpiry(name, { kind: "unheard" }, sources)
         : timedOut(name, sources);
     case "silent":
       if (peer.cause === "left") {
-        if (hasLastReport(name, peer, sources)) {
-          const isGone = isSure || absence.hasLeftForGood || !isQuorumBound(sources.config);
-          return isGone ? seeLeft(name, leftBehind(report), sources) : unknown(name, sources);
+        if (hasFinalReport(name, peer, sources)) {
+          const isGone = isSure || absence.isShutdownFinal || !stopsWithoutQuorum(sources.config);
+          return isGone
+            ? stateAfterShutdown(name, leftBehind(report), sources)
+            : unknown(name, sources);
         }
         // The final heartbeat may have overtaken the final report.
-        if (since(peer.heardAt, sources.now) < sources.membership.deadtime) {
+        if (since(peer.lastHeartbeatAt, sources.now) < sources.membership.deadtime) {
           return unknown(name, sources);
         }
       }
       if (ending === "left") return absent(name, "reported", sources);
-      return isSure ? gone(name, { kind: "silent" }, sources) : unknown(name, sources);
+      return isSure
+        ? stateAfterLeaseExpiry(name, { kind: "silent" }, sources)
+        : unknown(name, sources);
     case "alive":
-      return seeAlive(name, peer, sources);
+      return reachablePeerState(name, peer, sources);
   }
 }
 
@@ -155,17 +174,21 @@ function seeResources(name: NodeName, sources: Sources): SeenResources {
  * True if a member has seen a later generation of the node than this node has. Its heartbeats
  * should arrive soon.
  */
-const isBackElsewhere = (name: NodeName, peer: Peer, { leadership }: Sources): boolean =>
+const hasReturnedElsewhere = (name: NodeName, peer: Peer, { leadership }: Sources): boolean =>
   leadership.generationOf(name) > (peer.kind === "unseen" ? 0 : peer.generation);
 
 /**
  * The state of a node whose lease has expired: offline, or with fencing, unclean until it is
  * confirmed off.
  */
-function gone(name: NodeName, why: UncleanReason, sources: Sources): SeenResources {
+function stateAfterLeaseExpiry(
+  name: NodeName,
+  why: UncleanReason,
+  sources: Sources,
+): SeenResources {
   const { config, reports, leadership: { pendingFences } } = sources;
   if (isWitness(sources.config, name)) return departed(name, "neverEligible");
-  if (!fencesNodes(config.fencing)) return timedOut(name, sources);
+  if (!isFencingEnabled(config.fencing)) return timedOut(name, sources);
   const resources = reports.lastOf(name)?.resources ?? null;
   const fenceProblem = pendingFences.find(({ node }) => node === name)?.problem ?? null;
   return { name, standing: "unclean", sameConfig: true, resources, unclean: why, fenceProblem };
@@ -175,14 +198,18 @@ function gone(name: NodeName, why: UncleanReason, sources: Sources): SeenResourc
  * The state of a node that has shut down. If a stop failed there and fencing is configured, the
  * node is unclean.
  */
-function seeLeft(
+function stateAfterShutdown(
   name: NodeName,
   left: Readonly<Record<ResourceId, ResourceReport>>,
   sources: Sources,
 ): SeenResources {
   const stuck = Object.entries(left).find(([, { state }]) => state === "stopFailed");
-  if (stuck !== undefined && fencesNodes(sources.config.fencing)) {
-    return gone(name, { kind: "leftRunning", resource: stuck[0] as ResourceId }, sources);
+  if (stuck !== undefined && isFencingEnabled(sources.config.fencing)) {
+    return stateAfterLeaseExpiry(
+      name,
+      { kind: "leftRunning", resource: stuck[0] as ResourceId },
+      sources,
+    );
   }
   return departed(name, "reported", Object.keys(left) as ResourceId[], left);
 }
@@ -190,9 +217,9 @@ function seeLeft(
 /**
  * True if the final report of a node that shut down has arrived. That report can no longer change.
  */
-const hasLastReport = (
+const hasFinalReport = (
   name: NodeName,
-  { generation, report }: Silent,
+  { generation, report }: UnreachablePeer,
   sources: Pick<Sources, "reports">,
 ) => report !== null && sources.reports.current(name, generation, report) !== null;
 
@@ -201,28 +228,28 @@ const hasLastReport = (
  * nothing but this DC's orders can invalidate it. A member must therefore have written it while
  * following this DC in this epoch. For a node that follows no DC, only the latest report is usable.
  */
-function seeAlive(name: NodeName, peer: Alive, sources: Sources): SeenResources {
+function reachablePeerState(name: NodeName, peer: AlivePeer, sources: Sources): SeenResources {
   const { keepalive, generation } = peer;
   const report = sources.reports.of(name);
   // A report that was written under another configuration cannot be interpreted under this one.
   const sameConfig = [keepalive?.configDigest, report?.configDigest].every((digest) =>
     digest !== undefined && sameDigest(digest, sources.configDigest)
   );
-  const notKnown = {
+  const unknownState = {
     ...unknown(name, sources),
     ...isWitness(sources.config, name) ? {} : { sameConfig },
   };
-  if (keepalive === null || report?.generation !== generation) return notKnown;
+  if (keepalive === null || report?.generation !== generation) return unknownState;
   const { follows: followed, version } = report;
   const resources = withoutOutdatedProbes(report, sources);
   if (isFollower(name, keepalive, sources) && isInThisEpoch(followed, sources)) {
-    const standing = standingBy(keepalive.phase, name, sources);
+    const standing = stateForPhase(keepalive.phase, name, sources);
     return { name, standing, sameConfig, resources };
   }
   const isFree = keepalive.coordinator === null && followed === null;
   const isLatest = version >= keepalive.report;
   const isKnown = isFree && isLatest && !isWitness(sources.config, name);
-  return isKnown ? { name, standing: "joining", sameConfig, resources } : notKnown;
+  return isKnown ? { name, standing: "joining", sameConfig, resources } : unknownState;
 }
 
 /** A "stopped" from before a possible manual start is no evidence. */
@@ -239,7 +266,7 @@ function withoutOutdatedProbes(
 
 /** True if the node followed this node's DC, in the current epoch, when it wrote its report. */
 const isInThisEpoch = (
-  followed: Following | null,
+  followed: FollowedDc | null,
   { leadership: { coordinator, accepted } }: Sources,
 ): boolean =>
   followed !== null && followed.node === coordinator &&
@@ -253,17 +280,17 @@ const isFollower = (
 ): boolean =>
   coordinating === null
     ? members.includes(name)
-    : membership.mutual(name) && saysToFollow(keepalive, self, coordinating.epoch);
+    : membership.isMutual(name) && followsCoordinator(keepalive, self, coordinating.epoch);
 
 /** Only the DC judges absence. A member with quorum expects an unreachable node to count as gone soon. */
-function absenceOf(name: NodeName, { leadership, now }: Sources): Absence {
+function absenceOf(name: NodeName, { leadership, now }: Sources): AbsenceEvidence {
   const { coordinating, absences, quorum } = leadership;
   return coordinating === null
-    ? { isSure: quorum.held, hasLeftForGood: quorum.held }
-    : { ...absences.of(name, now), isSure: leadership.hasRecordOf(name) };
+    ? { isLeaseExpired: quorum.held, isShutdownFinal: quorum.held }
+    : { ...absences.of(name, now), isLeaseExpired: leadership.hasRecordOf(name) };
 }
 
-function standingBy(
+function stateForPhase(
   phase: SenderPhase,
   name: NodeName,
   { settings, config, rejoining }: Sources,
@@ -286,13 +313,13 @@ function standingBy(
 }
 
 /** The resources that a node left running when it shut down. Empty if it has not shut down. */
-export function leftOn(
+export function resourcesLeftRunningOn(
   name: NodeName,
   sources: Pick<Sources, "membership" | "reports">,
 ): Readonly<Record<ResourceId, ResourceReport>> {
   const peer = sources.membership.peer(name);
   const left = peer.kind === "silent" && peer.cause === "left" &&
-    hasLastReport(name, peer, sources);
+    hasFinalReport(name, peer, sources);
   return left ? leftBehind(sources.reports.of(name)) : {};
 }
 
@@ -302,9 +329,9 @@ export function hasLeftCleanly(
   parts: Pick<NodeParts, "membership" | "reports" | "runtimeSettings">,
 ): boolean {
   const peer = parts.membership.peer(name);
-  if (peer.kind !== "silent" || !hasLastReport(name, peer, parts)) return false;
+  if (peer.kind !== "silent" || !hasFinalReport(name, peer, parts)) return false;
   const exempt = exemptionOf(parts.runtimeSettings.settings, name);
-  return Object.entries(leftOn(name, parts)).every(([id, { state }]) =>
+  return Object.entries(resourcesLeftRunningOn(name, parts)).every(([id, { state }]) =>
     state !== "stopFailed" && (exempt === "all" || exempt.includes(id as ResourceId))
   );
 }
@@ -324,7 +351,7 @@ function timedOut(name: NodeName, sources: Sources): SeenResources {
   const { config } = sources;
   return absent(
     name,
-    isQuorumBound(config) && !isPair(config) ? "leaseExpired" : "assumed",
+    stopsWithoutQuorum(config) && !isTwoNodeCluster(config) ? "leaseExpired" : "assumed",
     sources,
   );
 }
@@ -336,7 +363,9 @@ function timedOut(name: NodeName, sources: Sources): SeenResources {
 function absent(name: NodeName, evidence: StopEvidence, sources: Sources): SeenResources {
   const isRefuted = evidence === "assumed" && sources.addressHold.current?.node === name;
   const exempt = isRefuted ? "all" : exemptionOf(sources.settings, name);
-  const except = exempt === "all" ? instancesOf(sources.config).map(([{ id }]) => id) : exempt;
+  const except = exempt === "all"
+    ? resourceInstancesOf(sources.config).map(([{ id }]) => id)
+    : exempt;
   return departed(name, evidence, except);
 }
 
@@ -370,5 +399,5 @@ function dueFencing(name: NodeName, { membership, config }: Sources): UncleanRea
   const isMissing = peer.kind === "silent"
     ? peer.cause !== "left"
     : peer.kind === "unseen" && peer.dead && config.fencing.startup;
-  return isMissing && fencesNodes(config.fencing) ? { kind: "notFencedYet" } : null;
+  return isMissing && isFencingEnabled(config.fencing) ? { kind: "notFencedYet" } : null;
 }

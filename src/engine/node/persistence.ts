@@ -3,25 +3,25 @@
  */
 import type { Executor } from "../executor/mod.ts";
 import {
-  clip,
   type Event,
+  type InheritedLease,
   type Instant,
   later,
-  type LeaseLeft,
-  MAX_REASON,
+  MAX_REASON_LENGTH,
   type Millis,
   NEVER,
   type NodeName,
   type Settings,
-  type Unsaved,
+  truncate,
+  type UnsavedRecord,
 } from "../../model/mod.ts";
 import type { Effect } from "./effect.ts";
 import type { Input } from "./input.ts";
-import type { SavedEntries } from "./node_entries.ts";
+import type { SavedNodeEntries } from "./node_entries.ts";
 import type { SavedState } from "./saved_state.ts";
 
 /** The pause before a failed write is repeated. */
-const RETRY: Millis = 5000;
+const RETRY_DELAY: Millis = 5000;
 
 /** Each field is the same object until its content changes. */
 type Contents = Required<Omit<SavedState, "boot" | "resources">>;
@@ -33,7 +33,7 @@ export class Persistence {
   /** Needs no timer, because `save` runs with every heartbeat. */
   #retryAt: Instant = NEVER;
   /** The lease as last written. Undefined before the first write. */
-  #lease: LeaseLeft | null | undefined;
+  #lease: InheritedLease | null | undefined;
   /** The error of the last write, or null if it succeeded. */
   problem: string | null = null;
   /** The writes in progress. They end in the order in which they began. */
@@ -42,10 +42,11 @@ export class Persistence {
   written: { readonly settings: Settings; readonly problem: string | null } | null = null;
   /** The settings on the disk. Null until this daemon has saved them. */
   savedSettings: Settings | null = null;
-  #unsaved: { readonly of: readonly unknown[]; readonly value: Unsaved | undefined } | null = null;
+  #unsaved: { readonly of: readonly unknown[]; readonly value: UnsavedRecord | undefined } | null =
+    null;
 
   /** @param savedEntries the node entries that the next daemon would read from the disk. */
-  constructor(private readonly boot: string, private savedEntries: SavedEntries) {}
+  constructor(private readonly boot: string, private savedEntries: SavedNodeEntries) {}
 
   /** Returns the effect that saves the state, if it has changed or a failed write is due again. */
   save(contents: Contents, executor: Executor, now: Instant): readonly Effect[] {
@@ -65,7 +66,7 @@ export class Persistence {
   }
 
   /** The nodes that have returned, but whose obsolete endings may still be on the disk. */
-  unsavedReturns(entries: SavedEntries): readonly NodeName[] {
+  unsavedReturns(entries: SavedNodeEntries): readonly NodeName[] {
     const onDisk = [this.savedEntries, ...this.#writing.map(({ nodes }) => nodes)];
     return (Object.keys(entries) as NodeName[]).filter((node) =>
       entries[node]?.ending === undefined &&
@@ -77,7 +78,7 @@ export class Persistence {
    * Lists what is not on the disk yet, for the report, or returns undefined if all is saved. The
    * result is the same object until its content changes.
    */
-  unsaved(settings: Settings, entries: SavedEntries): Unsaved | undefined {
+  unsaved(settings: Settings, entries: SavedNodeEntries): UnsavedRecord | undefined {
     const { savedSettings: saved, written } = this;
     const returns = this.unsavedReturns(entries);
     // An earlier failure does not predict the result of the write that is in progress.
@@ -88,7 +89,7 @@ export class Persistence {
     const value = keys.length === 0 && returns.length === 0 ? undefined : {
       ...saved !== null && { settings: keys },
       returns,
-      problem: problem && clip(problem, MAX_REASON),
+      problem: problem && truncate(problem, MAX_REASON_LENGTH),
     };
     this.#unsaved = { of, value };
     return value;
@@ -98,21 +99,21 @@ export class Persistence {
    * Returns the effect that saves the lease for the next generation, if the lease has shrunk or has
    * grown by a `keepalive`.
    */
-  saveLease(left: LeaseLeft | null, keepalive: Millis): readonly Effect[] {
+  saveLease(left: InheritedLease | null, keepalive: Millis): readonly Effect[] {
     const before = this.#lease;
-    if (before !== undefined && isMuchTheSame(before, left, keepalive)) return [];
+    if (before !== undefined && isSavedLeaseCurrent(before, left, keepalive)) return [];
     this.#lease = left;
     return [{ kind: "lease", left }];
   }
 
   note({ problem, keepsEntries }: Input & { kind: "persisted" }, now: Instant): readonly Event[] {
     const { settings = {}, nodes = {} } = this.#writing.shift() ?? {};
-    this.#retryAt = problem === null ? NEVER : later(now, RETRY);
+    this.#retryAt = problem === null ? NEVER : later(now, RETRY_DELAY);
     this.written = { settings, problem };
     if (problem === null) [this.savedSettings, this.savedEntries] = [settings, nodes];
     else if (!keepsEntries) this.savedEntries = {};
     const before = this.problem;
-    this.problem = problem && clip(problem, MAX_REASON);
+    this.problem = problem && truncate(problem, MAX_REASON_LENGTH);
     if (problem !== null && before === null) return [{ kind: "stateNotSaved", problem }];
     return problem === null && before !== null ? [{ kind: "stateSaved" }] : [];
   }
@@ -122,9 +123,9 @@ export class Persistence {
  * True if the saved lease needs no rewrite: it expires no later than the current one, and less than
  * a `keepalive` earlier.
  */
-function isMuchTheSame(
-  before: LeaseLeft | null,
-  now: LeaseLeft | null,
+function isSavedLeaseCurrent(
+  before: InheritedLease | null,
+  now: InheritedLease | null,
   keepalive: Millis,
 ): boolean {
   if (before === null || now === null) return before === now;

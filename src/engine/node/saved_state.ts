@@ -5,49 +5,49 @@
 import * as v from "valibot";
 import { SAVED_RESOURCES } from "../executor/mod.ts";
 import {
-  byName,
-  fenceAttempt,
+  fenceAttemptSchema,
   GENERATION,
+  type Infer,
   MAX_SAVED_EPOCH,
   MAX_SAVED_STAMP,
-  named,
+  nameSchema,
   NODE_ENTRY,
   type NodeName,
-  type Read,
+  recordByName,
   type ResourceId,
-  SAVED,
-  setting,
-  upTo,
+  SAVED_STRICTNESS,
+  settingSchema,
+  wholeNumberUpTo,
 } from "../../model/mod.ts";
 import { SAVED_REVISION } from "../reconfiguration/mod.ts";
 
-const stamp = upTo(MAX_SAVED_STAMP);
+const stamp = wholeNumberUpTo(MAX_SAVED_STAMP);
 
 export const SAVED_STATE = v.object({
   /** The fence device calls that this node has made. */
-  fencing: v.optional(v.array(fenceAttempt(SAVED)), []),
+  fencing: v.optional(v.array(fenceAttemptSchema(SAVED_STRICTNESS)), []),
   /** Digests of the fence devices with which this node was unfenced in the same boot. */
   unfenced: v.optional(v.array(v.string())),
   /** This node's transient attributes. Valid only in the same boot. */
-  attributes: v.optional(byName(v.string()), {}),
+  attributes: v.optional(recordByName(v.string()), {}),
   /** The kernel's boot id. Instants from another boot are meaningless. */
   boot: v.string(),
   /** The generation that saved this state. */
   generation: v.optional(GENERATION, 0),
   /** The highest epoch counter seen. */
-  epoch: upTo(MAX_SAVED_EPOCH),
-  settings: byName(setting(v.string(), v.string(), stamp)),
+  epoch: wholeNumberUpTo(MAX_SAVED_EPOCH),
+  settings: recordByName(settingSchema(v.string(), v.string(), stamp)),
   /**
    * For each one-shot setting, the counter of the last write that this node has executed. Cleanups
    * are one kind of such settings.
    */
-  cleaned: byName(stamp),
+  cleaned: recordByName(stamp),
   resources: SAVED_RESOURCES,
   /** See `LeaseExemption`. Absent if a version without lease exemptions saved the state. */
-  unacknowledged: v.optional(v.array(named<ResourceId>())),
+  unacknowledged: v.optional(v.array(nameSchema<ResourceId>())),
   /** See `NodeEntries`. Absent if a version without them saved the state. */
-  nodes: v.optional(byName(NODE_ENTRY, named<NodeName>())),
+  nodes: v.optional(recordByName(NODE_ENTRY, nameSchema<NodeName>())),
   /** Absent if a version without transactions saved the state. */
   revision: v.optional(SAVED_REVISION),
 });
-export interface SavedState extends Read<typeof SAVED_STATE> {}
+export interface SavedState extends Infer<typeof SAVED_STATE> {}

@@ -6,8 +6,8 @@
  * already over. The DC sends no message about an omitted action, so the node watches the reports
  * instead. The shutdown has stalled if no related operation and no fencing has run for a while.
  */
-import { baseOf, type Executor } from "../executor/mod.ts";
-import type { Leadership, Reports } from "../coordinator/mod.ts";
+import { baseResourceId, type Executor } from "../executor/mod.ts";
+import type { Leadership, PeerReports } from "../coordinator/mod.ts";
 import {
   type ClusterConfig,
   type Instant,
@@ -16,7 +16,7 @@ import {
   type ResourceReport,
   since,
 } from "../../model/mod.ts";
-import { relatedTo } from "../scheduler/mod.ts";
+import { constraintClosureOf } from "../scheduler/mod.ts";
 
 /** The DC may delay a plan for `deadtime`, and a large plan takes seconds at any `deadtime`. */
 const MIN_STALL_TIME: Millis = 5000;
@@ -30,14 +30,14 @@ export class ShutdownProgress {
   constructor(
     private readonly executor: Executor,
     private readonly leadership: Leadership,
-    private readonly reports: Reports,
+    private readonly reports: PeerReports,
   ) {}
 
   /** Must be called in every step while the node waits for the DC. */
   hasStalled(config: ClusterConfig, now: Instant): boolean {
     const active = this.executor.active();
     const hasChanged = active.join() !== this.#active;
-    if (hasChanged) this.#related = relatedTo(config, active.map(baseOf));
+    if (hasChanged) this.#related = constraintClosureOf(config, active.map(baseResourceId));
     this.#active = active.join();
     if (this.#lastProgressAt === null || hasChanged || this.#isBusy(config, now)) {
       this.#lastProgressAt = now;
@@ -48,7 +48,7 @@ export class ShutdownProgress {
   #isBusy({ nodes }: ClusterConfig, now: Instant): boolean {
     const hasOperation = (resources: Readonly<Record<ResourceId, ResourceReport>>): boolean =>
       Object.entries(resources).some(([id, { busy }]) =>
-        busy !== null && this.#related.has(baseOf(id as ResourceId))
+        busy !== null && this.#related.has(baseResourceId(id as ResourceId))
       );
     return this.leadership.pendingFences.some(({ problem }) => problem === null) ||
       hasOperation(this.executor.changesSince(0, now).resources) ||

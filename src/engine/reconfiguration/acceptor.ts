@@ -2,25 +2,25 @@
  * Casts this node's votes in configuration transactions (Paxos: acceptor). It votes only on the
  * highest ballot that it has received.
  */
-import { clip, type Instant, MAX_REASON, type Settings } from "../../model/mod.ts";
+import { type Instant, MAX_REASON_LENGTH, type Settings, truncate } from "../../model/mod.ts";
 import { judgeTrials, planTrials, trialProblem, type TrialReport } from "./check_trials.ts";
-import type { FileTasks } from "./file_tasks.ts";
+import type { ConfigFileTaskRunner } from "./file_tasks.ts";
 import type { LoadedRevision } from "./loaded_revision.ts";
 import {
   ACCEPTED,
   ballotName,
-  type Entry,
   openContent,
   PROPOSAL,
+  type RevisionEntry,
+  type TransactionVote,
   undecidedEntry,
-  type Vote,
-  voteOf,
+  voteRegisterOf,
 } from "./records.ts";
 import { isSameStamp } from "./register.ts";
-import type { Replica } from "./replica.ts";
+import type { TransactionReplica } from "./replica.ts";
 
 /** The last completed write of the saved state. */
-export interface Written {
+export interface SettingsWriteResult {
   readonly settings: Settings;
   readonly problem: string | null;
 }
@@ -41,22 +41,26 @@ export class Acceptor {
   #staged: string | null;
 
   constructor(
-    private readonly replica: Replica,
+    private readonly replica: TransactionReplica,
     private readonly loaded: LoadedRevision,
-    private readonly tasks: FileTasks,
+    private readonly tasks: ConfigFileTaskRunner,
   ) {
     this.#staged = PROPOSAL.read(replica.settings)?.entry?.id ?? loaded.saved.staged?.id ?? null;
   }
 
-  settle(written: Written | null, now: Instant): void {
+  settle(written: SettingsWriteResult | null, now: Instant): void {
     const { settings, parts: { self } } = this.replica;
     const [proposal, ballot] = [PROPOSAL.read(settings), PROPOSAL.stamp(settings)];
     if (proposal === null || ballot === null) return this.#discard();
     const { entry } = proposal;
-    const vote = (state: Vote["state"], problem = "") => {
-      const why = clip(problem, MAX_REASON);
+    const vote = (state: TransactionVote["state"], problem = "") => {
+      const why = truncate(problem, MAX_REASON_LENGTH);
       const trials = entry === null ? undefined : this.#checked?.trials;
-      this.replica.publish(voteOf(self), { ballot: ballotName(ballot), state, why, trials }, now);
+      this.replica.publish(
+        voteRegisterOf(self),
+        { ballot: ballotName(ballot), state, why, trials },
+        now,
+      );
     };
     if (entry !== null) {
       if (this.#checked?.id !== entry.id) this.#stage(entry, now);
@@ -68,7 +72,7 @@ export class Acceptor {
     vote(isSameStamp(ACCEPTED.stamp(written.settings), ballot) ? "accepted" : "prepared");
   }
 
-  #stage(entry: Entry, now: Instant): void {
+  #stage(entry: RevisionEntry, now: Instant): void {
     if (this.tasks.isBusy) return;
     const { id } = entry;
     const conclude = (problem: string | null): void => void (this.#checked = { id, problem });

@@ -1,9 +1,9 @@
 /** The active configuration and keys, and the values that are derived only from them. */
-import { digestOfTerms, type Digests } from "../../config/mod.ts";
+import { type ConfigDigests, digestOfQuorumConfig } from "../../config/mod.ts";
 import type { Membership } from "../membership/mod.ts";
 import {
   type ClusterConfig,
-  joinLinks,
+  mergeLinks,
   type Millis,
   NO_MAJORITY,
   type NodeName,
@@ -20,7 +20,7 @@ export interface ActiveConfig {
    */
   readonly config: ClusterConfig;
   readonly units: readonly Unit[];
-  readonly digests: Digests;
+  readonly digests: ConfigDigests;
   readonly configDigest: string;
   /** The digest of each resource's definition. */
   readonly definitions: Readonly<Record<ResourceId, string>>;
@@ -54,16 +54,19 @@ interface ActiveConfigInit {
    */
   readonly outdated: boolean;
   readonly self: NodeName;
-  readonly digests: Digests;
+  readonly digests: ConfigDigests;
 }
 
-export function inForce(init: ActiveConfigInit): ActiveConfig {
+export function deriveActiveConfig(init: ActiveConfigInit): ActiveConfig {
   const { config, next, joint, outdated, self, digests } = init;
-  const working = next === null ? config : joined(config, next, joint);
+  const working = next === null ? config : mergeConfigs(config, next, joint);
   const order = config.nodes.map(({ name }) => name);
   const added = next?.nodes.filter(({ name }) => !order.includes(name)) ?? [];
   const nodes = [...config.nodes, ...added];
-  const termsOf = (of: ClusterConfig): QuorumConfig => ({ ...of, digest: digestOfTerms(of) });
+  const quorumConfigOf = (of: ClusterConfig): QuorumConfig => ({
+    ...of,
+    digest: digestOfQuorumConfig(of),
+  });
   return {
     config: working,
     units: unitsOf(config),
@@ -82,7 +85,7 @@ export function inForce(init: ActiveConfigInit): ActiveConfig {
       // Some nodes may still send heartbeats at the longer interval.
       keepalive: Math.max(config.keepalive, next?.keepalive ?? 0),
       terms: [
-        ...[config, ...joint && next !== null ? [next] : []].map(termsOf),
+        ...[config, ...joint && next !== null ? [next] : []].map(quorumConfigOf),
         ...outdated ? [{ ...NO_MAJORITY, deadtime: config.deadtime }] : [],
       ],
     },
@@ -94,19 +97,19 @@ export function inForce(init: ActiveConfigInit): ActiveConfig {
  * loaded the next one sends heartbeats at the shorter interval. In the joint state, failure
  * detection uses the longer timeouts, and leases use the shorter ones.
  */
-function joined(config: ClusterConfig, next: ClusterConfig, joint: boolean): ClusterConfig {
-  const spoken = {
+function mergeConfigs(config: ClusterConfig, next: ClusterConfig, joint: boolean): ClusterConfig {
+  const combined = {
     ...config,
     keepalive: Math.min(config.keepalive, next.keepalive),
-    links: joinLinks(config.links, next.links),
+    links: mergeLinks(config.links, next.links),
   };
   return joint
     ? {
-      ...spoken,
+      ...combined,
       warntime: Math.max(config.warntime, next.warntime),
       deadtime: Math.max(config.deadtime, next.deadtime),
       initdead: Math.max(config.initdead, next.initdead),
       arbiter: config.arbiter ?? next.arbiter,
     }
-    : spoken;
+    : combined;
 }

@@ -1,14 +1,24 @@
 /** Turns administrators' requests on this node into rounds, and keeps their outcomes for the status. */
-import { hashOfText, MAX_FILE, parseConfig, problemOf } from "../../config/mod.ts";
-import { clip, type ClusterConfig, type Instant, MAX_NAME } from "../../model/mod.ts";
-import type { Installer } from "./installer.ts";
+import {
+  hashOfText,
+  liveChangeProblem,
+  MAX_DISTRIBUTED_FILE_LENGTH,
+  parseConfig,
+} from "../../config/mod.ts";
+import { type ClusterConfig, type Instant, MAX_NAME_LENGTH, truncate } from "../../model/mod.ts";
+import type { RevisionInstaller } from "./installer.ts";
 import type { LoadedRevision } from "./loaded_revision.ts";
-import { draftEntry, type NewContent } from "./new_entry.ts";
-import { CONCURRENT, NO_QUORUM, type Proposer, type RoundResult } from "./proposer.ts";
-import { COMMITTED, type Entry, publicDigest, undecidedEntry } from "./records.ts";
-import type { Replica } from "./replica.ts";
+import { draftEntry, type NewEntryContent } from "./new_entry.ts";
+import {
+  CONCURRENT_CHANGE_MESSAGE,
+  NO_QUORUM_MESSAGE,
+  type Proposer,
+  type RoundResult,
+} from "./proposer.ts";
+import { COMMITTED, publicDigest, type RevisionEntry, undecidedEntry } from "./records.ts";
+import type { TransactionReplica } from "./replica.ts";
 
-export interface ChangeRequest {
+export interface ConfigChangeRequest {
   /** The request id. The client chooses it, and uses it to look up the outcome. */
   readonly id: string;
   readonly text: string;
@@ -25,22 +35,22 @@ export interface ChangeRequest {
   readonly dryRun?: boolean;
 }
 
-export interface Outcome extends Omit<RoundResult, "state"> {
+export interface ChangeOutcome extends Omit<RoundResult, "state"> {
   readonly state: RoundResult["state"] | "pending";
   /** The proposed entry. Null if no round began. */
-  readonly entry: Omit<Entry, "sealed"> | null;
+  readonly entry: Omit<RevisionEntry, "sealed"> | null;
 }
 
 const OUTCOMES_KEPT = 32;
 
-export class ChangeRequests {
+export class ConfigChangeRequests {
   /** The outcomes by request id, oldest first. */
-  readonly outcomes = new Map<string, Outcome>();
+  readonly outcomes = new Map<string, ChangeOutcome>();
 
   constructor(
-    private readonly replica: Replica,
+    private readonly replica: TransactionReplica,
     private readonly loaded: LoadedRevision,
-    private readonly installer: Installer,
+    private readonly installer: RevisionInstaller,
     private readonly proposer: Proposer,
   ) {}
 
@@ -48,7 +58,7 @@ export class ChangeRequests {
    * Returns the reason for an immediate refusal, or null if the request is recorded in `outcomes`.
    */
   submit(
-    request: ChangeRequest,
+    request: ConfigChangeRequest,
     by: string | null,
     checkOnly: boolean,
     now: Instant,
@@ -57,7 +67,12 @@ export class ChangeRequests {
     if (problem !== null) return problem;
     const { id, withoutQuorum } = request;
     if (this.#conflicts(request)) {
-      this.#record(id, { state: "conflict", why: CONCURRENT, votes: [], entry: null });
+      this.#record(id, {
+        state: "conflict",
+        why: CONCURRENT_CHANGE_MESSAGE,
+        votes: [],
+        entry: null,
+      });
       return null;
     }
     const revision = this.#revisionOf(request, by, now);
@@ -84,21 +99,21 @@ export class ChangeRequests {
     }
   }
 
-  #record(id: string, outcome: Outcome): void {
+  #record(id: string, outcome: ChangeOutcome): void {
     this.outcomes.delete(id);
     this.outcomes.set(id, outcome);
     const ended = [...this.outcomes].filter(([, { state }]) => state !== "pending");
     for (const [old] of ended.slice(0, -OUTCOMES_KEPT)) this.outcomes.delete(old);
   }
 
-  #problemOf({ text, force, withoutQuorum }: ChangeRequest): string | null {
+  #problemOf({ text, force, withoutQuorum }: ConfigChangeRequest): string | null {
     const { change, leadership } = this.replica.parts;
-    if (text.length > MAX_FILE) {
-      return `the file has ${text.length} characters; the limit is ${MAX_FILE}`;
+    if (text.length > MAX_DISTRIBUTED_FILE_LENGTH) {
+      return `the file has ${text.length} characters; the limit is ${MAX_DISTRIBUTED_FILE_LENGTH}`;
     }
     const { config } = parseConfig(text, "the file");
     if (config === null) return "the file has errors; run: hb check";
-    const problem = problemOf(change.inForce.config, config);
+    const problem = liveChangeProblem(change.active.config, config);
     if (problem !== null) return problem;
     const old = this.replica.onlinePeersLacking("transactions");
     if (old.length > 0) {
@@ -109,14 +124,14 @@ export class ChangeRequests {
       return `this node has not installed the latest revision: ${this.installer.problem}`;
     }
     if (withoutQuorum) return this.#recoveryProblem(config);
-    return leadership.quorum.held ? null : NO_QUORUM;
+    return leadership.quorum.held ? null : NO_QUORUM_MESSAGE;
   }
 
   #recoveryProblem({ nodes }: ClusterConfig): string | null {
     const { settings, parts: { change, leadership } } = this.replica;
     if (leadership.quorum.held) return "this partition has quorum; omit --without-quorum";
-    const { order } = change.inForce;
-    const online = order.filter((node) => leadership.isHeard(node));
+    const { order } = change.active;
+    const online = order.filter((node) => leadership.isReachable(node));
     if (nodes.length !== online.length || nodes.some(({ name }) => !online.includes(name))) {
       return `the file must list exactly the online nodes: ${online.join(", ")}`;
     }
@@ -129,13 +144,13 @@ export class ChangeRequests {
         commands.join("; ");
   }
 
-  #conflicts({ base, withoutQuorum }: ChangeRequest): boolean {
+  #conflicts({ base, withoutQuorum }: ConfigChangeRequest): boolean {
     return base !== this.loaded.saved.hash || this.proposer.isBusy ||
       (this.installer.due !== null && this.installer.problem === null) ||
       (!withoutQuorum && undecidedEntry(this.replica.settings) !== null);
   }
 
-  #revisionOf({ text, what, login }: ChangeRequest, by: string | null, now: Instant) {
+  #revisionOf({ text, what, login }: ConfigChangeRequest, by: string | null, now: Instant) {
     const { self, change, wall } = this.replica.parts;
     const parent = this.loaded.saved.revision;
     const who = [login, by].filter((name) => name !== null).join(" as ");
@@ -143,14 +158,16 @@ export class ChangeRequests {
       number: this.loaded.nextNumber,
       digest: publicDigest(text, change.keys),
       parent: parent.digest,
-      who: who === "" ? null : clip(who, MAX_NAME),
+      who: who === "" ? null : truncate(who, MAX_NAME_LENGTH),
       node: self,
       when: Math.round(wall.at(now)),
-      what: clip(what, MAX_NAME),
+      what: truncate(what, MAX_NAME_LENGTH),
     };
   }
 
-  #contentOf({ text, base, force, forceChecks, withoutQuorum }: ChangeRequest): NewContent {
+  #contentOf(
+    { text, base, force, forceChecks, withoutQuorum }: ConfigChangeRequest,
+  ): NewEntryContent {
     const hash = hashOfText(text);
     // Applying the file that this node has already reloaded brings the other nodes up to date.
     const expects = hash === base ? [base, ...this.loaded.saved.earlier] : [base, hash];

@@ -7,24 +7,24 @@
  * refused during the very outage that it is meant to end.
  */
 import * as v from "valibot";
-import { baseOf, type Executor } from "../executor/mod.ts";
+import { baseResourceId, type Executor } from "../executor/mod.ts";
 import { type ChangedCheck, changedChecks, parseConfig, virtualIpsOf } from "../../config/mod.ts";
 import {
   checkName,
   type CheckResult,
-  clip,
+  type Infer,
   type Instant,
-  named,
-  type Read,
+  nameSchema,
   type ResourceId,
   type ResourceReport,
-  WHOLE,
+  truncate,
+  WHOLE_NUMBER,
 } from "../../model/mod.ts";
 import type { ConfigChange } from "./config_change.ts";
 import type { CheckTrial } from "./config_io.ts";
 
 const TRIAL_RESULT = v.object({
-  resource: named<ResourceId>(),
+  resource: nameSchema<ResourceId>(),
   name: v.string(),
   verdict: v.picklist(["passed", "failed", "unknown"]),
   detail: v.string(),
@@ -33,22 +33,22 @@ const TRIAL_RESULT = v.object({
     v.picklist(["inconclusive", "altersService", "unmanaged", "alreadyFailing", "forced"]),
   ),
 });
-export interface TrialResult extends Read<typeof TRIAL_RESULT> {}
+export interface TrialResult extends Infer<typeof TRIAL_RESULT> {}
 
 /**
  * One node's trial results, the worst first. The list is truncated, because a template can change
  * thousands of checks.
  */
-export const TRIAL_REPORT = v.object({ results: v.array(TRIAL_RESULT), omitted: WHOLE });
-export interface TrialReport extends Read<typeof TRIAL_REPORT> {}
+export const TRIAL_REPORT = v.object({ results: v.array(TRIAL_RESULT), omitted: WHOLE_NUMBER });
+export interface TrialReport extends Infer<typeof TRIAL_REPORT> {}
 
 const MAX_RESULTS = 8;
 const MAX_TEXT = 200;
 
-export const isRejected = ({ verdict, excuse }: TrialResult): boolean =>
+export const isTrialRejected = ({ verdict, excuse }: TrialResult): boolean =>
   verdict !== "passed" && excuse === null;
 
-export interface TrialParts {
+export interface TrialDependencies {
   readonly change: ConfigChange;
   readonly executor: Executor;
   readonly wishes: { readonly unmanaged: { here(id: ResourceId): boolean } };
@@ -65,16 +65,16 @@ interface PlannedTrial extends CheckTrial, ChangedCheck {
  */
 export function planTrials(
   text: string,
-  { change, executor, wishes }: TrialParts,
+  { change, executor, wishes }: TrialDependencies,
   now: Instant,
 ): readonly PlannedTrial[] {
   const running = Object.entries(executor.changesSince(0, now).resources)
     .filter(([, report]) => isTestable(report));
   const config = running.length === 0 ? null : parseConfig(text, "the file").config;
   if (config === null) return [];
-  const instances = Map.groupBy(running, ([id]) => baseOf(id as ResourceId));
+  const instances = Map.groupBy(running, ([id]) => baseResourceId(id as ResourceId));
   const virtualIps = virtualIpsOf(config);
-  return changedChecks(change.inForce.config, config).flatMap((changed) => {
+  return changedChecks(change.active.config, config).flatMap((changed) => {
     const { resource, check: { role } } = changed;
     const report = instances.get(resource)?.map(([, report]) => report)
       .find(({ promoted }) => role === undefined || promoted === (role === "promoted"));
@@ -108,15 +108,16 @@ export function judgeTrials(
     const result = results[index] ?? NOT_RUN;
     return {
       resource: trial.resource,
-      name: clip(checkName(trial.check), MAX_TEXT),
+      name: truncate(checkName(trial.check), MAX_TEXT),
       verdict: result.verdict,
-      detail: clip(result.detail, MAX_TEXT),
+      detail: truncate(result.detail, MAX_TEXT),
       excuse: result.verdict === "passed"
         ? null
         : excuseFor(trial, result) ?? (isForced ? "forced" : null),
     };
   });
-  const rank = (one: TrialResult): number => isRejected(one) ? 0 : one.verdict !== "passed" ? 1 : 2;
+  const rank = (one: TrialResult): number =>
+    isTrialRejected(one) ? 0 : one.verdict !== "passed" ? 1 : 2;
   return {
     results: judged.toSorted((one, other) => rank(one) - rank(other)).slice(0, MAX_RESULTS),
     omitted: Math.max(0, judged.length - MAX_RESULTS),
@@ -144,7 +145,7 @@ export const describeTrial = ({ resource, name, verdict, detail }: TrialResult):
 
 /** The reason for rejecting the configuration, or null. */
 export function trialProblem({ results }: TrialReport): string | null {
-  const [first, ...others] = results.filter(isRejected);
+  const [first, ...others] = results.filter(isTrialRejected);
   if (first === undefined) return null;
   const more = others.map(({ resource }) => resource).join(", ");
   return `${describeTrial(first)}${more && ` (also rejected: ${more})`}. Correct the check, or ` +

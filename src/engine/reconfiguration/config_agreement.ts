@@ -4,12 +4,12 @@
  */
 import type { Leadership } from "../coordinator/mod.ts";
 import {
-  aliveIn,
   hasQuorum,
-  isPair,
+  isTwoNodeCluster,
   lastHeartbeat,
+  liveEchoFor,
   type Membership,
-  votesOf,
+  totalVotesOf,
 } from "../membership/mod.ts";
 import {
   type AdvertisedQuorumConfig,
@@ -22,21 +22,21 @@ import {
   type NodeConfig,
   type NodeName,
 } from "../../model/mod.ts";
-import type { SaidKeys } from "./key_rotation.ts";
+import type { AdvertisedKeys } from "./key_rotation.ts";
 
 /** A condition that blocks the activation of the next configuration. */
-export interface Awaited {
+export interface ChangeObstacle {
   /** The node that blocks the change. Null if the obstacle does not concern a single node. */
   readonly node: NodeName | null;
   readonly why: string;
 }
 
-export interface ChangeView {
+export interface ConfigChangeContext {
   readonly membership: Membership;
   readonly leadership: Leadership;
 }
 
-interface Agreement extends ChangeView {
+interface Agreement extends ConfigChangeContext {
   readonly self: NodeName;
   readonly inForce: ClusterConfig;
   readonly next: ClusterConfig;
@@ -44,21 +44,21 @@ interface Agreement extends ChangeView {
    * Whether a node that advertises this quorum configuration has reached the stage that the change
    * requires.
    */
-  readonly agrees: (said: AdvertisedQuorumConfig) => boolean;
+  readonly agrees: (advertised: AdvertisedQuorumConfig) => boolean;
 }
 
 /**
  * Returns the obstacles to the next configuration. Only the DC knows them all; other nodes report
  * only a missing DC.
  */
-export function awaitedBy(agreement: Agreement, now: Instant): readonly Awaited[] {
+export function changeObstaclesOf(agreement: Agreement, now: Instant): readonly ChangeObstacle[] {
   const { membership, leadership } = agreement;
   if (leadership.coordinating === null) {
     const isAlone = leadership.coordinator === null;
     return isAlone ? [{ node: null, why: "this partition has no DC" }] : [];
   }
   const { self } = agreement;
-  const awaited = [self, ...membership.names].flatMap((node): readonly Awaited[] => {
+  const awaited = [self, ...membership.names].flatMap((node): readonly ChangeObstacle[] => {
     const why = (node === self ? null : obstacleOf(node, agreement)) ??
       obstacleToWitness(node, agreement);
     return why === null ? [] : [{ node, why }];
@@ -67,7 +67,7 @@ export function awaitedBy(agreement: Agreement, now: Instant): readonly Awaited[
   if (!hasMajority(agreement, now)) {
     return [{ node: null, why: "the online nodes are not a majority under the new configuration" }];
   }
-  return mayDivide(agreement)
+  return isSplitBrainPossible(agreement)
     ? [{
       node: null,
       why: "the offline nodes and the arbiter could form a quorum under the old configuration. " +
@@ -89,13 +89,13 @@ function obstacleOf(
   const peer = membership.peer(name);
   if (peer.kind === "alive") {
     if (!stays) return "the node is being removed but still runs hb. Run there: systemctl stop hb";
-    const said = peer.keepalive?.terms ?? null;
-    return said !== null && agrees(said)
+    const advertised = peer.keepalive?.terms ?? null;
+    return advertised !== null && agrees(advertised)
       ? null
       : "the node has not loaded the new configuration. Run there: systemctl reload hb";
   }
   if (peer.kind === "unseen" && !inForce.nodes.some((node) => node.name === name)) return null;
-  if (!leadership.isGone(name)) return "the node is not confirmed offline yet";
+  if (!leadership.isAbsent(name)) return "the node is not confirmed offline yet";
   if (stays) return null;
   const standing = leadership.coordinating?.last?.input.nodes.find((node) => node.name === name)
     ?.standing;
@@ -126,20 +126,22 @@ function obstacleToWitness(
  * Returns how long to wait after all nodes have loaded the next configuration. Before shorter
  * timeouts apply, every node must already have sent heartbeats at the new rate.
  */
-export const timeToQuicken = (inForce: ClusterConfig, next: ClusterConfig): Millis =>
+export const delayBeforeShorterTimeouts = (inForce: ClusterConfig, next: ClusterConfig): Millis =>
   next.deadtime < inForce.deadtime || next.keepalive < inForce.keepalive ? next.deadtime : 0;
 
 /** Whether the reachable nodes form a majority under the next configuration. */
 function hasMajority({ self, inForce, next, membership }: Agreement, now: Instant): boolean {
-  const there = next.nodes.filter(({ name }) =>
+  const online = next.nodes.filter(({ name }) =>
     name === self ||
     (inForce.nodes.some((node) => node.name === name)
       ? membership.peer(name).kind === "alive"
       : grantsLeases(name, membership))
   );
-  const lent = isSameArbiter(next.arbiter, inForce.arbiter) && membership.hasArbiter(now) ? 1 : 0;
-  const here = there.reduce((sum, { votes }) => sum + votes, lent);
-  return hasQuorum({ here, of: votesOf(next), survivor: isPair(next) });
+  const arbiterVotes = isSameArbiter(next.arbiter, inForce.arbiter) && membership.hasArbiter(now)
+    ? 1
+    : 0;
+  const here = online.reduce((sum, { votes }) => sum + votes, arbiterVotes);
+  return hasQuorum({ here, of: totalVotesOf(next), survivor: isTwoNodeCluster(next) });
 }
 
 /**
@@ -149,10 +151,10 @@ function hasMajority({ self, inForce, next, membership }: Agreement, now: Instan
 function grantsLeases(added: NodeName, membership: Membership): boolean {
   const receives = (receiver: NodeName, sender: NodeName): boolean => {
     const heartbeat = lastHeartbeat(membership.peer(receiver));
-    return heartbeat !== null && aliveIn(heartbeat, sender) !== undefined;
+    return heartbeat !== null && liveEchoFor(heartbeat, sender) !== undefined;
   };
-  const others = membership.names.filter((name) => name !== added && membership.mutual(name));
-  return membership.mutual(added) &&
+  const others = membership.names.filter((name) => name !== added && membership.isMutual(name));
+  return membership.isMutual(added) &&
     others.every((name) => receives(added, name) && receives(name, added));
 }
 
@@ -161,27 +163,31 @@ function grantsLeases(added: NodeName, membership: Membership): boolean {
  * under the active configuration, while the other nodes form one without that arbiter under the
  * next.
  */
-function mayDivide({ self, inForce, next, membership }: Agreement): boolean {
+function isSplitBrainPossible({ self, inForce, next, membership }: Agreement): boolean {
   const isGone = ({ name }: NodeConfig) => name !== self && membership.peer(name).kind !== "alive";
   const votesIn = (nodes: readonly NodeConfig[]) =>
     nodes.reduce((sum, { votes }) => sum + votes, 0);
   const gone = votesIn(inForce.nodes.filter(isGone));
-  const lent = inForce.arbiter === null ? 0 : 1;
-  if (gone === 0 || lent === 0 || (gone + lent) * 2 <= votesOf(inForce)) return false;
+  const arbiterVotes = inForce.arbiter === null ? 0 : 1;
+  if (gone === 0 || arbiterVotes === 0 || (gone + arbiterVotes) * 2 <= totalVotesOf(inForce)) {
+    return false;
+  }
   const isOther = next.arbiter !== null && !isSameArbiter(next.arbiter, inForce.arbiter);
   const others = votesIn(next.nodes.filter((node) => !isGone(node))) + (isOther ? 1 : 0);
-  return hasQuorum({ here: others, of: votesOf(next), survivor: isPair(next) });
+  return hasQuorum({ here: others, of: totalVotesOf(next), survivor: isTwoNodeCluster(next) });
 }
 
 /** Returns the quorum configurations that the reachable peers advertise. */
-export const saidBy = (membership: Membership): readonly AdvertisedQuorumConfig[] =>
+export const advertisedQuorumConfigs = (
+  membership: Membership,
+): readonly AdvertisedQuorumConfig[] =>
   membership.names.flatMap((name) => lastHeartbeat(membership.peer(name))?.terms ?? []);
 
 /** Returns the key fingerprints that the reachable peers advertise. */
-export const keysSaidBy = (membership: Membership): SaidKeys =>
+export const advertisedKeys = (membership: Membership): AdvertisedKeys =>
   membership.names.flatMap((name) => {
-    const said = lastHeartbeat(membership.peer(name));
-    return said === null ? [] : [[name, said.keys] as const];
+    const advertised = lastHeartbeat(membership.peer(name));
+    return advertised === null ? [] : [[name, advertised.keys] as const];
   });
 
 /**
@@ -190,13 +196,13 @@ export const keysSaidBy = (membership: Membership): SaidKeys =>
  * - other: only keys that do not affect quorum differ.
  * - terms: the quorum configurations differ, so the nodes count votes differently.
  */
-export type Likeness = "same" | "other" | "terms";
+export type ConfigMatch = "same" | "other" | "terms";
 
 /** Emits an event whenever a peer's configuration begins or ceases to differ from this node's. */
 export class ConfigMismatches {
-  readonly #nodes = new Map<NodeName, Likeness>();
+  readonly #nodes = new Map<NodeName, ConfigMatch>();
 
-  note(node: NodeName, now: Likeness): readonly Event[] {
+  note(node: NodeName, now: ConfigMatch): readonly Event[] {
     const before = this.#nodes.get(node) ?? "same";
     if (before === now) return [];
     this.#nodes.set(node, now);

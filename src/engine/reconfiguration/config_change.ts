@@ -22,40 +22,45 @@
  *   old configuration.
  * - In the joint state, leases use the shorter deadtime and failure detection uses the longer one.
  */
-import type { Agents } from "../executor/mod.ts";
-import { changesOf, digestOfTerms, Digests, problemOf } from "../../config/mod.ts";
+import type { AgentTraitsMap } from "../executor/mod.ts";
+import {
+  changedQuorumKeys,
+  ConfigDigests,
+  digestOfQuorumConfig,
+  liveChangeProblem,
+} from "../../config/mod.ts";
 import { assert } from "../../base/mod.ts";
 import {
   type AdvertisedQuorumConfig,
   type ClusterConfig,
+  type ClusterKeys,
   type Event,
   type Instant,
-  type Keys,
   later,
   type Millis,
   NEVER,
   type NodeName,
   sameDigest,
   since,
-  votesBy,
+  voteCountsUnder,
 } from "../../model/mod.ts";
-import type { Heartbeat, Received } from "../wire/mod.ts";
-import { type ActiveConfig, inForce } from "./active_config.ts";
+import type { Heartbeat, ReceivedDatagram } from "../wire/mod.ts";
+import { type ActiveConfig, deriveActiveConfig } from "./active_config.ts";
 import {
-  type Awaited,
-  awaitedBy,
-  type ChangeView,
-  keysSaidBy,
-  type Likeness,
-  saidBy,
-  timeToQuicken,
+  advertisedKeys,
+  advertisedQuorumConfigs,
+  type ChangeObstacle,
+  changeObstaclesOf,
+  type ConfigChangeContext,
+  type ConfigMatch,
+  delayBeforeShorterTimeouts,
 } from "./config_agreement.ts";
 import type { ConfigEffect, ConfigInput } from "./config_io.ts";
 import { KeyRotation } from "./key_rotation.ts";
 import type { ResumedConfig } from "./resume.ts";
 
 /** The status of this node's configuration relative to the other nodes. */
-export interface ConfigView {
+export interface ConfigChangeStatus {
   /** True if other nodes have a later quorum configuration, which denies this node a majority. */
   readonly outdated: boolean;
   /**
@@ -69,7 +74,7 @@ export interface ConfigView {
      * The obstacles to the change. Only the DC knows them all; other nodes report only a missing
      * DC.
      */
-    readonly awaited: readonly Awaited[];
+    readonly awaited: readonly ChangeObstacle[];
   } | null;
   /** The nodes that do not accept the new signing key yet. The old key signs until they do. */
   readonly keyless: readonly NodeName[];
@@ -77,21 +82,21 @@ export interface ConfigView {
 
 interface ChangeInit extends ResumedConfig {
   readonly self: NodeName;
-  readonly keys: Keys;
-  readonly agents: Agents | null;
+  readonly keys: ClusterKeys;
+  readonly agents: AgentTraitsMap | null;
 }
 
 /** A loaded configuration and the meta-data of its agents. */
 interface Loaded {
   readonly config: ClusterConfig;
   /** Null if the agents' meta-data has not been read yet. */
-  readonly agents: Agents | null;
+  readonly agents: AgentTraitsMap | null;
 }
 
 type Stage = "settled" | "proposed" | "keeping" | "joint";
 
 /** The delay before a failed disk write is retried. */
-const RETRY: Millis = 5000;
+const WRITE_RETRY_DELAY: Millis = 5000;
 
 export class ConfigChange {
   readonly #self: NodeName;
@@ -116,18 +121,18 @@ export class ConfigChange {
    * The time of the last unverified heartbeat from a running cluster that this node is not part of.
    * Null if there was none.
    */
-  #metLaterAt: Instant | null = null;
+  #otherClusterSeenAt: Instant | null = null;
   readonly #keys: KeyRotation;
   /** Rebuilt only when the keys change, because digesting 1,000 resources delays a heartbeat. */
-  #digests: Digests;
-  #inForce: ActiveConfig;
+  #digests: ConfigDigests;
+  #active: ActiveConfig;
   #retryAt: Instant | null = null;
   /**
    * The time since which all required nodes have had the next configuration loaded. Null until they
    * have.
    */
   #agreedAt: Instant | null = null;
-  #awaited: readonly Awaited[] = [];
+  #obstacles: readonly ChangeObstacle[] = [];
   /** The serial of the last `config` effect. */
   #serial = 0;
   readonly #out: ConfigEffect[] = [];
@@ -137,24 +142,24 @@ export class ConfigChange {
     this.#self = self;
     this.#loaded = { config, agents };
     this.#keys = new KeyRotation(keys);
-    this.#digests = new Digests(this.keys);
+    this.#digests = new ConfigDigests(this.keys);
     this.#number = number;
     this.#next = next === null ? null : { config: next.config, agents };
     this.#after = next?.after ? { config: next.after, agents } : null;
     this.#stage = next === null ? "settled" : next.joint ? "joint" : "proposed";
-    this.#inForce = this.#derive();
-    this.#keep();
+    this.#active = this.#derive();
+    this.#save();
   }
 
-  get inForce(): ActiveConfig {
-    return this.#inForce;
+  get active(): ActiveConfig {
+    return this.#active;
   }
 
-  get agents(): Agents | null {
+  get agents(): AgentTraitsMap | null {
     return this.#loaded.agents;
   }
 
-  get keys(): Keys {
+  get keys(): ClusterKeys {
     return this.#keys.keys;
   }
 
@@ -167,11 +172,11 @@ export class ConfigChange {
   }
 
   /** The heartbeat fields that advertise this node's quorum configuration and keys. */
-  get toTell(): Pick<Heartbeat, "terms" | "keys"> {
-    return { terms: this.#terms, keys: this.#keys.said };
+  get heartbeatFields(): Pick<Heartbeat, "terms" | "keys"> {
+    return { terms: this.#advertisedQuorumConfig, keys: this.#keys.fingerprints };
   }
 
-  get #terms(): AdvertisedQuorumConfig {
+  get #advertisedQuorumConfig(): AdvertisedQuorumConfig {
     return {
       inForce: digestOf(this.#loaded),
       number: this.#number,
@@ -180,10 +185,10 @@ export class ConfigChange {
     };
   }
 
-  get view(): ConfigView {
+  get view(): ConfigChangeStatus {
     const next = this.#next === null ? null : {
-      changes: changesOf(this.#loaded.config, this.#next.config),
-      awaited: this.#awaited,
+      changes: changedQuorumKeys(this.#loaded.config, this.#next.config),
+      awaited: this.#obstacles,
     };
     return { outdated: this.#isOutdated, next, keyless: this.#keys.keyless };
   }
@@ -193,20 +198,20 @@ export class ConfigChange {
     if (this.#stage !== "proposed" || this.#next === null || this.#agreedAt === null) {
       return this.#retryAt ?? NEVER;
     }
-    const patience = timeToQuicken(this.#loaded.config, this.#next.config);
-    return this.#retryAt ?? later(this.#agreedAt, patience);
+    const duration = delayBeforeShorterTimeouts(this.#loaded.config, this.#next.config);
+    return this.#retryAt ?? later(this.#agreedAt, duration);
   }
 
   /**
    * Compares the sender's configuration with this node's. They count as the same if one node has
    * activated the configuration that the other is changing to.
    */
-  likenessOf({ terms, configDigest }: Pick<Heartbeat, "terms" | "configDigest">): Likeness {
-    if (terms !== null && (this.#isNext(terms.inForce) || this.#isInForceSoon(terms))) {
+  compareWith({ terms, configDigest }: Pick<Heartbeat, "terms" | "configDigest">): ConfigMatch {
+    if (terms !== null && (this.#isNext(terms.inForce) || this.#isChangingToActive(terms))) {
       return "same";
     }
-    if (!votesBy(terms, { digest: this.#terms.inForce })) return "terms";
-    return sameDigest(configDigest, this.#inForce.configDigest) ? "same" : "other";
+    if (!voteCountsUnder(terms, { digest: this.#advertisedQuorumConfig.inForce })) return "terms";
+    return sameDigest(configDigest, this.#active.configDigest) ? "same" : "other";
   }
 
   drain(): readonly ConfigEffect[] {
@@ -221,7 +226,7 @@ export class ConfigChange {
   }
 
   /** Stores the agents' meta-data in the active and the pending configurations. */
-  takeAgents(agents: Agents): void {
+  setAgents(agents: AgentTraitsMap): void {
     this.#loaded = { ...this.#loaded, agents };
     if (this.#next !== null) this.#next = { ...this.#next, agents };
     if (this.#after !== null) this.#after = { ...this.#after, agents };
@@ -231,44 +236,47 @@ export class ConfigChange {
   /** Handles a valid configuration from a reload. */
   load(
     { config, keys, agents }: ConfigInput & { kind: "reconfigure" },
-    view: ChangeView,
+    view: ConfigChangeContext,
     now: Instant,
   ): readonly Event[] {
     this.#keys.load(keys);
     this.#hasChanged = true;
-    this.#compare(saidBy(view.membership), view, now);
+    this.#compare(advertisedQuorumConfigs(view.membership), view, now);
     return this.#consider({ config, agents });
   }
 
   #consider(loaded: Loaded): readonly Event[] {
     const { config } = loaded;
-    const problem = problemOf(this.#loaded.config, config);
+    const problem = liveChangeProblem(this.#loaded.config, config);
     if (problem !== null) return [{ kind: "configRefused", why: problem }];
-    this.#inForce = this.#derive();
+    this.#active = this.#derive();
     if (this.#isJoint) {
       this.#after = loaded;
       return [];
     }
     // The number is 0 if no node has had quorum under this configuration yet. A change then needs
     // no agreement.
-    if (this.#number === 0 || this.#isInForce(digestOf(loaded))) {
+    if (this.#number === 0 || this.#isActive(digestOf(loaded))) {
       const isWithdrawn = this.#stage === "proposed";
       this.#former = this.#next;
-      this.#take(loaded);
+      this.#activate(loaded);
       return [{ kind: isWithdrawn ? "configWithdrawn" : "reconfigured" }];
     }
     this.#former = this.#next;
     this.#propose(loaded);
-    return [{ kind: "configProposed", changes: changesOf(this.#loaded.config, config) }];
+    return [{ kind: "configProposed", changes: changedQuorumKeys(this.#loaded.config, config) }];
   }
 
   /** Handles the result of the disk write that a `config` effect requested. */
-  kept({ serial, problem }: ConfigInput & { kind: "configKept" }, now: Instant): readonly Event[] {
+  noteSaved(
+    { serial, problem }: ConfigInput & { kind: "configKept" },
+    now: Instant,
+  ): readonly Event[] {
     // The result of an earlier write does not prove that the joint state is saved.
     if (this.#stage !== "keeping" || serial !== this.#serial) return [];
     if (problem !== null) {
       this.#enter("proposed");
-      this.#retryAt = later(now, RETRY);
+      this.#retryAt = later(now, WRITE_RETRY_DELAY);
       return [{ kind: "configNotKept", problem }];
     }
     this.#enter("joint");
@@ -276,28 +284,30 @@ export class ConfigChange {
   }
 
   /** Advances the key rotation and the configuration change, if that is safe. */
-  settle(view: ChangeView, now: Instant): readonly Event[] {
-    return [...this.#settleKeys(view, now), ...this.#settleTerms(view, now)];
+  settle(view: ConfigChangeContext, now: Instant): readonly Event[] {
+    return [...this.#settleKeys(view, now), ...this.#settleQuorumConfig(view, now)];
   }
 
-  #settleKeys({ membership }: ChangeView, now: Instant): readonly Event[] {
+  #settleKeys({ membership }: ConfigChangeContext, now: Instant): readonly Event[] {
     if (!this.#keys.isChanging) return [];
-    const news = this.#keys.settle(keysSaidBy(membership), membership.deadtime, now);
+    const news = this.#keys.settle(advertisedKeys(membership), membership.deadtime, now);
     if (news !== null) this.#enter(this.#stage);
     return news ?? [];
   }
 
-  #settleTerms(view: ChangeView, now: Instant): readonly Event[] {
-    const said = saidBy(view.membership);
-    this.#compare(said, view, now);
+  #settleQuorumConfig(view: ConfigChangeContext, now: Instant): readonly Event[] {
+    const advertised = advertisedQuorumConfigs(view.membership);
+    this.#compare(advertised, view, now);
     if (this.#retryAt !== null && now >= this.#retryAt) this.#retryAt = null;
-    const later = said.find((one) => one.number > this.#number && this.#isRead(one.inForce));
+    const later = advertised.find((one) =>
+      one.number > this.#number && this.#isLoaded(one.inForce)
+    );
     if (later !== undefined) return this.#catchUp(later);
-    if (this.#isLastToChange(said, view)) return this.#commit();
-    const joint = said.filter(({ inForce, joint }) => joint && this.#isInForce(inForce));
+    if (this.#isLastToChange(advertised, view)) return this.#commit();
+    const joint = advertised.filter(({ inForce, joint }) => joint && this.#isActive(inForce));
     if (!this.#isJoint && joint.some(({ next }) => this.#isFormer(next))) this.#returnToFormer();
     if (this.#next === null || this.#retryAt !== null) return [];
-    this.#awaited = awaitedBy({
+    this.#obstacles = changeObstaclesOf({
       ...view,
       self: this.#self,
       inForce: this.#loaded.config,
@@ -305,7 +315,7 @@ export class ConfigChange {
       agrees: (terms) => this.#agrees(terms),
     }, now);
     const { coordinating, quorum } = view.leadership;
-    const isAgreed = coordinating !== null && quorum.held && this.#awaited.length === 0;
+    const isAgreed = coordinating !== null && quorum.held && this.#obstacles.length === 0;
     if (this.#stage === "joint") return isAgreed ? this.#commit() : [];
     if (this.#stage !== "proposed") return [];
     this.#agreedAt = isAgreed ? this.#agreedAt ?? now : null;
@@ -323,9 +333,12 @@ export class ConfigChange {
    * Whether every other node already uses the next configuration. After a two-node partition with
    * changes on both sides, the numbers do not show that.
    */
-  #isLastToChange(said: readonly AdvertisedQuorumConfig[], { membership }: ChangeView): boolean {
-    return said.length > 0 && said.length === membership.names.length &&
-      said.every(({ inForce, number, next }) =>
+  #isLastToChange(
+    advertised: readonly AdvertisedQuorumConfig[],
+    { membership }: ConfigChangeContext,
+  ): boolean {
+    return advertised.length > 0 && advertised.length === membership.names.length &&
+      advertised.every(({ inForce, number, next }) =>
         number > 0 && next === null && this.#isNext(inForce)
       );
   }
@@ -344,20 +357,21 @@ export class ConfigChange {
   }
 
   #compare(
-    said: readonly AdvertisedQuorumConfig[],
-    { leadership }: ChangeView,
+    advertised: readonly AdvertisedQuorumConfig[],
+    { leadership }: ConfigChangeContext,
     now: Instant,
   ): void {
-    const alike = said.filter(({ inForce }) => this.#isInForce(inForce));
+    const alike = advertised.filter(({ inForce }) => this.#isActive(inForce));
     const first = leadership.coordinating !== null && leadership.quorum.held ? 1 : 0;
     const number = Math.max(this.#number, first, ...alike.map((one) => one.number));
     if (alike.some((one) => one.number > this.#number)) this.#isBehind = false;
-    const isLate = said.some((one) =>
-      one.number > number && !this.#isInForce(one.inForce) && !this.#isRead(one.inForce)
+    const isLate = advertised.some((one) =>
+      one.number > number && !this.#isActive(one.inForce) && !this.#isLoaded(one.inForce)
     );
     // The flag stays set if the peers become unreachable. It is not set on a node that has quorum.
     this.#isBehind ||= isLate && (number === 0 || !leadership.quorum.held);
-    const isOutdated = this.#isBehind || this.#hasMetLater(this.#loaded.config.deadtime, now);
+    const isOutdated = this.#isBehind ||
+      this.#hasSeenOtherCluster(this.#loaded.config.deadtime, now);
     if (number === this.#number && isOutdated === this.#isOutdated) return;
     this.#number = number;
     this.#isOutdated = isOutdated;
@@ -370,16 +384,16 @@ export class ConfigChange {
    * one. A short heartbeat that refers to an earlier one comes from a fully connected cluster, so
    * this node is not a member of it.
    */
-  noteUnproven({ message, lacks }: Received, now: Instant): void {
+  noteUnverified({ message, lacks }: ReceivedDatagram, now: Instant): void {
     if (this.#number > 0) return;
     const terms = message?.kind === "keepalive" ? message.terms : null;
-    const isOther = terms !== null && terms.number > 0 && !this.#isInForce(terms.inForce);
-    if (isOther || lacks.length > 0) this.#metLaterAt = now;
+    const isOther = terms !== null && terms.number > 0 && !this.#isActive(terms.inForce);
+    if (isOther || lacks.length > 0) this.#otherClusterSeenAt = now;
   }
 
-  #hasMetLater(patience: Millis, now: Instant): boolean {
-    return this.#number === 0 && this.#metLaterAt !== null &&
-      since(this.#metLaterAt, now) < patience;
+  #hasSeenOtherCluster(duration: Millis, now: Instant): boolean {
+    return this.#number === 0 && this.#otherClusterSeenAt !== null &&
+      since(this.#otherClusterSeenAt, now) < duration;
   }
 
   /**
@@ -398,16 +412,16 @@ export class ConfigChange {
     const after = this.#after;
     this.#number += 1;
     this.#isBehind = this.#isOutdated = false;
-    this.#take(this.#next);
+    this.#activate(this.#next);
     this.#former = null;
     this.#after = null;
     return [{ kind: "reconfigured" }, ...after === null ? [] : this.#consider(after)];
   }
 
-  #take(loaded: Loaded): void {
+  #activate(loaded: Loaded): void {
     this.#loaded = loaded;
     this.#next = null;
-    this.#awaited = [];
+    this.#obstacles = [];
     this.#enter("settled");
   }
 
@@ -420,14 +434,14 @@ export class ConfigChange {
   #enter(stage: Stage): void {
     assert((stage === "settled") === (this.#next === null), "a change has a next configuration");
     this.#stage = stage;
-    this.#inForce = this.#derive();
+    this.#active = this.#derive();
     this.#hasChanged = true;
-    this.#keep();
+    this.#save();
   }
 
   #derive(): ActiveConfig {
-    if (!this.#digests.hasKeys(this.keys)) this.#digests = new Digests(this.keys);
-    return inForce({
+    if (!this.#digests.hasKeys(this.keys)) this.#digests = new ConfigDigests(this.keys);
+    return deriveActiveConfig({
       config: this.#loaded.config,
       next: this.#next?.config ?? null,
       joint: this.#isJoint,
@@ -437,12 +451,12 @@ export class ConfigChange {
     });
   }
 
-  #keep(): void {
+  #save(): void {
     this.#serial += 1;
     this.#out.push({
       kind: "config",
       serial: this.#serial,
-      working: this.#inForce.config,
+      working: this.#active.config,
       inForce: this.#loaded.config,
       number: this.#number,
       next: this.#isJoint ? this.#next?.config ?? null : null,
@@ -453,16 +467,16 @@ export class ConfigChange {
     if (this.#isNext(inForce)) return true;
     // The peer missed a change, and its old quorum configuration can no longer form a majority. So
     // it does not need to be joint.
-    if (number < this.#number && !this.#isInForce(inForce)) return this.#isNext(next);
+    if (number < this.#number && !this.#isActive(inForce)) return this.#isNext(next);
     return this.#isNext(next) && (joint || this.#stage === "proposed");
   }
 
-  #isInForce(digest: string): boolean {
+  #isActive(digest: string): boolean {
     return digest === digestOf(this.#loaded);
   }
 
-  #isInForceSoon({ inForce, next }: AdvertisedQuorumConfig): boolean {
-    return !this.#isInForce(inForce) && next !== null && this.#isInForce(next);
+  #isChangingToActive({ inForce, next }: AdvertisedQuorumConfig): boolean {
+    return !this.#isActive(inForce) && next !== null && this.#isActive(next);
   }
 
   #isNext(digest: string | null): boolean {
@@ -473,7 +487,7 @@ export class ConfigChange {
    * Whether this digest belongs to the pending, the previously proposed or the queued
    * configuration.
    */
-  #isRead(digest: string): boolean {
+  #isLoaded(digest: string): boolean {
     const read = [this.#next, this.#former, this.#after];
     return read.some((one) => one !== null && digestOf(one) === digest);
   }
@@ -483,4 +497,4 @@ export class ConfigChange {
   }
 }
 
-const digestOf = ({ config }: Loaded): string => digestOfTerms(config);
+const digestOf = ({ config }: Loaded): string => digestOfQuorumConfig(config);

@@ -1,6 +1,12 @@
 /** The engine's inputs and effects that concern configuration files. */
-import type { Agents, CheckAttempt } from "../executor/mod.ts";
-import type { CheckResult, ClusterConfig, HealthCheck, Keys, Revision } from "../../model/mod.ts";
+import type { AgentTraitsMap, CheckAttempt } from "../executor/mod.ts";
+import type {
+  CheckResult,
+  ClusterConfig,
+  ClusterKeys,
+  HealthCheck,
+  Revision,
+} from "../../model/mod.ts";
 
 interface FileChange {
   readonly text: string;
@@ -13,7 +19,7 @@ export interface CheckTrial extends CheckAttempt {
   readonly check: HealthCheck;
 }
 
-export type FileTask =
+export type ConfigFileTask =
   /**
    * Validates the text for this host, writes it durably beside cluster.toml, and runs the health
    * check trials.
@@ -24,7 +30,7 @@ export type FileTask =
   /** Removes the staged file. */
   | { readonly action: "discard" };
 
-export interface FileResult {
+export interface ConfigFileResult {
   /** Null on success. */
   readonly problem: string | null;
   /** The hash of cluster.toml before the task, or null if it was not read. */
@@ -38,12 +44,12 @@ export type ConfigInput =
   | {
     readonly kind: "reconfigure";
     readonly config: ClusterConfig;
-    readonly keys: Keys;
-    readonly agents: Agents;
+    readonly keys: ClusterKeys;
+    readonly agents: AgentTraitsMap;
     readonly text: string;
   }
   /** The result of a `file` effect. */
-  | { readonly kind: "fileAnswered" } & FileResult
+  | { readonly kind: "fileAnswered" } & ConfigFileResult
   /** The result of a `config` effect. `problem` is null on success. */
   | { readonly kind: "configKept"; readonly serial: number; readonly problem: string | null };
 
@@ -61,6 +67,6 @@ export type ConfigEffect =
     readonly next: ClusterConfig | null;
   }
   /** Runs a file task. The engine waits for `fileAnswered` before it starts another. */
-  | { readonly kind: "file" } & FileTask
+  | { readonly kind: "file" } & ConfigFileTask
   /** Reports the loaded revision at the start and after each change. */
   | { readonly kind: "revision"; readonly revision: Revision; readonly text: string };

@@ -3,30 +3,36 @@
  * predecessor of that revision.
  */
 import { hashOfText } from "../../config/mod.ts";
-import { clip, type Instant, later, MAX_REASON, type Millis } from "../../model/mod.ts";
-import type { FileTasks } from "./file_tasks.ts";
+import { type Instant, later, MAX_REASON_LENGTH, type Millis, truncate } from "../../model/mod.ts";
+import type { ConfigFileTaskRunner } from "./file_tasks.ts";
 import type { LoadedRevision, SavedRevision } from "./loaded_revision.ts";
-import { COMMITTED, type Content, type Entry, installOf, openContent } from "./records.ts";
-import type { Replica } from "./replica.ts";
+import {
+  COMMITTED,
+  type EntryContent,
+  installRegisterOf,
+  openContent,
+  type RevisionEntry,
+} from "./records.ts";
+import type { TransactionReplica } from "./replica.ts";
 
 const RETRY_INSTALL: Millis = 3000;
 
-export class Installer {
+export class RevisionInstaller {
   #running: {
-    readonly entry: Entry;
+    readonly entry: RevisionEntry;
     readonly text: string;
     readonly discarded: SavedRevision["discarded"];
   } | null = null;
   #failure: { readonly id: string; readonly why: string; readonly retryAt: Instant } | null = null;
 
   constructor(
-    private readonly replica: Replica,
+    private readonly replica: TransactionReplica,
     private readonly loaded: LoadedRevision,
-    private readonly tasks: FileTasks,
+    private readonly tasks: ConfigFileTaskRunner,
   ) {}
 
   /** The entry that this node must install, or null. */
-  get due(): Entry | null {
+  get due(): RevisionEntry | null {
     const head = this.loaded.missing;
     return head === null || this.#isSuperseded(head) ? null : head;
   }
@@ -43,12 +49,12 @@ export class Installer {
       const { entry, discarded } = this.#running;
       this.#running = null;
       this.loaded.install(entry, text, discarded);
-      if (discarded !== null) this.replica.out.tell({ kind: "revisionDiscarded", ...discarded });
+      if (discarded !== null) this.replica.out.emit({ kind: "revisionDiscarded", ...discarded });
     } else if (head !== null && this.replica.contentOf(head)?.text === text) {
       this.loaded.install(head, text, null);
     } else return false;
     const { number, what, who, node } = this.loaded.saved.revision;
-    this.replica.out.tell({ kind: "revisionInstalled", number, what, user: who, by: node });
+    this.replica.out.emit({ kind: "revisionInstalled", number, what, user: who, by: node });
     return true;
   }
 
@@ -74,18 +80,18 @@ export class Installer {
   }
 
   /** Whether uncommitted files have replaced the entry, so that no online node uses it. */
-  #isSuperseded({ id }: Entry): boolean {
+  #isSuperseded({ id }: RevisionEntry): boolean {
     const { settings, parts: { self, leadership, change } } = this.replica;
     const nodesThat = (state: string) =>
-      change.inForce.order.filter((node) => {
-        const install = installOf(node).read(settings);
+      change.active.order.filter((node) => {
+        const install = installRegisterOf(node).read(settings);
         return install?.id === id && install.state === state;
       });
     return nodesThat("replaced").length > 0 &&
-      !nodesThat("installed").some((node) => node !== self && leadership.isHeard(node));
+      !nodesThat("installed").some((node) => node !== self && leadership.isReachable(node));
   }
 
-  #install(entry: Entry, { text, ancestors, completeFrom, reloaded }: Content): void {
+  #install(entry: RevisionEntry, { text, ancestors, completeFrom, reloaded }: EntryContent): void {
     const { passed, staged } = this.loaded.saved;
     const known = [hashOfText(text), ...ancestors.map(({ hash }) => hash), ...reloaded];
     const agreed = staged?.id === entry.id ? [staged.over] : [];
@@ -103,10 +109,10 @@ export class Installer {
     });
   }
 
-  #fail({ id, revision: { number } }: Entry, problem: string, now: Instant): void {
-    const why = clip(problem, MAX_REASON);
+  #fail({ id, revision: { number } }: RevisionEntry, problem: string, now: Instant): void {
+    const why = truncate(problem, MAX_REASON_LENGTH);
     if (this.#failure?.id !== id || this.#failure.why !== why) {
-      this.replica.out.tell({ kind: "revisionNotInstalled", number, why });
+      this.replica.out.emit({ kind: "revisionNotInstalled", number, why });
     }
     this.#failure = { id, why, retryAt: later(now, RETRY_INSTALL) };
   }
@@ -116,7 +122,7 @@ export class Installer {
     const head = COMMITTED.read(replica.settings);
     if (head === null) return;
     const { id, revision: { number } } = head;
-    const register = installOf(replica.parts.self);
+    const register = installRegisterOf(replica.parts.self);
     if (this.due === null) {
       const state = passed?.id === id && passed.hash === hash ? "installed" : "replaced";
       replica.publish(register, { id, number, state, why: "" }, now);

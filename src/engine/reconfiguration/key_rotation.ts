@@ -9,12 +9,12 @@
  * The rotation does not wait for unreachable nodes. A node that returns with only old keys is
  * rejected, and both sides log that.
  */
-import { fingerprintOf } from "../../config/mod.ts";
+import { keyFingerprintOf } from "../../config/mod.ts";
 import {
+  type ClusterKey,
+  type ClusterKeys,
   type Event,
   type Instant,
-  type Key,
-  type Keys,
   type Millis,
   type NodeName,
   since,
@@ -24,26 +24,26 @@ import {
  * The fingerprints of the keys that each reachable node accepts, its signing key first. Null if the
  * node does not advertise them.
  */
-export type SaidKeys = readonly (readonly [NodeName, readonly string[] | null])[];
+export type AdvertisedKeys = readonly (readonly [NodeName, readonly string[] | null])[];
 
 export class KeyRotation {
   /** The keys in the current keys file. */
-  #keys: Keys;
+  #keys: ClusterKeys;
   /** The keys of the previous file that are still accepted. */
-  #old: readonly Key[] = [];
-  #signing: Key;
+  #old: readonly ClusterKey[] = [];
+  #signing: ClusterKey;
   #keyless: readonly NodeName[] = [];
   /** The time since which no node has signed with an old key. Null while a node still does. */
-  #turnedAt: Instant | null = null;
-  readonly #known = new WeakMap<Key, string>();
+  #rotatedAt: Instant | null = null;
+  readonly #known = new WeakMap<ClusterKey, string>();
 
-  constructor(keys: Keys) {
+  constructor(keys: ClusterKeys) {
     this.#keys = keys;
     this.#signing = keys[0];
   }
 
   /** All accepted keys. The first one signs. */
-  get keys(): Keys {
+  get keys(): ClusterKeys {
     const others = [...this.#keys, ...this.#old].filter((key) => key !== this.#signing);
     return [this.#signing, ...others];
   }
@@ -53,8 +53,8 @@ export class KeyRotation {
     return this.#signing !== this.#keys[0] || this.#old.length > 0;
   }
 
-  get said(): readonly string[] {
-    return this.keys.map((key) => this.#print(key));
+  get fingerprints(): readonly string[] {
+    return this.keys.map((key) => this.#fingerprint(key));
   }
 
   /** The nodes that do not accept the new signing key yet. The old key signs until they do. */
@@ -62,39 +62,42 @@ export class KeyRotation {
     return this.#keyless;
   }
 
-  load(keys: Keys): void {
+  load(keys: ClusterKeys): void {
     const before = this.keys;
-    const isNew = (key: Key) => !keys.some((each) => this.#print(each) === this.#print(key));
+    const isNew = (key: ClusterKey) =>
+      !keys.some((each) => this.#fingerprint(each) === this.#fingerprint(key));
     this.#keyless = [];
     this.#old = before.filter(isNew);
     this.#keys = keys;
-    const same = keys.find((key) => this.#print(key) === this.#print(before[0]));
+    const same = keys.find((key) => this.#fingerprint(key) === this.#fingerprint(before[0]));
     this.#signing = same ?? before[0];
   }
 
   /** Advances the rotation if that is safe. @returns the events, or null if nothing has changed. */
-  settle(said: SaidKeys, deadtime: Millis, now: Instant): readonly Event[] | null {
+  settle(advertised: AdvertisedKeys, deadtime: Millis, now: Instant): readonly Event[] | null {
     const first = this.#keys[0];
     if (this.#signing !== first) {
-      const print = this.#print(first);
-      this.#keyless = said.filter(([, keys]) => keys?.includes(print) !== true)
+      const print = this.#fingerprint(first);
+      this.#keyless = advertised.filter(([, keys]) => keys?.includes(print) !== true)
         .map(([name]) => name);
       if (this.#keyless.length > 0) return null;
       this.#signing = first;
       return [{ kind: "keysTurned", key: first.id }];
     }
-    const prints = this.#keys.map((key) => this.#print(key));
-    const areTurned = said.every(([, keys]) => keys !== null && prints.includes(keys[0] ?? ""));
-    this.#turnedAt = areTurned ? this.#turnedAt ?? now : null;
+    const fingerprints = this.#keys.map((key) => this.#fingerprint(key));
+    const areRotated = advertised.every(([, keys]) =>
+      keys !== null && fingerprints.includes(keys[0] ?? "")
+    );
+    this.#rotatedAt = areRotated ? this.#rotatedAt ?? now : null;
     // Messages that were signed with an old key may still be in flight.
-    if (this.#turnedAt === null || since(this.#turnedAt, now) < deadtime) return null;
-    this.#turnedAt = null;
+    if (this.#rotatedAt === null || since(this.#rotatedAt, now) < deadtime) return null;
+    this.#rotatedAt = null;
     this.#old = [];
     return [{ kind: "keysDropped" }];
   }
 
-  #print(key: Key): string {
-    const known = this.#known.get(key) ?? fingerprintOf(key);
+  #fingerprint(key: ClusterKey): string {
+    const known = this.#known.get(key) ?? keyFingerprintOf(key);
     this.#known.set(key, known);
     return known;
   }

@@ -4,9 +4,22 @@
  */
 import * as v from "valibot";
 import { hashOfText } from "../../config/mod.ts";
-import { type Instant, NAME, type Read, REVISION, type Revision, WHOLE } from "../../model/mod.ts";
-import { ANCESTOR, COMMITTED, type Entry, installOf, publicDigest } from "./records.ts";
-import type { Replica } from "./replica.ts";
+import {
+  type Infer,
+  type Instant,
+  NAME,
+  REVISION,
+  type Revision,
+  WHOLE_NUMBER,
+} from "../../model/mod.ts";
+import {
+  COMMITTED,
+  installRegisterOf,
+  publicDigest,
+  REVISION_ANCESTOR,
+  type RevisionEntry,
+} from "./records.ts";
+import type { TransactionReplica } from "./replica.ts";
 
 export const SAVED_REVISION = v.object({
   revision: REVISION,
@@ -14,13 +27,13 @@ export const SAVED_REVISION = v.object({
   /** The hashes of the files that preceded an uncommitted revision, oldest first. */
   earlier: v.array(NAME),
   /** The last committed entry that this node has loaded. */
-  passed: v.nullable(ANCESTOR),
+  passed: v.nullable(REVISION_ANCESTOR),
   /** The entry that this node staged, and the hash of cluster.toml at that time. */
   staged: v.nullable(v.object({ id: NAME, over: NAME })),
   /** A revision that lost against a fork, and the suffix of its backup. The next revision clears it. */
-  discarded: v.nullable(v.object({ number: WHOLE, backup: NAME })),
+  discarded: v.nullable(v.object({ number: WHOLE_NUMBER, backup: NAME })),
 });
-export interface SavedRevision extends Read<typeof SAVED_REVISION> {}
+export interface SavedRevision extends Infer<typeof SAVED_REVISION> {}
 
 /**
  * The number of committed revisions, and of reloaded files, that are remembered to recognize the
@@ -34,7 +47,7 @@ export class LoadedRevision {
   isFromStart = true;
 
   constructor(
-    private readonly replica: Replica,
+    private readonly replica: TransactionReplica,
     public text: string,
     saved: SavedRevision | null,
     now: Instant,
@@ -48,7 +61,7 @@ export class LoadedRevision {
   }
 
   /** The committed entry, if this node has never loaded it. */
-  get missing(): Entry | null {
+  get missing(): RevisionEntry | null {
     const head = COMMITTED.read(this.replica.settings);
     return head?.id === this.saved.passed?.id ? null : head;
   }
@@ -66,7 +79,11 @@ export class LoadedRevision {
     return 1 + Math.max(...known.map((record) => record?.revision.number ?? 0));
   }
 
-  install({ id, revision }: Entry, text: string, discarded: SavedRevision["discarded"]): void {
+  install(
+    { id, revision }: RevisionEntry,
+    text: string,
+    discarded: SavedRevision["discarded"],
+  ): void {
     const hash = hashOfText(text);
     this.text = text;
     const passed = { id, number: revision.number, hash };
@@ -76,7 +93,7 @@ export class LoadedRevision {
   /**
    * Records that this node once loaded the entry's text, although it has loaded another file since.
    */
-  pass(entry: Entry): void {
+  pass(entry: RevisionEntry): void {
     this.saved = { ...this.saved, passed: this.ancestorOf(entry) };
   }
 
@@ -103,7 +120,7 @@ export class LoadedRevision {
     this.#activate({ revision: shared?.revision ?? own, hash, earlier, discarded: null });
   }
 
-  ancestorOf(entry: Entry | null): SavedRevision["passed"] {
+  ancestorOf(entry: RevisionEntry | null): SavedRevision["passed"] {
     if (entry === null) return null;
     const hash = hashOfText(this.replica.contentOf(entry)?.text ?? entry.sealed);
     return { id: entry.id, number: entry.revision.number, hash };
@@ -115,7 +132,7 @@ export class LoadedRevision {
    */
   #initial(now: Instant): SavedRevision {
     const { settings, parts: { self } } = this.replica;
-    const [head, own] = [COMMITTED.read(settings), installOf(self).read(settings)];
+    const [head, own] = [COMMITTED.read(settings), installRegisterOf(self).read(settings)];
     const installed = own?.id === head?.id && own?.state !== "failed" ? head : null;
     const passed = this.ancestorOf(installed);
     const revision = installed?.revision ?? this.#describe(1, null, "first start", now);

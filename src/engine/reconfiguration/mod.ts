@@ -6,22 +6,22 @@
  * Changes that affect quorum use joint consensus; `docs/internals/safety.md` has the argument.
  */
 export { type ActiveConfig, type ClusterView } from "./active_config.ts";
-export { describeTrial, isRejected, type TrialResult } from "./check_trials.ts";
+export { describeTrial, isTrialRejected, type TrialResult } from "./check_trials.ts";
 export { ConfigMismatches } from "./config_agreement.ts";
-export { ConfigChange, type ConfigView } from "./config_change.ts";
+export { ConfigChange, type ConfigChangeStatus } from "./config_change.ts";
 export {
   type CheckTrial,
   type ConfigEffect,
+  type ConfigFileResult,
+  type ConfigFileTask,
   type ConfigInput,
-  type FileResult,
-  type FileTask,
 } from "./config_io.ts";
-export { type ChangeRequest } from "./change_requests.ts";
+export { type ConfigChangeRequest } from "./change_requests.ts";
 export { SAVED_REVISION } from "./loaded_revision.ts";
-export { type KeptConfig, resumeConfig, type ResumedConfig } from "./resume.ts";
+export { resumeConfig, type ResumedConfig, type SavedConfigState } from "./resume.ts";
 export {
-  type FileRequest,
-  isFileRequest,
+  type ConfigFileRequest,
+  isConfigFileRequest,
   type NodeTrials,
   type RevisionsView,
   Transactions,

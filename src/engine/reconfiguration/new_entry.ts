@@ -2,40 +2,40 @@
 import {
   type Instant,
   jsonBytes,
+  MAX_SETTINGS_BYTES,
   type Revision,
-  SETTINGS_BYTES,
-  type Stamp,
+  type SettingStamp,
 } from "../../model/mod.ts";
 import { ANCESTORS_KEPT, type LoadedRevision } from "./loaded_revision.ts";
 import {
   ballotName,
   COMMITTED,
   committedId,
-  type Content,
-  type Entry,
+  type EntryContent,
   PROPOSAL,
+  type RevisionEntry,
   sealContent,
 } from "./records.ts";
-import type { Replica } from "./replica.ts";
+import type { TransactionReplica } from "./replica.ts";
 
-type Ancestry = Pick<Content, "ancestors" | "completeFrom" | "reloaded">;
-export type NewContent = Omit<Content, keyof Ancestry>;
+type Ancestry = Pick<EntryContent, "ancestors" | "completeFrom" | "reloaded">;
+export type NewEntryContent = Omit<EntryContent, keyof Ancestry>;
 
 /**
  * Builds an entry and its ballot. Returns null if the entry would exceed the size limit of the
  * settings.
  */
 export function draftEntry(
-  replica: Replica,
+  replica: TransactionReplica,
   loaded: LoadedRevision,
-  content: NewContent,
+  content: NewEntryContent,
   revision: Revision,
   now: Instant,
-): { readonly ballot: Stamp; readonly entry: Entry } | null {
+): { readonly ballot: SettingStamp; readonly entry: RevisionEntry } | null {
   const { settings, parts: { change } } = replica;
   const sealed = sealContent({ ...content, ...ancestryOf(replica, loaded) }, change.keys);
   // The settings store the entry twice: in the proposal and in the accepted register.
-  if (jsonBytes(settings) + 2.2 * sealed.length > SETTINGS_BYTES) return null;
+  if (jsonBytes(settings) + 2.2 * sealed.length > MAX_SETTINGS_BYTES) return null;
   const ballot = replica.nextStamp(PROPOSAL, now);
   return {
     ballot,
@@ -44,7 +44,7 @@ export function draftEntry(
 }
 
 /** Lists the earlier files that the new entry may overwrite on other nodes. */
-function ancestryOf(replica: Replica, loaded: LoadedRevision): Ancestry {
+function ancestryOf(replica: TransactionReplica, loaded: LoadedRevision): Ancestry {
   const { earlier, hash, passed } = loaded.saved;
   const head = COMMITTED.read(replica.settings);
   const before = replica.contentOf(head);

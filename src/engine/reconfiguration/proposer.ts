@@ -6,30 +6,37 @@
  * A round that ends before the entry is accepted has no effect. After that, only a commit decides.
  */
 import { isQuorum } from "../coordinator/mod.ts";
-import { type Instant, later, type Millis, type NodeName, type Stamp } from "../../model/mod.ts";
+import {
+  type Instant,
+  later,
+  type Millis,
+  type NodeName,
+  type SettingStamp,
+} from "../../model/mod.ts";
 import {
   ACCEPTED,
   ballotName,
   COMMITTED,
   committedId,
-  type Entry,
   PROPOSAL,
+  type RevisionEntry,
   stampOf,
+  type TransactionVote,
   undecidedEntry,
-  type Vote,
-  voteOf,
+  voteRegisterOf,
 } from "./records.ts";
 import { isSameStamp } from "./register.ts";
-import type { Replica } from "./replica.ts";
+import type { TransactionReplica } from "./replica.ts";
 
 /** A round may take this long, plus the time to declare an unresponsive node dead. */
 const ROUND_LIMIT: Millis = 20_000;
 
-export const NO_QUORUM = "this partition has no quorum. Run the command on a node that has " +
+export const NO_QUORUM_MESSAGE =
+  "this partition has no quorum. Run the command on a node that has " +
   "quorum. If most nodes are lost permanently, see --without-quorum in: hb help apply";
-export const CONCURRENT = "another configuration change was made at the same time";
+export const CONCURRENT_CHANGE_MESSAGE = "another configuration change was made at the same time";
 
-export type NodeVote = Vote & { readonly node: NodeName };
+export type NodeVote = TransactionVote & { readonly node: NodeName };
 
 export interface RoundResult {
   /**
@@ -41,27 +48,27 @@ export interface RoundResult {
   readonly votes: readonly NodeVote[];
 }
 
-export interface Round {
-  readonly ballot: Stamp;
+export interface TransactionRound {
+  readonly ballot: SettingStamp;
   /**
    * The proposed entry. Null if the round completes an entry that an earlier round left undecided.
    */
-  readonly entry: Entry | null;
+  readonly entry: RevisionEntry | null;
   /** Ends the round as soon as all nodes have validated the entry. */
   readonly checkOnly?: boolean;
   readonly withoutQuorum?: boolean;
   readonly onEnd?: (result: RoundResult) => void;
 }
 
-interface RunningRound extends Round {
+interface RunningRound extends TransactionRound {
   readonly until: Instant;
-  accepted: Entry | null;
+  accepted: RevisionEntry | null;
 }
 
 export class Proposer {
   #round: RunningRound | null = null;
 
-  constructor(private readonly replica: Replica) {}
+  constructor(private readonly replica: TransactionReplica) {}
 
   /** Whether this node or an online peer is running a round. */
   get isBusy(): boolean {
@@ -70,7 +77,7 @@ export class Proposer {
       (proposal !== null && this.replica.onlinePeers.includes(proposal.node));
   }
 
-  begin(round: Round, now: Instant): void {
+  begin(round: TransactionRound, now: Instant): void {
     const { settings, parts: { self, membership } } = this.replica;
     const until = later(now, ROUND_LIMIT + membership.deadtime);
     this.#round = { ...round, until, accepted: null };
@@ -82,7 +89,7 @@ export class Proposer {
     if (round === null) return this.#recover(now);
     const { settings, parts: { leadership } } = this.replica;
     if (!isSameStamp(PROPOSAL.stamp(settings), round.ballot)) {
-      return this.#abort(round, "conflict", CONCURRENT);
+      return this.#abort(round, "conflict", CONCURRENT_CHANGE_MESSAGE);
     }
     if (round.accepted === null) this.#prepare(round, now);
     else this.#commit(round, round.accepted, now);
@@ -100,7 +107,7 @@ export class Proposer {
     const undecided = round.withoutQuorum ? null : undecidedEntry(settings);
     const entry = round.entry ?? undecided;
     if (entry === null || entry.after !== committedId(settings) || (undecided ?? entry) !== entry) {
-      return this.#abort(round, "conflict", CONCURRENT);
+      return this.#abort(round, "conflict", CONCURRENT_CHANGE_MESSAGE);
     }
     if (round.entry !== null) {
       if (this.#unanswered(round).length > 0) return;
@@ -114,7 +121,7 @@ export class Proposer {
     this.replica.update(ACCEPTED.write(settings, entry, round.ballot));
   }
 
-  #commit(round: RunningRound, entry: Entry, now: Instant): void {
+  #commit(round: RunningRound, entry: RevisionEntry, now: Instant): void {
     if (!this.#hasQuorum(round, "accepted", now)) return;
     const settings = ACCEPTED.clear(this.replica.settings, round.ballot);
     this.replica.update(COMMITTED.write(settings, entry, stampOf(entry.revision.number, entry.id)));
@@ -125,7 +132,7 @@ export class Proposer {
     this.#end(round, round.accepted === null ? state : "unknown", why);
   }
 
-  #end(round: Round, state: RoundResult["state"], why: string): void {
+  #end(round: TransactionRound, state: RoundResult["state"], why: string): void {
     this.#round = null;
     round.onEnd?.({ state, why, votes: this.#votes(round) });
     this.replica.update(PROPOSAL.clear(this.replica.settings, round.ballot));
@@ -145,21 +152,21 @@ export class Proposer {
     }
   }
 
-  #votes({ ballot }: Round): readonly NodeVote[] {
+  #votes({ ballot }: TransactionRound): readonly NodeVote[] {
     const { settings, parts: { self, membership } } = this.replica;
     return [self, ...membership.names].flatMap((node) => {
-      const vote = voteOf(node).read(settings);
+      const vote = voteRegisterOf(node).read(settings);
       return vote?.ballot === ballotName(ballot) ? [{ ...vote, node }] : [];
     });
   }
 
-  #unanswered(round: Round): readonly NodeName[] {
+  #unanswered(round: TransactionRound): readonly NodeName[] {
     const voters = this.#votes(round).map(({ node }) => node);
     const { onlinePeers, parts: { self } } = this.replica;
     return [self, ...onlinePeers].filter((node) => !voters.includes(node));
   }
 
-  #hasQuorum(round: Round, wanted: Vote["state"], now: Instant): boolean {
+  #hasQuorum(round: TransactionRound, wanted: TransactionVote["state"], now: Instant): boolean {
     const { onlinePeers, parts } = this.replica;
     const voters = this.#votes(round).flatMap(({ node, state }) => state === wanted ? node : []);
     if (!voters.includes(parts.self)) return false;

@@ -1,20 +1,20 @@
 /** The replicated records of configuration transactions. See docs/internals/configuration-protocol.md. */
 import * as v from "valibot";
-import { digestOfSealed, openText, sealText } from "../../config/mod.ts";
+import { decryptConfigText, digestOfEncryptedText, encryptConfigText } from "../../config/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import {
-  type Keys,
+  type ClusterKeys,
+  type Infer,
   NAME,
-  named,
+  nameSchema,
   type NodeName,
-  type Read,
   REVISION,
   type Settings,
-  type Stamp,
-  WHOLE,
+  type SettingStamp,
+  WHOLE_NUMBER,
 } from "../../model/mod.ts";
 import { TRIAL_REPORT } from "./check_trials.ts";
-import { Register } from "./register.ts";
+import { SettingsRegister } from "./register.ts";
 
 const ENTRY = v.object({
   /** The ballot that first proposed the entry. */
@@ -26,9 +26,9 @@ const ENTRY = v.object({
   sealed: v.string(),
 });
 /** A revision that a transaction distributes. */
-export interface Entry extends Read<typeof ENTRY> {}
+export interface RevisionEntry extends Infer<typeof ENTRY> {}
 
-export const ANCESTOR = v.object({ id: NAME, number: WHOLE, hash: NAME });
+export const REVISION_ANCESTOR = v.object({ id: NAME, number: WHOLE_NUMBER, hash: NAME });
 
 /**
  * The encrypted part of an entry. It includes the file hashes, because plain hashes would allow
@@ -39,9 +39,9 @@ const CONTENT = v.object({
   /** Hashes of the files that an online node may have. Null allows any file (`--force`). */
   expects: v.nullable(v.array(NAME)),
   /** The latest committed ancestors, oldest first. */
-  ancestors: v.array(ANCESTOR),
+  ancestors: v.array(REVISION_ANCESTOR),
   /** `ancestors` has every committed ancestor from this revision number on. */
-  completeFrom: WHOLE,
+  completeFrom: WHOLE_NUMBER,
   /** Hashes of the latest earlier files that were loaded from disk. */
   reloaded: v.array(NAME),
   withoutQuorum: v.boolean(),
@@ -50,22 +50,22 @@ const CONTENT = v.object({
   /** Every node that voted for the entry had already loaded its text from disk. */
   fromDisk: v.optional(v.boolean()),
 });
-export interface Content extends Read<typeof CONTENT> {}
+export interface EntryContent extends Infer<typeof CONTENT> {}
 
 /**
  * The current proposal, stamped with its ballot. `entry` is null if the round only completes the
  * accepted entry.
  */
-export const PROPOSAL = new Register(
+export const PROPOSAL = new SettingsRegister(
   "proposal",
-  v.object({ node: named<NodeName>(), entry: v.nullable(ENTRY) }),
+  v.object({ node: nameSchema<NodeName>(), entry: v.nullable(ENTRY) }),
 );
 /** The accepted entry, stamped with its ballot. */
-export const ACCEPTED = new Register<Entry>("accepted", ENTRY);
+export const ACCEPTED = new SettingsRegister<RevisionEntry>("accepted", ENTRY);
 /**
  * The committed entry, stamped with its revision number and id. The id breaks ties between forks.
  */
-export const COMMITTED = new Register<Entry>("committed", ENTRY);
+export const COMMITTED = new SettingsRegister<RevisionEntry>("committed", ENTRY);
 
 const VOTE = v.object({
   ballot: NAME,
@@ -74,16 +74,16 @@ const VOTE = v.object({
   /** Absent if the node has tried no health check. */
   trials: v.optional(TRIAL_REPORT),
 });
-export interface Vote extends Read<typeof VOTE> {}
+export interface TransactionVote extends Infer<typeof VOTE> {}
 
 const INSTALL = v.object({
   id: NAME,
-  number: WHOLE,
+  number: WHOLE_NUMBER,
   /** "replaced" means that the node has since loaded another file. */
   state: v.picklist(["installed", "replaced", "failed"]),
   why: v.string(),
 });
-export interface Install extends Read<typeof INSTALL> {}
+export interface InstallRecord extends Infer<typeof INSTALL> {}
 
 const LOADED = v.object({
   revision: REVISION,
@@ -92,31 +92,31 @@ const LOADED = v.object({
   /** True if the revision is uncommitted and the node may propose it. */
   mayPropose: v.boolean(),
 });
-export interface Loaded extends Read<typeof LOADED> {}
+export interface LoadedRecord extends Infer<typeof LOADED> {}
 
 function perNode<Value>(
   name: string,
   schema: v.GenericSchema<unknown, Value>,
-): (node: NodeName) => Register<Value> {
-  const registers = new Map<NodeName, Register<Value>>();
+): (node: NodeName) => SettingsRegister<Value> {
+  const registers = new Map<NodeName, SettingsRegister<Value>>();
   return (node) => {
-    const register = registers.get(node) ?? new Register(`${name}/${node}`, schema);
+    const register = registers.get(node) ?? new SettingsRegister(`${name}/${node}`, schema);
     registers.set(node, register);
     return register;
   };
 }
 
 /** The per-node registers. Each node writes only its own. */
-export const voteOf = perNode<Vote>("vote", VOTE);
-export const installOf = perNode<Install>("install", INSTALL);
-export const loadedOf = perNode<Loaded>("loaded", LOADED);
+export const voteRegisterOf = perNode<TransactionVote>("vote", VOTE);
+export const installRegisterOf = perNode<InstallRecord>("install", INSTALL);
+export const loadedRegisterOf = perNode<LoadedRecord>("loaded", LOADED);
 
-export const stampOf = (counter: number, tieBreak: string): Stamp => ({
+export const stampOf = (counter: number, tieBreak: string): SettingStamp => ({
   counter,
   by: tieBreak as NodeName,
 });
 
-export const ballotName = ({ counter, by }: Stamp): string => `${counter} ${by}`;
+export const ballotName = ({ counter, by }: SettingStamp): string => `${counter} ${by}`;
 
 export const committedId = (settings: Settings): string | null =>
   COMMITTED.read(settings)?.id ?? null;
@@ -125,23 +125,23 @@ export const committedId = (settings: Settings): string | null =>
  * Returns the accepted entry that a quorum may have chosen, or null. No other entry may take its
  * place.
  */
-export function undecidedEntry(settings: Settings): Entry | null {
+export function undecidedEntry(settings: Settings): RevisionEntry | null {
   const entry = ACCEPTED.read(settings);
   return entry !== null && entry.after === committedId(settings) ? entry : null;
 }
 
-export const publicDigest = (text: string, keys: Keys): string =>
-  digestOfSealed(sealText(text, keys));
+export const publicDigest = (text: string, keys: ClusterKeys): string =>
+  digestOfEncryptedText(encryptConfigText(text, keys));
 
-export const sealContent = (content: Content, keys: Keys): string =>
-  sealText(JSON.stringify(content), keys);
+export const sealContent = (content: EntryContent, keys: ClusterKeys): string =>
+  encryptConfigText(JSON.stringify(content), keys);
 
-const opened = new WeakMap<Entry, Content>();
+const opened = new WeakMap<RevisionEntry, EntryContent>();
 
-export function openContent(entry: Entry, keys: Keys): Result<Content, string> {
+export function openContent(entry: RevisionEntry, keys: ClusterKeys): Result<EntryContent, string> {
   const known = opened.get(entry);
   if (known !== undefined) return ok(known);
-  const json = openText(entry.sealed, keys);
+  const json = decryptConfigText(entry.sealed, keys);
   if (!json.ok) return json;
   try {
     const content = v.parse(CONTENT, JSON.parse(json.value));

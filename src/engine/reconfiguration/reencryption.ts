@@ -1,9 +1,15 @@
 /** Encrypts the committed entry again after its key is retired, so that a new node can read it. */
-import { openText } from "../../config/mod.ts";
-import { MAX_NAME } from "../../model/mod.ts";
+import { decryptConfigText } from "../../config/mod.ts";
+import { MAX_NAME_LENGTH } from "../../model/mod.ts";
 import type { LoadedRevision } from "./loaded_revision.ts";
-import { COMMITTED, type Content, type Entry, sealContent, stampOf } from "./records.ts";
-import type { Replica } from "./replica.ts";
+import {
+  COMMITTED,
+  type EntryContent,
+  type RevisionEntry,
+  sealContent,
+  stampOf,
+} from "./records.ts";
+import type { TransactionReplica } from "./replica.ts";
 
 export class Reencryption {
   /**
@@ -12,18 +18,21 @@ export class Reencryption {
    */
   #checked = "";
 
-  constructor(private readonly replica: Replica, private readonly loaded: LoadedRevision) {}
+  constructor(
+    private readonly replica: TransactionReplica,
+    private readonly loaded: LoadedRevision,
+  ) {}
 
   settle(): void {
     const { settings, parts: { change } } = this.replica;
     const [entry, stamp] = [COMMITTED.read(settings), COMMITTED.stamp(settings)];
-    if (entry === null || stamp === null || stamp.by.length >= MAX_NAME) return;
-    const state = `${entry.id} ${change.toTell.keys}`;
+    if (entry === null || stamp === null || stamp.by.length >= MAX_NAME_LENGTH) return;
+    const state = `${entry.id} ${change.heartbeatFields.keys}`;
     if (state === this.#checked) return;
     this.#checked = state;
     // The decrypted content stays in memory when the key is retired.
     const content = this.replica.contentOf(entry) ?? this.#rebuild(entry);
-    if (content === null || openText(entry.sealed, change.keys).ok) return;
+    if (content === null || decryptConfigText(entry.sealed, change.keys).ok) return;
     const renewed = { ...entry, sealed: sealContent(content, change.keys) };
     this.replica.update(COMMITTED.write(settings, renewed, stampOf(stamp.counter, `${stamp.by}!`)));
   }
@@ -32,7 +41,7 @@ export class Reencryption {
    * Rebuilds the content from this node's file after a restart with new keys. The list of ancestors
    * is lost.
    */
-  #rebuild({ id, revision: { number: completeFrom } }: Entry): Content | null {
+  #rebuild({ id, revision: { number: completeFrom } }: RevisionEntry): EntryContent | null {
     const { text, saved: { hash, passed } } = this.loaded;
     return passed?.id === id && passed.hash === hash
       ? { text, expects: [], ancestors: [], completeFrom, reloaded: [], withoutQuorum: false }

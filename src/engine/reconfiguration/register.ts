@@ -3,9 +3,14 @@
  * follows the protocol and not the time of the write. A long value is split into several settings.
  */
 import * as v from "valibot";
-import { MAX_TEXT, mergeSettings, type Settings, type Stamp } from "../../model/mod.ts";
+import {
+  MAX_TEXT_LENGTH,
+  mergeSettings,
+  type Settings,
+  type SettingStamp,
+} from "../../model/mod.ts";
 
-export class Register<Value> {
+export class SettingsRegister<Value> {
   /** A cache of parsed values, keyed by their first setting, which changes with every write. */
   readonly #parsed = new WeakMap<object, Value | null>();
 
@@ -22,31 +27,31 @@ export class Register<Value> {
     return this.#parsed.get(first) ?? null;
   }
 
-  stamp(settings: Settings): Stamp | null {
+  stamp(settings: Settings): SettingStamp | null {
     return settings[this.#key(0)]?.stamp ?? null;
   }
 
   /** Has no effect if the register already has this stamp or a higher one. */
-  write(settings: Settings, value: Value | null, stamp: Stamp): Settings {
+  write(settings: Settings, value: Value | null, stamp: SettingStamp): Settings {
     const json = value === null ? "" : JSON.stringify(value);
     const entries: Record<string, Settings[string]> = {};
-    for (let at = 0; at * MAX_TEXT < json.length || this.#key(at) in settings; at++) {
-      const piece = json.slice(at * MAX_TEXT, (at + 1) * MAX_TEXT);
+    for (let at = 0; at * MAX_TEXT_LENGTH < json.length || this.#key(at) in settings; at++) {
+      const piece = json.slice(at * MAX_TEXT_LENGTH, (at + 1) * MAX_TEXT_LENGTH);
       entries[this.#key(at)] = { value: piece === "" ? null : piece, stamp };
     }
     return mergeSettings(settings, entries);
   }
 
   /** Removes the value with this stamp. "!" sorts before any name, so no later value is affected. */
-  clear(settings: Settings, { counter, by }: Stamp): Settings {
-    return this.write(settings, null, { counter, by: `${by}!` as Stamp["by"] });
+  clear(settings: Settings, { counter, by }: SettingStamp): Settings {
+    return this.write(settings, null, { counter, by: `${by}!` as SettingStamp["by"] });
   }
 
   #key(piece: number): string {
     return `revision/${this.name}/${piece}`;
   }
 
-  #parse(settings: Settings, stamp: Stamp): Value | null {
+  #parse(settings: Settings, stamp: SettingStamp): Value | null {
     let json = "";
     for (let at = 0; isSameStamp(settings[this.#key(at)]?.stamp ?? null, stamp); at++) {
       json += settings[this.#key(at)]?.value ?? "";
@@ -59,5 +64,5 @@ export class Register<Value> {
   }
 }
 
-export const isSameStamp = (one: Stamp | null, other: Stamp): boolean =>
+export const isSameStamp = (one: SettingStamp | null, other: SettingStamp): boolean =>
   one?.counter === other.counter && one.by === other.by;

@@ -5,12 +5,24 @@
  * and would spread a canary or a restored backup. The round therefore begins only after all online
  * nodes have loaded the same text, and it changes no file on them.
  */
-import { type Instant, later, type Millis, type NodeName, REQUEST_BYTES } from "../../model/mod.ts";
+import {
+  type Instant,
+  later,
+  MAX_REQUEST_BYTES,
+  type Millis,
+  type NodeName,
+} from "../../model/mod.ts";
 import type { LoadedRevision } from "./loaded_revision.ts";
 import { draftEntry } from "./new_entry.ts";
 import type { Proposer, RoundResult } from "./proposer.ts";
-import { COMMITTED, type Loaded, loadedOf, publicDigest, undecidedEntry } from "./records.ts";
-import type { Replica } from "./replica.ts";
+import {
+  COMMITTED,
+  type LoadedRecord,
+  loadedRegisterOf,
+  publicDigest,
+  undecidedEntry,
+} from "./records.ts";
+import type { TransactionReplica } from "./replica.ts";
 
 /**
  * Retries are slow, because each round sends the whole text and a full disk can cause refusals for
@@ -31,7 +43,7 @@ export class ReloadCommit {
     null;
 
   constructor(
-    private readonly replica: Replica,
+    private readonly replica: TransactionReplica,
     private readonly loaded: LoadedRevision,
     private readonly proposer: Proposer,
   ) {}
@@ -50,7 +62,11 @@ export class ReloadCommit {
     const { self } = replica.parts;
     const mayPropose = loaded.isUncommitted && loaded.missing === null && !this.#mayBeRestored();
     const { revision } = loaded.saved;
-    replica.publish(loadedOf(self), { revision, digest: this.#currentDigest(), mayPropose }, now);
+    replica.publish(
+      loadedRegisterOf(self),
+      { revision, digest: this.#currentDigest(), mayPropose },
+      now,
+    );
     if (!mayPropose || this.#obstacle() !== null) return;
     if (this.proposer.isBusy || undecidedEntry(replica.settings) !== null) return;
     if (this.#proposerNode === self && !this.#isBackingOff(now)) this.#propose(now);
@@ -58,7 +74,7 @@ export class ReloadCommit {
 
   #obstacle(): string | null {
     const { replica } = this;
-    if (this.loaded.text.length > REQUEST_BYTES) return TOO_LARGE;
+    if (this.loaded.text.length > MAX_REQUEST_BYTES) return TOO_LARGE;
     const old = replica.onlinePeersLacking("reloadCommits");
     if (old.length > 0) return `an older hb runs on ${old.join(", ")}`;
     const digest = this.#currentDigest();
@@ -117,8 +133,8 @@ export class ReloadCommit {
     return [this.loaded.saved.hash, ...this.#online].join();
   }
 
-  #recordOf(node: NodeName): Loaded | null {
-    return loadedOf(node).read(this.replica.settings);
+  #recordOf(node: NodeName): LoadedRecord | null {
+    return loadedRegisterOf(node).read(this.replica.settings);
   }
 
   /**
@@ -127,7 +143,7 @@ export class ReloadCommit {
    */
   #currentDigest(): string {
     const { change } = this.replica.parts;
-    const of = `${this.loaded.saved.hash} ${change.toTell.keys}`;
+    const of = `${this.loaded.saved.hash} ${change.heartbeatFields.keys}`;
     if (of !== this.#digest.of) {
       this.#digest = { of, value: publicDigest(this.loaded.text, change.keys) };
     }

@@ -5,35 +5,35 @@
 import type { Leadership } from "../coordinator/mod.ts";
 import { lastHeartbeat, type Membership } from "../membership/mod.ts";
 import {
-  Effects,
+  EffectQueue,
   type Event,
   type Instant,
   MAX_STAMP,
   type NodeName,
   nodesLacking,
   type Settings,
-  type Stamp,
+  type SettingStamp,
   type WallClock,
 } from "../../model/mod.ts";
-import type { TrialParts } from "./check_trials.ts";
+import type { TrialDependencies } from "./check_trials.ts";
 import type { ConfigEffect } from "./config_io.ts";
 import {
-  type Content,
-  type Entry,
-  type Loaded,
-  loadedOf,
+  type EntryContent,
+  type LoadedRecord,
+  loadedRegisterOf,
   openContent,
+  type RevisionEntry,
   stampOf,
 } from "./records.ts";
-import type { Register } from "./register.ts";
+import type { SettingsRegister } from "./register.ts";
 
-export interface ReplicaParts extends TrialParts {
+export interface ReplicaDependencies extends TrialDependencies {
   readonly self: NodeName;
   readonly generation: number;
   readonly leadership: Leadership;
   readonly membership: Membership;
   readonly wall: WallClock;
-  readonly wishes: TrialParts["wishes"] & {
+  readonly wishes: TrialDependencies["wishes"] & {
     readonly settings: Settings;
     adopt(settings: Settings): readonly Event[];
   };
@@ -41,17 +41,17 @@ export interface ReplicaParts extends TrialParts {
 
 export type TransactionEffect = ConfigEffect | { readonly kind: "report"; readonly event: Event };
 
-export class Replica {
-  readonly out = new Effects<TransactionEffect>();
+export class TransactionReplica {
+  readonly out = new EffectQueue<TransactionEffect>();
 
-  constructor(readonly parts: ReplicaParts) {}
+  constructor(readonly parts: ReplicaDependencies) {}
 
   get settings(): Settings {
     return this.parts.wishes.settings;
   }
 
   update(settings: Settings): void {
-    this.out.tell(...this.parts.wishes.adopt(settings));
+    this.out.emit(...this.parts.wishes.adopt(settings));
   }
 
   get onlinePeers(): readonly NodeName[] {
@@ -59,9 +59,11 @@ export class Replica {
   }
 
   /** The `loaded` records of all nodes, including offline ones. */
-  get loadedRecords(): readonly Loaded[] {
+  get loadedRecords(): readonly LoadedRecord[] {
     const { self, membership } = this.parts;
-    return [self, ...membership.names].flatMap((node) => loadedOf(node).read(this.settings) ?? []);
+    return [self, ...membership.names].flatMap((node) =>
+      loadedRegisterOf(node).read(this.settings) ?? []
+    );
   }
 
   onlinePeersLacking(feature: Parameters<typeof nodesLacking>[0]): readonly NodeName[] {
@@ -73,7 +75,7 @@ export class Replica {
   }
 
   /** Returns null if there is no entry or this node cannot decrypt it. */
-  contentOf(entry: Entry | null): Content | null {
+  contentOf(entry: RevisionEntry | null): EntryContent | null {
     const content = entry === null ? null : openContent(entry, this.parts.change.keys);
     return content?.ok ? content.value : null;
   }
@@ -82,7 +84,7 @@ export class Replica {
    * Returns a stamp higher than the register's. The generation keeps it unique if a crash loses a
    * write.
    */
-  nextStamp(register: Register<unknown>, now: Instant): Stamp {
+  nextStamp(register: SettingsRegister<unknown>, now: Instant): SettingStamp {
     const { self, generation, wall } = this.parts;
     const above = (register.stamp(this.settings)?.counter ?? 0) + 1;
     const counter = Math.min(MAX_STAMP, Math.max(above, Math.floor(wall.at(now) / 1000)));
@@ -90,7 +92,7 @@ export class Replica {
   }
 
   /** Writes one of this node's own registers if the value differs. */
-  publish<Value>(register: Register<Value>, value: Value, now: Instant): void {
+  publish<Value>(register: SettingsRegister<Value>, value: Value, now: Instant): void {
     if (JSON.stringify(register.read(this.settings)) === JSON.stringify(value)) return;
     this.update(register.write(this.settings, value, this.nextStamp(register, now)));
   }

@@ -1,5 +1,5 @@
 /** Chooses the configuration with which a daemon starts. */
-import { digestOfTerms, problemOf } from "../../config/mod.ts";
+import { digestOfQuorumConfig, liveChangeProblem } from "../../config/mod.ts";
 import type { ClusterConfig } from "../../model/mod.ts";
 
 export interface ResumedConfig {
@@ -21,7 +21,7 @@ export interface ResumedConfig {
 }
 
 /** The configuration state that the last `config` effect saved. */
-export interface KeptConfig {
+export interface SavedConfigState {
   readonly inForce: ClusterConfig;
   /** The sequence number of the quorum configuration; see `AdvertisedQuorumConfig`. */
   readonly number: number;
@@ -37,22 +37,22 @@ export interface KeptConfig {
  */
 export function resumeConfig(
   file: ClusterConfig,
-  kept: KeptConfig | null,
+  saved: SavedConfigState | null,
 ): ResumedConfig {
-  if (kept === null || kept.number === 0 || problemOf(kept.inForce, file) !== null) {
+  if (saved === null || saved.number === 0 || liveChangeProblem(saved.inForce, file) !== null) {
     return { config: file, number: 0, next: null };
   }
-  const { inForce, number, next } = kept;
+  const { inForce, number, next } = saved;
   if (next !== null) {
-    const isNext = haveSameTerms(next, file);
+    const isNext = haveSameQuorumConfig(next, file);
     const config = isNext ? file : next;
     const after = isNext ? null : file;
     return { config: inForce, number, next: { config, joint: true, after } };
   }
-  return haveSameTerms(inForce, file)
+  return haveSameQuorumConfig(inForce, file)
     ? { config: file, number, next: null }
     : { config: inForce, number, next: { config: file, joint: false, after: null } };
 }
 
-const haveSameTerms = (one: ClusterConfig, other: ClusterConfig): boolean =>
-  digestOfTerms(one) === digestOfTerms(other);
+const haveSameQuorumConfig = (one: ClusterConfig, other: ClusterConfig): boolean =>
+  digestOfQuorumConfig(one) === digestOfQuorumConfig(other);

@@ -9,36 +9,41 @@ import {
   sameDigest,
   since,
 } from "../../model/mod.ts";
-import { Acceptor, type Written } from "./acceptor.ts";
-import { type ChangeRequest, ChangeRequests, type Outcome } from "./change_requests.ts";
+import { Acceptor, type SettingsWriteResult } from "./acceptor.ts";
+import {
+  type ChangeOutcome,
+  type ConfigChangeRequest,
+  ConfigChangeRequests,
+} from "./change_requests.ts";
 import type { TrialReport } from "./check_trials.ts";
-import type { FileResult } from "./config_io.ts";
-import { FileTasks } from "./file_tasks.ts";
-import { Installer } from "./installer.ts";
+import type { ConfigFileResult } from "./config_io.ts";
+import { ConfigFileTaskRunner } from "./file_tasks.ts";
+import { RevisionInstaller } from "./installer.ts";
 import { LoadedRevision, type SavedRevision } from "./loaded_revision.ts";
 import { Proposer } from "./proposer.ts";
 import {
   COMMITTED,
   committedId,
-  type Entry,
-  type Install,
-  installOf,
+  type InstallRecord,
+  installRegisterOf,
+  type RevisionEntry,
   undecidedEntry,
 } from "./records.ts";
 import { Reencryption } from "./reencryption.ts";
 import { ReloadCommit } from "./reload_commit.ts";
-import { Replica, type ReplicaParts, type TransactionEffect } from "./replica.ts";
+import { type ReplicaDependencies, type TransactionEffect, TransactionReplica } from "./replica.ts";
 import { TwoNodePeer } from "./two_node_peer.ts";
 import { type DistributedFileView, TwoStepRequests } from "./two_step_requests.ts";
 
-export type FileRequest =
-  | { readonly kind: "changeConfig" } & ChangeRequest
+export type ConfigFileRequest =
+  | { readonly kind: "changeConfig" } & ConfigChangeRequest
   /** The two-step form, which validates first and applies later; see `two_step_requests.ts`. */
   | { readonly kind: "giveFile"; readonly text: string }
   | { readonly kind: "applyFile"; readonly text: string };
 
-export const isFileRequest = (request: { readonly kind: string }): request is FileRequest =>
-  ["changeConfig", "giveFile", "applyFile"].includes(request.kind);
+export const isConfigFileRequest = (
+  request: { readonly kind: string },
+): request is ConfigFileRequest => ["changeConfig", "giveFile", "applyFile"].includes(request.kind);
 
 export interface NodeTrials extends TrialReport {
   readonly node: NodeName;
@@ -47,9 +52,9 @@ export interface NodeTrials extends TrialReport {
 export interface RevisionsView {
   readonly loaded: Revision;
   /** The last committed revision that each node has tried to install. */
-  readonly installs: readonly (Omit<Install, "id"> & { readonly node: NodeName })[];
+  readonly installs: readonly (Omit<InstallRecord, "id"> & { readonly node: NodeName })[];
   /** The latest requests on this node. `number` is the proposed revision. */
-  readonly changes: readonly (Pick<Outcome, "state" | "why"> & {
+  readonly changes: readonly (Pick<ChangeOutcome, "state" | "why"> & {
     readonly id: string;
     readonly number: number | null;
     /** Absent if no node has tried a health check. */
@@ -63,28 +68,28 @@ export interface RevisionsView {
 }
 
 export class Transactions {
-  readonly #replica: Replica;
+  readonly #replica: TransactionReplica;
   readonly #loaded: LoadedRevision;
-  readonly #tasks: FileTasks;
-  readonly #installer: Installer;
+  readonly #tasks: ConfigFileTaskRunner;
+  readonly #installer: RevisionInstaller;
   readonly #acceptor: Acceptor;
   readonly #proposer: Proposer;
-  readonly #requests: ChangeRequests;
+  readonly #requests: ConfigChangeRequests;
   readonly #twoStep: TwoStepRequests;
   readonly #reloadCommit: ReloadCommit;
   readonly #twoNodePeer: TwoNodePeer;
   readonly #reencryption: Reencryption;
-  readonly #parsed = new WeakMap<Entry, ClusterConfig | null>();
+  readonly #parsed = new WeakMap<RevisionEntry, ClusterConfig | null>();
   #behindSince: Instant | null = null;
 
-  constructor(parts: ReplicaParts, text: string, saved: SavedRevision | null, now: Instant) {
-    const replica = this.#replica = new Replica(parts);
+  constructor(parts: ReplicaDependencies, text: string, saved: SavedRevision | null, now: Instant) {
+    const replica = this.#replica = new TransactionReplica(parts);
     const loaded = this.#loaded = new LoadedRevision(replica, text, saved, now);
-    const tasks = this.#tasks = new FileTasks(replica);
-    this.#installer = new Installer(replica, loaded, tasks);
+    const tasks = this.#tasks = new ConfigFileTaskRunner(replica);
+    this.#installer = new RevisionInstaller(replica, loaded, tasks);
     this.#acceptor = new Acceptor(replica, loaded, tasks);
     this.#proposer = new Proposer(replica);
-    this.#requests = new ChangeRequests(replica, loaded, this.#installer, this.#proposer);
+    this.#requests = new ConfigChangeRequests(replica, loaded, this.#installer, this.#proposer);
     this.#twoStep = new TwoStepRequests(replica, loaded, this.#requests);
     this.#reencryption = new Reencryption(replica, loaded);
     this.#reloadCommit = new ReloadCommit(replica, loaded, this.#proposer);
@@ -111,17 +116,17 @@ export class Transactions {
   staysBehind(now: Instant): boolean {
     this.#behindSince = this.isBehind ? this.#behindSince ?? now : null;
     if (this.#behindSince === null) return false;
-    const { deadtime } = this.#replica.parts.change.inForce.config;
+    const { deadtime } = this.#replica.parts.change.active.config;
     return this.#installer.problem !== null || since(this.#behindSince, now) >= deadtime;
   }
 
   /** True if the entry differs from the active configuration only in comments or formatting. */
-  #equalsActive(entry: Entry): boolean {
+  #equalsActive(entry: RevisionEntry): boolean {
     const config = getOrInsertComputed(this.#parsed, entry, () => {
       const text = this.#replica.contentOf(entry)?.text;
       return text === undefined ? null : parseConfig(text, "cluster.toml").config;
     });
-    const { digests, configDigest } = this.#replica.parts.change.inForce;
+    const { digests, configDigest } = this.#replica.parts.change.active;
     return config !== null && sameDigest(digests.ofConfig(config), configDigest);
   }
 
@@ -146,19 +151,19 @@ export class Transactions {
   /** The node's progress with the committed revision. Null if it has nothing left to install. */
   installationOn(node: NodeName): "installing" | "failed" | null {
     const { settings } = this.#replica;
-    const [id, install] = [committedId(settings), installOf(node).read(settings)];
+    const [id, install] = [committedId(settings), installRegisterOf(node).read(settings)];
     if (id === null) return null;
     if (install?.id !== id) return "installing";
     return install.state === "failed" ? "failed" : null;
   }
 
   /** Returns the reason for an immediate refusal, or null. */
-  request(request: FileRequest, by: string | null, now: Instant): string | null {
+  request(request: ConfigFileRequest, by: string | null, now: Instant): string | null {
     switch (request.kind) {
       case "changeConfig":
         return this.#requests.submit(request, by, request.dryRun ?? false, now);
       case "giveFile":
-        return this.#twoStep.give(request.text, by, now);
+        return this.#twoStep.validate(request.text, by, now);
       case "applyFile":
         return this.#twoStep.apply(request.text, by, now);
     }
@@ -168,7 +173,7 @@ export class Transactions {
     if (!this.#installer.recognize(text)) this.#loaded.reload(text, now);
   }
 
-  finishTask(result: FileResult, now: Instant): void {
+  finishTask(result: ConfigFileResult, now: Instant): void {
     this.#tasks.finish(result, now);
   }
 
@@ -176,7 +181,7 @@ export class Transactions {
    * Runs all roles until nothing changes, because each role reads the records that the others
    * write.
    */
-  settle(written: Written | null, now: Instant): readonly TransactionEffect[] {
+  settle(written: SettingsWriteResult | null, now: Instant): readonly TransactionEffect[] {
     for (let before = null; before !== this.#replica.settings;) {
       before = this.#replica.settings;
       this.#reencryption.settle();
@@ -191,14 +196,14 @@ export class Transactions {
     return this.#replica.out.drain();
   }
 
-  given(now: Instant): DistributedFileView | null {
+  distributedFile(now: Instant): DistributedFileView | null {
     return this.#twoStep.view(now);
   }
 
   get view(): RevisionsView {
     const { settings, parts: { change } } = this.#replica;
-    const installs = change.inForce.order.flatMap((node) => {
-      const install = installOf(node).read(settings);
+    const installs = change.active.order.flatMap((node) => {
+      const install = installRegisterOf(node).read(settings);
       if (install === null) return [];
       return [{ node, number: install.number, state: install.state, why: install.why }];
     });

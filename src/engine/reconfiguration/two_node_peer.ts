@@ -6,11 +6,11 @@
  */
 import * as v from "valibot";
 import { lastHeartbeat } from "../membership/mod.ts";
-import { type Instant, isPair, named, type NodeName } from "../../model/mod.ts";
-import { Register } from "./register.ts";
-import type { Replica } from "./replica.ts";
+import { type Instant, isTwoNodeCluster, nameSchema, type NodeName } from "../../model/mod.ts";
+import { SettingsRegister } from "./register.ts";
+import type { TransactionReplica } from "./replica.ts";
 
-const TWO_NODE_PEER = new Register("twoNodePeer", v.nullable(named<NodeName>()));
+const TWO_NODE_PEER = new SettingsRegister("twoNodePeer", v.nullable(nameSchema<NodeName>()));
 
 export const describeTwoNodePeer = (peer: NodeName): string =>
   `Split brain possible: ${peer} still has the two-node configuration, so it can start resources ` +
@@ -20,15 +20,17 @@ export class TwoNodePeer {
   /** The other node if the active configuration has two votes; otherwise null. */
   #peer: NodeName | null;
 
-  constructor(private readonly replica: Replica) {
+  constructor(private readonly replica: TransactionReplica) {
     this.#peer = this.#currentPeer();
   }
 
   /** The node that may still use the two-node configuration, or null. */
   get outdated(): NodeName | null {
-    const { settings, parts: { self, change: { inForce: { config, order } } } } = this.replica;
+    const { settings, parts: { self, change: { active: { config, order } } } } = this.replica;
     const node = TWO_NODE_PEER.read(settings);
-    return node !== null && node !== self && order.includes(node) && !isPair(config) ? node : null;
+    return node !== null && node !== self && order.includes(node) && !isTwoNodeCluster(config)
+      ? node
+      : null;
   }
 
   settle(now: Instant): void {
@@ -42,11 +44,11 @@ export class TwoNodePeer {
     if (outdated === null) return;
     const { membership, change } = replica.parts;
     const active = lastHeartbeat(membership.peer(outdated))?.terms?.inForce;
-    if (active === change.toTell.terms?.inForce) replica.publish(TWO_NODE_PEER, null, now);
+    if (active === change.heartbeatFields.terms?.inForce) replica.publish(TWO_NODE_PEER, null, now);
   }
 
   #currentPeer(): NodeName | null {
-    const { self, change: { inForce: { config, order } } } = this.replica.parts;
-    return isPair(config) ? order.find((node) => node !== self) ?? null : null;
+    const { self, change: { active: { config, order } } } = this.replica.parts;
+    return isTwoNodeCluster(config) ? order.find((node) => node !== self) ?? null : null;
   }
 }

@@ -4,11 +4,11 @@
  * base revision of the first.
  */
 import type { Instant, NodeName } from "../../model/mod.ts";
-import type { ChangeRequest, ChangeRequests } from "./change_requests.ts";
+import type { ConfigChangeRequest, ConfigChangeRequests } from "./change_requests.ts";
 import type { LoadedRevision } from "./loaded_revision.ts";
-import { CONCURRENT } from "./proposer.ts";
-import { COMMITTED, committedId, installOf } from "./records.ts";
-import type { Replica } from "./replica.ts";
+import { CONCURRENT_CHANGE_MESSAGE } from "./proposer.ts";
+import { COMMITTED, committedId, installRegisterOf } from "./records.ts";
+import type { TransactionReplica } from "./replica.ts";
 
 export interface DistributedFileView {
   readonly digest: string;
@@ -30,37 +30,48 @@ const REQUEST = { id: "give-file", what: "apply", login: null, force: false, wit
  * A request's verdicts stay visible for this long despite other changes, because the client polls
  * for them.
  */
-const SHOWN_FOR = 60_000;
+const VERDICT_RETENTION = 60_000;
 
 export class TwoStepRequests {
-  #given: { readonly request: ChangeRequest; readonly at: Instant } | null = null;
+  #lastRequest: { readonly request: ConfigChangeRequest; readonly at: Instant } | null = null;
 
   constructor(
-    private readonly replica: Replica,
+    private readonly replica: TransactionReplica,
     private readonly loaded: LoadedRevision,
-    private readonly requests: ChangeRequests,
+    private readonly requests: ConfigChangeRequests,
   ) {}
 
-  give(text: string, by: string | null, now: Instant): string | null {
-    if (this.requests.outcomes.get(REQUEST.id)?.state === "pending") return CONCURRENT;
+  validate(text: string, by: string | null, now: Instant): string | null {
+    if (this.requests.outcomes.get(REQUEST.id)?.state === "pending") {
+      return CONCURRENT_CHANGE_MESSAGE;
+    }
     return this.#submit({ ...REQUEST, text, base: this.loaded.saved.hash }, by, true, now);
   }
 
   apply(text: string, by: string | null, now: Instant): string | null {
     const outcome = this.requests.outcomes.get(REQUEST.id);
-    if (outcome === undefined || this.#given?.request.text !== text) {
+    if (outcome === undefined || this.#lastRequest?.request.text !== text) {
       return "another file was sent to the nodes in the meantime";
     }
     if (outcome.state === "pending") return "a node has not validated the file yet";
-    if (outcome.state === "validated") return this.#submit(this.#given.request, by, false, now);
+    if (outcome.state === "validated") {
+      return this.#submit(this.#lastRequest.request, by, false, now);
+    }
     return outcome.state === "committed" ? null : outcome.why;
   }
 
-  #submit(request: ChangeRequest, by: string | null, check: boolean, at: Instant): string | null {
+  #submit(
+    request: ConfigChangeRequest,
+    by: string | null,
+    check: boolean,
+    at: Instant,
+  ): string | null {
     const problem = this.requests.submit(request, by, check, at);
     if (problem !== null) return problem;
-    this.#given = { request, at };
-    return this.requests.outcomes.get(REQUEST.id)?.state === "conflict" ? CONCURRENT : null;
+    this.#lastRequest = { request, at };
+    return this.requests.outcomes.get(REQUEST.id)?.state === "conflict"
+      ? CONCURRENT_CHANGE_MESSAGE
+      : null;
   }
 
   view(now: Instant): DistributedFileView | null {
@@ -68,7 +79,7 @@ export class TwoStepRequests {
     const outcome = this.requests.outcomes.get(REQUEST.id);
     if (!outcome?.entry || outcome.state === "committed") return this.#viewCommitted();
     const { state, votes, entry: { after, revision: { digest } } } = outcome;
-    const isRecent = now - (this.#given?.at ?? 0) < SHOWN_FOR;
+    const isRecent = now - (this.#lastRequest?.at ?? 0) < VERDICT_RETENTION;
     if (!isRecent && after !== committedId(settings)) return this.#viewCommitted();
     if (state === "pending" || state === "unknown") return { digest, verdicts: [] };
     const verdicts = [self, ...onlinePeers].map((node) => {
@@ -82,8 +93,8 @@ export class TwoStepRequests {
     const { settings, parts: { change } } = this.replica;
     const head = COMMITTED.read(settings);
     if (head === null) return null;
-    const verdicts = change.inForce.order.flatMap((node): DistributedFileView["verdicts"] => {
-      const install = installOf(node).read(settings);
+    const verdicts = change.active.order.flatMap((node): DistributedFileView["verdicts"] => {
+      const install = installRegisterOf(node).read(settings);
       if (install?.id !== head.id) return [];
       return [{ node, word: install.state === "failed" ? "cannot" : "has", why: install.why }];
     });

@@ -2,15 +2,15 @@
  * Matches a time against a cron-like date specification, such as `hours="9-16" weekdays="1-5"`, in
  * UTC.
  */
-import { own } from "../../base/mod.ts";
+import { getOwn } from "../../base/mod.ts";
 
 const DAY = 86_400;
 
 /** `spec` maps field names such as `hours` to ranges. `now` is in seconds since 1970. */
-export function matchesSpec(spec: Readonly<Record<string, string>>, now: number): boolean {
+export function matchesDateSpec(spec: Readonly<Record<string, string>>, now: number): boolean {
   const fields = fieldsOf(now);
   return Object.entries(spec).every(([unit, range]) => {
-    const field = own(fields, unit);
+    const field = getOwn(fields, unit);
     return field === undefined || isWithin(range, field);
   });
 }

@@ -38,17 +38,17 @@ export interface SchedulerInput {
    * The operation histories behind `facts`, if they are available. A simulation appends to them to
    * derive new facts.
    */
-  readonly histories?: Histories;
+  readonly histories?: OperationHistories;
   /** Actions that must not begin now, even if they are otherwise runnable. */
-  readonly obstacles?: readonly Obstacle[];
+  readonly obstacles?: readonly ActionObstacle[];
   /** Clone instances that are assigned to a node but will not start there in this plan. */
-  readonly forgone?: readonly Forgone[];
+  readonly deferredInstances?: readonly DeferredInstance[];
   /**
    * Enables rules for clones that make a running cluster converge, which Pacemaker 2.1.5 does not
    * always do. Interchangeable instances do not swap nodes, no node gets two of them, and an
    * anti-colocation with a clone applies to each of its instances.
    */
-  readonly comesToRest?: boolean;
+  readonly ensureConvergence?: boolean;
   /**
    * The last node of each inactive group or ungrouped resource, if that node could still run it.
    * The assignment order treats the resource as still running there; otherwise the order would
@@ -59,7 +59,7 @@ export interface SchedulerInput {
    * The target nodes of ungrouped resources, groups, clones and unique instances, by id. An
    * eligible target wins even if another node scores higher.
    */
-  readonly intended?: ReadonlyMap<string, Intended>;
+  readonly intended?: ReadonlyMap<string, IntendedNodes>;
   /** By resource and node: a rank above 0 makes the node a last resort for that resource. */
   readonly lastResorts?: ReadonlyMap<string, ReadonlyMap<string, number>>;
   /** Whether any fence devices are configured outside of `resources`. */
@@ -67,16 +67,16 @@ export interface SchedulerInput {
 }
 
 /** The names of the nodes on which a resource should run and should be promoted. */
-export interface Intended {
+export interface IntendedNodes {
   readonly nodes: ReadonlySet<string>;
   readonly promoted: ReadonlySet<string>;
 }
 
 /** The resource operation histories of all nodes. */
-export interface Histories {
+export interface OperationHistories {
   readonly facts: () => readonly ResourceFact[];
   /** Returns the histories with these steps appended in order. */
-  readonly after: (steps: readonly HistoryStep[]) => Histories;
+  readonly after: (steps: readonly HistoryStep[]) => OperationHistories;
 }
 
 /** An executed action that changes a node's history. */
@@ -105,7 +105,7 @@ export interface BlockReason {
   readonly passing: boolean;
 }
 
-export interface Obstacle extends BlockReason {
+export interface ActionObstacle extends BlockReason {
   /** A primitive's id, without the `:N` suffix for anonymous clone instances. */
   readonly resource: string;
   /** The blocked task: `start` or `promote`. */
@@ -114,7 +114,7 @@ export interface Obstacle extends BlockReason {
   readonly node: string | null;
 }
 
-export interface Forgone {
+export interface DeferredInstance {
   /** The scheduler's id of the clone instance. */
   readonly resource: string;
   readonly node: string;
@@ -124,7 +124,7 @@ export interface Forgone {
  * A location constraint. `aim` is set if hb added it for one plan, to move a unit or to keep it in
  * place.
  */
-export interface AimedLocation extends LocationConstraint {
+export interface PlannerLocation extends LocationConstraint {
   readonly aim?: "move" | "stay";
   /**
    * The score only ranks instances that are already eligible for promotion; it makes no other
@@ -134,7 +134,7 @@ export interface AimedLocation extends LocationConstraint {
 }
 
 export interface Constraints {
-  readonly locations: readonly AimedLocation[];
+  readonly locations: readonly PlannerLocation[];
   readonly colocations: readonly ColocationConstraint[];
   readonly colocationSets: readonly ColocationSets[];
   readonly orders: readonly OrderConstraint[];
@@ -281,7 +281,7 @@ export interface ResourceFact {
    * The response that a failure requires, or null. `recover` means a restart, and `ban` follows a
    * fatal start failure.
    */
-  readonly reaction: Reaction | null;
+  readonly reaction: FailureReaction | null;
   /** The next role that a failure forces on the resource, or null. */
   readonly nextRole: Role | null;
   /** The reason why the probe could not run, such as `not installed`. Absent if it ran. */
@@ -338,7 +338,7 @@ export interface MigrationFact {
   readonly stopOn?: string;
 }
 
-export type Reaction = OnFail | "ban" | "recover" | "restart-container";
+export type FailureReaction = OnFail | "ban" | "recover" | "restart-container";
 
 export interface RecurringFact {
   readonly name: string;
@@ -370,7 +370,7 @@ export interface FailureInput {
   readonly lasting?: boolean;
 }
 
-export type Supposition =
+export type SimulatedEvent =
   /** `down` is a sudden node failure, and `up` makes the node a full member. */
   | { readonly kind: "down" | "up" | "standby"; readonly node: string }
   /** A monitor fails on this node, which increments the resource's fail count. */

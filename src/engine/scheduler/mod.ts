@@ -44,36 +44,36 @@
  */
 export {
   activeNodesOf,
-  describedState,
-  firstInput,
+  colocationClosureOf,
+  type ConfiguredInstance,
+  configuredInstancesOf,
+  constraintClosureOf,
+  currentSchedulerInput,
+  cycleRetryDelay,
   forecast,
-  hasChangedOutside,
-  type Instance,
-  instancesIn,
+  hasExternalChange,
+  initialScheduleInput,
+  inputForCycleRetry,
   isMultipleActive,
-  isPaused,
-  type MadePlan,
-  nextInput,
+  isPausedByCycle,
+  nextScheduleInput,
+  type PreviousPlan,
   projectInStages,
   type Projection,
   readinessKey,
-  relatedTo,
-  retried,
-  retryDelay,
+  resourceStatusOn,
   schedule,
   type ScheduleInput,
   scheduleInStages,
-  statusOn,
-  suppose,
-  tiedTo,
+  withSimulatedEvents,
 } from "./planner/mod.ts";
 export {
-  type Action,
   type ActionId,
-  allBefore,
-  type Blocked,
-  type FenceNeed,
+  type BlockedUnit,
   type Placement,
+  type PlannedAction,
+  type PlannedFencing,
+  prerequisitesOf,
   type Transition,
 } from "./transition_plan.ts";
 
@@ -84,26 +84,26 @@ export type {
   ClusterOptions,
   Constraints,
   FailureInput,
+  FailureReaction,
   GroupInput,
-  Histories,
   HistoryStep,
   MigrationFact,
   NodeInput,
+  OperationHistories,
   PrimitiveInput,
-  Reaction,
   RecurringFact,
   ResourceFact,
   ResourceInput,
   SchedulerInput,
-  Supposition,
+  SimulatedEvent,
   TicketInput,
 } from "./input.ts";
 export { runScheduler } from "./run.ts";
 export { allocationScores, isOutranked, mergeSorted } from "./assign/mod.ts";
 export { unpack } from "./unpack/mod.ts";
-export { afterPlan } from "./outcome.ts";
+export { inputAfterPlan } from "./outcome.ts";
 export { type HealthScores, healthScores, readScore } from "./score_text.ts";
-export { compareVersions, holds, type RuleContext } from "./rule.ts";
+export { compareVersions, evaluateRule, type RuleContext } from "./rule.ts";
 export {
   ABSENT,
   activeNode,
@@ -114,11 +114,11 @@ export {
   HistoryNames,
   type Primitive,
   primitivesOf,
-  rank,
   recordedName,
   type Resource,
+  roleRank,
   type SchedulerNode,
   type ScorePart,
-  topOf,
+  topLevelOf,
   type WorkingSet,
 } from "./state/mod.ts";

@@ -13,7 +13,7 @@ import {
   HistoryNames,
   OCF,
   type Primitive,
-  rank,
+  roleRank,
   type WorkingSet,
 } from "./state/mod.ts";
 
@@ -21,7 +21,7 @@ import {
  * Returns the input after all planned actions have succeeded. `order` lists them in execution
  * order.
  */
-export function afterPlan(
+export function inputAfterPlan(
   input: SchedulerInput,
   working: WorkingSet,
   order: readonly GraphAction[] = working.actions.filter(({ inPlan }) => inPlan),
@@ -29,7 +29,7 @@ export function afterPlan(
   const names = new HistoryNames(working);
   const fenced = new Set<string>();
   const histories = input.histories?.after(stepsOf(order, names));
-  const facts = new FactBook(input, names);
+  const facts = new FactTable(input, names);
   for (const action of order) {
     const { resource, node, task } = action;
     if (node === null) continue;
@@ -129,7 +129,7 @@ function outcomeOf(
     case "cancel": {
       // crm_simulate treats any successful record, even a cancel, as proof that the resource is
       // active. A real node would not.
-      const role = rank(fact.role) < rank("started") ? activeRole(resource) : fact.role;
+      const role = roleRank(fact.role) < roleRank("started") ? activeRole(resource) : fact.role;
       const recurring = fact.recurring.filter((one) => one.interval !== interval);
       return { ...fact, role, recurring };
     }
@@ -148,7 +148,7 @@ function probed(before: ResourceFact, expects: number | null): ResourceFact {
   const fact = { ...before, pending: null };
   if (expects === OCF.notRunning) return { ...fact, role: "stopped" };
   if (expects === OCF.promoted) return { ...fact, role: "promoted" };
-  return { ...fact, role: rank(fact.role) < rank("started") ? "started" : fact.role };
+  return { ...fact, role: roleRank(fact.role) < roleRank("started") ? "started" : fact.role };
 }
 
 function monitored(
@@ -159,7 +159,7 @@ function monitored(
 ): ResourceFact {
   const role = expects === OCF.promoted
     ? "promoted"
-    : expects === 0 && rank(fact.role) < rank("started")
+    : expects === 0 && roleRank(fact.role) < roleRank("started")
     ? active
     : fact.role;
   const others = fact.recurring.filter((one) => one.interval !== interval);
@@ -183,7 +183,7 @@ function recovered(fact: ResourceFact): ResourceFact {
 }
 
 /** A mutable table of facts by node and resource, which preserves their recorded order. */
-class FactBook {
+class FactTable {
   readonly #byNode = new Map<string, Map<string, ResourceFact>>();
 
   constructor(

@@ -5,7 +5,7 @@
  */
 import type { AgentName } from "./input.ts";
 import type { AttributeRule, DateRule, Millis, Rule } from "../../model/mod.ts";
-import { matchesSpec } from "./date_spec.ts";
+import { matchesDateSpec } from "./date_spec.ts";
 
 export interface RuleContext {
   /** Seconds since 1970. */
@@ -22,12 +22,12 @@ export interface RuleContext {
   readonly operation?: { readonly name: string; readonly interval: Millis };
 }
 
-export function holds(rule: Rule, context: RuleContext): boolean {
+export function evaluateRule(rule: Rule, context: RuleContext): boolean {
   switch (rule.kind) {
     case "all":
-      return rule.of.every((part) => holds(part, context));
+      return rule.of.every((part) => evaluateRule(part, context));
     case "any":
-      return rule.of.some((part) => holds(part, context));
+      return rule.of.some((part) => evaluateRule(part, context));
     case "attribute":
       return attributeHolds(rule, context);
     case "date":
@@ -152,6 +152,6 @@ function dateHolds({ operation, start, end, spec }: DateRule, now: number): bool
       return (start !== undefined || end !== undefined) &&
         (start === undefined || now >= start) && (end === undefined || now <= end);
     case "date_spec":
-      return matchesSpec(spec ?? {}, now);
+      return matchesDateSpec(spec ?? {}, now);
   }
 }

@@ -5,25 +5,28 @@ import type { WorkingSet } from "./state/mod.ts";
 import { unpack } from "./unpack/mod.ts";
 import {
   applyConfigChanges,
-  clearFailcounts,
+  clearOrphanFailcounts,
   clearPastFailures,
   createActions,
   scheduleFencingAndShutdowns,
   scheduleProbes,
 } from "./act/mod.ts";
-import { applyNodeCriteria, assignAll, keepAlikeInPlace, unpackPlacement } from "./assign/mod.ts";
-import { applyOrderings, internalConstraints, markPlan, unpackOrders } from "./order/mod.ts";
+import { applyNodeCriteria, assignAll, avoidInstanceSwaps, unpackPlacement } from "./assign/mod.ts";
+import { addInternalConstraints, applyOrderings, markPlan, unpackOrders } from "./order/mod.ts";
 
 /**
  * Returns the working set, whose `inPlan` actions form the plan. With `explain`, it also records
  * the components of each score.
  */
 export function runScheduler(input: SchedulerInput, explain = false): WorkingSet {
-  return drain(runInStages(input, explain));
+  return runToCompletion(runSchedulerInStages(input, explain));
 }
 
 /** Runs the scheduler and yields between stages, so that a daemon can send heartbeats. */
-export function* runInStages(input: SchedulerInput, explain = false): Generator<void, WorkingSet> {
+export function* runSchedulerInStages(
+  input: SchedulerInput,
+  explain = false,
+): Generator<void, WorkingSet> {
   const working = unpack(input, explain);
   yield;
   clearPastFailures(working);
@@ -31,18 +34,18 @@ export function* runInStages(input: SchedulerInput, explain = false): Generator<
   unpackOrders(working);
   applyNodeCriteria(working);
   yield;
-  internalConstraints(working);
+  addInternalConstraints(working);
   yield;
   applyConfigChanges(working);
   yield;
   assignAll(working);
-  if (input.comesToRest) keepAlikeInPlace(working);
+  if (input.ensureConvergence) avoidInstanceSwaps(working);
   yield;
   scheduleProbes(working);
   yield;
-  clearFailcounts(working);
+  clearOrphanFailcounts(working);
   for (const resource of working.resources) createActions(working, resource);
-  holdUp(working);
+  applyObstacles(working);
   scheduleFencingAndShutdowns(working);
   yield;
   applyOrderings(working);
@@ -52,7 +55,7 @@ export function* runInStages(input: SchedulerInput, explain = false): Generator<
 }
 
 /** Runs a staged computation to its end without pausing. */
-export function drain<Result>(stages: Generator<void, Result>): Result {
+export function runToCompletion<Result>(stages: Generator<void, Result>): Result {
   for (;;) {
     const { done, value } = stages.next();
     if (done) return value;
@@ -63,7 +66,7 @@ export function drain<Result>(stages: Generator<void, Result>): Result {
  * Makes actions that have an obstacle unrunnable. Flag propagation later blocks the actions that
  * need them.
  */
-function holdUp({ input, byId }: WorkingSet): void {
+function applyObstacles({ input, byId }: WorkingSet): void {
   const held = Map.groupBy(input.obstacles ?? [], ({ task, resource }) => `${task} ${resource}`);
   if (held.size === 0) return;
   for (const { kind, id, baseId, unique, actions } of byId.values()) {

@@ -11,17 +11,17 @@ import type {
 import type { BlockReason } from "./input.ts";
 
 export interface Transition {
-  readonly actions: readonly Action[];
+  readonly actions: readonly PlannedAction[];
   /**
    * The nodes to fence. Actions that wait for fencing are not in `actions`; they appear in the
    * first plan after it succeeds.
    */
-  readonly fences: readonly FenceNeed[];
-  readonly blocked: readonly Blocked[];
+  readonly fences: readonly PlannedFencing[];
+  readonly blocked: readonly BlockedUnit[];
   readonly placements: readonly Placement[];
 }
 
-export interface FenceNeed {
+export interface PlannedFencing {
   readonly node: NodeName;
   readonly action: "off" | "reboot";
   readonly because: Reason;
@@ -35,7 +35,7 @@ export interface FenceNeed {
 }
 
 /** An action to dispatch to a node, extracted from the scheduler's `GraphAction`s. */
-export interface Action {
+export interface PlannedAction {
   readonly id: ActionId;
   readonly kind: OrderAction;
   /** The id that the node uses. An anonymous clone instance has no `:N` suffix. */
@@ -57,22 +57,22 @@ export interface Action {
 export type ActionId = string;
 
 export const actionId = (
-  kind: Action["kind"],
+  kind: PlannedAction["kind"],
   resource: ResourceId,
   node: NodeName,
 ): ActionId => `${kind} ${resource} on ${node}`;
 
 /** The ids of all direct and indirect prerequisites of an action. */
-export function allBefore(
-  { after }: Action,
-  byId: ReadonlyMap<ActionId, Action>,
+export function prerequisitesOf(
+  { after }: PlannedAction,
+  byId: ReadonlyMap<ActionId, PlannedAction>,
 ): ReadonlySet<ActionId> {
   const found = new Set(after);
   for (const id of found) for (const more of byId.get(id)?.after ?? []) found.add(more);
   return found;
 }
 
-export interface Blocked extends BlockReason {
+export interface BlockedUnit extends BlockReason {
   readonly unit: UnitName;
 }
 
@@ -81,10 +81,10 @@ export interface Placement {
   readonly unit: UnitName;
   /** The target node, or null. For a clone, that of one instance, preferably a promoted one. */
   readonly node: NodeName | null;
-  readonly candidates: readonly Candidate[];
+  readonly candidates: readonly CandidateNode[];
 }
 
-export interface Candidate {
+export interface CandidateNode {
   readonly node: NodeName;
   /** The number of leading members of the unit that may run on the node. */
   readonly room: number;

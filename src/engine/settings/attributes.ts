@@ -4,18 +4,18 @@
  */
 import { isPrototypeKey, ok, refuse, type Result } from "../../base/mod.ts";
 import {
-  FACT_BYTES,
   jsonBytes,
-  MAX_NAME,
-  MAX_TEXT,
+  MAX_NAME_LENGTH,
+  MAX_PERMANENT_ATTRIBUTE_BYTES,
+  MAX_TEXT_LENGTH,
   type NodeName,
   type Settings,
 } from "../../model/mod.ts";
 import type { SettingKind } from "./setting_kind.ts";
-import { KINDS } from "./setting_kinds.ts";
+import { SETTING_KINDS } from "./setting_kinds.ts";
 
 /** An `attribute` is read by rules. A `utilization` value is a capacity that resources consume. */
-export type FactKind = "attribute" | "utilization";
+export type NodeValueKind = "attribute" | "utilization";
 
 type Now = [by: NodeName, wallSeconds: number];
 
@@ -23,48 +23,54 @@ type Now = [by: NodeName, wallSeconds: number];
  * Sets a permanent node attribute or utilization value, which overrides the configuration. Null
  * removes the override.
  */
-export const setNodeFact = (
+export const setPermanentNodeValue = (
   settings: Settings,
   { kind, node, name, value }: {
-    readonly kind: FactKind;
+    readonly kind: NodeValueKind;
     readonly node: NodeName;
     readonly name: string;
     readonly value: string | null;
   },
   ...now: Now
-): Result<Settings, string> => setFact(settings, KINDS[kind], [node, name], value, now);
+): Result<Settings, string> =>
+  setFreeFormValue(settings, SETTING_KINDS[kind], [node, name], value, now);
 
 /**
  * The node's attributes or utilization: the configured values, overridden by the runtime settings.
  */
-export const nodeFacts = (
+export const permanentNodeValues = (
   settings: Settings,
-  kind: FactKind,
+  kind: NodeValueKind,
   node: NodeName,
   configured: Readonly<Record<string, string>>,
 ): Readonly<Record<string, string>> => ({
   ...configured,
-  ...KINDS[kind].valuesIn(settings, node),
+  ...SETTING_KINDS[kind].valuesIn(settings, node),
 });
 
-export const setProperty = (
+export const setClusterProperty = (
   settings: Settings,
   name: string,
   value: string | null,
   ...now: Now
-): Result<Settings, string> => setFact(settings, KINDS.property, [name], value, now);
+): Result<Settings, string> =>
+  setFreeFormValue(settings, SETTING_KINDS.property, [name], value, now);
 
 /** The cluster properties that agents have set. */
-export const properties = (settings: Settings): Readonly<Record<string, string>> =>
-  KINDS.property.valuesIn(settings);
+export const clusterPropertiesIn = (settings: Settings): Readonly<Record<string, string>> =>
+  SETTING_KINDS.property.valuesIn(settings);
 
 /**
  * The kinds of settings whose names agents and administrators choose freely. They share one size
  * limit.
  */
-const FACTS = [KINDS.attribute, KINDS.utilization, KINDS.property];
+const FREE_FORM_KINDS = [
+  SETTING_KINDS.attribute,
+  SETTING_KINDS.utilization,
+  SETTING_KINDS.property,
+];
 
-function setFact<Names extends readonly [...string[], string]>(
+function setFreeFormValue<Names extends readonly [...string[], string]>(
   settings: Settings,
   kind: SettingKind<Names, string>,
   names: Names,
@@ -72,16 +78,18 @@ function setFact<Names extends readonly [...string[], string]>(
   now: Now,
 ): Result<Settings, string> {
   const key = kind.keyOf(names);
-  if (key.length > MAX_NAME) return refuse(`The name is too long: ${key}`);
-  const problem = problemOfAttribute(names.at(-1) ?? "", value);
+  if (key.length > MAX_NAME_LENGTH) return refuse(`The name is too long: ${key}`);
+  const problem = validateAttribute(names.at(-1) ?? "", value);
   if (problem !== null) return refuse(problem);
   const changed = kind.write(settings, names, value, ...now);
   if (value === null && key in settings) return ok(changed);
   const bytes = jsonBytes(
-    Object.entries(changed).filter(([key]) => FACTS.some((fact) => fact.namesIn(key) !== null)),
+    Object.entries(changed).filter(([key]) =>
+      FREE_FORM_KINDS.some((fact) => fact.namesIn(key) !== null)
+    ),
   );
-  return bytes <= FACT_BYTES ? ok(changed) : refuse(
-    `Permanent attributes and cluster properties are limited to ${FACT_BYTES} bytes, ` +
+  return bytes <= MAX_PERMANENT_ATTRIBUTE_BYTES ? ok(changed) : refuse(
+    `Permanent attributes and cluster properties are limited to ${MAX_PERMANENT_ATTRIBUTE_BYTES} bytes, ` +
       `including deleted names; this change would need ${bytes}`,
   );
 }
@@ -94,23 +102,23 @@ const NAME = /^[^\s\p{Cc}\p{Cf}\p{Cs}\p{Z}]+$/u;
 
 /** Characters that XML 1.0 forbids. No agent needs them, because Pacemaker stores values in XML. */
 // deno-lint-ignore no-control-regex -- the pattern must match control characters
-const UNKEPT = /[\0-\x08\v\f\x0e-\x1f\ufffe\uffff\p{Cs}]/u;
+const INVALID_XML_CHAR = /[\0-\x08\v\f\x0e-\x1f\ufffe\uffff\p{Cs}]/u;
 
 /**
  * Returns why an attribute's name or value is invalid, or null. Other unprintable characters in a
  * value are stored unchanged and escaped on output.
  */
-export function problemOfAttribute(name: string, value: string | null): string | null {
-  if (!NAME.test(name) || name.length > MAX_NAME || isPrototypeKey(name)) {
-    return `An attribute name must have 1 to ${MAX_NAME} characters, without spaces or ` +
+export function validateAttribute(name: string, value: string | null): string | null {
+  if (!NAME.test(name) || name.length > MAX_NAME_LENGTH || isPrototypeKey(name)) {
+    return `An attribute name must have 1 to ${MAX_NAME_LENGTH} characters, without spaces or ` +
       "control characters, and must not be a reserved name such as __proto__";
   }
   if (value === null) return null;
-  if (value.length > MAX_TEXT) {
-    return `An attribute value is limited to ${MAX_TEXT} characters; ${name} would have ` +
+  if (value.length > MAX_TEXT_LENGTH) {
+    return `An attribute value is limited to ${MAX_TEXT_LENGTH} characters; ${name} would have ` +
       `${value.length}`;
   }
-  return UNKEPT.test(value)
+  return INVALID_XML_CHAR.test(value)
     ? `The value of attribute ${name} must not contain control characters other than ` +
       "newlines and tabs"
     : null;

@@ -2,13 +2,13 @@
 import {
   type BanScope,
   type ClusterConfig,
+  configPartsByName,
   type NodeName,
-  partsOf,
   type ResourceBan,
   type Settings,
 } from "../../model/mod.ts";
-import type { Writer } from "./setting_kind.ts";
-import { KINDS } from "./setting_kinds.ts";
+import type { SettingWriter } from "./setting_kind.ts";
+import { SETTING_KINDS } from "./setting_kinds.ts";
 
 type BanName = Pick<ResourceBan, "resource" | "id" | "storedAs">;
 
@@ -19,11 +19,11 @@ function storedNames(ban: BanName): [string, string] {
   return [resource, id];
 }
 
-export const banKey = (ban: BanName): string => KINDS.ban.keyOf(storedNames(ban));
+export const banKey = (ban: BanName): string => SETTING_KINDS.ban.keyOf(storedNames(ban));
 
 /** Sorted, so that all nodes list the bans in the same order. */
 export const bansIn = (settings: Settings, config: ClusterConfig): readonly ResourceBan[] =>
-  KINDS.ban.entriesIn(settings).toSorted((one, other) => one.key < other.key ? -1 : 1)
+  SETTING_KINDS.ban.entriesIn(settings).toSorted((one, other) => one.key < other.key ? -1 : 1)
     .map(({ names: [resource, id], value }) => ({
       ...currentName({ id, resource }, config),
       ...value,
@@ -37,9 +37,9 @@ function currentName(stored: BanName, config: ClusterConfig): BanName {
   const suffix = `-${stored.resource}`;
   if (!stored.id.startsWith(HANDLER_PREFIX) || !stored.id.endsWith(suffix)) return stored;
   const volume = stored.id.slice(HANDLER_PREFIX.length, -suffix.length);
-  const parts = partsOf(config);
+  const parts = configPartsByName(config);
   const owners = config.resources.filter(({ params }) => params["drbd_resource"] === volume)
-    .flatMap(({ id }) => parts.get(id)?.around.at(-1)?.name ?? [])
+    .flatMap(({ id }) => parts.get(id)?.parents.at(-1)?.name ?? [])
     .filter((name) => config.clones.some((one) => one.name === name && one.meta.promotable));
   const [resource] = owners;
   return resource === undefined || owners.includes(stored.resource)
@@ -48,12 +48,12 @@ function currentName(stored: BanName, config: ClusterConfig): BanName {
 }
 
 /** Writes a ban, or lifts it if `scope` is null. */
-export const setBan: Writer<[name: BanName, scope: BanScope | null]> = (
+export const setBan: SettingWriter<[name: BanName, scope: BanScope | null]> = (
   settings,
   name,
   scope,
   ...now
-) => KINDS.ban.write(settings, storedNames(name), scope, ...now);
+) => SETTING_KINDS.ban.write(settings, storedNames(name), scope, ...now);
 
 /** Like `setBan`, but the stamp exceeds only the ban's previous stamp, by one. */
 export function amendBan(

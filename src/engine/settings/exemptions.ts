@@ -5,26 +5,28 @@
  *     exemption/n1/0 = "db vip"      a long list continues in exemption/n1/1
  */
 import {
-  MAX_NAME,
-  MAX_TEXT,
+  MAX_NAME_LENGTH,
+  MAX_TEXT_LENGTH,
   type NodeName,
   type ResourceId,
   type Settings,
 } from "../../model/mod.ts";
 import type { NodeGeneration } from "../wire/mod.ts";
-import { ANY, KINDS } from "./setting_kinds.ts";
+import { SETTING_KINDS, WILDCARD } from "./setting_kinds.ts";
 
 /** The resources that a node may keep running without a lease. */
 export type Exemption = "all" | readonly ResourceId[];
 
 export function exemptionOf(settings: Settings, node: NodeName): Exemption {
-  const names = KINDS.exemption.entriesIn(settings, node).flatMap(({ value }) => value.split(" "));
-  return names.includes(ANY) ? "all" : names as ResourceId[];
+  const names = SETTING_KINDS.exemption.entriesIn(settings, node).flatMap(({ value }) =>
+    value.split(" ")
+  );
+  return names.includes(WILDCARD) ? "all" : names as ResourceId[];
 }
 
 /** A string that identifies one write of the node's exemption. Null if it has no exemption. */
 export function exemptionRevision(settings: Settings, node: NodeName): string | null {
-  const parts = KINDS.exemption.entriesIn(settings, node)
+  const parts = SETTING_KINDS.exemption.entriesIn(settings, node)
     .map(({ stamp, value }) => `${stamp.counter} ${value}`);
   return parts.length === 0 ? null : parts.toSorted().join("\n");
 }
@@ -36,10 +38,10 @@ export function writeExemption(
   exemption: Exemption,
   by: NodeName,
 ): Settings {
-  const cleared = KINDS.exemption.entriesIn(settings, node)
-    .reduce((all, { names }) => KINDS.exemption.write(all, names, null, by, 0), settings);
-  return (exemption === "all" ? [ANY] : splitIntoValues(exemption)).reduce(
-    (all, value, index) => KINDS.exemption.write(all, [node, String(index)], value, by, 0),
+  const cleared = SETTING_KINDS.exemption.entriesIn(settings, node)
+    .reduce((all, { names }) => SETTING_KINDS.exemption.write(all, names, null, by, 0), settings);
+  return (exemption === "all" ? [WILDCARD] : splitIntoValues(exemption)).reduce(
+    (all, value, index) => SETTING_KINDS.exemption.write(all, [node, String(index)], value, by, 0),
     cleared,
   );
 }
@@ -50,7 +52,7 @@ export const publishExemption = (
   { node, generation }: NodeGeneration,
   exemption: Exemption,
 ): Settings =>
-  KINDS.exemptionAuthor.change(
+  SETTING_KINDS.exemptionAuthor.change(
     writeExemption(settings, node, exemption, node),
     [node],
     generation,
@@ -66,12 +68,14 @@ export const currentExemptionOf = (
   settings: Settings,
   { node, generation }: NodeGeneration,
 ): Exemption =>
-  KINDS.exemptionAuthor.valueIn(settings, node) === generation ? exemptionOf(settings, node) : [];
+  SETTING_KINDS.exemptionAuthor.valueIn(settings, node) === generation
+    ? exemptionOf(settings, node)
+    : [];
 
 function splitIntoValues(ids: readonly ResourceId[]): readonly string[] {
   const values: string[] = [];
   for (const id of ids) {
-    const hasRoom = (values.at(-1)?.length ?? Infinity) < MAX_TEXT - MAX_NAME;
+    const hasRoom = (values.at(-1)?.length ?? Infinity) < MAX_TEXT_LENGTH - MAX_NAME_LENGTH;
     values.push(hasRoom ? `${values.pop()} ${id}` : id);
   }
   return values;

@@ -6,11 +6,11 @@
  * and write one family of settings each.
  */
 export {
-  nodeFacts,
-  problemOfAttribute,
-  properties,
-  setNodeFact,
-  setProperty,
+  clusterPropertiesIn,
+  permanentNodeValues,
+  setClusterProperty,
+  setPermanentNodeValue,
+  validateAttribute,
 } from "./attributes.ts";
 export { amendBan, banKey, bansIn, setBan } from "./bans.ts";
 export {
@@ -21,25 +21,25 @@ export {
   writeExemption,
 } from "./exemptions.ts";
 export {
-  askFence,
-  confirmations,
-  confirmOff,
-  endConfirmation,
-  endFence,
-  fenceRequests,
-  type LivesOn,
+  clearFenceConfirmation,
+  clearFenceRequest,
+  confirmNodeOff,
+  fenceConfirmationsIn,
+  fenceRequestsIn,
+  type IsGenerationAlive,
+  requestFence,
 } from "./fence_requests.ts";
 export {
-  askCleanup,
-  askMove,
+  clearMove,
   dueCleanups,
-  endMove,
   isInMaintenance,
   isStandby,
   type Override,
   overridesIn,
   pendingMoves,
-  restartsAt,
+  requestCleanup,
+  requestMove,
+  restartNodeOf,
   setOverride,
   setStandby,
 } from "./overrides.ts";

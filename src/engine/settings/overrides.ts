@@ -8,17 +8,21 @@ import {
   type Overrides,
   type ResourceId,
   type Settings,
-  type Stamp,
+  type SettingStamp,
   type UnitName,
 } from "../../model/mod.ts";
-import type { Writer } from "./setting_kind.ts";
-import { ANY, KINDS } from "./setting_kinds.ts";
+import type { SettingWriter } from "./setting_kind.ts";
+import { SETTING_KINDS, WILDCARD } from "./setting_kinds.ts";
 
 export const isStandby = (settings: Settings, node: NodeName): boolean =>
-  KINDS.standby.valueIn(settings, node) === true;
+  SETTING_KINDS.standby.valueIn(settings, node) === true;
 
-export const setStandby: Writer<[node: NodeName, on: boolean]> = (settings, node, on, ...now) =>
-  KINDS.standby.write(settings, [node], on || null, ...now);
+export const setStandby: SettingWriter<[node: NodeName, on: boolean]> = (
+  settings,
+  node,
+  on,
+  ...now
+) => SETTING_KINDS.standby.write(settings, [node], on || null, ...now);
 
 /** A requested move that has not finished. */
 export interface PendingMove {
@@ -28,36 +32,43 @@ export interface PendingMove {
 }
 
 export const pendingMoves = (settings: Settings): readonly PendingMove[] =>
-  KINDS.move.entriesIn(settings).map(({ names: [unit], value }) => ({ unit, to: nodeIn(value) }));
+  SETTING_KINDS.move.entriesIn(settings).map(({ names: [unit], value }) => ({
+    unit,
+    to: nodeIn(value),
+  }));
 
-const nodeIn = (place: NodeName | typeof ANY | null): NodeName | null =>
-  place === ANY ? null : place;
+const nodeIn = (place: NodeName | typeof WILDCARD | null): NodeName | null =>
+  place === WILDCARD ? null : place;
 
-export const askMove: Writer<[unit: UnitName, to: NodeName | null]> = (
+export const requestMove: SettingWriter<[unit: UnitName, to: NodeName | null]> = (
   settings,
   unit,
   to,
   ...now
-) => KINDS.move.write(settings, [unit], to ?? ANY, ...now);
+) => SETTING_KINDS.move.write(settings, [unit], to ?? WILDCARD, ...now);
 
 /** Removes a pending move. */
-export const endMove: Writer<[unit: UnitName]> = (settings, unit, ...now) =>
-  KINDS.move.write(settings, [unit], null, ...now);
+export const clearMove: SettingWriter<[unit: UnitName]> = (settings, unit, ...now) =>
+  SETTING_KINDS.move.write(settings, [unit], null, ...now);
 
 /** Requests a cleanup. Null stands for all resources or all nodes. */
-export const askCleanup: Writer<[resources: readonly ResourceId[] | null, node: NodeName | null]> =
-  (settings, resources, node, ...now) =>
-    (resources ?? [ANY]).reduce(
-      (all, resource) =>
-        mergeSettings(all, KINDS.cleanup.write(settings, [resource, node ?? ANY], "asked", ...now)),
-      settings,
-    );
+export const requestCleanup: SettingWriter<
+  [resources: readonly ResourceId[] | null, node: NodeName | null]
+> = (settings, resources, node, ...now) =>
+  (resources ?? [WILDCARD]).reduce(
+    (all, resource) =>
+      mergeSettings(
+        all,
+        SETTING_KINDS.cleanup.write(settings, [resource, node ?? WILDCARD], "asked", ...now),
+      ),
+    settings,
+  );
 
 /** A cleanup that a node has yet to perform. */
 export interface DueCleanup {
   readonly key: string;
   readonly resource: ResourceId | null;
-  readonly counter: Stamp["counter"];
+  readonly counter: SettingStamp["counter"];
 }
 
 /** The cleanups for `node` that are not in `done`, or that were requested again since. */
@@ -66,13 +77,13 @@ export const dueCleanups = (
   node: NodeName,
   done: Readonly<Record<string, number>>,
 ): readonly DueCleanup[] =>
-  KINDS.cleanup.entriesIn(settings)
+  SETTING_KINDS.cleanup.entriesIn(settings)
     .filter(({ key, names: [, on], stamp }) =>
-      (on === ANY || on === node) && (done[key] ?? -1) < stamp.counter
+      (on === WILDCARD || on === node) && (done[key] ?? -1) < stamp.counter
     )
     .map(({ key, names: [resource], stamp }) => ({
       key,
-      resource: resource === ANY ? null : resource,
+      resource: resource === WILDCARD ? null : resource,
       counter: stamp.counter,
     }));
 
@@ -88,32 +99,32 @@ export type Override =
   | { readonly kind: "nodeMaintenance"; readonly node: NodeName; readonly value: true | null };
 
 /** Always writes a new stamp, which overrides an earlier command that has not arrived yet. */
-export const setOverride: Writer<[wish: Override]> = (settings, wish, ...now) => {
-  switch (wish.kind) {
+export const setOverride: SettingWriter<[wish: Override]> = (settings, override, ...now) => {
+  switch (override.kind) {
     case "target":
-      return KINDS.target.write(settings, [wish.name], wish.value, ...now);
+      return SETTING_KINDS.target.write(settings, [override.name], override.value, ...now);
     case "managed":
-      return KINDS.managed.write(settings, [wish.name], wish.value, ...now);
+      return SETTING_KINDS.managed.write(settings, [override.name], override.value, ...now);
     case "restart":
       // A restart ends by itself, so an unchanged value needs no new stamp.
-      return KINDS.restart.change(settings, [wish.name], wish.value, ...now);
+      return SETTING_KINDS.restart.change(settings, [override.name], override.value, ...now);
     case "maintenance":
-      return KINDS.maintenance.write(settings, [], wish.value, ...now);
+      return SETTING_KINDS.maintenance.write(settings, [], override.value, ...now);
     case "nodeMaintenance":
-      return KINDS.nodeMaintenance.write(settings, [wish.node], wish.value, ...now);
+      return SETTING_KINDS.nodeMaintenance.write(settings, [override.node], override.value, ...now);
   }
 };
 
 export const isInMaintenance = (settings: Settings, node: NodeName): boolean =>
-  KINDS.nodeMaintenance.valueIn(settings, node) === true;
+  SETTING_KINDS.nodeMaintenance.valueIn(settings, node) === true;
 
 export const overridesIn = (settings: Settings): Overrides => ({
-  targetRoles: KINDS.target.valuesIn(settings),
-  managed: KINDS.managed.valuesIn(settings),
-  restarting: Object.keys(KINDS.restart.valuesIn(settings)).sort(),
-  maintenance: KINDS.maintenance.valueIn(settings),
+  targetRoles: SETTING_KINDS.target.valuesIn(settings),
+  managed: SETTING_KINDS.managed.valuesIn(settings),
+  restarting: Object.keys(SETTING_KINDS.restart.valuesIn(settings)).sort(),
+  maintenance: SETTING_KINDS.maintenance.valueIn(settings),
 });
 
 /** The node to which a restarting resource returns. Null if any node will do. */
-export const restartsAt = (settings: Settings, name: string): NodeName | null =>
-  nodeIn(KINDS.restart.valueIn(settings, name));
+export const restartNodeOf = (settings: Settings, name: string): NodeName | null =>
+  nodeIn(SETTING_KINDS.restart.valueIn(settings, name));

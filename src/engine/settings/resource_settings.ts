@@ -1,21 +1,21 @@
 /** The runtime settings that belong to a resource, group or clone and do not end by themselves. */
 import { hasDefaultId, writeSetting } from "../../model/mod.ts";
-import type { Writer } from "./setting_kind.ts";
-import { KINDS } from "./setting_kinds.ts";
+import type { SettingWriter } from "./setting_kind.ts";
+import { SETTING_KINDS } from "./setting_kinds.ts";
 
 /**
  * Clears these settings for every name that matches. A promotion ban with its own ID remains, because
  * the replica that DRBD banned is still outdated if a rollback restores the clone.
  */
-export const clearResourceSettings: Writer<[matches: (name: string) => boolean]> = (
+export const clearResourceSettings: SettingWriter<[matches: (name: string) => boolean]> = (
   settings,
   matches,
   ...now
 ) =>
   [
-    ...KINDS.target.entriesIn(settings),
-    ...KINDS.managed.entriesIn(settings),
-    ...KINDS.ban.entriesIn(settings).filter(({ names: [resource, id], value }) =>
+    ...SETTING_KINDS.target.entriesIn(settings),
+    ...SETTING_KINDS.managed.entriesIn(settings),
+    ...SETTING_KINDS.ban.entriesIn(settings).filter(({ names: [resource, id], value }) =>
       !value.promoted || hasDefaultId({ resource, id, ...value })
     ),
   ]

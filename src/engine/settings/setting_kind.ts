@@ -7,17 +7,17 @@ import {
   type NodeName,
   type Setting,
   type Settings,
-  type Stamp,
+  type SettingStamp,
   writeSetting,
 } from "../../model/mod.ts";
 
 /** A function that writes a setting. `by` is the node that accepted the command. */
-export type Writer<Of extends readonly unknown[]> = (
+export type SettingWriter<Of extends readonly unknown[]> = (
   settings: Settings,
-  ...given: [...Of, by: NodeName, wallSeconds: number]
+  ...args: [...Of, by: NodeName, wallSeconds: number]
 ) => Settings;
 
-export interface ValueForm<Value> {
+export interface SettingCodec<Value> {
   readonly write: (value: Value) => string;
   /** Returns null for a value that this version cannot parse, such as one from a newer hb. */
   readonly read: (text: string) => Value | null;
@@ -27,21 +27,21 @@ interface Entry<Names, Value> {
   readonly key: string;
   readonly names: Names;
   readonly value: Value;
-  readonly stamp: Stamp;
+  readonly stamp: SettingStamp;
 }
 
 /** Caches the entries by key prefix. A settings map is immutable, so each is grouped only once. */
-const known = new WeakMap<Settings, ReadonlyMap<string, readonly [string, Setting][]>>();
+const entriesByPrefix = new WeakMap<Settings, ReadonlyMap<string, readonly [string, Setting][]>>();
 
-function entriesWith(word: string, settings: Settings): readonly [string, Setting][] {
-  const byWord = known.get(settings) ??
+function entriesWith(prefix: string, settings: Settings): readonly [string, Setting][] {
+  const byPrefix = entriesByPrefix.get(settings) ??
     Map.groupBy(Object.entries(settings), ([key]) => key.split("/", 1).join());
-  known.set(settings, byWord);
-  return byWord.get(word) ?? [];
+  entriesByPrefix.set(settings, byPrefix);
+  return byPrefix.get(prefix) ?? [];
 }
 
 export class SettingKind<Names extends readonly string[], Value> {
-  readonly #word: string;
+  readonly #prefix: string;
   readonly #pattern: RegExp;
 
   /**
@@ -51,17 +51,17 @@ export class SettingKind<Names extends readonly string[], Value> {
    */
   constructor(
     form: string,
-    private readonly value: ValueForm<Value>,
-    private readonly tell: (text: string | null, ...names: Names) => string | null,
+    private readonly value: SettingCodec<Value>,
+    private readonly describeChange: (text: string | null, ...names: Names) => string | null,
   ) {
-    const [word = "", ...names] = form.split("/");
+    const [prefix = "", ...names] = form.split("/");
     const patterns = names.map((_, at) => at === names.length - 1 ? "(.*)" : "([^/]*)");
-    this.#word = word;
-    this.#pattern = new RegExp(`^${[word, ...patterns].join("/")}$`, "s");
+    this.#prefix = prefix;
+    this.#pattern = new RegExp(`^${[prefix, ...patterns].join("/")}$`, "s");
   }
 
   keyOf(names: Names): string {
-    return [this.#word, ...names].join("/");
+    return [this.#prefix, ...names].join("/");
   }
 
   /** Parses the names in a key. Null if the key belongs to another kind. */
@@ -78,8 +78,8 @@ export class SettingKind<Names extends readonly string[], Value> {
 
   /** All valid entries of this kind whose names begin with `first`. */
   entriesIn(settings: Settings, ...first: readonly string[]): readonly Entry<Names, Value>[] {
-    const start = [this.#word, ...first, ""].join("/");
-    return entriesWith(this.#word, settings).flatMap(([key, { value: text, stamp }]) => {
+    const start = [this.#prefix, ...first, ""].join("/");
+    return entriesWith(this.#prefix, settings).flatMap(([key, { value: text, stamp }]) => {
       if (text === null || !key.startsWith(start)) return [];
       const [names, value] = [this.namesIn(key), this.value.read(text)];
       return names === null || value === null ? [] : [{ key, names, value, stamp }];
@@ -94,7 +94,7 @@ export class SettingKind<Names extends readonly string[], Value> {
   }
 
   /** Writes the setting. A null value removes it. */
-  readonly write: Writer<[names: Names, value: Value | null]> = (
+  readonly write: SettingWriter<[names: Names, value: Value | null]> = (
     settings,
     names,
     value,
@@ -107,8 +107,12 @@ export class SettingKind<Names extends readonly string[], Value> {
   };
 
   /** Like `write`, but keeps the old stamp if the value is unchanged. */
-  readonly change: Writer<[names: Names, value: Value | null]> = (settings, names, ...given) => {
-    const written = this.write(settings, names, ...given);
+  readonly change: SettingWriter<[names: Names, value: Value | null]> = (
+    settings,
+    names,
+    ...args
+  ) => {
+    const written = this.write(settings, names, ...args);
     const key = this.keyOf(names);
     return (settings[key]?.value ?? null) === written[key]?.value ? settings : written;
   };
@@ -116,6 +120,6 @@ export class SettingKind<Names extends readonly string[], Value> {
   /** Describes a change for the log. Undefined if the key belongs to another kind. */
   describe(key: string, text: string | null): string | null | undefined {
     const names = this.namesIn(key);
-    return names === null ? undefined : this.tell(text, ...names);
+    return names === null ? undefined : this.describeChange(text, ...names);
   }
 }

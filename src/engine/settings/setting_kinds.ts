@@ -21,46 +21,48 @@ import {
   type UnitName,
   type WallTime,
 } from "../../model/mod.ts";
-import { SettingKind, type ValueForm } from "./setting_kind.ts";
+import { type SettingCodec, SettingKind } from "./setting_kind.ts";
 
 /**
  * The wildcard. In a key it means all resources or nodes, and in a value it lets the planner choose
  * the node.
  */
-export const ANY = "*" as const;
-type Any = typeof ANY;
+export const WILDCARD = "*" as const;
+type Any = typeof WILDCARD;
 
-const TEXT: ValueForm<string> = { write: (text) => text, read: (text) => text };
-const FLAG: ValueForm<boolean> = {
+const TEXT: SettingCodec<string> = { write: (text) => text, read: (text) => text };
+const FLAG: SettingCodec<boolean> = {
   write: (on) => on ? "on" : "off",
   read: (text) => text === "on" ? true : text === "off" ? false : null,
 };
-const PLACE: ValueForm<NodeName | Any> = {
+const TARGET_NODE: SettingCodec<NodeName | Any> = {
   write: (node) => node,
   read: (text) => text as NodeName,
 };
-const oneOf = <Word extends string>(words: readonly Word[]): ValueForm<Word> => ({
+const oneOf = <Word extends string>(words: readonly Word[]): SettingCodec<Word> => ({
   write: (word) => word,
   read: (text) => words.find((word) => word === text) ?? null,
 });
 /** A generation number. Values outside the valid range are ignored. */
-const LIFE: ValueForm<number> = {
+const GENERATION_CODEC: SettingCodec<number> = {
   write: String,
   read: (text) => v.is(GENERATION, Number(text)) ? Number(text) : null,
 };
 
 /** A value followed by the generation that accepted the request; see `fence_requests.ts`. */
-const askedIn = <Value>(first: ValueForm<Value>): ValueForm<readonly [Value, number]> => ({
-  write: ([value, life]) => `${first.write(value)} ${LIFE.write(life)}`,
+const withRequester = <Value>(
+  first: SettingCodec<Value>,
+): SettingCodec<readonly [Value, number]> => ({
+  write: ([value, generation]) => `${first.write(value)} ${GENERATION_CODEC.write(generation)}`,
   read: (text) => {
     const [one = "", other = ""] = text.split(" ");
-    const [value, life] = [first.read(one), LIFE.read(other)];
-    return value === null || life === null ? null : [value, life];
+    const [value, generation] = [first.read(one), GENERATION_CODEC.read(other)];
+    return value === null || generation === null ? null : [value, generation];
   },
 });
 
 /** The expiry of a time-limited override, or "over" once it has expired. */
-export type Lifetime = "over" | {
+export type OverrideExpiry = "over" | {
   /** The expiry time, on the wall clock of the node that accepted the command. */
   readonly until: WallTime;
   readonly length: Millis;
@@ -68,7 +70,7 @@ export type Lifetime = "over" | {
   readonly of: number;
 };
 
-const LIFETIME: ValueForm<Lifetime> = {
+const LIFETIME: SettingCodec<OverrideExpiry> = {
   write: (lifetime) =>
     lifetime === "over" ? lifetime : `${lifetime.until} ${lifetime.length} ${lifetime.of}`,
   read: (text) => {
@@ -81,7 +83,7 @@ const LIFETIME: ValueForm<Lifetime> = {
 
 /** A ban's scope, such as `any on n1` or `promoted except n1 n2`. */
 /** "ending" replaces "except" during a lift. It has the same length, so the value still fits. */
-const BAN: ValueForm<BanScope> = {
+const BAN: SettingCodec<BanScope> = {
   write: ({ promoted, legacyRole, except, nodes, lifting }) =>
     [
       !promoted ? "any" : legacyRole ? "master" : "promoted",
@@ -113,7 +115,7 @@ export interface SplitBrainRecord {
   readonly nodes: readonly NodeName[];
 }
 
-const SPLIT_BRAIN: ValueForm<SplitBrainRecord> = {
+const SPLIT_BRAIN: SettingCodec<SplitBrainRecord> = {
   write: ({ began, duration, count, nodes }) => [began, duration, count, ...nodes].join(" "),
   read: (text) => {
     if (!/^(\d{1,15} ){3}\S/.test(text)) return null;
@@ -124,14 +126,14 @@ const SPLIT_BRAIN: ValueForm<SplitBrainRecord> = {
 };
 
 /** Formats the key `standby/n2` as `standby of n2`. */
-const wishInWords = (key: string): string => {
-  const [wish, node = "the cluster"] = key.split("/");
-  return `${wish} of ${node}`;
+const describeOverrideKey = (key: string): string => {
+  const [kind, node = "the cluster"] = key.split("/");
+  return `${kind} of ${node}`;
 };
 
 const isNow = (text: string | null): string => text === null ? "is no longer set" : `is ${text}`;
 
-export const KINDS = {
+export const SETTING_KINDS = {
   standby: new SettingKind<[NodeName], boolean>(
     "standby/NODE",
     FLAG,
@@ -139,9 +141,9 @@ export const KINDS = {
   ),
   move: new SettingKind<[UnitName], NodeName | Any>(
     "move/UNIT",
-    PLACE,
+    TARGET_NODE,
     (text, unit) =>
-      text === null ? null : `move ${unit} ${text === ANY ? "elsewhere" : `to ${text}`}`,
+      text === null ? null : `move ${unit} ${text === WILDCARD ? "elsewhere" : `to ${text}`}`,
   ),
   ban: new SettingKind<[string, string], BanScope>(
     "ban/RESOURCE/ID",
@@ -156,8 +158,8 @@ export const KINDS = {
     "cleanup/RESOURCE/NODE",
     TEXT,
     (_text, resource, node) => {
-      const what = resource === ANY ? "everything" : resource;
-      return `cleanup of ${what} on ${node === ANY ? "every node" : node}`;
+      const what = resource === WILDCARD ? "everything" : resource;
+      return `cleanup of ${what} on ${node === WILDCARD ? "every node" : node}`;
     },
   ),
   target: new SettingKind<[string], "started" | "stopped">(
@@ -173,7 +175,7 @@ export const KINDS = {
   /** The value is the node that the resource ran on and returns to. */
   restart: new SettingKind<[string], NodeName | Any>(
     "restart/NAME",
-    PLACE,
+    TARGET_NODE,
     (text, name) => text === null ? null : `restart ${name}`,
   ),
   maintenance: new SettingKind<[], boolean>(
@@ -190,20 +192,20 @@ export const KINDS = {
     (text, node) => `${node} is ${text === "on" ? "" : "no longer "}in maintenance`,
   ),
   /** The expiry of the override with the given key; see `time_limits.ts`. */
-  lifetime: new SettingKind<[string], Lifetime>(
+  lifetime: new SettingKind<[string], OverrideExpiry>(
     "lifetime/WISH",
     LIFETIME,
     (text, key) => {
       const lifetime = text === null ? null : LIFETIME.read(text);
       if (lifetime === null) return null;
       return lifetime === "over"
-        ? `${wishInWords(key)} has expired`
-        : `${wishInWords(key)} expires after ${formatMillis(lifetime.length)}`;
+        ? `${describeOverrideKey(key)} has expired`
+        : `${describeOverrideKey(key)} expires after ${formatMillis(lifetime.length)}`;
     },
   ),
   fence: new SettingKind<[NodeName], readonly [FenceAction, number]>(
     "fence/NODE",
-    askedIn(oneOf(FENCE_ACTION.options)),
+    withRequester(oneOf(FENCE_ACTION.options)),
     (text, node) => text === null ? null : `fence ${node} (${text.split(" ")[0]})`,
   ),
   /**
@@ -212,7 +214,7 @@ export const KINDS = {
    */
   confirmed: new SettingKind<[NodeName], readonly [number, number]>(
     "confirmed/NODE",
-    askedIn(LIFE),
+    withRequester(GENERATION_CODEC),
     (text, node) => text === null ? null : `${node} is confirmed powered off`,
   ),
   /** See `split_brains.ts`. */
@@ -221,13 +223,17 @@ export const KINDS = {
     SPLIT_BRAIN,
     (text, unit) =>
       text === null
-        ? `split brain of ${unit === ANY ? "further resources" : unit} is acknowledged`
+        ? `split brain of ${unit === WILDCARD ? "further resources" : unit} is acknowledged`
         : null,
   ),
   /** See `exemptions.ts`. */
   exemption: new SettingKind<[NodeName, string], string>("exemption/NODE/PART", TEXT, () => null),
   /** The generation that published the node's exemption. */
-  exemptionAuthor: new SettingKind<[NodeName], number>("exemptionAuthor/NODE", LIFE, () => null),
+  exemptionAuthor: new SettingKind<[NodeName], number>(
+    "exemptionAuthor/NODE",
+    GENERATION_CODEC,
+    () => null,
+  ),
   /** A permanent node attribute, which rules can read. */
   attribute: new SettingKind<[NodeName, string], string>(
     "attribute/NODE/NAME",
@@ -252,9 +258,9 @@ export const KINDS = {
 
 /** Describes a changed setting for the log. Null for internal settings. */
 export function describeSetting(key: string, text: string | null): string | null {
-  for (const kind of Object.values(KINDS)) {
-    const said = kind.describe(key, text);
-    if (said !== undefined) return said;
+  for (const kind of Object.values(SETTING_KINDS)) {
+    const description = kind.describe(key, text);
+    if (description !== undefined) return description;
   }
   // Release 0.1.0 distributed cluster.toml in these settings, and saved states still contain them.
   if (/^(given|givenText|verdict|applied)(\/|$)/.test(key)) return null;

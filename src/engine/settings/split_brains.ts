@@ -4,9 +4,9 @@
  * They are runtime settings, because every node saves and forwards those, also an older hb. A record
  * therefore survives restarts and changes of the DC.
  */
-import { explainExcess, type Millis, type Settings } from "../../model/mod.ts";
-import type { Writer } from "./setting_kind.ts";
-import { ANY, KINDS, type SplitBrainRecord } from "./setting_kinds.ts";
+import { type Millis, type Settings, settingsSizeError } from "../../model/mod.ts";
+import type { SettingWriter } from "./setting_kind.ts";
+import { SETTING_KINDS, type SplitBrainRecord, WILDCARD } from "./setting_kinds.ts";
 
 export interface SplitBrain extends SplitBrainRecord {
   /** Null stands for all resources beyond the limit of records. */
@@ -21,19 +21,19 @@ const MAX_NODES = 8;
 const CLOCK_TOLERANCE: Millis = 2000;
 
 export const splitBrainsIn = (settings: Settings): readonly SplitBrain[] =>
-  KINDS.splitBrain.entriesIn(settings)
-    .map(({ names: [unit], value }) => ({ unit: unit === ANY ? null : unit, ...value }));
+  SETTING_KINDS.splitBrain.entriesIn(settings)
+    .map(({ names: [unit], value }) => ({ unit: unit === WILDCARD ? null : unit, ...value }));
 
 /** Adds the incidents, or updates those that are already recorded. */
-export const recordSplitBrains: Writer<
+export const recordSplitBrains: SettingWriter<
   [incidents: ReadonlyMap<string, Omit<SplitBrainRecord, "count">>]
 > = (settings, incidents, ...now) => {
-  const names = new Set(Object.keys(KINDS.splitBrain.valuesIn(settings)));
+  const names = new Set(Object.keys(SETTING_KINDS.splitBrain.valuesIn(settings)));
   const records = new Map<string, SplitBrainRecord>();
   for (const [unit, incident] of incidents) {
-    const name = names.has(unit) || names.size < MAX_RECORDS ? unit : ANY;
+    const name = names.has(unit) || names.size < MAX_RECORDS ? unit : WILDCARD;
     names.add(name);
-    const last = KINDS.splitBrain.valueIn(settings, name);
+    const last = SETTING_KINDS.splitBrain.valueIn(settings, name);
     const isNew = last === null || incident.began > last.began + last.duration + CLOCK_TOLERANCE;
     records.set(name, {
       began: isNew ? incident.began : Math.min(last.began, incident.began),
@@ -43,13 +43,19 @@ export const recordSplitBrains: Writer<
     });
   }
   const written = [...records].reduce(
-    (all, [name, record]) => KINDS.splitBrain.change(all, [name], record, ...now),
+    (all, [name, record]) => SETTING_KINDS.splitBrain.change(all, [name], record, ...now),
     settings,
   );
-  return explainExcess(written) === null ? written : settings;
+  return settingsSizeError(written) === null ? written : settings;
 };
 
 /** Removes the record of one unit, or all records if `unit` is null. */
-export const acknowledgeSplitBrains: Writer<[unit: string | null]> = (settings, unit, ...now) =>
-  KINDS.splitBrain.entriesIn(settings).filter(({ names: [name] }) => name === (unit ?? name))
-    .reduce((all, { names }) => KINDS.splitBrain.write(all, names, null, ...now), settings);
+export const acknowledgeSplitBrains: SettingWriter<[unit: string | null]> = (
+  settings,
+  unit,
+  ...now
+) =>
+  SETTING_KINDS.splitBrain.entriesIn(settings).filter(({ names: [name] }) =>
+    name === (unit ?? name)
+  )
+    .reduce((all, { names }) => SETTING_KINDS.splitBrain.write(all, names, null, ...now), settings);

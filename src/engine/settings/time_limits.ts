@@ -9,8 +9,8 @@ import {
   type WallTime,
   writeSetting,
 } from "../../model/mod.ts";
-import type { Writer } from "./setting_kind.ts";
-import { KINDS } from "./setting_kinds.ts";
+import type { SettingWriter } from "./setting_kind.ts";
+import { SETTING_KINDS } from "./setting_kinds.ts";
 
 /** An active override that has a time limit. */
 export interface TimedOverride {
@@ -28,12 +28,12 @@ export interface TimedOverride {
   readonly counter: number;
 }
 
-export const standbyKey = (node: NodeName): string => KINDS.standby.keyOf([node]);
+export const standbyKey = (node: NodeName): string => SETTING_KINDS.standby.keyOf([node]);
 export const maintenanceKey = (node: NodeName | null): string =>
-  node === null ? KINDS.maintenance.keyOf([]) : KINDS.nodeMaintenance.keyOf([node]);
+  node === null ? SETTING_KINDS.maintenance.keyOf([]) : SETTING_KINDS.nodeMaintenance.keyOf([node]);
 
 /** Makes an active override expire after `length`. Null removes its time limit. */
-export const setTimeLimit: Writer<[key: string, length: Millis | null]> = (
+export const setTimeLimit: SettingWriter<[key: string, length: Millis | null]> = (
   settings,
   key,
   length,
@@ -41,14 +41,14 @@ export const setTimeLimit: Writer<[key: string, length: Millis | null]> = (
 ) => {
   const value = settings[key]?.value ?? null;
   if (value === null || length === null) {
-    return KINDS.lifetime.change(settings, [key], null, ...now);
+    return SETTING_KINDS.lifetime.change(settings, [key], null, ...now);
   }
   const [by, seconds] = now;
   // Rewriting the override stamps it with the node that is responsible for its expiry.
-  const anew = writeSetting(settings, key, value, by, seconds);
-  const of = anew[key]?.stamp.counter ?? 0;
+  const rewritten = writeSetting(settings, key, value, by, seconds);
+  const of = rewritten[key]?.stamp.counter ?? 0;
   const until = Math.round(seconds * 1000) + length;
-  return KINDS.lifetime.write(anew, [key], { until, length, of }, ...now);
+  return SETTING_KINDS.lifetime.write(rewritten, [key], { until, length, of }, ...now);
 };
 
 /**
@@ -56,10 +56,10 @@ export const setTimeLimit: Writer<[key: string, length: Millis | null]> = (
  * ignored.
  */
 export const timedOverrides = (settings: Settings): readonly TimedOverride[] =>
-  KINDS.lifetime.entriesIn(settings).flatMap(({ names: [key], value, stamp: { by } }) => {
-    const wish = settings[key];
-    if (value === "over" || wish === undefined || wish.value === null) return [];
-    const { stamp } = wish;
+  SETTING_KINDS.lifetime.entriesIn(settings).flatMap(({ names: [key], value, stamp: { by } }) => {
+    const override = settings[key];
+    if (value === "over" || override === undefined || override.value === null) return [];
+    const { stamp } = override;
     if (stamp.counter !== value.of || stamp.by !== by) return [];
     const { until, length } = value;
     const [kind, node = null] = key.split("/") as [TimedOverride["wish"], NodeName?];
@@ -75,5 +75,5 @@ export const timedOverrides = (settings: Settings): readonly TimedOverride[] =>
   });
 
 /** Removes an override whose time limit has passed, and marks it as expired. */
-export const expireOverride: Writer<[key: string]> = (settings, key, ...now) =>
-  KINDS.lifetime.write(writeSetting(settings, key, null, ...now), [key], "over", ...now);
+export const expireOverride: SettingWriter<[key: string]> = (settings, key, ...now) =>
+  SETTING_KINDS.lifetime.write(writeSetting(settings, key, null, ...now), [key], "over", ...now);

@@ -12,5 +12,5 @@
  * The DC does not keep the rest of a plan. It plans again after each result, so an interrupted plan
  * needs no recovery.
  */
-export { Notices } from "./notices.ts";
-export { InFlightActions, type Limits } from "./orders.ts";
+export { CloneNotifications } from "./notices.ts";
+export { type ActionLimits, InFlightActions } from "./orders.ts";

@@ -3,56 +3,67 @@
  * the DC remembers which pre-notifications it has sent and which post-notifications are still due.
  */
 import type { NodeName, NodeReport, ResourceId } from "../../model/mod.ts";
-import { type Action, type ActionId, allBefore, type Transition } from "../scheduler/mod.ts";
+import {
+  type ActionId,
+  type PlannedAction,
+  prerequisitesOf,
+  type Transition,
+} from "../scheduler/mod.ts";
 
 /** Returns a node's reported resources, or null if it has no current report. */
-export type ReportOf = (node: NodeName) => NodeReport["resources"] | null;
+export type ResourceReportsOf = (node: NodeName) => NodeReport["resources"] | null;
 /** Whether the node has an outstanding order for the resource. */
-export type IsUnderWay = (resource: ResourceId, node: NodeName) => boolean;
+export type HasOutstandingOrder = (resource: ResourceId, node: NodeName) => boolean;
 
-interface Owed {
-  readonly notice: Action;
+interface PendingPostNotification {
+  readonly notice: PlannedAction;
   /** The operations that the notification reports on. */
-  readonly operations: Action[];
+  readonly operations: PlannedAction[];
   isSent: boolean;
 }
 
 interface SentPreNotification {
-  readonly notice: Action;
+  readonly notice: PlannedAction;
   /** The announced operations that have begun. A repetition of one needs a new notification. */
-  readonly operations: Action[];
+  readonly operations: PlannedAction[];
 }
 
-export class Notices {
+export class CloneNotifications {
   /** The pre-notifications that were sent, with their content. */
-  readonly #given = new Map<ActionId, SentPreNotification>();
-  readonly #owed = new Map<ActionId, Owed>();
+  readonly #sentPre = new Map<ActionId, SentPreNotification>();
+  readonly #pendingPost = new Map<ActionId, PendingPostNotification>();
 
   /**
    * Removes the notifications that were already sent from the plan, and adds the post-notifications
    * that are due. A resource's other actions wait for its pending post-notifications.
    */
-  prepare(transition: Transition, reportOf: ReportOf, isUnderWay: IsUnderWay): Transition {
+  prepare(
+    transition: Transition,
+    reportOf: ResourceReportsOf,
+    isUnderWay: HasOutstandingOrder,
+  ): Transition {
     this.#forget(transition, reportOf, isUnderWay);
-    if (this.#given.size === 0 && this.#owed.size === 0) return transition;
-    const said = new Set(
+    if (this.#sentPre.size === 0 && this.#pendingPost.size === 0) return transition;
+    const delivered = new Set(
       transition.actions.filter((action) =>
-        this.#isGiven(action) && !isUnderWay(action.resource, action.node)
+        this.#wasSent(action) && !isUnderWay(action.resource, action.node)
       ).map(({ id }) => id),
     );
     // A node without a current report does not delay the others.
     const owing = new Set(
-      [...this.#owed.values()].filter(({ notice, operations }) =>
+      [...this.#pendingPost.values()].filter(({ notice, operations }) =>
         [notice, ...operations].every(({ node }) => reportOf(node) !== null)
       ).map(({ notice }) => notice.resource),
     );
-    const rest = transition.actions.filter(({ id }) => !said.has(id) && !this.#owed.has(id))
+    const rest = transition.actions.filter(({ id }) =>
+      !delivered.has(id) && !this.#pendingPost.has(id)
+    )
       .map((action) => ({
         ...action,
-        after: action.after.filter((id) => !said.has(id)),
+        after: action.after.filter((id) => !delivered.has(id)),
         waits: action.waits || owing.has(action.resource),
       }));
-    const due = [...this.#owed.values()].filter(({ notice, operations, isSent }) =>
+    const due = [...this.#pendingPost.values()].filter(({ notice, operations, isSent }) =>
       !isSent && reportOf(notice.node) !== null &&
       !operations.some((one) => isOpen(one, reportOf, isUnderWay))
     );
@@ -62,86 +73,93 @@ export class Notices {
   /**
    * Records the dispatched actions. The plan must be the original one, not the result of `prepare`.
    */
-  begin(begun: readonly Action[], { actions }: Transition): void {
+  begin(begun: readonly PlannedAction[], { actions }: Transition): void {
     const byId = new Map(actions.map((action) => [action.id, action]));
-    const notices = actions.filter(isAfter);
+    const notices = actions.filter(isPostNotification);
     for (const action of begun) {
-      const owed = this.#owed.get(action.id);
+      const owed = this.#pendingPost.get(action.id);
       if (owed !== undefined) owed.isSent = true;
-      else if (isBefore(action)) this.#given.set(action.id, { notice: action, operations: [] });
-      else {
+      else if (isPreNotification(action)) {
+        this.#sentPre.set(action.id, { notice: action, operations: [] });
+      } else {
         this.#recordAnnounced(action);
-        this.#owe(action, notices, byId);
+        this.#queuePost(action, notices, byId);
       }
     }
   }
 
-  #recordAnnounced(operation: Action): void {
-    for (const { notice, operations } of this.#given.values()) {
+  #recordAnnounced(operation: PlannedAction): void {
+    for (const { notice, operations } of this.#sentPre.values()) {
       const isAnnounced = notice.resource === operation.resource &&
         notice.meta["notify_operation"] === operation.kind;
       if (isAnnounced) operations.push(operation);
     }
   }
 
-  #owe(
-    told: Action,
-    notices: readonly Action[],
-    byId: ReadonlyMap<ActionId, Action>,
+  #queuePost(
+    operation: PlannedAction,
+    notices: readonly PlannedAction[],
+    byId: ReadonlyMap<ActionId, PlannedAction>,
   ): void {
     for (const notice of notices) {
-      if (notice.meta["notify_operation"] !== told.kind) continue;
-      if (notice.resource !== told.resource || !allBefore(notice, byId).has(told.id)) continue;
-      const known = this.#owed.get(notice.id);
-      this.#owed.set(notice.id, {
+      if (notice.meta["notify_operation"] !== operation.kind) continue;
+      if (
+        notice.resource !== operation.resource || !prerequisitesOf(notice, byId).has(operation.id)
+      ) continue;
+      const known = this.#pendingPost.get(notice.id);
+      this.#pendingPost.set(notice.id, {
         notice: { ...notice, after: [], waits: false },
-        operations: [...known?.operations ?? [], told],
+        operations: [...known?.operations ?? [], operation],
         isSent: false,
       });
     }
   }
 
-  #isGiven(action: Action): boolean {
-    const sent = this.#given.get(action.id);
-    return sent !== undefined && sayingOf(sent.notice) === sayingOf(action);
+  #wasSent(action: PlannedAction): boolean {
+    const sent = this.#sentPre.get(action.id);
+    return sent !== undefined && contentOf(sent.notice) === contentOf(action);
   }
 
-  #forget({ actions }: Transition, reportOf: ReportOf, isUnderWay: IsUnderWay): void {
+  #forget(
+    { actions }: Transition,
+    reportOf: ResourceReportsOf,
+    isUnderWay: HasOutstandingOrder,
+  ): void {
     const planned = new Set(actions.map(({ id }) => id));
-    for (const [id, { operations }] of this.#given) {
+    for (const [id, { operations }] of this.#sentPre) {
       const hasEnded = operations.some((one) => !isOpen(one, reportOf, isUnderWay));
-      if (hasEnded || !planned.has(id)) this.#given.delete(id);
+      if (hasEnded || !planned.has(id)) this.#sentPre.delete(id);
     }
-    for (const [id, { notice, operations, isSent }] of this.#owed) {
-      const said = isSent && !isUnderWay(notice.resource, notice.node);
+    for (const [id, { notice, operations, isSent }] of this.#pendingPost) {
+      const delivered = isSent && !isUnderWay(notice.resource, notice.node);
       const over = !operations.some((one) => isOpen(one, reportOf, isUnderWay));
       const failed = operations.every(({ kind, resource, node }) => {
         const report = reportOf(node)?.[resource];
-        return report === undefined || !hasCome(kind, report);
+        return report === undefined || !hasTakenEffect(kind, report);
       });
       const reports = reportOf(notice.node);
-      const deaf = reports !== null && isDeaf(reports[notice.resource]);
-      if (said || (over && (failed || deaf))) this.#owed.delete(id);
+      const inactive = reports !== null && isInactive(reports[notice.resource]);
+      if (delivered || (over && (failed || inactive))) this.#pendingPost.delete(id);
     }
   }
 }
 
 /** An instance that is not active cannot be notified. */
-const isDeaf = (report: NodeReport["resources"][ResourceId] | undefined): boolean =>
+const isInactive = (report: NodeReport["resources"][ResourceId] | undefined): boolean =>
   report === undefined || (report.state === "stopped" && report.busy === null);
 
-const isBefore = ({ kind, meta }: Action): boolean =>
+const isPreNotification = ({ kind, meta }: PlannedAction): boolean =>
   kind === "notify" && meta["notify_type"] === "pre";
-const isAfter = ({ kind, meta }: Action): boolean =>
+const isPostNotification = ({ kind, meta }: PlannedAction): boolean =>
   kind === "notify" && meta["notify_type"] === "post";
 
-const sayingOf = ({ meta }: Action): string => JSON.stringify(meta);
+const contentOf = ({ meta }: PlannedAction): string => JSON.stringify(meta);
 
 /** Whether the result of the operation is still unknown. A node that returns must probe first. */
 function isOpen(
-  { resource, node }: Action,
-  reportOf: ReportOf,
-  isUnderWay: IsUnderWay,
+  { resource, node }: PlannedAction,
+  reportOf: ResourceReportsOf,
+  isUnderWay: HasOutstandingOrder,
 ): boolean {
   const reports = reportOf(node);
   if (reports === null || isUnderWay(resource, node)) return true;
@@ -151,8 +169,8 @@ function isOpen(
 }
 
 /** Whether the report shows that the operation has taken effect. */
-function hasCome(
-  kind: Action["kind"],
+function hasTakenEffect(
+  kind: PlannedAction["kind"],
   { state, promoted }: NodeReport["resources"][ResourceId],
 ): boolean {
   switch (kind) {

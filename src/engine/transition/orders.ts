@@ -11,30 +11,30 @@ import {
   type OrderAction,
   type ResourceId,
 } from "../../model/mod.ts";
-import type { Action, Transition } from "../scheduler/mod.ts";
-import type { Order } from "../wire/mod.ts";
+import type { PlannedAction, Transition } from "../scheduler/mod.ts";
+import type { DispatchedAction } from "../wire/mod.ts";
 
 interface InFlightAction {
   readonly node: NodeName;
-  readonly order: Order;
+  readonly order: DispatchedAction;
   /** Whether the node has received the order, so that it need not be resent. */
   acknowledged: boolean;
   /** When the order was last sent. Null if it has not been sent yet. */
-  saidAt: Instant | null;
+  sentAt: Instant | null;
 }
 
 /** The maximum number of outstanding orders, in the cluster and on each node. */
-export interface Limits {
+export interface ActionLimits {
   readonly cluster: number;
   readonly node: number;
 }
 
-const NO_LIMITS: Limits = { cluster: Infinity, node: Infinity };
+const NO_LIMITS: ActionLimits = { cluster: Infinity, node: Infinity };
 
 export class InFlightActions {
   #serial = 0;
   #finished = 0;
-  readonly #given = new Map<string, InFlightAction>();
+  readonly #inFlight = new Map<string, InFlightAction>();
   /** The serial of the last order for each resource on each node. */
   readonly #latest = new Map<string, number>();
 
@@ -49,64 +49,65 @@ export class InFlightActions {
    * Dispatches and returns the actions that have no pending prerequisites. Under a limit, the
    * resource with the oldest last order goes first, so that none starves.
    */
-  release(transition: Transition, limits: Limits = NO_LIMITS): readonly Action[] {
+  dispatch(transition: Transition, limits: ActionLimits = NO_LIMITS): readonly PlannedAction[] {
     const ready = transition.actions.filter(({ after, waits }) => after.length === 0 && !waits);
-    const turn = ({ node, resource }: Action) => this.#latest.get(keyOf(node, resource)) ?? 0;
+    const turn = ({ node, resource }: PlannedAction) =>
+      this.#latest.get(keyOf(node, resource)) ?? 0;
     const limited = limits.cluster < Infinity || limits.node < Infinity;
     const inTurn = limited ? ready.toSorted((one, other) => turn(one) - turn(other)) : ready;
     const loads = new Map<NodeName, number>();
     return inTurn.filter(({ node, resource, kind, meta }) => {
-      const running = this.#given.get(keyOf(node, resource));
+      const running = this.#inFlight.get(keyOf(node, resource));
       if (running !== undefined) {
         if (!interrupts(kind, running)) return false;
         this.#end(keyOf(node, resource));
         loads.delete(node);
       }
       const load = loads.get(node) ?? this.#load(node);
-      const hasRoom = this.#given.size < limits.cluster && load < limits.node;
-      loads.set(node, hasRoom ? load + 1 : load);
-      if (!hasRoom) return false;
+      const isWithinLimits = this.#inFlight.size < limits.cluster && load < limits.node;
+      loads.set(node, isWithinLimits ? load + 1 : load);
+      if (!isWithinLimits) return false;
       this.#serial += 1;
       const order = { serial: this.#serial, resource, action: kind, meta };
-      this.#given.set(keyOf(node, resource), { node, order, acknowledged: false, saidAt: null });
+      this.#inFlight.set(keyOf(node, resource), { node, order, acknowledged: false, sentAt: null });
       this.#latest.set(keyOf(node, resource), this.#serial);
       return true;
     });
   }
 
   #load(node: NodeName): number {
-    return [...this.#given.values()].filter((given) => given.node === node).length;
+    return [...this.#inFlight.values()].filter((entry) => entry.node === node).length;
   }
 
   /** Reads a node's report, and ends the orders that are complete or superseded. */
   confirm(node: NodeName, resources: NodeReport["resources"]): void {
-    for (const [key, given] of this.#given) {
-      if (given.node !== node) continue;
-      const seen = resources[given.order.resource]?.instruction ?? null;
+    for (const [key, entry] of this.#inFlight) {
+      if (entry.node !== node) continue;
+      const seen = resources[entry.order.resource]?.instruction ?? null;
       if (seen === null) {
         // A node forgets a removed resource as soon as it has stopped, so no report shows the result.
-        const isGone = resources[given.order.resource] === undefined;
-        const isStop = given.order.action === "stop";
-        if (isStop ? isGone || given.acknowledged : isGone && given.acknowledged) this.#end(key);
+        const isGone = resources[entry.order.resource] === undefined;
+        const isStop = entry.order.action === "stop";
+        if (isStop ? isGone || entry.acknowledged : isGone && entry.acknowledged) this.#end(key);
         continue;
       }
       const epochs = compareEpochs(seen.epoch, this.epoch);
-      if (epochs > 0 || (epochs === 0 && seen.serial > given.order.serial)) this.#end(key);
-      if (epochs !== 0 || seen.serial !== given.order.serial) continue;
+      if (epochs > 0 || (epochs === 0 && seen.serial > entry.order.serial)) this.#end(key);
+      if (epochs !== 0 || seen.serial !== entry.order.serial) continue;
       if (seen.finished) this.#end(key);
-      else given.acknowledged = true;
+      else entry.acknowledged = true;
     }
   }
 
   /** Ends all orders of a node that is gone and will execute none of them. */
   drop(node: NodeName): void {
-    for (const [key, given] of this.#given) if (given.node === node) this.#end(key);
+    for (const [key, entry] of this.#inFlight) if (entry.node === node) this.#end(key);
   }
 
   /** Records that the node's unacknowledged orders were just sent. */
-  noteSaid(node: NodeName, now: Instant): void {
-    for (const given of this.#given.values()) {
-      if (given.node === node && !given.acknowledged) given.saidAt = now;
+  noteSent(node: NodeName, now: Instant): void {
+    for (const entry of this.#inFlight.values()) {
+      if (entry.node === node && !entry.acknowledged) entry.sentAt = now;
     }
   }
 
@@ -115,24 +116,24 @@ export class InFlightActions {
    * The node would reject an order of that age.
    */
   giveUp(node: NodeName, before: Instant): void {
-    for (const [key, given] of this.#given) {
-      if (given.node === node && (given.saidAt ?? before) <= before) this.#end(key);
+    for (const [key, entry] of this.#inFlight) {
+      if (entry.node === node && (entry.sentAt ?? before) <= before) this.#end(key);
     }
   }
 
   #end(key: string): void {
-    if (this.#given.delete(key)) this.#finished += 1;
+    if (this.#inFlight.delete(key)) this.#finished += 1;
   }
 
   /** The node's outstanding orders, by resource. */
   underWay(node: NodeName): ReadonlyMap<ResourceId, OrderAction> {
-    const given = [...this.#given.values()].filter((each) => each.node === node);
-    return new Map(given.map(({ order }) => [order.resource, order.action]));
+    const entry = [...this.#inFlight.values()].filter((each) => each.node === node);
+    return new Map(entry.map(({ order }) => [order.resource, order.action]));
   }
 
   /** The orders that the node has not acknowledged, which must be sent or resent. */
-  unacknowledged(node: NodeName): readonly Order[] {
-    return [...this.#given.values()]
+  unacknowledged(node: NodeName): readonly DispatchedAction[] {
+    return [...this.#inFlight.values()]
       .filter((each) => each.node === node && !each.acknowledged)
       .map(({ order }) => order);
   }

@@ -1,21 +1,27 @@
 /** Encodes a message and its header as JSON, and decodes and validates it. */
 import * as v from "valibot";
 import { ok, refuse, type Result } from "../../base/mod.ts";
-import { LEVEL, type Levels, type Millis, type Release, WHOLE } from "../../model/mod.ts";
-import { reads, RELEASE_SAID } from "./levels.ts";
+import {
+  type Millis,
+  PROTOCOL_LEVEL,
+  type ProtocolLevels,
+  type Release,
+  WHOLE_NUMBER,
+} from "../../model/mod.ts";
+import { ADVERTISED_RELEASE, supportsLevel } from "./levels.ts";
 import {
   type Heartbeat,
-  LIFE,
   MESSAGE,
   type Message,
+  NODE_GENERATION,
   type NodeGeneration,
   phaseOnWire,
-  type SentMessage,
-  shortHeard,
+  toCompactEcho,
+  type WireMessage,
 } from "./message.ts";
 
 /** A message and its header. */
-export interface AddressedMessage<Kind extends SentMessage = Message> {
+export interface AddressedMessage<Kind extends WireMessage = Message> {
   /** The recipient's generation, which alone acts on the message. Null for a broadcast. */
   readonly to: NodeGeneration | null;
   /**
@@ -30,11 +36,11 @@ export interface AddressedMessage<Kind extends SentMessage = Message> {
  * Why a message cannot be decoded. The `unknown…` values indicate a newer hb, and `malformed` an
  * invalid message.
  */
-export type Refusal = "malformed" | "unknownKind" | "unknownLevel";
+export type DecodeErrorKind = "malformed" | "unknownKind" | "unknownLevel";
 
 /** A message that this version cannot decode. */
-export interface Refused {
-  readonly why: Refusal;
+export interface DecodeError {
+  readonly why: DecodeErrorKind;
   /** The timestamp in the header. Null if the header is unreadable too. */
   readonly at: Millis | null;
   /**
@@ -46,31 +52,31 @@ export interface Refused {
 
 /** The header fields. Like `release`, they have the same format in every protocol level. */
 const HEADER = v.object({
-  level: LEVEL,
+  level: PROTOCOL_LEVEL,
   kind: v.string(),
-  to: v.nullable(LIFE),
-  at: WHOLE,
+  to: v.nullable(NODE_GENERATION),
+  at: WHOLE_NUMBER,
 });
 
 const KINDS: ReadonlySet<string> = new Set(
   MESSAGE.options.map(({ entries }) => entries.kind.literal),
 );
-const RELEASE_IN = v.object({ kind: v.literal("keepalive"), release: RELEASE_SAID });
+const RELEASE_IN = v.object({ kind: v.literal("keepalive"), release: ADVERTISED_RELEASE });
 
 const utf8 = { encode: new TextEncoder(), decode: new TextDecoder("utf-8", { fatal: true }) };
 
 /** Encodes a message. `level` must be a protocol level that all recipients can read. */
 export function encodeMessage(
-  { to, at, message }: AddressedMessage<SentMessage>,
+  { to, at, message }: AddressedMessage<WireMessage>,
   level: number,
 ): Uint8Array {
-  const changed = message.kind === "keepalive" ? keepaliveOnWire(message, level) : {};
+  const changed = message.kind === "keepalive" ? heartbeatOnWire(message, level) : {};
   return utf8.encode.encode(JSON.stringify({ ...message, ...changed, level, to, at }));
 }
 
-const keepaliveOnWire = ({ phase, hears }: Heartbeat, level: number) => ({
+const heartbeatOnWire = ({ phase, hears }: Heartbeat, level: number) => ({
   phase: phaseOnWire(phase),
-  ...level < 2 ? {} : { hears: hears.map(shortHeard) },
+  ...level < 2 ? {} : { hears: hears.map(toCompactEcho) },
 });
 
 /**
@@ -79,8 +85,8 @@ const keepaliveOnWire = ({ phase, hears }: Heartbeat, level: number) => ({
  */
 export function decodeMessage(
   bytes: Uint8Array,
-  known: Levels,
-): Result<AddressedMessage<SentMessage>, Refused> {
+  known: ProtocolLevels,
+): Result<AddressedMessage<WireMessage>, DecodeError> {
   let json: unknown;
   try {
     json = JSON.parse(utf8.decode.decode(bytes));
@@ -90,9 +96,13 @@ export function decodeMessage(
   const header = v.safeParse(HEADER, json);
   if (!header.success) return refuse({ why: "malformed", at: null, release: null });
   const { level, kind, to, at } = header.output;
-  if (!reads(known, level)) {
-    const told = v.safeParse(RELEASE_IN, json);
-    return refuse({ why: "unknownLevel", at, release: told.success ? told.output.release : null });
+  if (!supportsLevel(known, level)) {
+    const releaseInfo = v.safeParse(RELEASE_IN, json);
+    return refuse({
+      why: "unknownLevel",
+      at,
+      release: releaseInfo.success ? releaseInfo.output.release : null,
+    });
   }
   if (!KINDS.has(kind)) return refuse({ why: "unknownKind", at, release: null });
   const parsed = v.safeParse(MESSAGE, json);

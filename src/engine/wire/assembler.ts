@@ -1,12 +1,12 @@
 /** Reassembles fragmented messages. */
 import type { Envelope } from "./envelope.ts";
-import { MAX_ASKED } from "./message.ts";
+import { MAX_RESEND_SEQS } from "./message.ts";
 
 /** The maximum number of incomplete messages from one sender. A new one evicts the oldest. */
 const PENDING_LIMIT = 8;
 
 /** An incomplete message is dropped after this many retransmission requests. */
-const REQUESTS = 20;
+const MAX_RETRANSMIT_REQUESTS = 20;
 
 type Parts = Map<number, Uint8Array>;
 
@@ -22,31 +22,31 @@ interface Pending {
 /**
  * Reassembles one sender's messages. The fragments of a message have consecutive sequence numbers.
  */
-export class Assembler {
+export class FragmentAssembler {
   readonly #pending = new Map<string, Pending>();
   /** The first sequence number of the latest complete message. */
-  #whole = -1;
+  #latestComplete = -1;
   /** The number of buffered fragments, over all messages. */
-  #kept = 0;
+  #buffered = 0;
 
   /** @param maxParts the limit on buffered fragments, which is the size of the longest message. */
-  constructor(private readonly mostParts: number) {}
+  constructor(private readonly maxParts: number) {}
 
   /** Adds a fragment. Returns the message's body if it is now complete, otherwise null. */
   add({ generation, seq, part, parts, body }: Envelope): Uint8Array | null {
     if (parts === 1) return body;
     const id = idOf({ generation, seq, part, parts });
     const { have } = this.#pending.get(id) ?? this.#open(id, seq - part, parts);
-    if (!have.has(part)) this.#kept += 1;
+    if (!have.has(part)) this.#buffered += 1;
     // The receiver may use the datagram's buffer again.
     have.set(part, body.slice());
     if (have.size === parts) {
       this.#drop(id);
-      this.#whole = Math.max(this.#whole, seq - part);
+      this.#latestComplete = Math.max(this.#latestComplete, seq - part);
       return join(have, parts);
     }
     // The oldest messages are evicted first, so the newest can complete.
-    while (this.#kept > this.mostParts) this.#dropOldest();
+    while (this.#buffered > this.maxParts) this.#dropOldest();
     return null;
   }
 
@@ -64,9 +64,9 @@ export class Assembler {
     const [id, latest] = [...this.#pending].at(-1) ?? [];
     if (id === undefined || latest === undefined) return [];
     const { from, parts } = latest;
-    if (from < this.#whole) return [];
+    if (from < this.#latestComplete) return [];
     latest.requests += 1;
-    if (latest.requests > REQUESTS) {
+    if (latest.requests > MAX_RETRANSMIT_REQUESTS) {
       this.#drop(id);
       return [];
     }
@@ -93,7 +93,7 @@ export class Assembler {
   }
 
   #drop(id: string): void {
-    this.#kept -= this.#pending.get(id)?.have.size ?? 0;
+    this.#buffered -= this.#pending.get(id)?.have.size ?? 0;
     this.#pending.delete(id);
   }
 }
@@ -101,7 +101,7 @@ export class Assembler {
 /** The sequence numbers that are missing among the first `sent` fragments. */
 const missingOf = ({ have, from }: Pending, sent: number): readonly number[] =>
   Array.from({ length: sent }, (_, part) => part).filter((part) => !have.has(part))
-    .slice(0, MAX_ASKED).map((part) => from + part);
+    .slice(0, MAX_RESEND_SEQS).map((part) => from + part);
 
 const idOf = ({ generation, seq, part, parts }: Omit<Envelope, "cluster" | "from" | "body">) =>
   `${generation}/${seq - part}/${parts}`;

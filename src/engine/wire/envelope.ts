@@ -14,12 +14,17 @@ import { createHmac, timingSafeEqual } from "node:crypto";
 import { hmac } from "@noble/hashes/hmac.js";
 import { sha256 } from "@noble/hashes/sha2.js";
 import { assert, ok, refuse, type Result } from "../../base/mod.ts";
-import { type Key, type Keys, MAX_GENERATION, type NodeName } from "../../model/mod.ts";
-import type { Refusal } from "./addressed_message.ts";
-import { decryptBody, encryptBody, SECRET_OVERHEAD } from "./secret_body.ts";
-import { RELAY_LENGTH } from "./relayed.ts";
+import {
+  type ClusterKey,
+  type ClusterKeys,
+  MAX_GENERATION,
+  type NodeName,
+} from "../../model/mod.ts";
+import type { DecodeErrorKind } from "./addressed_message.ts";
+import { decryptBody, encryptBody, ENCRYPTION_OVERHEAD } from "./secret_body.ts";
+import { RELAY_HEADER_LENGTH } from "./relayed.ts";
 
-export interface Opened extends Envelope {
+export interface VerifiedEnvelope extends Envelope {
   /**
    * The first 32 bits of the signature, which distinguish two datagrams with the same sequence
    * number.
@@ -49,7 +54,7 @@ export type RejectReason =
   | "unknownNode"
   | "replayed"
   | "unproven"
-  | Refusal;
+  | DecodeErrorKind;
 
 /** The largest IP packet that hb sends: the minimum MTU of IPv6 (RFC 8200), which tunnels also carry. */
 export const PACKET_LIMIT = 1280;
@@ -59,8 +64,8 @@ const IPV6_AND_UDP_HEADERS = 40 + 8;
 const BODY_LIMIT = 1200;
 
 /** The largest valid datagram: a full body with the longest names and key ID. */
-export const DATAGRAM_LIMIT = RELAY_LENGTH + 3 + 1 + 255 + 32 + 1 + 255 + 1 + 255 + 20 +
-  SECRET_OVERHEAD +
+export const DATAGRAM_LIMIT = RELAY_HEADER_LENGTH + 3 + 1 + 255 + 32 + 1 + 255 + 1 + 255 + 20 +
+  ENCRYPTION_OVERHEAD +
   BODY_LIMIT;
 
 const MAGIC = [0x48, 0x42] as const;
@@ -72,14 +77,14 @@ const FIXED_LENGTH = 8 + 8 + 2 + 2;
 const text = { encode: new TextEncoder(), decode: new TextDecoder("utf-8", { fatal: true }) };
 
 /** The largest body whose packet fits `PACKET_LIMIT` even if it is encrypted, relayed and sent over IPv6. */
-export function bodyCapacity(cluster: string, from: NodeName, key: Key): number {
+export function bodyCapacity(cluster: string, from: NodeName, key: ClusterKey): number {
   const texts = 3 + text.encode.encode(key.id + cluster + from).length;
   const header = MAGIC.length + 1 + texts + MAC_LENGTH + FIXED_LENGTH;
-  return PACKET_LIMIT - IPV6_AND_UDP_HEADERS - RELAY_LENGTH - header - SECRET_OVERHEAD;
+  return PACKET_LIMIT - IPV6_AND_UDP_HEADERS - RELAY_HEADER_LENGTH - header - ENCRYPTION_OVERHEAD;
 }
 
 /** Serializes and signs an envelope, and encrypts its body if `isSecret` is set. */
-export function sealEnvelope(envelope: Envelope, key: Key, isSecret = false): Uint8Array {
+export function sealEnvelope(envelope: Envelope, key: ClusterKey, isSecret = false): Uint8Array {
   const keyId = text.encode.encode(key.id);
   const cluster = text.encode.encode(envelope.cluster);
   const from = text.encode.encode(envelope.from);
@@ -89,7 +94,7 @@ export function sealEnvelope(envelope: Envelope, key: Key, isSecret = false): Ui
   const signedAt = formAt + 2 + keyId.length + MAC_LENGTH;
   const fixedAt = signedAt + 1 + cluster.length + 1 + from.length;
   const bodyAt = fixedAt + FIXED_LENGTH;
-  const overhead = isSecret ? SECRET_OVERHEAD : 0;
+  const overhead = isSecret ? ENCRYPTION_OVERHEAD : 0;
   const bytes = new Uint8Array(bodyAt + overhead + envelope.body.length);
   bytes.set(MAGIC);
   bytes.set([isSecret ? SECRET : PLAIN, keyId.length, ...keyId], formAt);
@@ -112,8 +117,8 @@ export function sealEnvelope(envelope: Envelope, key: Key, isSecret = false): Ui
 export function openEnvelope(
   bytes: Uint8Array,
   cluster: string,
-  keys: Keys,
-): Result<Opened, RejectReason> {
+  keys: ClusterKeys,
+): Result<VerifiedEnvelope, RejectReason> {
   if (bytes.length > DATAGRAM_LIMIT) return refuse("oversized");
   if (MAGIC.some((byte, index) => bytes[index] !== byte)) return refuse("foreignProtocol");
   const form = bytes[MAGIC.length];
@@ -139,7 +144,7 @@ export function openEnvelope(
   const body = bytes.subarray(reader.at);
   // Numbers beyond these limits could not be echoed in a valid heartbeat.
   const isGood = generation <= MAX_GENERATION && Number.isSafeInteger(seq) &&
-    (form === PLAIN || body.length >= SECRET_OVERHEAD);
+    (form === PLAIN || body.length >= ENCRYPTION_OVERHEAD);
   if (!isGood) return refuse("malformed");
   return ok({
     cluster,
@@ -154,19 +159,23 @@ export function openEnvelope(
 }
 
 /** Caches each key's initialized HMAC state, which is half the work for a short datagram. */
-const BEGUN = new WeakMap<Key, ReturnType<typeof hmac.create>>();
+const HMAC_STATES = new WeakMap<ClusterKey, ReturnType<typeof hmac.create>>();
 
 /**
  * Datagrams of at least this many bytes use the native HMAC. It is slower to set up, but signs a
  * full datagram three times as fast.
  */
-const NATIVE_FROM = 1000;
+const MIN_NATIVE_HMAC_BYTES = 1000;
 
 /** The HMAC of the whole datagram except the signature field. */
-function macOf(bytes: Uint8Array, signedAt: number, key: Key): Uint8Array {
-  let begun = BEGUN.get(key);
-  if (begun === undefined) BEGUN.set(key, begun = hmac.create(sha256, key.secret));
-  const mac = bytes.length < NATIVE_FROM ? begun.clone() : createHmac("sha256", key.secret);
+function macOf(bytes: Uint8Array, signedAt: number, key: ClusterKey): Uint8Array {
+  let initialized = HMAC_STATES.get(key);
+  if (initialized === undefined) {
+    HMAC_STATES.set(key, initialized = hmac.create(sha256, key.secret));
+  }
+  const mac = bytes.length < MIN_NATIVE_HMAC_BYTES
+    ? initialized.clone()
+    : createHmac("sha256", key.secret);
   return mac
     .update(bytes.subarray(0, signedAt - MAC_LENGTH))
     .update(bytes.subarray(signedAt))

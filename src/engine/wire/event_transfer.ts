@@ -4,7 +4,7 @@
  * user names and configuration changes, and they are never sent on a serial link.
  */
 import * as v from "valibot";
-import { type Read, upTo, WALL_TIME, WHOLE } from "../../model/mod.ts";
+import { type Infer, WALL_TIME, WHOLE_NUMBER, wholeNumberUpTo } from "../../model/mod.ts";
 
 /**
  * The length of a chunk in characters. It fits into one datagram unless the cluster and node names
@@ -17,17 +17,17 @@ const MAX_EVENT_TRANSFER = 512 * 1024;
 export const GET_EVENTS = v.object({
   kind: v.literal("getEvents"),
   /** Identifies the transfer. The peer serves all its chunks from one copy of the history. */
-  id: WHOLE,
+  id: WHOLE_NUMBER,
   /** The size of the most recent part of the history that is requested. */
-  bytes: WHOLE,
-  offset: upTo(MAX_EVENT_TRANSFER),
+  bytes: WHOLE_NUMBER,
+  offset: wholeNumberUpTo(MAX_EVENT_TRANSFER),
 });
-export interface GetEvents extends Read<typeof GET_EVENTS> {}
+export interface GetEvents extends Infer<typeof GET_EVENTS> {}
 
 export const EVENT_CHUNK = v.object({
   kind: v.literal("events"),
-  id: WHOLE,
-  offset: upTo(MAX_EVENT_TRANSFER),
+  id: WHOLE_NUMBER,
+  offset: wholeNumberUpTo(MAX_EVENT_TRANSFER),
   /** The chunks form the history's lines, deflated and in base64. The last chunk is empty. */
   data: v.pipe(v.string(), v.maxLength(EVENT_CHUNK_LENGTH)),
   /** True if the sender has earlier events. */
@@ -35,7 +35,7 @@ export const EVENT_CHUNK = v.object({
   /** The sender's wall clock, from which the receiver estimates the clock offset. */
   wall: WALL_TIME,
 });
-export interface EventChunk extends Read<typeof EVENT_CHUNK> {}
+export interface EventChunk extends Infer<typeof EVENT_CHUNK> {}
 
 export type EventTransfer = GetEvents | EventChunk;
 

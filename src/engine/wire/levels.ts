@@ -5,7 +5,13 @@
  * docs/internals/protocol-versions.md lists the changes that need a new level.
  */
 import * as v from "valibot";
-import { FEATURE_SET, type Levels, type NodeName, RELEASE, type Release } from "../../model/mod.ts";
+import {
+  FEATURE_SET,
+  type NodeName,
+  type ProtocolLevels,
+  RELEASE,
+  type Release,
+} from "../../model/mod.ts";
 
 /**
  * The protocol levels that this version reads. It never writes a level that another node cannot
@@ -14,32 +20,32 @@ import { FEATURE_SET, type Levels, type NodeName, RELEASE, type Release } from "
  * - Level 2 shortens the echoes, which are most of the traffic in a large cluster.
  * - Level 3 sends an unchanged heartbeat as a `beat`, which is a fifth as long.
  */
-export const LEVELS: Levels = { lowest: 1, highest: 3, featureSet: FEATURE_SET };
+export const PROTOCOL_LEVELS: ProtocolLevels = { lowest: 1, highest: 3, featureSet: FEATURE_SET };
 
 /** The release assumed for a version that does not advertise one. */
-const UNTOLD: Release = { version: null, lowest: 1, highest: 1 };
+const DEFAULT_RELEASE: Release = { version: null, lowest: 1, highest: 1 };
 
 /** The `release` field of a heartbeat. It has the same format in every protocol level. */
-export const RELEASE_SAID = v.optional(
+export const ADVERTISED_RELEASE = v.optional(
   v.pipe(RELEASE, v.check(({ lowest, highest }) => lowest <= highest)),
-  UNTOLD,
+  DEFAULT_RELEASE,
 );
 
-export const reads = ({ lowest, highest }: Levels, written: number): boolean =>
+export const supportsLevel = ({ lowest, highest }: ProtocolLevels, written: number): boolean =>
   lowest <= written && written <= highest;
 
 /** Whether two versions share a protocol level. */
-export const haveCommon = (one: Levels, other: Levels): boolean =>
+export const haveCommonLevel = (one: ProtocolLevels, other: ProtocolLevels): boolean =>
   one.lowest <= other.highest && other.lowest <= one.highest;
 
 /**
  * Negotiates the protocol level that this node writes: the highest that all peers are known to
  * read.
  */
-export class CommonLevel {
+export class LevelNegotiation {
   readonly #highest = new Map<NodeName, number>();
 
-  constructor(private readonly own: Levels, private peers: ReadonlySet<NodeName>) {}
+  constructor(private readonly own: ProtocolLevels, private peers: ReadonlySet<NodeName>) {}
 
   configure(peers: ReadonlySet<NodeName>): void {
     this.peers = peers;
@@ -50,9 +56,9 @@ export class CommonLevel {
    * Records the levels in a peer's heartbeat. An unverified heartbeat may be a replay, so it cannot
    * raise the level. It can lower it, which is harmless and lets its sender read the reply.
    */
-  note(from: NodeName, { highest }: Levels, isBelieved: boolean): void {
+  note(from: NodeName, { highest }: ProtocolLevels, isVerified: boolean): void {
     const known = this.#highest.get(from);
-    if (isBelieved || (known !== undefined && highest < known)) this.#highest.set(from, highest);
+    if (isVerified || (known !== undefined && highest < known)) this.#highest.set(from, highest);
   }
 
   /**

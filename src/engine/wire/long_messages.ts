@@ -1,26 +1,26 @@
 /** Keeps recently sent datagrams, so that a peer can request only the fragments that it lost. */
 
 /** The retention time in milliseconds. */
-const KEPT_FOR = 10_000;
+const RETENTION = 10_000;
 /** The limit on buffered datagrams over all messages, about 5 MB. */
-const MAX_KEPT = 4096;
+const MAX_DATAGRAMS = 4096;
 
-interface Long {
+interface BufferedMessage {
   /** The sequence number of the first datagram. */
   readonly from: number;
   readonly datagrams: readonly Uint8Array[];
   readonly at: number;
 }
 
-export class LongMessages {
-  #kept: readonly Long[] = [];
+export class RetransmitBuffer {
+  #kept: readonly BufferedMessage[] = [];
 
   /** Stores a message's datagrams. `at` is a monotonic time in milliseconds. */
   keep(from: number, datagrams: readonly Uint8Array[], at: number): void {
-    let room = MAX_KEPT - datagrams.length;
-    const others = this.#kept.filter((long) => {
-      room -= long.datagrams.length;
-      return room >= 0 && long.at > at - KEPT_FOR;
+    let capacity = MAX_DATAGRAMS - datagrams.length;
+    const others = this.#kept.filter((message) => {
+      capacity -= message.datagrams.length;
+      return capacity >= 0 && message.at > at - RETENTION;
     });
     this.#kept = [{ from, datagrams, at }, ...others];
   }

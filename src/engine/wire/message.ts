@@ -5,35 +5,35 @@
 import * as v from "valibot";
 import {
   ADVERTISED_QUORUM_CONFIG,
-  byName,
+  BOUNDED_TEXT,
   EPOCH,
   FENCE_ORDER,
   FENCE_PENDING,
   GENERATION,
+  type Infer,
   MAX_ATTRIBUTES,
   MAX_EPOCH,
   MAX_INSTANCES,
   NAME,
-  named,
+  nameSchema,
   NODE_REPORT,
   type NodeName,
   ORDER_ACTION,
-  type Read,
+  recordByName,
   type ResourceId,
-  SENTENCE,
   SETTINGS,
   type UnitName,
-  upTo,
-  WHOLE,
+  WHOLE_NUMBER,
+  wholeNumberUpTo,
 } from "../../model/mod.ts";
 import { EVENT_CHUNK, GET_EVENTS } from "./event_transfer.ts";
-import { RELEASE_SAID } from "./levels.ts";
+import { ADVERTISED_RELEASE } from "./levels.ts";
 
-const node = named<NodeName>();
+const node = nameSchema<NodeName>();
 
 /** Identifies one run of a node's daemon. */
-export const LIFE = v.object({ node, generation: GENERATION });
-export interface NodeGeneration extends Read<typeof LIFE> {}
+export const NODE_GENERATION = v.object({ node, generation: GENERATION });
+export interface NodeGeneration extends Infer<typeof NODE_GENERATION> {}
 
 /**
  * The sender's lifecycle phase. A `starting` node waits for its peers, a `ready` node may become
@@ -42,17 +42,17 @@ export interface NodeGeneration extends Read<typeof LIFE> {}
  */
 const PHASE = v.pipe(
   v.picklist(["starting", "ready", "lettingGo", "leaving", "left"]),
-  v.transform((word) => word === "lettingGo" ? "releasing" as const : word),
+  v.transform((phase) => phase === "lettingGo" ? "releasing" as const : phase),
 );
-export type SenderPhase = Read<typeof PHASE>;
+export type SenderPhase = Infer<typeof PHASE>;
 /** Converts a phase to its spelling on the wire. */
 export const phaseOnWire = (phase: SenderPhase): v.InferInput<typeof PHASE> =>
   phase === "releasing" ? "lettingGo" : phase;
 
 /** An echo: the last message that the sender received from one generation of another node. */
-const HEARD = v.object({
-  ...LIFE.entries,
-  seq: WHOLE,
+const PEER_ECHO = v.object({
+  ...NODE_GENERATION.entries,
+  seq: WHOLE_NUMBER,
   /**
    * Whether the sender considers that generation alive. If not, the echo grants no lease and serves
    * only to verify identities.
@@ -63,27 +63,27 @@ const HEARD = v.object({
   /** Whether two hosts have sent as that generation, as after the cloning of a virtual machine. */
   twins: v.boolean(),
 });
-export interface PeerEcho extends Read<typeof HEARD> {}
+export interface PeerEcho extends Infer<typeof PEER_ECHO> {}
 
 /**
  * The compact form of an echo: node, generation, seq and flags. The flags are `d` (not alive), `i`
  * (indirect) and `t` (cloned host).
  */
-const SHORT_HEARD = v.pipe(
-  v.tuple([node, GENERATION, WHOLE, v.string()]),
-  v.transform(([node, generation, seq, unusual]): PeerEcho => ({
+const COMPACT_ECHO = v.pipe(
+  v.tuple([node, GENERATION, WHOLE_NUMBER, v.string()]),
+  v.transform(([node, generation, seq, flags]): PeerEcho => ({
     node,
     generation,
     seq,
-    alive: !unusual.includes("d"),
-    direct: !unusual.includes("i"),
-    twins: unusual.includes("t"),
+    alive: !flags.includes("d"),
+    direct: !flags.includes("i"),
+    twins: flags.includes("t"),
   })),
 );
 /** Converts an echo to its compact form, which protocol level 2 introduced. */
-export const shortHeard = (
+export const toCompactEcho = (
   { node, generation, seq, alive, direct, twins }: PeerEcho,
-): v.InferInput<typeof SHORT_HEARD> => [
+): v.InferInput<typeof COMPACT_ECHO> => [
   node,
   generation,
   seq,
@@ -97,7 +97,7 @@ const duration = v.pipe(v.number(), v.minValue(0));
  * sender's role and echoes the last message from each peer (`hears`). Each node thus learns which
  * peers receive its messages, and how recently.
  */
-const KEEPALIVE = v.object({
+const HEARTBEAT = v.object({
   kind: v.literal("keepalive"),
   phase: PHASE,
   /** The latest epoch that this generation of the sender has accepted, or null. */
@@ -105,15 +105,15 @@ const KEEPALIVE = v.object({
   /** The DC that the sender follows, which may be itself. Null if it follows none. */
   coordinator: v.nullable(node),
   /** The highest epoch counter that the sender has ever seen. */
-  highest: upTo(MAX_EPOCH),
+  highest: wholeNumberUpTo(MAX_EPOCH),
   /**
    * The members and quorum of the sender's partition if it is the DC of `epoch`, otherwise null.
    */
   leads: v.nullable(v.object({ members: v.array(node), quorum: v.boolean() })),
   configDigest: NAME,
   /** The version of the sender's own report. */
-  report: WHOLE,
-  hears: v.array(v.union([SHORT_HEARD, HEARD])),
+  report: WHOLE_NUMBER,
+  hears: v.array(v.union([COMPACT_ECHO, PEER_ECHO])),
   /**
    * How long the sender has been listening without a break. It may have forgotten earlier messages.
    */
@@ -146,47 +146,47 @@ const KEEPALIVE = v.object({
    */
   isolated: v.optional(v.boolean(), false),
   /** The sender's hb version and protocol levels. */
-  release: RELEASE_SAID,
+  release: ADVERTISED_RELEASE,
 });
-export interface Heartbeat extends Read<typeof KEEPALIVE> {}
-export type Leads = NonNullable<Heartbeat["leads"]>;
+export interface Heartbeat extends Infer<typeof HEARTBEAT> {}
+export type LeaderStatus = NonNullable<Heartbeat["leads"]>;
 
 /**
  * A short heartbeat, which repeats an earlier full one of the same generation with new counters. In
  * an idle cluster nearly all heartbeats are short. It needs protocol level 3.
  */
-const BEAT = v.object({
+const SHORT_HEARTBEAT = v.object({
   kind: v.literal("beat"),
   /** The sequence number of the full heartbeat's first datagram. */
-  as: WHOLE,
+  as: WHOLE_NUMBER,
   /** The new `seq` of each echo, in the order of the full heartbeat. */
-  hears: v.array(WHOLE),
+  hears: v.array(WHOLE_NUMBER),
   listening: duration,
   lent: v.optional(v.nullable(duration), null),
 });
-export interface ShortHeartbeat extends Read<typeof BEAT> {}
+export interface ShortHeartbeat extends Infer<typeof SHORT_HEARTBEAT> {}
 
 const BLOCKED = v.object({
-  unit: named<UnitName>(),
-  why: SENTENCE,
+  unit: nameSchema<UnitName>(),
+  why: BOUNDED_TEXT,
   /** The node whose unknown state blocks the unit, or null if there is another reason. */
   unsureOf: v.optional(v.nullable(node), null),
 });
-export interface Blocked extends Read<typeof BLOCKED> {}
+export interface BlockedUnit extends Infer<typeof BLOCKED> {}
 
 /** The sender's report, as a delta from version `base`. If `base` is 0, it is the full report. */
 const REPORT = v.object({
   kind: v.literal("report"),
-  base: WHOLE,
+  base: WHOLE_NUMBER,
   report: v.object({
     ...NODE_REPORT.entries,
     /** The node attributes that changed since `base`. Null marks a deleted attribute. */
-    attributes: byName(v.nullable(SENTENCE)),
+    attributes: recordByName(v.nullable(BOUNDED_TEXT)),
     /** Null if unchanged since `base`, because the fencing report is long and seldom changes. */
     fencing: v.nullable(NODE_REPORT.entries.fencing),
   }),
   /** Resources that are no longer in the report. */
-  gone: v.array(named<ResourceId>()),
+  gone: v.array(nameSchema<ResourceId>()),
   /** All runtime settings if any has changed, otherwise empty. */
   settings: SETTINGS,
   /** The blocked units and their reasons, if the sender is the DC. */
@@ -194,44 +194,44 @@ const REPORT = v.object({
   /** The nodes that await fencing, if the sender is the DC. */
   pending: v.array(FENCE_PENDING),
 });
-export interface ReportMessage extends Read<typeof REPORT> {}
+export interface ReportMessage extends Infer<typeof REPORT> {}
 export type SentReport = ReportMessage["report"];
 
 const ORDER = v.object({
-  serial: WHOLE,
+  serial: WHOLE_NUMBER,
   /** The resource ID, with the suffix `:N` for an instance of a globally unique clone. */
-  resource: named<ResourceId>(),
+  resource: nameSchema<ResourceId>(),
   action: ORDER_ACTION,
   /**
    * The values that OCF agents receive as `OCF_RESKEY_CRM_meta_NAME`, usually none. For a
    * notification they list all affected resources and nodes.
    */
-  meta: byName(v.pipe(v.string(), v.maxLength(MAX_INSTANCES * 100))),
+  meta: recordByName(v.pipe(v.string(), v.maxLength(MAX_INSTANCES * 100))),
 });
-export interface Order extends Read<typeof ORDER> {}
+export interface DispatchedAction extends Infer<typeof ORDER> {}
 
 /**
  * The DC's orders to one generation of a node. They are resent until its report acknowledges them.
  */
 const INSTRUCT = v.object({ kind: v.literal("instruct"), epoch: EPOCH, orders: v.array(ORDER) });
-export interface Instruct extends Read<typeof INSTRUCT> {}
+export interface OrdersMessage extends Infer<typeof INSTRUCT> {}
 
 /**
  * The DC's orders to call fence devices. They are resent until the node's report acknowledges them.
  */
 const FENCE = v.object({ kind: v.literal("fence"), epoch: EPOCH, orders: v.array(FENCE_ORDER) });
-export interface Fence extends Read<typeof FENCE> {}
+export interface FenceMessage extends Infer<typeof FENCE> {}
 
 const ATTRIBUTE_WRITE = v.object({
   /** Increases with each write within one generation of the sender. */
-  serial: WHOLE,
+  serial: WHOLE_NUMBER,
   name: NAME,
   /** Null deletes the attribute. */
-  value: v.nullable(SENTENCE),
+  value: v.nullable(BOUNDED_TEXT),
   /** The new dampening in milliseconds. Absent if unchanged. */
-  delay: v.optional(WHOLE),
+  delay: v.optional(WHOLE_NUMBER),
 });
-export interface AttributeWrite extends Read<typeof ATTRIBUTE_WRITE> {}
+export interface AttributeWrite extends Infer<typeof ATTRIBUTE_WRITE> {}
 
 /**
  * Transient attributes that agents on the sender set for one generation of the receiver. They are
@@ -243,7 +243,7 @@ const WRITE = v.object({
 });
 
 /** The number of sequence numbers that fit into a retransmission request of one datagram. */
-export const MAX_ASKED = 100;
+export const MAX_RESEND_SEQS = 100;
 
 /**
  * Requests the receiver's full report, or the retransmission of lost fragments of a report or
@@ -252,22 +252,22 @@ export const MAX_ASKED = 100;
 const WANT = v.object({
   kind: v.literal("want"),
   /** The sequence numbers of the lost datagrams. If empty, the full report is requested. */
-  lost: v.optional(v.pipe(v.array(WHOLE), v.maxLength(MAX_ASKED)), []),
+  lost: v.optional(v.pipe(v.array(WHOLE_NUMBER), v.maxLength(MAX_RESEND_SEQS)), []),
   /** Requests an immediate heartbeat instead. An older node sends its report. */
   heartbeat: v.optional(v.boolean()),
   /**
    * The highest sequence number received from each queried node. It shows whether the request
    * crossed a full report in transit. An older node omits it.
    */
-  received: v.optional(byName(WHOLE)),
+  received: v.optional(recordByName(WHOLE_NUMBER)),
 });
 
-export interface Want extends Read<typeof WANT> {}
+export interface ResendRequest extends Infer<typeof WANT> {}
 
 /** The schema of all message kinds. `tests/golden/schema` holds a snapshot of it. */
 export const MESSAGE = v.variant("kind", [
-  KEEPALIVE,
-  BEAT,
+  HEARTBEAT,
+  SHORT_HEARTBEAT,
   REPORT,
   WANT,
   INSTRUCT,
@@ -276,6 +276,6 @@ export const MESSAGE = v.variant("kind", [
   GET_EVENTS,
   EVENT_CHUNK,
 ]);
-export type SentMessage = Read<typeof MESSAGE>;
+export type WireMessage = Infer<typeof MESSAGE>;
 /** A message as the engine sees it, with short heartbeats already expanded. */
-export type Message = Exclude<SentMessage, ShortHeartbeat>;
+export type Message = Exclude<WireMessage, ShortHeartbeat>;

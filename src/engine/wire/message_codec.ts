@@ -3,8 +3,8 @@
  * protection and short heartbeats.
  */
 import { ok, refuse, type Result } from "../../base/mod.ts";
-import type { Keys, LastHeard, LinkName, NodeName, Release } from "../../model/mod.ts";
-import { Assembler } from "./assembler.ts";
+import type { ClusterKeys, LastReceived, LinkName, NodeName, Release } from "../../model/mod.ts";
+import { FragmentAssembler } from "./assembler.ts";
 import {
   bodyCapacity,
   type Envelope,
@@ -14,20 +14,20 @@ import {
 } from "./envelope.ts";
 import {
   type AddressedMessage,
+  type DecodeError,
   decodeMessage,
   encodeMessage,
-  type Refused,
 } from "./addressed_message.ts";
-import { beatOf, keepaliveOf, type Whole } from "./beat.ts";
+import { expandShortHeartbeat, type FullHeartbeat, toShortHeartbeat } from "./beat.ts";
 import { isEventTransfer } from "./event_transfer.ts";
-import { CommonLevel } from "./levels.ts";
+import { LevelNegotiation } from "./levels.ts";
 import type { Message } from "./message.ts";
 import { readRelayed } from "./relayed.ts";
-import { LongMessages } from "./long_messages.ts";
+import { RetransmitBuffer } from "./long_messages.ts";
 import { ReplayWindow } from "./replay_window.ts";
 
 /** A datagram from another node that has a valid signature. */
-export interface Received {
+export interface ReceivedDatagram {
   readonly from: NodeName;
   readonly generation: number;
   readonly seq: number;
@@ -35,7 +35,7 @@ export interface Received {
    * Whether the sender's generation is verified (`MessageCodec.admit`). If not, the datagram may be
    * a replay. It then does not show that the sender is alive, and only its echoes are used.
    */
-  readonly proven: boolean;
+  readonly verified: boolean;
   /** The number of relays that forwarded the datagram. 0 if it came directly. */
   readonly hops: number;
   /** The sender's timestamp. Null for a duplicate or a fragment of an incomplete message. */
@@ -51,7 +51,7 @@ export interface Received {
    * Why the message could not be decoded, or null. Such a message still shows that its sender is
    * alive.
    */
-  readonly refused: Refused | null;
+  readonly refused: DecodeError | null;
   /**
    * Whether a different datagram had the same sequence number, which means that two hosts send as
    * this generation.
@@ -62,7 +62,7 @@ export interface Received {
 }
 
 /** The receive state for a peer's verified generation. */
-interface Sender {
+interface VerifiedSender {
   readonly generation: number;
   /**
    * The sequence number at which the generation was verified. Only later datagrams are accepted.
@@ -73,12 +73,12 @@ interface Sender {
    * A replay window for each link. Relayed datagrams use the key "", because they do not show that
    * a link to the sender works.
    */
-  readonly perWay: Map<LinkName | "", ReplayWindow>;
-  readonly assembler: Assembler;
+  readonly perPath: Map<LinkName | "", ReplayWindow>;
+  readonly assembler: FragmentAssembler;
   /** The datagrams whose retransmission this node has requested. */
   readonly asked: ReplayWindow;
   /** The latest full heartbeat. Null if none has arrived yet. */
-  whole: Whole | null;
+  whole: FullHeartbeat | null;
 }
 
 /**
@@ -89,41 +89,41 @@ const PARTS_LIMIT = 16_384;
  * The maximum number of fragments in a message from an unverified generation. A heartbeat in the
  * largest cluster needs half as many.
  */
-const PROOF_PARTS_LIMIT = 48;
+const UNVERIFIED_PARTS_LIMIT = 48;
 
 export class MessageCodec {
   #seq = 0;
-  readonly #senders = new Map<NodeName, Sender>();
+  readonly #senders = new Map<NodeName, VerifiedSender>();
   /** The assemblers for messages from unverified generations, by node. */
-  readonly #strangers = new Map<NodeName, Assembler>();
+  readonly #unverifiedAssemblers = new Map<NodeName, FragmentAssembler>();
   /**
    * The last full heartbeat of an unverified generation. If it verifies the sender, short
    * heartbeats can refer to it.
    */
   #candidate:
-    | { readonly from: NodeName; readonly generation: number; readonly whole: Whole }
+    | { readonly from: NodeName; readonly generation: number; readonly whole: FullHeartbeat }
     | null = null;
-  readonly #common: CommonLevel;
-  #long = new LongMessages();
+  readonly #common: LevelNegotiation;
+  #retransmitBuffer = new RetransmitBuffer();
   /** The last full heartbeat that this generation sent, or null. */
-  #whole: Whole | null = null;
-  #isBeat = false;
+  #lastFullHeartbeat: FullHeartbeat | null = null;
+  #wasShortHeartbeat = false;
 
   constructor(
     private readonly cluster: string,
     private readonly self: NodeName,
     private generation: number,
-    private keys: Keys,
+    private keys: ClusterKeys,
     private peers: ReadonlySet<NodeName>,
     /** This node's hb version and protocol levels. */
     readonly release: Release,
     /** Whether outgoing messages are encrypted. Incoming messages may have either form. */
     private isSecret = false,
   ) {
-    this.#common = new CommonLevel(release, peers);
+    this.#common = new LevelNegotiation(release, peers);
   }
 
-  configure(keys: Keys, peers: ReadonlySet<NodeName>, isSecret: boolean): void {
+  configure(keys: ClusterKeys, peers: ReadonlySet<NodeName>, isSecret: boolean): void {
     this.isSecret = isSecret;
     this.keys = keys;
     this.peers = peers;
@@ -141,20 +141,20 @@ export class MessageCodec {
    */
   begin(generation: number): void {
     this.#senders.clear();
-    this.#strangers.clear();
+    this.#unverifiedAssemblers.clear();
     this.continueAs(generation);
   }
 
   /** Like `begin`, but the peers remain verified. */
   continueAs(generation: number): void {
     this.generation = generation;
-    this.#long = new LongMessages();
-    this.#whole = null;
+    this.#retransmitBuffer = new RetransmitBuffer();
+    this.#lastFullHeartbeat = null;
   }
 
   /** Whether the last message written was a short heartbeat. */
-  get isBeat(): boolean {
-    return this.#isBeat;
+  get wasShortHeartbeat(): boolean {
+    return this.#wasShortHeartbeat;
   }
 
   /** The sequence number of the last datagram written, or 0 before the first. */
@@ -166,7 +166,7 @@ export class MessageCodec {
    * Accounts for the early heartbeat that another codec sent for this generation, and returns its
    * sequence number.
    */
-  noteSpoken(): number {
+  noteEarlyHeartbeat(): number {
     return this.#seq += 1;
   }
 
@@ -180,8 +180,10 @@ export class MessageCodec {
   write(addressed: AddressedMessage, mayRefer = false): readonly Uint8Array[] | null {
     const { level } = this;
     const { at, message } = addressed;
-    const beat = level < 3 || !mayRefer ? null : beatOf(message, at, this.#whole);
-    this.#isBeat = beat !== null;
+    const beat = level < 3 || !mayRefer
+      ? null
+      : toShortHeartbeat(message, at, this.#lastFullHeartbeat);
+    this.#wasShortHeartbeat = beat !== null;
     const whole = encodeMessage(beat === null ? addressed : { ...addressed, message: beat }, level);
     const capacity = bodyCapacity(this.cluster, this.self, this.keys[0]);
     const parts = Math.max(1, Math.ceil(whole.length / capacity));
@@ -197,15 +199,15 @@ export class MessageCodec {
       );
     });
     const seq = this.#seq - parts + 1;
-    const isWhole = message.kind === "keepalive" && beat === null;
-    if (isWhole) this.#whole = { seq, at, keepalive: message };
-    if (isWhole || parts > 1) this.#long.keep(seq, written, at);
+    const isFullHeartbeat = message.kind === "keepalive" && beat === null;
+    if (isFullHeartbeat) this.#lastFullHeartbeat = { seq, at, keepalive: message };
+    if (isFullHeartbeat || parts > 1) this.#retransmitBuffer.keep(seq, written, at);
     return written;
   }
 
   /** Returns sent datagrams for retransmission. Null if any of them is no longer buffered. */
-  again(seqs: readonly number[]): readonly Uint8Array[] | null {
-    return this.#long.find(seqs);
+  datagramsToResend(seqs: readonly number[]): readonly Uint8Array[] | null {
+    return this.#retransmitBuffer.find(seqs);
   }
 
   /**
@@ -229,8 +231,8 @@ export class MessageCodec {
   }
 
   /** Trusts the generations that this node's previous generation had verified in the same boot. */
-  recall(heard: Readonly<Record<NodeName, LastHeard>>): void {
-    for (const [name, { generation, seq }] of Object.entries(heard)) {
+  admitInherited(lastReceived: Readonly<Record<NodeName, LastReceived>>): void {
+    for (const [name, { generation, seq }] of Object.entries(lastReceived)) {
       this.admit(name as NodeName, generation, seq);
     }
   }
@@ -244,8 +246,8 @@ export class MessageCodec {
       generation,
       from: seq,
       window,
-      perWay: new Map(),
-      assembler: new Assembler(PARTS_LIMIT),
+      perPath: new Map(),
+      assembler: new FragmentAssembler(PARTS_LIMIT),
       asked: new ReplayWindow(seq),
       whole: isProof ? candidate.whole : null,
     });
@@ -254,7 +256,7 @@ export class MessageCodec {
   /**
    * Decodes a datagram that arrived on `link`. The result is null for this node's own datagrams.
    */
-  read(bytes: Uint8Array, link: LinkName): Result<Received | null, RejectReason> {
+  read(bytes: Uint8Array, link: LinkName): Result<ReceivedDatagram | null, RejectReason> {
     const { hops, datagram } = readRelayed(bytes);
     const opened = openEnvelope(datagram, this.cluster, this.keys);
     if (!opened.ok) return opened;
@@ -266,24 +268,24 @@ export class MessageCodec {
       return refuse("malformed");
     }
     const sender = this.#senders.get(from);
-    if (sender?.generation !== generation) return this.#readStranger(envelope, hops);
+    if (sender?.generation !== generation) return this.#readUnverified(envelope, hops);
     // The datagram predates the verification of its generation, so it is delayed or replayed.
     if (seq <= sender.from) return refuse("unproven");
-    if (sender.window.isTwin(seq, envelope.mark)) {
-      return ok({ ...NOTHING, from, generation, seq, hops, proven: true, isTwin: true });
+    if (sender.window.conflictsWithSeen(seq, envelope.mark)) {
+      return ok({ ...NOTHING, from, generation, seq, hops, verified: true, isTwin: true });
     }
-    const way = wayOf(sender, hops === 0 ? link : "");
-    const sign = { from, generation, seq, proven: true, hops, at: null } satisfies Partial<
-      Received
+    const pathWindow = pathWindowOf(sender, hops === 0 ? link : "");
+    const sign = { from, generation, seq, verified: true, hops, at: null } satisfies Partial<
+      ReceivedDatagram
     >;
     const nothing = { ...NOTHING, ...sign };
-    const isNew = way.accept(seq);
+    const isNew = pathWindow.accept(seq);
     // A datagram that was only delayed arrives twice after a retransmission request, and is not a
     // replay.
-    const isAsked = sender.asked.has(seq);
-    if (!isNew && !isAsked) return refuse("replayed");
+    const isRequested = sender.asked.has(seq);
+    if (!isNew && !isRequested) return refuse("replayed");
     const isRead = !sender.window.accept(seq, envelope.mark);
-    if (isRead && !(isAsked && sender.assembler.lacks(envelope))) return ok(nothing);
+    if (isRead && !(isRequested && sender.assembler.lacks(envelope))) return ok(nothing);
     const body = sender.assembler.add(envelope);
     if (body === null) return ok({ ...nothing, first: true });
     const addressed = decodeMessage(body, this.release);
@@ -291,20 +293,20 @@ export class MessageCodec {
       const refused = addressed.problem;
       return ok({ ...nothing, at: refused.at, first: true, refused });
     }
-    const { at, message: said } = addressed.value;
+    const { at, message: decoded } = addressed.value;
     const { whole } = sender;
-    if (said.kind === "beat") {
-      const message = whole?.seq === said.as ? keepaliveOf(said, whole) : null;
-      const lacks = said.as > (whole?.seq ?? 0) ? sender.assembler.missing(said.as) : [];
+    if (decoded.kind === "beat") {
+      const message = whole?.seq === decoded.as ? expandShortHeartbeat(decoded, whole) : null;
+      const lacks = decoded.as > (whole?.seq ?? 0) ? sender.assembler.missing(decoded.as) : [];
       for (const each of lacks) sender.asked.accept(each);
       return ok({ ...nothing, at, message, first: true, lacks });
     }
-    if (said.kind === "keepalive") {
-      this.#common.note(from, said.release, true);
+    if (decoded.kind === "keepalive") {
+      this.#common.note(from, decoded.release, true);
       const first = seq - envelope.part;
-      if (first > (whole?.seq ?? 0)) sender.whole = { seq: first, at, keepalive: said };
+      if (first > (whole?.seq ?? 0)) sender.whole = { seq: first, at, keepalive: decoded };
     }
-    const message = this.#isForThis(addressed.value) ? said : null;
+    const message = this.#isForThis(addressed.value) ? decoded : null;
     return ok({ ...nothing, at, message, first: true });
   }
 
@@ -312,32 +314,35 @@ export class MessageCodec {
    * Reads a datagram from an unverified generation. Only small messages are assembled, because one
    * may be the heartbeat that verifies it.
    */
-  #readStranger(envelope: Envelope, hops: number): Result<Received, RejectReason> {
+  #readUnverified(envelope: Envelope, hops: number): Result<ReceivedDatagram, RejectReason> {
     const { from, generation, seq, parts } = envelope;
-    if (parts > PROOF_PARTS_LIMIT) return refuse("unproven");
-    const assembler = this.#strangers.get(from) ?? new Assembler(PROOF_PARTS_LIMIT);
-    this.#strangers.set(from, assembler);
+    if (parts > UNVERIFIED_PARTS_LIMIT) return refuse("unproven");
+    const assembler = this.#unverifiedAssemblers.get(from) ??
+      new FragmentAssembler(UNVERIFIED_PARTS_LIMIT);
+    this.#unverifiedAssemblers.set(from, assembler);
     const body = assembler.add(envelope);
     if (body === null) return refuse("unproven");
     const addressed = decodeMessage(body, this.release);
-    const said = {
+    const decoded = {
       ...NOTHING,
       from,
       generation,
       seq,
       hops,
-      proven: false,
+      verified: false,
       first: true,
-    } satisfies Partial<Received>;
-    if (!addressed.ok) return ok({ ...said, at: addressed.problem.at, refused: addressed.problem });
+    } satisfies Partial<ReceivedDatagram>;
+    if (!addressed.ok) {
+      return ok({ ...decoded, at: addressed.problem.at, refused: addressed.problem });
+    }
     const { at, message } = addressed.value;
-    if (message.kind === "beat") return ok({ ...said, at, lacks: [message.as] });
+    if (message.kind === "beat") return ok({ ...decoded, at, lacks: [message.as] });
     if (message.kind === "keepalive") {
       this.#common.note(from, message.release, false);
       const whole = { seq: seq - envelope.part, at, keepalive: message };
       this.#candidate = { from, generation, whole };
     }
-    return ok({ ...said, at, message });
+    return ok({ ...decoded, at, message });
   }
 
   #isForThis({ to }: Pick<AddressedMessage, "to">): boolean {
@@ -354,10 +359,10 @@ const NOTHING = {
   lacks: [],
 } as const;
 
-function wayOf({ perWay, from }: Sender, link: LinkName | ""): ReplayWindow {
-  const known = perWay.get(link);
+function pathWindowOf({ perPath, from }: VerifiedSender, link: LinkName | ""): ReplayWindow {
+  const known = perPath.get(link);
   if (known !== undefined) return known;
   const window = new ReplayWindow(from);
-  perWay.set(link, window);
+  perPath.set(link, window);
   return window;
 }

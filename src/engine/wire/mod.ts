@@ -29,11 +29,11 @@ export {
 } from "./envelope.ts";
 export {
   type AddressedMessage,
+  type DecodeError,
   decodeMessage,
   encodeMessage,
-  type Refused,
 } from "./addressed_message.ts";
-export { saysTheSame } from "./beat.ts";
+export { equalsIgnoringCounters } from "./beat.ts";
 export {
   EVENT_CHUNK_LENGTH,
   type EventChunk,
@@ -41,8 +41,8 @@ export {
   type GetEvents,
   isEventTransfer,
 } from "./event_transfer.ts";
-export { haveCommon, LEVELS } from "./levels.ts";
+export { haveCommonLevel, PROTOCOL_LEVELS } from "./levels.ts";
 export type * from "./message.ts";
-export { MessageCodec, type Received } from "./message_codec.ts";
-export { handOn } from "./relayed.ts";
+export { MessageCodec, type ReceivedDatagram } from "./message_codec.ts";
+export { wrapForRelay } from "./relayed.ts";
 export { ReplayWindow } from "./replay_window.ts";

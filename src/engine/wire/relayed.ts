@@ -8,23 +8,23 @@
 const MARK = [0x48, 0x42, 0x52] as const;
 
 /** The length of the relay header in bytes. */
-export const RELAY_LENGTH = MARK.length + 1;
+export const RELAY_HEADER_LENGTH = MARK.length + 1;
 
-export interface Relayed {
+export interface RelayedDatagram {
   /** The number of relays that forwarded the datagram. 0 if it came directly. */
   readonly hops: number;
   readonly datagram: Uint8Array;
 }
 
 /** Wraps a direct or already relayed datagram for forwarding, and increments its hop count. */
-export function handOn(bytes: Uint8Array): Uint8Array {
+export function wrapForRelay(bytes: Uint8Array): Uint8Array {
   const { hops, datagram } = readRelayed(bytes);
   return Uint8Array.of(...MARK, hops + 1, ...datagram);
 }
 
-export function readRelayed(bytes: Uint8Array): Relayed {
-  const isRelayed = bytes.length > RELAY_LENGTH &&
+export function readRelayed(bytes: Uint8Array): RelayedDatagram {
+  const isRelayed = bytes.length > RELAY_HEADER_LENGTH &&
     MARK.every((byte, index) => bytes[index] === byte);
   if (!isRelayed) return { hops: 0, datagram: bytes };
-  return { hops: bytes[MARK.length] ?? 0, datagram: bytes.subarray(RELAY_LENGTH) };
+  return { hops: bytes[MARK.length] ?? 0, datagram: bytes.subarray(RELAY_HEADER_LENGTH) };
 }

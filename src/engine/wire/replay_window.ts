@@ -26,7 +26,7 @@ export class ReplayWindow {
    * Whether a different datagram had this sequence number, which means that two hosts send as one
    * generation.
    */
-  isTwin(seq: number, mark: number): boolean {
+  conflictsWithSeen(seq: number, mark: number): boolean {
     return this.#marks !== null && seq > this.#highest - ReplayWindow.MARKED && this.has(seq) &&
       this.#marks[seq % ReplayWindow.MARKED] !== mark;
   }
@@ -46,14 +46,14 @@ export class ReplayWindow {
 
   /** Whether the sequence number is inside the window and has been seen. */
   has(seq: number): boolean {
-    const place = seq % ReplayWindow.SIZE;
+    const slot = seq % ReplayWindow.SIZE;
     return seq <= this.#highest && seq > this.#highest - ReplayWindow.SIZE &&
-      ((this.#seen[place >>> 5] ?? 0) >>> (place & 31) & 1) === 1;
+      ((this.#seen[slot >>> 5] ?? 0) >>> (slot & 31) & 1) === 1;
   }
 
   #set(seq: number, isSeen: boolean): void {
-    const place = seq % ReplayWindow.SIZE;
-    const [word, bit] = [place >>> 5, 1 << (place & 31)];
+    const slot = seq % ReplayWindow.SIZE;
+    const [word, bit] = [slot >>> 5, 1 << (slot & 31)];
     const others = (this.#seen[word] ?? 0) & ~bit;
     this.#seen[word] = isSeen ? others | bit : others;
   }

@@ -11,51 +11,51 @@ import { Buffer } from "node:buffer";
 import { createCipheriv, createDecipheriv } from "node:crypto";
 import { hmac } from "@noble/hashes/hmac.js";
 import { sha256 } from "@noble/hashes/sha2.js";
-import type { Key } from "../../model/mod.ts";
+import type { ClusterKey } from "../../model/mod.ts";
 
 const CIPHER = "aes-256-ctr";
-const START_LENGTH = 16;
+const IV_LENGTH = 16;
 
-interface Derived {
+interface DerivedKeys {
   /** The HMAC that computes the IV, already initialized with its key. */
   readonly start: ReturnType<typeof hmac.create>;
   readonly body: Uint8Array;
 }
 
-const KNOWN = new WeakMap<Key, Derived>();
+const DERIVED_KEYS = new WeakMap<ClusterKey, DerivedKeys>();
 
 /** Derives separate keys for the IV and the cipher, so that neither reuses the signing key. */
-function derived(key: Key): Derived {
-  const known = KNOWN.get(key);
+function deriveKeys(key: ClusterKey): DerivedKeys {
+  const known = DERIVED_KEYS.get(key);
   if (known !== undefined) return known;
   const of = (purpose: string) =>
     hmac(sha256, key.secret, Buffer.from(`hb: ${purpose} of a datagram`));
   const made = { start: hmac.create(sha256, of("start")), body: of("body") };
-  KNOWN.set(key, made);
+  DERIVED_KEYS.set(key, made);
   return made;
 }
 
 /** The number of bytes that encryption adds to a body. */
-export const SECRET_OVERHEAD = START_LENGTH;
+export const ENCRYPTION_OVERHEAD = IV_LENGTH;
 
 /**
  * Encrypts a body. `header` contains the sender, generation and sequence number, so it is unique.
  */
-export function encryptBody(header: Uint8Array, body: Uint8Array, key: Key): Uint8Array {
-  const { start: begun, body: secret } = derived(key);
-  const start = begun.clone().update(header).update(body).digest().subarray(0, START_LENGTH);
-  return Buffer.concat([start, ended(createCipheriv(CIPHER, secret, start), body)]);
+export function encryptBody(header: Uint8Array, body: Uint8Array, key: ClusterKey): Uint8Array {
+  const { start: ivHmac, body: secret } = deriveKeys(key);
+  const iv = ivHmac.clone().update(header).update(body).digest().subarray(0, IV_LENGTH);
+  return Buffer.concat([iv, runCipher(createCipheriv(CIPHER, secret, iv), body)]);
 }
 
 /** Decrypts a body. The caller must have verified the datagram's signature. */
-export const decryptBody = (body: Uint8Array, key: Key): Uint8Array =>
-  ended(
-    createDecipheriv(CIPHER, derived(key).body, body.subarray(0, START_LENGTH)),
-    body.subarray(START_LENGTH),
+export const decryptBody = (body: Uint8Array, key: ClusterKey): Uint8Array =>
+  runCipher(
+    createDecipheriv(CIPHER, deriveKeys(key).body, body.subarray(0, IV_LENGTH)),
+    body.subarray(IV_LENGTH),
   );
 
 /** Runs the cipher. `final` adds no bytes in CTR mode, but Deno leaks the cipher without it. */
-function ended(cipher: ReturnType<typeof createCipheriv>, bytes: Uint8Array): Uint8Array {
+function runCipher(cipher: ReturnType<typeof createCipheriv>, bytes: Uint8Array): Uint8Array {
   const result = cipher.update(bytes);
   cipher.final();
   return result;

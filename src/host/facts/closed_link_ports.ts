@@ -1,7 +1,7 @@
 /** Finds the heartbeat ports that firewalld blocks, for `hb check` and the daemon's start. */
 import {
   closedScopes,
-  commandLine,
+  firewallCmdLine,
   type HostFacts,
   linkPorts,
   portOptions,
@@ -23,7 +23,7 @@ export async function closedLinkPorts(
     const closed = closedScopes(firewall.value, needed);
     if (closed.length === 0) return [];
     const when = closed.includes("runtime") ? "" : " after the next reload or reboot";
-    const commands = closed.map((scope) => commandLine(scope, ...portOptions("add", needed)));
+    const commands = closed.map((scope) => firewallCmdLine(scope, ...portOptions("add", needed)));
     return {
       link: needed.link,
       message:

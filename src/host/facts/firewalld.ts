@@ -1,10 +1,10 @@
 /** Runs firewall-cmd and reads firewalld's zones. */
 import {
-  commandLine,
   type Firewall,
-  type Protocol,
-  type Scope,
-  type Zone,
+  firewallCmdLine,
+  type FirewallProtocol,
+  type FirewallScope,
+  type FirewallZone,
 } from "../../config/mod.ts";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 
@@ -21,10 +21,10 @@ const OUTPUT_BYTES = 512 * 1024;
 /** The time limit keeps a hung firewalld from failing the `hb check` that precedes an upgrade. */
 export async function firewallCmd(
   host: FirewallHost,
-  scope: Scope,
+  scope: FirewallScope,
   ...options: readonly string[]
 ): Promise<Result<string, string>> {
-  const argv = commandLine(scope, ...options);
+  const argv = firewallCmdLine(scope, ...options);
   const { status, output } = await host.runTool(["timeout", "25", ...argv], OUTPUT_BYTES);
   if (status === 0) return ok(output);
   return refuse(`${argv.join(" ")}: ${status === 124 ? "timed out" : output}`);
@@ -33,7 +33,7 @@ export async function firewallCmd(
 /** Returns null if firewalld is not running. */
 export async function readFirewall(
   host: FirewallHost,
-  protocol: Protocol,
+  protocol: FirewallProtocol,
 ): Promise<Result<Firewall, string> | null> {
   if ((await host.runTool(["systemctl", "is-active", "firewalld"])).status !== 0) return null;
   const [runtime, permanent, defaultZone] = await Promise.all([
@@ -44,7 +44,7 @@ export async function readFirewall(
   if (!runtime.ok) return runtime;
   if (!permanent.ok) return permanent;
   if (!defaultZone.ok) return defaultZone;
-  const zones = (listing: string): Promise<Zone[]> =>
+  const zones = (listing: string): Promise<FirewallZone[]> =>
     Promise.all(listing.split(/^(?=\S)/m).map((text) => readZone(text, protocol, host)));
   return ok({
     runtime: await zones(runtime.value),
@@ -57,7 +57,11 @@ const captures = (text: string, pattern: RegExp): readonly string[] =>
   [...text.matchAll(pattern)].map(([, capture = ""]) => capture);
 
 /** A rich rule counts regardless of its source, so that hb never widens a deliberate restriction. */
-async function readZone(text: string, protocol: Protocol, host: FirewallHost): Promise<Zone> {
+async function readZone(
+  text: string,
+  protocol: FirewallProtocol,
+  host: FirewallHost,
+): Promise<FirewallZone> {
   const field = (name: string): readonly string[] =>
     new RegExp(`^ +${name}:(.*)$`, "m").exec(text)?.[1]?.match(/\S+/g) ?? [];
   const rules = captures(text, /^\s+(rule .* accept\b.*)$/gm);
@@ -79,7 +83,7 @@ async function readZone(text: string, protocol: Protocol, host: FirewallHost): P
 /** Reads the definition from its file, because each firewall-cmd call is slow. */
 async function servicePorts(
   name: string,
-  protocol: Protocol,
+  protocol: FirewallProtocol,
   host: FirewallHost,
 ): Promise<readonly string[]> {
   const port = new RegExp(`<port(?=[^>]*protocol=.${protocol})[^>]*\\sport=.([0-9-]+)`, "g");

@@ -2,9 +2,9 @@
 import type { HostFacts, KeysFileFacts } from "../../config/mod.ts";
 import { readInterfaces } from "../net/interfaces.ts";
 import { formatIpv4, formatIpv6 } from "../net/ip.ts";
-import { wayTo } from "./path.ts";
+import { pathComponentFacts } from "./path.ts";
 import { statOf } from "../file/stat.ts";
-import { whyUnread } from "../file/text_file.ts";
+import { describeReadError } from "../file/text_file.ts";
 
 /** The host name, as `uname -n` prints it. */
 export const hostname = (): string => Deno.hostname();
@@ -26,7 +26,7 @@ export function hostFacts(keysFile: string): HostFacts {
     })),
     keysFile: keysFileFacts(keysFile),
     fileExists,
-    wayTo,
+    wayTo: pathComponentFacts,
     self: { uid: Deno.uid() ?? 0, gid: Deno.gid() ?? 0 },
     commandPath: (name) =>
       COMMAND_PATH.map((directory) => `${directory}/${name}`).find(fileExists) ?? null,
@@ -54,7 +54,7 @@ function keysFileFacts(path: string): KeysFileFacts {
     return { exists: true, mode: mode === null ? null : mode & 0o7777, owner: uid, problem: null };
   } catch (error) {
     const exists = !(error instanceof Deno.errors.NotFound);
-    return { exists, mode: null, owner: null, problem: whyUnread(error) };
+    return { exists, mode: null, owner: null, problem: describeReadError(error) };
   }
 }
 
@@ -82,7 +82,7 @@ export function groupId(name: string): number | null {
 }
 
 /** Formats a user as `alice (uid 1001)`, or as `uid 1001` if /etc/passwd has no such user. */
-export function userWords(uid: number): string {
+export function describeUser(uid: number): string {
   const name = entries("/etc/passwd").find(([, , id]) => id === String(uid))?.[0];
   return name === undefined ? `uid ${uid}` : `${name} (uid ${uid})`;
 }

@@ -12,7 +12,7 @@ const MAX_LINKS = 40;
  * an empty list if a component is missing.
  * @param path absolute, or relative to the working directory.
  */
-export function wayTo(path: string): readonly PathFacts[] {
+export function pathComponentFacts(path: string): readonly PathFacts[] {
   const way = [factsOf("/", Deno.lstatSync("/"))];
   const absolute = path.startsWith("/") ? path : `${Deno.cwd()}/${path}`;
   const ahead = partsOf(absolute);

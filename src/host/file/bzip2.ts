@@ -16,7 +16,7 @@ export const isBzip2 = (bytes: Bytes): boolean =>
   bytes[0] === 0x42 && bytes[1] === 0x5a && bytes[2] === 0x68;
 
 /** Decompresses at most `maxBytes`. An error completes the message "Cannot read FILE: …". */
-export function unpackBzip2(packed: Bytes, largest: number): Result<Bytes, string> {
+export function unpackBzip2(packed: Bytes, maxBytes: number): Result<Bytes, string> {
   const library = open();
   if (library === null) {
     return refuse(
@@ -25,8 +25,8 @@ export function unpackBzip2(packed: Bytes, largest: number): Result<Bytes, strin
   }
   try {
     // Untouched pages of this buffer use no memory.
-    const unpacked = new Uint8Array(largest);
-    const length = new Uint32Array([largest]);
+    const unpacked = new Uint8Array(maxBytes);
+    const length = new Uint32Array([maxBytes]);
     const status = library.symbols.BZ2_bzBuffToBuffDecompress(
       unpacked,
       length,
@@ -39,7 +39,7 @@ export function unpackBzip2(packed: Bytes, largest: number): Result<Bytes, strin
       case BZ_OK:
         return ok(unpacked.subarray(0, length[0]));
       case BZ_OUTBUFF_FULL:
-        return refuse(`its decompressed size exceeds ${largest / 1024 / 1024} MiB`);
+        return refuse(`its decompressed size exceeds ${maxBytes / 1024 / 1024} MiB`);
       default:
         return refuse("its bzip2 data is corrupt");
     }

@@ -1,5 +1,5 @@
 /** Atomic file writes that survive a power failure. */
-import { emptied } from "./new_file.ts";
+import { createEmptyFile } from "./new_file.ts";
 
 /**
  * Replaces `directory/name` atomically. The new content is synced before the rename, and the
@@ -15,7 +15,7 @@ export async function writeDurably(
 ): Promise<void> {
   const path = `${directory}/${name}`;
   const fresh = `${path}.new`;
-  const isThere = await emptied(fresh, 0o600);
+  const isThere = await createEmptyFile(fresh, 0o600);
   const making = isThere ? {} : { create: true, truncate: true, mode: 0o600 };
   const file = await Deno.open(fresh, { write: true, ...making });
   try {
@@ -59,14 +59,18 @@ export async function writeTogether(
   replace: boolean,
 ): Promise<void> {
   await Deno.mkdir(directory, { recursive: true });
-  const room = await Deno.makeTempDir({ dir: directory, prefix: ".new-" });
+  const staging = await Deno.makeTempDir({ dir: directory, prefix: ".new-" });
   const undo: (() => Promise<void>)[] = [];
   try {
     for (const { name, text, mode } of files) {
-      await writeDurably(room, name, text, mode);
+      await writeDurably(staging, name, text, mode);
     }
     for (const { name } of files) {
-      const [path, fresh, old] = [`${directory}/${name}`, `${room}/${name}`, `${room}/${name}.old`];
+      const [path, fresh, old] = [
+        `${directory}/${name}`,
+        `${staging}/${name}`,
+        `${staging}/${name}.old`,
+      ];
       const isThere = replace && await Deno.lstat(path).then(() => true, () => false);
       if (isThere) await Deno.rename(path, old);
       undo.push(() => isThere ? Deno.rename(old, path) : Promise.resolve());
@@ -79,7 +83,7 @@ export async function writeTogether(
     for (const step of undo.toReversed()) await step();
     throw error;
   } finally {
-    await Deno.remove(room, { recursive: true });
+    await Deno.remove(staging, { recursive: true });
   }
 }
 

@@ -11,9 +11,9 @@ export interface InstalledFile {
 }
 
 /** The state of an installed file's path. `same` means that the content and mode already match. */
-export type InPlace = "absent" | "same" | "other";
+export type InstallState = "absent" | "same" | "other";
 
-export async function whatIsInPlace(file: InstalledFile): Promise<InPlace> {
+export async function installStateOf(file: InstalledFile): Promise<InstallState> {
   try {
     const { size, mode } = await Deno.stat(file.path);
     const content = await contentOf(file);
@@ -30,7 +30,7 @@ export async function whatIsInPlace(file: InstalledFile): Promise<InPlace> {
  * Writes the file atomically, and creates missing directories. A running program keeps using its
  * old file.
  */
-export async function putInPlace(file: InstalledFile): Promise<void> {
+export async function writeInstalledFile(file: InstalledFile): Promise<void> {
   const [, directory = "", name = ""] = /^(.*)\/([^/]*)$/.exec(file.path) ?? [];
   await Deno.mkdir(directory, { recursive: true, mode: 0o755 });
   await writeDurably(directory, name, await contentOf(file), file.mode);

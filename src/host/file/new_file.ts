@@ -11,10 +11,12 @@ const O_TRUNC = 0o1000;
  * Creates or truncates the file. Returns false on failure; opening the file then reports the
  * reason.
  */
-export const emptied = (path: string, mode: number): Promise<boolean> => make(path, mode, O_TRUNC);
+export const createEmptyFile = (path: string, mode: number): Promise<boolean> =>
+  make(path, mode, O_TRUNC);
 
 /** Like `createEmptyFile`, but leaves an existing file unchanged. */
-export const made = (path: string, mode: number): Promise<boolean> => make(path, mode, 0);
+export const createFileIfMissing = (path: string, mode: number): Promise<boolean> =>
+  make(path, mode, 0);
 
 /**
  * Keeps path buffers alive while another thread reads them, so that they are not garbage-collected.

@@ -1,6 +1,6 @@
 /** File metadata (stat(2)) and directory creation. */
 import * as v from "valibot";
-import type { Read } from "../../model/mod.ts";
+import type { Infer } from "../../model/mod.ts";
 
 /**
  * The metadata that shows whether a file has changed. `modified` and `changed` are the mtime and
@@ -17,9 +17,9 @@ export const FILE_MARK = v.object({
   changed: v.nullable(v.number()),
 });
 /** A file's metadata for change detection, or null if the file did not exist. */
-export type FileMark = Read<typeof FILE_MARK> | null;
+export type FileMark = Infer<typeof FILE_MARK> | null;
 
-export function markOf(path: string): FileMark {
+export function fileMarkOf(path: string): FileMark {
   const found = statOf(path);
   if (found === null) return null;
   const { dev, ino, mode, uid, size, mtime, ctime } = found;

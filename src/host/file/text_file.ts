@@ -14,14 +14,14 @@ const CHUNK = 64 * 1024;
  * Reads at most `maxMib` MiB of UTF-8. An error completes the message "Cannot read FILE: …".
  * `/dev/stdin` may be any kind of file.
  */
-export async function readText(path: string, largest = 4): Promise<Result<string, string>> {
-  const bytes = await readBytes(path, largest);
+export async function readText(path: string, maxMib = 4): Promise<Result<string, string>> {
+  const bytes = await readBytes(path, maxMib);
   return bytes.ok ? decode(bytes.value) : bytes;
 }
 
 /** Like `readText`, but also decompresses a bzip2 file, up to `maxMib` MiB. */
-export async function readPackedText(path: string, largest = 4): Promise<Result<string, string>> {
-  const bytes = await readUnpacked(path, largest);
+export async function readPackedText(path: string, maxMib = 4): Promise<Result<string, string>> {
+  const bytes = await readUnpacked(path, maxMib);
   return bytes.ok ? decode(bytes.value) : bytes;
 }
 
@@ -29,8 +29,8 @@ export async function readPackedText(path: string, largest = 4): Promise<Result<
  * Like `readPackedText`, for files in legacy encodings. Invalid UTF-8, which mostly occurs in
  * comments, becomes U+FFFD. Callers must not accept that character in a name or value.
  */
-export async function readOldText(path: string, largest = 4): Promise<Result<string, string>> {
-  const bytes = await readUnpacked(path, largest);
+export async function readLegacyText(path: string, maxMib = 4): Promise<Result<string, string>> {
+  const bytes = await readUnpacked(path, maxMib);
   return bytes.ok
     ? ok(new TextDecoder(utf16Of(bytes.value) ?? "utf-8").decode(bytes.value))
     : bytes;
@@ -44,46 +44,46 @@ const utf16Of = ([first, second]: Bytes): string | null =>
     ? "utf-16be"
     : null;
 
-async function readUnpacked(path: string, largest: number): Promise<Result<Bytes, string>> {
-  const bytes = await readBytes(path, largest);
-  return bytes.ok && isBzip2(bytes.value) ? unpackBzip2(bytes.value, largest * MIB) : bytes;
+async function readUnpacked(path: string, maxMib: number): Promise<Result<Bytes, string>> {
+  const bytes = await readBytes(path, maxMib);
+  return bytes.ok && isBzip2(bytes.value) ? unpackBzip2(bytes.value, maxMib * MIB) : bytes;
 }
 
-async function readBytes(path: string, largest: number): Promise<Result<Bytes, string>> {
+async function readBytes(path: string, maxMib: number): Promise<Result<Bytes, string>> {
   try {
-    const unfit = path === STDIN ? null : explainUnfit(await Deno.stat(path), largest);
+    const unfit = path === STDIN ? null : explainUnfit(await Deno.stat(path), maxMib);
     if (unfit !== null) return refuse(unfit);
-    return await readWhole(path === STDIN ? Deno.stdin : await Deno.open(path), largest);
+    return await readWhole(path === STDIN ? Deno.stdin : await Deno.open(path), maxMib);
   } catch (error) {
-    return refuse(whyUnread(error));
+    return refuse(describeReadError(error));
   }
 }
 
 /** A synchronous `readText`, for small files in /run. */
-export function readTextSync(path: string, largest = 1): Result<string, string> {
+export function readTextSync(path: string, maxMib = 1): Result<string, string> {
   try {
-    const unfit = explainUnfit(Deno.statSync(path), largest);
+    const unfit = explainUnfit(Deno.statSync(path), maxMib);
     return unfit === null ? decode(Deno.readFileSync(path)) : refuse(unfit);
   } catch (error) {
-    return refuse(whyUnread(error));
+    return refuse(describeReadError(error));
   }
 }
 
-function explainUnfit(found: Deno.FileInfo, largest: number): string | null {
+function explainUnfit(found: Deno.FileInfo, maxMib: number): string | null {
   if (found.isDirectory) return "it is a directory";
   if (!found.isFile) return `it is ${kindOf(found)}, not a regular file`;
-  return found.size > largest * MIB ? tooLarge(largest) : null;
+  return found.size > maxMib * MIB ? tooLarge(maxMib) : null;
 }
 
 const kindOf = ({ isFifo, isSocket }: Deno.FileInfo): string =>
   isFifo ? "a FIFO" : isSocket ? "a socket" : "a device";
 
-const tooLarge = (largest: number): string => `it is larger than ${largest} MiB`;
+const tooLarge = (maxMib: number): string => `it is larger than ${maxMib} MiB`;
 
 /**
  * Enforces the limit while reading, because a file may grow and standard input has no known size.
  */
-async function readWhole(file: Source, largest: number): Promise<Result<Bytes, string>> {
+async function readWhole(file: Source, maxMib: number): Promise<Result<Bytes, string>> {
   const chunks: Bytes[] = [];
   let length = 0;
   try {
@@ -92,12 +92,12 @@ async function readWhole(file: Source, largest: number): Promise<Result<Bytes, s
       const count = await file.read(chunk);
       if (count === null) break;
       length += count;
-      if (length > largest * MIB) return refuse(tooLarge(largest));
+      if (length > maxMib * MIB) return refuse(tooLarge(maxMib));
       chunks.push(chunk.subarray(0, count));
     }
     return ok(new Uint8Array(await new Blob(chunks).arrayBuffer()));
   } catch (error) {
-    return refuse(whyUnread(error));
+    return refuse(describeReadError(error));
   } finally {
     file.close();
   }
@@ -116,17 +116,19 @@ function decode(bytes: Uint8Array): Result<string, string> {
 export const NO_SUCH_FILE = "there is no such file";
 
 /** Describes a read error, to complete the message "Cannot read FILE: …". */
-export function whyUnread(error: unknown): string {
+export function describeReadError(error: unknown): string {
   if (error instanceof Deno.errors.NotFound) return NO_SUCH_FILE;
   if (error instanceof Deno.errors.PermissionDenied) return "permission denied";
   return (error as Error).message;
 }
 
 /** Lists a directory. An error completes the message "Cannot read DIRECTORY: …". */
-export async function namesIn(directory: string): Promise<Result<readonly string[], string>> {
+export async function listDirectoryNames(
+  directory: string,
+): Promise<Result<readonly string[], string>> {
   try {
     return ok((await Array.fromAsync(Deno.readDir(directory))).map(({ name }) => name));
   } catch (error) {
-    return refuse(whyUnread(error));
+    return refuse(describeReadError(error));
   }
 }

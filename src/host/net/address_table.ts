@@ -1,15 +1,15 @@
 /** The addresses of one interface, in the kernel's order. A change modifies the arrays in place. */
 import type { Bytes } from "../system/libc.ts";
-import type { Address } from "./interface_messages.ts";
+import type { InterfaceAddress } from "./interface_messages.ts";
 import type { IpAddress } from "../../base/mod.ts";
 
 export class AddressTable {
-  readonly ipv4: Address[] = [];
-  readonly ipv6: Address<Bytes>[] = [];
-  readonly #byKey = new Map<string, Address<IpAddress>>();
+  readonly ipv4: InterfaceAddress[] = [];
+  readonly ipv6: InterfaceAddress<Bytes>[] = [];
+  readonly #byKey = new Map<string, InterfaceAddress<IpAddress>>();
 
   /** Adds or replaces an entry. A null `address` removes it. */
-  set(key: string, address: Address<IpAddress> | null): void {
+  set(key: string, address: InterfaceAddress<IpAddress> | null): void {
     const old = this.#byKey.get(key) ?? null;
     if (address === null) this.#byKey.delete(key);
     else this.#byKey.set(key, address);
@@ -17,7 +17,7 @@ export class AddressTable {
   }
 }
 
-type Entry = Address<IpAddress>;
+type Entry = InterfaceAddress<IpAddress>;
 
 function replace(all: Entry[], old: Entry | null, next: Entry | null): void {
   if (old && next && rank(old) === rank(next)) return void all.splice(all.indexOf(old), 1, next);

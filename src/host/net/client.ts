@@ -2,10 +2,14 @@
 import { ok, refuse, type Result } from "../../base/mod.ts";
 import type { Millis } from "../../model/mod.ts";
 
-const LARGEST = 64 * 1024 * 1024;
+const MAX_RESPONSE_BYTES = 64 * 1024 * 1024;
 
 /** Returns true if a TCP connection succeeds within `limit`. */
-export async function answersOn(hostname: string, port: number, limit: Millis): Promise<boolean> {
+export async function acceptsTcpConnection(
+  hostname: string,
+  port: number,
+  limit: Millis,
+): Promise<boolean> {
   try {
     (await Deno.connect({ hostname, port, signal: AbortSignal.timeout(limit) })).close();
     return true;
@@ -15,9 +19,9 @@ export async function answersOn(hostname: string, port: number, limit: Millis): 
 }
 
 /** Fetches a URL from another node as text, without a proxy. */
-export async function getText(url: string, limit: Millis): Promise<Result<string, string>> {
-  const { createClient } = await import("./proxy.ts");
-  const client = createClient({});
+export async function fetchText(url: string, limit: Millis): Promise<Result<string, string>> {
+  const { createHttpClient } = await import("./proxy.ts");
+  const client = createHttpClient({});
   try {
     const signal = AbortSignal.timeout(limit);
     const response = await fetch(url, { signal, redirect: "error", client });
@@ -28,7 +32,7 @@ export async function getText(url: string, limit: Millis): Promise<Result<string
     let text = "";
     for await (const part of response.body?.pipeThrough(new TextDecoderStream()) ?? []) {
       text += part;
-      if (text.length > LARGEST) return refuse("the response is larger than 64 MiB");
+      if (text.length > MAX_RESPONSE_BYTES) return refuse("the response is larger than 64 MiB");
     }
     return ok(text);
   } catch (error) {

@@ -7,12 +7,12 @@
 import { type Millis, since } from "../../model/mod.ts";
 import { bootNow } from "../system/clock.ts";
 import { AF_INET, AF_INET6, type Bytes } from "../system/libc.ts";
-import { bytesOf } from "./ip.ts";
+import { ipAddressBytes } from "./ip.ts";
 import {
-  change,
-  changeUnconfirmed,
-  dumpFirst,
   NETLINK_SOCK_DIAG,
+  netlinkChange,
+  netlinkChangeUnconfirmed,
+  netlinkDumpFirst,
   type NetlinkMessage,
   withAttributes,
 } from "./netlink.ts";
@@ -44,7 +44,12 @@ export function resetConnections(addresses: readonly IpAddress[]): string | null
   for (const family of hasIpv4 ? [AF_INET, AF_INET6] : [AF_INET6]) {
     const query = withAttributes(request(family), [[INET_DIAG_REQ_BYTECODE, filter]]);
     for (let isComplete = false; !isComplete;) {
-      const found = dumpFirst(CONNECTIONS_PER_PASS, SOCK_DIAG_BY_FAMILY, query, NETLINK_SOCK_DIAG);
+      const found = netlinkDumpFirst(
+        CONNECTIONS_PER_PASS,
+        SOCK_DIAG_BY_FAMILY,
+        query,
+        NETLINK_SOCK_DIAG,
+      );
       if (!found.ok) return `cannot list them: ${found.problem.text}`;
       const problem = destroy(family, found.value);
       if (problem !== null) return problem;
@@ -63,12 +68,12 @@ function destroy(family: number, sockets: readonly NetlinkMessage[]): string | n
     request(family, new Uint8Array(body.buffer, body.byteOffset + 4, SIZE_OF_SOCKET_ID))
   );
   if (first === undefined) return null;
-  const result = change(SOCK_DESTROY, 0, first, NETLINK_SOCK_DIAG);
+  const result = netlinkChange(SOCK_DESTROY, 0, first, NETLINK_SOCK_DIAG);
   if (!result.ok && result.problem.name !== "ENOENT") {
     const { name, text } = result.problem;
     return name === "EOPNOTSUPP" ? "the kernel lacks CONFIG_INET_DIAG_DESTROY" : text;
   }
-  changeUnconfirmed(SOCK_DESTROY, 0, others, NETLINK_SOCK_DIAG);
+  netlinkChangeUnconfirmed(SOCK_DESTROY, 0, others, NETLINK_SOCK_DIAG);
   return null;
 }
 
@@ -101,7 +106,7 @@ function sourceFilter(addresses: readonly IpAddress[]): Bytes {
   const parts = [jump(8)];
   let remaining = 4;
   for (const address of addresses) {
-    const bytes = bytesOf(address);
+    const bytes = ipAddressBytes(address);
     const family = typeof address === "number" ? AF_INET : AF_INET6;
     const condition = [family, 8 * bytes.length, 0, 0, ...ANY_PORT, ...bytes];
     const test = instruction(INET_DIAG_BC_S_COND, 4 + condition.length, 8 + condition.length);

@@ -8,14 +8,14 @@
 import { ok, type Result } from "../../base/mod.ts";
 import type { Millis } from "../../model/mod.ts";
 import { bootNow } from "../system/clock.ts";
-import type { Bytes, Refusal } from "../system/libc.ts";
+import type { Bytes, SystemError } from "../system/libc.ts";
 import { AddressTable } from "./address_table.ts";
 import {
   addressMessage,
   IFADDRMSG,
   IFINFOMSG,
-  type Interface,
-  type Interfaces,
+  type NetworkInterface,
+  type NetworkInterfaces,
   readAddressEntry,
   readLink,
   RTM_DELADDR,
@@ -24,7 +24,13 @@ import {
   RTM_NEWADDR,
   RTM_NEWLINK,
 } from "./interface_messages.ts";
-import { dump, type NetlinkMessage, query, subscribe, takeNotifications } from "./netlink.ts";
+import {
+  netlinkDump,
+  type NetlinkMessage,
+  netlinkQuery,
+  netlinkSubscribe,
+  takeNotifications,
+} from "./netlink.ts";
 
 const RTMGRP_LINK = 1;
 const RTMGRP_IPV4_IFADDR = 0x10;
@@ -38,23 +44,23 @@ export class InterfaceCache {
   readonly listeners = new Set<() => void>();
   #socket: number | null = null;
   #expiresAt = 0;
-  #links: readonly Interface[] | null = null;
+  #links: readonly NetworkInterface[] | null = null;
   /** The addresses of each interface, by its index. */
   readonly #addresses = new Map<number, AddressTable>();
-  #snapshot: Interfaces | null = null;
+  #snapshot: NetworkInterfaces | null = null;
 
   /**
    * The netlink socket, which becomes readable after a change. It is null if the subscription
    * failed, and every read then dumps.
    */
   get socket(): number | null {
-    return this.#socket ??= subscribe(RTMGRP_LINK | RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR);
+    return this.#socket ??= netlinkSubscribe(RTMGRP_LINK | RTMGRP_IPV4_IFADDR | RTMGRP_IPV6_IFADDR);
   }
 
-  read(): Result<Interfaces, Refusal> {
+  read(): Result<NetworkInterfaces, SystemError> {
     this.update();
     if (bootNow() >= this.#expiresAt) {
-      const addresses = dump(RTM_GETADDR, new Uint8Array(IFADDRMSG));
+      const addresses = netlinkDump(RTM_GETADDR, new Uint8Array(IFADDRMSG));
       if (!addresses.ok) return addresses;
       this.#addresses.clear();
       this.#links = this.#snapshot = null;
@@ -63,7 +69,7 @@ export class InterfaceCache {
       if (!this.update()) this.#expiresAt = bootNow() + MAX_AGE;
     }
     if (this.#links === null) {
-      const links = dump(RTM_GETLINK, new Uint8Array(IFINFOMSG));
+      const links = netlinkDump(RTM_GETLINK, new Uint8Array(IFINFOMSG));
       if (!links.ok) return links;
       this.#links = links.value.filter(({ type }) => type === RTM_NEWLINK).map(readLink);
     }
@@ -90,7 +96,7 @@ export class InterfaceCache {
   refreshIpv6(index: number, address: Bytes): void {
     this.update();
     const wanted = { address, prefix: 0, scope: 0, broadcast: null, label: null, refused: false };
-    const found = query(RTM_GETADDR, addressMessage(index, wanted));
+    const found = netlinkQuery(RTM_GETADDR, addressMessage(index, wanted));
     if (found.ok) found.value.forEach((message) => this.#apply(message));
     else if (found.problem.name !== "EADDRNOTAVAIL") this.#expiresAt = 0;
   }
@@ -109,7 +115,7 @@ export class InterfaceCache {
     known.set(key, message.type === RTM_NEWADDR ? address : null);
   }
 
-  #withAddresses(link: Interface): Interface {
+  #withAddresses(link: NetworkInterface): NetworkInterface {
     const known = this.#addresses.get(link.index);
     return {
       ...link,

@@ -4,7 +4,7 @@ import { ipv4Bytes } from "./ip.ts";
 import { type NetlinkMessage, readAttributes, withAttributes } from "./netlink.ts";
 import { type IpAddress, ipv4FromBytes } from "../../base/mod.ts";
 
-export interface Interface {
+export interface NetworkInterface {
   readonly index: number;
   readonly name: string;
   /** True if the interface is administratively up (`ip link set NAME up`). */
@@ -15,11 +15,11 @@ export interface Interface {
   readonly mac: Bytes | null;
   readonly isInfiniBand?: boolean;
   /** The IPv4 addresses in the kernel's order. The first is the default source address. */
-  readonly addresses: readonly Address[];
-  readonly ipv6Addresses: readonly Address<Bytes>[];
+  readonly addresses: readonly InterfaceAddress[];
+  readonly ipv6Addresses: readonly InterfaceAddress<Bytes>[];
 }
 
-export interface Address<Ip extends IpAddress = number> {
+export interface InterfaceAddress<Ip extends IpAddress = number> {
   readonly address: Ip;
   readonly prefix: number;
   /** The IPv4 broadcast address, or null if there is none. */
@@ -40,7 +40,7 @@ export interface Address<Ip extends IpAddress = number> {
 }
 
 /** Network interfaces by name. */
-export type Interfaces = ReadonlyMap<string, Interface>;
+export type NetworkInterfaces = ReadonlyMap<string, NetworkInterface>;
 
 const ARPHRD_INFINIBAND = 32;
 export const RTM_NEWLINK = 16;
@@ -70,7 +70,7 @@ export const IFINFOMSG = 16;
 export const IFADDRMSG = 8;
 
 /** Decodes an interface without its addresses. */
-export function readLink({ body }: NetlinkMessage): Interface {
+export function readLink({ body }: NetlinkMessage): NetworkInterface {
   const attributes = readAttributes(body, IFINFOMSG);
   const index = body.getInt32(4, true);
   const flags = body.getUint32(8, true);
@@ -92,7 +92,7 @@ interface AddressEntry {
   readonly index: number;
   /** Identifies the entry on its interface, as the kernel does. */
   readonly key: string;
-  readonly address: Address<IpAddress>;
+  readonly address: InterfaceAddress<IpAddress>;
 }
 
 /** Returns null for other families than IPv4 and IPv6. */
@@ -127,7 +127,7 @@ function readText(bytes: Bytes | undefined): string | null {
   return bytes === undefined ? null : DECODER.decode(bytes).replace(/\0.*$/s, "");
 }
 
-export function addressMessage(index: number, wanted: Address<IpAddress>): Bytes {
+export function addressMessage(index: number, wanted: InterfaceAddress<IpAddress>): Bytes {
   const { address, prefix, scope, broadcast, label, preferredLifetime = Infinity } = wanted;
   const isIpv4 = typeof address === "number";
   const header = new Uint8Array(IFADDRMSG);

@@ -1,31 +1,38 @@
 /** Reads and changes the network interfaces of this host and their addresses. */
 import { type IpAddress, refuse, type Result, sharePrefix } from "../../base/mod.ts";
-import type { Refusal } from "../system/libc.ts";
+import type { SystemError } from "../system/libc.ts";
 import { InterfaceCache } from "./interface_cache.ts";
 import {
-  type Address,
   addressMessage,
-  type Interface,
-  type Interfaces,
+  type InterfaceAddress,
+  type NetworkInterface,
+  type NetworkInterfaces,
   RTM_DELADDR,
   RTM_NEWADDR,
 } from "./interface_messages.ts";
-import { change, NLM_F_CREATE, NLM_F_EXCL } from "./netlink.ts";
+import { netlinkChange, NLM_F_CREATE, NLM_F_EXCL } from "./netlink.ts";
 import { withPromotion } from "./promote_secondaries.ts";
 
-export type { Address, Interface, Interfaces };
+export type { InterfaceAddress, NetworkInterface, NetworkInterfaces };
 
 export const interfaceCache = new InterfaceCache();
 
 /** All interfaces of this network namespace. */
-export const readInterfaces = (): Result<Interfaces, Refusal> => interfaceCache.read();
+export const readInterfaces = (): Result<NetworkInterfaces, SystemError> => interfaceCache.read();
 
 /**
  * Adds an address, and fails with EEXIST if it is already present. IPv6 duplicate address detection
  * is skipped, because it would take a second or two.
  */
-export function addAddress(index: number, address: Address<IpAddress>): Result<null, Refusal> {
-  const added = change(RTM_NEWADDR, NLM_F_CREATE | NLM_F_EXCL, addressMessage(index, address));
+export function addAddress(
+  index: number,
+  address: InterfaceAddress<IpAddress>,
+): Result<null, SystemError> {
+  const added = netlinkChange(
+    RTM_NEWADDR,
+    NLM_F_CREATE | NLM_F_EXCL,
+    addressMessage(index, address),
+  );
   if (typeof address.address !== "number") interfaceCache.refreshIpv6(index, address.address);
   return added;
 }
@@ -34,8 +41,11 @@ export function addAddress(index: number, address: Address<IpAddress>): Result<n
  * Removes an address, and keeps the others of its IPv4 subnet. If the kernel does not promote them,
  * they are added again.
  */
-export function removeAddress(from: Interface, address: Address<IpAddress>): Result<null, Refusal> {
-  const remove = () => change(RTM_DELADDR, 0, addressMessage(from.index, address));
+export function removeAddress(
+  from: NetworkInterface,
+  address: InterfaceAddress<IpAddress>,
+): Result<null, SystemError> {
+  const remove = () => netlinkChange(RTM_DELADDR, 0, addressMessage(from.index, address));
   const secondaries = secondariesOf(from, address);
   if (secondaries.length === 0) return remove();
   const removed = withPromotion(from, remove);
@@ -52,7 +62,10 @@ export function removeAddress(from: Interface, address: Address<IpAddress>): Res
 }
 
 /** The other addresses in the subnet of a primary IPv4 address. */
-export function secondariesOf(place: Interface, primary: Address<IpAddress>): readonly Address[] {
+export function secondariesOf(
+  place: NetworkInterface,
+  primary: InterfaceAddress<IpAddress>,
+): readonly InterfaceAddress[] {
   const { address, prefix, isSecondary } = primary;
   if (typeof address !== "number" || isSecondary || prefix === 32) return [];
   return place.addresses.filter((each) =>
@@ -60,4 +73,5 @@ export function secondariesOf(place: Interface, primary: Address<IpAddress>): re
   );
 }
 
-const identityOf = ({ address, prefix }: Address<IpAddress>): string => `${address}/${prefix}`;
+const identityOf = ({ address, prefix }: InterfaceAddress<IpAddress>): string =>
+  `${address}/${prefix}`;

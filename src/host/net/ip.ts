@@ -16,7 +16,7 @@ export function isSameAddress(one: IpAddress, other: IpAddress): boolean {
   return true;
 }
 
-export const bytesOf = (address: IpAddress): Bytes =>
+export const ipAddressBytes = (address: IpAddress): Bytes =>
   typeof address === "number" ? ipv4Bytes(address) : address;
 
 /** Formats the address in its canonical short form (RFC 5952). */

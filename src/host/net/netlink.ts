@@ -9,14 +9,14 @@ import { ok, refuse, type Result } from "../../base/mod.ts";
 import {
   AF_NETLINK,
   type Bytes,
-  lastRefusal,
+  lastSystemError,
   libc,
   MSG_DONTWAIT,
-  type Refusal,
-  refusalOf,
   SO_RCVTIMEO,
   SOCK_RAW,
   SOL_SOCKET,
+  type SystemError,
+  systemErrorOf,
 } from "../system/libc.ts";
 import { openSocket, sendOn } from "./socket.ts";
 
@@ -43,16 +43,16 @@ const HEADER = 16;
 /** The maximum number of attempts for a dump that concurrent changes interrupt. */
 const DUMP_TRIES = 5;
 
-const openNetlink = (protocol: number = NETLINK_ROUTE): Result<number, Refusal> =>
+const openNetlink = (protocol: number = NETLINK_ROUTE): Result<number, SystemError> =>
   openSocket(AF_NETLINK, SOCK_RAW, protocol);
 
 /** Requests a change and waits for the kernel's acknowledgement. */
-export function change(
+export function netlinkChange(
   type: number,
   flags: number,
   body: Bytes,
   protocol?: number,
-): Result<null, Refusal> {
+): Result<null, SystemError> {
   const answer = exchange(type, NLM_F_REQUEST | NLM_F_ACK | flags, body, protocol);
   return answer.ok ? ok(null) : answer;
 }
@@ -61,7 +61,7 @@ export function change(
  * Requests many changes in one system call. The kernel attempts each of them before this returns.
  * Errors are not reported, so the caller must verify the resulting state.
  */
-export function changeUnconfirmed(
+export function netlinkChangeUnconfirmed(
   type: number,
   flags: number,
   bodies: readonly Bytes[],
@@ -75,13 +75,19 @@ export function changeUnconfirmed(
 }
 
 /** Requests a single object, e.g. the route to an address. */
-export function query(type: number, body: Bytes): Result<readonly NetlinkMessage[], Refusal> {
+export function netlinkQuery(
+  type: number,
+  body: Bytes,
+): Result<readonly NetlinkMessage[], SystemError> {
   const answer = exchange(type, NLM_F_REQUEST | NLM_F_ACK, body);
   return answer.ok ? ok(answer.value.messages) : answer;
 }
 
 /** Requests all objects of a kind, such as all links for RTM_GETLINK. */
-export function dump(type: number, body: Bytes): Result<readonly NetlinkMessage[], Refusal> {
+export function netlinkDump(
+  type: number,
+  body: Bytes,
+): Result<readonly NetlinkMessage[], SystemError> {
   for (let left = DUMP_TRIES;; left--) {
     const answer = exchange(type, NLM_F_REQUEST | NLM_F_DUMP, body);
     if (!answer.ok) return answer;
@@ -90,18 +96,18 @@ export function dump(type: number, body: Bytes): Result<readonly NetlinkMessage[
 }
 
 /** Like `netlinkDump`, but stops after the datagram that brings the count to `limit`. */
-export function dumpFirst(
+export function netlinkDumpFirst(
   limit: number,
   type: number,
   body: Bytes,
   protocol: number,
-): Result<readonly NetlinkMessage[], Refusal> {
+): Result<readonly NetlinkMessage[], SystemError> {
   const answer = exchange(type, NLM_F_REQUEST | NLM_F_DUMP, body, protocol, limit);
   return answer.ok ? ok(answer.value.messages) : answer;
 }
 
 /** Opens a socket that receives the notifications of these groups. Null if the kernel refuses. */
-export function subscribe(groups: number): number | null {
+export function netlinkSubscribe(groups: number): number | null {
   const opened = openNetlink();
   if (!opened.ok) return null;
   // struct sockaddr_nl (netlink(7))
@@ -118,12 +124,14 @@ export function subscribe(groups: number): number | null {
 export function takeNotifications(socket: number): readonly NetlinkMessage[] | null {
   let messages: NetlinkMessage[] | null = [];
   for (;;) {
-    const length = Number(libc().recv(socket, ARRIVED, BigInt(ARRIVED.length), MSG_DONTWAIT));
+    const length = Number(
+      libc().recv(socket, RECEIVE_BUFFER, BigInt(RECEIVE_BUFFER.length), MSG_DONTWAIT),
+    );
     if (length >= 0) {
-      messages?.push(...messagesIn(ARRIVED.slice(0, length)));
+      messages?.push(...messagesIn(RECEIVE_BUFFER.slice(0, length)));
       continue;
     }
-    const { name } = lastRefusal();
+    const { name } = lastSystemError();
     if (name !== "ENOBUFS") return name === "EAGAIN" ? messages : null;
     messages = null;
   }
@@ -172,7 +180,7 @@ function exchange(
   body: Bytes,
   protocol?: number,
   maxMessages: number = Infinity,
-): Result<Answer, Refusal> {
+): Result<Answer, SystemError> {
   const opened = openNetlink(protocol);
   if (!opened.ok) return opened;
   const socket = opened.value;
@@ -205,24 +213,24 @@ function withHeaders(type: number, flags: number, bodies: readonly Bytes[]): Byt
 }
 
 /** The receive buffer. It can be shared, because reads are synchronous. */
-const ARRIVED: Bytes = new Uint8Array(65536);
+const RECEIVE_BUFFER: Bytes = new Uint8Array(65536);
 
-function receiveAnswer(socket: number, maxMessages: number): Result<Answer, Refusal> {
+function receiveAnswer(socket: number, maxMessages: number): Result<Answer, SystemError> {
   const messages: NetlinkMessage[] = [];
   let isTorn = false;
   while (messages.length < maxMessages) {
-    const length = Number(libc().recv(socket, ARRIVED, BigInt(ARRIVED.length), 0));
+    const length = Number(libc().recv(socket, RECEIVE_BUFFER, BigInt(RECEIVE_BUFFER.length), 0));
     if (length < 0) {
-      const refusal = lastRefusal();
+      const refusal = lastSystemError();
       if (refusal.name === "EINTR") continue;
       return refuse(refusal);
     }
-    for (const { type, flags, body } of messagesIn(ARRIVED.slice(0, length))) {
+    for (const { type, flags, body } of messagesIn(RECEIVE_BUFFER.slice(0, length))) {
       if ((flags & NLM_F_DUMP_INTR) !== 0) isTorn = true;
       if (type === NLMSG_DONE) return ok({ messages, isTorn });
       if (type === NLMSG_ERROR) {
         const errno = -body.getInt32(0, true);
-        return errno === 0 ? ok({ messages, isTorn }) : refuse(refusalOf(errno));
+        return errno === 0 ? ok({ messages, isTorn }) : refuse(systemErrorOf(errno));
       }
       messages.push({ type, body });
     }

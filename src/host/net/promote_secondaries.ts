@@ -1,7 +1,7 @@
 /** The kernel's `promote_secondaries` setting of an interface (ip-sysctl in the kernel's manual). */
 import { AF_INET, type Bytes } from "../system/libc.ts";
-import { IFINFOMSG, type Interface, RTM_GETLINK } from "./interface_messages.ts";
-import { change, query, readAttributes, withAttributes } from "./netlink.ts";
+import { IFINFOMSG, type NetworkInterface, RTM_GETLINK } from "./interface_messages.ts";
+import { netlinkChange, netlinkQuery, readAttributes, withAttributes } from "./netlink.ts";
 
 const RTM_SETLINK = 19;
 const IFLA_AF_SPEC = 26;
@@ -12,7 +12,7 @@ const IPV4_DEVCONF_PROMOTE_SECONDARIES = 20;
  * Runs `remove` while the kernel promotes a secondary address in place of a removed primary one.
  * Otherwise it would remove the secondary addresses too, with their lifetimes and routes.
  */
-export function withPromotion<Value>({ index }: Interface, remove: () => Value): Value {
+export function withPromotion<Value>({ index }: NetworkInterface, remove: () => Value): Value {
   const isChanged = isDisabled(index) && set(index, 1);
   const result = remove();
   if (isChanged) set(index, 0);
@@ -21,7 +21,7 @@ export function withPromotion<Value>({ index }: Interface, remove: () => Value):
 
 /** True if `promote_secondaries` is off. Returns false if the setting cannot be read. */
 function isDisabled(index: number): boolean {
-  const link = query(RTM_GETLINK, header(index));
+  const link = netlinkQuery(RTM_GETLINK, header(index));
   const body = link.ok ? link.value[0]?.body : undefined;
   const families = body && readAttributes(body, IFINFOMSG).get(IFLA_AF_SPEC);
   const settings = nested(nested(families, AF_INET), IFLA_INET_CONF);
@@ -37,7 +37,8 @@ function set(index: number, value: 0 | 1): boolean {
     (inner: Bytes, type) => withAttributes(new Uint8Array(), [[type, inner]]),
     Uint8Array.of(value, 0, 0, 0),
   );
-  return change(RTM_SETLINK, 0, withAttributes(header(index), [[IFLA_AF_SPEC, attribute]])).ok;
+  return netlinkChange(RTM_SETLINK, 0, withAttributes(header(index), [[IFLA_AF_SPEC, attribute]]))
+    .ok;
 }
 
 function header(index: number): Bytes {

@@ -13,7 +13,7 @@ const VARIABLES: readonly string[] = ["http_proxy", "https_proxy", "all_proxy", 
   .flatMap(spellings);
 
 /** A client that uses no proxy, unless `options` names one. The runtime has no option for that. */
-export function createClient(options: ClientOptions): Deno.HttpClient {
+export function createHttpClient(options: ClientOptions): Deno.HttpClient {
   const hidden = Object.entries(Deno.env.toObject()).filter(([name]) => VARIABLES.includes(name));
   for (const [name] of hidden) Deno.env.delete(name);
   try {

@@ -1,9 +1,16 @@
 /** Reads and changes routes (rtnetlink(7)). */
 import type { VipRoute } from "../../config/mod.ts";
 import { ok, parseIp, type Result } from "../../base/mod.ts";
-import { AF_INET, AF_INET6, type Bytes, cInt, type Refusal } from "../system/libc.ts";
-import { bytesOf, ipv4Bytes } from "./ip.ts";
-import { change, dump, NLM_F_CREATE, query, readAttributes, withAttributes } from "./netlink.ts";
+import { AF_INET, AF_INET6, type Bytes, cInt, type SystemError } from "../system/libc.ts";
+import { ipAddressBytes, ipv4Bytes } from "./ip.ts";
+import {
+  netlinkChange,
+  netlinkDump,
+  netlinkQuery,
+  NLM_F_CREATE,
+  readAttributes,
+  withAttributes,
+} from "./netlink.ts";
 
 const RTM_NEWROUTE = 24;
 const RTM_DELROUTE = 25;
@@ -50,7 +57,7 @@ interface DefaultRoute {
  *
  * @returns false if the interface has no default route.
  */
-export function preferSource(index: number, source: number): Result<boolean, Refusal> {
+export function preferSource(index: number, source: number): Result<boolean, SystemError> {
   const routes = defaultRoutes(index);
   if (!routes.ok) return routes;
   const [first] = routes.value;
@@ -71,9 +78,9 @@ export function preferSource(index: number, source: number): Result<boolean, Ref
     const isCopy = fixed[5] === RTPROT_STATIC &&
       String(attributes.get(RTA_PREFSRC)) === String(wanted) &&
       String(attributes.get(RTA_PRIORITY)) === String(first.attributes.get(RTA_PRIORITY));
-    if (isCopy) change(RTM_DELROUTE, 0, withAttributes(fixed, [...attributes]));
+    if (isCopy) netlinkChange(RTM_DELROUTE, 0, withAttributes(fixed, [...attributes]));
   }
-  const added = change(RTM_NEWROUTE, NLM_F_CREATE, body);
+  const added = netlinkChange(RTM_NEWROUTE, NLM_F_CREATE, body);
   return added.ok ? ok(true) : added;
 }
 
@@ -91,13 +98,13 @@ const ROUTE_TYPES: Readonly<Record<VipRoute["type"], number>> = {
 };
 
 /** Puts the route before any other to the same destination, as `ip route prepend` does. */
-export function addRoute(route: VipRoute, index: number | null): Result<null, Refusal> {
-  const added = change(RTM_NEWROUTE, NLM_F_CREATE, routeMessage(route, index));
+export function addRoute(route: VipRoute, index: number | null): Result<null, SystemError> {
+  const added = netlinkChange(RTM_NEWROUTE, NLM_F_CREATE, routeMessage(route, index));
   return added.ok || added.problem.name === "EEXIST" ? ok(null) : added;
 }
 
-export function removeRoute(route: VipRoute, index: number | null): Result<null, Refusal> {
-  const removed = change(RTM_DELROUTE, 0, routeMessage(route, index));
+export function removeRoute(route: VipRoute, index: number | null): Result<null, SystemError> {
+  const removed = netlinkChange(RTM_DELROUTE, 0, routeMessage(route, index));
   return removed.ok || removed.problem.name === "ESRCH" ? ok(null) : removed;
 }
 
@@ -117,7 +124,7 @@ function routeMessage(route: VipRoute, index: number | null): Bytes {
     [RTA_TABLE, table],
   ];
   const encode = (value: string | number): Bytes =>
-    typeof value === "number" ? cInt(value) : bytesOf(parseIp(value) ?? 0);
+    typeof value === "number" ? cInt(value) : ipAddressBytes(parseIp(value) ?? 0);
   return withAttributes(
     fixed,
     values.flatMap(([key, value]): [number, Bytes][] =>
@@ -136,11 +143,11 @@ const REMOTE: Readonly<Record<4 | 6, Bytes>> = {
 const NO_ROUTE: readonly string[] = ["ENETUNREACH", "EHOSTUNREACH", "EACCES", "EINVAL"];
 
 /** The index of the interface that leads to remote hosts, or null. The lookup sends no packet. */
-export function defaultRouteInterface(version: 4 | 6): Result<number | null, Refusal> {
+export function defaultRouteInterface(version: 4 | 6): Result<number | null, SystemError> {
   const address = REMOTE[version];
   const asked = new Uint8Array(RTMSG);
   asked.set([version === 4 ? AF_INET : AF_INET6, 8 * address.length]);
-  const route = query(RTM_GETROUTE, withAttributes(asked, [[RTA_DST, address]]));
+  const route = netlinkQuery(RTM_GETROUTE, withAttributes(asked, [[RTA_DST, address]]));
   if (!route.ok) return NO_ROUTE.includes(route.problem.name) ? ok(null) : route;
   const body = route.value[0]?.body;
   return ok(body === undefined ? null : interfaceOf(readAttributes(body, RTMSG)));
@@ -152,10 +159,10 @@ function interfaceOf(attributes: ReadonlyMap<number, Bytes>): number | null {
 }
 
 /** Returns the main table's IPv4 default routes through the interface, in the kernel's order. */
-function defaultRoutes(index: number): Result<readonly DefaultRoute[], Refusal> {
+function defaultRoutes(index: number): Result<readonly DefaultRoute[], SystemError> {
   const asked = new Uint8Array(RTMSG);
   asked[0] = AF_INET;
-  const routes = dump(RTM_GETROUTE, asked);
+  const routes = netlinkDump(RTM_GETROUTE, asked);
   if (!routes.ok) return routes;
   return ok(routes.value.flatMap(({ type, body }) => {
     const [family, prefix, , , table, , , kind] = new Uint8Array(body.buffer, body.byteOffset, 8);

@@ -4,39 +4,47 @@ import {
   AF_UNIX,
   type Bytes,
   cInt,
-  lastRefusal,
+  lastSystemError,
   libc,
   MSG_DONTWAIT,
   MSG_NOSIGNAL,
-  type Refusal,
   SOCK_CLOEXEC,
   SOCK_DGRAM,
   SOL_SOCKET,
+  type SystemError,
 } from "../system/libc.ts";
 
 /** Opens a socket with close-on-exec, because agents that inherited it would keep it open. */
-export function openSocket(family: number, type: number, protocol = 0): Result<number, Refusal> {
+export function openSocket(
+  family: number,
+  type: number,
+  protocol = 0,
+): Result<number, SystemError> {
   const fd = libc().socket(family, type | SOCK_CLOEXEC, protocol);
-  return fd < 0 ? refuse(lastRefusal()) : ok(fd);
+  return fd < 0 ? refuse(lastSystemError()) : ok(fd);
 }
 
 /**
  * Sends one datagram without blocking, and returns null on success. A null `to` uses the socket's
  * default destination.
  */
-export function sendOn(fd: number, bytes: Uint8Array, to: Bytes | null): Refusal | null {
+export function sendOn(fd: number, bytes: Uint8Array, to: Bytes | null): SystemError | null {
   const [lent, length] = [bytes as Bytes, BigInt(bytes.length)];
   const flags = MSG_DONTWAIT | MSG_NOSIGNAL;
   const sent = libc().sendto(fd, lent, length, flags, to, to?.length ?? 0);
-  return sent < 0n ? lastRefusal() : null;
+  return sent < 0n ? lastSystemError() : null;
 }
 
 /** Reads up to `maxCount` queued datagrams, each truncated to `maxBytes`. */
-export function takeArrived(fd: number, longest: number, most = Infinity): readonly Bytes[] {
-  const buffer = new Uint8Array(longest);
+export function readQueuedDatagrams(
+  fd: number,
+  maxBytes: number,
+  maxCount = Infinity,
+): readonly Bytes[] {
+  const buffer = new Uint8Array(maxBytes);
   const found: Bytes[] = [];
-  while (found.length < most) {
-    const length = libc().recv(fd, buffer, BigInt(longest), MSG_DONTWAIT);
+  while (found.length < maxCount) {
+    const length = libc().recv(fd, buffer, BigInt(maxBytes), MSG_DONTWAIT);
     if (length < 0n) break;
     found.push(buffer.slice(0, Number(length)));
   }
@@ -72,7 +80,7 @@ export function ownSockets(): readonly { readonly fd: number; readonly address: 
  * `@` denotes an abstract name. It never blocks, so a slow reader loses the message. Returns null
  * on success.
  */
-export function sendToUnixSocket(path: string, text: string): Refusal | null {
+export function sendToUnixSocket(path: string, text: string): SystemError | null {
   const opened = openSocket(AF_UNIX, SOCK_DGRAM);
   if (!opened.ok) return opened.problem;
   const refusal = sendOn(opened.value, new TextEncoder().encode(text), unixAddress(path));

@@ -4,15 +4,20 @@
  */
 import {
   type Bytes,
-  lastRefusal,
+  lastSystemError,
   libc,
-  type Refusal,
   SO_ATTACH_FILTER,
   SOL_SOCKET,
+  type SystemError,
 } from "../system/libc.ts";
 
 /** A BPF instruction: the opcode, the jump offsets for true and false, and the operand. */
-export type Instruction = readonly [code: number, ifTrue: number, ifFalse: number, operand: number];
+export type BpfInstruction = readonly [
+  code: number,
+  ifTrue: number,
+  ifFalse: number,
+  operand: number,
+];
 
 export const LOAD_BYTE = 0x30;
 export const LOAD_HALF = 0x28;
@@ -27,11 +32,14 @@ const RETURN = 0x06;
 export const IN_IP_HEADER = 0x1_0000_0000 - 0x10_0000;
 
 /** The return instructions that accept and drop a packet. */
-export const TAKE: Instruction = [RETURN, 0, 0, 0xffffffff];
-export const LEAVE: Instruction = [RETURN, 0, 0, 0];
+export const ACCEPT_PACKET: BpfInstruction = [RETURN, 0, 0, 0xffffffff];
+export const DROP_PACKET: BpfInstruction = [RETURN, 0, 0, 0];
 
 /** Attaches a filter with SO_ATTACH_FILTER (socket(7)). Returns null on success. */
-export function attachFilter(fd: number, instructions: readonly Instruction[]): Refusal | null {
+export function attachFilter(
+  fd: number,
+  instructions: readonly BpfInstruction[],
+): SystemError | null {
   const code = new DataView(new ArrayBuffer(8 * instructions.length));
   for (const [at, [operation, ifTrue, ifFalse, operand]] of instructions.entries()) {
     code.setUint16(8 * at, operation, true);
@@ -46,5 +54,5 @@ export function attachFilter(fd: number, instructions: readonly Instruction[]): 
   program.setBigUint64(8, BigInt(Deno.UnsafePointer.value(pointer)), true);
   const bytes: Bytes = new Uint8Array(program.buffer);
   const answer = libc().setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, bytes, bytes.length);
-  return answer === 0 ? null : lastRefusal();
+  return answer === 0 ? null : lastSystemError();
 }

@@ -21,18 +21,18 @@ import {
   type Bytes,
   cInt,
   cString,
-  lastRefusal,
+  lastSystemError,
   libc,
   O_CLOEXEC,
   O_WRONLY,
   pointerTable,
-  type Refusal,
-  refusalOf,
+  type SystemError,
+  systemErrorOf,
 } from "../system/libc.ts";
-import { childScheduling, type Scheduling, takePriority } from "../system/realtime.ts";
+import { childScheduling, resetChildPriority, type Scheduling } from "../system/realtime.ts";
 import { startTimeOf } from "./start_time.ts";
 
-export interface Start {
+export interface SpawnSpec {
   /** The script for `sh -c`. */
   readonly script: string;
   /** The script's `$0`, `$1` and so on. */
@@ -68,11 +68,13 @@ const queue: (() => void)[] = [];
 let isTaken = false;
 
 /** Starts a child process, after any spawns that were queued earlier. */
-export async function startChild(start: Start): Promise<Result<Child, Refusal>> {
+export async function startChild(start: SpawnSpec): Promise<Result<Child, SystemError>> {
   await turn();
   const gate = new Int32Array([-1, -1]);
   try {
-    if (libc().pipe2(new Uint8Array(gate.buffer), O_CLOEXEC) !== 0) return refuse(lastRefusal());
+    if (libc().pipe2(new Uint8Array(gate.buffer), O_CLOEXEC) !== 0) {
+      return refuse(lastSystemError());
+    }
     return spawn(start, gate[0] ?? -1);
   } finally {
     for (const fd of gate) if (fd >= 0) libc().close(fd);
@@ -93,7 +95,7 @@ function passOn(): void {
   else next();
 }
 
-function spawn(start: Start, gate: number): Result<Child, Refusal> {
+function spawn(start: SpawnSpec, gate: number): Result<Child, SystemError> {
   const argv = pointerTable([SHELL, "-c", AWAIT_GATE + start.script, ...start.operands]);
   const envp = pointerTable(Object.entries(start.env).map(([name, value]) => `${name}=${value}`));
   const actions = fileActions(start, gate);
@@ -110,13 +112,13 @@ function spawn(start: Start, gate: number): Result<Child, Refusal> {
   );
   libc().posix_spawn_file_actions_destroy(actions);
   if (errno !== 0) {
-    reaper.rest();
-    return refuse(refusalOf(errno));
+    reaper.stopIfIdle();
+    return refuse(systemErrorOf(errno));
   }
   const id = new DataView(pid.buffer).getInt32(0, true);
   // This read blocks until the child completes exec, so the child must still have its priority.
   const startedAt = startTimeOf(id);
-  takePriority(id);
+  resetChildPriority(id);
   return ok({ pid: id, startedAt, ended: reaper.awaitEnd(id) });
 }
 
@@ -125,7 +127,7 @@ const O_RDONLY = 0;
 const O_APPEND = 0o2000;
 const SIZE_OF_FILE_ACTIONS = 80;
 
-function fileActions({ stdin, stdout, stderr }: Start, gate: number): Bytes {
+function fileActions({ stdin, stdout, stderr }: SpawnSpec, gate: number): Bytes {
   const actions = new Uint8Array(SIZE_OF_FILE_ACTIONS);
   libc().posix_spawn_file_actions_init(actions);
   const open = (fd: number, path: string, flags: number) =>
@@ -171,7 +173,7 @@ function attributes(scheduling: Scheduling | null): Bytes {
 const WNOHANG = 1;
 
 /** Children are also polled this often, in case a SIGCHLD was missed. */
-const LOOK_EVERY_MS = 1000;
+const POLL_INTERVAL_MS = 1000;
 
 /**
  * Reaps child processes. It listens only while there are children, so that tests and commands can
@@ -179,35 +181,35 @@ const LOOK_EVERY_MS = 1000;
  */
 class Reaper {
   readonly #waiting = new Map<number, (status: number) => void>();
-  readonly #look = () => this.#lookAtAll();
+  readonly #onWakeUp = () => this.#reapAll();
   #timer: ReturnType<typeof setInterval> | undefined;
 
   listen(): void {
     if (this.#timer !== undefined) return;
-    Deno.addSignalListener("SIGCHLD", this.#look);
-    this.#timer = setInterval(this.#look, LOOK_EVERY_MS);
+    Deno.addSignalListener("SIGCHLD", this.#onWakeUp);
+    this.#timer = setInterval(this.#onWakeUp, POLL_INTERVAL_MS);
   }
 
   /** Stops listening if no child is left. */
-  rest(): void {
+  stopIfIdle(): void {
     if (this.#waiting.size > 0) return;
     clearInterval(this.#timer);
     this.#timer = undefined;
-    Deno.removeSignalListener("SIGCHLD", this.#look);
+    Deno.removeSignalListener("SIGCHLD", this.#onWakeUp);
   }
 
   awaitEnd(pid: number): Promise<number> {
     const { promise, resolve } = Promise.withResolvers<number>();
     this.#waiting.set(pid, resolve);
-    this.#lookAt(pid);
+    this.#reap(pid);
     return promise;
   }
 
-  #lookAtAll(): void {
-    for (const pid of [...this.#waiting.keys()]) this.#lookAt(pid);
+  #reapAll(): void {
+    for (const pid of [...this.#waiting.keys()]) this.#reap(pid);
   }
 
-  #lookAt(pid: number): void {
+  #reap(pid: number): void {
     const status = cInt(0);
     const found = libc().waitpid(pid, status, WNOHANG);
     if (found === 0) return;
@@ -215,7 +217,7 @@ class Reaper {
     this.#waiting.delete(pid);
     // If waitpid failed, the exit status is unknown and is reported as 255.
     resolve?.(found === pid ? exitStatusOf(new DataView(status.buffer).getInt32(0, true)) : 255);
-    this.rest();
+    this.stopIfIdle();
   }
 }
 
@@ -225,7 +227,7 @@ const reaper = new Reaper();
  * Reaps the children that this process had before `reexec`, which would otherwise remain zombies. A
  * kernel without CONFIG_PROC_CHILDREN does not list them (proc(5)).
  */
-export function awaitInherited(): void {
+export function reapInheritedChildren(): void {
   const text = readTextSync("/proc/thread-self/children");
   for (const pid of text.ok ? text.value.split(" ").filter((word) => word !== "") : []) {
     reaper.listen();

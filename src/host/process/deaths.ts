@@ -18,7 +18,7 @@ const POLL_EVERY: Millis = 250;
 
 const pidfdOpen = (pid: number): number => Number(libc().syscall(SYS_PIDFD_OPEN, pid, 0));
 
-export class Deaths {
+export class ProcessExitWatcher {
   readonly #watched = new Map<number, () => void>();
   #epoll = -1;
 

@@ -1,7 +1,7 @@
 /** A temporary file that the user changes in a text editor. */
 import { ok, refuse, type Result } from "../../base/mod.ts";
 
-export interface Draft {
+export interface EditorDraft {
   readonly path: string;
   /**
    * Runs the editor on the terminal and returns its exit status.
@@ -13,7 +13,10 @@ export interface Draft {
 }
 
 /** The file gets its own directory of mode 0700, which also protects swap and backup files. */
-export async function createDraft(name: string, text: string): Promise<Result<Draft, string>> {
+export async function createDraft(
+  name: string,
+  text: string,
+): Promise<Result<EditorDraft, string>> {
   try {
     const directory = await Deno.makeTempDir({ prefix: "hb-edit-" });
     const path = `${directory}/${name}`;

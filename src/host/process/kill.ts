@@ -7,15 +7,15 @@
  */
 
 /** The environment variable that holds the mark. */
-export const MARK = "HB_RUN";
+export const RUN_MARK_VARIABLE = "HB_RUN";
 
-export const newMark = (): string => crypto.randomUUID();
+export const newRunMark = (): string => crypto.randomUUID();
 
 /** The search is repeated, because a process may have forked just before it was killed. */
 const ROUNDS = 5;
 
 /** Kills all processes with the mark. */
-export async function killEscaped(mark: string): Promise<void> {
+export async function killMarkedProcesses(mark: string): Promise<void> {
   for (let round = 0; round < ROUNDS; round += 1) {
     const found = await findEscaped(mark);
     if (found.length === 0) return;
@@ -30,7 +30,7 @@ export async function killEscaped(mark: string): Promise<void> {
 }
 
 async function findEscaped(mark: string): Promise<readonly number[]> {
-  const sought = `${MARK}=${mark}`;
+  const sought = `${RUN_MARK_VARIABLE}=${mark}`;
   const pids: number[] = [];
   for await (const { name } of Deno.readDir("/proc")) {
     if (!/^\d+$/.test(name)) continue;

@@ -1,13 +1,13 @@
 /**
  * Runs a program with a timeout, captures its output, and kills its descendants if it times out.
  */
-import type { Invocation, Outcome } from "../../engine/executor/mod.ts";
+import type { AgentInvocation, Outcome } from "../../engine/executor/mod.ts";
 import { later, type Millis, redact } from "../../model/mod.ts";
-import { KEPT_BYTES, ProgramInput, ProgramOutput } from "./stdio.ts";
-import { type Child, SHELL, type Start, startChild } from "./child.ts";
+import { DEFAULT_OUTPUT_BYTES, ProgramInput, ProgramOutput } from "./stdio.ts";
+import { type Child, SHELL, type SpawnSpec, startChild } from "./child.ts";
 import { bootNow } from "../system/clock.ts";
-import { isScarcity } from "../system/libc.ts";
-import { killEscaped, killGroup, MARK, newMark } from "./kill.ts";
+import { isResourceExhaustion } from "../system/libc.ts";
+import { killGroup, killMarkedProcesses, newRunMark, RUN_MARK_VARIABLE } from "./kill.ts";
 import { execProblem, isFile } from "./exec_problem.ts";
 import { within } from "../system/time_limit.ts";
 
@@ -33,23 +33,23 @@ export interface ProcessOptions {
   readonly secrets?: readonly string[];
 }
 
-const AGAIN_AFTER: Millis = 250;
+const RETRY_DELAY: Millis = 250;
 
 /**
  * Retries `run` while the spawn fails for a transient reason: the host lacks memory or descriptors,
  * or the file is still being written.
  */
-export async function untilBegun(
+export async function retryTransientSpawn(
   run: () => Promise<Outcome>,
   timeout: Millis,
   signal?: AbortSignal,
 ): Promise<Outcome> {
-  const until = later(bootNow(), timeout - AGAIN_AFTER);
+  const until = later(bootNow(), timeout - RETRY_DELAY);
   for (;;) {
     const outcome = await run();
     const isBegun = outcome.kind !== "notSpawned" || outcome.transient !== true;
     if (isBegun || bootNow() >= until) return outcome;
-    await within(AGAIN_AFTER, new Promise<never>(() => {}), signal);
+    await within(RETRY_DELAY, new Promise<never>(() => {}), signal);
     if (signal?.aborted) return outcome;
   }
 }
@@ -59,7 +59,7 @@ export async function untilBegun(
  * timeout, its process group and the descendants that left the group are killed.
  */
 export async function runProgram(
-  invocation: Invocation,
+  invocation: AgentInvocation,
   options: ProcessOptions,
 ): Promise<Outcome> {
   const output = new ProgramOutput();
@@ -69,19 +69,21 @@ export async function runProgram(
     if (output.isLacking || input?.isLacking) {
       return { kind: "notSpawned", why: LACKING, transient: true };
     }
-    const mark = options.sparedMark ?? newMark();
+    const mark = options.sparedMark ?? newRunMark();
     const start = startOf(invocation, options, mark, output.path, input?.path);
     const child = await startChild(start);
     if (!child.ok) {
       const { name, text } = child.problem;
       const why = `Cannot start ${invocation.programs[0]}: ${text}`;
-      return isScarcity(name)
+      return isResourceExhaustion(name)
         ? { kind: "notSpawned", why: `${why}; ${FREE_SOME}`, transient: true }
         : { kind: "notSpawned", why };
     }
     options.spawned?.(child.value);
     const outcome = await ending(child.value, invocation, options, output);
-    if (outcome.kind === "timedOut" && options.sparedMark === undefined) await killEscaped(mark);
+    if (outcome.kind === "timedOut" && options.sparedMark === undefined) {
+      await killMarkedProcesses(mark);
+    }
     return outcome;
   } finally {
     clearInterval(trimming);
@@ -146,7 +148,7 @@ const isMaybeNotBegun = (status: number, output: string): boolean =>
   status === 126 || status === 127 || (status === 1 || status === 2) && /\boption\b/i.test(output);
 
 /** A shell script runs in the shell of the preamble, which saves an exec during a move. */
-function scriptOf({ programs, args }: Invocation): Pick<Start, "script" | "operands"> {
+function scriptOf({ programs, args }: AgentInvocation): Pick<SpawnSpec, "script" | "operands"> {
   const [option, script, ...operands] = args;
   return programs[0] === SHELL && option === "-c" && script !== undefined
     ? { script: PREAMBLE + script, operands }
@@ -154,15 +156,15 @@ function scriptOf({ programs, args }: Invocation): Pick<Start, "script" | "opera
 }
 
 function startOf(
-  invocation: Invocation,
+  invocation: AgentInvocation,
   { keep = "all" }: ProcessOptions,
   mark: string,
   output: string,
   input = "/dev/null",
-): Start {
+): SpawnSpec {
   return {
     ...scriptOf(invocation),
-    env: { ...invocation.env, [MARK]: mark },
+    env: { ...invocation.env, [RUN_MARK_VARIABLE]: mark },
     stdin: input,
     stdout: output,
     stderr: keep === "all" ? output : "/dev/null",
@@ -171,18 +173,18 @@ function startOf(
 
 async function ending(
   child: Child,
-  invocation: Invocation,
-  { timeout, signal, keptBytes = KEPT_BYTES, secrets = [] }: ProcessOptions,
+  invocation: AgentInvocation,
+  { timeout, signal, keptBytes = DEFAULT_OUTPUT_BYTES, secrets = [] }: ProcessOptions,
   output: ProgramOutput,
 ): Promise<Outcome> {
   const start = bootNow();
-  const said = (inTime: boolean) => {
+  const readOutput = (inTime: boolean) => {
     const text = output.read(keptBytes);
     return redact(text, secrets, !inTime || new TextEncoder().encode(text).length >= keptBytes);
   };
   const status = await within(timeout, child.ended, signal);
   if (status !== null) {
-    const output = said(true);
+    const output = readOutput(true);
     const notBegun = await whyNotBegun(status, invocation, output);
     return notBegun ?? { kind: "exited", status, output, notes: [] };
   }
@@ -190,7 +192,7 @@ async function ending(
   killGroup(child.pid);
   const died = await within(DEATH_WITHIN, child.ended);
   const stuck = died === null ? "\nthe process survived SIGKILL: it is blocked in the kernel" : "";
-  return { kind: "timedOut", after, output: said(false) + stuck };
+  return { kind: "timedOut", after, output: readOutput(false) + stuck };
 }
 
 type NotSpawned = Outcome & { readonly kind: "notSpawned" };
@@ -198,7 +200,7 @@ type NotSpawned = Outcome & { readonly kind: "notSpawned" };
 /** Returns why the program was never executed, or null if it ran and `status` is its own. */
 async function whyNotBegun(
   status: number,
-  { programs, env }: Invocation,
+  { programs, env }: AgentInvocation,
   output: string,
 ): Promise<NotSpawned | null> {
   if (status !== NOT_BEGUN && !isMaybeNotBegun(status, output)) return null;
@@ -219,7 +221,7 @@ async function whyNotBegun(
   };
 }
 
-function whyNowhere(programs: Invocation["programs"]): string {
+function whyNowhere(programs: AgentInvocation["programs"]): string {
   const [first] = programs;
   if (programs.length === 1) return `${first} does not exist; install it`;
   const folders = programs.map((program) => program.slice(0, program.lastIndexOf("/")));

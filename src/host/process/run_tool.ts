@@ -1,9 +1,9 @@
 /** Runs the host's utilities, such as systemctl, groupadd and firewall-cmd. */
 import type { Millis } from "../../model/mod.ts";
 import { COMMAND_ENV, COMMAND_PATH } from "../facts/host.ts";
-import { runProgram, untilBegun } from "./program.ts";
+import { retryTransientSpawn, runProgram } from "./program.ts";
 
-export interface ToolEnd {
+export interface ToolResult {
   /** The exit status. It is 127 if the program could not be started, and 124 after a timeout. */
   readonly status: number;
   /** The program's output, trimmed. */
@@ -11,14 +11,14 @@ export interface ToolEnd {
 }
 
 /** How long a spawn is retried if the host lacks memory or descriptors. */
-const TRIED_FOR: Millis = 2000;
+const SPAWN_RETRY_LIMIT: Millis = 2000;
 
 /** Runs a utility. `name` is an absolute path, or is searched in `COMMAND_PATH`. */
 export async function runTool(
   [name, ...args]: readonly [string, ...string[]],
   timeout: Millis = 60_000,
   keptBytes?: number,
-): Promise<ToolEnd> {
+): Promise<ToolResult> {
   const [first, ...others] = name.startsWith("/")
     ? [name]
     : COMMAND_PATH.map((directory) => `${directory}/${name}`);
@@ -27,7 +27,7 @@ export async function runTool(
       { programs: [first ?? name, ...others], args, env: COMMAND_ENV },
       { timeout, ...keptBytes === undefined ? {} : { keptBytes } },
     );
-  const outcome = await untilBegun(run, Math.min(timeout, TRIED_FOR));
+  const outcome = await retryTransientSpawn(run, Math.min(timeout, SPAWN_RETRY_LIMIT));
   switch (outcome.kind) {
     case "exited":
       return { status: outcome.status, output: outcome.output.trim() };

@@ -9,8 +9,8 @@
 import {
   type Bytes,
   cString,
-  isScarcity,
-  lastRefusal,
+  isResourceExhaustion,
+  lastSystemError,
   libc,
   MFD_CLOEXEC,
   O_CLOEXEC,
@@ -18,7 +18,7 @@ import {
 } from "../system/libc.ts";
 
 /** The default number of bytes that are kept from the end of the output. */
-export const KEPT_BYTES = 4096;
+export const DEFAULT_OUTPUT_BYTES = 4096;
 
 /** The size above which the beginning of the output is dropped. */
 const MAX_BYTES = 1024 * 1024;
@@ -44,9 +44,9 @@ export class ProgramOutput {
 
   constructor() {
     this.#fd = libc().memfd_create(cString("hb-agent"), MFD_CLOEXEC | MFD_ALLOW_SEALING);
-    const refused = this.#fd < 0 ? lastRefusal().name : "EMFILE";
+    const refused = this.#fd < 0 ? lastSystemError().name : "EMFILE";
     this.#file = this.#fd < 0 ? null : reopen(this.#fd);
-    this.isLacking = this.#file === null && isScarcity(refused);
+    this.isLacking = this.#file === null && isResourceExhaustion(refused);
     this.path = this.#file === null ? "/dev/null" : `/proc/${Deno.pid}/fd/${this.#fd}`;
   }
 
@@ -59,12 +59,12 @@ export class ProgramOutput {
   trim(): void {
     if (this.#closed || this.#file === null) return;
     if (this.#file.statSync().size < MAX_BYTES) return;
-    this.#removed = this.#end(KEPT_BYTES);
+    this.#removed = this.#end(DEFAULT_OUTPUT_BYTES);
     this.#file.truncateSync(0);
   }
 
   /** The last `limit` bytes of the output, as text. */
-  read(limit: number = KEPT_BYTES): string {
+  read(limit: number = DEFAULT_OUTPUT_BYTES): string {
     const end = this.#end(limit);
     const before = this.#removed.subarray(Math.max(0, this.#removed.length + end.length - limit));
     return new TextDecoder().decode(before) + new TextDecoder().decode(end);

@@ -1,12 +1,12 @@
 /** FFI bindings for the libc functions that Deno does not provide, and their errors. */
 
-import { own } from "../../base/mod.ts";
+import { getOwn } from "../../base/mod.ts";
 
 /** A byte buffer that can be passed to libc. */
 export type Bytes = Uint8Array<ArrayBuffer>;
 
 /** The errno of a failed call. */
-export interface Refusal {
+export interface SystemError {
   readonly name: ErrorName;
   /** A message such as `No such device (ENODEV)`. */
   readonly text: string;
@@ -83,7 +83,7 @@ const NAMES = {
 export type ErrorName = typeof NAMES[keyof typeof NAMES] | `errno ${number}`;
 
 /** True if the error means that the host is out of descriptors, processes or memory. */
-export const isScarcity = (name: string): boolean => SCARCITY.has(name);
+export const isResourceExhaustion = (name: string): boolean => SCARCITY.has(name);
 
 const SCARCITY: ReadonlySet<string> = new Set(["EAGAIN", "ENOMEM", "ENFILE", "EMFILE"]);
 
@@ -188,14 +188,14 @@ export function libc(): ReturnType<typeof open> {
  * Returns the error of the last failed call. Call it immediately, because the next call may
  * overwrite errno.
  */
-export function lastRefusal(): Refusal {
+export function lastSystemError(): SystemError {
   const location = libc().__errno_location();
-  return refusalOf(location === null ? 0 : new Deno.UnsafePointerView(location).getInt32());
+  return systemErrorOf(location === null ? 0 : new Deno.UnsafePointerView(location).getInt32());
 }
 
 /** Describes an errno from another source, such as a netlink response. */
-export function refusalOf(errno: number): Refusal {
-  const name = own<ErrorName>(NAMES, String(errno)) ?? `errno ${errno}`;
+export function systemErrorOf(errno: number): SystemError {
+  const name = getOwn<ErrorName>(NAMES, String(errno)) ?? `errno ${errno}`;
   const words = libc().strerror(errno);
   const text = words === null ? "error" : new Deno.UnsafePointerView(words).getCString();
   return { name, text: `${text} (${name})` };

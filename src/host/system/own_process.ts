@@ -1,14 +1,14 @@
 /** Handles the daemon's uncaught errors, and re-executes its process. */
-import { cString, lastRefusal, libc, pointerTable } from "./libc.ts";
+import { cString, lastSystemError, libc, pointerTable } from "./libc.ts";
 
 /**
  * Installs handlers for uncaught errors. An unhandled rejection, as when a client disconnects
  * during a response, is only logged. Any other error is a bug.
  */
-export function onUncaught(say: (text: string) => void, onBug: (error: unknown) => void): void {
+export function onUncaught(log: (text: string) => void, onBug: (error: unknown) => void): void {
   globalThis.addEventListener("unhandledrejection", (event) => {
     event.preventDefault();
-    say(`Background task failed: ${String(event.reason)}`);
+    log(`Background task failed: ${String(event.reason)}`);
   });
   globalThis.addEventListener("error", (event) => {
     event.preventDefault();
@@ -30,5 +30,5 @@ export function reexec(): string {
   const argv = Deno.readTextFileSync("/proc/self/cmdline").split("\0").slice(0, -1);
   const env = Object.entries(Deno.env.toObject()).map(([name, value]) => `${name}=${value}`);
   libc().execve(cString(ownProgram()), pointerTable(argv), pointerTable(env));
-  return lastRefusal().text;
+  return lastSystemError().text;
 }

@@ -6,7 +6,7 @@
  * sometimes only after minutes. So only mapped files, the C heap and the stack are locked. The
  * systemd unit protects V8's heap from swapping (MemorySwapMax=0).
  */
-import { cInt, cString, lastRefusal, libc, O_CLOEXEC, O_WRONLY } from "./libc.ts";
+import { cInt, cString, lastSystemError, libc, O_CLOEXEC, O_WRONLY } from "./libc.ts";
 
 /** The normal and the real-time round-robin scheduling policy; see sched(7). */
 const SCHED_OTHER = 0;
@@ -58,10 +58,12 @@ const threadIds = (): readonly number[] =>
 export function becomeRealtime(): string | null {
   isRealtime = setRealtime(0);
   // ESRCH: the thread has exited.
-  if (isRealtime && threadIds().every((id) => setRealtime(id) || lastRefusal().name === "ESRCH")) {
+  if (
+    isRealtime && threadIds().every((id) => setRealtime(id) || lastSystemError().name === "ESRCH")
+  ) {
     return null;
   }
-  return `Cannot set real-time priority: ${lastRefusal().text}; high CPU load may delay heartbeats ` +
+  return `Cannot set real-time priority: ${lastSystemError().text}; high CPU load may delay heartbeats ` +
     `(needs root, CAP_SYS_NICE or LimitRTPRIO=${PRIORITY} in the systemd unit). On RHEL 8, root is ` +
     "refused too if any unit enables the CPU controller with CPUAccounting=, CPUQuota= or CPUShares=";
 }
@@ -71,7 +73,7 @@ export function becomeRealtime(): string | null {
  * failure; none is fatal.
  */
 export const stayInMemory = (): string[] =>
-  [lockImage(), shieldFromOomKiller()].filter((said) => said !== null);
+  [lockImage(), shieldFromOomKiller()].filter((warning) => warning !== null);
 
 /**
  * Prefetches and locks the unused pages of the program, and of the shell that starts each agent.
@@ -79,7 +81,7 @@ export const stayInMemory = (): string[] =>
  * over a second under memory pressure. Another thread reads the pages, and this one only locks
  * them.
  */
-export async function readWholeProgram(): Promise<void> {
+export async function prefetchProgram(): Promise<void> {
   mapShell();
   const buffer = new Uint8Array(PIECE);
   for (const range of lockableRanges(ownMaps())) await readRange(range, buffer);
@@ -142,7 +144,7 @@ export function childScheduling(): Scheduling | null {
  * Resets a child to normal priority. Clearing SCHED_RESET_ON_FORK needs CAP_SYS_NICE, so the
  * fallback keeps that flag.
  */
-export function takePriority(pid: number): void {
+export function resetChildPriority(pid: number): void {
   if (!isRealtime || libc().sched_setscheduler(pid, SCHED_OTHER, cInt(0)) === 0) return;
   libc().sched_setscheduler(pid, SCHED_OTHER | SCHED_RESET_ON_FORK, cInt(0));
 }
@@ -153,7 +155,7 @@ function lockImage(): string | null {
   for (const { start, end } of lockableRanges(ownMaps())) {
     if (libc().mlock2(start, end - start, MLOCK_ONFAULT) === 0) continue;
     refused++;
-    why = lastRefusal().text;
+    why = lastSystemError().text;
   }
   if (refused === 0) return null;
   return `Cannot lock ${refused} memory regions: ${why}; memory pressure may delay heartbeats ` +
@@ -198,7 +200,7 @@ function shieldFromOomKiller(): string | null {
   const score = cString(String(OOM_SCORE));
   const fd = libc().open(cString(file), O_WRONLY | O_CLOEXEC, 0);
   const written = fd < 0 ? -1n : libc().write(fd, score, BigInt(score.length - 1));
-  const { text } = lastRefusal();
+  const { text } = lastSystemError();
   if (fd >= 0) libc().close(fd);
   if (written >= 0n) return null;
   return `Cannot protect the daemon from the OOM killer: ${text} (needs root, or ` +

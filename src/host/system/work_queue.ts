@@ -25,7 +25,7 @@ const PRIORITIES = [
   "result",
   "background",
 ] as const;
-export type Priority = typeof PRIORITIES[number];
+export type WorkPriority = typeof PRIORITIES[number];
 
 const SLICE: Millis = 10;
 /** A real sleep, because Linux throttles a real-time thread that uses 95% of a processor. */
@@ -55,7 +55,7 @@ export class WorkQueue {
    * Queues a task, which never runs synchronously. A task that is already queued keeps its
    * position.
    */
-  add(priority: Priority, task: () => void): void {
+  add(priority: WorkPriority, task: () => void): void {
     this.#tasks.get(priority)?.add(task);
     if (this.#isScheduled) return;
     this.#isScheduled = true;
@@ -64,7 +64,7 @@ export class WorkQueue {
 
   /** Resolves to null as soon as `signal` is aborted, unless the task has begun. */
   run<Value>(
-    priority: Priority,
+    priority: WorkPriority,
     task: () => Promise<Value>,
     signal?: AbortSignal,
   ): Promise<Value | null> {
@@ -108,7 +108,7 @@ export class WorkQueue {
 
 export const workQueue: WorkQueue = new WorkQueue();
 
-export function priorityOf(action: AgentAction): Priority {
+export function priorityOf(action: AgentAction): WorkPriority {
   if (action === "stop" || action === "demote") return "stop";
   return action === "monitor" || action === "probe" ? "monitor" : "change";
 }

@@ -18,7 +18,7 @@ import { createHash } from "node:crypto";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { ok, refuse, type Result } from "../../base/mod.ts";
 
-export interface Batch {
+export interface BatchFile {
   /** The digest of the text that the batch was copied from. */
   readonly base: string;
   /** The edited cluster.toml, with its secrets. */
@@ -68,7 +68,8 @@ const XML_FILE = /^(<.*?)<!-- hb-batch (\S+)\r?\n(.*?)-->\r?\n?(.*)$/s;
 export const batchDigest = (text: string): string =>
   createHash("sha256").update(text.trimEnd()).digest("hex");
 
-export const formatTomlBatch = ({ base, text }: Batch): string => `${TOML_HEADER}${base}\n${text}`;
+export const formatTomlBatch = ({ base, text }: BatchFile): string =>
+  `${TOML_HEADER}${base}\n${text}`;
 
 /**
  * Compresses the stamp to base64. A `~` between all characters keeps a substitution such as
@@ -85,7 +86,7 @@ function decode(encoded: string): XmlBatch["stamp"] | null {
   }
 }
 
-export function formatBatch(xml: readonly string[], batch: Batch | BatchReference): string {
+export function formatBatch(xml: readonly string[], batch: BatchFile | BatchReference): string {
   const written = xml.join("\n");
   if (!("text" in batch)) return `${written}\n<!-- hb-batch ${encode(batch)}\n-->`;
   const stamp = encode({ base: batch.base, source: batchDigest(batch.text), written });
@@ -93,7 +94,7 @@ export function formatBatch(xml: readonly string[], batch: Batch | BatchReferenc
 }
 
 /** Returns null if the content is not a batch file. */
-export function parseBatch(content: string): Result<Batch | XmlBatch, string> | null {
+export function parseBatch(content: string): Result<BatchFile | XmlBatch, string> | null {
   const [, base, text = ""] = TOML_FILE.exec(content) ?? [];
   if (base !== undefined) return ok({ base, text, isToml: true });
   const [, xml, encoded = "", source = "", appended = ""] = XML_FILE.exec(content) ?? [];

@@ -1,21 +1,21 @@
 /** Reads the cluster properties (`crm_config`). Names and defaults follow Pacemaker 2.1. */
 import { INFINITY, isTrue, readBoolean } from "../../model/mod.ts";
 import { type ClusterOptions, healthScores } from "../../engine/scheduler/mod.ts";
-import { descend, type Element } from "./element.ts";
-import { addPairs, type Pairs } from "./nvpairs.ts";
-import type { Reading } from "./reading.ts";
-import { readInterval, readScore, readWord } from "./value.ts";
+import { type Element, elementAtPath } from "./element.ts";
+import { mergeNvSets, type NvPairs } from "./nvpairs.ts";
+import type { CibReadContext } from "./reading.ts";
+import { readInterval, readKeyword, readScore } from "./value.ts";
 
-export function readProperties(reading: Reading): Pairs {
-  const element = descend(reading.configuration, "crm_config");
+export function readProperties(reading: CibReadContext): NvPairs {
+  const element = elementAtPath(reading.configuration, "crm_config");
   const spec = { sets: "cluster_property_set", first: "cib-bootstrap-options" };
-  return addPairs(reading, element, spec, new Map());
+  return mergeNvSets(reading, element, spec, new Map());
 }
 
 /** @param unfencing true if any resource requires unfencing or any fence device provides it. */
 export function readClusterOptions(
   cib: Element,
-  properties: Pairs,
+  properties: NvPairs,
   unfencing: boolean,
 ): ClusterOptions {
   const flag = (name: string, byDefault: boolean): boolean =>
@@ -55,20 +55,20 @@ function readNoQuorumPolicy(
   value: string | undefined,
   fencingEnabled: boolean,
 ): ClusterOptions["noQuorumPolicy"] {
-  const policy = readWord(value, ["ignore", "freeze", "demote", "suicide"]) ?? "stop";
+  const policy = readKeyword(value, ["ignore", "freeze", "demote", "suicide"]) ?? "stop";
   if (policy !== "suicide") return policy;
   const once = isTrue(cib.attributes["no-quorum-panic"]) || isTrue(cib.attributes["have-quorum"]);
   return fencingEnabled && once ? "fence" : "stop";
 }
 
-function readNodeHealth(properties: Pairs): ClusterOptions["nodeHealth"] {
+function readNodeHealth(properties: NvPairs): ClusterOptions["nodeHealth"] {
   const score = (name: string, byDefault: number): number => {
     const value = properties.get(name);
     return value === undefined ? byDefault : readScore(value);
   };
   const strategies = ["only-green", "migrate-on-red", "progressive", "custom"] as const;
   const health = {
-    strategy: readWord(properties.get("node-health-strategy"), strategies) ?? "none",
+    strategy: readKeyword(properties.get("node-health-strategy"), strategies) ?? "none",
     base: score("node-health-base", 0),
     red: score("node-health-red", -INFINITY),
     yellow: score("node-health-yellow", 0),

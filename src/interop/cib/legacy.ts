@@ -2,11 +2,11 @@
  * Upgrades settings that schemas before 3.0 named differently or kept elsewhere. Source: the
  * transformations that Pacemaker ships with its schemas.
  */
-import { own } from "../../base/mod.ts";
+import { getOwn } from "../../base/mod.ts";
 import { childOf, type Element } from "./element.ts";
 
 /** Upgrades a CIB whose schema is older than 3.0. Returns any other CIB unchanged. */
-export function upgrade(cib: Element): Element {
+export function upgradeCib(cib: Element): Element {
   const version = /^pacemaker-(\d+)\.(\d+)$/.exec(cib.attributes["validate-with"] ?? "");
   if (version === null || Number(version[1]) >= 3) return cib;
   return mapChild(cib, "configuration", upgradeConfiguration);
@@ -61,7 +61,7 @@ function movedDefaults(configuration: Element): readonly MovedPair[] {
   const sets = childOf(configuration, "crm_config")?.children ?? [];
   return sets.flatMap(({ children }) =>
     children.flatMap((pair): readonly MovedPair[] => {
-      const target = own(MOVED, hyphenated(pair));
+      const target = getOwn(MOVED, hyphenated(pair));
       if (target === undefined) return [];
       const value = movedValue(pair);
       if (value === null) return [];
@@ -89,7 +89,7 @@ function renameProperty(pair: Element): readonly Element[] {
   const { name = "" } = pair.attributes;
   const hyphens = hyphenated(pair);
   if (Object.hasOwn(MOVED, hyphens) || DROPPED.has(hyphens)) return [];
-  const now = own(RENAMED, hyphens) ?? (UNDERSCORED.has(name) ? hyphens : name);
+  const now = getOwn(RENAMED, hyphens) ?? (UNDERSCORED.has(name) ? hyphens : name);
   return [{ ...pair, attributes: { ...pair.attributes, name: now } }];
 }
 

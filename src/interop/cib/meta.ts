@@ -1,15 +1,15 @@
 /** Parses the meta attributes of resources for the scheduler. An invalid value counts as unset. */
-import { own } from "../../base/mod.ts";
+import { getOwn } from "../../base/mod.ts";
 import { INFINITY, isTrue, readBoolean, type ResourceMeta } from "../../model/mod.ts";
 import type { HealthScores } from "../../engine/scheduler/mod.ts";
-import type { Pairs } from "./nvpairs.ts";
-import { readInteger, readInterval, readRole, readScore, readWord } from "./value.ts";
+import type { NvPairs } from "./nvpairs.ts";
+import { readInteger, readInterval, readKeyword, readRole, readScore } from "./value.ts";
 
-export function readMeta(pairs: Pairs, health: HealthScores): ResourceMeta {
+export function readResourceMeta(pairs: NvPairs, health: HealthScores): ResourceMeta {
   let meta: ResourceMeta = {};
   for (const [name, value] of pairs) {
-    const normal = value.toLowerCase() === "default" ? own(NORMAL, name) ?? value : value;
-    const read = own(READERS, name)?.(normal, health);
+    const normal = value.toLowerCase() === "default" ? getOwn(NORMAL, name) ?? value : value;
+    const read = getOwn(READERS, name)?.(normal, health);
     // The current name of an attribute takes precedence over its deprecated name.
     meta = FORMER.has(name) ? { ...read, ...meta } : { ...meta, ...read };
   }
@@ -46,7 +46,7 @@ const READERS: Readonly<Record<string, Reader>> = {
   maintenance: flag("maintenance"),
   "resource-stickiness": (value, health) => ({ stickiness: readScore(value, health) }),
   requires: (value) => {
-    const requires = readWord(value, ["nothing", "quorum", "fencing", "unfencing"]);
+    const requires = readKeyword(value, ["nothing", "quorum", "fencing", "unfencing"]);
     return requires === null ? {} : { requires };
   },
   "migration-threshold": (value, health) => {
@@ -56,9 +56,9 @@ const READERS: Readonly<Record<string, Reader>> = {
   // Pacemaker truncates the timeout to whole seconds.
   "failure-timeout": (value) => ({ failureTimeout: Math.floor(readInterval(value) / 1000) * 1000 }),
   "multiple-active": (value) => ({
-    multipleActive: readWord(value, ["stop_only", "block", "stop_unexpected"]) ?? "stop_start",
+    multipleActive: readKeyword(value, ["stop_only", "block", "stop_unexpected"]) ?? "stop_start",
   }),
-  "restart-type": (value) => ({ restartType: readWord(value, ["restart"]) ?? "ignore" }),
+  "restart-type": (value) => ({ restartType: readKeyword(value, ["restart"]) ?? "ignore" }),
   "allow-migrate": flag("allowMigrate"),
   "allow-unhealthy-nodes": flag("allowUnhealthyNodes"),
   // The remaining attributes apply only to groups and clones.

@@ -13,29 +13,29 @@
  *
  * `convert` uses the exported parsers for individual elements.
  */
-export { matchesOf } from "./constraint/location.ts";
-export { readAction, roleFilter } from "./constraint/resource_set.ts";
+export { matchResourcePattern } from "./constraint/location.ts";
+export { readOrderAction, readRoleFilter } from "./constraint/resource_set.ts";
 export {
   childOf,
   childrenOf,
   descendantsOf,
   type Element,
   parseXml,
-  type Place,
+  type XmlPosition,
 } from "./element.ts";
-export { readTime } from "./iso_time.ts";
-export { upgrade } from "./legacy.ts";
-export { readMeta } from "./meta.ts";
-export { pairsOf, sortedSets } from "./nvpairs.ts";
+export { readIsoTime } from "./iso_time.ts";
+export { upgradeCib } from "./legacy.ts";
+export { readResourceMeta } from "./meta.ts";
+export { nvpairElementsOf, sortedNvSets } from "./nvpairs.ts";
 export { readOnFail } from "./operation.ts";
 export { type CibInput, readCib } from "./read_cib.ts";
-export { type CibProblem, Reading } from "./reading.ts";
+export { type CibProblem, CibReadContext } from "./reading.ts";
 export { readRule } from "./rule_element.ts";
 export { expandTemplate } from "./template.ts";
 export { readInteger, readInterval, readMillis, readRole, readScore } from "./value.ts";
 export {
-  type Batch,
   batchDigest,
+  type BatchFile,
   type BatchReference,
   type BatchStamp,
   formatBatch,

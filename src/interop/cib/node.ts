@@ -1,21 +1,21 @@
 /** Reads the configuration and the `node_state` of each node. */
 import { compareNames, isTrue } from "../../model/mod.ts";
 import type { ClusterOptions, NodeInput } from "../../engine/scheduler/mod.ts";
-import { childOf, childrenOf, descend, type Element } from "./element.ts";
-import { addPairs, type Pairs } from "./nvpairs.ts";
-import type { Reading } from "./reading.ts";
+import { childOf, childrenOf, type Element, elementAtPath } from "./element.ts";
+import { mergeNvSets, type NvPairs } from "./nvpairs.ts";
+import type { CibReadContext } from "./reading.ts";
 import { readInteger, readScore } from "./value.ts";
 
 /**
  * A node as parsed from the CIB. It is mutable because a resource's history can still mark it as
  * unclean.
  */
-export interface NodeReading {
+export interface CibNode {
   readonly id: string;
   readonly name: string;
   readonly kind: NodeInput["kind"];
   readonly dc: boolean;
-  readonly attributes: Pairs;
+  readonly attributes: NvPairs;
   /** The node attributes, without the transient ones. */
   readonly permanent: ReadonlyMap<string, string>;
   readonly utilization: ReadonlyMap<string, number>;
@@ -32,38 +32,38 @@ export interface NodeReading {
 
 /** Returns the nodes sorted by name, as in Pacemaker. */
 export function readNodes(
-  reading: Reading,
+  reading: CibReadContext,
   cib: Element,
   options: ClusterOptions,
-): readonly NodeReading[] {
-  const nodes: NodeReading[] = [];
-  for (const element of childrenOf(descend(cib, "configuration", "nodes"), "node")) {
+): readonly CibNode[] {
+  const nodes: CibNode[] = [];
+  for (const element of childrenOf(elementAtPath(cib, "configuration", "nodes"), "node")) {
     const { id, uname, type } = element.attributes;
     if (id === undefined) {
       reading.warn(element, "has no id and is ignored");
     } else if (type?.toLowerCase() === "remote") {
       reading.refuse(element, "is a remote node, which hb does not support");
     } else {
-      const twin = nodes.find((one) =>
+      const duplicate = nodes.find((one) =>
         one.id.toLowerCase() === id.toLowerCase() ||
         one.name.toLowerCase() === (uname ?? id).toLowerCase()
       );
-      if (twin !== undefined) {
-        reading.refuse(element, `is defined twice: ${twin.name} has the same id or name`);
+      if (duplicate !== undefined) {
+        reading.refuse(element, `is defined twice: ${duplicate.name} has the same id or name`);
       }
       nodes.push(readNode(reading, element, id, uname ?? id, cib, options));
     }
   }
   nodes.sort((one, other) => compareNames(one.name, other.name));
   for (const state of childrenOf(childOf(cib, "status"), "node_state")) {
-    const node = nodeOf(nodes, state);
+    const node = findNodeForState(nodes, state);
     if (node !== null) readState(reading, state, node, cib, options);
   }
   return nodes;
 }
 
 /** Returns the node that a `node_state` describes, or null if it is no longer configured. */
-export function nodeOf(nodes: readonly NodeReading[], state: Element): NodeReading | null {
+export function findNodeForState(nodes: readonly CibNode[], state: Element): CibNode | null {
   const { id, uname } = state.attributes;
   if (id === undefined || uname === undefined) return null;
   return nodes.find((node) => node.id.toLowerCase() === id.toLowerCase()) ??
@@ -71,22 +71,22 @@ export function nodeOf(nodes: readonly NodeReading[], state: Element): NodeReadi
 }
 
 function readNode(
-  reading: Reading,
+  reading: CibReadContext,
   element: Element,
   id: string,
   name: string,
   cib: Element,
   options: ClusterOptions,
-): NodeReading {
+): CibNode {
   const { type, score } = element.attributes;
   const ping = !["member", "normal", undefined].includes(type?.toLowerCase());
   const dc = id.toLowerCase() === cib.attributes["dc-uuid"]?.toLowerCase();
-  const attributes: Pairs = new Map([["#uname", name], ["#id", id], ["#kind", "cluster"]]);
+  const attributes: NvPairs = new Map([["#uname", name], ["#id", id], ["#kind", "cluster"]]);
   attributes.set("#is_dc", String(dc));
   if (options.clusterName !== null) attributes.set("#cluster-name", options.clusterName);
-  addPairs(reading, element, { sets: "instance_attributes" }, attributes);
+  mergeNvSets(reading, element, { sets: "instance_attributes" }, attributes);
   nameSite(attributes, options);
-  const utilization = addPairs(reading, element, { sets: "utilization" }, new Map());
+  const utilization = mergeNvSets(reading, element, { sets: "utilization" }, new Map());
   return {
     id,
     name,
@@ -107,62 +107,62 @@ function readNode(
   };
 }
 
-export const readUtilization = (pairs: Pairs): ReadonlyMap<string, number> =>
+export const readUtilization = (pairs: NvPairs): ReadonlyMap<string, number> =>
   new Map([...pairs].map(([name, value]) => [name, readInteger(value) ?? 0]));
 
-function nameSite(attributes: Pairs, { clusterName }: ClusterOptions): void {
+function nameSite(attributes: NvPairs, { clusterName }: ClusterOptions): void {
   if (attributes.has("#site-name")) return;
   const site = attributes.get("site-name") ?? clusterName;
   if (site !== null) attributes.set("#site-name", site);
 }
 
 function readState(
-  reading: Reading,
+  reading: CibReadContext,
   state: Element,
-  node: NodeReading,
+  node: CibNode,
   cib: Element,
   options: ClusterOptions,
 ): void {
   for (const transient of childrenOf(state, "transient_attributes").slice(0, 1)) {
     const spec = { sets: "instance_attributes", overwrite: true };
-    addPairs(reading, transient, spec, node.attributes);
+    mergeNvSets(reading, transient, spec, node.attributes);
     nameSite(node.attributes, options);
   }
   if (isTrue(node.attributes.get("standby"))) node.standby = true;
   if (isTrue(node.attributes.get("maintenance"))) node.maintenance = true;
   node.unclean = null;
   node.seen = true;
-  judgeOnline(state, node, options);
+  determineOnlineStatus(state, node, options);
   const quorum = isTrue(cib.attributes["have-quorum"]);
   if (!quorum && node.online && options.noQuorumPolicy === "fence") {
-    condemn(node, "cluster does not have quorum");
+    markUnclean(node, "cluster does not have quorum");
   }
 }
 
 /** Marks a node as needing fencing. If there are several reasons, the first is kept. */
-export function condemn(node: NodeReading, because: string): void {
+export function markUnclean(node: CibNode, because: string): void {
   node.unclean ??= because;
 }
 
-function judgeOnline(state: Element, node: NodeReading, options: ClusterOptions): void {
+function determineOnlineStatus(state: Element, node: CibNode, options: ClusterOptions): void {
   const shutdown = node.attributes.get("shutdown");
   node.shutdown = shutdown !== undefined && shutdown !== "0";
   node.expectedUp = !node.shutdown && is(state, "expected", "member");
   const online = node.kind === "ping"
     ? false
     : options.fencingEnabled
-    ? judgeFenceable(state, node)
-    : judgeUnfenceable(state, node);
+    ? isOnlineWithFencing(state, node)
+    : isOnlineWithoutFencing(state, node);
   if (online) node.online = true;
 }
 
 const is = (state: Element, attribute: string, value: string): boolean =>
   state.attributes[attribute]?.toLowerCase() === value;
 
-function judgeUnfenceable(state: Element, node: NodeReading): boolean {
+function isOnlineWithoutFencing(state: Element, node: CibNode): boolean {
   if (!isTrue(state.attributes["in_ccm"])) return false;
   if (is(state, "crmd", "online")) return is(state, "join", "member");
-  if (node.expectedUp) condemn(node, "peer is unexpectedly down");
+  if (node.expectedUp) markUnclean(node, "peer is unexpectedly down");
   return false;
 }
 
@@ -170,36 +170,36 @@ function judgeUnfenceable(state: Element, node: NodeReading): boolean {
  * Returns whether a node is online when fencing is enabled. A node that left unexpectedly is marked
  * as unclean.
  */
-function judgeFenceable(state: Element, node: NodeReading): boolean {
+function isOnlineWithFencing(state: Element, node: CibNode): boolean {
   const inCluster = isTrue(state.attributes["in_ccm"]);
   const process = is(state, "crmd", "online");
   const terminate = mustTerminate(node.attributes.get("terminate"));
   const down = is(state, "expected", "down") || state.attributes["expected"] === undefined;
   if (node.shutdown) return process;
   if (state.attributes["in_ccm"] === undefined) {
-    condemn(node, "peer has not been seen by the cluster");
+    markUnclean(node, "peer has not been seen by the cluster");
   } else if (is(state, "join", "banned")) {
-    condemn(node, "peer failed Pacemaker membership criteria");
+    markUnclean(node, "peer failed Pacemaker membership criteria");
   } else if (!terminate && down) {
     if (inCluster || process) expectJoin(node);
   } else if (terminate && is(state, "join", "down") && !inCluster && !process) {
     return false;
   } else if (!inCluster) {
-    condemn(node, "peer is no longer part of the cluster");
+    markUnclean(node, "peer is no longer part of the cluster");
   } else if (!process) {
-    condemn(node, "peer process is no longer available");
+    markUnclean(node, "peer process is no longer available");
   } else if (terminate) {
-    condemn(node, "termination was requested");
+    markUnclean(node, "termination was requested");
   } else if (is(state, "join", "pending") || is(state, "join", "down")) {
     expectJoin(node);
   } else if (!is(state, "join", "member")) {
-    condemn(node, "peer was in an unknown state");
+    markUnclean(node, "peer was in an unknown state");
   }
   return inCluster;
 }
 
 /** Marks a node that has not joined yet as pending, which also puts it in standby. */
-function expectJoin(node: NodeReading): void {
+function expectJoin(node: CibNode): void {
   node.standby = node.pending = true;
 }
 
@@ -211,7 +211,7 @@ const mustTerminate = (value: string | undefined): boolean =>
  * Converts a node for the scheduler. Old Pacemaker versions set `probe_complete` once all probes on
  * a node had run.
  */
-export const toNodeInput = (node: NodeReading): NodeInput => ({
+export const toNodeInput = (node: CibNode): NodeInput => ({
   ...node,
   probes: isTrue(node.attributes.get("probe_complete") ?? "true"),
 });

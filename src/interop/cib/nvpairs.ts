@@ -2,15 +2,15 @@
  * Merges sets of name-value pairs (`instance_attributes`, `meta_attributes`, …) in order of
  * precedence.
  */
-import { holds, type RuleContext } from "../../engine/scheduler/mod.ts";
+import { evaluateRule, type RuleContext } from "../../engine/scheduler/mod.ts";
 import { childrenOf, type Element } from "./element.ts";
-import type { Reading } from "./reading.ts";
+import type { CibReadContext } from "./reading.ts";
 import { readRules } from "./rule_element.ts";
 import { readScore } from "./value.ts";
 
-export type Pairs = Map<string, string>;
+export type NvPairs = Map<string, string>;
 
-export interface PairsSpec {
+export interface NvSetSelector {
   /** The element name of the sets, such as `meta_attributes`. */
   readonly sets: string;
   /** If true, a value replaces an existing value of the same name. */
@@ -20,34 +20,34 @@ export interface PairsSpec {
 }
 
 /** The node, resource and operation that the rules of a set are evaluated against. */
-export type PairsContext = Omit<RuleContext, "now">;
-const NOTHING: PairsContext = { attributes: null };
+export type NvSetRuleContext = Omit<RuleContext, "now">;
+const NOTHING: NvSetRuleContext = { attributes: null };
 
 /**
  * Adds the pairs from the sets of `element` to `into`. Sets are processed by descending score, and
  * in reverse document order if their scores are equal. An existing name keeps its value unless
  * `overwrite` is set. The value `#default` removes the name.
  */
-export function addPairs(
-  reading: Reading,
+export function mergeNvSets(
+  reading: CibReadContext,
   element: Element | null,
-  spec: PairsSpec,
-  into: Pairs,
-  context: PairsContext = NOTHING,
-): Pairs {
-  for (const set of sortedSets(reading, element, spec)) {
+  spec: NvSetSelector,
+  into: NvPairs,
+  context: NvSetRuleContext = NOTHING,
+): NvPairs {
+  for (const set of sortedNvSets(reading, element, spec)) {
     const rule = readRules(reading, set);
-    if (rule !== null && !holds(rule, { ...context, now: reading.now })) continue;
-    for (const pair of pairsOf(set)) addPair(reading, pair, into, spec.overwrite ?? false);
+    if (rule !== null && !evaluateRule(rule, { ...context, now: reading.now })) continue;
+    for (const pair of nvpairElementsOf(set)) addPair(reading, pair, into, spec.overwrite ?? false);
   }
   return into;
 }
 
 /** Returns the sets of `element` in processing order, without evaluating their rules. */
-export function sortedSets(
-  reading: Reading,
+export function sortedNvSets(
+  reading: CibReadContext,
   element: Element | null,
-  { sets, first, overwrite = false }: PairsSpec,
+  { sets, first, overwrite = false }: NvSetSelector,
 ): readonly Element[] {
   const found = childrenOf(element, sets).flatMap((set) => reading.resolve(set) ?? []);
   if (found.length < 2) return found;
@@ -61,12 +61,12 @@ export function sortedSets(
 }
 
 /** Returns the `nvpair` elements of a set. Very old CIBs wrap them in an `attributes` element. */
-export function pairsOf(set: Element): readonly Element[] {
+export function nvpairElementsOf(set: Element): readonly Element[] {
   const inner = set.children[0]?.name === "attributes" ? set.children[0] : set;
   return childrenOf(inner, "nvpair");
 }
 
-function addPair(reading: Reading, pair: Element, into: Pairs, overwrite: boolean): void {
+function addPair(reading: CibReadContext, pair: Element, into: NvPairs, overwrite: boolean): void {
   const source = reading.resolve(pair);
   const name = pair.attributes["name"] ?? source?.attributes["name"];
   const value = pair.attributes["value"] ?? source?.attributes["value"];

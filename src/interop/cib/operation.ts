@@ -1,23 +1,26 @@
 /** Reads the operations of a resource, with `op_defaults` as the fallback for their settings. */
 import { type Millis, type OnFail, type OperationOptions, readBoolean } from "../../model/mod.ts";
 import { type AgentName, compareVersions } from "../../engine/scheduler/mod.ts";
-import { childOf, childrenOf, descend, type Element } from "./element.ts";
-import { addPairs, type Pairs } from "./nvpairs.ts";
-import type { Reading } from "./reading.ts";
-import { readInterval, readMillis, readRole, readWord } from "./value.ts";
+import { childOf, childrenOf, type Element, elementAtPath } from "./element.ts";
+import { mergeNvSets, type NvPairs } from "./nvpairs.ts";
+import type { CibReadContext } from "./reading.ts";
+import { readInterval, readKeyword, readMillis, readRole } from "./value.ts";
 
 /** An `op` element with its parsed name, interval and enabled flag. */
-export interface Operation {
+export interface CibOperation {
   readonly element: Element;
   readonly name: string;
   readonly interval: Millis;
   readonly enabled: boolean;
 }
 
-export function findOperations(reading: Reading, primitive: Element): readonly Operation[] {
+export function findOperations(
+  reading: CibReadContext,
+  primitive: Element,
+): readonly CibOperation[] {
   const found = childOf(primitive, "operations");
   const operations = found === null ? null : reading.resolve(found);
-  return childrenOf(operations, "op").flatMap((reference): readonly Operation[] => {
+  return childrenOf(operations, "op").flatMap((reference): readonly CibOperation[] => {
     const element = reading.resolve(reference);
     if (element === null) return [];
     const { name, interval, enabled } = element.attributes;
@@ -34,7 +37,7 @@ export function findOperations(reading: Reading, primitive: Element): readonly O
 /** Returns the operations with `on-fail=block`. As in Pacemaker, `id-ref` is not followed here. */
 export const blockingOperations = (
   primitive: Element,
-): readonly Pick<Operation, "name" | "interval">[] =>
+): readonly Pick<CibOperation, "name" | "interval">[] =>
   childrenOf(primitive, "operations").flatMap((operations) => childrenOf(operations, "op"))
     .filter(({ attributes }) => attributes["on-fail"] === "block")
     .flatMap(({ attributes: { name, interval } }) =>
@@ -45,29 +48,29 @@ export const blockingOperations = (
  * Returns the effective settings of an operation. Its XML attributes override its meta attributes,
  * which override `op_defaults`.
  */
-export function settingsOf(
-  reading: Reading,
+export function effectiveOperationSettings(
+  reading: CibReadContext,
   agent: AgentName,
-  operation: Operation | null,
+  operation: CibOperation | null,
   name: string,
   interval: Millis,
-): Pairs {
+): NvPairs {
   const context = { attributes: null, agent, operation: { name, interval } };
-  const defaults = descend(reading.configuration, "op_defaults");
-  const settings: Pairs = new Map();
-  addPairs(reading, defaults, { sets: "meta_attributes" }, settings, context);
+  const defaults = elementAtPath(reading.configuration, "op_defaults");
+  const settings: NvPairs = new Map();
+  mergeNvSets(reading, defaults, { sets: "meta_attributes" }, settings, context);
   if (operation === null) return settings;
   const spec = { sets: "meta_attributes", overwrite: true };
-  addPairs(reading, operation.element, spec, settings, context);
+  mergeNvSets(reading, operation.element, spec, settings, context);
   for (const [key, value] of Object.entries(operation.element.attributes)) settings.set(key, value);
   return settings;
 }
 
 /** Converts an operation to the scheduler's input format. */
 export function readOperation(
-  reading: Reading,
+  reading: CibReadContext,
   agent: AgentName,
-  operation: Operation,
+  operation: CibOperation,
 ): OperationOptions {
   const { name, interval, enabled, element } = operation;
   return {
@@ -75,12 +78,12 @@ export function readOperation(
     interval,
     role: readRole(element.attributes["role"]),
     enabled,
-    ...readSettings(settingsOf(reading, agent, operation, name, interval)),
+    ...readOnFailSetting(effectiveOperationSettings(reading, agent, operation, name, interval)),
   };
 }
 
 /** Extracts the only operation setting that affects scheduling, `on-fail`. */
-export function readSettings(settings: Pairs): Pick<OperationOptions, "onFail"> {
+export function readOnFailSetting(settings: NvPairs): Pick<OperationOptions, "onFail"> {
   const onFail = readOnFail(settings.get("on-fail"));
   if (onFail === null) return {};
   // These two reactions come from the recorded failure. When actions are scheduled, they count as a
@@ -98,7 +101,7 @@ export function readTimeout(text: string | undefined): Millis {
 export function readOnFail(
   value: string | undefined,
 ): OnFail | "ban" | "restart-container" | null {
-  const word = readWord(value, ON_FAIL);
+  const word = readKeyword(value, ON_FAIL);
   return word === "migrate" ? "ban" : word === "nothing" ? "ignore" : word;
 }
 

@@ -1,28 +1,28 @@
 /** A parsed primitive, with the context needed to interpret its operation history. */
 import type { AgentName, HealthScores, PrimitiveInput } from "../../engine/scheduler/mod.ts";
-import { descend, type Element } from "./element.ts";
-import { readMeta } from "./meta.ts";
-import { addPairs, type Pairs, type PairsContext } from "./nvpairs.ts";
-import type { Operation } from "./operation.ts";
-import type { Reading } from "./reading.ts";
+import { type Element, elementAtPath } from "./element.ts";
+import { readResourceMeta } from "./meta.ts";
+import { mergeNvSets, type NvPairs, type NvSetRuleContext } from "./nvpairs.ts";
+import type { CibOperation } from "./operation.ts";
+import type { CibReadContext } from "./reading.ts";
 
-export interface PrimitiveReading {
+export interface CibPrimitive {
   readonly element: Element;
   readonly input: PrimitiveInput;
-  readonly operations: readonly Operation[];
+  readonly operations: readonly CibOperation[];
   /** The operations with `on-fail=block`. */
-  readonly blocking: readonly Pick<Operation, "name" | "interval">[];
+  readonly blocking: readonly Pick<CibOperation, "name" | "interval">[];
   /** The enclosing group and clone, innermost first. */
   readonly parents: readonly Element[];
   /** The enclosing clone, or null. */
-  readonly clone: CloneReading | null;
+  readonly clone: CibClone | null;
   /** The effective meta attributes: the primitive's own, then its parents', then `rsc_defaults`. */
-  readonly meta: Pairs;
+  readonly meta: NvPairs;
   /** True if the resource has a history but is no longer configured. */
   readonly orphan: boolean;
 }
 
-export interface CloneReading {
+export interface CibClone {
   readonly id: string;
   readonly promotable: boolean;
   readonly unique: boolean;
@@ -34,22 +34,28 @@ export interface CloneReading {
  * Builds a primitive for an orphan, which exists only in the history. Its meta attributes are the
  * `rsc_defaults` for its agent.
  */
-export function orphanReading(
-  reading: Reading,
+export function readOrphanPrimitive(
+  reading: CibReadContext,
   health: HealthScores,
   record: Element,
-): PrimitiveReading {
+): CibPrimitive {
   const { id = "" } = record.attributes;
-  const agent = agentOf(record);
-  const defaults = descend(reading.configuration, "rsc_defaults");
-  const meta = addPairs(reading, defaults, META, new Map(), contextOf(agent));
+  const agent = readAgentName(record);
+  const defaults = elementAtPath(reading.configuration, "rsc_defaults");
+  const meta = mergeNvSets(
+    reading,
+    defaults,
+    META_ATTRIBUTE_SETS,
+    new Map(),
+    ruleContextForAgent(agent),
+  );
   const element = { name: "primitive", attributes: record.attributes, children: [] };
   const input: PrimitiveInput = {
     kind: "primitive",
     id,
     agent,
     meta: {},
-    defaults: readMeta(meta, health),
+    defaults: readResourceMeta(meta, health),
     operations: [],
     operationDefaults: () => ({}),
     utilization: new Map(),
@@ -59,7 +65,7 @@ export function orphanReading(
   return { element, input, ...none, meta, orphan: true };
 }
 
-export const agentOf = ({ attributes }: Element): AgentName => ({
+export const readAgentName = ({ attributes }: Element): AgentName => ({
   class: attributes["class"] ?? "",
   provider: attributes["provider"] ?? null,
   type: attributes["type"] ?? "",
@@ -69,20 +75,20 @@ export const agentOf = ({ attributes }: Element): AgentName => ({
  * Returns the effective parameters of a resource. Its own override its parents', which override
  * `rsc_defaults`.
  */
-export function paramsOf(
-  reading: Reading,
+export function effectiveResourceParams(
+  reading: CibReadContext,
   elements: readonly Element[],
-  attributes: Pairs | null,
-): Pairs {
-  const params: Pairs = new Map();
-  const defaults = descend(reading.configuration, "rsc_defaults");
+  attributes: NvPairs | null,
+): NvPairs {
+  const params: NvPairs = new Map();
+  const defaults = elementAtPath(reading.configuration, "rsc_defaults");
   for (const element of [...elements, defaults]) {
-    addPairs(reading, element, { sets: "instance_attributes" }, params, { attributes });
+    mergeNvSets(reading, element, { sets: "instance_attributes" }, params, { attributes });
   }
   return params;
 }
 
-export const META = { sets: "meta_attributes" };
+export const META_ATTRIBUTE_SETS = { sets: "meta_attributes" };
 
-export const contextOf = (agent: AgentName | null): PairsContext =>
+export const ruleContextForAgent = (agent: AgentName | null): NvSetRuleContext =>
   agent === null ? { attributes: null } : { attributes: null, agent };

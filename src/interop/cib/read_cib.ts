@@ -1,24 +1,24 @@
 /** Reads a whole CIB, processing its sections in dependency order. */
 import { ok, refuse, type Result } from "../../base/mod.ts";
-import { isTrue, MAX_INSTANCES, stripNumber } from "../../model/mod.ts";
-import type { ClusterOptions, SchedulerInput, Supposition } from "../../engine/scheduler/mod.ts";
+import { isTrue, MAX_INSTANCES, stripInstanceSuffix } from "../../model/mod.ts";
+import type { ClusterOptions, SchedulerInput, SimulatedEvent } from "../../engine/scheduler/mod.ts";
 import { readClusterOptions, readProperties } from "./cluster_options.ts";
 import { readConstraints } from "./constraint/constraints.ts";
-import { Names } from "./constraint/names.ts";
+import { ConstraintReferences } from "./constraint/names.ts";
 import { readTickets } from "./constraint/ticket.ts";
 import { childOf, childrenOf, descendantsOf, type Element, parseXml } from "./element.ts";
-import { Digests } from "./history/digest.ts";
-import { isBlocking } from "./history/expiry.ts";
+import { OperationDigests } from "./history/digest.ts";
+import { hasBlockingFailure } from "./history/expiry.ts";
 import { Failcounts } from "./history/failcount.ts";
 import { CibHistories } from "./history/histories.ts";
-import { Records } from "./history/records.ts";
-import { upgrade } from "./legacy.ts";
-import { type NodeReading, readNodes, toNodeInput } from "./node.ts";
+import { HistoryRecords } from "./history/records.ts";
+import { upgradeCib } from "./legacy.ts";
+import { type CibNode, readNodes, toNodeInput } from "./node.ts";
 import { hasFailcountsByResource } from "./operation.ts";
-import { type CibProblem, Reading } from "./reading.ts";
-import { readResources, type ResourcesReading } from "./resource.ts";
-import { findMisfits } from "./schema.ts";
-import { suppose } from "./suppose.ts";
+import { type CibProblem, CibReadContext } from "./reading.ts";
+import { type CibResources, readResources } from "./resource.ts";
+import { findSchemaViolations } from "./schema.ts";
+import { injectSimulatedEvents } from "./suppose.ts";
 import { readInteger } from "./value.ts";
 
 export interface CibInput extends SchedulerInput {
@@ -28,10 +28,10 @@ export interface CibInput extends SchedulerInput {
    * Returns the scheduler input after simulated changes. Each change must name an existing node or
    * resource.
    */
-  readonly supposing: (changes: readonly Supposition[]) => SchedulerInput;
+  readonly supposing: (changes: readonly SimulatedEvent[]) => SchedulerInput;
 }
 
-export interface CibSettings {
+export interface ReadCibOptions {
   /** The current time in seconds since 1970. It is used if the CIB has no `execution-date`. */
   readonly now?: number;
   /** A time that overrides both `now` and the CIB's `execution-date`. */
@@ -40,7 +40,7 @@ export interface CibSettings {
 
 export function readCib(
   xml: string,
-  settings: CibSettings = {},
+  settings: ReadCibOptions = {},
 ): Result<CibInput, readonly CibProblem[]> {
   const root = parseXml(xml);
   if (!root.ok) return refuse([{ where: "the document", text: root.problem }]);
@@ -48,9 +48,9 @@ export function readCib(
     const text = `Cannot read the CIB: the root element is <${root.value.name}>, not <cib>`;
     return refuse([{ where: root.value.name, text }]);
   }
-  const misfits = findMisfits(root.value);
+  const misfits = findSchemaViolations(root.value);
   if (misfits.length > 0) return refuse(misfits);
-  const cib = upgrade(root.value);
+  const cib = upgradeCib(root.value);
   const configuration = childOf(cib, "configuration");
   if (configuration === null) {
     return refuse([{ where: "cib", text: "Cannot read the CIB: it has no <configuration>" }]);
@@ -58,13 +58,14 @@ export function readCib(
   // An `execution-date` of 0 means that the time is unknown.
   const recorded = readInteger(cib.attributes["execution-date"]) || null;
   const now = settings.at ?? recorded ?? settings.now ?? 0;
-  const reading = new Reading(configuration, now);
+  const reading = new CibReadContext(configuration, now);
   const read = readAll(cib, reading);
   const unfit = [...reading.refusals, ...excessOf(read)];
   if (unfit.length > 0) return refuse(unfit);
   return ok({
     ...read,
-    supposing: (changes) => readAll(suppose(cib, changes, read), new Reading(configuration, now)),
+    supposing: (changes) =>
+      readAll(injectSimulatedEvents(cib, changes, read), new CibReadContext(configuration, now)),
   });
 }
 
@@ -85,8 +86,8 @@ function excessOf({ resources, nodes }: SchedulerInput): readonly CibProblem[] {
   });
 }
 
-function readAll(cib: Element, reading: Reading): Omit<CibInput, "supposing"> {
-  const unfencing = asksForUnfencing(reading.configuration);
+function readAll(cib: Element, reading: CibReadContext): Omit<CibInput, "supposing"> {
+  const unfencing = usesUnfencing(reading.configuration);
   const options = readClusterOptions(cib, readProperties(reading), unfencing);
   const nodes = readNodes(reading, cib, options);
   // Copy the nodes before the histories can mark them as unclean. The scheduler repeats that
@@ -94,13 +95,13 @@ function readAll(cib: Element, reading: Reading): Omit<CibInput, "supposing"> {
   const nodeInputs = nodes.map(toNodeInput);
   const resources = readResources(reading, options);
   const states = childrenOf(childOf(cib, "status"), "node_state");
-  const records = Records.read(states);
+  const records = HistoryRecords.read(states);
   const recorded = new Set(
     states.flatMap((state) =>
       records.of(state).filter(({ entries }) => entries.length > 0).map(({ id }) => id)
     ),
   );
-  const names = new Names(reading.configuration, resources, recorded);
+  const names = new ConstraintReferences(reading.configuration, resources, recorded);
   const quorum = isTrue(cib.attributes["have-quorum"]);
   const failcounts = new Failcounts(nodes, resources.primitives, hasFailcountsByResource(cib));
   const histories = new CibHistories({
@@ -109,7 +110,7 @@ function readAll(cib: Element, reading: Reading): Omit<CibInput, "supposing"> {
     nodes,
     records,
     failcounts,
-    digests: new Digests(reading),
+    digests: new OperationDigests(reading),
     canFence: fencer(options, resources, quorum),
     states,
     primitives: resources.primitives,
@@ -140,7 +141,7 @@ function readAll(cib: Element, reading: Reading): Omit<CibInput, "supposing"> {
  * True if a resource or `rsc_defaults` provides or requires unfencing. As in Pacemaker, rules and
  * `id-ref` are ignored here.
  */
-function asksForUnfencing(configuration: Element): boolean {
+function usesUnfencing(configuration: Element): boolean {
   const asks = (set: Element): boolean =>
     set.name === "meta_attributes" &&
     set.children.some(({ name, attributes }) =>
@@ -157,9 +158,9 @@ function asksForUnfencing(configuration: Element): boolean {
 /** Returns a predicate that is true if this partition can fence the given node. */
 function fencer(
   options: ClusterOptions,
-  { primitives }: ResourcesReading,
+  { primitives }: CibResources,
   quorum: boolean,
-): (node: NodeReading) => boolean {
+): (node: CibNode) => boolean {
   const device = options.watchdogFencing ||
     [...primitives.values()].some(({ input }) => input.agent.class === "stonith");
   const able = options.fencingEnabled && device;
@@ -173,8 +174,8 @@ function fencer(
 function failuresOf(
   failcounts: Failcounts,
   states: readonly Element[],
-  records: Records,
-  { primitives }: ResourcesReading,
+  records: HistoryRecords,
+  { primitives }: CibResources,
 ): SchedulerInput["failures"] {
   const failed = new Set(failcounts.all.map(({ node }) => node));
   const blocked = new Set<string>();
@@ -182,15 +183,15 @@ function failuresOf(
     const { uname } = state.attributes;
     if (uname === undefined || !failed.has(uname)) continue;
     for (const record of records.of(state)) {
-      const id = stripNumber(record.id);
+      const id = stripInstanceSuffix(record.id);
       const primitive = primitives.get(record.id) ?? primitives.get(id);
-      if (primitive !== undefined && isBlocking(primitive, record, null)) {
+      if (primitive !== undefined && hasBlockingFailure(primitive, record, null)) {
         blocked.add(`${id} ${uname}`);
       }
     }
   }
   return failcounts.all.map((failure) => ({
     ...failure,
-    lasting: blocked.has(`${stripNumber(failure.resource)} ${failure.node}`),
+    lasting: blocked.has(`${stripInstanceSuffix(failure.resource)} ${failure.node}`),
   }));
 }

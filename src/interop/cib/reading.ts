@@ -16,7 +16,7 @@ export interface CibProblem {
   readonly kind?: "unknownReference" | "duplicateId";
 }
 
-export class Reading {
+export class CibReadContext {
   /** Problems in elements that Pacemaker also ignores. */
   readonly warnings: CibProblem[] = [];
   /** Problems that make hb reject the CIB, because it would interpret it incorrectly. */
@@ -30,11 +30,11 @@ export class Reading {
   ) {}
 
   warn(element: Element, text: string, kind?: CibProblem["kind"]): void {
-    this.warnings.push({ where: nameOf(element), text, ...kind && { kind } });
+    this.warnings.push({ where: describeElement(element), text, ...kind && { kind } });
   }
 
   refuse(element: Element, text: string): void {
-    this.refusals.push({ where: nameOf(element), text });
+    this.refusals.push({ where: describeElement(element), text });
   }
 
   /**
@@ -63,5 +63,5 @@ export class Reading {
   }
 }
 
-export const nameOf = ({ name, attributes }: Element): string =>
+export const describeElement = ({ name, attributes }: Element): string =>
   attributes["id"] === undefined ? name : `${name} ${attributes["id"]}`;

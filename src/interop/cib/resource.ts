@@ -8,39 +8,39 @@ import type {
   PrimitiveInput,
   ResourceInput,
 } from "../../engine/scheduler/mod.ts";
-import { descend, descendantsOf, type Element } from "./element.ts";
-import { readMeta } from "./meta.ts";
+import { descendantsOf, type Element, elementAtPath } from "./element.ts";
+import { readResourceMeta } from "./meta.ts";
 import { readUtilization } from "./node.ts";
-import { addPairs, type Pairs } from "./nvpairs.ts";
+import { mergeNvSets, type NvPairs } from "./nvpairs.ts";
 import {
   blockingOperations,
+  effectiveOperationSettings,
   findOperations,
+  readOnFailSetting,
   readOperation,
-  readSettings,
-  settingsOf,
 } from "./operation.ts";
 import {
-  agentOf,
-  type CloneReading,
-  contextOf,
-  META,
-  paramsOf,
-  type PrimitiveReading,
+  type CibClone,
+  type CibPrimitive,
+  effectiveResourceParams,
+  META_ATTRIBUTE_SETS,
+  readAgentName,
+  ruleContextForAgent,
 } from "./primitive.ts";
-import type { Reading } from "./reading.ts";
+import type { CibReadContext } from "./reading.ts";
 import { expandTemplate } from "./template.ts";
 
-export interface ResourcesReading {
+export interface CibResources {
   readonly inputs: readonly ResourceInput[];
   /** All primitives by id, including those in groups and clones. */
-  readonly primitives: ReadonlyMap<string, PrimitiveReading>;
+  readonly primitives: ReadonlyMap<string, CibPrimitive>;
   /** The ids of the resources that use each template, by template id. */
   readonly derived: ReadonlyMap<string, readonly string[]>;
   /** Returns the default meta attributes for an agent, which orphaned resources need. */
   readonly defaultsOf: (agent: AgentName) => ResourceMeta;
 }
 
-export function readResources(reading: Reading, options: ClusterOptions): ResourcesReading {
+export function readResources(reading: CibReadContext, options: ClusterOptions): CibResources {
   const reader = new ResourceReader(reading, options);
   return {
     inputs: reader.readAll(),
@@ -50,22 +50,22 @@ export function readResources(reading: Reading, options: ClusterOptions): Resour
   };
 }
 
-interface DaemonServices {
+interface Ancestry {
   readonly parents: readonly Element[];
-  readonly clone: CloneReading | null;
+  readonly clone: CibClone | null;
 }
 
-const OUTSIDE: DaemonServices = { parents: [], clone: null };
+const TOP_LEVEL: Ancestry = { parents: [], clone: null };
 
 class ResourceReader {
-  readonly primitives = new Map<string, PrimitiveReading>();
+  readonly primitives = new Map<string, CibPrimitive>();
   readonly derived = new Map<string, string[]>();
   readonly #resources: Element | null;
   readonly #defaults: Element | null;
 
-  constructor(readonly reading: Reading, readonly options: ClusterOptions) {
-    this.#resources = descend(reading.configuration, "resources");
-    this.#defaults = descend(reading.configuration, "rsc_defaults");
+  constructor(readonly reading: CibReadContext, readonly options: ClusterOptions) {
+    this.#resources = elementAtPath(reading.configuration, "resources");
+    this.#defaults = elementAtPath(reading.configuration, "rsc_defaults");
   }
 
   readAll(): readonly ResourceInput[] {
@@ -87,9 +87,9 @@ class ResourceReader {
     }
     switch (element.name) {
       case "primitive":
-        return this.#readPrimitive(element, OUTSIDE);
+        return this.#readPrimitive(element, TOP_LEVEL);
       case "group":
-        return this.#readGroup(element, OUTSIDE);
+        return this.#readGroup(element, TOP_LEVEL);
       case "clone":
       case "master":
         return this.#readClone(element);
@@ -104,16 +104,16 @@ class ResourceReader {
 
   #readClone(element: Element): CloneInput | null {
     const legacy = element.name === "master";
-    const own = this.#settledMeta(element, NO_AGENT, []);
+    const own = this.#resolvedMeta(element, NO_AGENT, []);
     const defaults = this.metaDefaults(NO_AGENT);
     const effective: ResourceMeta = { ...defaults, ...own };
-    const clone: CloneReading = {
+    const clone: CibClone = {
       id: idOf(element),
       promotable: legacy || (effective.promotable ?? false),
       unique: (effective.globallyUnique ?? false) && this.#canBeUnique(element),
       max: effective.cloneMax ?? null,
     };
-    const inside: DaemonServices = { parents: [element], clone };
+    const inside: Ancestry = { parents: [element], clone };
     const found = element.children.find(({ name }) => name === "primitive" || name === "group");
     const child = found === undefined
       ? null
@@ -140,8 +140,8 @@ class ResourceReader {
     });
   }
 
-  #readGroup(element: Element, { parents, clone }: DaemonServices): GroupInput | null {
-    const inside: DaemonServices = { parents: [element, ...parents], clone };
+  #readGroup(element: Element, { parents, clone }: Ancestry): GroupInput | null {
+    const inside: Ancestry = { parents: [element, ...parents], clone };
     const members = element.children.flatMap((child) =>
       child.name === "primitive" ? this.#readPrimitive(child, inside) ?? [] : []
     );
@@ -152,18 +152,18 @@ class ResourceReader {
     return {
       kind: "group",
       id: idOf(element),
-      meta: this.#settledMeta(element, NO_AGENT, parents),
+      meta: this.#resolvedMeta(element, NO_AGENT, parents),
       defaults: this.metaDefaults(NO_AGENT),
       members,
     };
   }
 
-  #readPrimitive(original: Element, { parents, clone }: DaemonServices): PrimitiveInput | null {
+  #readPrimitive(original: Element, { parents, clone }: Ancestry): PrimitiveInput | null {
     const { reading } = this;
     const element = expandTemplate(reading, original, this.#resources);
     if (element === null) return null;
     const id = idOf(element);
-    const agent = agentOf(element);
+    const agent = readAgentName(element);
     if (agent.type === "remote" && agent.provider === "pacemaker") {
       reading.refuse(element, "defines a remote node, which hb does not support");
     }
@@ -184,15 +184,15 @@ class ResourceReader {
       kind: "primitive",
       id,
       agent,
-      meta: this.#settledMeta(element, agent, parents),
+      meta: this.#resolvedMeta(element, agent, parents),
       defaults: this.metaDefaults(agent),
       operations: operations.map((one) => readOperation(reading, agent, one)),
       operationDefaults: (name, interval) =>
-        readSettings(settingsOf(reading, agent, null, name, interval)),
+        readOnFailSetting(effectiveOperationSettings(reading, agent, null, name, interval)),
       utilization: readUtilization(
-        addPairs(reading, element, { sets: "utilization" }, new Map()),
+        mergeNvSets(reading, element, { sets: "utilization" }, new Map()),
       ),
-      params: paramsOf(reading, [element, ...parents], null),
+      params: effectiveResourceParams(reading, [element, ...parents], null),
       ...containerOf(id, meta, clone),
       ...(meta.has("target-role") ? { targetRoleText: meta.get("target-role") as string } : {}),
     };
@@ -210,8 +210,14 @@ class ResourceReader {
   }
 
   metaDefaults(agent: AgentName): ResourceMeta {
-    const pairs = addPairs(this.reading, this.#defaults, META, new Map(), contextOf(agent));
-    return readMeta(pairs, this.options.nodeHealth);
+    const pairs = mergeNvSets(
+      this.reading,
+      this.#defaults,
+      META_ATTRIBUTE_SETS,
+      new Map(),
+      ruleContextForAgent(agent),
+    );
+    return readResourceMeta(pairs, this.options.nodeHealth);
   }
 
   /**
@@ -219,7 +225,7 @@ class ResourceReader {
    * parents' values and the `rsc_defaults` for its own agent, so that `rsc_expression` rules apply
    * to each member separately.
    */
-  #settledMeta(
+  #resolvedMeta(
     element: Element,
     agent: AgentName,
     parents: readonly Element[],
@@ -227,22 +233,28 @@ class ResourceReader {
     const pairs = parents.length === 0
       ? this.#explicitPairs(element, agent, [])
       : this.#pairsOf(element, agent, parents);
-    return readMeta(pairs, this.options.nodeHealth);
+    return readResourceMeta(pairs, this.options.nodeHealth);
   }
 
-  #pairsOf(element: Element, agent: AgentName, parents: readonly Element[]): Pairs {
+  #pairsOf(element: Element, agent: AgentName, parents: readonly Element[]): NvPairs {
     const pairs = this.#explicitPairs(element, agent, parents);
-    return addPairs(this.reading, this.#defaults, META, pairs, contextOf(agent));
+    return mergeNvSets(
+      this.reading,
+      this.#defaults,
+      META_ATTRIBUTE_SETS,
+      pairs,
+      ruleContextForAgent(agent),
+    );
   }
 
   #explicitPairs(
     element: Element,
     agent: AgentName,
     parents: readonly Element[],
-  ): Pairs {
-    const pairs: Pairs = new Map();
+  ): NvPairs {
+    const pairs: NvPairs = new Map();
     for (const one of [element, ...parents]) {
-      addPairs(this.reading, one, META, pairs, contextOf(agent));
+      mergeNvSets(this.reading, one, META_ATTRIBUTE_SETS, pairs, ruleContextForAgent(agent));
     }
     return pairs;
   }
@@ -254,8 +266,8 @@ class ResourceReader {
  */
 function containerOf(
   id: string,
-  meta: Pairs,
-  clone: CloneReading | null,
+  meta: NvPairs,
+  clone: CibClone | null,
 ): Pick<PrimitiveInput, "container"> {
   const container = meta.get("container");
   return container === undefined || container === id || clone !== null ? {} : { container };

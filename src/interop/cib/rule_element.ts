@@ -1,16 +1,20 @@
 /** Parses `rule` elements. Source: Pacemaker Explained, "Rules". */
 import type { Rule } from "../../model/mod.ts";
 import { childOf, childrenOf, type Element } from "./element.ts";
-import { addDuration, durationParts, readTime } from "./iso_time.ts";
-import type { Reading } from "./reading.ts";
-import { readInterval, readWord } from "./value.ts";
+import { addDuration, readDurationParts, readIsoTime } from "./iso_time.ts";
+import type { CibReadContext } from "./reading.ts";
+import { readInterval, readKeyword } from "./value.ts";
 
 /** The submatches of an `rsc-pattern`, which replace `%0`, `%1`, … in attribute names. */
-export type Matches = readonly string[];
+export type PatternSubmatches = readonly string[];
 
 const NEVER: Rule = { kind: "any", of: [] };
 
-export function readRule(reading: Reading, reference: Element, matches: Matches | null): Rule {
+export function readRule(
+  reading: CibReadContext,
+  reference: Element,
+  matches: PatternSubmatches | null,
+): Rule {
   const element = reading.resolve(reference);
   if (element === null) return NEVER;
   const either = element.attributes["boolean-op"]?.toLowerCase() === "or";
@@ -19,13 +23,13 @@ export function readRule(reading: Reading, reference: Element, matches: Matches 
 }
 
 /** Combines all rules in an element with OR. Null if it has no rules. */
-export function readRules(reading: Reading, element: Element): Rule | null {
+export function readRules(reading: CibReadContext, element: Element): Rule | null {
   const rules = childrenOf(element, "rule");
   if (rules.length === 0) return null;
   return { kind: "any", of: rules.map((rule) => readRule(reading, rule, null)) };
 }
 
-function readPart(reading: Reading, part: Element, matches: Matches | null): Rule {
+function readPart(reading: CibReadContext, part: Element, matches: PatternSubmatches | null): Rule {
   switch (part.name) {
     case "rule":
       return readRule(reading, part, matches);
@@ -58,18 +62,22 @@ function readPart(reading: Reading, part: Element, matches: Matches | null): Rul
 
 const OPERATIONS = ["lt", "gt", "lte", "gte", "eq", "ne", "defined", "not_defined"] as const;
 
-function readAttributeRule(reading: Reading, part: Element, matches: Matches | null): Rule {
+function readAttributeRule(
+  reading: CibReadContext,
+  part: Element,
+  matches: PatternSubmatches | null,
+): Rule {
   const { attribute, value } = part.attributes;
-  const operation = readWord(part.attributes["operation"], OPERATIONS);
+  const operation = readKeyword(part.attributes["operation"], OPERATIONS);
   if (attribute === undefined || operation === null) {
     reading.warn(part, "lacks an attribute or a valid operation and evaluates to false");
     return NEVER;
   }
-  const type = readWord(part.attributes["type"], ["string", "integer", "number", "version"]);
-  const valueSource = readWord(part.attributes["value-source"], ["param", "meta"]);
+  const type = readKeyword(part.attributes["type"], ["string", "integer", "number", "version"]);
+  const valueSource = readKeyword(part.attributes["value-source"], ["param", "meta"]);
   return {
     kind: "attribute",
-    attribute: expandMatches(attribute, matches),
+    attribute: expandSubmatches(attribute, matches),
     operation,
     ...(value === undefined ? {} : { value }),
     ...(type === null ? {} : { type }),
@@ -81,14 +89,14 @@ function readAttributeRule(reading: Reading, part: Element, matches: Matches | n
  * Replaces `%0` to `%9` with the submatches of an `rsc-pattern`. An unmatched group becomes the
  * empty string.
  */
-export const expandMatches = (text: string, matches: Matches | null): string =>
+export const expandSubmatches = (text: string, matches: PatternSubmatches | null): string =>
   matches === null
     ? text
     : text.replace(/%(\d)/g, (_, number: string) => matches[Number(number)] ?? "");
 
-function readDateRule(reading: Reading, part: Element): Rule {
+function readDateRule(reading: CibReadContext, part: Element): Rule {
   const { operation: named = "in_range" } = part.attributes;
-  const operation = readWord(named, ["lt", "gt", "in_range", "date_spec"]);
+  const operation = readKeyword(named, ["lt", "gt", "in_range", "date_spec"]);
   if (operation === null) {
     reading.warn(
       part,
@@ -96,8 +104,8 @@ function readDateRule(reading: Reading, part: Element): Rule {
     );
     return NEVER;
   }
-  const start = readTime(part.attributes["start"]);
-  const end = readTime(part.attributes["end"]) ?? endOf(start, childOf(part, "duration"));
+  const start = readIsoTime(part.attributes["start"]);
+  const end = readIsoTime(part.attributes["end"]) ?? endOf(start, childOf(part, "duration"));
   const spec = childOf(part, "date_spec")?.attributes;
   return {
     kind: "date",
@@ -111,4 +119,4 @@ function readDateRule(reading: Reading, part: Element): Rule {
 const endOf = (start: number | null, duration: Element | null): number | null =>
   start === null || duration === null
     ? null
-    : addDuration(start, durationParts(duration.attributes));
+    : addDuration(start, readDurationParts(duration.attributes));

@@ -3,9 +3,9 @@
  * that no schema allows, and without this check hb would silently ignore or misread it.
  */
 import { readBoolean } from "../../model/mod.ts";
-import { own } from "../../base/mod.ts";
+import { getOwn } from "../../base/mod.ts";
 import type { Element } from "./element.ts";
-import { type CibProblem, nameOf } from "./reading.ts";
+import { type CibProblem, describeElement } from "./reading.ts";
 
 const SET = ["id id-ref score", "nvpair rule"] as const;
 const RESOURCE = "instance_attributes meta_attributes";
@@ -142,21 +142,21 @@ const NAMING: ReadonlySet<string> = new Set(["node", "obj_ref", "resource_ref"])
 const isChecked = ({ attributes }: Element): boolean =>
   /^pacemaker-[1-9]/.test(attributes["validate-with"] ?? "");
 
-export function findMisfits(cib: Element): readonly CibProblem[] {
+export function findSchemaViolations(cib: Element): readonly CibProblem[] {
   const problems: CibProblem[] = [];
   const seen = new Map<string, Element>();
   const strict = isChecked(cib);
   const visit = (element: Element): void => {
     const allowed = ALLOWED.get(element.name);
     if (allowed === undefined) return;
-    if (!NAMING.has(element.name)) noteTwin(element, strict, seen, problems);
+    if (!NAMING.has(element.name)) reportDuplicateId(element, strict, seen, problems);
     const [attributes, children] = allowed;
     // The attributes of `<cib>` hold only metadata, such as versions and the last writer.
-    if (strict && element !== cib) problems.push(...unfitAttributes(element, attributes));
+    if (strict && element !== cib) problems.push(...invalidAttributes(element, attributes));
     for (const child of element.children) {
       if (strict && !children.has(child.name)) {
         const text = `is not allowed in <${element.name}> by the Pacemaker schema`;
-        problems.push({ where: nameOf(child), text });
+        problems.push({ where: describeElement(child), text });
       } else visit(child);
     }
   };
@@ -164,19 +164,19 @@ export function findMisfits(cib: Element): readonly CibProblem[] {
   return problems;
 }
 
-function unfitAttributes(element: Element, allowed: Names): readonly CibProblem[] {
+function invalidAttributes(element: Element, allowed: Names): readonly CibProblem[] {
   return Object.entries(element.attributes).flatMap(([name, value]) => {
-    const text = misfitOf(name, value, allowed);
-    return text === null ? [] : [{ where: nameOf(element), text }];
+    const text = attributeProblem(name, value, allowed);
+    return text === null ? [] : [{ where: describeElement(element), text }];
   });
 }
 
-function misfitOf(name: string, value: string, allowed: Names): string | null {
+function attributeProblem(name: string, value: string, allowed: Names): string | null {
   // Pacemaker ignores attributes from other namespaces.
   if (!allowed.has(name) && !/[:]|^xmlns$/.test(name)) {
     return `has the attribute ${name}, which the Pacemaker schema does not allow here`;
   }
-  return own(VALUES, name)?.(value) ?? true
+  return getOwn(VALUES, name)?.(value) ?? true
     ? null
     : `has the invalid ${name} value ${JSON.stringify(value)}`;
 }
@@ -185,7 +185,7 @@ function misfitOf(name: string, value: string, allowed: Names): string | null {
  * Reports a duplicate id. Without schema validation, only resources, templates and tags need unique
  * ids.
  */
-function noteTwin(
+function reportDuplicateId(
   element: Element,
   strict: boolean,
   seen: Map<string, Element>,
@@ -196,9 +196,9 @@ function noteTwin(
   const other = seen.get(id);
   if (other === undefined) seen.set(id, element);
   else {problems.push({
-      where: nameOf(element),
+      where: describeElement(element),
       kind: "duplicateId",
-      text: `has an id that is already used by ${nameOf(other)}`,
+      text: `has an id that is already used by ${describeElement(other)}`,
     });}
 }
 

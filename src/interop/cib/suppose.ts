@@ -2,12 +2,12 @@
  * Injects simulated events into a CIB's status section, as crm_simulate does for --node-up and
  * similar options.
  */
-import { stripNumber } from "../../model/mod.ts";
+import { stripInstanceSuffix } from "../../model/mod.ts";
 import type {
   PrimitiveInput,
   ResourceInput,
   SchedulerInput,
-  Supposition,
+  SimulatedEvent,
 } from "../../engine/scheduler/mod.ts";
 import { childOf, childrenOf, descendantsOf, type Element } from "./element.ts";
 import { readInteger } from "./value.ts";
@@ -17,19 +17,19 @@ import { readInteger } from "./value.ts";
  *
  * @param known the scheduler input read from the unchanged CIB.
  */
-export const suppose = (
+export const injectSimulatedEvents = (
   cib: Element,
-  changes: readonly Supposition[],
+  changes: readonly SimulatedEvent[],
   known: SchedulerInput,
-): Element => changes.reduce((before, change) => supposeOne(before, change, known), cib);
+): Element => changes.reduce((before, change) => injectEvent(before, change, known), cib);
 
-function supposeOne(cib: Element, change: Supposition, known: SchedulerInput): Element {
+function injectEvent(cib: Element, change: SimulatedEvent, known: SchedulerInput): Element {
   const id = known.nodes.find(({ name }) => name === change.node)?.id ?? change.node;
   const there = childrenOf(childOf(cib, "status"), "node_state").find(({ attributes }) =>
     attributes["uname"] === change.node || attributes["id"] === id
   );
   const which = there?.attributes ?? { id, uname: change.node };
-  return inside(cib, [["status"], ["node_state", which]], (state) => {
+  return updateAtPath(cib, [["status"], ["node_state", which]], (state) => {
     switch (change.kind) {
       case "up":
         return withAttributes(state, { ...MEMBER, in_ccm: "true" });
@@ -48,7 +48,7 @@ const MEMBER = { crmd: "online", join: "member", expected: "member" };
 /** Injects a monitor that exited with status 1, and increments the fail count as attrd would. */
 function withFailure(
   state: Element,
-  { resource, node }: Supposition & { readonly kind: "failed" },
+  { resource, node }: SimulatedEvent & { readonly kind: "failed" },
   known: SchedulerInput,
 ): Element {
   const promoted = known.facts.some((fact) =>
@@ -63,7 +63,7 @@ function withFailure(
   );
   const id = `${resource}_last_failure_0`;
   const path: Path = [["lrm"], ["lrm_resources"], ["lrm_resource", { id: resource }]];
-  return inside(counted, [...path, ["lrm_rsc_op", { id }]], (entry) => ({
+  return updateAtPath(counted, [...path, ["lrm_rsc_op", { id }]], (entry) => ({
     ...entry,
     attributes: {
       id,
@@ -94,7 +94,7 @@ function monitorOf(
   recorded: string,
   promoted: boolean,
 ): number {
-  const id = stripNumber(recorded);
+  const id = stripInstanceSuffix(recorded);
   const primitive = resources.flatMap(partsOf).find((one) => one.id === recorded || one.id === id);
   const monitor = primitive?.operations.find(({ name, interval, role, enabled }) =>
     name === "monitor" && interval > 0 && enabled !== false && role !== "stopped" &&
@@ -119,7 +119,7 @@ const withTransient = (
   name: string,
   value: (before: string | undefined) => string,
 ): Element =>
-  inside(
+  updateAtPath(
     state,
     [["transient_attributes"], ["instance_attributes"], ["nvpair", { name }]],
     (pair) => withAttributes(pair, { value: value(pair.attributes["value"]) }),
@@ -136,7 +136,7 @@ const withAttributes = (element: Element, more: Element["attributes"]): Element 
  */
 type Path = readonly (readonly [name: string, attributes?: Element["attributes"]])[];
 
-function inside(parent: Element, path: Path, change: (found: Element) => Element): Element {
+function updateAtPath(parent: Element, path: Path, change: (found: Element) => Element): Element {
   const [step, ...rest] = path;
   if (step === undefined) return change(parent);
   const [name, attributes = {}] = step;
@@ -145,7 +145,7 @@ function inside(parent: Element, path: Path, change: (found: Element) => Element
     child.name === name && wanted.every(([key, value]) => child.attributes[key] === value)
   );
   const child = parent.children[index] ?? { name, attributes, children: [] };
-  const changed = inside(child, rest, change);
+  const changed = updateAtPath(child, rest, change);
   const children = index < 0 ? [...parent.children, changed] : parent.children.with(index, changed);
   return { ...parent, children };
 }

@@ -3,14 +3,14 @@
  * resource's own.
  */
 import { childOf, childrenOf, type Element } from "./element.ts";
-import type { Reading } from "./reading.ts";
+import type { CibReadContext } from "./reading.ts";
 
 /**
  * Returns the resource merged with its template, if it has one. Null if the template does not
  * exist.
  */
 export function expandTemplate(
-  reading: Reading,
+  reading: CibReadContext,
   element: Element,
   resources: Element | null,
 ): Element | null {

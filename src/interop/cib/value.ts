@@ -3,10 +3,10 @@
  */
 import type { Millis, Role, Score } from "../../model/mod.ts";
 import { type HealthScores, readScore as readText } from "../../engine/scheduler/mod.ts";
-import { durationMillis } from "./iso_time.ts";
+import { readIsoDuration } from "./iso_time.ts";
 
 /** Returns the keyword that equals the text, ignoring case, or null if none does. */
-export const readWord = <const Word extends string>(
+export const readKeyword = <const Word extends string>(
   text: string | undefined,
   words: readonly Word[],
 ): Word | null => words.find((word) => word === text?.toLowerCase()) ?? null;
@@ -46,13 +46,13 @@ export function readMillis(text: string | undefined): Millis | null {
 
 /** Parses an interval like `readMillis`, or in ISO 8601 format (`PT5M`). An invalid value is 0. */
 export const readInterval = (text: string | undefined): Millis =>
-  Math.max(0, (text?.startsWith("P") ? durationMillis(text) : readMillis(text)) ?? 0);
+  Math.max(0, (text?.startsWith("P") ? readIsoDuration(text) : readMillis(text)) ?? 0);
 
 /**
  * Parses a role, including the deprecated names Master and Slave. Null if the text is not a role.
  */
 export function readRole(text: string | undefined): Role | null {
-  const word = readWord(text, [...ROLES, "slave", "master"]);
+  const word = readKeyword(text, [...ROLES, "slave", "master"]);
   return word === "slave" ? "unpromoted" : word === "master" ? "promoted" : word;
 }
 

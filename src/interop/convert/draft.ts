@@ -4,17 +4,17 @@
  */
 import { parseNetwork, type TomlValue, tomlValue } from "../../config/mod.ts";
 import { isPrototypeKey, printable } from "../../base/mod.ts";
-import type { Account, Statement } from "./statement.ts";
+import type { OutcomeLedger, SourceStatement } from "./statement.ts";
 
 /**
  * The input statements that a value comes from, or a text that explains why `hb convert` chose it.
  */
-export type Origin = Statement | readonly Statement[] | string;
+export type ValueOrigin = SourceStatement | readonly SourceStatement[] | string;
 
 interface Entry {
   readonly key: string;
   readonly value: TomlValue;
-  readonly origin: Origin;
+  readonly origin: ValueOrigin;
 }
 
 /** The order of the tables in the file. */
@@ -42,10 +42,10 @@ const ORDER = [
   "[status]",
 ] as const;
 
-export type Header = typeof ORDER[number];
+export type TableHeader = typeof ORDER[number];
 
 /** Tables that share one namespace for their names. */
-const NAMED: ReadonlySet<string> = new Set<Header>([
+const NAMED: ReadonlySet<string> = new Set<TableHeader>([
   "[[resource]]",
   "[[group]]",
   "[[clone]]",
@@ -57,35 +57,35 @@ const NAMED: ReadonlySet<string> = new Set<Header>([
 const MAX_NAME = 58;
 
 /** The maximum width of a comment line, or of a line with a trailing comment. */
-const WIDEST = 100;
+const MAX_LINE_WIDTH = 100;
 
 /** An additional file that the converted cluster needs. */
-export interface Attachment {
+export interface GeneratedFile {
   /** The path at which the administrator installs it on each node. */
   readonly path: string;
   readonly text: string;
   readonly mode: number;
 }
 
-export class Draft {
-  readonly attachments: Attachment[] = [];
-  readonly #tables: Table[] = [];
+export class ConfigDraft {
+  readonly attachments: GeneratedFile[] = [];
+  readonly #tables: DraftTable[] = [];
 
-  constructor(readonly account: Account) {}
+  constructor(readonly account: OutcomeLedger) {}
 
   /**
    * Adds a table. A `[single]` table can occur only once, so a second call returns the existing
    * one.
    */
-  table(header: Header): Table {
+  table(header: TableHeader): DraftTable {
     const there = header.startsWith("[[") ? undefined : this.tables(header)[0];
     if (there !== undefined) return there;
-    const table = new Table(header, this.account);
+    const table = new DraftTable(header, this.account);
     this.#tables.push(table);
     return table;
   }
 
-  tables(header: Header): readonly Table[] {
+  tables(header: TableHeader): readonly DraftTable[] {
     return this.#tables.filter((table) => table.header === header);
   }
 
@@ -94,7 +94,7 @@ export class Draft {
    * possible.
    */
   freeName(wanted: string): string {
-    const plain = plainName(wanted, MAX_NAME);
+    const plain = sanitizeName(wanted, MAX_NAME);
     const taken = new Set(
       this.#tables.flatMap((table) => NAMED.has(table.header) ? table.get("name") ?? [] : []),
     );
@@ -107,7 +107,7 @@ export class Draft {
   /** The text of all tables that have a key or a comment. */
   get lines(): readonly string[] {
     return this.#tables
-      .toSorted((one, other) => placeOf(one) - placeOf(other))
+      .toSorted((one, other) => tableOrderOf(one) - tableOrderOf(other))
       .flatMap((table) => table.isEmpty ? [] : [...table.lines, ""]);
   }
 }
@@ -115,31 +115,31 @@ export class Draft {
 /**
  * Replaces the characters that a name cannot contain, and truncates it. The result may be empty.
  */
-export const plainName = (wanted: string, longest: number): string =>
+export const sanitizeName = (wanted: string, maxLength: number): string =>
   wanted.replaceAll(/[^A-Za-z0-9_.-]+/g, "-").replace(/^[^A-Za-z0-9]+/, "")
-    .slice(0, longest).replace(/[.-]+$/, "");
+    .slice(0, maxLength).replace(/[.-]+$/, "");
 
 /**
  * Converts a netmask such as `255.255.255.0` to its prefix length. Undefined if it is not a
  * netmask.
  */
-export function widthOf(netmask: string): number | undefined {
+export function prefixLengthOfNetmask(netmask: string): number | undefined {
   const mask = parseNetwork(netmask)?.address;
   const bits = typeof mask === "number" ? mask.toString(2) : "";
   return bits.length === 32 ? /^(1+)0*$/.exec(bits)?.[1]?.length : undefined;
 }
 
-const placeOf = ({ header }: Table): number => ORDER.findIndex((each) => each === header);
+const tableOrderOf = ({ header }: DraftTable): number => ORDER.findIndex((each) => each === header);
 
-export class Table {
+export class DraftTable {
   readonly #entries: Entry[] = [];
   readonly #notes: string[] = [];
-  readonly #inner: Table[] = [];
+  readonly #inner: DraftTable[] = [];
 
-  constructor(readonly header: string, readonly account: Account) {}
+  constructor(readonly header: string, readonly account: OutcomeLedger) {}
 
   /** Sets a key. A second value replaces the first, as in the source formats. */
-  set(key: string, value: TomlValue, origin: Origin): this {
+  set(key: string, value: TomlValue, origin: ValueOrigin): this {
     for (const statement of statementsOf(origin)) this.account.carried(statement);
     const at = this.#entries.findIndex((entry) => entry.key === key);
     this.#entries.splice(at === -1 ? this.#entries.length : at, 1, { key, value, origin });
@@ -147,7 +147,7 @@ export class Table {
   }
 
   /** Sets a key unless the value equals `usual`, which is hb's default. */
-  setUnless(usual: TomlValue, key: string, value: TomlValue, statement: Statement): this {
+  setUnless(usual: TomlValue, key: string, value: TomlValue, statement: SourceStatement): this {
     if (value !== usual) return this.set(key, value, statement);
     this.account.needless(statement, "this is hb's default");
     return this;
@@ -164,8 +164,11 @@ export class Table {
   }
 
   /** Adds a nested table: `inner("operation")` on `[[resource]]` gives `[[resource.operation]]`. */
-  inner(name: string): Table {
-    const table = new Table(`[[${this.header.replaceAll(/[[\]]/g, "")}.${name}]]`, this.account);
+  inner(name: string): DraftTable {
+    const table = new DraftTable(
+      `[[${this.header.replaceAll(/[[\]]/g, "")}.${name}]]`,
+      this.account,
+    );
     this.#inner.push(table);
     return table;
   }
@@ -177,11 +180,11 @@ export class Table {
 
   /** Renders the table. Consecutive keys with the same origin share one comment. */
   get lines(): readonly string[] {
-    const words = this.#entries.map(({ origin }) => this.#wordsOf(origin));
+    const words = this.#entries.map(({ origin }) => this.#describeOrigin(origin));
     const isOne = words.length > 1 && words.every((each) => each === words[0]);
     return [
       ...withComment(this.header, isOne ? words[0] ?? "" : ""),
-      ...this.#notes.flatMap((note) => paragraph(note)),
+      ...this.#notes.flatMap((note) => wrapTomlComment(note)),
       ...this.#entries.flatMap(({ key, value }, at) =>
         withComment(
           `${key} = ${tomlValue(value)}`,
@@ -193,7 +196,7 @@ export class Table {
   }
 
   /** Describes an origin by quoting the input statements and the changes made to them. */
-  #wordsOf(origin: Origin): string {
+  #describeOrigin(origin: ValueOrigin): string {
     if (typeof origin === "string") return origin;
     return statementsOf(origin)
       .flatMap((each) => [this.account.quote(each), ...this.account.changesOf(each)])
@@ -204,11 +207,11 @@ export class Table {
 /** Appends a comment to the line, or puts it above if the line would become too long. */
 function withComment(line: string, words: string): readonly string[] {
   if (words === "") return [line];
-  const behind = `${line}  ${comment(words).join(" ")}`;
-  return behind.length <= WIDEST ? [behind] : [...paragraph(words), line];
+  const behind = `${line}  ${tomlCommentLines(words).join(" ")}`;
+  return behind.length <= MAX_LINE_WIDTH ? [behind] : [...wrapTomlComment(words), line];
 }
 
-const statementsOf = (origin: Origin): readonly Statement[] =>
+const statementsOf = (origin: ValueOrigin): readonly SourceStatement[] =>
   typeof origin === "string" ? [] : [origin].flat();
 
 /**
@@ -216,20 +219,20 @@ const statementsOf = (origin: Origin): readonly Statement[] =>
  *
  * @param indent the prefix of all lines except the first.
  */
-export function paragraph(text: string, indent = ""): readonly string[] {
+export function wrapTomlComment(text: string, indent = ""): readonly string[] {
   const lines: string[] = [];
   for (const word of text.split(" ")) {
     const last = lines.at(-1);
-    const fits = last !== undefined && last.length + word.length + "#  ".length <= WIDEST;
+    const fits = last !== undefined && last.length + word.length + "#  ".length <= MAX_LINE_WIDTH;
     if (fits) lines.splice(-1, 1, `${last} ${word}`);
     else lines.push(last === undefined ? word : `${indent}${word}`);
   }
-  return lines.flatMap(comment);
+  return lines.flatMap(tomlCommentLines);
 }
 
 /**
  * Formats text as TOML comment lines. Control characters are escaped, so input text cannot break
  * out of the comment.
  */
-export const comment = (text: string): readonly string[] =>
+export const tomlCommentLines = (text: string): readonly string[] =>
   text.split("\n").map((line) => `# ${printable(line)}`.trimEnd());

@@ -16,29 +16,29 @@
  * The output is built from a draft instead of a `ClusterConfig`, because administrators will edit
  * it. The draft keeps only their own settings, in their order, with the origin of each key.
  */
-export { type Conversion, convert, convertible } from "./convert.ts";
-export type { Remark } from "./statement.ts";
-export type { Host, OldFile } from "./task.ts";
-export type { Assignments, CibChange } from "./edit/cib_change.ts";
+export { type Conversion, convertConfigFiles, convertibleFileNames } from "./convert.ts";
+export type { ConversionRemark } from "./statement.ts";
+export type { InputFile, LocalHostFacts } from "./task.ts";
+export type { CibChange, NvPairUpdates } from "./edit/cib_change.ts";
 export { applyCibChanges, cibEdit } from "./edit/apply_changes.ts";
-export { applyBatchEdits, viewDigest } from "./edit/edited_batch.ts";
+export { applyBatchEdits, cibConfigurationDigest } from "./edit/edited_batch.ts";
 export { configuredProperties } from "./pacemaker/properties.ts";
 export { defaultOperations, findAgent, type PcsAgent, type PcsAgents } from "./pcs/agents.ts";
 export {
   checkUsage,
-  type CommandLine,
   findSubcommand,
   parseCommandLine,
+  type PcsCommandLine,
   PcsError,
-  reject,
+  type PcsSubcommand,
+  type PcsSyntax,
   requirePairs,
-  type Subcommand,
-  type Syntax,
+  throwPcsError,
 } from "./pcs/command_line.ts";
-export { readIntermediate } from "./pcs/intermediate.ts";
-export { agentOf } from "./pcs/resources.ts";
-export { agentsInScripts, summaryOf } from "./pcs/script.ts";
-export { type PcsNode, readNodes, readSetup, SETUP_USAGE } from "./pcs/setup.ts";
+export { readIntermediateConfig } from "./pcs/intermediate.ts";
+export { agentOfPcsCommand } from "./pcs/resources.ts";
+export { agentsInScripts, summarizePcsCommand } from "./pcs/script.ts";
+export { type PcsNode, readClusterSetup, readPcsNodes, SETUP_USAGE } from "./pcs/setup.ts";
 export {
   applyPcs,
   findListing,

@@ -1,7 +1,7 @@
 /** Tracks the outcome of every statement in the input files. */
 
 /** The smallest meaningful part of an input file: a directive, a word or an XML attribute. */
-export interface Statement {
+export interface SourceStatement {
   readonly file: string;
   /** The line and column, both counted from 1. */
   readonly line: number;
@@ -12,7 +12,7 @@ export interface Statement {
   readonly text: string;
 }
 
-export type Fate =
+export type StatementOutcome =
   /** The statement was converted to keys in the new file. */
   | "carried"
   /** The statement was converted, but with a different value or effect. */
@@ -24,22 +24,22 @@ export type Fate =
   /** The statement has an error that the original software also rejects or misreads. */
   | "refused";
 
-export interface Remark {
-  readonly statement: Statement;
-  readonly fate: Exclude<Fate, "carried">;
+export interface ConversionRemark {
+  readonly statement: SourceStatement;
+  readonly fate: Exclude<StatementOutcome, "carried">;
   /** The reason and the advice, as a sentence without a final full stop. */
   readonly text: string;
 }
 
 /** Records the outcomes of all statements, so that no setting is dropped silently. */
-export class Account {
-  readonly #fates = new Map<Statement, Set<Fate>>();
-  readonly #remarks: Remark[] = [];
-  readonly #changes = new Map<Statement, readonly string[]>();
+export class OutcomeLedger {
+  readonly #fates = new Map<SourceStatement, Set<StatementOutcome>>();
+  readonly #remarks: ConversionRemark[] = [];
+  readonly #changes = new Map<SourceStatement, readonly string[]>();
   readonly #files = new Set<string>();
 
   /** Registers statements. Every parser must call this for all statements that it reads. */
-  enter(...statements: readonly Statement[]): void {
+  enter(...statements: readonly SourceStatement[]): void {
     for (const statement of statements) {
       this.#fates.set(statement, new Set());
       this.#files.add(statement.file);
@@ -47,7 +47,7 @@ export class Account {
   }
 
   /** Marks a statement as converted. `DraftTable.set` does this automatically. */
-  carried(statement: Statement): void {
+  carried(statement: SourceStatement): void {
     this.#add(statement, "carried");
   }
 
@@ -55,55 +55,59 @@ export class Account {
    * Marks a statement as converted with a difference. `text` also appears in a comment beside its
    * keys.
    */
-  changed(statement: Statement, text: string): void {
+  changed(statement: SourceStatement, text: string): void {
     this.#changes.set(statement, [...this.changesOf(statement), text]);
     this.#remark(statement, "changed", text);
   }
 
-  needless(statement: Statement, text: string): void {
+  needless(statement: SourceStatement, text: string): void {
     this.#remark(statement, "needless", text);
   }
 
-  left(statement: Statement, text: string): void {
+  left(statement: SourceStatement, text: string): void {
     this.#remark(statement, "left", text);
   }
 
-  refused(statement: Statement, text: string): void {
+  refused(statement: SourceStatement, text: string): void {
     this.#remark(statement, "refused", text);
   }
 
   /** Gives several statements the same outcome, with a single remark on the first. */
-  gathered(fate: Remark["fate"], statements: readonly Statement[], text: string): void {
+  gathered(
+    fate: ConversionRemark["fate"],
+    statements: readonly SourceStatement[],
+    text: string,
+  ): void {
     const [first, ...others] = statements;
     if (first === undefined) return;
     for (const statement of others) this.#add(statement, fate);
     this.#remark(first, fate, text);
   }
 
-  fatesOf(statement: Statement): ReadonlySet<Fate> {
+  outcomesOf(statement: SourceStatement): ReadonlySet<StatementOutcome> {
     return this.#fates.get(statement) ?? new Set();
   }
 
-  get statements(): readonly Statement[] {
+  get statements(): readonly SourceStatement[] {
     return [...this.#fates.keys()];
   }
 
   /** All remarks, in the order in which they were added. */
-  get remarks(): readonly Remark[] {
+  get remarks(): readonly ConversionRemark[] {
     return this.#remarks;
   }
 
-  changesOf(statement: Statement): readonly string[] {
+  changesOf(statement: SourceStatement): readonly string[] {
     return this.#changes.get(statement) ?? [];
   }
 
   /** The statements that have no outcome because no rule handled them. */
-  get forgotten(): readonly Statement[] {
+  get unhandled(): readonly SourceStatement[] {
     return [...this.#fates].flatMap(([statement, fates]) => fates.size === 0 ? [statement] : []);
   }
 
   /** Formats a statement with its location, such as `ha.cf:12: deadtime 30`. */
-  quote({ file, line, text }: Statement): string {
+  quote({ file, line, text }: SourceStatement): string {
     return `${this.nameOf(file)}:${line}: ${text}`;
   }
 
@@ -120,16 +124,16 @@ export class Account {
     return name;
   }
 
-  #remark(statement: Statement, fate: Remark["fate"], text: string): void {
+  #remark(statement: SourceStatement, fate: ConversionRemark["fate"], text: string): void {
     this.#add(statement, fate);
     this.#remarks.push({ statement, fate, text });
   }
 
-  #add(statement: Statement, fate: Fate): void {
+  #add(statement: SourceStatement, fate: StatementOutcome): void {
     const fates = this.#fates.get(statement) ?? new Set();
     this.#fates.set(statement, fates.add(fate));
   }
 }
 
 /** Returns the last component of a path. */
-export const lastName = (path: string): string => path.split("/").at(-1) ?? path;
+export const baseNameOf = (path: string): string => path.split("/").at(-1) ?? path;

@@ -1,5 +1,5 @@
 /** Conventions for calls by resource agents, shared by the daemon and `hb tool`. */
-import { Exit } from "./tool.ts";
+import { ToolExit } from "./tool.ts";
 
 /** The query string that marks a control request as coming from a resource agent. */
 export const AGENT_QUERY = "?agent";
@@ -12,4 +12,4 @@ export const REFUSAL_PATH = "/tool/refused";
  * is the normal answer to a query for an unset attribute.
  */
 export const isRefusal = (status: number, errors: readonly string[]): boolean =>
-  status !== Exit.ok && status !== Exit.noSuch && errors.length > 0;
+  status !== ToolExit.ok && status !== ToolExit.noSuch && errors.length > 0;

@@ -1,7 +1,7 @@
 /** Lists and describes the installed agents, for `pcs resource`, `pcs stonith` and `crm ra`. */
-import { defaultOperations, findAgent, type PcsAgent, reject } from "../convert/mod.ts";
-import { hostOf } from "./pcs/host.ts";
-import type { Call } from "./tool.ts";
+import { defaultOperations, findAgent, type PcsAgent, throwPcsError } from "../convert/mod.ts";
+import { requirePcsHost } from "./pcs/host.ts";
+import type { ToolCall } from "./tool.ts";
 
 const FENCE = "stonith:";
 
@@ -18,14 +18,14 @@ const sorted = (names: readonly string[]): readonly string[] =>
 
 const typeOf = (name: string): string => name.slice(name.lastIndexOf(":") + 1);
 
-export const STANDARDS: readonly string[] = ["lsb", "ocf", "service", "systemd"];
+export const AGENT_STANDARDS: readonly string[] = ["lsb", "ocf", "service", "systemd"];
 
 /**
  * Lists the OCF providers.
  * @param type restricts the list to the providers of that agent.
  */
-export async function providers(call: Call, type?: string): Promise<readonly string[]> {
-  const names = (await hostOf(call).listAgents()).filter((name) =>
+export async function listOcfProviders(call: ToolCall, type?: string): Promise<readonly string[]> {
+  const names = (await requirePcsHost(call).listAgents()).filter((name) =>
     name.startsWith("ocf:") && typeOf(name) === (type ?? typeOf(name))
   );
   return sorted(names.map((name) => name.split(":")[1] ?? ""));
@@ -35,16 +35,18 @@ export async function providers(call: Call, type?: string): Promise<readonly str
  * Lists the agent names without their standard and provider.
  * @param scope `STANDARD[:PROVIDER]`; by default, all resource agents.
  */
-export async function agentTypes(call: Call, scope?: string): Promise<readonly string[]> {
+export async function listAgentTypes(call: ToolCall, scope?: string): Promise<readonly string[]> {
   const prefixes = scope === undefined
-    ? STANDARDS
+    ? AGENT_STANDARDS
     : scope === "service"
     ? ["lsb", "systemd"]
     : [scope];
-  const names = (await hostOf(call).listAgents()).filter((name) =>
+  const names = (await requirePcsHost(call).listAgents()).filter((name) =>
     prefixes.some((prefix) => name.startsWith(`${prefix.replace(/:$/, "")}:`))
   );
-  return names.length > 0 ? sorted(names.map(typeOf)) : reject(`No agents found for ${scope}`);
+  return names.length > 0
+    ? sorted(names.map(typeOf))
+    : throwPcsError(`No agents found for ${scope}`);
 }
 
 function titleOf({ name, metadata }: PcsAgent): string {
@@ -54,18 +56,18 @@ function titleOf({ name, metadata }: PcsAgent): string {
 
 const oneLine = (text: string): string => text.trim().replaceAll(/\s*\n\s*/g, " ");
 
-export async function agentTitles(
-  call: Call,
+export async function listAgentTitles(
+  call: ToolCall,
   kind: "resource" | "stonith",
   filter: string,
   withSummary: boolean,
 ): Promise<readonly string[]> {
-  const host = hostOf(call);
+  const host = requirePcsHost(call);
   const names = sorted(await host.listAgents()).filter((name) =>
-    (kind === "stonith" ? [kind] : STANDARDS).includes(name.split(":")[0] ?? "") &&
+    (kind === "stonith" ? [kind] : AGENT_STANDARDS).includes(name.split(":")[0] ?? "") &&
     name.replace(FENCE, "").toLowerCase().includes(filter.toLowerCase())
   );
-  if (names.length === 0) reject(`No ${kind} agents matching the filter.`);
+  if (names.length === 0) throwPcsError(`No ${kind} agents matching the filter.`);
   const agents = withSummary
     ? [...(await host.findAgents(names)).values()].flat()
     : names.map((name) => ({ name, metadata: null }));
@@ -77,13 +79,15 @@ export async function agentTitles(
  * @param full includes the deprecated parameters.
  */
 export async function describeAgent(
-  call: Call,
+  call: ToolCall,
   typed: string,
   full: boolean,
 ): Promise<readonly string[]> {
-  const agent = findAgent(typed, await hostOf(call).findAgents([typed]), false);
+  const agent = findAgent(typed, await requirePcsHost(call).findAgents([typed]), false);
   if (!agent.metadata?.ok) {
-    reject(`${agent.name} has no meta-data; hb describes only OCF agents and fence_* agents`);
+    throwPcsError(
+      `${agent.name} has no meta-data; hb describes only OCF agents and fence_* agents`,
+    );
   }
   const { longdesc, parameters } = agent.metadata.value;
   const isFence = agent.name.startsWith(FENCE);

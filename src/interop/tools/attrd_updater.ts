@@ -1,10 +1,17 @@
 /** attrd_updater: sets, deletes and queries transient node attributes. */
-import { own } from "../../base/mod.ts";
+import { getOwn } from "../../base/mod.ts";
 import type { Millis } from "../../model/mod.ts";
-import { has, lastOf, type Options, type Spellings, valueOf, withOptions } from "./options.ts";
-import { type Call, change, Exit, fail, withStatus } from "./tool.ts";
+import {
+  hasOption,
+  lastOptionOf,
+  type Options,
+  type OptionSpellings,
+  optionValue,
+  withOptions,
+} from "./options.ts";
+import { failTool, sendChangeRequest, type ToolCall, ToolExit, withStatus } from "./tool.ts";
 
-const SPELLINGS: Spellings = {
+const SPELLINGS: OptionSpellings = {
   "name=": "n name",
   "update=": "U update v attr-value B update-both",
   "delay only": "Y update-delay",
@@ -22,14 +29,14 @@ const SPELLINGS: Spellings = {
 };
 
 export const attrdUpdater = withOptions(SPELLINGS, async (options, call): Promise<number> => {
-  const command = lastOf(options, ["update", "delete", "query", "refresh", "delay only"]);
+  const command = lastOptionOf(options, ["update", "delete", "query", "refresh", "delay only"]);
   // `--refresh` does nothing, because hb has no CIB that could be out of date.
-  if (command === "refresh") return Exit.ok;
-  const name = valueOf(options, "name");
-  if (name === undefined) return fail(call, Exit.usage, "Command requires --name argument");
+  if (command === "refresh") return ToolExit.ok;
+  const name = optionValue(options, "name");
+  if (name === undefined) return failTool(call, ToolExit.usage, "Command requires --name argument");
   switch (command) {
     case "update":
-      return await write(name, valueOf(options, "update") ?? "", options, call);
+      return await write(name, optionValue(options, "update") ?? "", options, call);
     case "delete":
       return await write(name, null, options, call);
     case "delay only":
@@ -37,7 +44,7 @@ export const attrdUpdater = withOptions(SPELLINGS, async (options, call): Promis
     case "query":
       return await query(name, options, call);
     case undefined:
-      return fail(call, Exit.usage, "Must specify one of: update, delete, query, refresh");
+      return failTool(call, ToolExit.usage, "Must specify one of: update, delete, query, refresh");
   }
 });
 
@@ -45,12 +52,12 @@ async function write(
   name: string,
   value: string | null,
   options: Options,
-  call: Call,
+  call: ToolCall,
 ): Promise<number> {
   const delay = await delayOf(options, call);
   const ask = (node: string) =>
-    change(call, "/control/attribute", { node, name, value, scope: "reboot", ...delay });
-  const node = valueOf(options, "node") ?? call.environment("HB_NODE");
+    sendChangeRequest(call, "/control/attribute", { node, name, value, scope: "reboot", ...delay });
+  const node = optionValue(options, "node") ?? call.environment("HB_NODE");
   return node === undefined
     ? await withStatus(call, ({ snapshot }) => ask(snapshot.node))
     : await ask(node);
@@ -60,8 +67,8 @@ async function write(
  * Parses `--delay`. An invalid delay only causes a warning and the attribute is still written,
  * because location rules may depend on it.
  */
-async function delayOf(options: Options, call: Call): Promise<{ readonly delay?: Millis }> {
-  const text = valueOf(options, "delay");
+async function delayOf(options: Options, call: ToolCall): Promise<{ readonly delay?: Millis }> {
+  const text = optionValue(options, "delay");
   if (text === undefined) return {};
   const delay = (await import("../cib/mod.ts")).readMillis(text);
   if (delay !== null && delay >= 0 && Number.isSafeInteger(delay)) return { delay };
@@ -69,29 +76,29 @@ async function delayOf(options: Options, call: Call): Promise<{ readonly delay?:
   return {};
 }
 
-const updateDelay = (name: string, options: Options, call: Call): Promise<number> =>
+const updateDelay = (name: string, options: Options, call: ToolCall): Promise<number> =>
   withStatus(call, ({ snapshot }) => {
-    const wanted = valueOf(options, "node") ?? snapshot.node;
+    const wanted = optionValue(options, "node") ?? snapshot.node;
     const node = snapshot.nodes.find((each) => (each.name as string) === wanted);
-    const value = own(node?.attributes.transient ?? {}, name);
+    const value = getOwn(node?.attributes.transient ?? {}, name);
     if (value !== undefined) return write(name, value, options, call);
     call.complain(`${call.name}: ignoring the delay, because ${name} is not set on ${wanted}`);
-    return Exit.ok;
+    return ToolExit.ok;
   });
 
 /** Prints the attribute of one node, or of all nodes with `--all`. Fails if no node has it. */
-function query(name: string, options: Options, call: Call): Promise<number> {
+function query(name: string, options: Options, call: ToolCall): Promise<number> {
   return withStatus(call, ({ snapshot }) => {
-    const wanted = valueOf(options, "node") ?? snapshot.node;
+    const wanted = optionValue(options, "node") ?? snapshot.node;
     const set = snapshot.nodes.filter((node) => Object.hasOwn(node.attributes.transient, name));
     if (set.length === 0) {
       const why = `Could not query value of ${name}: attribute does not exist`;
-      return fail(call, Exit.noSuch, why);
+      return failTool(call, ToolExit.noSuch, why);
     }
     for (const node of set) {
-      if (!has(options, "all") && (node.name as string) !== wanted) continue;
+      if (!hasOption(options, "all") && (node.name as string) !== wanted) continue;
       call.print(`name="${name}" host="${node.name}" value="${node.attributes.transient[name]}"`);
     }
-    return Exit.ok;
+    return ToolExit.ok;
   });
 }

@@ -3,7 +3,7 @@ import type { Element } from "../../base/xml/mod.ts";
 import { hasDefaultId, isLiftedFor, type ResourceBan } from "../../model/mod.ts";
 import type { Snapshot } from "../../engine/node/mod.ts";
 import { bansByNode } from "../../views/status/mod.ts";
-import { element, listUnlessEmpty } from "./xml.ts";
+import { element, elementUnlessEmpty } from "./xml.ts";
 
 const score = "-INFINITY";
 
@@ -29,7 +29,7 @@ export function banConstraint(ban: ResourceBan): Element {
 }
 
 export const bansXml = (snapshot: Snapshot): readonly Element[] =>
-  listUnlessEmpty(
+  elementUnlessEmpty(
     "bans",
     {},
     bansByNode(snapshot).map(({ id, resource, node, promoted }) =>

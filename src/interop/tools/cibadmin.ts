@@ -1,26 +1,33 @@
 /** cibadmin: configuration and status in the form of Pacemaker's CIB. */
 import type { Element } from "../../base/xml/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
-import { nodeState, transientPairs } from "./cib_writer/node_state.ts";
+import { nodeStateElement, transientNvpairs } from "./cib_writer/node_state.ts";
 import { warnOfOmissions } from "./cib_writer/omissions.ts";
 import { resourceElement } from "./cib_writer/resources.ts";
-import { sectionOf, writeCib } from "./cib_writer/write_cib.ts";
-import { has, lastOf, type Options, readOptions, type Spellings, valueOf } from "./options.ts";
-import { retry } from "./retry.ts";
-import { shownConfig } from "./shown_config.ts";
+import { cibSectionOf, writeCib } from "./cib_writer/write_cib.ts";
 import {
-  type Call,
-  Exit,
-  fail,
-  lacks,
-  noSuch,
-  type Outcome,
+  hasOption,
+  lastOptionOf,
+  type Options,
+  type OptionSpellings,
+  optionValue,
+  readOptions,
+} from "./options.ts";
+import { retryUntilTimeout } from "./retry.ts";
+import { configForDisplay } from "./shown_config.ts";
+import {
+  failNoSuchObject,
+  failTool,
+  failUnsupported,
+  type ToolCall,
+  ToolExit,
+  type ToolOutcome,
   withConfig,
   withStatus,
 } from "./tool.ts";
 import { element, printXml } from "./xml.ts";
 
-const SPELLINGS: Spellings = {
+const SPELLINGS: OptionSpellings = {
   query: "Q query",
   create: "C create",
   modify: "M modify",
@@ -45,23 +52,27 @@ const SPELLINGS: Spellings = {
 const COMMANDS = ["query", "create", "modify", "replace", "delete", "patch"] as const;
 const UNSAFE = 107;
 
-export async function cibadmin(call: Call): Promise<Outcome> {
+export async function cibadmin(call: ToolCall): Promise<ToolOutcome> {
   const read = readOptions(call.args, SPELLINGS);
   if (!read.ok) {
     const why =
       `hb supports only queries and bans; use cluster.toml for other changes (${read.problem})`;
-    return fail(call, Exit.unimplemented, why);
+    return failTool(call, ToolExit.unimplemented, why);
   }
   const options = read.value;
-  if (has(options, "upgrade")) return upgrade(call, has(options, "force"));
-  const command = lastOf(options, COMMANDS);
-  if (command === undefined) return lacks(call, "this cibadmin command", "cibadmin --query");
+  if (hasOption(options, "upgrade")) return upgrade(call, hasOption(options, "force"));
+  const command = lastOptionOf(options, COMMANDS);
+  if (command === undefined) {
+    return failUnsupported(call, "this cibadmin command", "cibadmin --query");
+  }
   if (command !== "query") {
     return await (await import("./cib_changes/change_cib.ts")).changeCib(command, options, call);
   }
-  if (has(options, "local") || !has(options, "timeout")) return await query(options, call);
+  if (hasOption(options, "local") || !hasOption(options, "timeout")) {
+    return await query(options, call);
+  }
   // DRBD's handlers use a query with a timeout to wait for the election of a DC.
-  return await retry(options, call, async () => {
+  return await retryUntilTimeout(options, call, async () => {
     const status = await call.status();
     return status.ok && status.value.snapshot.coordinator === null
       ? "there is no DC; add --local to query this node"
@@ -69,33 +80,33 @@ export async function cibadmin(call: Call): Promise<Outcome> {
   });
 }
 
-async function query(options: Options, call: Call): Promise<Outcome> {
-  const section = valueOf(options, "section") ?? "all";
-  const path = valueOf(options, "xpath") ?? null;
+async function query(options: Options, call: ToolCall): Promise<ToolOutcome> {
+  const section = optionValue(options, "section") ?? "all";
+  const path = optionValue(options, "xpath") ?? null;
   const file = call.environment("CIB_file");
   if (file && path === null) {
-    const { withXml } = await import("./cib_changes/cib_file.ts");
-    return await withXml({ file }, call, (saved) => tellSection(saved, section, call));
+    const { withParsedXml } = await import("./cib_changes/cib_file.ts");
+    return await withParsedXml({ file }, call, (saved) => printSection(saved, section, call));
   }
-  const sought = path === null ? null : readPath(path);
-  if (sought !== null) {
-    return await withStatus(call, (document) => tellFound(find(sought, document), call));
+  const attributeQuery = path === null ? null : readPath(path);
+  if (attributeQuery !== null) {
+    return await withStatus(call, (document) => printMatches(find(attributeQuery, document), call));
   }
   return await withConfig(call, async (active) => {
-    const config = await shownConfig(call, active, has(options, "secrets"));
+    const config = await configForDisplay(call, active, hasOption(options, "secrets"));
     if (path === null) {
       if (section !== "status") warnOfOmissions(config, call);
       return withStatus(
         call,
-        ({ snapshot }) => tellSection(writeCib(config, snapshot), section, call),
+        ({ snapshot }) => printSection(writeCib(config, snapshot), section, call),
       );
     }
     const named = /^\/\/(?:primitive|group|clone)\[@id=(["'])(.+)\1\]$/.exec(path)?.[2];
     if (named === undefined) {
-      return fail(call, Exit.unimplemented, `hb does not support the XPath query ${path}`);
+      return failTool(call, ToolExit.unimplemented, `hb does not support the XPath query ${path}`);
     }
     const found = resourceElement(named, config);
-    return tellFound(found === null ? [] : [found], call);
+    return printMatches(found === null ? [] : [found], call);
   });
 }
 
@@ -103,55 +114,58 @@ async function query(options: Options, call: Call): Promise<Outcome> {
  * Without --force, refuses as Pacemaker does, because scripts expect that. With --force, succeeds
  * without changing anything.
  */
-function upgrade(call: Call, force: boolean): number {
+function upgrade(call: ToolCall, force: boolean): number {
   if (!force) {
     const why =
       "The supplied command is considered dangerous and requires --force. hb has no CIB, so " +
       "no upgrade is needed";
-    return fail(call, UNSAFE, why);
+    return failTool(call, UNSAFE, why);
   }
   call.print(
     "There is nothing to upgrade: hb has no CIB, and it reads cluster.toml files from all " +
       "earlier versions",
   );
-  return Exit.ok;
+  return ToolExit.ok;
 }
 
 /** Prints a section. An unknown section name prints the whole CIB, as in Pacemaker. */
-function tellSection(whole: Element, name: string, call: Call): number {
-  call.print(printXml(sectionOf(whole, name) ?? whole));
-  return Exit.ok;
+function printSection(whole: Element, name: string, call: ToolCall): number {
+  call.print(printXml(cibSectionOf(whole, name) ?? whole));
+  return ToolExit.ok;
 }
 
 /** An XPath query for transient attributes, as predicates on the node and on the attribute name. */
-interface Sought {
-  readonly selects: (state: Element) => boolean;
-  readonly fits: (name: string) => boolean;
+interface AttributeQuery {
+  readonly matchesNode: (state: Element) => boolean;
+  readonly matchesName: (name: string) => boolean;
 }
 
 /** Parses the XPath queries that agents and crm_failcount use. Returns null for any other query. */
-function readPath(path: string): Sought | null {
+function readPath(path: string): AttributeQuery | null {
   const found =
     /^(?:\/cib\/status\/|\/\/)node_state(?:\[@(\w+)='([^']*)'\])?(?:\/[\w/]*)?\/nvpair\[(?:@name='([^']*)'|starts-with\(@name,\s*'([^']*)'\))\]$/
       .exec(path);
   if (found === null) return null;
   const [, key, value = "", name, start = ""] = found;
   return {
-    selects: ({ attributes }) => key === undefined || String(attributes[key]) === value,
-    fits: (each) => name === undefined ? each.startsWith(start) : each === name,
+    matchesNode: ({ attributes }) => key === undefined || String(attributes[key]) === value,
+    matchesName: (each) => name === undefined ? each.startsWith(start) : each === name,
   };
 }
 
-function find({ selects, fits }: Sought, document: StatusDocument): readonly Element[] {
+function find(
+  { matchesNode, matchesName }: AttributeQuery,
+  document: StatusDocument,
+): readonly Element[] {
   return document.snapshot.nodes
-    .filter((node, index) => selects(nodeState(node, index)))
-    .flatMap(transientPairs).filter(({ attributes }) => fits(String(attributes["name"])));
+    .filter((node, index) => matchesNode(nodeStateElement(node, index)))
+    .flatMap(transientNvpairs).filter(({ attributes }) => matchesName(String(attributes["name"])));
 }
 
-function tellFound(found: readonly Element[], call: Call): number {
-  if (found.length === 0) return noSuch(call);
+function printMatches(found: readonly Element[], call: ToolCall): number {
+  if (found.length === 0) return failNoSuchObject(call);
   const [first] = found;
   const isOne = found.length === 1 && first !== undefined;
   call.print(printXml(isOne ? first : element("xpath-query", {}, found)));
-  return Exit.ok;
+  return ToolExit.ok;
 }

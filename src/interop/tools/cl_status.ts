@@ -1,87 +1,111 @@
 /** cl_status: prints the state of nodes and links, with Heartbeat 3's wording and exit statuses. */
-import { own } from "../../base/mod.ts";
+import { getOwn } from "../../base/mod.ts";
 import type { ClusterConfig } from "../../model/mod.ts";
 import type { NodeView, Snapshot } from "../../engine/node/mod.ts";
-import { holdingsOf } from "./heartbeat.ts";
-import { has, type Options, readOptions, type Spellings, valueOf } from "./options.ts";
-import { type Call, Exit, fail, type Outcome, withConfig, withStatus } from "./tool.ts";
+import { unitPlacementsOf } from "./heartbeat.ts";
+import {
+  hasOption,
+  type Options,
+  type OptionSpellings,
+  optionValue,
+  readOptions,
+} from "./options.ts";
+import {
+  failTool,
+  type ToolCall,
+  ToolExit,
+  type ToolOutcome,
+  withConfig,
+  withStatus,
+} from "./tool.ts";
 
 /** The exit statuses, as observed with Heartbeat 3.0.6. */
 const Status = { ok: 0, no: 1, wrong: 11, noLink: 13 } as const;
 
-const SPELLINGS: Spellings = {
+const SPELLINGS: OptionSpellings = {
   sentence: "m",
   verbose: "v",
   ping: "p",
   normal: "n",
 };
 
-interface Question {
-  readonly call: Call;
+interface SubCommandInput {
+  readonly call: ToolCall;
   readonly snapshot: Snapshot;
   readonly options: Options;
   /** The operands after the sub-command. */
-  readonly words: readonly string[];
+  readonly operands: readonly string[];
 }
 
-type SubCommand = (question: Question) => Outcome | Promise<Outcome>;
+type SubCommand = (question: SubCommandInput) => ToolOutcome | Promise<ToolOutcome>;
 
 const SUB_COMMANDS: Readonly<Record<string, SubCommand>> = {
   hbstatus: ({ call, snapshot, options }) => {
     call.print("Heartbeat is running on this machine.");
-    if (has(options, "verbose")) tellNodes(call, snapshot, "all", true);
+    if (hasOption(options, "verbose")) printNodes(call, snapshot, "all", true);
     return Status.ok;
   },
   listnodes: ({ call, snapshot, options }) => {
-    const kind = has(options, "ping") ? "ping" : has(options, "normal") ? "normal" : "all";
-    if (has(options, "sentence")) call.print("The nodes are as follow:");
-    tellNodes(call, snapshot, kind, has(options, "verbose"));
+    const kind = hasOption(options, "ping")
+      ? "ping"
+      : hasOption(options, "normal")
+      ? "normal"
+      : "all";
+    if (hasOption(options, "sentence")) call.print("The nodes are as follow:");
+    printNodes(call, snapshot, kind, hasOption(options, "verbose"));
     return Status.ok;
   },
-  nodestatus: ofNode(stateOf, (name, word) => `The cluster node ${name} is ${word}`),
-  nodetype: ofNode(typeOf, (name, word) => `The node ${name}'s type: ${word}`),
-  nodeweight: ofNode(
-    () => "100",
-    (name, word) => `The weight of the cluster node ${name} is ${word}`,
+  nodestatus: nodePropertyCommand(
+    stateOf,
+    (name, answer) => `The cluster node ${name} is ${answer}`,
   ),
-  nodesite: ofNode(() => "", (name) => `The site of the cluster node ${name} is `),
-  listhblinks: ({ call, snapshot, options, words: [name = ""] }) => {
+  nodetype: nodePropertyCommand(typeOf, (name, answer) => `The node ${name}'s type: ${answer}`),
+  nodeweight: nodePropertyCommand(
+    () => "100",
+    (name, answer) => `The weight of the cluster node ${name} is ${answer}`,
+  ),
+  nodesite: nodePropertyCommand(() => "", (name) => `The site of the cluster node ${name} is `),
+  listhblinks: ({ call, snapshot, options, operands: [name = ""] }) => {
     const links = linksOf(name, snapshot);
     if (links === null) return unknownNode(call);
-    if (has(options, "sentence")) {
+    if (hasOption(options, "sentence")) {
       call.print("        this node has the following heartbeat links:");
     }
     for (const { link, up } of links) {
-      call.print(has(options, "verbose") ? `        ${link}  ${wordFor(up)}` : link);
+      call.print(hasOption(options, "verbose") ? `        ${link}  ${formatLinkState(up)}` : link);
     }
     return Status.ok;
   },
-  hblinkstatus: ({ call, snapshot, options, words: [name = "", wanted = ""] }) => {
+  hblinkstatus: ({ call, snapshot, options, operands: [name = "", wanted = ""] }) => {
     const links = linksOf(name, snapshot);
     if (links === null) return unknownNode(call);
     const found = links.filter(({ link }) => link === wanted.replace(/^[a-z]+:/, ""));
-    if (found.length === 0) return fail(call, Status.noLink, "Cannot get heartbeat link status");
+    if (found.length === 0) {
+      return failTool(call, Status.noLink, "Cannot get heartbeat link status");
+    }
     const up = found.some((link) => link.up);
-    const word = wordFor(up);
-    const sentence = `The node ${name}'s heartbeat link ${wanted} is ${word}`;
-    call.print(has(options, "sentence") ? sentence : word);
+    const answer = formatLinkState(up);
+    const sentence = `The node ${name}'s heartbeat link ${wanted} is ${answer}`;
+    call.print(hasOption(options, "sentence") ? sentence : answer);
     return up ? Status.ok : Status.no;
   },
   clientstatus: ({ call }) =>
-    fail(
+    failTool(
       call,
       Status.no,
       "hb does not support Heartbeat API clients; use hb status to list nodes and resources",
     ),
   rscstatus: ({ call, snapshot, options }) =>
     withConfig(call, (config) => {
-      const word = holdingWord(snapshot, config);
-      call.print(has(options, "sentence") ? `This node is holding ${word} resources.` : word);
+      const answer = resourceStatusOf(snapshot, config);
+      call.print(
+        hasOption(options, "sentence") ? `This node is holding ${answer} resources.` : answer,
+      );
       return Status.ok;
     }),
 };
 
-export async function clStatus(call: Call): Promise<Outcome> {
+export async function clStatus(call: ToolCall): Promise<ToolOutcome> {
   const [name, ...args] = call.args;
   if (name === undefined || name === "-h" || name === "--help") {
     call.print([
@@ -91,12 +115,12 @@ export async function clStatus(call: Call): Promise<Outcome> {
     return Status.ok;
   }
   if (name === "hbparameter" || name === "parameter") {
-    return inHeartbeat(await parameter(call, args));
+    return withHeartbeatStatus(await parameter(call, args));
   }
-  const run = own(SUB_COMMANDS, name);
-  if (run === undefined) return fail(call, Status.wrong, `${name}: invalid sub-command.`);
+  const run = getOwn(SUB_COMMANDS, name);
+  if (run === undefined) return failTool(call, Status.wrong, `${name}: invalid sub-command.`);
   const read = readOptions(args, SPELLINGS);
-  if (!read.ok) return fail(call, Status.wrong, read.problem);
+  if (!read.ok) return failTool(call, Status.wrong, read.problem);
   const document = await call.status();
   if (!document.ok && name === "hbstatus") {
     call.print("Heartbeat is stopped on this machine.");
@@ -105,34 +129,34 @@ export async function clStatus(call: Call): Promise<Outcome> {
   const options = read.value;
   const outcome = await withStatus(
     { ...call, status: () => Promise.resolve(document) },
-    ({ snapshot }) => run({ call, snapshot, options, words: options.operands }),
+    ({ snapshot }) => run({ call, snapshot, options, operands: options.operands }),
   );
-  return inHeartbeat(outcome);
+  return withHeartbeatStatus(outcome);
 }
 
-const inHeartbeat = (outcome: Outcome): Outcome =>
-  outcome === Exit.disconnected ? Status.no : outcome;
+const withHeartbeatStatus = (outcome: ToolOutcome): ToolOutcome =>
+  outcome === ToolExit.disconnected ? Status.no : outcome;
 
 /**
  * Builds a sub-command that prints one property of a node: the bare value, or a sentence with `-m`.
  */
-function ofNode(
-  wordOf: (name: string, snapshot: Snapshot) => string | null,
-  sentenceOf: (name: string, word: string) => string,
+function nodePropertyCommand(
+  propertyOf: (name: string, snapshot: Snapshot) => string | null,
+  sentenceOf: (name: string, answer: string) => string,
 ): SubCommand {
-  return ({ call, snapshot, options, words: [name] }) => {
-    if (name === undefined) return fail(call, Status.wrong, "Not enough parameters.");
-    const word = typeOf(name, snapshot) === null ? null : wordOf(name, snapshot);
-    if (word === null) return unknownNode(call);
-    call.print(has(options, "sentence") ? sentenceOf(name, word) : word);
+  return ({ call, snapshot, options, operands: [name] }) => {
+    if (name === undefined) return failTool(call, Status.wrong, "Not enough parameters.");
+    const answer = typeOf(name, snapshot) === null ? null : propertyOf(name, snapshot);
+    if (answer === null) return unknownNode(call);
+    call.print(hasOption(options, "sentence") ? sentenceOf(name, answer) : answer);
     return Status.ok;
   };
 }
 
-const unknownNode = (call: Call): number =>
-  fail(call, Status.wrong, "Error. May be due to incorrect node name");
+const unknownNode = (call: ToolCall): number =>
+  failTool(call, Status.wrong, "Error. May be due to incorrect node name");
 
-const wordFor = (up: boolean): string => up ? "up" : "dead";
+const formatLinkState = (up: boolean): string => up ? "up" : "dead";
 
 const nodeOf = (name: string, { nodes }: Snapshot): NodeView | undefined =>
   nodes.find((node) => node.name as string === name);
@@ -143,7 +167,7 @@ const pingsOf = (snapshot: Snapshot): Readonly<Record<string, boolean>> =>
 
 function typeOf(name: string, snapshot: Snapshot): "normal" | "ping" | null {
   if (nodeOf(name, snapshot) !== undefined) return "normal";
-  return own(pingsOf(snapshot), name) === undefined ? null : "ping";
+  return getOwn(pingsOf(snapshot), name) === undefined ? null : "ping";
 }
 
 /**
@@ -153,7 +177,7 @@ function typeOf(name: string, snapshot: Snapshot): "normal" | "ping" | null {
 function stateOf(name: string, snapshot: Snapshot): string | null {
   const node = nodeOf(name, snapshot);
   if (node === undefined) {
-    const reached = own(pingsOf(snapshot), name);
+    const reached = getOwn(pingsOf(snapshot), name);
     return reached === undefined ? null : reached ? "ping" : "dead";
   }
   if (node.standing === "offline" || node.standing === "unclean") return "dead";
@@ -168,7 +192,7 @@ interface Link {
 
 /** Returns null if there is no such node. */
 function linksOf(name: string, snapshot: Snapshot): readonly Link[] | null {
-  const reached = own(pingsOf(snapshot), name);
+  const reached = getOwn(pingsOf(snapshot), name);
   if (reached !== undefined) return [{ link: name, up: reached }];
   const node = nodeOf(name, snapshot);
   if (node === undefined) return null;
@@ -176,8 +200,8 @@ function linksOf(name: string, snapshot: Snapshot): readonly Link[] | null {
   return links.map(({ link, up }) => ({ link: link.replace(/^[a-z]+:/, ""), up }));
 }
 
-function tellNodes(
-  call: Call,
+function printNodes(
+  call: ToolCall,
   snapshot: Snapshot,
   kind: "all" | "normal" | "ping",
   verbose: boolean,
@@ -197,18 +221,18 @@ function tellNodes(
     call.print([
       "",
       `${name}  ${stateOf(name, snapshot)}  (nodetype: ${type})`,
-      ...links.map(({ link, up }) => `        ${link}  ${wordFor(up)}`),
+      ...links.map(({ link, up }) => `        ${link}  ${formatLinkState(up)}`),
     ]);
   }
 }
 
-function holdingWord(snapshot: Snapshot, config: ClusterConfig): string {
+function resourceStatusOf(snapshot: Snapshot, config: ClusterConfig): string {
   const resources = snapshot.units.flatMap((unit) => unit.resources);
   const isBusy = ({ node, busy }: typeof resources[number]["on"][number]) =>
     node === snapshot.node && (busy === "start" || busy === "stop");
   if (resources.some(({ on }) => on.some(isBusy))) return "transition";
-  const here = holdingsOf(snapshot, config).filter(({ holder }) => holder === snapshot.node);
-  const kinds = new Set(here.map(({ belonging }) => belonging));
+  const here = unitPlacementsOf(snapshot, config).filter(({ holder }) => holder === snapshot.node);
+  const kinds = new Set(here.map(({ locality }) => locality));
   return kinds.size > 1 ? "all" : [...kinds][0] ?? "none";
 }
 
@@ -216,10 +240,12 @@ function holdingWord(snapshot: Snapshot, config: ClusterConfig): string {
  * `cl_status hbparameter`: prints an ha.cf parameter with its value from cluster.toml. Times are in
  * milliseconds.
  */
-async function parameter(call: Call, args: readonly string[]): Promise<Outcome> {
+async function parameter(call: ToolCall, args: readonly string[]): Promise<ToolOutcome> {
   const read = readOptions(args, { ...SPELLINGS, "name=": "p" });
-  const name = read.ok ? valueOf(read.value, "name") : undefined;
-  if (!read.ok || name === undefined) return fail(call, Status.wrong, "parameter name required");
+  const name = read.ok ? optionValue(read.value, "name") : undefined;
+  if (!read.ok || name === undefined) {
+    return failTool(call, Status.wrong, "parameter name required");
+  }
   return await withConfig(call, (config) => {
     const values: Readonly<Record<string, string>> = {
       keepalive: `${config.keepalive}ms`,
@@ -232,10 +258,12 @@ async function parameter(call: Call, args: readonly string[]): Promise<Outcome> 
       ...config.log.file === undefined ? {} : { logfile: config.log.file },
       ...config.log.facility === undefined ? {} : { logfacility: config.log.facility },
     };
-    const value = own(values, name);
-    if (value === undefined) return fail(call, Status.no, `Cannot get parameter ${name}'s value`);
+    const value = getOwn(values, name);
+    if (value === undefined) {
+      return failTool(call, Status.no, `Cannot get parameter ${name}'s value`);
+    }
     const sentence = `Heartbeat parameter ${name}'s value: ${value}`;
-    call.print(has(read.value, "sentence") ? sentence : value);
+    call.print(hasOption(read.value, "sentence") ? sentence : value);
     return Status.ok;
   });
 }

@@ -1,56 +1,58 @@
 /**
  * The crm shell (crmsh). Each supported subcommand runs an hb command or another of these tools.
  */
-import { own } from "../../base/mod.ts";
+import { getOwn } from "../../base/mod.ts";
 import { formatMillis } from "../../model/mod.ts";
-import { clear } from "./ban.ts";
+import { clearMovesAndBans } from "./ban.ts";
 import { crmAttribute, crmFailcount } from "./crm_attribute.ts";
 import { crmObjects } from "./crm_configure.ts";
-import { configure, load } from "./crm_edit.ts";
+import { runCrmConfigure, runCrmConfigureLoad } from "./crm_edit.ts";
 import { crmMon } from "./crm_mon.ts";
 import type { AgentQuery } from "./crm_ra.ts";
 import { crmResource } from "./crm_resource.ts";
 import { crmSimulate } from "./crm_simulate.ts";
-import { shownConfig } from "./shown_config.ts";
+import { configForDisplay } from "./shown_config.ts";
 import {
-  type Call,
-  Exit,
-  fail,
-  lacks,
-  type Outcome,
+  failTool,
+  failUnsupported,
   type Tool,
+  type ToolCall,
+  ToolExit,
+  type ToolOutcome,
   withConfig,
   withStatus,
 } from "./tool.ts";
 
-interface Phrase {
+interface CrmSubcommand {
   /** The syntax of the operands. Null if hb does not support the subcommand. */
   readonly usage: string | null;
-  readonly fewest: number;
+  readonly minOperands: number;
   /** @param words the operands after the subcommand. */
-  readonly run: (words: readonly string[], call: Call) => Outcome | Promise<Outcome>;
+  readonly run: (words: readonly string[], call: ToolCall) => ToolOutcome | Promise<ToolOutcome>;
 }
 
-const phrase = (usage: string, run: Phrase["run"]): Phrase => ({
+const subcommand = (usage: string, run: CrmSubcommand["run"]): CrmSubcommand => ({
   usage,
-  fewest: usage.split(" ").filter((word) => /^[^[]/.test(word)).length,
+  minOperands: usage.split(" ").filter((word) => /^[^[]/.test(word)).length,
   run,
 });
 
 /** Builds a subcommand that runs an hb command. */
-const byHb = (usage: string, words: (given: readonly string[]) => readonly string[]): Phrase =>
-  phrase(usage, (given) => ({ hb: [words(given)] }));
+const byHb = (
+  usage: string,
+  words: (given: readonly string[]) => readonly string[],
+): CrmSubcommand => subcommand(usage, (given) => ({ hb: [words(given)] }));
 
 /** Builds a subcommand that runs another tool, such as crm_resource. */
 const byTool = (
   usage: string,
   tool: Tool,
   args: (given: readonly string[]) => readonly string[],
-): Phrase => phrase(usage, (given, call) => tool({ ...call, args: args(given) }));
+): CrmSubcommand => subcommand(usage, (given, call) => tool({ ...call, args: args(given) }));
 
 /** Builds a subcommand that runs an hb command once for each resource. */
-const ofEach = (command: string): Phrase =>
-  phrase("RESOURCE…", (names) => ({ hb: names.map((name) => [command, name]) }));
+const forEachResource = (command: string): CrmSubcommand =>
+  subcommand("RESOURCE…", (names) => ({ hb: names.map((name) => [command, name]) }));
 
 const cleanup = byHb("[RESOURCE] [NODE]", (words) => {
   const [resource, node] = words.filter((word) => word !== "force");
@@ -62,57 +64,68 @@ const cleanup = byHb("[RESOURCE] [NODE]", (words) => {
 });
 
 /** Returns the underlying tool's options for each of the actions `set`, `delete` and `show`. */
-type Ways = (name: string, value: string) => Readonly<Record<string, readonly string[]>>;
+type ActionOptions = (name: string, value: string) => Readonly<Record<string, readonly string[]>>;
 
-const attribute = (of: string, tool: Tool, options: readonly string[], ways: Ways): Phrase =>
-  phrase(
+const attribute = (
+  of: string,
+  tool: Tool,
+  options: readonly string[],
+  actionOptions: ActionOptions,
+): CrmSubcommand =>
+  subcommand(
     `${of} set|delete|show NAME [VALUE]`,
     ([name = "", how = "", key = "", ...values], call) => {
       const [value] = values;
       if (values.length !== (how === "set" ? 1 : 0)) {
-        return fail(call, Exit.usage, "set needs exactly one value; delete and show need none");
+        return failTool(
+          call,
+          ToolExit.usage,
+          "set needs exactly one value; delete and show need none",
+        );
       }
-      const way = own(ways(key, value ?? ""), how);
-      return way === undefined
-        ? fail(call, Exit.usage, `Unknown action ${how}: expected set, delete or show`)
-        : tool({ ...call, args: [...options, name, ...way] });
+      const actionArgs = getOwn(actionOptions(key, value ?? ""), how);
+      return actionArgs === undefined
+        ? failTool(call, ToolExit.usage, `Unknown action ${how}: expected set, delete or show`)
+        : tool({ ...call, args: [...options, name, ...actionArgs] });
     },
   );
 
-const ofResource = (...kind: readonly string[]): Phrase =>
+const resourceAttribute = (...kind: readonly string[]): CrmSubcommand =>
   attribute("RESOURCE", crmResource, [...kind, "-r"], (name, value) => ({
     set: ["-p", name, "-v", value],
     delete: ["-d", name],
     show: ["-g", name],
   }));
 
-const ofNodeItself = (...kind: readonly string[]): Phrase =>
+const nodeAttribute = (...kind: readonly string[]): CrmSubcommand =>
   attribute("NODE", crmAttribute, [...kind, "-N"], (name, value) => ({
     set: ["-n", name, "-v", value],
     delete: ["-n", name, "-D"],
     show: ["-n", name, "-G"],
   }));
 
-const configuring = (usages: Readonly<Record<string, string>>): Readonly<Record<string, Phrase>> =>
+const configuring = (
+  usages: Readonly<Record<string, string>>,
+): Readonly<Record<string, CrmSubcommand>> =>
   Object.fromEntries(
     Object.entries(usages).map(([command, usage]) => [
       `configure ${command}`,
-      phrase(usage, (words, call) => configure([command, ...words], call)),
+      subcommand(usage, (words, call) => runCrmConfigure([command, ...words], call)),
     ]),
   );
 
 /** crm accepts a global option, and for a move or ban also the word `force`. */
-const forceOption = ({ args }: Call, words: readonly string[] = []): readonly string[] =>
+const forceOption = ({ args }: ToolCall, words: readonly string[] = []): readonly string[] =>
   args.includes("-F") || args.includes("--force") || words.includes("force") ? ["--force"] : [];
 
-const BAN: Phrase = phrase("RESOURCE [NODE] [LIFETIME]", async (words, call) => {
+const BAN: CrmSubcommand = subcommand("RESOURCE [NODE] [LIFETIME]", async (words, call) => {
   const [name = "", ...rest] = words.filter((word) => word !== "force");
   const lifetime = /^PT?\d/.test(rest.at(-1) ?? "") ? rest.pop() : undefined;
   const millis = (await import("../cib/mod.ts")).readInterval(lifetime);
   if (rest.length > 1 || (lifetime !== undefined && millis === 0)) {
-    return fail(
+    return failTool(
       call,
-      Exit.usage,
+      ToolExit.usage,
       `Invalid lifetime ${rest[1] ?? lifetime}: use ISO 8601, such as PT5M`,
     );
   }
@@ -120,36 +133,36 @@ const BAN: Phrase = phrase("RESOURCE [NODE] [LIFETIME]", async (words, call) => 
   return { hb: [["ban", name, ...rest, ...limit, ...forceOption(call, words)]] };
 });
 
-const without = (what: string, instead: string): Phrase => ({
+const unsupported = (what: string, instead: string): CrmSubcommand => ({
   usage: null,
-  fewest: 0,
-  run: (_, call) => lacks(call, what, instead),
+  minOperands: 0,
+  run: (_, call) => failUnsupported(call, what, instead),
 });
 
-const byPcs = (verb: string): Phrase =>
+const byPcs = (verb: string): CrmSubcommand =>
   byHb("[--all|NODE…]", (words) => ["tool", "pcs", "cluster", verb, ...words]);
 
 /**
  * Imports crm_ra.ts on demand. The daemon loads crm.ts, but does not need the converter that
  * crm_ra.ts imports.
  */
-const ofAgents = (query: AgentQuery, usage: string): Phrase =>
-  phrase(usage, async (words, call) => (await import("./crm_ra.ts")).crmRa(query, words, call));
+const agentSubcommand = (query: AgentQuery, usage: string): CrmSubcommand =>
+  subcommand(usage, async (words, call) => (await import("./crm_ra.ts")).crmRa(query, words, call));
 
-const FAILCOUNT: Phrase = phrase("RESOURCE show|delete|set NODE [0]", (words, call) => {
+const FAILCOUNT: CrmSubcommand = subcommand("RESOURCE show|delete|set NODE [0]", (words, call) => {
   const [resource = "", how, node = "", value] = words;
   const args = ["-r", resource, "-N", node];
   if (how === "show") return crmFailcount({ ...call, args: [...args, "-G"] });
   if (how === "delete" || (how === "set" && value === "0")) {
     return crmFailcount({ ...call, args: [...args, "-D"] });
   }
-  return lacks(call, "setting a fail count manually", "hb standby, or hb move");
+  return failUnsupported(call, "setting a fail count manually", "hb standby, or hb move");
 });
 
-const PHRASES: Readonly<Record<string, Phrase>> = {
+const SUBCOMMANDS: Readonly<Record<string, CrmSubcommand>> = {
   "status": byTool("[bynode|inactive|ops|timing|failcounts|xml|html|simple]…", crmMon, (words) => [
     "-1",
-    ...words.flatMap((word) => own(MON, word) ?? [word]),
+    ...words.flatMap((word) => getOwn(CRM_MON_OPTIONS, word) ?? [word]),
   ]),
   "verify": byHb("", () => ["check"]),
   "resource status": byTool(
@@ -158,31 +171,31 @@ const PHRASES: Readonly<Record<string, Phrase>> = {
     ([name]) => name === undefined ? ["-L"] : ["-W", "-r", name],
   ),
   "resource locate": byTool("RESOURCE", crmResource, ([name = ""]) => ["-W", "-r", name]),
-  "resource start": ofEach("start"),
-  "resource stop": ofEach("stop"),
-  "resource restart": ofEach("restart"),
-  "resource manage": ofEach("manage"),
-  "resource unmanage": ofEach("unmanage"),
-  "resource move": phrase("RESOURCE [NODE]", (words, call) => {
+  "resource start": forEachResource("start"),
+  "resource stop": forEachResource("stop"),
+  "resource restart": forEachResource("restart"),
+  "resource manage": forEachResource("manage"),
+  "resource unmanage": forEachResource("unmanage"),
+  "resource move": subcommand("RESOURCE [NODE]", (words, call) => {
     const [name = "", node, ...more] = words.filter((word) => word !== "force");
     if (more.length > 0) {
-      return lacks(call, "a lifetime for a move", "hb move, which leaves no constraint");
+      return failUnsupported(call, "a lifetime for a move", "hb move, which leaves no constraint");
     }
     return {
       hb: [["move", name, ...node === undefined ? [] : [node], ...forceOption(call, words)]],
     };
   }),
-  "resource clear": phrase(
+  "resource clear": subcommand(
     "RESOURCE [NODE]",
-    ([name = "", node], call) => clear(name, node, false, call),
+    ([name = "", node], call) => clearMovesAndBans(name, node, false, call),
   ),
   "resource ban": BAN,
   "resource cleanup": cleanup,
   "resource refresh": cleanup,
   "resource failcount": FAILCOUNT,
-  "resource meta": ofResource("-m"),
-  "resource param": ofResource(),
-  "resource utilization": ofResource("-z"),
+  "resource meta": resourceAttribute("-m"),
+  "resource param": resourceAttribute(),
+  "resource utilization": resourceAttribute("-z"),
   "resource operations": byTool("[RESOURCE] [NODE]", crmResource, ([name, node]) => [
     "-O",
     ...name === undefined ? [] : ["-r", name],
@@ -190,55 +203,66 @@ const PHRASES: Readonly<Record<string, Phrase>> = {
   ]),
   "resource scores": byTool("", crmSimulate, () => ["-sL"]),
   "resource constraints": byHb("RESOURCE", ([name = ""]) => ["explain", name]),
-  "resource promote": without("crm resource promote", "hb move, which moves the promoted instance"),
-  "resource demote": without("crm resource demote", "hb move, which moves the promoted instance"),
-  "node show": phrase("[NODE]", ([name], call) =>
-    withStatus(call, ({ snapshot: { nodes } }) => {
-      nodes.forEach((node, index) => {
-        if (name !== undefined && node.name as string !== name) return;
-        const gone = node.standing === "offline" ? "(offline)" : "";
-        call.print(`${node.name}(${index + 1}): member${gone}`);
-        const set = { ...node.attributes.permanent, standby: node.standby ? "on" : "off" };
-        Object.entries(set).forEach(([key, value]) => call.print(`        ${key}=${value}`));
-      });
-      return Exit.ok;
-    })),
-  "node standby": phrase(
+  "resource promote": unsupported(
+    "crm resource promote",
+    "hb move, which moves the promoted instance",
+  ),
+  "resource demote": unsupported(
+    "crm resource demote",
+    "hb move, which moves the promoted instance",
+  ),
+  "node show": subcommand(
+    "[NODE]",
+    ([name], call) =>
+      withStatus(call, ({ snapshot: { nodes } }) => {
+        nodes.forEach((node, index) => {
+          if (name !== undefined && node.name as string !== name) return;
+          const gone = node.standing === "offline" ? "(offline)" : "";
+          call.print(`${node.name}(${index + 1}): member${gone}`);
+          const set = { ...node.attributes.permanent, standby: node.standby ? "on" : "off" };
+          Object.entries(set).forEach(([key, value]) => call.print(`        ${key}=${value}`));
+        });
+        return ToolExit.ok;
+      }),
+  ),
+  "node standby": subcommand(
     "[NODE]",
     ([node, lifetime], call) =>
       lifetime === "reboot"
-        ? lacks(call, "standby until a reboot", "hb standby, then hb online")
+        ? failUnsupported(call, "standby until a reboot", "hb standby, then hb online")
         : { hb: [["standby", ...node === undefined ? [] : [node], ...forceOption(call)]] },
   ),
   "node online": byHb("[NODE]", (words) => ["online", ...words]),
-  "node maintenance": ofNode((node) => ["maintenance", "on", node]),
-  "node ready": ofNode((node) => ["maintenance", "off", node]),
+  "node maintenance": nodeSubcommand((node) => ["maintenance", "on", node]),
+  "node ready": nodeSubcommand((node) => ["maintenance", "off", node]),
   "node fence": byHb("NODE", ([node = ""]) => ["fence", node]),
-  "node clearstate": without(
+  "node clearstate": unsupported(
     "crm node clearstate",
     "hb fence confirm NODE after you have verified that the node is powered off",
   ),
-  "node attribute": ofNodeItself("-l", "forever"),
-  "node status-attr": ofNodeItself("-l", "reboot"),
-  "node utilization": ofNodeItself("-z"),
-  "node delete": without(
+  "node attribute": nodeAttribute("-l", "forever"),
+  "node status-attr": nodeAttribute("-l", "reboot"),
+  "node utilization": nodeAttribute("-z"),
+  "node delete": unsupported(
     "crm node delete",
     "systemctl disable --now hb on that node, then remove the node from cluster.toml",
   ),
-  "configure show": phrase(
+  "configure show": subcommand(
     "[NAME]… [--show-secrets]",
     (words, call) =>
       withConfig(call, (config) =>
         withStatus(call, async ({ snapshot }) => {
-          if (words[0] === "xml") return fail(call, Exit.usage, "use cibadmin --query");
+          if (words[0] === "xml") return failTool(call, ToolExit.usage, "use cibadmin --query");
           const names = words.filter((word) => word !== "changed" && word !== "--show-secrets");
-          const shown = await shownConfig(call, config, words.includes("--show-secrets"));
+          const shown = await configForDisplay(call, config, words.includes("--show-secrets"));
           const found = crmObjects(shown, snapshot)
             .filter(({ name }) => names.length === 0 || names.includes(name));
           const lost = names.find((name) => found.every((object) => object.name !== name));
-          if (lost !== undefined) return fail(call, Exit.error, `object ${lost} does not exist`);
+          if (lost !== undefined) {
+            return failTool(call, ToolExit.error, `object ${lost} does not exist`);
+          }
           call.print(found.flatMap(({ lines }) => lines));
-          return Exit.ok;
+          return ToolExit.ok;
         })),
   ),
   ...configuring({
@@ -254,28 +278,28 @@ const PHRASES: Readonly<Record<string, Phrase>> = {
     order: "NAME [KIND:] RESOURCE RESOURCE…",
     delete: "[--force] NAME…",
   }),
-  "configure load": phrase("update FILE", load),
+  "configure load": subcommand("update FILE", runCrmConfigureLoad),
   "configure edit": byHb("", () => ["config", "edit"]),
   "configure verify": byHb("", () => ["check"]),
-  "configure upgrade": phrase("", (_, call) => {
+  "configure upgrade": subcommand("", (_, call) => {
     call.print("There is nothing to upgrade: hb has no CIB");
-    return Exit.ok;
+    return ToolExit.ok;
   }),
   "cluster start": byPcs("start"),
   "cluster stop": byPcs("stop"),
   "cluster enable": byPcs("enable"),
   "cluster disable": byPcs("disable"),
-  "cluster restart": without(
+  "cluster restart": unsupported(
     "crm cluster restart",
     "systemctl restart hb on one node at a time",
   ),
   "cluster status": byHb("", () => ["status"]),
-  "history": without("crm history", "hb status -r and the log"),
-  "report": without("crm report", "hb status --json and journalctl -u hb"),
-  "ra classes": ofAgents("classes", ""),
-  "ra list": ofAgents("list", "CLASS [PROVIDER]"),
-  "ra providers": ofAgents("providers", "AGENT"),
-  "ra info": ofAgents("info", "AGENT"),
+  "history": unsupported("crm history", "hb status -r and the log"),
+  "report": unsupported("crm report", "hb status --json and journalctl -u hb"),
+  "ra classes": agentSubcommand("classes", ""),
+  "ra list": agentSubcommand("list", "CLASS [PROVIDER]"),
+  "ra providers": agentSubcommand("providers", "AGENT"),
+  "ra info": agentSubcommand("info", "AGENT"),
 };
 
 const ALIASES: Readonly<Record<string, string>> = {
@@ -292,7 +316,7 @@ const ALIASES: Readonly<Record<string, string>> = {
 };
 
 /** Maps the keywords of `crm status` to crm_mon's options. Source: crmsh's cmd_status. */
-const MON: Readonly<Record<string, readonly string[]>> = {
+const CRM_MON_OPTIONS: Readonly<Record<string, readonly string[]>> = {
   bynode: ["-n"],
   inactive: ["-r"],
   ops: ["-o"],
@@ -311,59 +335,68 @@ const MON: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** crm's global options, which precede the subcommand. Only --force has an effect. */
-const NEEDLESS = ["-w", "--wait", "-F", "--force", "-d", "--debug", "-R", "--regression-tests"];
+const GLOBAL_OPTIONS = [
+  "-w",
+  "--wait",
+  "-F",
+  "--force",
+  "-d",
+  "--debug",
+  "-R",
+  "--regression-tests",
+];
 
 /** As with crm, the exit status of every failure is 1. */
-export async function crm(call: Call): Promise<Outcome> {
-  const typed = call.args.slice(call.args.findIndex((word) => !NEEDLESS.includes(word)));
-  const words = call.args.every((word) => NEEDLESS.includes(word)) ? [] : typed;
-  const outcome = await speak(unabbreviated(words), call);
-  if (typeof outcome !== "number") return { failed: Exit.error, ...outcome };
-  return outcome === Exit.ok ? Exit.ok : Exit.error;
+export async function crm(call: ToolCall): Promise<ToolOutcome> {
+  const typed = call.args.slice(call.args.findIndex((word) => !GLOBAL_OPTIONS.includes(word)));
+  const words = call.args.every((word) => GLOBAL_OPTIONS.includes(word)) ? [] : typed;
+  const outcome = await dispatch(unabbreviated(words), call);
+  if (typeof outcome !== "number") return { failed: ToolExit.error, ...outcome };
+  return outcome === ToolExit.ok ? ToolExit.ok : ToolExit.error;
 }
 
 /** As in crmsh, a unique prefix selects a level or a command: `crm conf prim`. */
 function unabbreviated(words: readonly string[]): readonly string[] {
-  const phrases = Object.keys({ ...PHRASES, ...ALIASES }).map((name) => name.split(" "));
+  const subcommands = Object.keys({ ...SUBCOMMANDS, ...ALIASES }).map((name) => name.split(" "));
   const complete = (word: string, names: readonly (string | undefined)[]): string => {
     const [only = word, second] = new Set(names.filter((name) => word && name?.startsWith(word)));
     return second === undefined ? only : word;
   };
-  const level = complete(words[0] ?? "", phrases.map(([first]) => first));
-  const commands = phrases.filter(([first]) => first === level).map(([, second]) => second);
+  const level = complete(words[0] ?? "", subcommands.map(([first]) => first));
+  const commands = subcommands.filter(([first]) => first === level).map(([, second]) => second);
   return words.map((word, at) => at === 0 ? level : at === 1 ? complete(word, commands) : word);
 }
 
-function speak(words: readonly string[], call: Call): Outcome | Promise<Outcome> {
+function dispatch(words: readonly string[], call: ToolCall): ToolOutcome | Promise<ToolOutcome> {
   const [first = "", second = ""] = words;
   if (first === "" || first === "help" || first === "-h" || first === "--help") {
     call.print(["hb supports these crm commands:", ...usages(() => true)]);
-    return first === "" ? Exit.usage : Exit.ok;
+    return first === "" ? ToolExit.usage : ToolExit.ok;
   }
-  for (const [said, length] of [[`${first} ${second}`, 2], [first, 1]] as const) {
-    const found = own(PHRASES, own(ALIASES, said) ?? said);
+  for (const [typedName, length] of [[`${first} ${second}`, 2], [first, 1]] as const) {
+    const found = getOwn(SUBCOMMANDS, getOwn(ALIASES, typedName) ?? typedName);
     if (found === undefined) continue;
     const rest = words.slice(length);
-    if (rest.length >= found.fewest) return found.run(rest, call);
-    return fail(call, Exit.usage, `usage: crm ${said} ${found.usage}`);
+    if (rest.length >= found.minOperands) return found.run(rest, call);
+    return failTool(call, ToolExit.usage, `usage: crm ${typedName} ${found.usage}`);
   }
-  if (first === "configure") return configure(words.slice(1), call);
+  if (first === "configure") return runCrmConfigure(words.slice(1), call);
   const near = usages((name) => name.startsWith(`${first} `));
   call.complain([
     `crm: hb does not support crm ${words.join(" ")}. Supported commands:`,
     ...near.length > 0 ? near : usages(() => true),
   ]);
-  return Exit.usage;
+  return ToolExit.usage;
 }
 
 const usages = (wanted: (name: string) => boolean): readonly string[] =>
-  Object.entries(PHRASES).flatMap(([name, { usage }]) =>
+  Object.entries(SUBCOMMANDS).flatMap(([name, { usage }]) =>
     usage !== null && wanted(name) ? [`  crm ${name} ${usage}`.trimEnd()] : []
   );
 
 /** Builds a subcommand with an optional node operand, which defaults to the local node. */
-function ofNode(command: (node: string) => readonly string[]): Phrase {
-  return phrase(
+function nodeSubcommand(command: (node: string) => readonly string[]): CrmSubcommand {
+  return subcommand(
     "[NODE]",
     ([node], call) =>
       node === undefined

@@ -2,24 +2,33 @@
  * crm_attribute: reads and writes node attributes and cluster properties. crm_master, crm_failcount
  * and crm_standby, which are wrapper scripts in Pacemaker, are also here.
  */
-import { foreignWord } from "../../config/mod.ts";
-import { own } from "../../base/mod.ts";
+import { foreignKeyHint } from "../../config/mod.ts";
+import { getOwn } from "../../base/mod.ts";
 import { formatScore, INFINITY, isTrue } from "../../model/mod.ts";
 import type { ResourceOnNode } from "../../engine/node/mod.ts";
 import type { StatusDocument } from "../../views/status/mod.ts";
 import {
-  has,
-  lastOf,
+  hasOption,
+  lastOptionOf,
   type Options,
+  type OptionSpellings,
+  optionValue,
   readOptions,
-  type Spellings,
-  valueOf,
   withOptions,
 } from "./options.ts";
-import { requestChanges } from "./request_changes.ts";
-import { type Call, change, Exit, fail, lacks, noSuch, type Outcome, withStatus } from "./tool.ts";
+import { requestCibChanges } from "./request_changes.ts";
+import {
+  failNoSuchObject,
+  failTool,
+  failUnsupported,
+  sendChangeRequest,
+  type ToolCall,
+  ToolExit,
+  type ToolOutcome,
+  withStatus,
+} from "./tool.ts";
 
-const COMMON: Spellings = {
+const COMMON: OptionSpellings = {
   query: "G query get-value",
   "update=": "v update attr-value",
   delete: "D delete delete-attr",
@@ -30,7 +39,7 @@ const COMMON: Spellings = {
   verbose: "V verbose",
 };
 
-const SPELLINGS: Spellings = {
+const SPELLINGS: OptionSpellings = {
   ...COMMON,
   "name=": "n name attr-name",
   "type=": "t type",
@@ -52,12 +61,12 @@ interface Target {
   readonly name: string;
 }
 
-export const crmAttribute = withOptions(SPELLINGS, async (options, call): Promise<Outcome> => {
+export const crmAttribute = withOptions(SPELLINGS, async (options, call): Promise<ToolOutcome> => {
   const target = targetOf(options, call);
-  if (typeof target === "string") return fail(call, Exit.usage, target);
-  switch (lastOf(options, ["update", "delete", "query"])) {
+  if (typeof target === "string") return failTool(call, ToolExit.usage, target);
+  switch (lastOptionOf(options, ["update", "delete", "query"])) {
     case "update":
-      return await write(target, valueOf(options, "update") ?? "", call);
+      return await write(target, optionValue(options, "update") ?? "", call);
     case "delete":
       return await write(target, null, call);
     case "query":
@@ -67,14 +76,14 @@ export const crmAttribute = withOptions(SPELLINGS, async (options, call): Promis
 });
 
 /** Returns the attribute that the options select, or an error message. */
-function targetOf(options: Options, { environment }: Call): Target | string {
+function targetOf(options: Options, { environment }: ToolCall): Target | string {
   const promotion = promotionOf(options, environment("OCF_RESOURCE_INSTANCE"));
   if (promotion === null) {
     return "-p/--promotion must be called from an OCF resource agent or with a resource ID specified";
   }
-  const name = promotion ?? valueOf(options, "name") ?? "";
-  const node = valueOf(options, "node") ?? null;
-  const utilization = has(options, "utilization");
+  const name = promotion ?? optionValue(options, "name") ?? "";
+  const node = optionValue(options, "node") ?? null;
+  const utilization = hasOption(options, "utilization");
   const scope = scopeOf(options, node !== null || promotion !== undefined || utilization);
   return scope === null ? "Unknown lifetime or type" : { scope, utilization, node, name };
 }
@@ -84,8 +93,8 @@ function targetOf(options: Options, { environment }: Call): Target | string {
  * null if neither the option nor the environment names a resource.
  */
 function promotionOf(options: Options, instance: string | undefined): string | null | undefined {
-  if (!has(options, "promotion")) return undefined;
-  const resource = valueOf(options, "promotion") ?? instance;
+  if (!hasOption(options, "promotion")) return undefined;
+  const resource = optionValue(options, "promotion") ?? instance;
   return resource ? `master-${resource}` : null;
 }
 
@@ -94,10 +103,10 @@ function promotionOf(options: Options, instance: string | undefined): string | n
  * @param node true if the default is a node attribute rather than a cluster property.
  */
 function scopeOf(options: Options, node: boolean): Scope | null {
-  const lifetime = valueOf(options, "lifetime") ?? valueOf(options, "type");
+  const lifetime = optionValue(options, "lifetime") ?? optionValue(options, "type");
   switch (lifetime) {
     case undefined:
-      if (has(options, "promotion")) return "status";
+      if (hasOption(options, "promotion")) return "status";
       return node ? "nodes" : "crm_config";
     case "reboot":
     case "status":
@@ -112,50 +121,59 @@ function scopeOf(options: Options, node: boolean): Scope | null {
   }
 }
 
-async function write(target: Target, value: string | null, call: Call): Promise<Outcome> {
+async function write(target: Target, value: string | null, call: ToolCall): Promise<ToolOutcome> {
   const { scope, node, name } = target;
-  if (name === "") return fail(call, Exit.usage, "must specify attribute name or pattern");
+  if (name === "") return failTool(call, ToolExit.usage, "must specify attribute name or pattern");
   if (scope === "crm_config") return await writeProperty(name, value, call);
   const at = node ?? call.environment("HB_NODE");
   return at === undefined
-    ? await withStatus(call, ({ snapshot }) => writeOf(snapshot.node, target, value, call))
-    : await writeOf(at, target, value, call);
+    ? await withStatus(
+      call,
+      ({ snapshot }) => writeNodeAttribute(snapshot.node, target, value, call),
+    )
+    : await writeNodeAttribute(at, target, value, call);
 }
 
 /**
  * Pacemaker's own cluster options are written to cluster.toml. Other properties, which agents use
  * to store data, are runtime settings.
  */
-async function writeProperty(name: string, value: string | null, call: Call): Promise<Outcome> {
+async function writeProperty(
+  name: string,
+  value: string | null,
+  call: ToolCall,
+): Promise<ToolOutcome> {
   if (name === "maintenance-mode") {
-    return await change(call, "/control/maintenance", { on: isTrue(value), node: null });
+    return await sendChangeRequest(call, "/control/maintenance", { on: isTrue(value), node: null });
   }
-  return name.includes("-") && foreignWord(name.replace(/^fencing-/, "stonith-")) !== null
-    ? await requestChanges(call, `change the property ${name}`, [{
+  return name.includes("-") && foreignKeyHint(name.replace(/^fencing-/, "stonith-")) !== null
+    ? await requestCibChanges(call, `change the property ${name}`, [{
       kind: "property",
       values: new Map([[name, value]]),
     }])
-    : await change(call, "/control/property", { name, value, ...origin(call) });
+    : await sendChangeRequest(call, "/control/property", { name, value, ...origin(call) });
 }
 
 /**
  * Writes a node attribute. Standby and maintenance are node attributes in Pacemaker, but separate
  * runtime settings in hb.
  */
-async function writeOf(
+async function writeNodeAttribute(
   node: string,
   { scope, utilization, name }: Target,
   value: string | null,
-  call: Call,
+  call: ToolCall,
 ): Promise<number> {
   if (name === "standby" || name === "maintenance") {
-    if (scope === "status") return lacks(call, `${name} until a reboot`, "--lifetime forever");
+    if (scope === "status") {
+      return failUnsupported(call, `${name} until a reboot`, "--lifetime forever");
+    }
     return name === "maintenance"
-      ? await change(call, "/control/maintenance", { on: isTrue(value), node })
-      : await change(call, `/control/${isTrue(value) ? "standby" : "online"}`, { node });
+      ? await sendChangeRequest(call, "/control/maintenance", { on: isTrue(value), node })
+      : await sendChangeRequest(call, `/control/${isTrue(value) ? "standby" : "online"}`, { node });
   }
   const kept = utilization ? "utilization" : scope === "status" ? "reboot" : "forever";
-  return await change(call, "/control/attribute", {
+  return await sendChangeRequest(call, "/control/attribute", {
     node,
     name,
     value,
@@ -165,31 +183,31 @@ async function writeOf(
 }
 
 /** Marks a request from a resource agent, which may store permanent values without quorum. */
-const origin = (call: Call): { readonly fromAgent?: true } =>
+const origin = (call: ToolCall): { readonly fromAgent?: true } =>
   call.environment("OCF_RESOURCE_INSTANCE") === undefined ? {} : { fromAgent: true };
 
 function query(
   target: Target,
   document: StatusDocument,
   options: Options,
-  call: Call,
+  call: ToolCall,
 ): number {
   const { scope, node, name } = target;
-  const fallback = valueOf(options, "default");
+  const fallback = optionValue(options, "default");
   const values = valuesOf(target, document);
   if (values === null && fallback === undefined) {
     call.complain(`${call.name}: Could not map name=${node} to a UUID`);
-    return noSuch(call);
+    return failNoSuchObject(call);
   }
   const names = name === "" ? Object.keys(values ?? {}) : [name];
   const found = names.flatMap((each) => {
-    const value = own(values ?? {}, each) ?? fallback;
+    const value = getOwn(values ?? {}, each) ?? fallback;
     return value === undefined ? [] : [[each, value] as const];
   });
   for (const [each, value] of found) {
-    call.print(has(options, "quiet") ? value : `scope=${scope}  name=${each} value=${value}`);
+    call.print(hasOption(options, "quiet") ? value : `scope=${scope}  name=${each} value=${value}`);
   }
-  return found.length === 0 ? noSuch(call) : Exit.ok;
+  return found.length === 0 ? failNoSuchObject(call) : ToolExit.ok;
 }
 
 /** Returns null if there is no such node. */
@@ -208,61 +226,69 @@ function valuesOf(
   return scope === "status" ? attributes.transient : attributes.permanent;
 }
 
-const OF_RESOURCES: Spellings = { ...COMMON, "resource=": "r resource resource-id" };
+const RESOURCE_SPELLINGS: OptionSpellings = { ...COMMON, "resource=": "r resource resource-id" };
 
 /** Sets the permanent score by default, unlike `crm_attribute --promotion`. */
-export async function crmMaster(call: Call): Promise<Outcome> {
-  const read = readOptions(call.args, OF_RESOURCES);
-  if (!read.ok) return fail(call, Exit.error, read.problem);
-  const resource = valueOf(read.value, "resource") ?? call.environment("OCF_RESOURCE_INSTANCE");
-  if (!resource) return fail(call, Exit.error, "No resource specified");
+export async function crmMaster(call: ToolCall): Promise<ToolOutcome> {
+  const read = readOptions(call.args, RESOURCE_SPELLINGS);
+  if (!read.ok) return failTool(call, ToolExit.error, read.problem);
+  const resource = optionValue(read.value, "resource") ?? call.environment("OCF_RESOURCE_INSTANCE");
+  if (!resource) return failTool(call, ToolExit.error, "No resource specified");
   return await crmAttribute({
     ...call,
-    args: ["-n", `master-${resource}`, "--lifetime", "forever", ...handedOn(read.value)],
+    args: ["-n", `master-${resource}`, "--lifetime", "forever", ...forwardedOptions(read.value)],
   });
 }
 
-export const crmStandby = withOptions(OF_RESOURCES, async (options, call): Promise<number> => {
-  const command = lastOf(options, ["query", "update", "delete"]) ?? "query";
-  return await withStatus(call, async ({ snapshot }) => {
-    const node = valueOf(options, "node") ?? snapshot.node;
-    const seen = snapshot.nodes.find(({ name }) => (name as string) === node);
-    if (seen === undefined) return fail(call, Exit.noSuch, `Unknown node ${node}`);
-    if (command !== "query") {
-      const on = command === "update" && isTrue(valueOf(options, "update"));
-      return await change(call, `/control/${on ? "standby" : "online"}`, { node });
-    }
-    const value = seen.standby ? "on" : "off";
-    call.print(has(options, "quiet") ? value : `scope=nodes  name=standby value=${value}`);
-    return Exit.ok;
-  });
-}, Exit.error);
+export const crmStandby = withOptions(
+  RESOURCE_SPELLINGS,
+  async (options, call): Promise<number> => {
+    const command = lastOptionOf(options, ["query", "update", "delete"]) ?? "query";
+    return await withStatus(call, async ({ snapshot }) => {
+      const node = optionValue(options, "node") ?? snapshot.node;
+      const seen = snapshot.nodes.find(({ name }) => (name as string) === node);
+      if (seen === undefined) return failTool(call, ToolExit.noSuch, `Unknown node ${node}`);
+      if (command !== "query") {
+        const on = command === "update" && isTrue(optionValue(options, "update"));
+        return await sendChangeRequest(call, `/control/${on ? "standby" : "online"}`, { node });
+      }
+      const value = seen.standby ? "on" : "off";
+      call.print(hasOption(options, "quiet") ? value : `scope=nodes  name=standby value=${value}`);
+      return ToolExit.ok;
+    });
+  },
+  ToolExit.error,
+);
 
-const OF_FAILURES: Spellings = {
-  ...OF_RESOURCES,
+const FAILCOUNT_SPELLINGS: OptionSpellings = {
+  ...RESOURCE_SPELLINGS,
   "operation=": "n operation",
   "interval=": "I interval",
 };
 
-export const crmFailcount = withOptions(OF_FAILURES, async (options, call): Promise<number> => {
-  const resource = valueOf(options, "resource");
-  if (resource === undefined) return fail(call, Exit.usage, "No resource name specified");
-  const node = valueOf(options, "node");
-  if (lastOf(options, ["query", "delete"]) === "delete") {
-    return await withStatus(
-      call,
-      ({ snapshot }) => change(call, "/control/cleanup", { resource, node: node ?? snapshot.node }),
-    );
-  }
-  return await withStatus(call, (document) => {
-    const count = countFailures(resource, node, options, document);
-    const operation = valueOf(options, "operation");
-    const suffix = operation === undefined ? "" : `#${operation}_${intervalOf(options)}`;
-    const name = `fail-count-${resource}${suffix}`;
-    call.print(has(options, "quiet") ? count : `scope=status  name=${name} value=${count}`);
-    return Exit.ok;
-  });
-});
+export const crmFailcount = withOptions(
+  FAILCOUNT_SPELLINGS,
+  async (options, call): Promise<number> => {
+    const resource = optionValue(options, "resource");
+    if (resource === undefined) return failTool(call, ToolExit.usage, "No resource name specified");
+    const node = optionValue(options, "node");
+    if (lastOptionOf(options, ["query", "delete"]) === "delete") {
+      return await withStatus(
+        call,
+        ({ snapshot }) =>
+          sendChangeRequest(call, "/control/cleanup", { resource, node: node ?? snapshot.node }),
+      );
+    }
+    return await withStatus(call, (document) => {
+      const count = countFailures(resource, node, options, document);
+      const operation = optionValue(options, "operation");
+      const suffix = operation === undefined ? "" : `#${operation}_${intervalOf(options)}`;
+      const name = `fail-count-${resource}${suffix}`;
+      call.print(hasOption(options, "quiet") ? count : `scope=status  name=${name} value=${count}`);
+      return ToolExit.ok;
+    });
+  },
+);
 
 function countFailures(
   resource: string,
@@ -274,7 +300,7 @@ function countFailures(
   const here: ResourceOnNode | undefined = snapshot.units.flatMap(({ resources }) => resources)
     .find(({ id }) => (id as string) === resource)?.on
     .find((place) => (place.node as string) === on);
-  const operation = valueOf(options, "operation");
+  const operation = optionValue(options, "operation");
   const counted =
     here?.failures.filter(({ action, interval }) =>
       operation === undefined || (action === operation && interval === intervalOf(options))
@@ -288,13 +314,13 @@ function countFailures(
  */
 function intervalOf(options: Options): number {
   const [, number, unit = "s"] = /^\s*(\d+)\s*(ms|msec|s|sec|m|min|h|hr)?\s*$/
-    .exec(valueOf(options, "interval") ?? "0") ?? [];
+    .exec(optionValue(options, "interval") ?? "0") ?? [];
   const factor = unit.startsWith("ms") ? 1 : unit.startsWith("m") ? 60_000 : 1000;
   return Number(number ?? 0) * (unit.startsWith("h") ? 3_600_000 : factor);
 }
 
 /** Returns the options to pass on to `crm_attribute`: all except `--resource`. */
-const handedOn = ({ given }: Options): readonly string[] =>
+const forwardedOptions = ({ given }: Options): readonly string[] =>
   given.flatMap(([meaning, value]) => {
     if (meaning === "resource") return [];
     return value === null ? [`--${meaning}`] : [`--${meaning}`, value];

@@ -12,14 +12,14 @@ import {
 import { printRule } from "../../config/mod.ts";
 import type { Snapshot } from "../../engine/node/mod.ts";
 import {
-  amounts,
-  capital,
+  capitalizeFirst,
   metaOfResource,
   metaPairs,
-  operationsOf,
-  type Pairs,
-  type Tree,
-  treesOf,
+  type NameValuePairs,
+  pacemakerOperationsOf,
+  type ResourceTree,
+  resourceTreesOf,
+  utilizationPairs,
 } from "./pacemaker_terms.ts";
 
 /** One configuration object. If crm has no syntax for it, it is printed as a comment. */
@@ -32,18 +32,18 @@ export function crmObjects(config: ClusterConfig, { properties }: Snapshot): rea
   const { defaults, fencing, locations, colocations, orders } = config;
   const others = [...config.colocationSets, ...config.orderSets];
   return [
-    ...nodeObjects(config),
-    ...treesOf(config).flatMap(treeObjects),
+    ...crmNodeObjects(config),
+    ...resourceTreesOf(config).flatMap(treeObjects),
     ...fencing.devices.map(deviceObject),
     ...[...locations, ...deviceBans(config)].map(location),
     ...colocations.map(({ id, resource, resourceRole, with: other, withRole, score }) => {
-      const both = `${withRoleWord(resource, resourceRole)} ${withRoleWord(other, withRole)}`;
+      const both = `${withRoleSuffix(resource, resourceRole)} ${withRoleSuffix(other, withRole)}`;
       return object(id, `colocation ${id} ${formatScore(score)}: ${both}`);
     }),
     ...orders.map(({ id, kind, first, firstAction, then, thenAction, symmetrical }) => {
       const both = `${withAction(first, firstAction)} ${withAction(then, thenAction)}`;
       const oneWay = symmetrical ? "" : " symmetrical=false";
-      return object(id, `order ${id} ${capital(kind)}: ${both}${oneWay}`);
+      return object(id, `order ${id} ${capitalizeFirst(kind)}: ${both}${oneWay}`);
     }),
     ...others.map(({ id }) =>
       object(id, `# ${id}: constraint with resource sets; see cluster.toml`)
@@ -57,15 +57,15 @@ export function crmObjects(config: ClusterConfig, { properties }: Snapshot): rea
   ];
 }
 
-export const nodeObjects = ({ nodes }: ClusterConfig): readonly CrmObject[] =>
+export const crmNodeObjects = ({ nodes }: ClusterConfig): readonly CrmObject[] =>
   nodes.map(({ name, attributes, utilization }, index) =>
     object(name, `node ${index + 1}: ${name}`, [
       ["attributes", Object.entries(attributes)],
-      ["utilization", amounts(utilization)],
+      ["utilization", utilizationPairs(utilization)],
     ])
   );
 
-type Part = readonly [word: string, values: Pairs];
+type Part = readonly [word: string, values: NameValuePairs];
 
 /** Formats an object as a heading and one continuation line for each non-empty part. */
 function object(name: string, head: string, parts: readonly Part[] = []): CrmObject {
@@ -76,14 +76,14 @@ function object(name: string, head: string, parts: readonly Part[] = []): CrmObj
   return { name, lines: lines.map((line, at) => at === lines.length - 1 ? line : `${line} \\`) };
 }
 
-const pair = ([name, value]: Pairs[number]): string =>
+const pair = ([name, value]: NameValuePairs[number]): string =>
   `${name}=${/^[^\s"'\\;#]+$/.test(value) ? value : JSON.stringify(value)}`;
 
 /** crmsh prints six asterisks for a hidden value. */
-const paramPairs = (params: ResourceConfig["params"]): Pairs =>
+const paramPairs = (params: ResourceConfig["params"]): NameValuePairs =>
   Object.entries(params).map(([name, value]) => [name, value === REDACTED ? "******" : value]);
 
-function treeObjects(tree: Tree): readonly CrmObject[] {
+function treeObjects(tree: ResourceTree): readonly CrmObject[] {
   switch (tree.kind) {
     case "resource":
       return [primitive(tree.resource), ...preference(tree.resource.id, tree.resource.prefer)];
@@ -106,14 +106,16 @@ const preference = (name: string, nodes: readonly string[]): readonly CrmObject[
 
 function primitive(resource: ResourceConfig): CrmObject {
   const { id, agent, params, utilization } = resource;
-  const operations = operationsOf(resource).map(({ name, interval, options, params }): Part => [
+  const operations = pacemakerOperationsOf(resource).map((
+    { name, interval, options, params },
+  ): Part => [
     `op ${name}`,
     [["interval", interval], ...options, ...params],
   ]);
   return object(id, `primitive ${id} ${formatAgentRef(agent)}`, [
     ["params", paramPairs(params)],
     ["meta", metaOfResource(resource)],
-    ["utilization", amounts(utilization)],
+    ["utilization", utilizationPairs(utilization)],
     ...operations,
   ]);
 }
@@ -130,7 +132,7 @@ function deviceObject({ name, agent, params, targets }: FenceDeviceConfig): CrmO
 
 function location({ id, resource, where, role }: LocationConstraint): CrmObject {
   const head = `location ${id} ${resource}`;
-  const as = role === null ? "" : ` role=${capital(role)}`;
+  const as = role === null ? "" : ` role=${capitalizeFirst(role)}`;
   if (where.kind === "node") {
     return object(id, `${head}${as} ${formatScore(where.score)}: ${where.node}`);
   }
@@ -139,8 +141,8 @@ function location({ id, resource, where, role }: LocationConstraint): CrmObject 
   return object(id, `${head}${as} rule ${weight}: ${printRule(rule)}`);
 }
 
-const withRoleWord = (name: string, role: string | null): string =>
-  role === null ? name : `${name}:${capital(role)}`;
+const withRoleSuffix = (name: string, role: string | null): string =>
+  role === null ? name : `${name}:${capitalizeFirst(role)}`;
 
 const withAction = (name: string, action: string): string =>
   action === "start" ? name : `${name}:${action}`;

@@ -1,17 +1,28 @@
 /** The `crm configure` commands that change the configuration. Each call is one transaction. */
 import type { CibChange } from "../convert/mod.ts";
 import { refuse, type Result } from "../../base/mod.ts";
-import { readBoolean, stripNumber } from "../../model/mod.ts";
+import { readBoolean, stripInstanceSuffix } from "../../model/mod.ts";
 import type { Snapshot } from "../../engine/node/mod.ts";
-import { nodeObjects } from "./crm_configure.ts";
-import { requestChanges } from "./request_changes.ts";
-import { type Call, Exit, fail, lacks, type Outcome, withConfig, withStatus } from "./tool.ts";
+import { crmNodeObjects } from "./crm_configure.ts";
+import { requestCibChanges } from "./request_changes.ts";
+import {
+  failTool,
+  failUnsupported,
+  type ToolCall,
+  ToolExit,
+  type ToolOutcome,
+  withConfig,
+  withStatus,
+} from "./tool.ts";
 
 /**
  * @param words the arguments after `crm configure`. If there are none, the commands are read from
  * standard input.
  */
-export async function configure(words: readonly string[], call: Call): Promise<Outcome> {
+export async function runCrmConfigure(
+  words: readonly string[],
+  call: ToolCall,
+): Promise<ToolOutcome> {
   const [command, first = ""] = words;
   if (command === undefined) return await runScript("-", false, call);
   const [, mode] = /^property maintenance-mode=(\w+)$/i
@@ -23,16 +34,25 @@ export async function configure(words: readonly string[], call: Call): Promise<O
   return await request(what, readCrmArguments(words), call);
 }
 
-export function load(words: readonly string[], call: Call): Outcome | Promise<Outcome> {
+export function runCrmConfigureLoad(
+  words: readonly string[],
+  call: ToolCall,
+): ToolOutcome | Promise<ToolOutcome> {
   const [method, path = "", ...rest] = words;
   if (method !== "update") {
-    return lacks(call, `crm configure load ${method}`, "load update, or hb convert and hb apply");
+    return failUnsupported(
+      call,
+      `crm configure load ${method}`,
+      "load update, or hb convert and hb apply",
+    );
   }
-  if (rest.length > 0) return fail(call, Exit.usage, "usage: crm configure load update FILE");
+  if (rest.length > 0) {
+    return failTool(call, ToolExit.usage, "usage: crm configure load update FILE");
+  }
   return runScript(path, true, call);
 }
 
-const runScript = (path: string, replace: boolean, call: Call): Promise<Outcome> =>
+const runScript = (path: string, replace: boolean, call: ToolCall): Promise<ToolOutcome> =>
   withConfig(call, async (config) => {
     const file = path === "-" ? "stdin" : path;
     if (path === "-" && call.watched) {
@@ -40,9 +60,9 @@ const runScript = (path: string, replace: boolean, call: Call): Promise<Outcome>
     }
     const text = await call.host?.readFile(path === "-" ? "/dev/stdin" : path) ??
       refuse("the daemon does not read files for commands");
-    if (!text.ok) return fail(call, Exit.error, `Cannot read ${file}: ${text.problem}`);
+    if (!text.ok) return failTool(call, ToolExit.error, `Cannot read ${file}: ${text.problem}`);
     const { readCrmScript } = await import("../convert/mod.ts");
-    const nodeLines = nodeObjects(config).flatMap(({ lines }) => lines).join("\n");
+    const nodeLines = crmNodeObjects(config).flatMap(({ lines }) => lines).join("\n");
     const changes = readCrmScript({ file, text: text.value, replace, nodeLines });
     return await request(`run the crm commands in ${file}`, changes, call);
   });
@@ -50,24 +70,28 @@ const runScript = (path: string, replace: boolean, call: Call): Promise<Outcome>
 function request(
   what: string,
   changes: Result<readonly CibChange[], string>,
-  call: Call,
-): Outcome | Promise<Outcome> {
-  if (!changes.ok) return fail(call, Exit.usage, `${changes.problem}; nothing was changed`);
-  if (changes.value.length === 0) return fail(call, Exit.usage, "the input contains no changes");
+  call: ToolCall,
+): ToolOutcome | Promise<ToolOutcome> {
+  if (!changes.ok) return failTool(call, ToolExit.usage, `${changes.problem}; nothing was changed`);
+  if (changes.value.length === 0) {
+    return failTool(call, ToolExit.usage, "the input contains no changes");
+  }
   const isForced = call.args.includes("-F") || call.args.includes("--force");
   return withStatus(call, ({ snapshot }) => {
     const active = changes.value
       .flatMap((change) => change.kind === "delete-only" && !change.force ? change.ids : [])
       .find((id) => mayBeRunning(id, snapshot));
-    return active === undefined || isForced ? requestChanges(call, what, changes.value) : fail(
-      call,
-      Exit.error,
-      `Cannot delete ${active}: it is not stopped; run crm resource stop ${active}, or add --force`,
-    );
+    return active === undefined || isForced
+      ? requestCibChanges(call, what, changes.value)
+      : failTool(
+        call,
+        ToolExit.error,
+        `Cannot delete ${active}: it is not stopped; run crm resource stop ${active}, or add --force`,
+      );
   });
 }
 
 const mayBeRunning = (name: string, { units }: Snapshot): boolean =>
   units.flatMap(({ resources }) => resources).some(({ id, on }) =>
-    stripNumber(id) === name && on.some(({ state }) => state !== "stopped")
+    stripInstanceSuffix(id) === name && on.some(({ state }) => state !== "stopped")
   );

@@ -1,16 +1,22 @@
 /** crm_mon: prints the cluster status, once or until interrupted. */
 import type { Element } from "../../base/xml/mod.ts";
-import { own, printableData } from "../../base/mod.ts";
+import { getOwn, printableData } from "../../base/mod.ts";
 import { count, renderHtml, type StatusDocument } from "../../views/status/mod.ts";
-import { type Section, sectionsOf } from "./mon/sections.ts";
+import { type MonSection, selectMonSections } from "./mon/sections.ts";
 import { monText } from "./mon/text.ts";
-import { type MonView, monView, VERSION } from "./mon/view.ts";
+import { type MonView, monView, PACEMAKER_VERSION } from "./mon/view.ts";
 import { monXml } from "./mon/xml.ts";
-import { has, type Options, type Spellings, valueOf, withOptions } from "./options.ts";
-import { type Call, Exit, fail, lacks, type Outcome } from "./tool.ts";
-import { element, listUnlessEmpty, printXml } from "./xml.ts";
+import {
+  hasOption,
+  type Options,
+  type OptionSpellings,
+  optionValue,
+  withOptions,
+} from "./options.ts";
+import { failTool, failUnsupported, type ToolCall, ToolExit, type ToolOutcome } from "./tool.ts";
+import { element, elementUnlessEmpty, printXml } from "./xml.ts";
 
-const SPELLINGS: Spellings = {
+const SPELLINGS: OptionSpellings = {
   once: "1 one-shot",
   "interval=": "i interval",
   "by node": "n group-by-node",
@@ -41,33 +47,33 @@ const SPELLINGS: Spellings = {
   "daemon=": "p pid-file E external-agent e external-recipient S snmp-traps T mail-to",
 };
 
-export const crmMon = withOptions(SPELLINGS, async (options, call): Promise<Outcome> => {
-  if (has(options, "daemon")) {
+export const crmMon = withOptions(SPELLINGS, async (options, call): Promise<ToolOutcome> => {
+  if (hasOption(options, "daemon")) {
     const instead = "the status page, /metrics or hb status --nagios";
-    return lacks(call, "running crm_mon in the background", instead, Exit.usage);
+    return failUnsupported(call, "running crm_mon in the background", instead, ToolExit.usage);
   }
-  if ((valueOf(options, "file") ?? "-") !== "-") {
+  if ((optionValue(options, "file") ?? "-") !== "-") {
     const instead = "crm_mon --output-as=html > FILE, or the status page";
-    return lacks(call, "writing files from crm_mon", instead, Exit.usage);
+    return failUnsupported(call, "writing files from crm_mon", instead, ToolExit.usage);
   }
-  if (has(options, "simple")) return await simple(call);
+  if (hasOption(options, "simple")) return await simple(call);
   const format = formatOf(options);
-  if (format === null) return fail(call, Exit.usage, "Invalid output format");
-  const sections = sectionsOf(options, format === "xml" || format === "old xml");
-  if (!sections.ok) return fail(call, Exit.usage, sections.problem);
-  if (call.watched && format === "text" && !has(options, "once") && isPlain(options)) {
+  if (format === null) return failTool(call, ToolExit.usage, "Invalid output format");
+  const sections = selectMonSections(options, format === "xml" || format === "old xml");
+  if (!sections.ok) return failTool(call, ToolExit.usage, sections.problem);
+  if (call.watched && format === "text" && !hasOption(options, "once") && isPlain(options)) {
     return { hb: [["status", "--watch", ...watchOptions(options, sections.value)]] };
   }
-  const document = await call.status(NO_LAUNCHER);
+  const document = await call.status(NOT_RUNNING_ERROR);
   if (!document.ok) return disconnected(document.problem, format, call);
   // Tabs in the data are escaped first, so that only the tabs of the layout remain.
   const data = format === "text" ? printableData(document.value) : document.value;
   call.tabulate(show(data, format, options, sections.value, call));
-  return Exit.ok;
+  return ToolExit.ok;
 });
 
 /** The error that Pacemaker's crm_mon prints if the cluster is not running. */
-export const NO_LAUNCHER = "Could not connect to launcher: Connection refused";
+export const NOT_RUNNING_ERROR = "Could not connect to launcher: Connection refused";
 const NO_CONNECTION = "Connection to cluster failed: Connection refused";
 
 /**
@@ -79,29 +85,33 @@ export const connectionErrors = (cause: string): readonly string[] => [
   `crm_mon: ${NO_CONNECTION}`,
 ];
 
-function disconnected(cause: string, format: Format, call: Call): number {
+function disconnected(cause: string, format: Format, call: ToolCall): number {
   const errors = connectionErrors(cause);
   if (format === "xml") {
-    const list = listUnlessEmpty(
+    const list = elementUnlessEmpty(
       "errors",
       {},
       errors.map((text) => ({ ...element("error"), text })),
     );
-    const status = element("status", { code: Exit.disconnected, message: "Not connected" }, list);
+    const status = element(
+      "status",
+      { code: ToolExit.disconnected, message: "Not connected" },
+      list,
+    );
     call.print(xmlResult([status], call));
   } else if (format === "old xml") {
     call.print(oldXmlResult([]));
     call.complain(["Not connected", ...errors]);
   } else call.complain(errors);
-  return Exit.disconnected;
+  return ToolExit.disconnected;
 }
 
 /**
  * `crm_mon -s`, a Nagios plugin: prints one line and exits with 0, 1 or 2. Pacemaker 2.1.5 reports
  * the same results, but prints another line first and exits with 0 after a warning.
  */
-async function simple(call: Call): Promise<number> {
-  const document = await call.status(NO_LAUNCHER);
+async function simple(call: ToolCall): Promise<number> {
+  const document = await call.status(NOT_RUNNING_ERROR);
   if (!document.ok) {
     call.print(`CLUSTER CRIT: ${NO_CONNECTION}`);
     call.complain(`error: ${document.problem}`);
@@ -139,21 +149,21 @@ const FORMATS: Readonly<Record<string, Format>> = {
 };
 
 function formatOf(options: Options): Format | null {
-  if (has(options, "as xml")) return "old xml";
-  if (has(options, "cgi")) return "cgi";
-  return own(FORMATS, valueOf(options, "output as") ?? "text") ?? null;
+  if (hasOption(options, "as xml")) return "old xml";
+  if (hasOption(options, "cgi")) return "cgi";
+  return getOwn(FORMATS, optionValue(options, "output as") ?? "text") ?? null;
 }
 
 /** Returns true if `hb status` has an equivalent for every given option. */
 const isPlain = (options: Options): boolean =>
   !["no headers", "include", "exclude", "node", "resource", "bans"].some((each) =>
-    has(options, each)
+    hasOption(options, each)
   );
 
 /** Translates crm_mon's options into those of `hb status --watch`. */
-const watchOptions = (options: Options, sections: ReadonlySet<Section>): readonly string[] => [
+const watchOptions = (options: Options, sections: ReadonlySet<MonSection>): readonly string[] => [
   ...["by node", "inactive", "attributes", "failcounts", "operations", "timing"]
-    .filter((name) => has(options, name)).map((name) => `--${name.replace(" ", "-")}`),
+    .filter((name) => hasOption(options, name)).map((name) => `--${name.replace(" ", "-")}`),
   ...sections.has("fencing-succeeded") ? ["--fencing"] : [],
 ];
 
@@ -161,12 +171,15 @@ function show(
   document: StatusDocument,
   format: Format,
   options: Options,
-  sections: ReadonlySet<Section>,
-  call: Call,
+  sections: ReadonlySet<MonSection>,
+  call: ToolCall,
 ): readonly string[] {
-  const byNode = has(options, "by node");
+  const byNode = hasOption(options, "by node");
   const view = (): MonView =>
-    monView(document, { node: valueOf(options, "node"), resource: valueOf(options, "resource") });
+    monView(document, {
+      node: optionValue(options, "node"),
+      resource: optionValue(options, "resource"),
+    });
   switch (format) {
     case "none":
       return [];
@@ -174,9 +187,9 @@ function show(
       return monText(view(), {
         sections,
         byNode,
-        inactive: has(options, "inactive"),
-        detail: has(options, "detail"),
-        timing: has(options, "timing"),
+        inactive: hasOption(options, "inactive"),
+        detail: hasOption(options, "detail"),
+        timing: hasOption(options, "timing"),
       });
     case "html":
       return renderHtml(document).split("\n");
@@ -185,16 +198,16 @@ function show(
     case "old xml":
       return oldXmlResult(monXml(view(), sections, byNode));
     case "xml": {
-      const status = element("status", { code: Exit.ok, message: "OK" });
+      const status = element("status", { code: ToolExit.ok, message: "OK" });
       return xmlResult([...monXml(view(), sections, byNode), status], call);
     }
   }
 }
 
 const oldXmlResult = (children: readonly Element[]): readonly string[] =>
-  printXml(element("crm_mon", { version: VERSION }, children));
+  printXml(element("crm_mon", { version: PACEMAKER_VERSION }, children));
 
-function xmlResult(children: readonly Element[], { name, args }: Call): readonly string[] {
+function xmlResult(children: readonly Element[], { name, args }: ToolCall): readonly string[] {
   const request = [name, ...args].join(" ");
   return printXml(element("pacemaker-result", { "api-version": "2.25", request }, children));
 }

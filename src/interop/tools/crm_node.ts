@@ -1,10 +1,16 @@
 /** crm_node: prints node names, node IDs, membership and quorum. */
-import type { Lines } from "../../base/mod.ts";
+import type { TextLines } from "../../base/mod.ts";
 import { isMember, type StatusDocument } from "../../views/status/mod.ts";
-import { lastOf, type Options, type Spellings, valueOf, withOptions } from "./options.ts";
-import { Exit, fail, withStatus } from "./tool.ts";
+import {
+  lastOptionOf,
+  type Options,
+  type OptionSpellings,
+  optionValue,
+  withOptions,
+} from "./options.ts";
+import { failTool, ToolExit, withStatus } from "./tool.ts";
 
-const SPELLINGS: Spellings = {
+const SPELLINGS: OptionSpellings = {
   id: "i cluster-id",
   list: "l list",
   name: "n name",
@@ -18,18 +24,18 @@ const SPELLINGS: Spellings = {
 const COMMANDS = ["id", "list", "name", "partition", "quorum", "name of"] as const;
 
 export const crmNode = withOptions(SPELLINGS, async (options, call): Promise<number> => {
-  const command = lastOf(options, COMMANDS);
-  if (command === undefined) return fail(call, Exit.usage, "Must specify a command option");
+  const command = lastOptionOf(options, COMMANDS);
+  if (command === undefined) return failTool(call, ToolExit.usage, "Must specify a command option");
   const own = call.environment("HB_NODE");
   if (command === "name" && own !== undefined) {
     call.print(own);
-    return Exit.ok;
+    return ToolExit.ok;
   }
   return await withStatus(call, (document) => {
     const answer = answerOf(command, document, options);
-    if (answer === null) return fail(call, Exit.noSuch, "There is no such node");
+    if (answer === null) return failTool(call, ToolExit.noSuch, "There is no such node");
     if (answer !== "") call.print(answer);
-    return Exit.ok;
+    return ToolExit.ok;
   });
 });
 
@@ -38,7 +44,7 @@ function answerOf(
   command: typeof COMMANDS[number],
   { snapshot }: StatusDocument,
   options: Options,
-): Lines | null {
+): TextLines | null {
   const { nodes } = snapshot;
   switch (command) {
     case "name":
@@ -46,7 +52,7 @@ function answerOf(
     case "id":
       return String(nodes.findIndex(({ name }) => name === snapshot.node) + 1);
     case "name of":
-      return nodes[Number(valueOf(options, "name of")) - 1]?.name ?? null;
+      return nodes[Number(optionValue(options, "name of")) - 1]?.name ?? null;
     case "quorum":
       return snapshot.quorum.held ? "1" : "0";
     case "partition":

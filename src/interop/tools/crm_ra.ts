@@ -1,20 +1,25 @@
 /** `crm ra`: lists and describes the installed agents. */
-import { PcsError, reject } from "../convert/mod.ts";
-import { agentTypes, describeAgent, providers, STANDARDS } from "./agent_catalog.ts";
-import { type Call, Exit, fail } from "./tool.ts";
+import { PcsError, throwPcsError } from "../convert/mod.ts";
+import {
+  AGENT_STANDARDS,
+  describeAgent,
+  listAgentTypes,
+  listOcfProviders,
+} from "./agent_catalog.ts";
+import { failTool, type ToolCall, ToolExit } from "./tool.ts";
 
 export type AgentQuery = "classes" | "list" | "providers" | "info";
 
 export async function crmRa(
   query: AgentQuery,
   words: readonly string[],
-  call: Call,
+  call: ToolCall,
 ): Promise<number> {
   try {
     call.print(await answer(query, words, call));
-    return Exit.ok;
+    return ToolExit.ok;
   } catch (error) {
-    if (error instanceof PcsError) return fail(call, Exit.error, error.message);
+    if (error instanceof PcsError) return failTool(call, ToolExit.error, error.message);
     throw error;
   }
 }
@@ -22,20 +27,20 @@ export async function crmRa(
 async function answer(
   query: AgentQuery,
   words: readonly string[],
-  call: Call,
+  call: ToolCall,
 ): Promise<readonly string[]> {
   const [name = ""] = words;
   switch (query) {
     case "classes": {
-      const ocf = `ocf / ${(await providers(call)).join(" ")}`;
-      return [...STANDARDS, "stonith"].toSorted().map((one) => one === "ocf" ? ocf : one);
+      const ocf = `ocf / ${(await listOcfProviders(call)).join(" ")}`;
+      return [...AGENT_STANDARDS, "stonith"].toSorted().map((one) => one === "ocf" ? ocf : one);
     }
     case "list":
-      return await agentTypes(call, words.join(":"));
+      return await listAgentTypes(call, words.join(":"));
     case "providers":
-      return await providers(call, name);
+      return await listOcfProviders(call, name);
     case "info":
-      if (words.length > 1) reject("write the agent as CLASS:PROVIDER:TYPE");
+      if (words.length > 1) throwPcsError("write the agent as CLASS:PROVIDER:TYPE");
       // crm's default class and provider are ocf:heartbeat.
       return await describeAgent(
         call,

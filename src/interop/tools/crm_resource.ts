@@ -2,8 +2,8 @@
  * crm_resource: locates, moves, bans and cleans up resources, and reads and writes their
  * attributes.
  */
-import { own, printableData } from "../../base/mod.ts";
-import { type ClusterConfig, isVirtualIp, stripNumber } from "../../model/mod.ts";
+import { getOwn, printableData } from "../../base/mod.ts";
+import { type ClusterConfig, isVirtualIp, stripInstanceSuffix } from "../../model/mod.ts";
 import type { ResourceView, UnitView } from "../../engine/node/mod.ts";
 import {
   activePlaces,
@@ -17,23 +17,30 @@ import { resourceElement } from "./cib_writer/resources.ts";
 import { resourceInventory } from "./mon/text.ts";
 import { monView } from "./mon/view.ts";
 import { operationLines } from "./operation_lines.ts";
-import { has, lastOf, type Options, type Spellings, valueOf, withOptions } from "./options.ts";
-import { amounts, capital, metaOfResource, metaPairs } from "./pacemaker_terms.ts";
-import { requestChanges } from "./request_changes.ts";
-import { shownConfig } from "./shown_config.ts";
 import {
-  type Call,
-  change,
-  Exit,
-  fail,
-  lacks,
-  type Outcome,
+  hasOption,
+  lastOptionOf,
+  type Options,
+  type OptionSpellings,
+  optionValue,
+  withOptions,
+} from "./options.ts";
+import { capitalizeFirst, metaOfResource, metaPairs, utilizationPairs } from "./pacemaker_terms.ts";
+import { requestCibChanges } from "./request_changes.ts";
+import { configForDisplay } from "./shown_config.ts";
+import {
+  failTool,
+  failUnsupported,
+  sendChangeRequest,
+  type ToolCall,
+  ToolExit,
+  type ToolOutcome,
   withConfig,
   withStatus,
 } from "./tool.ts";
 import { printXml } from "./xml.ts";
 
-const SPELLINGS: Spellings = {
+const SPELLINGS: OptionSpellings = {
   "resource=": "r resource",
   "node=": "N node H",
   locate: "W locate",
@@ -76,7 +83,7 @@ const SPELLINGS: Spellings = {
 };
 
 /** The alternative to suggest for each command that hb does not support. */
-const INSTEAD: Readonly<Record<string, string>> = {
+const ALTERNATIVES: Readonly<Record<string, string>> = {
   "--wait": "hb move, hb start, hb stop or hb restart, which wait for completion",
   "--constraints": "hb explain, which lists each constraint with its score",
   "--fail": "hb simulate --fail, or hb restart",
@@ -103,39 +110,55 @@ const COMMANDS = [
   "restart",
 ] as const;
 
-export const crmResource = withOptions(SPELLINGS, async (options, call): Promise<Outcome> => {
-  const missing = lastOf(options, Object.keys(INSTEAD));
+export const crmResource = withOptions(SPELLINGS, async (options, call): Promise<ToolOutcome> => {
+  const missing = lastOptionOf(options, Object.keys(ALTERNATIVES));
   if (missing !== undefined) {
-    return lacks(call, `crm_resource ${missing}`, own(INSTEAD, missing) ?? "hb help");
+    return failUnsupported(
+      call,
+      `crm_resource ${missing}`,
+      getOwn(ALTERNATIVES, missing) ?? "hb help",
+    );
   }
-  const resource = valueOf(options, "resource") ?? null;
-  const node = valueOf(options, "node") ?? null;
-  const command = lastOf(options, COMMANDS);
+  const resource = optionValue(options, "resource") ?? null;
+  const node = optionValue(options, "node") ?? null;
+  const command = lastOptionOf(options, COMMANDS);
   switch (command) {
     case "set":
     case "unset":
       return await set(resource ?? "", command, options, call);
     case "cleanup":
-      return await change(call, "/control/cleanup", { resource, node });
+      return await sendChangeRequest(call, "/control/cleanup", { resource, node });
     case "move":
-      if (has(options, "lifetime")) {
-        return lacks(call, "a lifetime for a move", "hb move, which leaves no constraint behind");
+      if (hasOption(options, "lifetime")) {
+        return failUnsupported(
+          call,
+          "a lifetime for a move",
+          "hb move, which leaves no constraint behind",
+        );
       }
-      if (!has(options, "force")) return await change(call, "/control/move", { resource, node });
+      if (!hasOption(options, "force")) {
+        return await sendChangeRequest(call, "/control/move", { resource, node });
+      }
       return await withStatus(
         call,
         ({ snapshot }) =>
-          change(call, "/control/move", { resource, node, ...forceField(true, snapshot) }),
+          sendChangeRequest(call, "/control/move", {
+            resource,
+            node,
+            ...forceField(true, snapshot),
+          }),
       );
     case "ban":
     case "clear":
       // hb removes expired bans automatically.
-      if (command === "clear" && has(options, "expired")) return Exit.ok;
-      if (resource === null) return fail(call, Exit.usage, "Must supply a resource id with -r");
+      if (command === "clear" && hasOption(options, "expired")) return ToolExit.ok;
+      if (resource === null) {
+        return failTool(call, ToolExit.usage, "Must supply a resource id with -r");
+      }
       return await withStatus(call, (document) => {
         const { snapshot } = document;
         const unit = snapshot.units.find((one) =>
-          resourceNames({ units: [one] }).includes(stripNumber(resource))
+          resourceNames({ units: [one] }).includes(stripInstanceSuffix(resource))
         );
         if (unit === undefined) return notFound(resource, call);
         return command === "ban"
@@ -148,26 +171,29 @@ export const crmResource = withOptions(SPELLINGS, async (options, call): Promise
       return await get(resource, options, call);
     case "xml":
       return await withConfig(call, async (config) => {
-        const shown = await shownConfig(call, config, has(options, "secrets"));
+        const shown = await configForDisplay(call, config, hasOption(options, "secrets"));
         const element = resourceElement(resource ?? "", shown);
         if (element === null) return notFound(resource, call);
         call.print(["Resource XML:", ...printXml(element)]);
-        return Exit.ok;
+        return ToolExit.ok;
       });
     case undefined:
-      return fail(call, Exit.usage, "Must specify a command option");
+      return failTool(call, ToolExit.usage, "Must specify a command option");
     default:
-      return await withStatus(call, (document) => tell(command, resource, options, document, call));
+      return await withStatus(
+        call,
+        (document) => runQuery(command, resource, options, document, call),
+      );
   }
 });
 
 /** Runs the read-only commands, which need only the cluster status. */
-function tell(
+function runQuery(
   command: "locate" | "list raw" | "list" | "operations" | "all operations" | "why",
   resource: string | null,
   options: Options,
   document: StatusDocument,
-  call: Call,
+  call: ToolCall,
 ): number {
   const { snapshot } = document;
   if (resource !== null && find(resource, document) === null) return notFound(resource, call);
@@ -176,20 +202,20 @@ function tell(
       return locate(resource, options, document, call);
     case "list raw":
       for (const { id } of snapshot.units.flatMap(({ resources }) => resources)) call.print(id);
-      return Exit.ok;
+      return ToolExit.ok;
     case "list":
       call.tabulate(resourceInventory(monView(printableData(document))));
-      return Exit.ok;
+      return ToolExit.ok;
     case "operations":
     case "all operations": {
-      const node = valueOf(options, "node") ?? null;
+      const node = optionValue(options, "node") ?? null;
       call.print(operationLines(document, { resource, node, all: command === "all operations" }));
-      return Exit.ok;
+      return ToolExit.ok;
     }
     case "why":
       snapshot.units.filter((unit) => resource === null || find(resource, document)?.unit === unit)
         .forEach((unit) => call.print(whyLine(unit, document)));
-      return Exit.ok;
+      return ToolExit.ok;
   }
 }
 
@@ -207,25 +233,25 @@ async function set(
   resource: string,
   command: "set" | "unset",
   options: Options,
-  call: Call,
-): Promise<Outcome> {
-  const name = valueOf(options, command) ?? "";
-  const value = command === "set" ? valueOf(options, "value") ?? null : null;
+  call: ToolCall,
+): Promise<ToolOutcome> {
+  const name = optionValue(options, command) ?? "";
+  const value = command === "set" ? optionValue(options, "value") ?? null : null;
   if (command === "set" && value === null) {
-    return fail(call, Exit.usage, "-p needs a value: -v VALUE");
+    return failTool(call, ToolExit.usage, "-p needs a value: -v VALUE");
   }
-  const asked = has(options, "meta") ? wishOf(name, value) : null;
-  if (asked !== null) return await change(call, asked, { resource });
-  if (has(options, "utilization")) {
-    return lacks(
+  const controlPath = hasOption(options, "meta") ? controlPathForMeta(name, value) : null;
+  if (controlPath !== null) return await sendChangeRequest(call, controlPath, { resource });
+  if (hasOption(options, "utilization")) {
+    return failUnsupported(
       call,
       "setting utilization with this command",
       "hb set resource.NAME.utilization.KEY VALUE",
     );
   }
-  const kind = has(options, "meta") ? "meta" : "params";
-  return await requestChanges(call, `${command} ${name} of ${resource}`, [
-    { kind, id: stripNumber(resource), values: new Map([[name, value]]) },
+  const kind = hasOption(options, "meta") ? "meta" : "params";
+  return await requestCibChanges(call, `${command} ${name} of ${resource}`, [
+    { kind, id: stripInstanceSuffix(resource), values: new Map([[name, value]]) },
   ]);
 }
 
@@ -234,15 +260,15 @@ async function set(
  * none.
  * @param value null restores the default.
  */
-function wishOf(name: string | undefined, value: string | null): string | null {
-  const said = value?.toLowerCase() ?? null;
+function controlPathForMeta(name: string | undefined, value: string | null): string | null {
+  const lowerCase = value?.toLowerCase() ?? null;
   switch (name) {
     case "target-role":
-      if (said === "stopped") return "/control/stop";
-      return said === "started" || said === null ? "/control/start" : null;
+      if (lowerCase === "stopped") return "/control/stop";
+      return lowerCase === "started" || lowerCase === null ? "/control/start" : null;
     case "is-managed":
-      if (said === "false") return "/control/unmanage";
-      return said === "true" || said === null ? "/control/manage" : null;
+      if (lowerCase === "false") return "/control/unmanage";
+      return lowerCase === "true" || lowerCase === null ? "/control/manage" : null;
     default:
       return null;
   }
@@ -252,41 +278,43 @@ function locate(
   name: string | null,
   options: Options,
   document: StatusDocument,
-  call: Call,
+  call: ToolCall,
 ): number {
   const found = find(name, document);
   if (found === null) return notFound(name, call);
   const places = activePlaces(found, document.snapshot);
   if (places.length === 0) {
     call.complain(`resource ${name} is NOT running`);
-    return Exit.ok;
+    return ToolExit.ok;
   }
   for (const { node, promoted } of places) {
     const role = promoted ? " Promoted" : "";
-    call.print(has(options, "quiet") ? node : `resource ${name} is running on: ${node}${role}`);
+    call.print(
+      hasOption(options, "quiet") ? node : `resource ${name} is running on: ${node}${role}`,
+    );
   }
-  return Exit.ok;
+  return ToolExit.ok;
 }
 
 /**
  * Prints an attribute. Meta attributes come from the cluster status if it includes them, and all
  * other values from cluster.toml.
  */
-async function get(name: string | null, options: Options, call: Call): Promise<Outcome> {
-  const attribute = valueOf(options, "get") ?? "";
+async function get(name: string | null, options: Options, call: ToolCall): Promise<ToolOutcome> {
+  const attribute = optionValue(options, "get") ?? "";
   return await withStatus(call, (document) => {
     const found = find(name, document);
     if (found === null) return notFound(name, call);
-    const now = has(options, "meta") ? metaOf(found, attribute) : undefined;
+    const now = hasOption(options, "meta") ? metaOf(found, attribute) : undefined;
     if (now !== undefined) {
       call.print(now);
-      return Exit.ok;
+      return ToolExit.ok;
     }
     return withConfig(call, async (config) => {
-      const value = own(await configuredOf(name ?? "", options, config), attribute);
+      const value = getOwn(await configuredOf(name ?? "", options, config), attribute);
       if (value === undefined) call.complain(`Attribute '${attribute}' not found for '${name}'`);
       else call.print(value);
-      return Exit.ok;
+      return ToolExit.ok;
     });
   });
 }
@@ -296,8 +324,8 @@ async function configuredOf(
   options: Options,
   { resources, groups, clones, defaults }: ClusterConfig,
 ): Promise<Readonly<Record<string, string>>> {
-  const resource = resources.find(({ id }) => id === stripNumber(name));
-  if (has(options, "meta")) {
+  const resource = resources.find(({ id }) => id === stripInstanceSuffix(name));
+  if (hasOption(options, "meta")) {
     const group = groups.find((each) =>
       each.name as string === name || each.members.some((id) => id === resource?.id)
     );
@@ -309,7 +337,9 @@ async function configuredOf(
       ...metaPairs({ ...defaults, ...clone?.meta, ...group?.meta, ...resource?.meta }),
     ]);
   }
-  if (has(options, "utilization")) return Object.fromEntries(amounts(resource?.utilization ?? {}));
+  if (hasOption(options, "utilization")) {
+    return Object.fromEntries(utilizationPairs(resource?.utilization ?? {}));
+  }
   if (resource === undefined || !isVirtualIp(resource.agent)) return resource?.params ?? {};
   const { ipaddrParams } = await import("../convert/mod.ts");
   return { ...Object.fromEntries(ipaddrParams(resource.params) ?? []), ...resource.params };
@@ -325,7 +355,7 @@ function find(name: string | null, { snapshot }: StatusDocument): Found | null {
   for (const unit of snapshot.units) {
     if ((unit.name as string) === name) return { unit, resources: unit.resources };
     const resources = unit.resources.filter(({ id }) =>
-      (id as string) === name || (unit.clone?.unique && stripNumber(id) === name)
+      (id as string) === name || (unit.clone?.unique && stripInstanceSuffix(id) === name)
     );
     if (resources.length > 0) return { unit, resources };
   }
@@ -336,17 +366,17 @@ function metaOf({ unit, resources: [resource] }: Found, name: string): string | 
   if (resource === undefined) return undefined;
   const { targetRole, managed, migrationThreshold } = resource;
   const meta: Readonly<Record<string, string | undefined>> = {
-    "target-role": targetRole === null ? undefined : capital(targetRole),
+    "target-role": targetRole === null ? undefined : capitalizeFirst(targetRole),
     "is-managed": String(managed),
     "migration-threshold": String(migrationThreshold),
     notify: unit.clone?.notify ? "true" : undefined,
     promotable: unit.clone === null ? undefined : String(unit.clone.promotable),
     "globally-unique": unit.clone === null ? undefined : String(unit.clone.unique),
   };
-  return own(meta, name);
+  return getOwn(meta, name);
 }
 
-function notFound(name: string | null, call: Call): number {
+function notFound(name: string | null, call: ToolCall): number {
   call.complain(`${call.name}: Resource '${name}' not found`);
-  return fail(call, Exit.noSuch, "Error performing operation: No such object");
+  return failTool(call, ToolExit.noSuch, "Error performing operation: No such object");
 }

@@ -1,10 +1,24 @@
 /** crmadmin: prints the DC, lists the nodes, and checks that a node responds. */
 import { isMember } from "../../views/status/mod.ts";
-import { has, lastOf, type Options, type Spellings, valueOf, withOptions } from "./options.ts";
-import { retry } from "./retry.ts";
-import { type Call, Exit, fail, lacks, type Outcome, withStatus } from "./tool.ts";
+import {
+  hasOption,
+  lastOptionOf,
+  type Options,
+  type OptionSpellings,
+  optionValue,
+  withOptions,
+} from "./options.ts";
+import { retryUntilTimeout } from "./retry.ts";
+import {
+  failTool,
+  failUnsupported,
+  type ToolCall,
+  ToolExit,
+  type ToolOutcome,
+  withStatus,
+} from "./tool.ts";
 
-const SPELLINGS: Spellings = {
+const SPELLINGS: OptionSpellings = {
   dc: "D dc_lookup",
   "nodes?": "N nodes",
   "status=": "S status",
@@ -19,28 +33,36 @@ const SPELLINGS: Spellings = {
 
 const COMMANDS = ["dc", "nodes", "status", "daemon", "election", "stop"] as const;
 
-export const crmadmin = withOptions(SPELLINGS, async (options, call): Promise<Outcome> => {
-  const command = lastOf(options, COMMANDS);
-  if (command === undefined) return fail(call, Exit.usage, "Must specify a command option");
-  if (command === "election") return lacks(call, "forcing a DC election", "hb move or hb standby");
-  if (command === "stop") return lacks(call, "crmadmin --kill", "systemctl stop hb on that node");
+export const crmadmin = withOptions(SPELLINGS, async (options, call): Promise<ToolOutcome> => {
+  const command = lastOptionOf(options, COMMANDS);
+  if (command === undefined) return failTool(call, ToolExit.usage, "Must specify a command option");
+  if (command === "election") {
+    return failUnsupported(call, "forcing a DC election", "hb move or hb standby");
+  }
+  if (command === "stop") {
+    return failUnsupported(call, "crmadmin --kill", "systemctl stop hb on that node");
+  }
   if (command === "status") return await ping(options, call);
   return await withStatus(call, ({ snapshot }) => {
-    const say = (quiet: string, full: string) => call.print(has(options, "quiet") ? quiet : full);
+    const printAnswer = (quiet: string, full: string) =>
+      call.print(hasOption(options, "quiet") ? quiet : full);
     const { coordinator, nodes } = snapshot;
     switch (command) {
       case "dc":
-        say(coordinator ?? "", `Designated Controller is: ${coordinator ?? "not yet elected"}`);
-        return Exit.ok;
+        printAnswer(
+          coordinator ?? "",
+          `Designated Controller is: ${coordinator ?? "not yet elected"}`,
+        );
+        return ToolExit.ok;
       case "nodes":
         nodes.forEach(({ name }, index) => {
           const line = `cluster node: ${name} (${index + 1})`;
-          call.print(has(options, "bash") ? `export ${name}=${index + 1}` : line);
+          call.print(hasOption(options, "bash") ? `export ${name}=${index + 1}` : line);
         });
-        return Exit.ok;
+        return ToolExit.ok;
       case "daemon":
-        say("running", "Status of hb: 'hb is running'");
-        return Exit.ok;
+        printAnswer("running", "Status of hb: 'hb is running'");
+        return ToolExit.ok;
     }
   });
 });
@@ -49,18 +71,18 @@ export const crmadmin = withOptions(SPELLINGS, async (options, call): Promise<Ou
  * Waits for a new heartbeat from the node. Membership does not prove that it is alive, because a
  * crashed node remains a member for deadtime.
  */
-function ping(options: Options, call: Call): Promise<Outcome> {
-  const name = valueOf(options, "status") ?? "";
-  return retry(options, call, async (elapsed) => {
+function ping(options: Options, call: ToolCall): Promise<ToolOutcome> {
+  const name = optionValue(options, "status") ?? "";
+  return retryUntilTimeout(options, call, async (elapsed) => {
     const status = await call.status();
-    if (!status.ok) return fail(call, Exit.disconnected, status.problem);
+    if (!status.ok) return failTool(call, ToolExit.disconnected, status.problem);
     const { nodes, coordinator } = status.value.snapshot;
     const node = nodes.find((each) => each.name as string === name);
-    if (node === undefined) return fail(call, Exit.noSuch, `Unknown node ${name}`);
-    if (!isMember(node)) return fail(call, Exit.error, `${name} is ${node.standing}`);
+    if (node === undefined) return failTool(call, ToolExit.noSuch, `Unknown node ${name}`);
+    if (!isMember(node)) return failTool(call, ToolExit.error, `${name} is ${node.standing}`);
     if (node.heardAgo !== null && node.heardAgo >= elapsed) return `no heartbeat from ${name}`;
     const state = node.name === coordinator ? "S_IDLE" : "S_NOT_DC";
-    call.print(has(options, "quiet") ? state : `Controller on ${name} in state ${state}: ok`);
-    return Exit.ok;
+    call.print(hasOption(options, "quiet") ? state : `Controller on ${name} in state ${state}: ok`);
+    return ToolExit.ok;
   });
 }

@@ -1,74 +1,87 @@
 /** Heartbeat's own commands: hb_standby, hb_takeover, heartbeat and haresources2cib. */
-import { own } from "../../base/mod.ts";
+import { getOwn } from "../../base/mod.ts";
 import { type ClusterConfig, type NodeName, unitsOf } from "../../model/mod.ts";
 import type { Snapshot, UnitView } from "../../engine/node/mod.ts";
 import { holderOf } from "../../views/status/mod.ts";
-import { type Call, Exit, fail, type Outcome, withConfig, withStatus } from "./tool.ts";
+import {
+  failTool,
+  type ToolCall,
+  ToolExit,
+  type ToolOutcome,
+  withConfig,
+  withStatus,
+} from "./tool.ts";
 
 /**
  * Heartbeat's classification of an active unit: `local` if it runs on the node that haresources
  * assigns it to, and `foreign` if it runs on the other node. A unit that prefers no node is local.
  */
-type Belonging = "local" | "foreign";
+type Locality = "local" | "foreign";
 
-export interface Holding {
+export interface UnitPlacement {
   readonly unit: UnitView;
   readonly holder: NodeName;
-  readonly belonging: Belonging;
+  readonly locality: Locality;
 }
 
 /** Returns the active units with their nodes. Clones are omitted, because Heartbeat has none. */
-export function holdingsOf(snapshot: Snapshot, config: ClusterConfig): readonly Holding[] {
+export function unitPlacementsOf(
+  snapshot: Snapshot,
+  config: ClusterConfig,
+): readonly UnitPlacement[] {
   const preferred = new Map(unitsOf(config).map(({ name, prefer }) => [name, prefer[0]]));
-  return snapshot.units.flatMap((unit): readonly Holding[] => {
+  return snapshot.units.flatMap((unit): readonly UnitPlacement[] => {
     const holder = unit.clone === null ? holderOf(unit, snapshot) : null;
     if (holder === null) return [];
     const at = preferred.get(unit.name) ?? holder;
-    return [{ unit, holder, belonging: at === holder ? "local" : "foreign" }];
+    return [{ unit, holder, locality: at === holder ? "local" : "foreign" }];
   });
 }
 
 /** Moves units away from this node once. Unlike `hb standby`, it does not prevent their return. */
-export const hbStandby = (call: Call): Promise<Outcome> =>
+export const hbStandby = (call: ToolCall): Promise<ToolOutcome> =>
   handOver(call, (holder, self) => holder === self, () => []);
 
 /** Moves units from the other node to this one. */
-export const hbTakeover = (call: Call): Promise<Outcome> =>
+export const hbTakeover = (call: ToolCall): Promise<ToolOutcome> =>
   handOver(call, (holder, self) => holder !== self, (self) => [self]);
 
 async function handOver(
-  call: Call,
-  gives: (holder: NodeName, self: NodeName) => boolean,
+  call: ToolCall,
+  isSourceNode: (holder: NodeName, self: NodeName) => boolean,
   to: (self: NodeName) => readonly string[],
-): Promise<Outcome> {
+): Promise<ToolOutcome> {
   const [which = "all", ...more] = call.args;
-  const wanted = own(BELONGINGS, which);
+  const wanted = getOwn(LOCALITIES, which);
   if (wanted === undefined || more.length > 0) {
     const why = more.length > 0 ? "too many arguments" : `wrong resources(${which}).`;
     call.complain([
       `${call.name}: ${why}`,
-      `usage: ${call.name} [${Object.keys(BELONGINGS).join("|")}]`,
+      `usage: ${call.name} [${Object.keys(LOCALITIES).join("|")}]`,
     ]);
-    return Exit.error;
+    return ToolExit.error;
   }
-  const choose = (snapshot: Snapshot, config: ClusterConfig): Outcome => {
+  const choose = (snapshot: Snapshot, config: ClusterConfig): ToolOutcome => {
     const self = snapshot.node;
-    const moving = holdingsOf(snapshot, config)
-      .filter(({ holder, belonging }) => gives(holder, self) && wanted.includes(belonging));
+    const moving = unitPlacementsOf(snapshot, config)
+      .filter(({ holder, locality }) => isSourceNode(holder, self) && wanted.includes(locality));
     if (moving.length > 0) {
-      return { hb: moving.map(({ unit }) => ["move", unit.name, ...to(self)]), failed: Exit.error };
+      return {
+        hb: moving.map(({ unit }) => ["move", unit.name, ...to(self)]),
+        failed: ToolExit.error,
+      };
     }
     call.print(`There are no resources to move (${which})`);
-    return Exit.ok;
+    return ToolExit.ok;
   };
   const outcome = await withConfig(
     call,
     (config) => withStatus(call, ({ snapshot }) => choose(snapshot, config)),
   );
-  return outcome === Exit.disconnected ? Exit.error : outcome;
+  return outcome === ToolExit.disconnected ? ToolExit.error : outcome;
 }
 
-const BELONGINGS: Readonly<Record<string, readonly Belonging[]>> = {
+const LOCALITIES: Readonly<Record<string, readonly Locality[]>> = {
   all: ["local", "foreign"],
   foreign: ["foreign"],
   local: ["local"],
@@ -79,7 +92,7 @@ const BELONGINGS: Readonly<Record<string, readonly Belonging[]>> = {
  * The `heartbeat` command. `-s` reports whether the daemon is running. Options that start or stop
  * it fail and name the systemctl command to use.
  */
-export async function heartbeat(call: Call): Promise<Outcome> {
+export async function heartbeatTool(call: ToolCall): Promise<ToolOutcome> {
   const [first = ""] = call.args;
   if (first === "-s") {
     const document = await call.status();
@@ -89,7 +102,7 @@ export async function heartbeat(call: Call): Promise<Outcome> {
     }
     const { madeBy, version } = document.value;
     call.print(`heartbeat OK [hb ${version}] is running on ${madeBy} [${madeBy}]...`);
-    return Exit.ok;
+    return ToolExit.ok;
   }
   if (first === "-V") return { hb: [["version"]] };
   const instead: Readonly<Record<string, string>> = {
@@ -99,10 +112,10 @@ export async function heartbeat(call: Call): Promise<Outcome> {
     "-R": "systemctl restart hb",
     "-D": "hb check, which reports invalid and missing keys",
   };
-  return fail(
+  return failTool(
     call,
-    Exit.error,
-    `hb runs as a systemd service; use ${own(instead, first) ?? "systemctl, and hb help"}`,
+    ToolExit.error,
+    `hb runs as a systemd service; use ${getOwn(instead, first) ?? "systemctl, and hb help"}`,
   );
 }
 
@@ -110,7 +123,7 @@ export async function heartbeat(call: Call): Promise<Outcome> {
 const NOT_RUNNING = 3;
 
 /** Runs `hb convert`. Usage: haresources2cib.py [--stdout] [-c HA.CF] [HARESOURCES] */
-export function haresources2cib({ args }: Call): Outcome {
+export function haresources2cib({ args }: ToolCall): ToolOutcome {
   const files = args.filter((word) => !word.startsWith("-"));
   return { hb: [["convert", ...files.length === 0 ? ["/etc/ha.d"] : files]] };
 }

@@ -15,4 +15,4 @@
 export { AGENT_QUERY, isRefusal, REFUSAL_PATH } from "./agent_calls.ts";
 export type { NodesRequest, SetupRequest } from "./pcs/cluster_request.ts";
 export { AGENT_TOOLS, runTool, TOOL_NAMES } from "./run_tool.ts";
-export type { EditRequest, HbCommands, Outcome, ToolWorld } from "./tool.ts";
+export type { EditRequest, HbCommands, ToolOutcome, ToolWorld } from "./tool.ts";

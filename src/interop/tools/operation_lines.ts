@@ -1,8 +1,8 @@
 /** Formats resource operations, one per line, as `crm_resource -O` prints them. */
-import { formatAgentRef, type HistoryEntry, stripNumber } from "../../model/mod.ts";
+import { formatAgentRef, type HistoryEntry, stripInstanceSuffix } from "../../model/mod.ts";
 import { everywhere, formatWall, namesUp, type StatusDocument } from "../../views/status/mod.ts";
 
-export interface Wanted {
+export interface OperationFilter {
   readonly resource: string | null;
   readonly node: string | null;
   /** Includes the nodes on which the resource is stopped. */
@@ -11,15 +11,15 @@ export interface Wanted {
 
 export function operationLines(
   { snapshot }: StatusDocument,
-  { resource, node, all }: Wanted,
+  { resource, node, all }: OperationFilter,
 ): readonly string[] {
   const up = namesUp(snapshot);
   return everywhere(snapshot).flatMap(({ resource: one, here }) => {
     const { id } = one;
-    const isNamed = resource === null || stripNumber(id) === resource ||
+    const isNamed = resource === null || stripInstanceSuffix(id) === resource ||
       id as string === resource;
-    const isThere = up.has(here.node) && (node === null || here.node as string === node);
-    if (!isNamed || !isThere || !(all || here.state === "started")) return [];
+    const isOnSelectedNode = up.has(here.node) && (node === null || here.node as string === node);
+    if (!isNamed || !isOnSelectedNode || !(all || here.state === "started")) return [];
     const role = here.promoted ? "Promoted" : here.state === "started" ? "Started" : "Stopped";
     const begun = here.busy === null
       ? []

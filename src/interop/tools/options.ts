@@ -7,7 +7,7 @@ import {
   type Result,
 } from "../../base/mod.ts";
 
-import { type Call, Exit, fail, type Outcome } from "./tool.ts";
+import { failTool, type ToolCall, ToolExit, type ToolOutcome } from "./tool.ts";
 
 export type { CommandLine as Options } from "../../base/mod.ts";
 
@@ -16,9 +16,9 @@ export type { CommandLine as Options } from "../../base/mod.ts";
  * The suffix `=` marks a required value, and `?` an optional one. If a spelling appears twice, the
  * later entry wins.
  */
-export type Spellings = Readonly<Record<string, string>>;
+export type OptionSpellings = Readonly<Record<string, string>>;
 
-const kindsOf = (spellings: Spellings): Record<string, readonly [string, OptionKind]> =>
+const kindsOf = (spellings: OptionSpellings): Record<string, readonly [string, OptionKind]> =>
   Object.fromEntries(
     Object.entries(spellings).flatMap(([entry, all]) => {
       const [, meaning = "", mark] = /^(.*?)([=?]?)$/.exec(entry) ?? [];
@@ -29,7 +29,7 @@ const kindsOf = (spellings: Spellings): Record<string, readonly [string, OptionK
 
 export function readOptions(
   args: readonly string[],
-  spellings: Spellings,
+  spellings: OptionSpellings,
 ): Result<Options, string> {
   const read = readCommandLine(args, kindsOf(spellings));
   if (read.ok) return read;
@@ -38,15 +38,15 @@ export function readOptions(
 }
 
 /** Builds a tool that parses its options, normalizes the node name, and then calls `run`. */
-export const withOptions = <End extends Outcome>(
-  spellings: Spellings,
-  run: (options: Options, call: Call) => End | Promise<End>,
-  usageStatus: number = Exit.usage,
+export const withOptions = <End extends ToolOutcome>(
+  spellings: OptionSpellings,
+  run: (options: Options, call: ToolCall) => End | Promise<End>,
+  usageStatus: number = ToolExit.usage,
 ) =>
-async (call: Call): Promise<End | number> => {
+async (call: ToolCall): Promise<End | number> => {
   const read = readOptions(call.args, spellings);
-  if (!read.ok) return fail(call, usageStatus, read.problem);
-  const node = valueOf(read.value, "node");
+  if (!read.ok) return failTool(call, usageStatus, read.problem);
+  const node = optionValue(read.value, "node");
   if (node === undefined) return await run(read.value, call);
   const name = await configuredNodeName(node, call);
   const given = read.value.given.map((option) =>
@@ -59,7 +59,7 @@ async (call: Call): Promise<End | number> => {
  * Returns a node name as the configuration spells it, because Pacemaker ignores its case. An
  * unknown name is returned unchanged.
  */
-async function configuredNodeName(typed: string, call: Call): Promise<string> {
+async function configuredNodeName(typed: string, call: ToolCall): Promise<string> {
   const matches = (name: string): boolean => name.toLowerCase() === typed.toLowerCase();
   const local = call.environment("HB_NODE");
   if (local !== undefined && matches(local)) return local;
@@ -69,14 +69,14 @@ async function configuredNodeName(typed: string, call: Call): Promise<string> {
 }
 
 /** Returns the last value of an option, or undefined if the option is absent or has no value. */
-export const valueOf = ({ given }: Options, meaning: string): string | undefined =>
+export const optionValue = ({ given }: Options, meaning: string): string | undefined =>
   given.findLast(([each]) => each === meaning)?.[1] ?? undefined;
 
-export const has = ({ given }: Options, meaning: string): boolean =>
+export const hasOption = ({ given }: Options, meaning: string): boolean =>
   given.some(([each]) => each === meaning);
 
 /** Returns whichever of these options appears last on the command line. */
-export const lastOf = <Meaning extends string>(
+export const lastOptionOf = <Meaning extends string>(
   { given }: Options,
   meanings: readonly Meaning[],
 ): Meaning | undefined =>

@@ -16,21 +16,21 @@ import {
 } from "../../model/mod.ts";
 
 /** Name-value pairs in Pacemaker's spelling. */
-export type Pairs = readonly (readonly [name: string, value: string])[];
+export type NameValuePairs = readonly (readonly [name: string, value: string])[];
 
 interface PacemakerOperation {
   readonly name: string;
   readonly interval: string;
   /** The attributes other than name and interval, such as timeout, on-fail and role. */
-  readonly options: Pairs;
-  readonly params: Pairs;
+  readonly options: NameValuePairs;
+  readonly params: NameValuePairs;
 }
 
 /**
  * Returns the meta attributes with [defaults] applied, omitting those that equal Pacemaker's
  * defaults.
  */
-export function metaOfResource(resource: ResourceConfig): Pairs {
+export function metaOfResource(resource: ResourceConfig): NameValuePairs {
   const { migrationThreshold, failureTimeout, stickiness, meta } = resource;
   return metaPairs({
     ...meta,
@@ -40,7 +40,7 @@ export function metaOfResource(resource: ResourceConfig): Pairs {
   });
 }
 
-export const metaPairs = (meta: ResourceMeta): Pairs =>
+export const metaPairs = (meta: ResourceMeta): NameValuePairs =>
   Object.entries(meta).map(([name, value]) => [pacemakerName(name), valueOf(name, value)]);
 
 export const pacemakerName = (name: string): string => NAMES[name] ?? dashed(name);
@@ -55,36 +55,38 @@ const NAMES: Readonly<Record<string, string>> = {
 const dashed = (name: string): string => name.replace(/[A-Z]/g, (one) => `-${one.toLowerCase()}`);
 
 function valueOf(name: string, value: string | number | boolean): string {
-  if (name === "failureTimeout") return inTime(Number(value));
-  if (name === "targetRole") return capital(String(value));
+  if (name === "failureTimeout") return formatPacemakerTime(Number(value));
+  if (name === "targetRole") return capitalizeFirst(String(value));
   return typeof value === "number" ? formatScore(value) : String(value);
 }
 
-export const amounts = (values: Readonly<Record<string, number>>): Pairs =>
+export const utilizationPairs = (values: Readonly<Record<string, number>>): NameValuePairs =>
   Object.entries(values).map(([name, value]) => [name, String(value)]);
 
-export const capital = (word: string): string =>
+export const capitalizeFirst = (word: string): string =>
   `${word.slice(0, 1).toUpperCase()}${word.slice(1)}`;
 
 /** Formats a time with its unit, because Pacemaker reads a bare number as seconds. */
-export const inTime = (time: Millis): string => time % 1000 === 0 ? `${time / 1000}s` : `${time}ms`;
+export const formatPacemakerTime = (time: Millis): string =>
+  time % 1000 === 0 ? `${time / 1000}s` : `${time}ms`;
 
-export function operationsOf(resource: ResourceConfig): readonly PacemakerOperation[] {
+export function pacemakerOperationsOf(resource: ResourceConfig): readonly PacemakerOperation[] {
   const { timeouts, onFail, monitors } = resource;
-  const pairs = (options: Readonly<Record<string, string | undefined | null>>): Pairs =>
+  const pairs = (options: Readonly<Record<string, string | undefined | null>>): NameValuePairs =>
     Object.entries(options).flatMap(([name, value]) => value ? [[name, value] as const] : []);
-  const timeOf = (time: Millis | undefined) => time === undefined ? undefined : inTime(time);
+  const timeOf = (time: Millis | undefined) =>
+    time === undefined ? undefined : formatPacemakerTime(time);
   const once = TIMED_ACTIONS.filter((action) => action !== "monitor").flatMap((name) => {
     const options = pairs({ timeout: timeOf(timeouts[name]), "on-fail": onFail[name] });
     return options.length === 0 ? [] : [{ name, interval: "0s", options, params: [] }];
   });
   const recurring = monitors.map((monitor) => ({
     name: "monitor",
-    interval: inTime(monitor.interval),
+    interval: formatPacemakerTime(monitor.interval),
     options: pairs({
       timeout: timeOf(monitor.timeout ?? timeouts.monitor),
       "on-fail": monitor.onFail ?? onFail.monitor,
-      role: monitor.role && capital(monitor.role),
+      role: monitor.role && capitalizeFirst(monitor.role),
       "start-delay": timeOf(monitor.startDelay),
       enabled: monitor.enabled === false ? "false" : undefined,
     }),
@@ -104,30 +106,32 @@ export const agentPairs = (agent: AgentRef): Readonly<Record<string, string>> =>
 });
 
 /** A top-level resource, group or clone, with its members. */
-export type Tree =
+export type ResourceTree =
   | { readonly kind: "resource"; readonly resource: ResourceConfig }
   | {
     readonly kind: "group";
     readonly group: GroupConfig;
     readonly members: readonly ResourceConfig[];
   }
-  | { readonly kind: "clone"; readonly clone: CloneConfig; readonly of: Tree | null };
+  | { readonly kind: "clone"; readonly clone: CloneConfig; readonly of: ResourceTree | null };
 
 /**
  * Returns the top-level objects in the order that Pacemaker lists them: resources, groups, clones.
  */
-export function treesOf({ resources, groups, clones }: ClusterConfig): readonly Tree[] {
-  const group = (each: GroupConfig): Tree => ({
+export function resourceTreesOf(
+  { resources, groups, clones }: ClusterConfig,
+): readonly ResourceTree[] {
+  const group = (each: GroupConfig): ResourceTree => ({
     kind: "group",
     group: each,
     members: each.members.flatMap((id) => resources.find((one) => one.id === id) ?? []),
   });
-  const resource = (each: ResourceConfig): Tree => ({ kind: "resource", resource: each });
+  const resource = (each: ResourceConfig): ResourceTree => ({ kind: "resource", resource: each });
   const inside = new Set<string>([
     ...groups.flatMap(({ members }) => members),
     ...clones.map(({ of }) => of),
   ]);
-  const cloned = (name: string): Tree | null => {
+  const cloned = (name: string): ResourceTree | null => {
     const whole = groups.find((each) => each.name as string === name);
     const alone = resources.find(({ id }) => id as string === name);
     return whole !== undefined ? group(whole) : alone !== undefined ? resource(alone) : null;
@@ -135,6 +139,6 @@ export function treesOf({ resources, groups, clones }: ClusterConfig): readonly 
   return [
     ...resources.filter(({ id }) => !inside.has(id)).map(resource),
     ...groups.filter(({ name }) => !inside.has(name)).map(group),
-    ...clones.map((clone): Tree => ({ kind: "clone", clone, of: cloned(clone.of) })),
+    ...clones.map((clone): ResourceTree => ({ kind: "clone", clone, of: cloned(clone.of) })),
   ];
 }

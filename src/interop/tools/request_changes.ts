@@ -1,32 +1,43 @@
 /** Applies a list of CIB changes as one configuration transaction. */
 import { isTrue } from "../../model/mod.ts";
-import { listObjects } from "../../config/mod.ts";
+import { listConfigObjects } from "../../config/mod.ts";
 import type { CibChange } from "../convert/mod.ts";
 import type { Snapshot } from "../../engine/node/mod.ts";
-import { type Call, Exit, fail, type Outcome, withConfig, withStatus } from "./tool.ts";
+import {
+  failTool,
+  type ToolCall,
+  ToolExit,
+  type ToolOutcome,
+  withConfig,
+  withStatus,
+} from "./tool.ts";
 
 /**
  * @param what describes the change. It follows "Cannot" in error messages and is saved in the
  * history, so it must contain no parameter values.
  */
-export const requestChanges = (
-  call: Call,
+export const requestCibChanges = (
+  call: ToolCall,
   what: string,
   changes: readonly CibChange[],
-): Promise<Outcome> =>
+): Promise<ToolOutcome> =>
   withConfig(call, async (_, text) => {
     // Imported on demand, because the daemon loads this module but never needs the converter.
     const { applyCibChanges, cibEdit } = await import("../convert/mod.ts");
     const applied = applyCibChanges(text, changes, true);
     if (!applied.ok) {
-      return fail(call, Exit.usage, `Cannot ${what}: ${applied.problem}; nothing was changed`);
+      return failTool(
+        call,
+        ToolExit.usage,
+        `Cannot ${what}: ${applied.problem}; nothing was changed`,
+      );
     }
     call.complain(applied.value.notes.map((note) => `${call.name}: ${note}`));
-    const remaining = listObjects(applied.value.text).map(({ name }) => name);
+    const remaining = listConfigObjects(applied.value.text).map(({ name }) => name);
     return await withStatus(call, ({ snapshot: { wishes } }) => ({
       what,
       edit: cibEdit(changes),
-      afterwards: runtimeCommands(changes, remaining, wishes),
+      afterwards: overrideSyncCommands(changes, remaining, wishes),
     }));
   });
 
@@ -36,7 +47,7 @@ export const requestChanges = (
  * target-role or is-managed.
  * @param remaining the resources that still exist after the change.
  */
-export function runtimeCommands(
+export function overrideSyncCommands(
   changes: readonly CibChange[],
   remaining: readonly string[],
   overrides: Snapshot["wishes"],

@@ -1,30 +1,36 @@
 /** Lets a tool wait for the cluster, up to its --timeout. */
 import type { Millis } from "../../model/mod.ts";
-import { type Options, valueOf } from "./options.ts";
-import { type Call, Exit, fail, inOwnProcess, type Outcome } from "./tool.ts";
+import { type Options, optionValue } from "./options.ts";
+import { failTool, rerunOutsideDaemon, type ToolCall, ToolExit, type ToolOutcome } from "./tool.ts";
 
 /** The default timeout of cibadmin and crmadmin. */
 const DEFAULT_TIMEOUT: Millis = 30_000;
 const PAUSE: Millis = 200;
 
 /** Returns the outcome, or a string that explains why another attempt is needed. */
-type Attempt = (elapsed: Millis) => Promise<Outcome | string>;
+type Attempt = (elapsed: Millis) => Promise<ToolOutcome | string>;
 
 /**
  * Repeats `attempt` until it returns an outcome or --timeout expires. A running attempt is not
  * interrupted, so the call can outlast the timeout.
  */
-export async function retry(options: Options, call: Call, attempt: Attempt): Promise<Outcome> {
+export async function retryUntilTimeout(
+  options: Options,
+  call: ToolCall,
+  attempt: Attempt,
+): Promise<ToolOutcome> {
   const { clock } = call;
-  if (clock === undefined) return inOwnProcess(call);
-  const given = valueOf(options, "timeout") ?? "0";
-  if (!/^[\dP]/.test(given)) return fail(call, Exit.usage, `Invalid timeout: ${given}`);
+  if (clock === undefined) return rerunOutsideDaemon(call);
+  const given = optionValue(options, "timeout") ?? "0";
+  if (!/^[\dP]/.test(given)) return failTool(call, ToolExit.usage, `Invalid timeout: ${given}`);
   const timeout = (await import("../cib/mod.ts")).readInterval(given) || DEFAULT_TIMEOUT;
   const start = clock.now();
   for (;;) {
     const outcome = await attempt(clock.now() - start);
     if (typeof outcome !== "string") return outcome;
-    if (clock.now() - start >= timeout) return fail(call, Exit.timeout, `Timed out: ${outcome}`);
+    if (clock.now() - start >= timeout) {
+      return failTool(call, ToolExit.timeout, `Timed out: ${outcome}`);
+    }
     await clock.pause(PAUSE);
   }
 }

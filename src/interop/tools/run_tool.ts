@@ -1,5 +1,5 @@
 /** The table of all tools, by name. */
-import { own, printable, printableLines } from "../../base/mod.ts";
+import { getOwn, printable, printableLines } from "../../base/mod.ts";
 import { attrdUpdater } from "./attrd_updater.ts";
 import { cibadmin } from "./cibadmin.ts";
 import { clStatus } from "./cl_status.ts";
@@ -10,10 +10,10 @@ import { crmNode } from "./crm_node.ts";
 import { crmResource } from "./crm_resource.ts";
 import { crmSimulate, crmVerify } from "./crm_simulate.ts";
 import { crmadmin } from "./crmadmin.ts";
-import { haresources2cib, hbStandby, hbTakeover, heartbeat } from "./heartbeat.ts";
-import { VERSION } from "./mon/view.ts";
+import { haresources2cib, hbStandby, hbTakeover, heartbeatTool } from "./heartbeat.ts";
+import { PACEMAKER_VERSION } from "./mon/view.ts";
 import { stonithAdmin } from "./stonith_admin.ts";
-import { type Call, Exit, type Outcome, type Tool, type ToolWorld } from "./tool.ts";
+import { type Tool, type ToolCall, ToolExit, type ToolOutcome, type ToolWorld } from "./tool.ts";
 
 /** Tools that resource agents find on their PATH. */
 const FOR_AGENTS: Readonly<Record<string, Tool>> = {
@@ -30,7 +30,7 @@ const FOR_AGENTS: Readonly<Record<string, Tool>> = {
   crm_standby: crmStandby,
   crmadmin,
   // Agents call pacemakerd only for its version, to detect which tools exist.
-  pacemakerd: tellVersion,
+  pacemakerd: printVersion,
   stonith_admin: stonithAdmin,
 };
 
@@ -42,7 +42,7 @@ const TOOLS: Readonly<Record<string, Tool>> = {
   haresources2cib,
   hb_standby: hbStandby,
   hb_takeover: hbTakeover,
-  heartbeat,
+  heartbeat: heartbeatTool,
   // Imported on demand, because the daemon loads this table but does not need the converter that
   // pcs imports.
   pcs: async (call) => (await import("./pcs/pcs.ts")).pcs(call),
@@ -56,11 +56,11 @@ export async function runTool(
   name: string,
   args: readonly string[],
   world: ToolWorld,
-): Promise<Outcome | null> {
-  const tool = own(TOOLS, name);
+): Promise<ToolOutcome | null> {
+  const tool = getOwn(TOOLS, name);
   if (tool === undefined) return null;
   const { print, complain } = world;
-  const call: Call = {
+  const call: ToolCall = {
     ...world,
     name,
     args,
@@ -71,13 +71,13 @@ export async function runTool(
   // DRBD's handlers run `crmadmin -t 100ms --version` to detect the unit of the timeout.
   const asksVersion = (args.length === 1 || name === "crmadmin") &&
     ["--version", "-$"].includes(args.at(-1) ?? "");
-  return asksVersion ? tellVersion(call) : await tool(call);
+  return asksVersion ? printVersion(call) : await tool(call);
 }
 
 /** The pcs release that hb imitates. */
 const PCS_VERSION = "0.11.5";
 
-function tellVersion({ name, print }: Call): number {
-  print(name === "pcs" ? PCS_VERSION : `Pacemaker ${VERSION}`);
-  return Exit.ok;
+function printVersion({ name, print }: ToolCall): number {
+  print(name === "pcs" ? PCS_VERSION : `Pacemaker ${PACEMAKER_VERSION}`);
+  return ToolExit.ok;
 }

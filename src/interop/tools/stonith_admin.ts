@@ -2,10 +2,23 @@
  * stonith_admin: lists fence devices and the fencing history, and fences nodes manually through `hb
  * fence`.
  */
-import { lastOf, type Options, type Spellings, valueOf, withOptions } from "./options.ts";
-import { type Call, Exit, fail, lacks, type Outcome, withStatus } from "./tool.ts";
+import {
+  lastOptionOf,
+  type Options,
+  type OptionSpellings,
+  optionValue,
+  withOptions,
+} from "./options.ts";
+import {
+  failTool,
+  failUnsupported,
+  type ToolCall,
+  ToolExit,
+  type ToolOutcome,
+  withStatus,
+} from "./tool.ts";
 
-const SPELLINGS: Spellings = {
+const SPELLINGS: OptionSpellings = {
   devices: "L list-registered",
   "devices for=": "l list",
   "targets=": "s list-targets",
@@ -43,9 +56,9 @@ const COMMANDS = [
   "register",
 ] as const;
 
-export const stonithAdmin = withOptions(SPELLINGS, async (options, call): Promise<Outcome> => {
-  const command = lastOf(options, COMMANDS);
-  const name = command === undefined ? "" : valueOf(options, command) ?? "";
+export const stonithAdmin = withOptions(SPELLINGS, async (options, call): Promise<ToolOutcome> => {
+  const command = lastOptionOf(options, COMMANDS);
+  const name = command === undefined ? "" : optionValue(options, command) ?? "";
   switch (command) {
     case "devices":
     case "devices for":
@@ -59,50 +72,52 @@ export const stonithAdmin = withOptions(SPELLINGS, async (options, call): Promis
     case "off":
     case "reboot":
     case "on":
-      return { hb: [["fence", name, "--action", command, ...waiting(options)]] };
+      return { hb: [["fence", name, "--action", command, ...timeoutOption(options)]] };
     case "confirm":
       // Passes --yes, because Pacemaker's stonith_admin does not prompt either.
-      return { hb: [["fence", "confirm", name, "--yes", ...waiting(options)]] };
+      return { hb: [["fence", "confirm", name, "--yes", ...timeoutOption(options)]] };
     case "metadata": {
-      const agent = valueOf(options, "agent") ?? "fence_…";
-      return lacks(call, "stonith_admin --metadata", `${agent} -o metadata`);
+      const agent = optionValue(options, "agent") ?? "fence_…";
+      return failUnsupported(call, "stonith_admin --metadata", `${agent} -o metadata`);
     }
     case "installed":
-      return lacks(call, "listing installed fence agents", "ls /usr/sbin/fence_*");
+      return failUnsupported(call, "listing installed fence agents", "ls /usr/sbin/fence_*");
     case "validate":
-      return lacks(call, "stonith_admin --validate", "hb check and hb fence test DEVICE");
+      return failUnsupported(call, "stonith_admin --validate", "hb check and hb fence test DEVICE");
     case "register":
-      return lacks(
+      return failUnsupported(
         call,
         "registering fence devices with this command",
         "a [[fence]] in cluster.toml",
       );
     case undefined:
-      return fail(call, Exit.usage, "Must specify a command option");
+      return failTool(call, ToolExit.usage, "Must specify a command option");
   }
 });
 
-const waiting = (options: Options): readonly string[] => {
-  const timeout = valueOf(options, "timeout");
+const timeoutOption = (options: Options): readonly string[] => {
+  const timeout = optionValue(options, "timeout");
   if (timeout === undefined) return [];
   return ["--timeout", /^\d+$/.test(timeout) ? `${timeout}s` : timeout];
 };
 
 /** Lists the devices that can fence `node`, or all devices if it is null. */
-const devices = (call: Call, node: string | null): Promise<Outcome> =>
+const devices = (call: ToolCall, node: string | null): Promise<ToolOutcome> =>
   withStatus(call, ({ snapshot }) => {
     const found = snapshot.fencing.devices.filter((device) =>
       node === null || device.targets.some((target) => target as string === node)
     );
     found.forEach((device) => call.print(device.name));
     call.print(`${found.length} fence device${found.length === 1 ? "" : "s"} found`);
-    return found.length === 0 && node !== null ? Exit.noSuch : Exit.ok;
+    return found.length === 0 && node !== null ? ToolExit.noSuch : ToolExit.ok;
   });
 
-const targets = (call: Call, name: string): Promise<Outcome> =>
+const targets = (call: ToolCall, name: string): Promise<ToolOutcome> =>
   withStatus(call, ({ snapshot }) => {
     const device = snapshot.fencing.devices.find((each) => each.name as string === name);
-    if (device === undefined) return fail(call, Exit.noSuch, `Unknown fence device ${name}`);
+    if (device === undefined) {
+      return failTool(call, ToolExit.noSuch, `Unknown fence device ${name}`);
+    }
     device.targets.forEach((target) => call.print(target));
-    return Exit.ok;
+    return ToolExit.ok;
   });

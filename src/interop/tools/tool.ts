@@ -3,13 +3,13 @@
  * steps.
  */
 import {
-  type AgentsSay,
+  type AgentDescriptions,
   type ConfigEdit,
   parseConfig,
   type ParsedConfig,
 } from "../../config/mod.ts";
 import type { PcsAgents } from "../convert/mod.ts";
-import type { Lines, Result } from "../../base/mod.ts";
+import type { Result, TextLines } from "../../base/mod.ts";
 import type { ClusterConfig, Millis } from "../../model/mod.ts";
 import { type StatusDocument, withoutQuorum } from "../../views/status/mod.ts";
 import type { NodesRequest, SetupRequest } from "./pcs/cluster_request.ts";
@@ -40,7 +40,7 @@ export interface ToolWorld {
   /** Access to the host's files, agents and SSH. Absent if the tool runs inside the daemon. */
   readonly host?: PcsHost;
   /** Reads the meta-data of the configured agents. Absent inside the daemon. */
-  readonly describeAgents?: (config: ClusterConfig) => Promise<AgentsSay>;
+  readonly describeAgents?: (config: ClusterConfig) => Promise<AgentDescriptions>;
   /** The clock for retries. Absent inside the daemon, which must not wait. */
   readonly clock?: {
     readonly now: () => Millis;
@@ -83,28 +83,28 @@ export interface EditRequest extends Pick<HbCommands, "failed"> {
   readonly afterwards?: HbCommands["hb"];
 }
 
-export interface Call extends ToolWorld {
+export interface ToolCall extends ToolWorld {
   /** The name by which the tool was invoked. */
   readonly name: string;
   readonly args: readonly string[];
   /**
    * Prints lines with control characters escaped, because attributes and arguments are untrusted.
    */
-  readonly print: (lines: Lines) => void;
+  readonly print: (lines: TextLines) => void;
   /** Like `print`, but keeps tabs. The caller must escape tabs in untrusted text. */
   readonly tabulate: (lines: readonly string[]) => void;
-  readonly complain: (lines: Lines) => void;
+  readonly complain: (lines: TextLines) => void;
 }
 
 /**
  * A tool's result: an exit status, or hb commands or an edit that the caller must run. A tool
  * returns the latter two before it has printed or changed anything.
  */
-export type Outcome = number | HbCommands | EditRequest;
-export type Tool = (call: Call) => Outcome | Promise<Outcome>;
+export type ToolOutcome = number | HbCommands | EditRequest;
+export type Tool = (call: ToolCall) => ToolOutcome | Promise<ToolOutcome>;
 
 /** Exit statuses from Pacemaker's crm_exit_t, plus OCF's 3 (unimplemented). */
-export const Exit = {
+export const ToolExit = {
   ok: 0,
   error: 1,
   unimplemented: 3,
@@ -118,25 +118,27 @@ export const Exit = {
 } as const;
 
 /** Prints `NAME: WHY` as an error. @returns `status`. */
-export function fail({ name, complain }: Call, status: number, why: string): number {
+export function failTool({ name, complain }: ToolCall, status: number, why: string): number {
   complain(`${name}: ${why}`);
   return status;
 }
 
-export const noSuch = (call: Call): number =>
-  fail(call, Exit.noSuch, "Error performing operation: No such device or address");
+export const failNoSuchObject = (call: ToolCall): number =>
+  failTool(call, ToolExit.noSuch, "Error performing operation: No such device or address");
 
 /** Calls `next` with the cluster status, or fails if the status is unavailable. */
-export async function withStatus<End extends Outcome>(
-  call: Call,
-  goOn: (document: StatusDocument) => End | Promise<End>,
+export async function withStatus<End extends ToolOutcome>(
+  call: ToolCall,
+  next: (document: StatusDocument) => End | Promise<End>,
 ): Promise<End | number> {
   const document = await call.status();
-  return document.ok ? await goOn(document.value) : fail(call, Exit.disconnected, document.problem);
+  return document.ok
+    ? await next(document.value)
+    : failTool(call, ToolExit.disconnected, document.problem);
 }
 
 /** Returns an outcome that repeats the call as `hb tool`, in a process outside the daemon. */
-export const inOwnProcess = ({ name, args }: Call): HbCommands => ({
+export const rerunOutsideDaemon = ({ name, args }: ToolCall): HbCommands => ({
   hb: [["tool", name, ...args]],
 });
 
@@ -145,29 +147,37 @@ export const inOwnProcess = ({ name, args }: Call): HbCommands => ({
  * separate process instead.
  */
 export async function withConfig(
-  call: Call,
-  goOn: (config: ClusterConfig, text: string, parsed: ParsedConfig) => Outcome | Promise<Outcome>,
-): Promise<Outcome> {
-  if (call.config === null) return inOwnProcess(call);
+  call: ToolCall,
+  next: (
+    config: ClusterConfig,
+    text: string,
+    parsed: ParsedConfig,
+  ) => ToolOutcome | Promise<ToolOutcome>,
+): Promise<ToolOutcome> {
+  if (call.config === null) return rerunOutsideDaemon(call);
   const text = await call.config();
-  if (!text.ok) return fail(call, Exit.disconnected, text.problem);
+  if (!text.ok) return failTool(call, ToolExit.disconnected, text.problem);
   const parsed = parseConfig(text.value, "cluster.toml");
   return parsed.config === null
-    ? fail(call, Exit.error, "Cannot read the active configuration; run: hb check")
-    : await goOn(parsed.config, text.value, parsed);
+    ? failTool(call, ToolExit.error, "Cannot read the active configuration; run: hb check")
+    : await next(parsed.config, text.value, parsed);
 }
 
 /**
  * Sends a change request to the daemon, and prints any refusal or quorum warning.
  * @returns the exit status.
  */
-export async function change(call: Call, path: string, body: unknown): Promise<number> {
+export async function sendChangeRequest(
+  call: ToolCall,
+  path: string,
+  body: unknown,
+): Promise<number> {
   const problem = await call.ask(path, body);
-  if (problem !== null) return fail(call, Exit.error, problem);
+  if (problem !== null) return failTool(call, ToolExit.error, problem);
   const status = ALLOWED_WITHOUT_QUORUM.includes(path) ? await call.status() : null;
   const unknown = status?.ok ? withoutQuorum(status.value.snapshot) : null;
   if (unknown !== null) call.complain(`${call.name}: warning: ${unknown}`);
-  return Exit.ok;
+  return ToolExit.ok;
 }
 
 /** A node without quorum accepts these requests if they concern only itself. */
@@ -178,5 +188,10 @@ const ALLOWED_WITHOUT_QUORUM: readonly string[] = [
 ];
 
 /** Reports that hb does not support a feature, and names the alternative. */
-export const lacks = (call: Call, what: string, instead: string, status?: number): number =>
-  fail(call, status ?? Exit.unimplemented, `hb does not support ${what}; use ${instead}`);
+export const failUnsupported = (
+  call: ToolCall,
+  what: string,
+  instead: string,
+  status?: number,
+): number =>
+  failTool(call, status ?? ToolExit.unimplemented, `hb does not support ${what}; use ${instead}`);

@@ -2,11 +2,11 @@
 import type { Element } from "../../base/xml/mod.ts";
 import { printable } from "../../base/mod.ts";
 
-export type Attributes = Readonly<Record<string, string | number | boolean>>;
+export type XmlAttributeValues = Readonly<Record<string, string | number | boolean>>;
 
 export const element = (
   name: string,
-  attributes: Attributes = {},
+  attributes: XmlAttributeValues = {},
   children: readonly Element[] = [],
 ): Element => ({
   name,
@@ -20,9 +20,9 @@ export const element = (
  * Returns a list with one element that has these children, or an empty list if there are no
  * children.
  */
-export const listUnlessEmpty = (
+export const elementUnlessEmpty = (
   name: string,
-  attributes: Attributes,
+  attributes: XmlAttributeValues,
   children: readonly Element[],
 ): readonly Element[] => children.length === 0 ? [] : [element(name, attributes, children)];
 

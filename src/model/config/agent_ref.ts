@@ -1,7 +1,7 @@
 /** A reference to a resource agent, such as `ocf:heartbeat:IPaddr2`. */
 import * as v from "valibot";
 import { ok, refuse, type Result } from "../../base/mod.ts";
-import type { Read } from "../schema.ts";
+import type { Infer } from "../schema.ts";
 
 export const AGENT_REF = v.variant("class", [
   v.object({ class: v.literal("hb"), type: v.literal("vip") }),
@@ -10,7 +10,7 @@ export const AGENT_REF = v.variant("class", [
   v.object({ class: v.literal("systemd"), type: v.string() }),
   v.object({ class: v.literal("heartbeat"), type: v.string(), args: v.array(v.string()) }),
 ]);
-export type AgentRef = Read<typeof AGENT_REF>;
+export type AgentRef = Infer<typeof AGENT_REF>;
 
 /** Whether the daemon performs the agent's actions itself, without starting a program. */
 export const runsInProcess = (agent: AgentRef): agent is Extract<AgentRef, { class: "hb" }> =>
@@ -26,7 +26,7 @@ export const isBuiltIn = (agent: AgentRef): boolean =>
   (agent.class === "ocf" && agent.provider === "hb" && agent.type === "check");
 
 /** True if the agent only manages an IP address. */
-export const isAddress = (agent: AgentRef): boolean =>
+export const isIpAddressAgent = (agent: AgentRef): boolean =>
   isVirtualIp(agent) || /^(IPaddr2?|IPv6addr)$/.test(agent.type);
 
 /**
@@ -43,7 +43,8 @@ const UNIT_TYPE = /\.(service|socket|device|mount|automount|swap|target|path|tim
  * Returns the full name of a systemd unit. As in systemctl, a name without a unit type is a
  * service.
  */
-export const wholeUnit = (name: string): string => UNIT_TYPE.test(name) ? name : `${name}.service`;
+export const fullSystemdUnitName = (name: string): string =>
+  UNIT_TYPE.test(name) ? name : `${name}.service`;
 
 const AGENT_CLASSES = ["hb", "ocf", "lsb", "systemd", "heartbeat"] as const;
 

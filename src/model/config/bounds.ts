@@ -15,10 +15,10 @@ export const MAX_INSTANCES = 10_000;
 export const TESTED_INSTANCES = 2000;
 
 /** The maximum length of an attribute's or setting's name. Receivers reject longer ones. */
-export const MAX_NAME = 255;
+export const MAX_NAME_LENGTH = 255;
 
 /** The maximum length of a value or message. Receivers reject longer ones. */
-export const MAX_TEXT = 4096;
+export const MAX_TEXT_LENGTH = 4096;
 
 /** The maximum number of transient attributes per node. */
 export const MAX_ATTRIBUTES = 500;
@@ -26,31 +26,31 @@ export const MAX_ATTRIBUTES = 500;
 /**
  * The maximum encoded size of a node's transient attributes, which its report carries to all nodes.
  */
-export const ATTRIBUTE_BYTES = 64 * 1024;
+export const MAX_ATTRIBUTE_BYTES = 64 * 1024;
 
 /**
  * The maximum encoded size of all permanent attributes and properties, which are always sent
  * together.
  */
-export const FACT_BYTES = 64 * 1024;
+export const MAX_PERMANENT_ATTRIBUTE_BYTES = 64 * 1024;
 
 /**
  * The maximum encoded size of all runtime settings. It allows for merging both sides of a network
  * partition.
  */
-export const SETTINGS_BYTES = 4 * 1024 * 1024;
+export const MAX_SETTINGS_BYTES = 4 * 1024 * 1024;
 
 /**
  * The maximum size of an HTTP request body: a cluster.toml of 64 KiB, and the other fields of a
  * change.
  */
-export const REQUEST_BYTES = 66 * 1024;
+export const MAX_REQUEST_BYTES = 66 * 1024;
 
 /**
  * The maximum length of a reason that is sent to other nodes. The originating node logs the full
  * text.
  */
-export const MAX_REASON = 1000;
+export const MAX_REASON_LENGTH = 1000;
 
 /**
  * Limits of monotonic counters. A saved value above `MAX_SAVED_EPOCH` means a corrupt file, and a
@@ -74,8 +74,8 @@ export const MAX_STAMP = 2 ** 48;
 export const MAX_GENERATION = 2 ** 48;
 
 /** Truncates text to `maxLength` characters, ending with `…` if it was longer. */
-export const clip = (text: string, longest: number): string =>
-  text.length <= longest ? text : `${text.slice(0, longest - 1)}…`;
+export const truncate = (text: string, maxLength: number): string =>
+  text.length <= maxLength ? text : `${text.slice(0, maxLength - 1)}…`;
 
 /** The size of a value in a message, as UTF-8 JSON. */
 export const jsonBytes = (value: unknown): number => ENCODER.encode(JSON.stringify(value)).length;

@@ -68,7 +68,7 @@ export interface ClusterConfig {
   readonly pings: readonly PingConfig[];
   readonly alerts: readonly AlertConfig[];
   readonly notifyScripts: readonly NotifyScript[];
-  readonly runs: readonly RunConfig[];
+  readonly runs: readonly SupervisedProgramConfig[];
   /** Set if the nodes use the Heartbeat 3 protocol. Null if they use hb's own. */
   readonly heartbeat: HeartbeatConfig | null;
   readonly log: LogConfig;
@@ -106,7 +106,7 @@ export const SENDMAIL = "/usr/sbin/sendmail";
  * A program that hb keeps running on every node, independently of the cluster's state (ha.cf:
  * respawn).
  */
-export interface RunConfig {
+export interface SupervisedProgramConfig {
   readonly name: string;
   /** The program's path and its arguments. */
   readonly command: readonly string[];
@@ -117,7 +117,7 @@ export interface RunConfig {
 export type NoQuorumPolicy = "stop" | "freeze" | "ignore" | "demote" | "fence";
 
 /** True if a node without quorum must stop its resources and may give no orders. */
-export const isQuorumBound = ({ noQuorum }: Pick<ClusterConfig, "noQuorum">): boolean =>
+export const stopsWithoutQuorum = ({ noQuorum }: Pick<ClusterConfig, "noQuorum">): boolean =>
   noQuorum === "stop" || noQuorum === "demote" || noQuorum === "fence";
 
 export interface NodeConfig {

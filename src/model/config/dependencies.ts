@@ -3,7 +3,7 @@ import type { ClusterConfig } from "./cluster.ts";
 import type { OrderedAction } from "./constraint.ts";
 import type { UnitName } from "../names.ts";
 import type { Overrides } from "../state/overrides.ts";
-import { metaOf, type Part, partsOf } from "./part.ts";
+import { type ConfigPart, configPartsByName, effectiveMeta } from "./part.ts";
 import { INFINITY } from "../score.ts";
 import type { Unit } from "./unit.ts";
 
@@ -14,25 +14,27 @@ type Configured = Constrained & Pick<ClusterConfig, "groups" | "resources" | "cl
  * Returns a function that explains why a unit must stay stopped. That function returns the unit's
  * first direct or indirect dependency that is disabled, or null.
  */
-export function lackingIn(
+export function disabledDependencyFinder(
   config: Configured,
   units: readonly Unit[],
-  wishes: Overrides,
+  overrides: Overrides,
 ): (unit: UnitName) => string | null {
   // Built lazily, because most callers never query a unit.
-  let known: { readonly needs: Needs; readonly parts: ReadonlyMap<string, Part> } | null = null;
+  let known:
+    | { readonly needs: DependencyGraph; readonly parts: ReadonlyMap<string, ConfigPart> }
+    | null = null;
   return (unit) => {
-    known ??= { needs: new Needs(config, units), parts: partsOf(config) };
+    known ??= { needs: new DependencyGraph(config, units), parts: configPartsByName(config) };
     const { needs, parts } = known;
     return needs.missing(unit, (name) => {
       const part = parts.get(name);
       return part !== undefined &&
-        metaOf(part, config.defaults, wishes).targetRole === "stopped";
+        effectiveMeta(part, config.defaults, overrides).targetRole === "stopped";
     });
   };
 }
 
-class Needs {
+class DependencyGraph {
   readonly #units = new Map<string, Unit>();
   /** The names of each unit's direct dependencies. */
   readonly #direct = new Map<UnitName, string[]>();
@@ -84,7 +86,7 @@ class Needs {
       for (const needed of this.#direct.get(name) ?? []) {
         const other = this.#units.get(needed);
         if (other === undefined) continue;
-        const found = upTo(other, needed).find(isMissing);
+        const found = impliedNames(other, needed).find(isMissing);
         if (found !== undefined) return found;
         seen.add(other.name);
       }
@@ -105,7 +107,7 @@ const namesOf = ({ name, clone, members }: Unit): readonly string[] => [
  * Expands a dependency: a group member implies the members before it, and a unit implies all its
  * members.
  */
-function upTo(unit: Unit, needed: string): readonly string[] {
+function impliedNames(unit: Unit, needed: string): readonly string[] {
   const index = unit.members.findIndex(({ id }) => id as string === needed);
   const all = namesOf(unit);
   return index < 0 || unit.name as string === needed ? all : [

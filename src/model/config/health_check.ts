@@ -1,7 +1,7 @@
 /** A health check tests a service the way that a client uses it. */
 import * as v from "valibot";
 import { CERTIFICATE_VALIDITY, type CertificateValidity } from "../state/certificate.ts";
-import { byName, type Read, SAVED, SENTENCE } from "../schema.ts";
+import { BOUNDED_TEXT, type Infer, recordByName, SAVED_STRICTNESS } from "../schema.ts";
 
 /** Exactly one of `http`, `tcp` and `command` is set. */
 export const HEALTH_CHECK = v.object({
@@ -12,21 +12,21 @@ export const HEALTH_CHECK = v.object({
   command: v.optional(v.pipe(v.array(v.string()), v.readonly())),
   user: v.optional(v.string()),
   /** The accepted HTTP status codes. The default is 200 to 399. */
-  status: v.optional(v.pipe(v.array(SAVED.number), v.readonly())),
+  status: v.optional(v.pipe(v.array(SAVED_STRICTNESS.number), v.readonly())),
   /** Text that the response body must contain. */
   body: v.optional(v.string()),
   /** Replaces the URL's host in the Host header and in TLS. */
   host: v.optional(v.string()),
-  headers: v.optional(byName(v.string())),
+  headers: v.optional(recordByName(v.string())),
   caFile: v.optional(v.string()),
   /** Limits the check to one role of a promotable clone. */
   role: v.optional(v.picklist(["promoted", "unpromoted"])),
-  interval: SAVED.duration,
-  timeout: SAVED.duration,
-  rise: SAVED.number,
-  fall: SAVED.number,
+  interval: SAVED_STRICTNESS.duration,
+  timeout: SAVED_STRICTNESS.duration,
+  rise: SAVED_STRICTNESS.number,
+  fall: SAVED_STRICTNESS.number,
 });
-export interface HealthCheck extends Read<typeof HEALTH_CHECK> {}
+export interface HealthCheck extends Infer<typeof HEALTH_CHECK> {}
 
 /** The settings that a single attempt needs. */
 export type CheckRequest = Omit<HealthCheck, "interval" | "rise" | "fall" | "role">;
@@ -66,12 +66,12 @@ export type CheckResult =
 
 /** A check's status in a node's report. `unknown` means that the check cannot run. */
 export const CHECK_STATUS = v.object({
-  name: SENTENCE,
+  name: BOUNDED_TEXT,
   state: v.picklist(["pending", "passing", "failing", "unknown"]),
-  detail: SENTENCE,
+  detail: BOUNDED_TEXT,
   certificate: v.optional(CERTIFICATE_VALIDITY),
 });
-export interface CheckStatus extends Read<typeof CHECK_STATUS> {}
+export interface CheckStatus extends Infer<typeof CHECK_STATUS> {}
 
 export interface CheckEndpoint {
   /** A host name, or an address in canonical form without brackets. */
@@ -103,7 +103,7 @@ export interface CheckCount {
 }
 
 /** Counts one result. An unknown result changes nothing. */
-export function countResult(
+export function countCheckResult(
   count: CheckCount,
   { verdict }: Pick<CheckResult, "verdict">,
   { rise, fall }: Pick<HealthCheck, "rise" | "fall">,

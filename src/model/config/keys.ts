@@ -1,5 +1,5 @@
 /** The shared cluster keys, and the parsing of the keys file. */
-export interface Key {
+export interface ClusterKey {
   /**
    * 1 to 32 characters from `A-Z a-z 0-9 . _ -`. It distinguishes the keys during a key rotation.
    */
@@ -8,22 +8,22 @@ export interface Key {
 }
 
 /** At least one key. The first signs this node's messages; messages signed by any of them are accepted. */
-export type Keys = readonly [Key, ...Key[]];
+export type ClusterKeys = readonly [ClusterKey, ...ClusterKey[]];
 
 /** Splits a keys file into lines, ignoring a byte order mark. */
-export const keyLines = (text: string): readonly string[] =>
+export const keyFileLines = (text: string): readonly string[] =>
   text.replace(/^\uFEFF/, "").split(/\r?\n/);
 
 /** Splits a line into its fields, ID and SECRET. An empty line or a comment has none. */
-export const keyWords = (line: string): readonly string[] =>
+export const keyLineFields = (line: string): readonly string[] =>
   line.replace(/#.*/, "").trim().split(/\s+/).filter((word) => word !== "");
 
 /** Decodes a secret. @param digits an even number of hexadecimal digits. */
-export const secretOf = (digits: string): Uint8Array =>
+export const decodeHexSecret = (digits: string): Uint8Array =>
   Uint8Array.from(digits.match(/../g) ?? [], (pair) => parseInt(pair, 16));
 
 /** Returns the first key of a valid keys file, or null if it has none. */
-export function firstKey(text: string): Key | null {
-  const [id, secret] = keyLines(text).map(keyWords).find(({ length }) => length > 0) ?? [];
-  return id === undefined || secret === undefined ? null : { id, secret: secretOf(secret) };
+export function firstKey(text: string): ClusterKey | null {
+  const [id, secret] = keyFileLines(text).map(keyLineFields).find(({ length }) => length > 0) ?? [];
+  return id === undefined || secret === undefined ? null : { id, secret: decodeHexSecret(secret) };
 }

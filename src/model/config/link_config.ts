@@ -1,16 +1,23 @@
 /** Links: the communication paths between the nodes. */
 import * as v from "valibot";
 import type { LinkName, NodeName } from "../names.ts";
-import { own } from "../../base/mod.ts";
-import { byName, NAME, named, type Read, upTo, WHOLE } from "../schema.ts";
+import { getOwn } from "../../base/mod.ts";
+import {
+  type Infer,
+  NAME,
+  nameSchema,
+  recordByName,
+  WHOLE_NUMBER,
+  wholeNumberUpTo,
+} from "../schema.ts";
 import type { Millis } from "../time.ts";
 
 const NETWORK_LINK = {
-  name: named<LinkName>(),
+  name: nameSchema<LinkName>(),
   /** The default for nodes that `interfaces` does not list; see `linkInterface`. */
   interface: NAME,
-  interfaces: v.optional(byName(NAME, named<NodeName>())),
-  port: upTo(65535),
+  interfaces: v.optional(recordByName(NAME, nameSchema<NodeName>())),
+  port: wholeNumberUpTo(65535),
 };
 
 export const LINK_CONFIG = v.variant("kind", [
@@ -21,26 +28,26 @@ export const LINK_CONFIG = v.variant("kind", [
     /** An IPv4 or IPv6 address. */
     group: v.string(),
     /** The multicast TTL. With 1, datagrams stay on the local network. */
-    ttl: upTo(255),
+    ttl: wholeNumberUpTo(255),
   }),
   v.object({
     kind: v.literal("ucast"),
     ...NETWORK_LINK,
     /** Each node's address on this link, all IPv4 or all IPv6. */
-    addresses: byName(v.string(), named<NodeName>()),
+    addresses: recordByName(v.string(), nameSchema<NodeName>()),
   }),
   v.object({
     kind: v.literal("serial"),
-    name: named<LinkName>(),
+    name: nameSchema<LinkName>(),
     /** The nodes at the two ends, each with its device, such as `/dev/ttyS0`. */
-    devices: byName(v.string(), named<NodeName>()),
-    baud: WHOLE,
+    devices: recordByName(v.string(), nameSchema<NodeName>()),
+    baud: WHOLE_NUMBER,
   }),
 ]);
-export type LinkConfig = Read<typeof LINK_CONFIG>;
+export type LinkConfig = Infer<typeof LINK_CONFIG>;
 type LinkOf<Kind extends LinkConfig["kind"]> = Extract<LinkConfig, { readonly kind: Kind }>;
 /** True if the node is attached to the link. A serial link connects only two nodes. */
-export const isAtLink = (link: LinkConfig, node: NodeName): boolean =>
+export const isAttachedToLink = (link: LinkConfig, node: NodeName): boolean =>
   link.kind !== "serial" || Object.hasOwn(link.devices, node);
 
 export type UcastLinkConfig = LinkOf<"ucast">;
@@ -51,11 +58,13 @@ export type NetworkLinkConfig = Exclude<LinkConfig, SerialLinkConfig>;
 export const LOOPBACK = "lo";
 
 export const linkInterface = (link: NetworkLinkConfig, node: NodeName): string =>
-  own(link.interfaces ?? {}, node) ?? link.interface;
+  getOwn(link.interfaces ?? {}, node) ?? link.interface;
 
 /** One start bit, eight data bits and one stop bit. */
-const BITS_OF_BYTE = 10;
+const BITS_PER_BYTE = 10;
 
 /** The time to transmit this many bytes over a serial link. */
-export const timeOnLine = (bytes: number, { baud }: Pick<SerialLinkConfig, "baud">): Millis =>
-  bytes * BITS_OF_BYTE * 1000 / baud;
+export const serialTransmitTime = (
+  bytes: number,
+  { baud }: Pick<SerialLinkConfig, "baud">,
+): Millis => bytes * BITS_PER_BYTE * 1000 / baud;

@@ -5,15 +5,16 @@ import type { QuorumConfig } from "./quorum_config.ts";
 import type { Millis } from "../time.ts";
 
 /** True for two nodes with one vote each and no arbiter. */
-export const isPair = ({ nodes, arbiter }: Pick<QuorumConfig, "nodes" | "arbiter">): boolean =>
-  arbiter === null && nodes.length === 2 && nodes.every(({ votes }) => votes === 1);
+export const isTwoNodeCluster = (
+  { nodes, arbiter }: Pick<QuorumConfig, "nodes" | "arbiter">,
+): boolean => arbiter === null && nodes.length === 2 && nodes.every(({ votes }) => votes === 1);
 
 /** With a shorter deadtime, a healthy ping node could have less than 100 ms to reply. */
 export const MIN_ISOLATION_DEADTIME: Millis = 500;
 
 /** True if a node that loses both its peer and its ping nodes gives up quorum. */
 export const detectsIsolation = (config: ClusterConfig): boolean =>
-  config.pings.length > 0 && isPair(config) && config.noQuorum !== "ignore" &&
+  config.pings.length > 0 && isTwoNodeCluster(config) && config.noQuorum !== "ignore" &&
   config.deadtime >= MIN_ISOLATION_DEADTIME && config.nodes.every(({ witness }) => !witness);
 
 /**

@@ -8,7 +8,7 @@ import { MAX_EPOCH } from "./bounds.ts";
 import type { ArbiterConfig, ClusterConfig, NodeConfig } from "./cluster.ts";
 import type { LinkConfig, UcastLinkConfig } from "./link_config.ts";
 import type { LinkName } from "../names.ts";
-import { NAME, type Read, upTo } from "../schema.ts";
+import { type Infer, NAME, wholeNumberUpTo } from "../schema.ts";
 import type { Millis } from "../time.ts";
 
 /** The keys of `ClusterConfig` that all nodes must change together. */
@@ -41,19 +41,19 @@ export const ADVERTISED_QUORUM_CONFIG = v.object({
    * The configuration's number, which increases with each change. 0 means that no majority has used
    * the file yet.
    */
-  number: upTo(MAX_EPOCH),
+  number: wholeNumberUpTo(MAX_EPOCH),
   /** The digest of the proposed quorum configuration, or null if there is none. */
   next: v.nullable(NAME),
   /** True if the node needs a majority under both configurations (Raft: joint consensus). */
   joint: v.boolean(),
 });
-export interface AdvertisedQuorumConfig extends Read<typeof ADVERTISED_QUORUM_CONFIG> {}
+export interface AdvertisedQuorumConfig extends Infer<typeof ADVERTISED_QUORUM_CONFIG> {}
 
 /**
  * The input of the quorum configuration's digest. For nodes and the arbiter, it has only the fields
  * that affect votes.
  */
-export function sharedTerms(config: ClusterConfig): Readonly<Record<string, unknown>> {
+export function quorumDigestInput(config: ClusterConfig): Readonly<Record<string, unknown>> {
   return {
     ...Object.fromEntries(QUORUM_KEYS.map((key) => [key, config[key]])),
     nodes: config.nodes.map(({ name, votes, witness }) => ({ name, votes, witness })),
@@ -72,10 +72,12 @@ export const NO_MAJORITY: Omit<QuorumConfig, "deadtime"> = { digest: "", nodes: 
  *
  * @param advertised null if the node's version does not advertise its quorum configuration.
  */
-export const votesBy = (
-  said: AdvertisedQuorumConfig | null,
+export const voteCountsUnder = (
+  advertised: AdvertisedQuorumConfig | null,
   { digest }: Pick<QuorumConfig, "digest">,
-): boolean => said === null || digest === null || said.inForce === digest || said.next === digest;
+): boolean =>
+  advertised === null || digest === null || advertised.inForce === digest ||
+  advertised.next === digest;
 
 /** True if both use the same key in the same kind of store. The endpoints may differ. */
 export const isSameArbiter = (one: ArbiterConfig | null, other: ArbiterConfig | null): boolean =>
@@ -88,7 +90,7 @@ const storeOf = (arbiter: ArbiterConfig | null) =>
  * Merges the links of two configurations, so that nodes stay connected while only some have
  * switched.
  */
-export function joinLinks(
+export function mergeLinks(
   one: readonly LinkConfig[],
   other: readonly LinkConfig[],
 ): readonly LinkConfig[] {
@@ -108,19 +110,19 @@ export function joinLinks(
  * The links whose port, kind or address differs in `other`, so that they cannot serve both
  * configurations at once.
  */
-export function movedLinks(
+export function incompatibleLinks(
   one: readonly LinkConfig[],
   other: readonly LinkConfig[],
 ): readonly LinkName[] {
   return one.filter((link) => {
     const same = other.find(({ name }) => name === link.name);
-    return same !== undefined && (placeOf(same) !== placeOf(link) ||
+    return same !== undefined && (endpointKey(same) !== endpointKey(link) ||
       (link.kind === "ucast" && same.kind === "ucast" && hasMoved(link, same)));
   }).map(({ name }) => name);
 }
 
 /** The settings that must match at both ends of a link, apart from ucast addresses. */
-function placeOf(link: LinkConfig): string {
+function endpointKey(link: LinkConfig): string {
   switch (link.kind) {
     case "bcast":
     case "ucast":

@@ -8,7 +8,7 @@ import { HEALTH_CHECK } from "./health_check.ts";
 import type { NodeName, ResourceId } from "../names.ts";
 import { OPERATION_ROLE, TIMED_ACTIONS, type TimedAction } from "../state/report.ts";
 import type { OnFail, ResourceMeta } from "./resource_options.ts";
-import { byName, type Read, SAVED, typed } from "../schema.ts";
+import { type Infer, narrowSchema, recordByName, SAVED_STRICTNESS } from "../schema.ts";
 
 /** A record keyed by action. Actions that this version does not know are dropped. */
 const byAction = <Value>(value: v.GenericSchema<unknown, Value>) =>
@@ -17,15 +17,15 @@ const byAction = <Value>(value: v.GenericSchema<unknown, Value>) =>
     v.transform((all) =>
       Object.fromEntries(TIMED_ACTIONS.flatMap((key) => key in all ? [[key, all[key]]] : []))
     ),
-    typed<Partial<Record<TimedAction, Value>>>(v.record(v.string(), value)),
+    narrowSchema<Partial<Record<TimedAction, Value>>>(v.record(v.string(), value)),
   );
 
-const { number, duration, addedLater } = SAVED;
+const { number, duration, addedLater } = SAVED_STRICTNESS;
 /**
  * Not validated here: the parser checks cluster.toml, and a later hb may have saved other values.
  */
-const ON_FAIL = typed<OnFail>(v.string());
-const META = typed<ResourceMeta>(byName(v.union([v.string(), v.boolean(), number])));
+const ON_FAIL = narrowSchema<OnFail>(v.string());
+const META = narrowSchema<ResourceMeta>(recordByName(v.union([v.string(), v.boolean(), number])));
 
 /**
  * A recurring monitor. As in Pacemaker, the interval identifies it, so it must be unique within a
@@ -45,14 +45,14 @@ const MONITOR_CONFIG = v.object({
   /** If false, the monitor does not run. */
   enabled: v.optional(v.boolean()),
 });
-export interface MonitorConfig extends Read<typeof MONITOR_CONFIG> {}
+export interface MonitorConfig extends Infer<typeof MONITOR_CONFIG> {}
 
 export const RESOURCE_CONFIG = v.object({
-  id: typed<ResourceId>(v.string()),
+  id: narrowSchema<ResourceId>(v.string()),
   agent: AGENT_REF,
-  params: byName(v.string()),
+  params: recordByName(v.string()),
   /** The preferred nodes, best first. Ignored for a group member. */
-  prefer: v.array(typed<NodeName>(v.string())),
+  prefer: v.array(narrowSchema<NodeName>(v.string())),
   /**
    * The recurring monitors, with the ordinary one (depth 0, no role) first. Empty if the resource
    * is unmonitored.
@@ -74,7 +74,7 @@ export const RESOURCE_CONFIG = v.object({
    */
   meta: v.optional(META, {}),
   /** The node capacity that the resource consumes. */
-  utilization: v.optional(byName(number), {}),
+  utilization: v.optional(recordByName(number), {}),
   /**
    * The fail count at which the resource must leave a node. With INFINITY, monitor failures never
    * move it.
@@ -90,4 +90,4 @@ export const RESOURCE_CONFIG = v.object({
   /** A command that tests whether a node could start the resource. Never empty. */
   preflight: v.optional(v.array(v.string())),
 });
-export interface ResourceConfig extends Read<typeof RESOURCE_CONFIG> {}
+export interface ResourceConfig extends Infer<typeof RESOURCE_CONFIG> {}

@@ -2,21 +2,28 @@
 import * as v from "valibot";
 import { MAX_SAVED_STAMP } from "./bounds.ts";
 import type { NodeName } from "../names.ts";
-import { NAME, named, type Read, SENTENCE, upTo, WALL_TIME } from "../schema.ts";
+import {
+  BOUNDED_TEXT,
+  type Infer,
+  NAME,
+  nameSchema,
+  WALL_TIME,
+  wholeNumberUpTo,
+} from "../schema.ts";
 
 export const REVISION = v.object({
   /** Higher than the parent's number. The file of a node's first start is revision 1. */
-  number: upTo(MAX_SAVED_STAMP),
+  number: wholeNumberUpTo(MAX_SAVED_STAMP),
   /** A digest of the text, keyed with the cluster key of that time. */
   digest: NAME,
   /** The parent's digest, or null for the first revision. */
   parent: v.nullable(NAME),
   /** The user who made the change, or null if unknown, as for a reload. */
-  who: v.nullable(SENTENCE),
+  who: v.nullable(BOUNDED_TEXT),
   /** The node on which the change was made. */
-  node: named<NodeName>(),
+  node: nameSchema<NodeName>(),
   when: WALL_TIME,
   /** A summary of the command, such as "set defaults.stickiness" or "reload". */
-  what: SENTENCE,
+  what: BOUNDED_TEXT,
 });
-export interface Revision extends Read<typeof REVISION> {}
+export interface Revision extends Infer<typeof REVISION> {}

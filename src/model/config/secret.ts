@@ -17,7 +17,7 @@ const isKeyName = (name: string): boolean =>
   /(^|[_-])key$|(api|access|private|account|auth|encryption|shared)key$/i.test(name);
 
 /** A shorter secret protects nothing, and redacting it would garble ordinary words. */
-const SHORTEST = 3;
+const MIN_SECRET_LENGTH = 3;
 
 /**
  * Returns the secrets in an agent's parameters, in every encoding that a program may print. The
@@ -27,15 +27,17 @@ const SHORTEST = 3;
  */
 export function secretsAmong(
   params: Readonly<Record<string, string>>,
-  named: readonly string[] = [],
+  privateNames: readonly string[] = [],
 ): readonly string[] {
   const secrets = Object.entries(params).flatMap(([name, value]) => {
-    if (named.includes(name)) return [value];
+    if (privateNames.includes(name)) return [value];
     // The path of a key file is not a secret.
     if (isKeyName(name) && value.startsWith("/")) return [];
     return isSecretName(name) ? [value] : secretsWithin(value);
   });
-  return [...new Set(secrets.flatMap(writtenWays))].filter(({ length }) => length >= SHORTEST)
+  return [...new Set(secrets.flatMap(encodingsOf))].filter(({ length }) =>
+    length >= MIN_SECRET_LENGTH
+  )
     .toSorted((one, other) => other.length - one.length);
 }
 
@@ -60,7 +62,7 @@ function secretsWithin(value: string): readonly string[] {
 }
 
 /** The secret itself, each of its lines, and both as escaped in a URL, in JSON and in a shell trace. */
-const writtenWays = (secret: string): readonly string[] => {
+const encodingsOf = (secret: string): readonly string[] => {
   const lines = secret.split(/[\r\n]+/);
   const whole = lines.length > 1 ? [...lines, secret] : lines;
   return whole.flatMap((text) => [
@@ -78,9 +80,9 @@ export const REDACTED = "****";
  * Replaces each secret in the text. @param isTruncated if true, a partial secret at either end is
  * replaced too.
  */
-export function redact(text: string, secrets: readonly string[], cut = false): string {
+export function redact(text: string, secrets: readonly string[], isTruncated = false): string {
   const whole = secrets.reduce((rest, secret) => rest.replaceAll(secret, REDACTED), text);
-  return cut ? withoutEdges(whole, secrets) : whole;
+  return isTruncated ? redactEdges(whole, secrets) : whole;
 }
 
 /**
@@ -89,12 +91,12 @@ export function redact(text: string, secrets: readonly string[], cut = false): s
  */
 const BROKEN = "\uFFFD";
 
-function withoutEdges(text: string, secrets: readonly string[]): string {
+function redactEdges(text: string, secrets: readonly string[]): string {
   const broken = text.startsWith(BROKEN) ? 1 : 0;
   const inside = text.slice(broken);
-  const start = Math.max(0, ...secrets.map((secret) => endAtStart(secret, inside)));
+  const start = Math.max(0, ...secrets.map((secret) => overlapLength(secret, inside)));
   const rest = inside.slice(start);
-  const end = Math.max(0, ...secrets.map((secret) => endAtStart(rest, secret)));
+  const end = Math.max(0, ...secrets.map((secret) => overlapLength(rest, secret)));
   return [
     start === 0 ? text.slice(0, broken) : REDACTED,
     end === 0 ? rest : `${rest.slice(0, -end)}${REDACTED}`,
@@ -105,8 +107,8 @@ function withoutEdges(text: string, secrets: readonly string[]): string {
  * The length of the longest suffix of `one` that is a prefix of `other`, or 0 if it is below the
  * minimum secret length.
  */
-function endAtStart(one: string, other: string): number {
-  for (let length = Math.min(one.length, other.length); length >= SHORTEST; length -= 1) {
+function overlapLength(one: string, other: string): number {
+  for (let length = Math.min(one.length, other.length); length >= MIN_SECRET_LENGTH; length -= 1) {
     if (other.startsWith(one.slice(-length))) return length;
   }
   return 0;

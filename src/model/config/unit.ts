@@ -1,5 +1,5 @@
 /** A unit is what the planner places as a whole: a group, a clone or an ungrouped resource. */
-import { isAddress, supportsUniqueClones } from "./agent_ref.ts";
+import { isIpAddressAgent, supportsUniqueClones } from "./agent_ref.ts";
 import type { CloneConfig, ClusterConfig } from "./cluster.ts";
 import type { NodeName, UnitName } from "../names.ts";
 import { isServing, type ResourceReport } from "../state/report.ts";
@@ -93,14 +93,14 @@ export function preferencesOf(config: ClusterConfig): readonly Preference[] {
  * IP addresses, which these can start without. Returns none if a constraint or the placement
  * strategy restricts the unit's start.
  */
-export function overlappingIn(
+export function overlappingMembersOf(
   { clone, name, members }: Pick<Unit, "clone" | "name" | "members">,
   config: Pick<
     ClusterConfig,
     "orders" | "orderSets" | "colocations" | "colocationSets" | "options"
   >,
 ): readonly ResourceConfig[] {
-  const services = members.filter(({ agent }) => !isAddress(agent));
+  const services = members.filter(({ agent }) => !isIpAddressAgent(agent));
   if (clone !== null || services.length === 0 || services.some(({ overlap }) => !overlap)) {
     return [];
   }
@@ -120,7 +120,7 @@ export function overlappingIn(
  *
  * @param reports the node's report for each resource, or undefined if it has reported none.
  */
-export const isHeld = (
+export const isFullyActive = (
   reports: readonly (Pick<ResourceReport, "state" | "promoted" | "busy"> | undefined)[],
   promotable: boolean,
 ): boolean =>

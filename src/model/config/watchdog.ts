@@ -1,6 +1,6 @@
 /** The watchdog device, which resets the host if hb stops feeding it. */
 import * as v from "valibot";
-import { type Read, SENTENCE } from "../schema.ts";
+import { BOUNDED_TEXT, type Infer } from "../schema.ts";
 import type { Millis } from "../time.ts";
 
 export interface WatchdogConfig {
@@ -16,7 +16,7 @@ export interface WatchdogConfig {
  * The longest time from the last feeding to the reset. If a hung daemon is killed just before the
  * timeout, the kernel feeds the device once more (watchdog_release in watchdog_dev.c).
  */
-export const latestReset = (timeout: Millis): Millis => 2 * timeout;
+export const maxWatchdogResetDelay = (timeout: Millis): Millis => 2 * timeout;
 
 export const WATCHDOG_REPORT = v.object({
   armed: v.boolean(),
@@ -25,6 +25,6 @@ export const WATCHDOG_REPORT = v.object({
   /** The configured timeout, if the driver has set a longer one. */
   requested: v.optional(v.number()),
   /** Why the watchdog is not armed, or null if it is. */
-  problem: v.nullable(SENTENCE),
+  problem: v.nullable(BOUNDED_TEXT),
 });
-export interface WatchdogReport extends Read<typeof WATCHDOG_REPORT> {}
+export interface WatchdogReport extends Infer<typeof WATCHDOG_REPORT> {}

@@ -3,11 +3,11 @@ import type { ClusterConfig } from "../config/cluster.ts";
 import * as v from "valibot";
 import { nodesLacking } from "../features.ts";
 import type { NodeName } from "../names.ts";
-import { named, type Read } from "../schema.ts";
+import { type Infer, nameSchema } from "../schema.ts";
 import type { Unit } from "../config/unit.ts";
 
 export const BAN_SCOPE = v.object({
-  nodes: v.array(named<NodeName>()),
+  nodes: v.array(nameSchema<NodeName>()),
   /** If true, the ban applies to all nodes except `nodes`, including nodes that are added later. */
   except: v.boolean(),
   /** If true, only the promoted role is banned. */
@@ -17,7 +17,7 @@ export const BAN_SCOPE = v.object({
   /** A node has announced that it will lift the ban. The ban is still in effect. */
   lifting: v.optional(v.boolean()),
 });
-export interface BanScope extends Read<typeof BAN_SCOPE> {}
+export interface BanScope extends Infer<typeof BAN_SCOPE> {}
 
 export const RESOURCE_BAN = v.object({
   id: v.string(),
@@ -27,7 +27,7 @@ export const RESOURCE_BAN = v.object({
   storedAs: v.optional(v.object({ id: v.string(), resource: v.string() })),
   ...BAN_SCOPE.entries,
 });
-export interface ResourceBan extends Read<typeof RESOURCE_BAN> {}
+export interface ResourceBan extends Infer<typeof RESOURCE_BAN> {}
 
 /** The constraint ID that Pacemaker's `crm_resource --ban` uses. */
 export const defaultBanId = (resource: string, node: string): string =>

@@ -31,7 +31,7 @@ export interface ClusterState {
   readonly wishes: Overrides;
   /** Runtime bans. Absent if there are none. */
   readonly bans?: readonly ResourceBan[];
-  readonly moves: Readonly<Record<UnitName, Move>>;
+  readonly moves: Readonly<Record<UnitName, PendingMove>>;
   /** For each unit that is active on several nodes (split brain), the node that keeps it. */
   readonly kept: Readonly<Record<UnitName, NodeName>>;
   /**
@@ -46,11 +46,11 @@ export interface ClusterState {
 }
 
 /** True if a running resource may move to a node with a better score now. */
-export const failsBack = ({ config, isFailbackDue }: ClusterState): boolean =>
+export const isFailbackAllowed = ({ config, isFailbackDue }: ClusterState): boolean =>
   config.autoFailback && (!config.failbackDelay || isFailbackDue === true);
 
 /** An administrator's request to move a unit once. If `to` is null, any other node will do. */
-export interface Move {
+export interface PendingMove {
   readonly to: NodeName | null;
 }
 

@@ -5,18 +5,25 @@
 import * as v from "valibot";
 import { MAX_EPOCH } from "../config/bounds.ts";
 import type { NodeName } from "../names.ts";
-import { GENERATION, ON_WIRE, type Read, type Strictness, upTo, WHOLE } from "../schema.ts";
+import {
+  GENERATION,
+  type Infer,
+  type SchemaStrictness,
+  WHOLE_NUMBER,
+  wholeNumberUpTo,
+  WIRE_STRICTNESS,
+} from "../schema.ts";
 
-const epoch = ({ name }: Strictness) =>
-  v.object({ counter: upTo(MAX_EPOCH), node: name<NodeName>(), generation: GENERATION });
+const epoch = ({ name }: SchemaStrictness) =>
+  v.object({ counter: wholeNumberUpTo(MAX_EPOCH), node: name<NodeName>(), generation: GENERATION });
 
-export const EPOCH = epoch(ON_WIRE);
-export interface Epoch extends Read<typeof EPOCH> {}
+export const EPOCH = epoch(WIRE_STRICTNESS);
+export interface Epoch extends Infer<typeof EPOCH> {}
 
 /** Identifies an order for a resource or a fence device. Later orders have greater serials. */
-export const instructionId = (strictness: Strictness) =>
-  v.object({ epoch: epoch(strictness), serial: WHOLE });
-export interface InstructionId extends Read<ReturnType<typeof instructionId>> {}
+export const orderIdSchema = (strictness: SchemaStrictness) =>
+  v.object({ epoch: epoch(strictness), serial: WHOLE_NUMBER });
+export interface OrderId extends Infer<ReturnType<typeof orderIdSchema>> {}
 
 /** Negative if `one` is older. Compares the counter, then the generation, then the node name. */
 export function compareEpochs(one: Epoch | null, other: Epoch | null): number {

@@ -4,48 +4,51 @@
  */
 import * as v from "valibot";
 import type { NodeName } from "../names.ts";
-import { byName, GENERATION, named, type Read, WHOLE } from "../schema.ts";
+import { GENERATION, type Infer, nameSchema, recordByName, WHOLE_NUMBER } from "../schema.ts";
 import { instant, NEVER } from "../time.ts";
 
-const WITHOUT_END = "never";
+const NEVER_IN_JSON = "never";
 
-const MOMENT = v.union([
+const EXPIRY = v.union([
   v.pipe(v.number(), v.minValue(0), v.maxValue(Number.MAX_SAFE_INTEGER), v.transform(instant)),
-  v.pipe(v.literal(WITHOUT_END), v.transform(() => NEVER)),
+  v.pipe(v.literal(NEVER_IN_JSON), v.transform(() => NEVER)),
 ]);
 
 /** A `JSON.stringify` replacer that writes `NEVER` as "never", because JSON has no Infinity. */
-export const neverAsWord = (_key: string, value: unknown): unknown =>
-  value === NEVER ? WITHOUT_END : value;
+export const neverReplacer = (_key: string, value: unknown): unknown =>
+  value === NEVER ? NEVER_IN_JSON : value;
 
 /**
  * The expiry times of the previous generation's leases. The successor inherits them and does not
  * extend them.
  */
-export const LEASE_LEFT = v.object({
+export const INHERITED_LEASE = v.object({
   /** The generation that wrote the lease. */
   generation: GENERATION,
   /** The expiry of each peer's lease. A peer that is not listed granted none. */
-  peers: byName(MOMENT, named<NodeName>()),
+  peers: recordByName(EXPIRY, nameSchema<NodeName>()),
   /** The expiry of the arbiter's vote, or null if this node did not have it. */
-  arbiter: v.nullable(MOMENT),
+  arbiter: v.nullable(EXPIRY),
   /** The expiry of the arbiter's vote as lent by a peer, or null if none lent it. */
-  lent: v.optional(v.nullable(MOMENT), null),
+  lent: v.optional(v.nullable(EXPIRY), null),
   /** True if the peer's heartbeats were overdue in a two-node cluster. */
   isPeerFailing: v.optional(v.boolean()),
   /** The nodes whose votes this node cast in a quorum override. */
-  proxyFor: v.optional(v.array(named<NodeName>())),
+  proxyFor: v.optional(v.array(nameSchema<NodeName>())),
   /**
    * The last message received from each peer. A later message of the same generation cannot be a
    * replay, even if the peer does not receive from this node.
    */
-  heard: byName(v.object({ generation: GENERATION, seq: WHOLE }), named<NodeName>()),
+  heard: recordByName(
+    v.object({ generation: GENERATION, seq: WHOLE_NUMBER }),
+    nameSchema<NodeName>(),
+  ),
 });
-export interface LeaseLeft extends Read<typeof LEASE_LEFT> {}
-export type LastHeard = LeaseLeft["heard"][NodeName];
+export interface InheritedLease extends Infer<typeof INHERITED_LEASE> {}
+export type LastReceived = InheritedLease["heard"][NodeName];
 
 /**
  * True if the lease never expires, which is the case only for the survivor of a two-node cluster.
  */
-export const isSurvivorLease = (left: LeaseLeft | null): boolean =>
-  Object.values(left?.peers ?? {}).includes(NEVER);
+export const isSurvivorLease = (lease: InheritedLease | null): boolean =>
+  Object.values(lease?.peers ?? {}).includes(NEVER);

@@ -1,6 +1,6 @@
 /** The part of the cluster record that describes one node. See docs/internals/safety.md, "Node entries". */
 import * as v from "valibot";
-import { GENERATION, type Read } from "../schema.ts";
+import { GENERATION, type Infer } from "../schema.ts";
 
 /**
  * The reason why a node's last generation acquires no resources, from the weakest to the strongest:
@@ -11,7 +11,7 @@ import { GENERATION, type Read } from "../schema.ts";
  * - `off`: a fence device or an administrator confirmed that it was powered off.
  */
 export const NODE_ENDING = v.picklist(["added", "left", "fenced", "off"]);
-export type NodeEnding = Read<typeof NODE_ENDING>;
+export type NodeEnding = Infer<typeof NODE_ENDING>;
 
 export const NODE_ENTRY = v.object({
   /** The node's last known generation, or 0 if none is known. */
@@ -19,4 +19,4 @@ export const NODE_ENTRY = v.object({
   /** Absent if that generation may still run. */
   ending: v.optional(NODE_ENDING),
 });
-export interface NodeEntry extends Read<typeof NODE_ENTRY> {}
+export interface NodeEntry extends Infer<typeof NODE_ENTRY> {}

@@ -1,22 +1,22 @@
 /** Administrators' runtime overrides of the configuration, which last until they are undone. */
 import * as v from "valibot";
 import type { ResourceMeta } from "../config/resource_options.ts";
-import { byName, type Read } from "../schema.ts";
+import { type Infer, recordByName } from "../schema.ts";
 
 export const TARGET_ROLE = v.picklist(["started", "stopped"]);
 
 /** The overrides, keyed by the name of a resource, group or clone. */
-export const OPERATOR_WISHES = v.object({
-  targetRoles: byName(TARGET_ROLE),
-  managed: byName(v.boolean()),
+export const OVERRIDES = v.object({
+  targetRoles: recordByName(TARGET_ROLE),
+  managed: recordByName(v.boolean()),
   /** These must stop now, and start again as soon as they have stopped. */
   restarting: v.array(v.string()),
   /** Cluster-wide maintenance mode, or null to use the configuration. */
   maintenance: v.nullable(v.boolean()),
 });
-export interface Overrides extends Read<typeof OPERATOR_WISHES> {}
+export interface Overrides extends Infer<typeof OVERRIDES> {}
 
-export const NO_WISHES: Overrides = {
+export const NO_OVERRIDES: Overrides = {
   targetRoles: {},
   managed: {},
   restarting: [],
@@ -28,7 +28,7 @@ export const NO_WISHES: Overrides = {
  * names are its group and clone, innermost first. Stopping or unmanaging a group or clone applies
  * to all its members, regardless of their own settings.
  */
-export function wishedMeta(
+export function applyOverrides(
   meta: ResourceMeta,
   names: readonly string[],
   { targetRoles, managed, restarting }: Overrides,

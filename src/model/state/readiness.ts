@@ -1,9 +1,16 @@
 /** Standby readiness: whether a node could start the resources that it may have to take over. */
 import * as v from "valibot";
 import type { NodeName, ResourceId } from "../names.ts";
-import { byName, GENERATION, named, type Read, SENTENCE, WHOLE } from "../schema.ts";
+import {
+  BOUNDED_TEXT,
+  GENERATION,
+  type Infer,
+  nameSchema,
+  recordByName,
+  WHOLE_NUMBER,
+} from "../schema.ts";
 
-const REASONS = byName(SENTENCE, named<ResourceId>());
+const REASONS = recordByName(BOUNDED_TEXT, nameSchema<ResourceId>());
 
 export const READINESS_REPORT = v.object({
   /** starting: the daemon has no result yet. outdated: the result predates the configuration. */
@@ -12,8 +19,11 @@ export const READINESS_REPORT = v.object({
   /** Failures that prove nothing, for example because shared storage is not mounted. */
   inconclusive: REASONS,
   /** The node increments this number to request a new verification from all nodes. */
-  request: WHOLE,
+  request: WHOLE_NUMBER,
   /** Each node's latest request that arrived before the verification began. */
-  answered: byName(v.object({ generation: GENERATION, request: WHOLE }), named<NodeName>()),
+  answered: recordByName(
+    v.object({ generation: GENERATION, request: WHOLE_NUMBER }),
+    nameSchema<NodeName>(),
+  ),
 });
-export interface ReadinessReport extends Read<typeof READINESS_REPORT> {}
+export interface ReadinessReport extends Infer<typeof READINESS_REPORT> {}

@@ -1,21 +1,21 @@
 /** A node's report of its own resources (Pacemaker: resource history). Only that node writes it. */
 import * as v from "valibot";
-import { EPOCH, instructionId } from "./epoch.ts";
+import { EPOCH, orderIdSchema } from "./epoch.ts";
 import { EXTERNAL_CHECK_REPORT } from "./external_check.ts";
 import { FENCING_REPORT } from "../fencing.ts";
 import { CHECK_STATUS } from "../config/health_check.ts";
 import type { NodeName, PingName, ResourceId } from "../names.ts";
 import {
-  byName,
+  BOUNDED_TEXT,
   GENERATION,
+  type Infer,
   NAME,
-  named,
-  ON_WIRE,
-  type Read,
-  SENTENCE,
-  type Strictness,
+  nameSchema,
+  recordByName,
+  type SchemaStrictness,
   WALL_TIME,
-  WHOLE,
+  WHOLE_NUMBER,
+  WIRE_STRICTNESS,
 } from "../schema.ts";
 import { NODE_ENDING } from "./node_entry.ts";
 import { READINESS_REPORT } from "./readiness.ts";
@@ -30,7 +30,7 @@ import { WATCHDOG_REPORT } from "../config/watchdog.ts";
  * - stopFailed: the stop failed, and hb leaves the resource to an administrator.
  */
 const RESOURCE_STATE = v.picklist(["unknown", "stopped", "started", "failed", "stopFailed"]);
-export type ResourceState = Read<typeof RESOURCE_STATE>;
+export type ResourceState = Infer<typeof RESOURCE_STATE>;
 
 /** The actions that have a configurable timeout. */
 export const TIMED_ACTIONS = [
@@ -51,21 +51,21 @@ export const ORDER_ACTION = v.picklist([
   ...TIMED_ACTIONS.filter((action) => action !== "monitor"),
   "announce",
 ]);
-export type OrderAction = Read<typeof ORDER_ACTION>;
+export type OrderAction = Infer<typeof ORDER_ACTION>;
 
 /**
  * `probe` is a monitor for which "stopped" is not a failure. `announce` sends gratuitous ARP for a
  * virtual IP, and does nothing for agents other than the built-in one.
  */
 const AGENT_ACTION = v.picklist(["probe", "monitor", ...ORDER_ACTION.options]);
-export type AgentAction = Read<typeof AGENT_ACTION>;
+export type AgentAction = Infer<typeof AGENT_ACTION>;
 
 export const OPERATION_ROLE = v.picklist(["promoted", "unpromoted"]);
 /** The role that an operation applies to, or null if it does not depend on the role. */
-export type OperationRole = Read<typeof OPERATION_ROLE> | null;
+export type OperationRole = Infer<typeof OPERATION_ROLE> | null;
 
 /** The schema of one finished operation in the history that administrators read. */
-export const historyEntry = ({ sentence, number, duration, addedLater }: Strictness) =>
+export const historyEntrySchema = ({ sentence, number, duration, addedLater }: SchemaStrictness) =>
   v.object({
     action: AGENT_ACTION,
     interval: duration,
@@ -84,42 +84,42 @@ export const historyEntry = ({ sentence, number, duration, addedLater }: Strictn
     /** A health check with this interval failed. `interval` is that of the monitor it counts for. */
     checkInterval: v.optional(duration),
   });
-export const HISTORY_ENTRY = historyEntry(ON_WIRE);
-export interface HistoryEntry extends Read<typeof HISTORY_ENTRY> {}
+export const HISTORY_ENTRY = historyEntrySchema(WIRE_STRICTNESS);
+export interface HistoryEntry extends Infer<typeof HISTORY_ENTRY> {}
 
 /** The failures of one operation since the last cleanup or expiry. */
-export const operationFailures = ({ duration, addedLater }: Strictness) =>
+export const operationFailuresSchema = ({ duration, addedLater }: SchemaStrictness) =>
   v.object({
     action: AGENT_ACTION,
     interval: duration,
     role: addedLater(OPERATION_ROLE),
     /** INFINITY marks a failure that a retry cannot fix. */
-    count: WHOLE,
+    count: WHOLE_NUMBER,
     /** The time of the last failure. */
     wall: WALL_TIME,
   });
-const OPERATION_FAILURES = operationFailures(ON_WIRE);
-export interface OperationFailures extends Read<typeof OPERATION_FAILURES> {}
+const OPERATION_FAILURES = operationFailuresSchema(WIRE_STRICTNESS);
+export interface OperationFailures extends Infer<typeof OPERATION_FAILURES> {}
 
 /** A live migration in progress on this node, to or from `node`. */
-export const migration = ({ name }: Strictness) =>
+export const migrationSchema = ({ name }: SchemaStrictness) =>
   v.object({ kind: v.picklist(["to", "from"]), node: name<NodeName>() });
-export interface Migration extends Read<ReturnType<typeof migration>> {}
+export interface Migration extends Infer<ReturnType<typeof migrationSchema>> {}
 
 export const RESOURCE_REPORT = v.object({
   state: RESOURCE_STATE,
   /** True while the resource is, or may be, promoted. */
   promoted: v.boolean(),
   /** Kept until the next start or stop on this node has finished. */
-  migration: v.nullable(migration(ON_WIRE)),
+  migration: v.nullable(migrationSchema(WIRE_STRICTNESS)),
   /** The operation in progress that may change the state, or null. Monitors are excluded. */
   busy: v.nullable(AGENT_ACTION),
   /** The last order accepted for the resource, and whether it has finished. */
   instruction: v.nullable(
-    v.object({ ...instructionId(ON_WIRE).entries, finished: v.boolean() }),
+    v.object({ ...orderIdSchema(WIRE_STRICTNESS).entries, finished: v.boolean() }),
   ),
   /** The failures since the last cleanup or expiry. INFINITY bans the resource from this node. */
-  failcount: WHOLE,
+  failcount: WHOLE_NUMBER,
   /** The failures per operation, ordered by each operation's first failure. */
   failures: v.array(OPERATION_FAILURES),
   lastFailure: v.nullable(HISTORY_ENTRY),
@@ -135,7 +135,7 @@ export const RESOURCE_REPORT = v.object({
   /** How long the resource had been running on this node when the report was written. */
   startedFor: v.nullable(v.number()),
   /** A warning about a running resource, for example that another host answers for its address. */
-  remark: v.nullable(SENTENCE),
+  remark: v.nullable(BOUNDED_TEXT),
   /** Absent unless a health check is active. */
   check: v.optional(CHECK_STATUS),
   /** Absent unless the resource has a failure that hb retries. */
@@ -143,7 +143,7 @@ export const RESOURCE_REPORT = v.object({
   /** Absent unless an administrator may have changed the state unnoticed (`engine/node/resources/manual_control.ts`). */
   manualControl: v.optional(NAME),
 });
-export interface ResourceReport extends Read<typeof RESOURCE_REPORT> {}
+export interface ResourceReport extends Infer<typeof RESOURCE_REPORT> {}
 
 /** True if the resource runs or has run on the node. A failed probe alone does not show that. */
 export const isKnownToRun = (
@@ -183,52 +183,55 @@ const UNSAVED = v.object({
   /** The keys of runtime settings. Absent if the daemon has not saved any yet. */
   settings: v.optional(v.array(NAME)),
   /** The nodes that have returned, while the disk may still have their endings. */
-  returns: v.array(named<NodeName>()),
+  returns: v.array(nameSchema<NodeName>()),
   /** Null while the write is in progress. */
-  problem: v.nullable(SENTENCE),
+  problem: v.nullable(BOUNDED_TEXT),
 });
-export interface Unsaved extends Read<typeof UNSAVED> {}
+export interface UnsavedRecord extends Infer<typeof UNSAVED> {}
 
 export const NODE_REPORT = v.object({
-  node: named<NodeName>(),
+  node: nameSchema<NodeName>(),
   generation: GENERATION,
   /** Increases with every change within one generation. */
-  version: WHOLE,
+  version: WHOLE_NUMBER,
   configDigest: NAME,
   /** The DC and epoch that the node followed when it wrote this report, or null. */
-  follows: v.nullable(v.object({ node: named<NodeName>(), epoch: EPOCH })),
+  follows: v.nullable(v.object({ node: nameSchema<NodeName>(), epoch: EPOCH })),
   /**
    * The time since the node was last partitioned, with all links down or without a quorum lease.
    * Null if it never was.
    */
   cutOffFor: v.nullable(v.number()),
   /** The transient attributes that agents have set on this node since it last joined. */
-  attributes: byName(SENTENCE),
+  attributes: recordByName(BOUNDED_TEXT),
   /** The dampening of `attributes` in milliseconds. Absent if unchanged, or if there is none. */
-  delays: v.optional(byName(WHOLE)),
+  delays: v.optional(recordByName(WHOLE_NUMBER)),
   /**
    * Acknowledges each peer's writes to `attributes`: the writer's generation and the last serial
    * applied.
    */
-  written: byName(v.object({ generation: GENERATION, serial: WHOLE }), named<NodeName>()),
+  written: recordByName(
+    v.object({ generation: GENERATION, serial: WHOLE_NUMBER }),
+    nameSchema<NodeName>(),
+  ),
   fencing: FENCING_REPORT,
   /**
    * The nodes that were fenced or confirmed off, each with the last generation that this covers.
    */
-  fenced: byName(GENERATION, named<NodeName>()),
+  fenced: recordByName(GENERATION, nameSchema<NodeName>()),
   /**
    * The nodes that are known to have shut down cleanly, each with its last generation. Absent if
    * there is none.
    */
-  left: v.optional(byName(GENERATION, named<NodeName>())),
+  left: v.optional(recordByName(GENERATION, nameSchema<NodeName>())),
   /** The last known generation of each unreachable node. Absent if there is none. */
-  unreachable: v.optional(byName(GENERATION, named<NodeName>())),
+  unreachable: v.optional(recordByName(GENERATION, nameSchema<NodeName>())),
   /** The sender's testimony on how those generations ended. Absent if there is none. */
-  endings: v.optional(byName(NODE_ENDING, named<NodeName>())),
+  endings: v.optional(recordByName(NODE_ENDING, nameSchema<NodeName>())),
   /** Absent if everything is saved, or if the node runs an older hb. */
   unsaved: v.optional(UNSAVED),
   /** Why the last write of the state failed. Absent if it succeeded, or if the node runs an older hb. */
-  saveProblem: v.optional(SENTENCE),
+  saveProblem: v.optional(BOUNDED_TEXT),
   /** Null if no watchdog is configured. */
   watchdog: v.nullable(WATCHDOG_REPORT),
   /** One entry for each SBD device that can fence the node. */
@@ -243,9 +246,9 @@ export const NODE_REPORT = v.object({
    */
   strays: v.optional(v.array(STRAY)),
   /** The reachability of each ping node. A ping node without a result yet is omitted. */
-  pings: byName(v.boolean(), named<PingName>()),
-  resources: byName(RESOURCE_REPORT, named<ResourceId>()),
+  pings: recordByName(v.boolean(), nameSchema<PingName>()),
+  resources: recordByName(RESOURCE_REPORT, nameSchema<ResourceId>()),
 });
-export interface NodeReport extends Read<typeof NODE_REPORT> {}
-export type Following = NonNullable<NodeReport["follows"]>;
-export type LastWrite = NodeReport["written"][NodeName];
+export interface NodeReport extends Infer<typeof NODE_REPORT> {}
+export type FollowedDc = NonNullable<NodeReport["follows"]>;
+export type LastAttributeWrite = NodeReport["written"][NodeName];

@@ -3,7 +3,7 @@
  * on the retry.
  */
 import * as v from "valibot";
-import { type Read, WALL_TIME } from "../schema.ts";
+import { type Infer, WALL_TIME } from "../schema.ts";
 
 export const RETRY_STATUS = v.object({
   /**
@@ -20,4 +20,4 @@ export const RETRY_STATUS = v.object({
   dueAt: v.nullable(WALL_TIME),
   overdueAt: v.nullable(WALL_TIME),
 });
-export interface RetryStatus extends Read<typeof RETRY_STATUS> {}
+export interface RetryStatus extends Infer<typeof RETRY_STATUS> {}

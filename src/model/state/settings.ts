@@ -4,15 +4,22 @@
  * duplicated.
  */
 import * as v from "valibot";
-import { jsonBytes, MAX_STAMP, SETTINGS_BYTES } from "../config/bounds.ts";
+import { jsonBytes, MAX_SETTINGS_BYTES, MAX_STAMP } from "../config/bounds.ts";
 import type { NodeName } from "../names.ts";
-import { byName, NAME, type Read, SENTENCE, typed, upTo } from "../schema.ts";
+import {
+  BOUNDED_TEXT,
+  type Infer,
+  NAME,
+  narrowSchema,
+  recordByName,
+  wholeNumberUpTo,
+} from "../schema.ts";
 
 /**
  * The schema of one setting. The saved state accepts strings of any length, and
  * `settingsWithinLimits` then drops those that are too long.
  */
-export const setting = (
+export const settingSchema = (
   text: v.GenericSchema<unknown, string>,
   name: v.GenericSchema<unknown, string>,
   counter: v.GenericSchema<unknown, number>,
@@ -26,36 +33,36 @@ export const setting = (
        * clock in seconds.
        */
       counter,
-      by: typed<NodeName>(name),
+      by: narrowSchema<NodeName>(name),
     }),
     /** The user who ran the command on the writer's host. Absent if unknown, or if no user did. */
     user: v.optional(name),
   });
-const SETTING = setting(SENTENCE, NAME, upTo(MAX_STAMP));
-export interface Setting extends Read<typeof SETTING> {}
-export type Stamp = Setting["stamp"];
+const SETTING = settingSchema(BOUNDED_TEXT, NAME, wholeNumberUpTo(MAX_STAMP));
+export interface Setting extends Infer<typeof SETTING> {}
+export type SettingStamp = Setting["stamp"];
 
 /**
  * The settings by key, such as `standby/NODE`. `engine/settings/setting_kinds.ts` lists the kinds
  * that this hb knows.
  */
-export const SETTINGS = byName(SETTING);
-export type Settings = Read<typeof SETTINGS>;
+export const SETTINGS = recordByName(SETTING);
+export type Settings = Infer<typeof SETTINGS>;
 
-const compareStamps = (one: Stamp, other: Stamp): number =>
+const compareStamps = (one: SettingStamp, other: SettingStamp): number =>
   one.counter - other.counter || (one.by < other.by ? -1 : one.by > other.by ? 1 : 0);
 
 /** Keeps the later entry of each key. Returns `mine` itself if `theirs` has nothing newer. */
 export function mergeSettings(mine: Settings, theirs: Settings): Settings {
-  const news = Object.entries(theirs).filter(([key, setting]) => {
+  const newer = Object.entries(theirs).filter(([key, setting]) => {
     const known = mine[key];
     return known === undefined || compareStamps(setting.stamp, known.stamp) > 0;
   });
-  return news.length === 0 ? mine : { ...mine, ...Object.fromEntries(news) };
+  return newer.length === 0 ? mine : { ...mine, ...Object.fromEntries(newer) };
 }
 
 /** Attributes to `user` every entry of `mine` that differs from `before`. */
-export function signSettings(mine: Settings, before: Settings, user: string): Settings {
+export function attributeSettingsTo(mine: Settings, before: Settings, user: string): Settings {
   if (mine === before) return mine;
   const signed = Object.entries(mine).map(([key, setting]) =>
     [key, setting === before[key] ? setting : { ...setting, user }] as const
@@ -77,23 +84,23 @@ export function writeSetting(
 }
 
 /** Returns an error message if the settings exceed the size limit, otherwise null. */
-export function explainExcess(settings: Settings): string | null {
+export function settingsSizeError(settings: Settings): string | null {
   const bytes = jsonBytes(settings);
-  return bytes <= SETTINGS_BYTES
+  return bytes <= MAX_SETTINGS_BYTES
     ? null
-    : `runtime settings would use ${bytes} bytes; the limit is ${SETTINGS_BYTES}`;
+    : `runtime settings would use ${bytes} bytes; the limit is ${MAX_SETTINGS_BYTES}`;
 }
 
 /**
  * Filters saved settings to those that are valid on the wire and fit the size limit, preferring the
  * latest.
  */
-export function keepable(saved: Settings): Settings {
-  const entries = Object.entries(saved).filter(isTellable);
+export function settingsWithinLimits(saved: Settings): Settings {
+  const entries = Object.entries(saved).filter(isValidOnWire);
   let bytes = 0;
   return Object.fromEntries(
     entries.toSorted(([, one], [, other]) => compareStamps(other.stamp, one.stamp))
-      .filter(([key, setting]) => (bytes += jsonBytes({ [key]: setting })) <= SETTINGS_BYTES),
+      .filter(([key, setting]) => (bytes += jsonBytes({ [key]: setting })) <= MAX_SETTINGS_BYTES),
   );
 }
 
@@ -101,5 +108,5 @@ export function keepable(saved: Settings): Settings {
  * True if the setting is valid on the wire. An invalid one would make peers reject the whole
  * message.
  */
-const isTellable = ([key, setting]: readonly [string, Setting]): boolean =>
+const isValidOnWire = ([key, setting]: readonly [string, Setting]): boolean =>
   v.is(SETTINGS, { [key]: setting });

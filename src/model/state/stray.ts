@@ -1,10 +1,10 @@
 /** Strays: copies of a resource that run outside of hb's control, and units that would start one. */
 import * as v from "valibot";
 import type { ResourceId } from "../names.ts";
-import { named, type Read, SENTENCE } from "../schema.ts";
+import { BOUNDED_TEXT, type Infer, nameSchema } from "../schema.ts";
 
 export const STRAY = v.object({
-  resource: named<ResourceId>(),
+  resource: nameSchema<ResourceId>(),
   /**
    * - `unit`, `address`: the resource's systemd unit or virtual IP is active.
    * - `trigger`: a socket, timer or path unit that activates the resource's unit is active.
@@ -13,11 +13,11 @@ export const STRAY = v.object({
    */
   kind: v.picklist(["unit", "address", "trigger", "enabled", "fstab"]),
   /** The unit, or the address with its prefix length. */
-  name: SENTENCE,
+  name: BOUNDED_TEXT,
   /** The interface of an address. */
-  interface: v.optional(SENTENCE),
+  interface: v.optional(BOUNDED_TEXT),
 });
-export interface Stray extends Read<typeof STRAY> {}
+export interface Stray extends Infer<typeof STRAY> {}
 
 /**
  * True if the stray starts at boot, which is a problem on every node. The other kinds are normal on

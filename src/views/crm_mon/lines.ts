@@ -7,56 +7,56 @@ import {
   type NodeList,
   type NodeRow,
   type ResourceRow,
-  resourcesIn,
+  resourceRowsIn,
   type UnitRow,
 } from "./rows.ts";
 import {
-  conditionOf,
   inBrackets,
   nodeCondition,
-  nodeWord,
-  stateWords,
+  nodeStateLabel,
+  resourceCondition,
+  resourceStateLabel,
   unitTitle,
 } from "./words.ts";
 
-export interface Layout {
+export interface CrmMonLayout {
   /** Indentation of the outermost lines, in steps of two columns. */
   readonly depth: number;
   readonly paint: Paint;
   /** Whether stopped resources are shown, as with `crm_mon -r`. */
   readonly inactive: boolean;
   /** Column widths, or null to separate columns with tabs as Pacemaker does. */
-  readonly columns: Columns | null;
+  readonly columns: ColumnWidths | null;
 }
 
 /** Widths of names and agents, the same for all resources. */
-export interface Columns {
+export interface ColumnWidths {
   readonly id: number;
   readonly agent: number;
 }
 
-export function columnsOf(units: readonly UnitRow[]): Columns {
-  const all = units.flatMap(resourcesIn);
+export function columnWidthsOf(units: readonly UnitRow[]): ColumnWidths {
+  const all = units.flatMap(resourceRowsIn);
   return {
-    id: all.reduce((most, { id }) => Math.max(most, id.length), 0),
-    agent: all.reduce((most, { agent }) => Math.max(most, agent.length), 0),
+    id: all.reduce((widest, { id }) => Math.max(widest, id.length), 0),
+    agent: all.reduce((widest, { agent }) => Math.max(widest, agent.length), 0),
   };
 }
 
 /** Formats a bullet item at the given nesting depth. */
-export const item = (depth: number, text: string): string => `${"  ".repeat(depth)}* ${text}`;
+export const bulletLine = (depth: number, text: string): string => `${"  ".repeat(depth)}* ${text}`;
 
 /** A line for each node in a special state; the others share a line. */
-export function nodeLines(nodes: readonly NodeRow[], layout: Layout): readonly string[] {
+export function nodeLines(nodes: readonly NodeRow[], layout: CrmMonLayout): readonly string[] {
   const single = nodes.filter((node) => listFor(node) === null);
-  const lists = LISTS.map((word): NodeList => ({
+  const lists = LISTS.map((label): NodeList => ({
     kind: "nodes",
-    word,
-    names: nodes.filter((node) => listFor(node) === word).map(({ name }) => name),
-    condition: word.endsWith("OFFLINE") ? "bad" : "good",
+    word: label,
+    names: nodes.filter((node) => listFor(node) === label).map(({ name }) => name),
+    condition: label.endsWith("OFFLINE") ? "bad" : "good",
   }));
   return [
-    ...single.map((node) => item(layout.depth, nodeLine(node, layout))),
+    ...single.map((node) => bulletLine(layout.depth, nodeLine(node, layout))),
     ...lists.filter(({ names }) => names.length > 0).map((list) => listLine(list, layout)),
   ];
 }
@@ -67,37 +67,43 @@ function listFor(node: NodeRow): typeof LISTS[number] | null {
   const { online, pending, unclean, standby, maintenance, health, remarks = [] } = node;
   const isSpecial = pending || unclean || standby !== false || maintenance || health !== undefined;
   if (isSpecial || online && remarks.length > 0) return null;
-  const word = online ? "Online" : "OFFLINE";
-  return node.witness ? `Witness${word}` : word;
+  const label = online ? "Online" : "OFFLINE";
+  return node.witness ? `Witness${label}` : label;
 }
 
-function nodeLine(node: NodeRow, { paint }: Layout): string {
-  const illness = node.health ? ` (health is ${node.health.toUpperCase()})` : "";
-  const word = paint(nodeWord(node), CONDITION_COLOURS[nodeCondition(node)]);
-  return `${node.witness ? "Witness" : "Node"} ${node.name}: ${word}${illness}`;
+function nodeLine(node: NodeRow, { paint }: CrmMonLayout): string {
+  const healthNote = node.health ? ` (health is ${node.health.toUpperCase()})` : "";
+  const label = paint(nodeStateLabel(node), CONDITION_COLOURS[nodeCondition(node)]);
+  return `${node.witness ? "Witness" : "Node"} ${node.name}: ${label}${healthNote}`;
 }
 
-const listLine = ({ word, names, condition }: NodeList, { depth, paint }: Layout): string =>
-  item(depth, `${word}: ${inBrackets([paint(names.join(" "), CONDITION_COLOURS[condition])])}`);
+const listLine = (
+  { word: label, names, condition }: NodeList,
+  { depth, paint }: CrmMonLayout,
+): string =>
+  bulletLine(
+    depth,
+    `${label}: ${inBrackets([paint(names.join(" "), CONDITION_COLOURS[condition])])}`,
+  );
 
 /** Lists each node with the resources that `active` returns for it, as `crm_mon -n` does. */
 export const nodesWithResources = (
   nodes: readonly NodeRow[],
   active: (node: string) => readonly ResourceRow[],
-  layout: Layout,
+  layout: CrmMonLayout,
 ): readonly string[] =>
   nodes.flatMap((node) => [
-    item(layout.depth, `${nodeLine(node, layout)}:`),
-    item(layout.depth + 1, "Resources:"),
+    bulletLine(layout.depth, `${nodeLine(node, layout)}:`),
+    bulletLine(layout.depth + 1, "Resources:"),
     ...active(node.name).map((row) =>
       resourceLine({ ...row, nodes: [] }, { ...layout, depth: layout.depth + 2 })
     ),
   ]);
 
-export const resourceLines = (units: readonly UnitRow[], layout: Layout): readonly string[] =>
+export const resourceLines = (units: readonly UnitRow[], layout: CrmMonLayout): readonly string[] =>
   units.flatMap((unit) => unitLines(unit, layout));
 
-function unitLines(unit: UnitRow | NodeList, layout: Layout): readonly string[] {
+function unitLines(unit: UnitRow | NodeList, layout: CrmMonLayout): readonly string[] {
   const inside = { ...layout, depth: layout.depth + 1 };
   const isShown = (row: ResourceRow) => layout.inactive || row.active || row.role === "unknown";
   switch (unit.kind) {
@@ -109,23 +115,29 @@ function unitLines(unit: UnitRow | NodeList, layout: Layout): readonly string[] 
       const shown = unit.members.filter(isShown);
       if (shown.length === 0) return [];
       const title = unitTitle(unit, unit.members.length - shown.length);
-      return [item(layout.depth, `${title}:`), ...shown.map((row) => resourceLine(row, inside))];
+      return [
+        bulletLine(layout.depth, `${title}:`),
+        ...shown.map((row) => resourceLine(row, inside)),
+      ];
     }
     case "clone": {
       const lines = cloneItems(unit).flatMap((each) => unitLines(each, inside));
       const isIdle = lines.length === 0 && !layout.inactive;
-      return isIdle ? [] : [item(layout.depth, `${unitTitle(unit)}:`), ...lines];
+      return isIdle ? [] : [bulletLine(layout.depth, `${unitTitle(unit)}:`), ...lines];
     }
   }
 }
 
-function resourceLine(row: ResourceRow, { depth, paint, columns }: Layout): string {
+function resourceLine(row: ResourceRow, { depth, paint, columns }: CrmMonLayout): string {
   const { id, agent } = row;
-  const state = paint(stateWords(row), CONDITION_COLOURS[conditionOf(row)]);
-  if (columns === null) return item(depth, `${id}\t(${agent}):\t ${state}`);
+  const state = paint(resourceStateLabel(row), CONDITION_COLOURS[resourceCondition(row)]);
+  if (columns === null) return bulletLine(depth, `${id}\t(${agent}):\t ${state}`);
   // An ungrouped resource is indented one level less than a group member, so it needs more padding.
   const width = columns.id + (depth === 1 ? 2 : 0);
-  return item(depth, `${id.padEnd(width)}  ${`(${agent}):`.padEnd(columns.agent + 3)}  ${state}`);
+  return bulletLine(
+    depth,
+    `${id.padEnd(width)}  ${`(${agent}):`.padEnd(columns.agent + 3)}  ${state}`,
+  );
 }
 
 type Instance = ResourceRow | GroupRow;
@@ -138,12 +150,12 @@ export function cloneItems(clone: CloneRow): readonly (Instance | NodeList)[] {
   const { instances, promotable, limited, max, without, idle } = clone;
   const plain = clone.unique ? [] : instances.filter(isPlain);
   const isPromoted = (instance: Instance) =>
-    resourcesIn(instance).some(({ role }) => role === "promoted");
+    resourceRowsIn(instance).some(({ role }) => role === "promoted");
   const started = promotable ? `Unpromoted${limited ? " (target-role)" : ""}` : "Started";
-  const active = (word: string, those: readonly Instance[]): NodeList => ({
+  const active = (label: string, those: readonly Instance[]): NodeList => ({
     kind: "nodes",
-    word,
-    names: those.flatMap((instance) => resourcesIn(instance)[0]?.nodes ?? []),
+    word: label,
+    names: those.flatMap((instance) => resourceRowsIn(instance)[0]?.nodes ?? []),
     condition: "good",
   });
   const lists = [
@@ -162,10 +174,10 @@ export function cloneItems(clone: CloneRow): readonly (Instance | NodeList)[] {
 
 /** Whether the whole instance is active on one node, managed and without a failure. */
 function isPlain(instance: Instance): boolean {
-  const resources = resourcesIn(instance);
-  const isWell = (row: ResourceRow) =>
+  const resources = resourceRowsIn(instance);
+  const isHealthy = (row: ResourceRow) =>
     row.active && !row.failed && !row.orphaned && !row.unclean && row.unmanaged === null;
-  return instance.unmanaged === null && resources.every(isWell) &&
+  return instance.unmanaged === null && resources.every(isHealthy) &&
     new Set(resources.flatMap(({ nodes }) => nodes)).size === 1 &&
     // Pacemaker considers pending operations only for ungrouped instances.
     (instance.kind === "group" || instance.pending === null);

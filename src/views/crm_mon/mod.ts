@@ -12,34 +12,34 @@
  * import the engine.
  */
 export {
+  bulletLine,
   cloneItems,
-  columnsOf,
-  item,
-  type Layout,
+  columnWidthsOf,
+  type CrmMonLayout,
   nodeLines,
   nodesWithResources,
   resourceLines,
 } from "./lines.ts";
-export { idleUnits, resourcesIn } from "./rows.ts";
+export { inactiveUnitRows, resourceRowsIn } from "./rows.ts";
 export type {
   CloneRow,
-  Condition,
-  Counts,
   GroupRow,
+  InstanceCounts,
   NodeList,
   NodeRow,
   ResourceRow,
+  RowCondition,
   UnitRow,
-  Unmanaged,
+  UnmanagedLabel,
 } from "./rows.ts";
 export {
-  conditionOf,
-  DISABLED,
   inParentheses,
+  MAINTENANCE_BANNER,
   nodeCondition,
-  nodeWord,
-  pendingWord,
-  ROLE_WORDS,
-  stateWords,
+  nodeStateLabel,
+  pendingTaskLabel,
+  resourceCondition,
+  resourceStateLabel,
+  ROLE_LABELS,
   unitTitle,
 } from "./words.ts";

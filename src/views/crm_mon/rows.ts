@@ -2,7 +2,7 @@
 import type { CONDITION_COLOURS } from "../../base/mod.ts";
 import type { Role } from "../../model/mod.ts";
 
-export type Condition = keyof typeof CONDITION_COLOURS;
+export type RowCondition = keyof typeof CONDITION_COLOURS;
 
 export interface NodeRow {
   readonly name: string;
@@ -44,7 +44,7 @@ export interface ResourceRow {
   readonly pending: string | null;
   readonly failed: boolean;
   readonly blocked: boolean;
-  readonly unmanaged: Unmanaged;
+  readonly unmanaged: UnmanagedLabel;
   readonly targetRole: Role | null;
   /** The target-role that prevents promotion, as the configuration spells it. */
   readonly limited?: string;
@@ -62,12 +62,12 @@ export interface ResourceRow {
 }
 
 /** crm_mon's label for a resource that the cluster does not manage. Null if it is managed. */
-export type Unmanaged = "unmanaged" | "maintenance" | null;
+export type UnmanagedLabel = "unmanaged" | "maintenance" | null;
 
 export interface GroupRow {
   readonly kind: "group";
   readonly id: string;
-  readonly unmanaged: Unmanaged;
+  readonly unmanaged: UnmanagedLabel;
   readonly disabled: boolean;
   readonly members: readonly ResourceRow[];
 }
@@ -80,7 +80,7 @@ export interface CloneRow {
   readonly promotable: boolean;
   /** The clone is globally unique, so each instance has its own line. */
   readonly unique: boolean;
-  readonly unmanaged: Unmanaged;
+  readonly unmanaged: UnmanagedLabel;
   readonly disabled: boolean;
   /** The clone's target-role prevents the promotion of its instances. */
   readonly limited: boolean;
@@ -98,27 +98,27 @@ export interface NodeList {
   readonly kind: "nodes";
   readonly word: string;
   readonly names: readonly string[];
-  readonly condition: Condition;
+  readonly condition: RowCondition;
 }
 
 /** The numbers of resource instances: all, disabled, blocked. */
-export interface Counts {
+export interface InstanceCounts {
   readonly instances: number;
   readonly disabled: number;
   readonly blocked: number;
 }
 
-export const resourcesIn = (unit: UnitRow): readonly ResourceRow[] =>
+export const resourceRowsIn = (unit: UnitRow): readonly ResourceRow[] =>
   unit.kind === "resource"
     ? [unit]
     : unit.kind === "group"
     ? unit.members
-    : unit.instances.flatMap(resourcesIn);
+    : unit.instances.flatMap(resourceRowsIn);
 
 /** Returns the stopped units and stopped group members, which `crm_mon -n -r` lists as inactive. */
-export const idleUnits = (units: readonly UnitRow[]): readonly UnitRow[] =>
+export const inactiveUnitRows = (units: readonly UnitRow[]): readonly UnitRow[] =>
   units.flatMap((unit): readonly UnitRow[] => {
-    const idle = resourcesIn(unit).filter(({ active }) => !active);
+    const idle = resourceRowsIn(unit).filter(({ active }) => !active);
     if (unit.kind !== "clone") return idle;
-    return idle.length === resourcesIn(unit).length ? [unit] : [];
+    return idle.length === resourceRowsIn(unit).length ? [unit] : [];
   });

@@ -2,9 +2,9 @@
  * The state labels of a row, in crm_mon's wording and order. Source: Pacemaker 2.1.5, lib/pengine.
  */
 import type { Role } from "../../model/mod.ts";
-import type { CloneRow, Condition, GroupRow, NodeRow, ResourceRow } from "./rows.ts";
+import type { CloneRow, GroupRow, NodeRow, ResourceRow, RowCondition } from "./rows.ts";
 
-export const ROLE_WORDS: Readonly<Record<Role, string>> = {
+export const ROLE_LABELS: Readonly<Record<Role, string>> = {
   unknown: "Unknown",
   stopped: "Stopped",
   started: "Started",
@@ -13,7 +13,7 @@ export const ROLE_WORDS: Readonly<Record<Role, string>> = {
 };
 
 /** The banner shown while the whole cluster is in maintenance mode. */
-export const DISABLED = [
+export const MAINTENANCE_BANNER = [
   "              *** Resource management is DISABLED ***",
   "  The cluster will not attempt to start, stop or recover services",
 ] as const;
@@ -29,7 +29,7 @@ export const inParentheses = (words: readonly string[]): string =>
  * Formats a node's most severe state: `online`, `standby (with active resources)`, `UNCLEAN
  * (offline)`.
  */
-export function nodeWord(node: NodeRow): string {
+export function nodeStateLabel(node: NodeRow): string {
   const { online, pending, standby, maintenance, active, remarks = [] } = node;
   if (node.unclean) return `UNCLEAN (${online ? "online" : pending ? "pending" : "offline"})`;
   if (pending) return `pending${inParentheses(remarks)}`;
@@ -40,25 +40,25 @@ export function nodeWord(node: NodeRow): string {
   return `${set[0] ?? "online"}${inParentheses([...remarks, ...busy])}`;
 }
 
-export function nodeCondition(node: NodeRow): Condition {
+export function nodeCondition(node: NodeRow): RowCondition {
   if (node.unclean || !node.online && !node.pending) return "bad";
-  return nodeWord(node) === "online" ? "good" : "moving";
+  return nodeStateLabel(node) === "online" ? "good" : "moving";
 }
 
 /**
  * Formats a resource's state: `Started node1`, `FAILED Promoted node2 (blocked)`, `Started
  * (disabled) [ node1 node2 ]`.
  */
-export function stateWords(row: ResourceRow): string {
+export function resourceStateLabel(row: ResourceRow): string {
   const { nodes, probeFailure } = row;
   const several = nodes.length > 1;
-  const words = [...row.orphaned ? ["ORPHANED"] : [], roleWord(row), ...several ? [] : nodes];
+  const words = [...row.orphaned ? ["ORPHANED"] : [], roleLabel(row), ...several ? [] : nodes];
   const failure = probeFailure ? ` (${probeFailure}) ` : "";
   const places = several ? ` ${inBrackets(nodes)}` : "";
   return `${words.join(" ")}${failure}${inParentheses(flagsOf(row))}${places}`;
 }
 
-const PENDING_WORDS: ReadonlyMap<string | null, string> = new Map([
+const PENDING_LABELS: ReadonlyMap<string | null, string> = new Map([
   ["start", "Starting"],
   ["stop", "Stopping"],
   ["migrate_to", "Migrating"],
@@ -71,11 +71,12 @@ const PENDING_WORDS: ReadonlyMap<string | null, string> = new Map([
  * The label of a pending operation, such as `Starting`. Undefined unless the operation changes a
  * role.
  */
-export const pendingWord = (task: string | null): string | undefined => PENDING_WORDS.get(task);
+export const pendingTaskLabel = (task: string | null): string | undefined =>
+  PENDING_LABELS.get(task);
 
-function roleWord({ role, failed, pending, doubt }: ResourceRow): string {
+function roleLabel({ role, failed, pending, doubt }: ResourceRow): string {
   if (failed) return role === "promoted" ? "FAILED Promoted" : "FAILED";
-  return pendingWord(pending) ?? doubt ?? ROLE_WORDS[role];
+  return pendingTaskLabel(pending) ?? doubt ?? ROLE_LABELS[role];
 }
 
 const flagsOf = (row: ResourceRow): readonly string[] => [
@@ -89,9 +90,9 @@ const flagsOf = (row: ResourceRow): readonly string[] => [
   ...row.unmonitored && row.active ? ["not monitored"] : [],
 ];
 
-export function conditionOf(row: ResourceRow): Condition {
+export function resourceCondition(row: ResourceRow): RowCondition {
   if (row.failed || row.nodes.length > 1) return "bad";
-  if (row.role === "unknown" || pendingWord(row.pending) !== undefined) return "moving";
+  if (row.role === "unknown" || pendingTaskLabel(row.pending) !== undefined) return "moving";
   return row.active ? "good" : "off";
 }
 

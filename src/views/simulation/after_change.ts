@@ -13,7 +13,7 @@ const [OLD, NEW] = ["old", "new"];
  * @param redefinitionOf returns the action that the new definition of a resource or instance (`:N`)
  * requires.
  */
-export function afterChange(
+export function inputAfterConfigChange(
   before: ScheduleInput,
   after: ScheduleInput,
   redefinitionOf: (resource: string) => Redefinition,

@@ -3,12 +3,12 @@ import {
   activeNode,
   type GraphAction,
   type Primitive,
-  rank,
+  roleRank,
   type SchedulerNode,
 } from "../../engine/scheduler/mod.ts";
 import type { Role } from "../../model/mod.ts";
 
-export type ChangeWord =
+export type ChangeVerb =
   | "Start"
   | "Stop"
   | "Move"
@@ -20,8 +20,8 @@ export type ChangeWord =
   | "Demote"
   | "Re-promote";
 
-export interface Change {
-  readonly what: ChangeWord;
+export interface PlannedChange {
+  readonly what: ChangeVerb;
   readonly from: SchedulerNode | null;
   readonly to: SchedulerNode | null;
   /** The change is blocked if this action is not runnable. */
@@ -31,10 +31,10 @@ export interface Change {
 }
 
 /** Returns the resource's first planned change and its reason. Both are null if nothing changes. */
-export function changeOf(
+export function plannedChangeOf(
   resource: Primitive,
-): { readonly change: ChangeWord | null; readonly because: string | null } {
-  const [change] = changesOf(resource);
+): { readonly change: ChangeVerb | null; readonly because: string | null } {
+  const [change] = plannedChangesOf(resource);
   return {
     change: change?.what ?? null,
     because: (change?.source ?? change?.action)?.reason ?? null,
@@ -46,13 +46,13 @@ export const currentRole = ({ role, runningOn }: Primitive): Role =>
   role === "stopped" && runningOn.length > 0 ? "started" : role;
 
 /** Returns the resource's planned changes. There are several if it stops on several nodes. */
-export const changesOf = (resource: Primitive): readonly Change[] => [
+export const plannedChangesOf = (resource: Primitive): readonly PlannedChange[] => [
   ...scheduledChanges(resource),
   ...resource.actions.filter(({ added, task }) => added && task === "stop")
     .flatMap((stop) => change("Stop", { from: stop.node, to: null }, stop)),
 ];
 
-function scheduledChanges(resource: Primitive): readonly Change[] {
+function scheduledChanges(resource: Primitive): readonly PlannedChange[] {
   const { managed, assignedTo: to, nextRole, meta, runningOn } = resource;
   const from = activeNode(resource);
   if (!managed || (from === null && to === null)) return [];
@@ -91,15 +91,15 @@ const actionOn = (
   ) ?? null;
 
 const change = (
-  what: ChangeWord,
+  what: ChangeVerb,
   { from, to }: Pick<Step, "from" | "to">,
   action: GraphAction | null,
   source: GraphAction | null = null,
-): readonly Change[] => action === null ? [] : [{ what, from, to, action, source }];
+): readonly PlannedChange[] => action === null ? [] : [{ what, from, to, action, source }];
 
 const isMove = ({ from, to }: Step): boolean => from !== null && to !== null && from !== to;
 
-function sameRole(step: Step): readonly Change[] {
+function sameRole(step: Step): readonly PlannedChange[] {
   const { resource, from, to, start, stop, promote, demote } = step;
   const migration = actionOn(resource, "migrate_from", to);
   if (migration?.runnable && from !== null) return change("Migrate", step, start);
@@ -114,7 +114,7 @@ function sameRole(step: Step): readonly Change[] {
   return change("Restart", step, start);
 }
 
-function otherRole(step: Step): readonly Change[] {
+function otherRole(step: Step): readonly PlannedChange[] {
   const { resource, start, stop, promote, demote } = step;
   const role = currentRole(resource);
   const { nextRole } = resource;
@@ -132,5 +132,7 @@ function otherRole(step: Step): readonly Change[] {
   if (stop !== null && !stop.optional) return change("Restart", step, start);
   if (role === "promoted") return change("Demote", step, demote);
   if (nextRole === "promoted") return change("Promote", step, promote);
-  return role === "stopped" && rank(nextRole) > rank("stopped") ? change("Start", step, start) : [];
+  return role === "stopped" && roleRank(nextRole) > roleRank("stopped")
+    ? change("Start", step, start)
+    : [];
 }

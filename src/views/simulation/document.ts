@@ -6,8 +6,8 @@ import {
   type SchedulerNode,
   type WorkingSet,
 } from "../../engine/scheduler/mod.ts";
-import { changeOf } from "./change.ts";
-import { countInstances, stateOf } from "./rows.ts";
+import { plannedChangeOf } from "./change.ts";
+import { countInstances, schedulerNodeLabel } from "./rows.ts";
 import type { Simulation } from "./simulation.ts";
 
 export interface SimulationDocument {
@@ -70,14 +70,14 @@ export function simulationDocument(
   return {
     nodes: before.nodes.map((node, index) => ({
       name: node.name,
-      before: stateOf(node),
-      after: stateOf(after.nodes[index] as SchedulerNode),
+      before: schedulerNodeLabel(node),
+      after: schedulerNodeLabel(after.nodes[index] as SchedulerNode),
     })),
     resources: primitives(plan).map((resource) => ({
       id: resource.id,
       before: placeOf(earlier.get(resource.id)),
       after: placeOf(later.get(resource.id)),
-      ...changeOf(resource),
+      ...plannedChangeOf(resource),
       scores: scoresOf(resource, plan),
     })),
     actions: order.map(actionDocument),

@@ -1,5 +1,5 @@
 /** The actions of a plan in the order of their execution, with a line for each. */
-import { item } from "../crm_mon/mod.ts";
+import { bulletLine } from "../crm_mon/mod.ts";
 import {
   childrenOf,
   type GraphAction,
@@ -68,7 +68,7 @@ function planOrder(working: WorkingSet): readonly GraphAction[] {
 
 export function executionLines(working: WorkingSet): readonly string[] {
   const names = new HistoryNames(working);
-  return executionOrder(working).map((action) => item(1, lineOf(action, names)));
+  return executionOrder(working).map((action) => bulletLine(1, lineOf(action, names)));
 }
 
 function lineOf(action: GraphAction, names: HistoryNames): string {

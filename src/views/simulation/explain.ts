@@ -8,10 +8,10 @@ import {
   type ScorePart,
   type WorkingSet,
 } from "../../engine/scheduler/mod.ts";
-import { changeOf, type ChangeWord } from "./change.ts";
-import { stateOf } from "./rows.ts";
+import { type ChangeVerb, plannedChangeOf } from "./change.ts";
+import { schedulerNodeLabel } from "./rows.ts";
 
-export interface Explanation {
+export interface PlacementExplanation {
   readonly resource: string;
   readonly role: Role;
   readonly runsOn: readonly string[];
@@ -19,17 +19,17 @@ export interface Explanation {
   /** The assigned node, or null if the resource will not run. */
   readonly node: string | null;
   /** The planned change, or null if the resource does not change. */
-  readonly change: ChangeWord | null;
+  readonly change: ChangeVerb | null;
   readonly because: string | null;
   /** Reasons that apply to every node, for example that the resource is unmanaged. */
   readonly remarks: readonly string[];
   /** The assessment of each node: the chosen node first, then by descending score. */
-  readonly places: readonly Place[];
+  readonly places: readonly NodeAssessment[];
   /** Actions that are required but not runnable. */
   readonly blocked: readonly { readonly action: string; readonly because: string }[];
 }
 
-export interface Place {
+export interface NodeAssessment {
   readonly node: string;
   readonly chosen: boolean;
   readonly score: Score;
@@ -43,7 +43,7 @@ export interface Place {
 /**
  * Explains the placement of each primitive in a resource, group or clone. Empty if `id` is unknown.
  */
-export function explain(plan: WorkingSet, id: string): readonly Explanation[] {
+export function explainPlacement(plan: WorkingSet, id: string): readonly PlacementExplanation[] {
   const resource = plan.byId.get(id) ?? plan.resources.find((one) => one.baseId === id);
   const meant = resource !== undefined
     ? primitivesOf(resource)
@@ -53,7 +53,7 @@ export function explain(plan: WorkingSet, id: string): readonly Explanation[] {
   return meant.map((primitive) => explainOne(plan, primitive));
 }
 
-function explainOne(plan: WorkingSet, resource: Primitive): Explanation {
+function explainOne(plan: WorkingSet, resource: Primitive): PlacementExplanation {
   const { assignedTo, role, nextRole } = resource;
   return {
     resource: resource.id,
@@ -61,13 +61,13 @@ function explainOne(plan: WorkingSet, resource: Primitive): Explanation {
     runsOn: resource.runningOn.map(({ name }) => name),
     nextRole,
     node: assignedTo?.name ?? null,
-    ...changeOf(resource),
+    ...plannedChangeOf(resource),
     remarks: [
       ...lacksQuorum(plan) ? ["the partition has no quorum; for the remedy, run: hb status"] : [],
       ...remarksOn(resource),
       ...promotionBans(resource),
     ],
-    places: plan.nodes.map((node) => placeOf(plan, resource, node))
+    places: plan.nodes.map((node) => assessNode(plan, resource, node))
       .sort((one, other) => Number(other.chosen) - Number(one.chosen) || other.score - one.score),
     blocked: resource.actions.flatMap(({ optional, runnable, task, key, node, reason }) =>
       optional || runnable || (lacksQuorum(plan) && task === "monitor")
@@ -90,7 +90,7 @@ function remarksOn(resource: Primitive): readonly string[] {
       ? []
       : ["the resource is unmanaged, so hb does not start or stop it"]),
     ...(meta.targetRole === "stopped" ? ["its target-role is Stopped"] : []),
-    ...(nextRoleBecause === null || !managed || PLAIN.has(nextRoleBecause)
+    ...(nextRoleBecause === null || !managed || REDUNDANT_REASONS.has(nextRoleBecause)
       ? []
       : [nextRoleBecause]),
   ];
@@ -106,20 +106,20 @@ function promotionBans({ parent, assignedTo }: Primitive): readonly string[] {
 }
 
 /** Reasons that are omitted from the remarks because other fields already show them. */
-const PLAIN: ReadonlySet<string> = new Set(["target-role", "assignment"]);
+const REDUNDANT_REASONS: ReadonlySet<string> = new Set(["target-role", "assignment"]);
 
 /** A node that is not allowed has no score, and counts as -INFINITY. */
 const scoreOn = (resource: Primitive, { index }: SchedulerNode): Score =>
   Math.max(-INFINITY, resource.allowed.scores[index] as number);
 
-function placeOf(plan: WorkingSet, resource: Primitive, node: SchedulerNode): Place {
+function assessNode(plan: WorkingSet, resource: Primitive, node: SchedulerNode): NodeAssessment {
   const { assignedTo } = resource;
   const score = scoreOn(resource, node);
   const chosen = node === assignedTo;
   const parts = (resource.parts ?? []).filter((part) => part.node === node.name && part.score !== 0)
     .map(({ node, name, score }) => ({ node, name, score }));
   const bans = parts.filter((part) => part.score <= -INFINITY);
-  const state = stateOf(node);
+  const state = schedulerNodeLabel(node);
   const away = state !== "online";
   // Scores do not decide where a blocked or unmanaged resource runs.
   const pinned = resource.blocked ? "a blocked" : resource.managed ? null : "an unmanaged";
@@ -133,7 +133,7 @@ function placeOf(plan: WorkingSet, resource: Primitive, node: SchedulerNode): Pl
     node: node.name,
     chosen,
     score,
-    parts: withRest(parts, score, node.name),
+    parts: withRemainder(parts, score, node.name),
     against: chosen ? [] : [
       ...(away ? [`${node.name} is ${state}`] : []),
       ...(banned ? [ban === "" ? "banned from this node" : `banned from this node: ${ban}`] : []),
@@ -146,7 +146,7 @@ function placeOf(plan: WorkingSet, resource: Primitive, node: SchedulerNode): Pl
       ...bans.map(({ name }) => `removing the ban “${name}”`),
       ...(outranked ? ["hb cleanup, after the cause is fixed"] : []),
       ...(behind ? remediesForScore(resource, best, node) : []),
-      ...(assignedTo === null && !away && !banned ? nowhere(plan, resource) : []),
+      ...(assignedTo === null && !away && !banned ? remediesForUnassigned(plan, resource) : []),
     ],
   };
 }
@@ -170,7 +170,7 @@ function remediesForScore(
 }
 
 /** Appends the remainder of the score, which comes from colocations and groups and has no name. */
-function withRest(
+function withRemainder(
   parts: readonly ScorePart[],
   score: Score,
   node: string,
@@ -193,7 +193,7 @@ function remedyOf({ name }: SchedulerNode, state: string, plan: WorkingSet): str
 }
 
 /** Remedies for an eligible node if the resource is assigned to no node. */
-const nowhere = (plan: WorkingSet, { meta }: Primitive): readonly string[] => [
+const remediesForUnassigned = (plan: WorkingSet, { meta }: Primitive): readonly string[] => [
   ...(meta.targetRole === "stopped" ? ["a target-role other than Stopped"] : []),
   ...(plan.quorum ? [] : ["quorum"]),
 ];

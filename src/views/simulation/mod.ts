@@ -11,13 +11,13 @@
  * `crm_simulate -S` of Pacemaker 2.1.5, so Pacemaker's regression cases also test hb. `rows.ts`
  * converts nodes and resources for the `crm_mon` module.
  */
-export { afterChange } from "./after_change.ts";
+export { inputAfterConfigChange } from "./after_change.ts";
 export { type SimulationDocument, simulationDocument } from "./document.ts";
-export { explain, type Explanation, type Place } from "./explain.ts";
+export { explainPlacement, type NodeAssessment, type PlacementExplanation } from "./explain.ts";
 export {
+  describeOrderingCycle,
   simulate,
   simulateLive,
   type Simulation,
   simulationLines,
-  whyStuck,
 } from "./simulation.ts";

@@ -1,6 +1,13 @@
 /** Converts the scheduler's working set into crm_mon's rows. */
-import type { CloneRow, Counts, GroupRow, NodeRow, ResourceRow, UnitRow } from "../crm_mon/mod.ts";
-import { nodeWord } from "../crm_mon/mod.ts";
+import type {
+  CloneRow,
+  GroupRow,
+  InstanceCounts,
+  NodeRow,
+  ResourceRow,
+  UnitRow,
+} from "../crm_mon/mod.ts";
+import { nodeStateLabel } from "../crm_mon/mod.ts";
 import { INFINITY } from "../../model/mod.ts";
 import {
   ABSENT,
@@ -14,7 +21,7 @@ import {
   primitivesOf,
   type Resource,
   type SchedulerNode,
-  topOf,
+  topLevelOf,
   type WorkingSet,
 } from "../../engine/scheduler/mod.ts";
 
@@ -32,7 +39,7 @@ const nodeRow = (node: SchedulerNode): NodeRow => ({
 });
 
 /** The node's state as crm_mon prints it. */
-export const stateOf = (node: SchedulerNode): string => nodeWord(nodeRow(node));
+export const schedulerNodeLabel = (node: SchedulerNode): string => nodeStateLabel(nodeRow(node));
 
 /** The worst of all `#health…` attributes. Without a health strategy every node is green. */
 function healthOf(
@@ -66,13 +73,13 @@ function parseHealth(value: string, options: ClusterOptions["nodeHealth"]): stri
  * Returns a row for each top-level resource. If `pending` is true, rows include pending operations.
  */
 export const unitRows = (working: WorkingSet, pending: boolean): readonly UnitRow[] =>
-  working.resources.filter((one) => one.orphan ? isActive(one, true) : isTold(one))
+  working.resources.filter((one) => one.orphan ? isActive(one, true) : isListed(one))
     .map((resource) =>
       resource.kind === "clone" ? cloneRow(working, resource, pending) : rowOf(resource, pending)
     );
 
 /** False if the resource is active only on nodes that do not count, such as an offline node. */
-const isTold = (resource: Resource): boolean =>
+const isListed = (resource: Resource): boolean =>
   !isActive(resource, false) || resource.runningOn.length > 0;
 
 /** If `whole` is true, all members or instances must be active. Otherwise one is enough. */
@@ -85,19 +92,19 @@ function isActive(resource: Resource, whole: boolean): boolean {
     : resource.children.some((child) => isActive(child, false));
 }
 
-const unmanagedWord = ({ managed }: Resource) => managed ? null : "unmanaged";
+const unmanagedLabel = ({ managed }: Resource) => managed ? null : "unmanaged";
 
 const rowOf = (resource: Primitive | Group, pending: boolean): ResourceRow | GroupRow =>
   resource.kind === "primitive" ? resourceRow(resource, pending) : {
     kind: "group",
     id: resource.id,
-    unmanaged: unmanagedWord(resource),
+    unmanaged: unmanagedLabel(resource),
     disabled: isDisabled(resource),
     members: resource.children.map((child) => resourceRow(child, pending)),
   };
 
 const isPromotable = (resource: Resource): boolean => {
-  const top = topOf(resource);
+  const top = topLevelOf(resource);
   return top.kind === "clone" && top.promotable;
 };
 
@@ -117,7 +124,7 @@ function resourceRow(resource: Primitive, pending: boolean): ResourceRow {
     pending: pending ? resource.pendingTask : null,
     failed: resource.failed,
     blocked: resource.blocked,
-    unmanaged: unmanagedWord(resource),
+    unmanaged: unmanagedLabel(resource),
     targetRole,
     ...isLimited ? { limited: resource.input.targetRoleText ?? "Unpromoted" } : {},
     orphaned: resource.orphan,
@@ -137,12 +144,12 @@ const agentText = ({ class: standard, provider, type }: AgentName): string =>
  * history must have the name of the primitive or of the cloned resource, so groups never match.
  */
 function probeFailure(resource: Resource, node: string | null): string | null {
-  const top = topOf(resource);
+  const top = topLevelOf(resource);
   const name = top.kind === "clone" ? top.input.child.id : resource.id;
   for (const { facts } of primitivesOf(top.kind === "clone" ? top : resource)) {
     for (const fact of facts.values()) {
-      const told = fact.resource === name && (node === null || fact.node === node);
-      if (told && fact.probeFailure !== undefined) return fact.probeFailure;
+      const included = fact.resource === name && (node === null || fact.node === node);
+      if (included && fact.probeFailure !== undefined) return fact.probeFailure;
     }
   }
   return null;
@@ -154,7 +161,7 @@ function cloneRow(working: WorkingSet, clone: Clone, pending: boolean): CloneRow
   const targetRole = clone.meta.targetRole ?? children[0]?.meta.targetRole;
   const isUnderWay = (instance: Resource) =>
     pending && instance.kind === "primitive" && instance.pendingTask !== null;
-  const told = children.filter(isTold);
+  const included = children.filter(isListed);
   const isShown = (instance: Resource) =>
     isActive(instance, false) || (unique ? !clone.orphan : isUnderWay(instance));
   return {
@@ -163,13 +170,13 @@ function cloneRow(working: WorkingSet, clone: Clone, pending: boolean): CloneRow
     of: clone.input.child.id,
     promotable,
     unique,
-    unmanaged: unmanagedWord(clone),
+    unmanaged: unmanagedLabel(clone),
     disabled: isDisabled(clone),
     limited: targetRole === "unpromoted",
     max,
-    instances: told.filter(isShown).map((instance) => rowOf(instance, pending)),
+    instances: included.filter(isShown).map((instance) => rowOf(instance, pending)),
     without: unique ? [] : nodesWithout(working, clone, targetRole === "stopped"),
-    idle: unique ? [] : told.filter((one) => !isShown(one) && !one.orphan).map((one) => one.id),
+    idle: unique ? [] : included.filter((one) => !isShown(one) && !one.orphan).map((one) => one.id),
   };
 }
 
@@ -179,11 +186,11 @@ function nodesWithout(
   disabled: boolean,
 ): CloneRow["without"] {
   const nodes = possibleNodes(working, clone).filter((node) => !clone.runningOn.includes(node));
-  const byWord = Map.groupBy(nodes, ({ name }) => {
+  const byLabel = Map.groupBy(nodes, ({ name }) => {
     const why = probeFailure(clone, name) ?? (disabled ? "disabled" : null);
     return why === null ? "Stopped" : `Stopped (${why})`;
   });
-  return [...byWord].sort(([one], [other]) => one < other ? -1 : 1).map(([word, those]) => ({
+  return [...byLabel].sort(([one], [other]) => one < other ? -1 : 1).map(([word, those]) => ({
     kind: "nodes",
     word,
     names: those.map(({ name }) => name),
@@ -203,7 +210,7 @@ function possibleNodes(working: WorkingSet, clone: Clone): readonly SchedulerNod
 }
 
 /** Counts resource instances. An orphan counts only while it is active. */
-export function countInstances(working: WorkingSet): Counts {
+export function countInstances(working: WorkingSet): InstanceCounts {
   const counted = working.resources.flatMap(primitivesOf).filter(({ orphan, role }) =>
     !orphan || (role !== "stopped" && role !== "unknown")
   );

@@ -1,10 +1,10 @@
 /** A simulation: the plan for a cluster, and its state after the plan. */
-import { DISABLED, item, nodeLines, resourceLines } from "../crm_mon/mod.ts";
+import { bulletLine, MAINTENANCE_BANNER, nodeLines, resourceLines } from "../crm_mon/mod.ts";
 import { plain } from "../../base/mod.ts";
 import {
-  afterPlan,
   forecast,
   type GraphAction,
+  inputAfterPlan,
   runScheduler,
   type ScheduleInput,
   type SchedulerInput,
@@ -41,16 +41,16 @@ function simulationOf(input: SchedulerInput, plan: WorkingSet): Simulation {
   const before = unpack(input);
   const order = executionOrder(plan);
   if (order.length === 0) return { before, plan, order, after: before, outcome: input };
-  const outcome = afterPlan(input, plan, order);
+  const outcome = inputAfterPlan(input, plan, order);
   return { before, plan, order, after: unpack(outcome), outcome };
 }
 
 /** Describes the ordering cycle that prevents the plan's execution. Null if there is none. */
-export function whyStuck({ plan, order }: Simulation): string | null {
-  const circle = findCycle(plan, order);
-  if (circle.length === 0) return null;
-  const real = circle.filter(({ pseudo }) => !pseudo);
-  const steps = (real.length > 1 ? real : circle).map(({ task, node, resource, key }) =>
+export function describeOrderingCycle({ plan, order }: Simulation): string | null {
+  const cycle = findCycle(plan, order);
+  if (cycle.length === 0) return null;
+  const real = cycle.filter(({ pseudo }) => !pseudo);
+  const steps = (real.length > 1 ? real : cycle).map(({ task, node, resource, key }) =>
     resource === null ? key : `${task} ${resource.id}${node === null ? "" : ` on ${node.name}`}`
   );
   const shown = steps.length > MAX_STEPS ? [...steps.slice(0, MAX_STEPS), "…"] : steps;
@@ -95,7 +95,7 @@ export function simulationLines(
 function warningLines(working: WorkingSet): readonly string[] {
   const { instances, disabled, blocked } = countInstances(working);
   return [
-    ...working.input.options.maintenanceMode ? ["", ...DISABLED, ""] : [],
+    ...working.input.options.maintenanceMode ? ["", ...MAINTENANCE_BANNER, ""] : [],
     ...disabled + blocked === 0 ? [] : [
       `${disabled} of ${instances} resource instances DISABLED and ${blocked} ` +
       "BLOCKED from further action due to failure",
@@ -110,8 +110,8 @@ function statusLines(working: WorkingSet, pending: boolean): readonly string[] {
   const nodes = nodeLines(nodeRows(working), layout);
   const resources = resourceLines(unitRows(working, pending), layout);
   return [
-    ...nodes.length === 0 ? [] : [item(1, "Node List:"), ...nodes, ""],
-    item(1, "Full List of Resources:"),
-    ...resources.length === 0 ? [item(2, "No resources")] : resources,
+    ...nodes.length === 0 ? [] : [bulletLine(1, "Node List:"), ...nodes, ""],
+    bulletLine(1, "Full List of Resources:"),
+    ...resources.length === 0 ? [bulletLine(2, "No resources")] : resources,
   ];
 }

@@ -1,15 +1,15 @@
 /** The section `Transition Summary`: a line for each fencing and each changed resource. */
-import { item, ROLE_WORDS } from "../crm_mon/mod.ts";
+import { bulletLine, ROLE_LABELS } from "../crm_mon/mod.ts";
 import {
   activeNode,
   type GraphAction,
   type Primitive,
   primitivesOf,
-  rank,
+  roleRank,
   type SchedulerNode,
   type WorkingSet,
 } from "../../engine/scheduler/mod.ts";
-import { changesOf, currentRole } from "./change.ts";
+import { currentRole, plannedChangesOf } from "./change.ts";
 
 export function transitionSummary(working: WorkingSet): readonly string[] {
   const columns = new Columns();
@@ -17,7 +17,7 @@ export function transitionSummary(working: WorkingSet): readonly string[] {
     working.resources.flatMap(primitivesOf).flatMap((resource) => changeLines(resource, columns));
   // The first pass only finds the widths of the columns.
   lines();
-  return [...fencings(working), ...lines()].map((text) => item(1, text));
+  return [...fencings(working), ...lines()].map((text) => bulletLine(1, text));
 }
 
 /** Lists fencing actions, the most recently created first. Those without a reason are omitted. */
@@ -31,7 +31,7 @@ function fencings(working: WorkingSet): readonly string[] {
 
 function changeLines(resource: Primitive, columns: Columns): readonly string[] {
   if (activeNode(resource) === null && resource.orphan) return [];
-  return changesOf(resource).map(({ what, from, to, action, source }) => {
+  return plannedChangesOf(resource).map(({ what, from, to, action, source }) => {
     const reason = reasonText(action, source ?? action);
     return columns.line(what, resource, placeText(resource, from, to), reason);
   });
@@ -45,18 +45,19 @@ function placeText(
 ): string {
   const role = currentRole(resource);
   const { nextRole } = resource;
-  const withRole = rank(role) > rank("started") || rank(nextRole) > rank("unpromoted");
-  const word = ROLE_WORDS[role];
-  const nextWord = ROLE_WORDS[nextRole];
-  if (from === null) return withRole ? `${word} -> ${nextWord} ${to?.name}` : `${to?.name}`;
-  if (to === null) return withRole ? `${word} ${from.name}` : from.name;
+  const withRole = roleRank(role) > roleRank("started") ||
+    roleRank(nextRole) > roleRank("unpromoted");
+  const label = ROLE_LABELS[role];
+  const nextLabel = ROLE_LABELS[nextRole];
+  if (from === null) return withRole ? `${label} -> ${nextLabel} ${to?.name}` : `${to?.name}`;
+  if (to === null) return withRole ? `${label} ${from.name}` : from.name;
   if (role === nextRole) {
     const place = from === to ? from.name : `${from.name} -> ${to.name}`;
     if (!withRole) return place;
-    return from === to ? `${word} ${place}` : `${place} ${word}`;
+    return from === to ? `${label} ${place}` : `${place} ${label}`;
   }
-  if (from === to) return `${word} -> ${nextWord} ${from.name}`;
-  return `${word} ${from.name} -> ${nextWord} ${to.name}`;
+  if (from === to) return `${label} -> ${nextLabel} ${from.name}`;
+  return `${label} ${from.name} -> ${nextLabel} ${to.name}`;
 }
 
 function reasonText(action: GraphAction, source: GraphAction): string {

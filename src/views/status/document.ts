@@ -2,7 +2,7 @@
 import type { Guarantee } from "../../config/mod.ts";
 import type { Millis, NodeName, WallTime } from "../../model/mod.ts";
 import type { Event, FailoverView, Snapshot } from "../../engine/node/mod.ts";
-import type { Activity } from "./events/activity.ts";
+import type { ActivityHistory } from "./events/activity.ts";
 
 /** A node's snapshot, and when it was taken. */
 export interface StatusDocument {
@@ -14,7 +14,7 @@ export interface StatusDocument {
   /** A bounded list of recent events, oldest first. */
   readonly events: readonly RecordedEvent[];
   /** The active nodes of each unit during the last 24 hours. */
-  readonly activity: Activity;
+  readonly activity: ActivityHistory;
   /** The time since the last iteration of the main loop. */
   readonly loopTurnedAgo: Millis;
   /**

@@ -1,7 +1,7 @@
 /** The whole status in one sentence, and how grave it is: the first that a page says. */
 import { failsCheck } from "../../model/mod.ts";
 import type { NodeView, Snapshot, UnitView } from "../../engine/node/mod.ts";
-import { holding } from "./events/activity.ts";
+import { activeOrPromotedNodes } from "./events/activity.ts";
 import type { StatusDocument } from "./document.ts";
 import { failoverClauses } from "./warnings/failover.ts";
 import { isUnreachable, uncleanBecause } from "./fence_state.ts";
@@ -28,7 +28,10 @@ const NAMED = 3;
 export function headlineOf(document: StatusDocument): Headline {
   const { snapshot } = document;
   const state = (["ok", "warning", "critical", "critical"] as const)[nagios(document).code];
-  const places = snapshot.units.map((unit) => ({ unit, on: holding(unit, snapshot) }));
+  const places = snapshot.units.map((unit) => ({
+    unit,
+    on: activeOrPromotedNodes(unit, snapshot),
+  }));
   const clauses = [
     ...onPartition(snapshot),
     ...onUnits(places, snapshot),

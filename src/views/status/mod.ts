@@ -16,7 +16,7 @@
  * The text follows crm_mon, because administrators and their scripts know that format.
  */
 export { unacknowledgedMaintenance, warnOfUnknownState } from "./warnings/lease_exemptions.ts";
-export { ACTIVITY, type Activity, withLook } from "./events/activity.ts";
+export { ACTIVITY, type ActivityHistory, recordActivity } from "./events/activity.ts";
 export { isOwnHost, type Source, type StatusApp, statusApp } from "./http/app.ts";
 export {
   CHANGE_PATH,
@@ -29,7 +29,7 @@ export {
 } from "./http/control.ts";
 export { describe, type Description, type Level } from "./events/describe.ts";
 export { type Alert, alertOf } from "./events/alert.ts";
-export { mailOf, webhookBody } from "./events/alert_message.ts";
+export { formatAlertMail, webhookBody } from "./events/alert_message.ts";
 export type {
   ArbiterWriteCheck,
   ProgramView,

@@ -1,11 +1,11 @@
 /** Derived from a snapshot: nodes that are up, places of resources, holders of units. */
-import type { Counts, Unmanaged } from "../crm_mon/mod.ts";
+import type { InstanceCounts, UnmanagedLabel } from "../crm_mon/mod.ts";
 import {
   instanceNumber,
-  isHeld,
+  isFullyActive,
   isKnownToRun,
   type NodeName,
-  stripNumber,
+  stripInstanceSuffix,
 } from "../../model/mod.ts";
 import type {
   NodeView,
@@ -95,7 +95,7 @@ export function instancesOf({ clone, resources }: UnitView): readonly (readonly 
 /** The node holds the unit, or an instance of it. */
 export const isHeldBy = (unit: UnitView, node: NodeName): boolean =>
   instancesOf(unit).some((resources) =>
-    isHeld(reportsOf(resources, node), unit.clone?.promotable === true)
+    isFullyActive(reportsOf(resources, node), unit.clone?.promotable === true)
   );
 
 /** What the node has reported of each resource. */
@@ -138,7 +138,7 @@ export const isDisabled = ({ targetRole }: Pick<UnitView, "targetRole">): boolea
   targetRole === "stopped";
 
 /** Each resource of an anonymous clone counts once for each possible instance. */
-export function countInstances({ units }: Pick<Snapshot, "units">): Counts {
+export function countInstances({ units }: Pick<Snapshot, "units">): InstanceCounts {
   const all = units.flatMap(({ clone, blocked, resources }) =>
     resources.map((resource) => ({
       times: clone !== null && !clone.unique ? clone.max : 1,
@@ -159,7 +159,7 @@ export function upkeepOf(
   { maintenance, managed }: Pick<UnitView, "maintenance" | "managed">,
   on: readonly NodeName[],
   { nodes }: Snapshot,
-): Unmanaged {
+): UnmanagedLabel {
   const resting = nodes.some((node) => node.maintenance && on.includes(node.name));
   return maintenance || resting ? "maintenance" : managed ? null : "unmanaged";
 }
@@ -198,6 +198,6 @@ export const resourceNames = ({ units }: Pick<Snapshot, "units">): readonly stri
   ...new Set(units.flatMap(({ name, clone, resources }): readonly string[] => [
     name,
     ...(clone === null ? [] : [clone.of]),
-    ...resources.map(({ id }) => stripNumber(id)),
+    ...resources.map(({ id }) => stripInstanceSuffix(id)),
   ])),
 ];

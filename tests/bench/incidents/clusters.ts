@@ -1,9 +1,9 @@
 /** The cluster managers of the incident benchmark, each with the settings that a new user gets. */
 import type { BootedHost } from "../../support/lab/booted_host.ts";
-import { ADDRESS, cibOf, COROSYNC, virtualIpXml } from "../contenders.ts";
+import { ADDRESS, COROSYNC_CONF, virtualIpXml, webGroupCib } from "../contenders.ts";
 import { startPacemaker } from "../pacemaker_host.ts";
 
-export interface Manager {
+export interface ClusterManager {
   /** The name on the command line. */
   readonly name: string;
   readonly title: string;
@@ -17,7 +17,7 @@ export interface Manager {
   readonly restart: string;
 }
 
-const hb = (executable: string): Manager => ({
+const hb = (executable: string): ClusterManager => ({
   name: "hb",
   title: "hb",
   needs: [],
@@ -56,7 +56,7 @@ vrrp_instance web {
 }
 `;
 
-const KEEPALIVED: Manager = {
+const KEEPALIVED: ClusterManager = {
   name: "keepalived",
   title: "keepalived",
   needs: ["keepalived", "curl"],
@@ -74,7 +74,7 @@ const KEEPALIVED: Manager = {
   restart: "systemctl restart keepalived",
 };
 
-const DEFAULT_COROSYNC = COROSYNC.replaceAll(/^ *(token|wait_for_all):.*\n/gm, "");
+const DEFAULT_COROSYNC = COROSYNC_CONF.replaceAll(/^ *(token|wait_for_all):.*\n/gm, "");
 
 /** The operations that the agent's metadata recommends, which `pcs resource create` would add. */
 const operationsXml = (id: string, interval: string, timeout: string): string =>
@@ -84,7 +84,7 @@ const operationsXml = (id: string, interval: string, timeout: string): string =>
 <op id="${id}-stop" name="stop" interval="0s" timeout="${timeout}"/>
 </operations>`;
 
-const DEFAULT_CIB = cibOf(
+const DEFAULT_CIB = webGroupCib(
   { "stonith-enabled": "false" },
   `${virtualIpXml(operationsXml("vip", "10s", "20s"))}
 <primitive id="service" class="systemd" type="nginx">${
@@ -93,7 +93,7 @@ const DEFAULT_CIB = cibOf(
   {},
 );
 
-const PACEMAKER: Manager = {
+const PACEMAKER: ClusterManager = {
   name: "pacemaker",
   title: "Pacemaker",
   needs: ["pacemakerd", "corosync"],
@@ -104,7 +104,7 @@ const PACEMAKER: Manager = {
   restart: "systemctl restart pacemaker",
 };
 
-export const managersWith = (hbExecutable: string): readonly Manager[] => [
+export const clusterManagers = (hbExecutable: string): readonly ClusterManager[] => [
   hb(hbExecutable),
   KEEPALIVED,
   PACEMAKER,

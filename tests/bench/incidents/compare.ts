@@ -4,12 +4,12 @@
  */
 import { parseArgs } from "node:util";
 import { findProgram, type HbCommand, pause } from "../../../src/cli/demo/lab/mod.ts";
-import { giveUp } from "../../../tools/command.ts";
+import { exitWithError } from "../../../tools/command.ts";
 import { bootProblem } from "../../support/lab/booted_host.ts";
 import { BootedLab } from "../../support/lab/booted_lab.ts";
-import { type Incident, INCIDENTS, type Pair } from "./incidents.ts";
-import { type Manager, managersWith } from "./clusters.ts";
-import { CLIENT_START, measure, setUpPair } from "./trial.ts";
+import { type Incident, INCIDENTS, type RunningPair } from "./incidents.ts";
+import { type ClusterManager, clusterManagers } from "./clusters.ts";
+import { CLIENT_START_TIME, measureDowntime, setUpPair } from "./trial.ts";
 
 const USAGE = "Usage: deno task bench incidents [--only INCIDENT,...] [--with MANAGER,...] " +
   "[--hb EXECUTABLE] [--rounds N] [--limit SECONDS] [--journals DIRECTORY]";
@@ -20,7 +20,7 @@ const LONG_OUTAGE = 60_000;
 interface Options {
   readonly hb: HbCommand;
   readonly incidents: readonly Incident[];
-  readonly managers: readonly Manager[];
+  readonly managers: readonly ClusterManager[];
   readonly rounds: number;
   readonly limit: number;
   readonly journals: string | null;
@@ -28,7 +28,7 @@ interface Options {
 
 interface Result {
   readonly incident: Incident;
-  readonly manager: Manager;
+  readonly manager: ClusterManager;
   /**
    * The downtime in milliseconds. `error` means that the benchmark itself failed, which proves
    * nothing about the manager.
@@ -39,9 +39,11 @@ interface Result {
 export async function compareIncidents(hb: HbCommand, args: readonly string[]): Promise<void> {
   const options = readOptions(hb, args);
   const problem = await bootProblem();
-  if (problem !== null) giveUp(`Cannot boot hosts: ${problem}`);
+  if (problem !== null) exitWithError(`Cannot boot hosts: ${problem}`);
   const missing = options.managers.flatMap(({ needs }) => needs).find((name) => !findProgram(name));
-  if (missing !== undefined) giveUp(`Install ${missing}, or select other managers with --with`);
+  if (missing !== undefined) {
+    exitWithError(`Install ${missing}, or select other managers with --with`);
+  }
   const results: Result[] = [];
   const runInTurn = async (incidents: readonly Incident[]): Promise<void> => {
     for (let round = 1; round <= options.rounds; round += 1) {
@@ -59,7 +61,7 @@ export async function compareIncidents(hb: HbCommand, args: readonly string[]): 
 
 const isLong = ({ outage }: Incident): boolean => (outage?.duration ?? 0) >= LONG_OUTAGE;
 
-const applies = (incident: Incident, manager: Manager): boolean =>
+const applies = (incident: Incident, manager: ClusterManager): boolean =>
   manager.checksHttp || !incident.needsHttpCheck;
 
 let lastTurn: Promise<unknown> = Promise.resolve();
@@ -79,18 +81,18 @@ async function runIncident(
 ): Promise<readonly Result[]> {
   const { name, begin, outage } = incident;
   const results: Result[] = [];
-  const labs = new Map<Manager, BootedLab>();
-  let pairs: Pair[] = [];
-  const record = (manager: Manager, downtime: Result["downtime"]): void => {
+  const labs = new Map<ClusterManager, BootedLab>();
+  let pairs: RunningPair[] = [];
+  const record = (manager: ClusterManager, downtime: Result["downtime"]): void => {
     results.push({ incident, manager, downtime });
     console.error(`${name}, round ${round}, ${manager.title}: ${cellOf([downtime], limit)}`);
   };
-  const fail = (manager: Manager, cause: Error): void => {
+  const fail = (manager: ClusterManager, cause: Error): void => {
     console.error(cause.message);
     record(manager, "error");
     pairs = pairs.filter((pair) => pair.manager !== manager);
   };
-  const forAllPairs = (step: (pair: Pair) => Promise<unknown>): Promise<unknown> =>
+  const forAllPairs = (step: (pair: RunningPair) => Promise<unknown>): Promise<unknown> =>
     Promise.all(pairs.map((pair) => step(pair).catch((cause) => fail(pair.manager, cause))));
   const start = async (): Promise<void> => {
     await Promise.all(
@@ -107,10 +109,11 @@ async function runIncident(
     );
     if (outage !== undefined) await forAllPairs(begin);
   };
-  const waitForOutage = (): Promise<void> => pause(outage ? outage.duration - CLIENT_START : 0);
+  const waitForOutage = (): Promise<void> =>
+    pause(outage ? outage.duration - CLIENT_START_TIME : 0);
   const finish = async (): Promise<void> => {
     await forAllPairs(async (pair) => {
-      const downtime = await measure(pair, () => (outage?.end ?? begin)(pair), limit);
+      const downtime = await measureDowntime(pair, () => (outage?.end ?? begin)(pair), limit);
       record(pair.manager, downtime ?? "not recovered");
     });
     await Promise.all([...labs].map(async ([manager, lab]) => {
@@ -184,13 +187,13 @@ function readOptions([built]: HbCommand, args: readonly string[]): Options {
     return {
       hb: [executable],
       incidents: select(INCIDENTS, values.only),
-      managers: select(managersWith(executable), values.with),
+      managers: select(clusterManagers(executable), values.with),
       rounds,
       limit: limit * 1000,
       journals: values.journals ?? null,
     };
   } catch (cause) {
-    giveUp(`${(cause as Error).message}\n${USAGE}`);
+    exitWithError(`${(cause as Error).message}\n${USAGE}`);
   }
 }
 

@@ -1,5 +1,5 @@
 /** Derives a client's downtime from the times of its successful responses. */
-import type { Answer } from "../../../src/cli/demo/lab/probe.ts";
+import type { ProbeResponse } from "../../../src/cli/demo/lab/probe.ts";
 
 /** A shorter pause between two responses is jitter. The client sends a request every 10 ms. */
 const MIN_GAP = 100;
@@ -17,7 +17,7 @@ export interface Downtime {
 }
 
 /** Measures from `from` to `now`. Time in which the client itself was stalled does not count. */
-export function downtimeOf(answers: readonly Answer[], from: number, now: number): Downtime {
+export function downtimeOf(answers: readonly ProbeResponse[], from: number, now: number): Downtime {
   let previous = { at: from, stood: answers.findLast(({ at }) => at < from)?.stood ?? 0 };
   let total = 0;
   let servedSince = from;

@@ -4,12 +4,12 @@ import type { BootedHost } from "../../support/lab/booted_host.ts";
 import type { BootedLab } from "../../support/lab/booted_lab.ts";
 import { enableNetworkManager, moveClientBehindRouter } from "../../support/lab/nmcli.ts";
 import { ADDRESS } from "../contenders.ts";
-import type { Manager } from "./clusters.ts";
+import type { ClusterManager } from "./clusters.ts";
 import { ADD_BACKEND_NAME, REMOVE_BACKEND_NAME } from "./site.ts";
 
 /** A running two-node cluster. `active` and `standby` are the roles before the incident. */
-export interface Pair {
-  readonly manager: Manager;
+export interface RunningPair {
+  readonly manager: ClusterManager;
   readonly lab: BootedLab;
   readonly active: BootedHost;
   readonly standby: BootedHost;
@@ -23,17 +23,17 @@ export interface Incident {
   readonly needsHttpCheck?: true;
   /** Runs before the cluster is set up. */
   readonly prepare?: (lab: BootedLab) => Promise<unknown>;
-  readonly begin: (pair: Pair) => Promise<unknown>;
+  readonly begin: (pair: RunningPair) => Promise<unknown>;
   /**
    * Set if no node can serve during the fault. The downtime then counts from the end of the outage.
    */
   readonly outage?: {
     readonly duration: number;
-    readonly end: (pair: Pair) => Promise<unknown>;
+    readonly end: (pair: RunningPair) => Promise<unknown>;
   };
 }
 
-const onBoth = ({ lab }: Pair, script: string): Promise<unknown> =>
+const onBoth = ({ lab }: RunningPair, script: string): Promise<unknown> =>
   Promise.all(lab.hosts.map((host) => host.shell(script)));
 
 export const INCIDENTS: readonly Incident[] = [

@@ -1,13 +1,13 @@
 /** Runs one incident against one cluster manager, on a new pair of booted hosts. */
-import { labNow, pause, type Probe, until } from "../../../src/cli/demo/lab/mod.ts";
+import { type HttpProbe, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
 import { enableSsh } from "../../system/hosts/ssh_access.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import type { BootedLab } from "../../support/lab/booted_lab.ts";
 import { GATEWAY } from "../../support/lab/nmcli.ts";
 import { ADDRESS } from "../contenders.ts";
 import { downtimeOf } from "./downtime.ts";
-import type { Incident, Pair } from "./incidents.ts";
-import type { Manager } from "./clusters.ts";
+import type { Incident, RunningPair } from "./incidents.ts";
+import type { ClusterManager } from "./clusters.ts";
 import { installSite } from "./site.ts";
 import { seededRandom } from "../../support/seed.ts";
 
@@ -19,16 +19,16 @@ const SETTLED_AFTER = 3000;
 /** The client continues after a recovery, so that it also sees a delayed or second outage. */
 const RECOVERED_AFTER = 10_000;
 /** The time that the client needs to start. It is part of an outage. */
-export const CLIENT_START = 2000;
+export const CLIENT_START_TIME = 2000;
 /** The fault occurs at a random time in this period, which spans every heartbeat and check interval. */
 const PHASES = 1000;
 
 /** Builds the cluster and waits until it serves the client. */
 export async function setUpPair(
   lab: BootedLab,
-  manager: Manager,
+  manager: ClusterManager,
   incident: Incident,
-): Promise<Pair> {
+): Promise<RunningPair> {
   await enableSsh(lab.hosts);
   await Promise.all(lab.hosts.map(async (host) => {
     await installSite(host);
@@ -46,7 +46,7 @@ export async function setUpPair(
       return downtimeOf(probe.answers, began, labNow()).servedSince < since &&
         probe.answers.every(({ at, from }) => at < since || from === probe.last?.from);
     },
-    () => lab.hosts[0]!.lastWords(),
+    () => lab.hosts[0]!.diagnostics(),
     200,
   );
   const [n1, n2] = lab.hosts as readonly [BootedHost, BootedHost];
@@ -59,14 +59,14 @@ export async function setUpPair(
  * Runs `event`, and returns the client's downtime from then on.
  * @returns null if the service has not recovered within `limit`.
  */
-export async function measure(
-  { lab }: Pair,
+export async function measureDowntime(
+  { lab }: RunningPair,
   event: () => Promise<unknown>,
   limit: number,
 ): Promise<number | null> {
   const probe = lab.probe(ADDRESS);
   try {
-    await pause(CLIENT_START + random.next() * PHASES);
+    await pause(CLIENT_START_TIME + random.next() * PHASES);
     const began = labNow();
     await event();
     return await awaitRecovery(probe, began, limit);
@@ -75,7 +75,11 @@ export async function measure(
   }
 }
 
-async function awaitRecovery(probe: Probe, began: number, limit: number): Promise<number | null> {
+async function awaitRecovery(
+  probe: HttpProbe,
+  began: number,
+  limit: number,
+): Promise<number | null> {
   const eventEnded = labNow();
   while (true) {
     const now = labNow();

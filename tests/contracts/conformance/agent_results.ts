@@ -1,33 +1,40 @@
 /** Feeds one agent result to hb's executor and planner, and to crm_simulate. Both return a plan. */
 import { assert, assertEquals } from "@std/assert";
-import { instancesOf } from "../../../src/engine/executor/mod.ts";
+import { resourceInstancesOf } from "../../../src/engine/executor/mod.ts";
 import {
   type AgentAction,
   type ClusterConfig,
   INFINITY,
   nodeName,
 } from "../../../src/model/mod.ts";
-import { firstInput, schedule } from "../../../src/engine/scheduler/mod.ts";
+import { initialScheduleInput, schedule } from "../../../src/engine/scheduler/mod.ts";
 import { ExecutorRig, exited } from "../../unit/engine/executor/executor_rig.ts";
 import { clusterConfig } from "../../support/cluster_config.ts";
-import { DEFAULT_NODE, DEFAULT_PICTURE } from "../../unit/engine/scheduler/default_picture.ts";
+import {
+  DEFAULT_CLUSTER_STATE,
+  DEFAULT_NODE,
+} from "../../unit/engine/scheduler/default_picture.ts";
 
 const NODES = ["n1", "n2"] as const;
 
-export type Step = readonly [node: typeof NODES[number], action: AgentAction, status: number];
+export type AgentResultStep = readonly [
+  node: typeof NODES[number],
+  action: AgentAction,
+  status: number,
+];
 
 /** The resource `p` prefers n1, or n2 if it migrates. */
-export interface Case {
+export interface AgentResultCase {
   readonly kind: "primitive" | "promotable" | "migrating";
   readonly fencing: boolean;
-  readonly history: readonly Step[];
-  readonly result: Step;
+  readonly history: readonly AgentResultStep[];
+  readonly result: AgentResultStep;
 }
 
 const PROMOTION_SCORES = { n1: "10", n2: "5" } as const;
 const MIGRATION = { migrate_source: "n1", migrate_target: "n2" } as const;
 
-const preferredNode = ({ kind }: Case): string => kind === "migrating" ? "n2" : "n1";
+const preferredNode = ({ kind }: AgentResultCase): string => kind === "migrating" ? "n2" : "n1";
 
 /** hb plans the recovery after the fencing has succeeded, so only the fencing is compared. */
 function summarize(fenced: readonly string[], actions: readonly string[]): string {
@@ -35,7 +42,7 @@ function summarize(fenced: readonly string[], actions: readonly string[]): strin
   return [...new Set(steps)].sort().join(", ") || "nothing";
 }
 
-function configOf(test: Case): ClusterConfig {
+function configOf(test: AgentResultCase): ClusterConfig {
   return clusterConfig({
     nodes: 2,
     cluster: ["auto_failback = true"],
@@ -53,9 +60,9 @@ function configOf(test: Case): ClusterConfig {
   });
 }
 
-export function hbPlan(test: Case): string {
+export function hbPlan(test: AgentResultCase): string {
   const config = configOf(test);
-  const [resource, clone] = instancesOf(config)[0]!;
+  const [resource, clone] = resourceInstancesOf(config)[0]!;
   const rigs = {
     n1: new ExecutorRig([resource], {}, clone),
     n2: new ExecutorRig([resource], {}, clone),
@@ -74,14 +81,16 @@ export function hbPlan(test: Case): string {
     attributes: { "master-p": PROMOTION_SCORES[name] },
     resources: { p: rigs[name].of("p") },
   }));
-  const { fences, actions } = schedule(firstInput({ ...DEFAULT_PICTURE, config, nodes }));
+  const { fences, actions } = schedule(
+    initialScheduleInput({ ...DEFAULT_CLUSTER_STATE, config, nodes }),
+  );
   return summarize(
     fences.map(({ node }) => node),
     actions.map(({ kind, node }) => `${kind} ${node}`),
   );
 }
 
-export async function pacemakerPlan(test: Case): Promise<string> {
+export async function pacemakerPlan(test: AgentResultCase): Promise<string> {
   const [node, action, status] = test.result;
   const injection = isInjectable(test) ? ["-i", `${operationKey(action)}@${node}=${status}`] : [];
   const directory = await Deno.makeTempDir();
@@ -107,14 +116,14 @@ export async function pacemakerPlan(test: Case): Promise<string> {
  * An injected operation expects status 0, and has neither migration attributes nor the parameter
  * digest without which a healthy resource is restarted. Such results are written into the CIB.
  */
-function isInjectable(test: Case): boolean {
+function isInjectable(test: AgentResultCase): boolean {
   const [, action, status] = test.result;
   const isHealthy = action === "probe" ? [0, 8, 190, 191].includes(status) : status === 0;
   return !isHealthy && !action.startsWith("migrate") && action !== "notify" &&
     expectedStatus(action, test) !== 8;
 }
 
-function expectedStatus(action: AgentAction, { history }: Case): number {
+function expectedStatus(action: AgentAction, { history }: AgentResultCase): number {
   if (action === "probe") return 7;
   return action === "monitor" && history.some(([, earlier]) => earlier === "promote") ? 8 : 0;
 }
@@ -132,7 +141,7 @@ const pairs = (tag: string, id: string, values: Readonly<Record<string, unknown>
 
 const AGENT = 'id="p" class="ocf" provider="pacemaker" type="Stateful"';
 
-function cibOf(test: Case): string {
+function cibOf(test: AgentResultCase): string {
   const meta = pairs("meta_attributes", "pm", { "allow-migrate": test.kind === "migrating" });
   const primitive = `<primitive ${AGENT}>${meta}
     <operations><op id="m" name="monitor" interval="10s"/></operations></primitive>`;
@@ -150,7 +159,7 @@ function cibOf(test: Case): string {
     <status>${NODES.map((node) => nodeState(node, test)).join("")}</status></cib>`;
 }
 
-function nodeState(node: Step[0], test: Case): string {
+function nodeState(node: AgentResultStep[0], test: AgentResultCase): string {
   // Pacemaker does not record the result of a notification.
   const steps = isInjectable(test) || test.result[1] === "notify"
     ? test.history
@@ -173,7 +182,11 @@ function nodeState(node: Step[0], test: Case): string {
 /** Pacemaker's digest of an empty parameter list. */
 const DIGEST = "f2317cad3d54cec5d7d7aa7d0bf35cf8";
 
-function historyEntry([node, action, status]: Step, call: number, test: Case): string {
+function historyEntry(
+  [node, action, status]: AgentResultStep,
+  call: number,
+  test: AgentResultCase,
+): string {
   const key = `${call}:1:${expectedStatus(action, test)}:00000000-0000-0000-0000-000000000000`;
   return `<lrm_rsc_op id="p_${call}" operation_key="${operationKey(action)}" on_node="${node}"
     operation="${taskOf(action)}" interval="${intervalOf(action)}" call-id="${call}"

@@ -1,21 +1,29 @@
 /** Every action, exit status and prior state leads to Pacemaker's plan, except as listed here. */
 import { assertEquals } from "@std/assert";
 import type { AgentAction } from "../../../src/model/mod.ts";
-import { type Case, hbPlan, pacemakerPlan, type Step } from "./agent_results.ts";
+import {
+  type AgentResultCase,
+  type AgentResultStep,
+  hbPlan,
+  pacemakerPlan,
+} from "./agent_results.ts";
 import { HAS_CRM_SIMULATE } from "./installed.ts";
 
 /** All exit statuses of OCF 1.1, and one status (99) that it does not define. */
 const STATUSES: readonly number[] = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 99, 190, 191];
 
-const UNKNOWN: readonly Step[] = [["n2", "probe", 7]];
-const STOPPED: readonly Step[] = [...UNKNOWN, ["n1", "probe", 7]];
-const STARTED: readonly Step[] = [...STOPPED, ["n1", "start", 0]];
-const UNPROMOTED: readonly Step[] = [...STARTED, ["n2", "start", 0]];
-const PROMOTED: readonly Step[] = [...UNPROMOTED, ["n1", "promote", 0]];
+const UNKNOWN: readonly AgentResultStep[] = [["n2", "probe", 7]];
+const STOPPED: readonly AgentResultStep[] = [...UNKNOWN, ["n1", "probe", 7]];
+const STARTED: readonly AgentResultStep[] = [...STOPPED, ["n1", "start", 0]];
+const UNPROMOTED: readonly AgentResultStep[] = [...STARTED, ["n2", "start", 0]];
+const PROMOTED: readonly AgentResultStep[] = [...UNPROMOTED, ["n1", "promote", 0]];
 
 /** Each prior state, with the actions that hb runs in it. */
 const STATES: Readonly<
-  Record<string, readonly [Case["kind"], readonly Step[], readonly AgentAction[]]>
+  Record<
+    string,
+    readonly [AgentResultCase["kind"], readonly AgentResultStep[], readonly AgentAction[]]
+  >
 > = {
   "unknown": ["primitive", UNKNOWN, ["probe", "stop"]],
   "active elsewhere": ["primitive", [...UNKNOWN, ["n2", "start", 0]], ["probe"]],
@@ -35,7 +43,7 @@ const STATES: Readonly<
 
 interface Difference {
   readonly reason: string;
-  readonly applies: (action: AgentAction, status: number, test: Case) => boolean;
+  readonly applies: (action: AgentAction, status: number, test: AgentResultCase) => boolean;
   /** hb's plan is the plan that Pacemaker makes for this status. */
   readonly treatedAs: number;
 }
@@ -87,11 +95,14 @@ const withoutSwap = (plan: string): string =>
 
 /** Compares all statuses of one action. Returns the differences that changed a plan. */
 async function compare(
-  prior: Omit<Case, "result">,
+  prior: Omit<AgentResultCase, "result">,
   action: AgentAction,
 ): Promise<readonly Difference[]> {
   const node = action === "migrate_from" ? "n2" : "n1";
-  const caseOf = (status: number): Case => ({ ...prior, result: [node, action, status] });
+  const caseOf = (status: number): AgentResultCase => ({
+    ...prior,
+    result: [node, action, status],
+  });
   const plans = new Map<number, string>();
   for (const status of STATUSES) {
     plans.set(status, withoutSwap(await pacemakerPlan(caseOf(status))));

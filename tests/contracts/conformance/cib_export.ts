@@ -3,16 +3,16 @@ import { assert, assertEquals } from "@std/assert";
 import type { Element } from "../../../src/base/xml/mod.ts";
 import { pictureFrom } from "../../../src/cli/inspect/cluster_source.ts";
 import { parseConfig } from "../../../src/config/mod.ts";
-import { convert } from "../../../src/interop/convert/mod.ts";
-import { COMMAND_AGENT } from "../../../src/interop/tools/cib_writer/fencing.ts";
+import { convertConfigFiles } from "../../../src/interop/convert/mod.ts";
+import { PLACEHOLDER_FENCE_AGENT } from "../../../src/interop/tools/cib_writer/fencing.ts";
 import { writeCib } from "../../../src/interop/tools/cib_writer/write_cib.ts";
 import { element, printXml } from "../../../src/interop/tools/xml.ts";
 import {
   type ClusterConfig,
   compareNames,
   DEFAULT_OPTIONS,
-  fencesNodes,
   INFINITY,
+  isFencingEnabled,
   isWitness,
   type LocationConstraint,
   NO_FENCING,
@@ -21,7 +21,7 @@ import {
   type ResourceSet,
   type Role,
 } from "../../../src/model/mod.ts";
-import { describedState, firstInput } from "../../../src/engine/scheduler/mod.ts";
+import { currentSchedulerInput, initialScheduleInput } from "../../../src/engine/scheduler/mod.ts";
 import { simulate, simulateLive, simulationLines } from "../../../src/views/simulation/mod.ts";
 
 const NOW = "2026-03-04T10:00:00Z";
@@ -37,7 +37,7 @@ export function idleCib(config: ClusterConfig): string {
   return printXml(element("cib", { ...attributes, "have-quorum": 1 }, sections)).join("\n");
 }
 
-export async function pacemaker(tool: string, args: readonly string[], cib: string) {
+export async function runPacemakerTool(tool: string, args: readonly string[], cib: string) {
   const child = new Deno.Command(tool, {
     args: ["--xml-pipe", ...args],
     env: { LC_ALL: "C", TZ: "UTC" },
@@ -57,8 +57,8 @@ export async function pacemaker(tool: string, args: readonly string[], cib: stri
 }
 
 /** Returns the errors and warnings of crm_verify. */
-export async function verify(cib: string): Promise<readonly string[]> {
-  const { code, errors } = await pacemaker("crm_verify", ["-VV"], cib);
+export async function crmVerifyProblems(cib: string): Promise<readonly string[]> {
+  const { code, errors } = await runPacemakerTool("crm_verify", ["-VV"], cib);
   const lines = errors.split("\n").filter((line) =>
     /\S/.test(line) && !/found during check/.test(line)
   );
@@ -76,7 +76,7 @@ function changesIn(simulation: string, config: ClusterConfig): readonly string[]
 
 /** Returns null if the orders form a cycle, for which crm_simulate prints only part of a plan. */
 export async function plannedByPacemaker(config: ClusterConfig): Promise<readonly string[] | null> {
-  const { code, output, errors } = await pacemaker(
+  const { code, output, errors } = await runPacemakerTool(
     "crm_simulate",
     ["-S", "-t", NOW],
     idleCib(config),
@@ -87,19 +87,19 @@ export async function plannedByPacemaker(config: ClusterConfig): Promise<readonl
 }
 
 const inputOf = (config: ClusterConfig) =>
-  firstInput(pictureFrom(config, null, Date.parse(NOW) / 1000));
+  initialScheduleInput(pictureFrom(config, null, Date.parse(NOW) / 1000));
 
 export const plannedByHb = (config: ClusterConfig): readonly string[] =>
   changesIn(simulationLines(simulateLive(inputOf(config))).join("\n"), config);
 
 /** The scheduler's plan before the probes and the daemon's own rules. */
 export const scheduledByHb = (config: ClusterConfig): readonly string[] =>
-  changesIn(simulationLines(simulate(describedState(inputOf(config)))).join("\n"), config);
+  changesIn(simulationLines(simulate(currentSchedulerInput(inputOf(config)))).join("\n"), config);
 
 /** Runs `hb convert` on the CIB. */
-export function readBack(config: ClusterConfig): ClusterConfig {
+export function convertExportedCib(config: ClusterConfig): ClusterConfig {
   const files = [{ name: "cib.xml", text: idleCib(config) }];
-  const { config: text } = convert(files, (length) => new Uint8Array(length), null);
+  const { config: text } = convertConfigFiles(files, (length) => new Uint8Array(length), null);
   const parsed = parseConfig(text, "cluster.toml");
   assert(parsed.config !== null, `${parsed.problems.map(({ message }) => message)}\n${text}`);
   return parsed.config;
@@ -116,7 +116,7 @@ const unlessStarted = (role: Role | null): Role | null => role === "started" ? n
  * The settings that a CIB can hold, in one spelling. For example, `prefer` equals location
  * constraints, and `auto_failback = false` equals an infinite stickiness.
  */
-export function meaningOf(config: ClusterConfig): object {
+export function normalizedSettingsOf(config: ClusterConfig): object {
   const { fencing, autoFailback } = config;
   const preferences = preferencesOf(config)
     .map(({ owner, resource, node, score }): LocationConstraint => ({
@@ -146,7 +146,7 @@ export function meaningOf(config: ClusterConfig): object {
   });
   return {
     name: config.name,
-    noQuorum: config.noQuorum === "fence" && !fencesNodes(fencing) ? "stop" : config.noQuorum,
+    noQuorum: config.noQuorum === "fence" && !isFencingEnabled(fencing) ? "stop" : config.noQuorum,
     options: config.options,
     defaults: config.defaults,
     nodes: byName(config.nodes.map((node) => ({ ...node, votes: null })), "name"),
@@ -185,12 +185,12 @@ export function meaningOf(config: ClusterConfig): object {
     orderSets: config.orderSets.map(sets),
     fencing: {
       ...fencing,
-      enabled: fencesNodes(fencing),
+      enabled: isFencingEnabled(fencing),
       panic: null,
       devices: fencing.devices.map((device) => ({
         ...device,
         agent: device.agent.kind === "command"
-          ? { kind: "fence", name: COMMAND_AGENT }
+          ? { kind: "fence", name: PLACEHOLDER_FENCE_AGENT }
           : device.agent,
         from: device.from.filter((node) => !(device.unfencing && isWitness(config, node)))
           .toSorted(),
@@ -210,7 +210,7 @@ export function meaningOf(config: ClusterConfig): object {
  * One difference is intended: hb keeps a clone away from every instance of a clone that it must
  * avoid, even if both are interleaved (see `comesToRest`). Such a clone is not interleaved here.
  */
-export function runnable(config: ClusterConfig): ClusterConfig {
+export function withRunnableResources(config: ClusterConfig): ClusterConfig {
   const active = ({ targetRole: _, managed: __, maintenance: ___, ...meta }: ResourceMeta) => meta;
   const enabled = <One extends { readonly meta: ResourceMeta }>(one: One): One => ({
     ...one,

@@ -4,22 +4,22 @@
  */
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { runs } from "../../support/fuzz.ts";
+import { fuzzRuns } from "../../support/fuzz.ts";
 import { formatBatch } from "../../../src/interop/cib/mod.ts";
 import { parseConfig } from "../../../src/config/mod.ts";
 import { printableData } from "../../../src/base/mod.ts";
 import type { ClusterConfig } from "../../../src/model/mod.ts";
 import { arbitraryConfig } from "../../unit/config/arbitrary_config.ts";
 import {
+  convertExportedCib,
+  crmVerifyProblems,
   idleCib,
-  meaningOf,
-  pacemaker,
+  normalizedSettingsOf,
   plannedByHb,
   plannedByPacemaker,
-  readBack,
-  runnable,
+  runPacemakerTool,
   scheduledByHb,
-  verify,
+  withRunnableResources,
 } from "./cib_export.ts";
 import { HAS_CRM_SIMULATE } from "./installed.ts";
 
@@ -35,7 +35,7 @@ const EXAMPLES = [...Deno.readDirSync(FOLDER)].filter(({ name }) => name.endsWit
   .map(({ name }) => [name, parsed(read(name))] as const);
 
 /** XML cannot hold most control characters. */
-const GENERATED = fc.sample(arbitraryConfig, runs(40))
+const GENERATED = fc.sample(arbitraryConfig, fuzzRuns(40))
   .map((config, index) => [`configuration ${index}`, printableData(config)] as const);
 
 /** The generator combines settings at random. Pacemaker comments on these combinations. */
@@ -65,9 +65,11 @@ const withPacemaker = (name: string, fn: () => Promise<void>): void =>
   Deno.test({ name, ignore: !HAS_CRM_SIMULATE, fn });
 
 withPacemaker("crm_verify accepts the exported CIB", async () => {
-  for (const [name, config] of EXAMPLES) assertEquals(await verify(idleCib(config)), [], name);
+  for (const [name, config] of EXAMPLES) {
+    assertEquals(await crmVerifyProblems(idleCib(config)), [], name);
+  }
   for (const [name, config] of GENERATED) {
-    const complaints = await verify(idleCib(config));
+    const complaints = await crmVerifyProblems(idleCib(config));
     assertEquals(complaints.filter((line) => !ABOUT_SETTINGS.test(line)), [], name);
   }
 });
@@ -75,7 +77,7 @@ withPacemaker("crm_verify accepts the exported CIB", async () => {
 withPacemaker("crm_verify reads a batch file without a message", async () => {
   const text = `${read("minimal.toml")}# -- --> -`;
   const file = formatBatch(idleCib(parsed(text)).split("\n"), { base: "", text });
-  const { code, errors } = await pacemaker("crm_verify", ["-V"], file);
+  const { code, errors } = await runPacemakerTool("crm_verify", ["-V"], file);
   assertEquals([code, errors], [0, ""]);
 });
 
@@ -88,7 +90,7 @@ withPacemaker("crm_simulate produces the same plan as hb for the exported CIB", 
   }
   let withActions = 0;
   for (const [name, generated] of GENERATED) {
-    const config = withoutInterleavedAvoidance(runnable(generated));
+    const config = withoutInterleavedAvoidance(withRunnableResources(generated));
     const planned = await plannedByPacemaker(config);
     if (planned === null) continue;
     assertEquals(planned, scheduledByHb(config), name);
@@ -124,7 +126,11 @@ require_all = false
 
 Deno.test("hb convert reads the exported CIB back to an equivalent configuration", () => {
   for (const [name, config] of [...EXAMPLES, ...GENERATED]) {
-    assertEquals(meaningOf(readBack(config)), meaningOf(config), name);
+    assertEquals(
+      normalizedSettingsOf(convertExportedCib(config)),
+      normalizedSettingsOf(config),
+      name,
+    );
   }
 });
 
@@ -152,7 +158,7 @@ agent = "fence_x"
 nodes = ["node2"]
 level = 2
 `));
-  assertEquals(await verify(cib), []);
+  assertEquals(await crmVerifyProblems(cib), []);
   for (
     const part of [
       'name="ip" value="10.0.0.9"',

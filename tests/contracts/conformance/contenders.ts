@@ -2,11 +2,11 @@
  * Three interchangeable ways to simulate a CIB: hb's modules, hb's executable and Pacemaker's
  * crm_simulate.
  */
-import { readCib, readTime } from "../../../src/interop/cib/mod.ts";
+import { readCib, readIsoTime } from "../../../src/interop/cib/mod.ts";
 import { simulate, simulationLines } from "../../../src/views/simulation/mod.ts";
 
 /** The output of a simulation, or the reason why it produced none. */
-export type Answer =
+export type SimulationOutput =
   | { readonly kind: "text"; readonly text: string }
   | { readonly kind: "none"; readonly why: string };
 
@@ -14,10 +14,10 @@ export type Answer =
  * Simulates the CIB in `file`. `now` overrides the time of the simulation; if it is null, the CIB
  * determines the time.
  */
-export type Contender = (file: string, now: string | null) => Promise<Answer>;
+export type CibSimulator = (file: string, now: string | null) => Promise<SimulationOutput>;
 
-export const modules: Contender = async (file, now) => {
-  const at = now === null ? null : readTime(now);
+export const simulateInProcess: CibSimulator = async (file, now) => {
+  const at = now === null ? null : readIsoTime(now);
   const settings = at === null ? { now: Math.floor(Date.now() / 1000) } : { at };
   const text = await Deno.readTextFile(file);
   try {
@@ -33,17 +33,26 @@ export const modules: Contender = async (file, now) => {
  * Returns a simulator that runs hb as a process. `command` starts hb, for example the path of its
  * executable.
  */
-export const program = (command: readonly [string, ...string[]]): Contender => async (file, now) =>
-  await ask([...command, "simulate", "--cib", file, ...(now === null ? [] : ["--at", now])]);
+export const executableSimulator =
+  (command: readonly [string, ...string[]]): CibSimulator => async (file, now) =>
+    await runSimulator([
+      ...command,
+      "simulate",
+      "--cib",
+      file,
+      ...(now === null ? [] : ["--at", now]),
+    ]);
 
-export const oracle: Contender = async (file, now) =>
-  await ask(["crm_simulate", "-x", file, "-S", ...(now === null ? [] : ["-t", now])]);
+export const runCrmSimulate: CibSimulator = async (file, now) =>
+  await runSimulator(["crm_simulate", "-x", file, "-S", ...(now === null ? [] : ["-t", now])]);
 
 /**
  * Runs a simulator process. If the plan has a cycle, crm_simulate fails and prints only part of it,
  * so that output is discarded.
  */
-async function ask([program, ...args]: readonly [string, ...string[]]): Promise<Answer> {
+async function runSimulator(
+  [program, ...args]: readonly [string, ...string[]],
+): Promise<SimulationOutput> {
   const command = new Deno.Command(program, { args, stdin: "null", env: { LC_ALL: "C" } });
   const { code, stdout, stderr } = await command.output();
   const complaints = new TextDecoder().decode(stderr);

@@ -2,15 +2,15 @@
  * Differential fuzzing: compares hb with crm_simulate on random CIBs, and shrinks the CIBs on which
  * they differ.
  */
-import { type Contender, modules, oracle } from "./contenders.ts";
+import { type CibSimulator, runCrmSimulate, simulateInProcess } from "./contenders.ts";
 import { randomCib } from "./random_cib.ts";
-import { agrees, compare, differences, parseSections } from "./sections.ts";
-import { shrink } from "./shrink.ts";
-import { type Tree, walk, writeTree } from "./tree.ts";
+import { allSectionsMatch, compareSections, diffSections, parseSections } from "./sections.ts";
+import { shrinkCib } from "./shrink.ts";
+import { formatXmlTree, walkXmlTree, type XmlTree } from "./tree.ts";
 
-export interface Odd {
+export interface PlanMismatch {
   readonly seed: number;
-  readonly cib: Tree;
+  readonly cib: XmlTree;
   /** The output lines that only one of the two simulators printed. */
   readonly lines: readonly string[];
 }
@@ -19,59 +19,62 @@ export interface FuzzReport {
   readonly compared: number;
   /** The number of CIBs for which crm_simulate produced no plan. */
   readonly skipped: number;
-  readonly odd: readonly Odd[];
+  readonly mismatches: readonly PlanMismatch[];
 }
 
-export async function fuzz(
+export async function fuzzAgainstPacemaker(
   seeds: readonly number[],
   shrinks: boolean,
-  tell: (line: string) => void,
+  print: (line: string) => void,
 ): Promise<FuzzReport> {
   const directory = await Deno.makeTempDir({ prefix: "hb-fuzz-" });
   const file = `${directory}/cib.xml`;
-  const odd: Odd[] = [];
+  const mismatches: PlanMismatch[] = [];
   let skipped = 0;
   try {
     for (const seed of seeds) {
-      const found = await difference(randomCib(seed), file, oracle);
+      const found = await difference(randomCib(seed), file, runCrmSimulate);
       if (found === null) skipped += 1;
       if (found === null || found.length === 0) continue;
       const cib = shrinks ? await smallest(seed, file) : randomCib(seed);
-      const lines = await difference(cib, file, oracle) ?? found;
-      odd.push({ seed, cib, lines });
-      tell(`seed ${seed}: ${featuresOf(cib).join(" ")}\n${lines.join("\n")}`);
+      const lines = await difference(cib, file, runCrmSimulate) ?? found;
+      mismatches.push({ seed, cib, lines });
+      print(`seed ${seed}: ${cibFeaturesOf(cib).join(" ")}\n${lines.join("\n")}`);
     }
   } finally {
     await Deno.remove(directory, { recursive: true });
   }
-  return { compared: seeds.length - skipped, skipped, odd };
+  return { compared: seeds.length - skipped, skipped, mismatches };
 }
 
-const smallest = (seed: number, file: string): Promise<Tree> =>
-  shrink(randomCib(seed), async (cib) => ((await difference(cib, file, oracle)) ?? []).length > 0);
+const smallest = (seed: number, file: string): Promise<XmlTree> =>
+  shrinkCib(
+    randomCib(seed),
+    async (cib) => ((await difference(cib, file, runCrmSimulate)) ?? []).length > 0,
+  );
 
 /** Returns the lines in which the two simulations differ, or null if `other` produced no plan. */
 async function difference(
-  cib: Tree,
+  cib: XmlTree,
   file: string,
-  other: Contender,
+  other: CibSimulator,
 ): Promise<readonly string[] | null> {
-  await Deno.writeTextFile(file, writeTree(cib));
+  await Deno.writeTextFile(file, formatXmlTree(cib));
   const theirs = await other(file, null);
   if (theirs.kind === "none") return null;
-  const ours = await modules(file, null);
+  const ours = await simulateInProcess(file, null);
   if (ours.kind === "none") return [ours.why];
   const sections = [parseSections(ours.text), parseSections(theirs.text)] as const;
-  return agrees(compare(...sections)) ? [] : differences(...sections);
+  return allSectionsMatch(compareSections(...sections)) ? [] : diffSections(...sections);
 }
 
 /**
  * Lists the configuration features that a CIB uses, to find out which features cause most
  * mismatches.
  */
-export function featuresOf(cib: Tree): readonly string[] {
+export function cibFeaturesOf(cib: XmlTree): readonly string[] {
   const features = new Set<string>();
-  for (const { name, attributes } of walk(cib)) {
+  for (const { name, attributes } of walkXmlTree(cib)) {
     if (/^rsc_(location|colocation|order|ticket)|^group$|^clone$|^resource_set$/.test(name)) {
       features.add(name);
     }
@@ -89,10 +92,12 @@ export function featuresOf(cib: Tree): readonly string[] {
 }
 
 /** Counts the mismatching CIBs that use each feature, the most frequent feature first. */
-export function frequencies(odd: readonly Odd[]): readonly (readonly [string, number])[] {
+export function featureFrequencies(
+  mismatches: readonly PlanMismatch[],
+): readonly (readonly [string, number])[] {
   const counts = new Map<string, number>();
-  for (const { cib } of odd) {
-    for (const feature of featuresOf(cib)) counts.set(feature, (counts.get(feature) ?? 0) + 1);
+  for (const { cib } of mismatches) {
+    for (const feature of cibFeaturesOf(cib)) counts.set(feature, (counts.get(feature) ?? 0) + 1);
   }
   return [...counts].sort(([, one], [, other]) => other - one);
 }

@@ -4,7 +4,7 @@ import { findAgents } from "../../../src/cli/pcs_agents.ts";
 import { realWorld } from "../../../src/cli/real_world.ts";
 import { withPrintableWords } from "../../../src/cli/world.ts";
 import { parseConfig } from "../../../src/config/mod.ts";
-import { agentsInScripts, convert } from "../../../src/interop/convert/mod.ts";
+import { agentsInScripts, convertConfigFiles } from "../../../src/interop/convert/mod.ts";
 import { planOfConfig } from "../../unit/interop/convert/pacemaker/plans.ts";
 import { parseSections } from "./sections.ts";
 
@@ -38,7 +38,12 @@ async function shell(script: string, cwd: string): Promise<string> {
 async function converted(name: string, text: string): Promise<string> {
   const files = [{ name, text }];
   const agents = await findAgents(agentsInScripts(files), withPrintableWords(realWorld));
-  const { config, remarks, open } = convert(files, (count) => new Uint8Array(count), null, agents);
+  const { config, remarks, open } = convertConfigFiles(
+    files,
+    (count) => new Uint8Array(count),
+    null,
+    agents,
+  );
   assertEquals([...remarks.filter(({ fate }) => fate === "refused"), ...open], []);
   return config;
 }

@@ -3,17 +3,17 @@
  * separate random stream, so the rest of each seed's CIB is unaffected.
  */
 import { Random } from "../../../src/base/mod.ts";
-import { maybe, NOW } from "./random_cib.ts";
-import { nvpairs, type Tree, walk } from "./tree.ts";
+import { CIB_EXECUTION_DATE, withProbability } from "./random_cib.ts";
+import { nvpairs, walkXmlTree, type XmlTree } from "./tree.ts";
 
-export function withAdditions(cib: Tree, seed: number): Tree {
+export function withRandomExtraSettings(cib: XmlTree, seed: number): XmlTree {
   const random = new Random(seed + 1_000_000_007);
   if (random.chance(0.5)) return cib;
   const locks = random.chance(0.4);
   const restarts = random.chance(0.4);
   const health = random.chance(0.3);
   const inside = random.chance(0.2) ? containersIn(random, cib) : new Map<string, string>();
-  const change = (element: Tree): Tree => {
+  const change = (element: XmlTree): XmlTree => {
     const children = element.children.map(change);
     const { name, attributes } = element;
     const changed = { ...element, children };
@@ -32,7 +32,7 @@ export function withAdditions(cib: Tree, seed: number): Tree {
       case "clone": {
         const meta = nvpairs("meta_attributes", `${attributes["id"]}-more`, {
           "restart-type": restarts
-            ? maybe(random, 0.5, () => random.pick(["restart", "restart", "ignore"]))
+            ? withProbability(random, 0.5, () => random.pick(["restart", "restart", "ignore"]))
             : undefined,
           container: inside.get(attributes["id"] ?? ""),
         });
@@ -44,7 +44,7 @@ export function withAdditions(cib: Tree, seed: number): Tree {
           : { ...changed, attributes: { ...attributes, "on-fail": "restart-container" } };
       case "node": {
         const set = nvpairs("instance_attributes", `${attributes["id"]}-health`, {
-          "#health-cpu": maybe(
+          "#health-cpu": withProbability(
             random,
             0.4,
             () => random.pick(["red", "yellow", "green", "-5", "7"]),
@@ -54,7 +54,7 @@ export function withAdditions(cib: Tree, seed: number): Tree {
       }
       case "lrm_resource": {
         if (!locks || random.chance(0.7)) return changed;
-        const since = String(NOW - random.pick([5, 60, 7200]));
+        const since = String(CIB_EXECUTION_DATE - random.pick([5, 60, 7200]));
         return { ...changed, attributes: { ...attributes, "shutdown-lock": since } };
       }
       default:
@@ -67,8 +67,8 @@ export function withAdditions(cib: Tree, seed: number): Tree {
 /**
  * Maps the ids of some top-level primitives to an earlier primitive that acts as their container.
  */
-function containersIn(random: Random, cib: Tree): Map<string, string> {
-  const resources = [...walk(cib)].find(({ name }) => name === "resources")?.children ?? [];
+function containersIn(random: Random, cib: XmlTree): Map<string, string> {
+  const resources = [...walkXmlTree(cib)].find(({ name }) => name === "resources")?.children ?? [];
   const ids = resources.flatMap(({ name, attributes: { id = "" } }) =>
     name === "primitive" ? id : []
   );
@@ -79,17 +79,17 @@ function containersIn(random: Random, cib: Tree): Map<string, string> {
   );
 }
 
-const lockOptions = (random: Random): readonly Tree[] =>
+const lockOptions = (random: Random): readonly XmlTree[] =>
   nvpairs("cluster_property_set", "lock", {
     "shutdown-lock": "true",
-    "shutdown-lock-limit": maybe(random, 0.5, () => random.pick(["30s", "1h"])),
+    "shutdown-lock-limit": withProbability(random, 0.5, () => random.pick(["30s", "1h"])),
   });
 
-const healthOptions = (random: Random): readonly Tree[] =>
+const healthOptions = (random: Random): readonly XmlTree[] =>
   nvpairs("cluster_property_set", "health", {
     "node-health-strategy": random.pick(["only-green", "migrate-on-red", "progressive", "custom"]),
-    "node-health-base": maybe(random, 0.4, () => random.pick([10, -10])),
-    "node-health-green": maybe(random, 0.3, () => random.pick([10, "INFINITY"])),
-    "node-health-yellow": maybe(random, 0.4, () => random.pick([-10, 5])),
-    "node-health-red": maybe(random, 0.3, () => random.pick([-100, 0])),
+    "node-health-base": withProbability(random, 0.4, () => random.pick([10, -10])),
+    "node-health-green": withProbability(random, 0.3, () => random.pick([10, "INFINITY"])),
+    "node-health-yellow": withProbability(random, 0.4, () => random.pick([-10, 5])),
+    "node-health-red": withProbability(random, 0.3, () => random.pick([-100, 0])),
   });

@@ -1,16 +1,16 @@
 /** Generates random constraints of every kind between the resources of a CIB. */
 import type { Random } from "../../../src/base/mod.ts";
-import { maybe, ODDS, shuffled } from "./random_cib.ts";
-import { nvpairs, type Tree, tree } from "./tree.ts";
+import { PROBABILITY, shuffled, withProbability } from "./random_cib.ts";
+import { nvpairs, xmlElement, type XmlTree } from "./tree.ts";
 
 const SCORES = ["INFINITY", "-INFINITY", 10, -10, 100, 1000] as const;
 
 export function randomConstraints(
   random: Random,
-  all: readonly Tree[],
+  all: readonly XmlTree[],
   nodes: readonly string[],
   large: boolean,
-): readonly Tree[] {
+): readonly XmlTree[] {
   const resources = all.filter(({ name }) => name !== "template" || random.chance(0.3));
   const kinds = resources.length === 1
     ? ["location"] as const
@@ -25,7 +25,7 @@ export function randomConstraints(
   ] as const;
   return Array.from({ length: random.between(0, large ? 16 : 6) }, (_, at) => {
     const id = `constraint${at + 1}`;
-    const kind = random.chance(ODDS.seldom) ? random.pick(rareKinds) : random.pick(kinds);
+    const kind = random.chance(PROBABILITY.seldom) ? random.pick(rareKinds) : random.pick(kinds);
     switch (kind) {
       case "location":
         return location(random, id, random.pick(resources), nodes);
@@ -40,42 +40,46 @@ export function randomConstraints(
       case "orderSet":
         return sets(random, id, resources, "rsc_order");
       case "pattern":
-        return tree("rsc_location", {
+        return xmlElement("rsc_location", {
           id,
           "rsc-pattern": random.pick(["^[ab]", "c", "clone$", "(.)-group"]),
           node: random.pick(nodes),
           score: random.pick(SCORES),
         });
       case "locationSet":
-        return tree(
+        return xmlElement(
           "rsc_location",
           { id, node: random.pick(nodes), score: random.pick(SCORES) },
           setOf(random, `${id}-set`, resources.slice(0, 2), "rsc_location"),
         );
       case "ticket":
-        return tree("rsc_ticket", {
+        return xmlElement("rsc_ticket", {
           id,
           rsc: random.pick(resources).attributes["id"],
-          "rsc-role": maybe(random, ODDS.seldom, () => "Promoted"),
+          "rsc-role": withProbability(random, PROBABILITY.seldom, () => "Promoted"),
           ticket: "ticketA",
-          "loss-policy": maybe(random, ODDS.often, () => random.pick(["stop", "demote", "freeze"])),
+          "loss-policy": withProbability(
+            random,
+            PROBABILITY.often,
+            () => random.pick(["stop", "demote", "freeze"]),
+          ),
         });
     }
   });
 }
 
-const isPromotable = (resource: Tree): boolean =>
+const isPromotable = (resource: XmlTree): boolean =>
   resource.children.some(({ children }) =>
     children.some(({ attributes }) => attributes["name"] === "promotable")
   );
 
-const role = (random: Random, resource: Tree): string | undefined =>
+const role = (random: Random, resource: XmlTree): string | undefined =>
   isPromotable(resource)
-    ? maybe(random, 0.5, () => random.pick(["Promoted", "Promoted", "Unpromoted"]))
-    : maybe(random, 0.05, () => "Started");
+    ? withProbability(random, 0.5, () => random.pick(["Promoted", "Promoted", "Unpromoted"]))
+    : withProbability(random, 0.05, () => "Started");
 
 /** Picks two different resources. The list must have at least two. */
-function twoOf(random: Random, resources: readonly Tree[]): readonly [Tree, Tree] {
+function twoOf(random: Random, resources: readonly XmlTree[]): readonly [XmlTree, XmlTree] {
   const one = random.pick(resources);
   return [one, random.pick(resources.filter((resource) => resource !== one))];
 }
@@ -83,29 +87,30 @@ function twoOf(random: Random, resources: readonly Tree[]): readonly [Tree, Tree
 const location = (
   random: Random,
   id: string,
-  resource: Tree,
+  resource: XmlTree,
   nodes: readonly string[],
-): Tree =>
-  tree("rsc_location", {
+): XmlTree =>
+  xmlElement("rsc_location", {
     id,
     rsc: resource.attributes["id"],
     node: random.pick(nodes),
     score: random.pick(SCORES),
-    role: maybe(random, ODDS.seldom, () => role(random, resource)),
-    "resource-discovery": maybe(random, ODDS.rare, () => random.pick(["never", "exclusive"])),
+    role: withProbability(random, PROBABILITY.seldom, () => role(random, resource)),
+    "resource-discovery": withProbability(random, PROBABILITY.rare, () =>
+      random.pick(["never", "exclusive"])),
   });
 
-const rule = (random: Random, id: string, resource: Tree): Tree =>
-  tree(
+const rule = (random: Random, id: string, resource: XmlTree): XmlTree =>
+  xmlElement(
     "rsc_location",
     { id, rsc: resource.attributes["id"] },
-    tree(
+    xmlElement(
       "rule",
       {
         id: `${id}-rule`,
         role: role(random, resource),
-        "boolean-op": maybe(random, ODDS.often, () => random.pick(["or", "and"])),
-        ...(random.chance(ODDS.seldom)
+        "boolean-op": withProbability(random, PROBABILITY.often, () => random.pick(["or", "and"])),
+        ...(random.chance(PROBABILITY.seldom)
           ? { "score-attribute": "weight" }
           : { score: random.pick(SCORES) }),
       },
@@ -113,9 +118,9 @@ const rule = (random: Random, id: string, resource: Tree): Tree =>
     ),
   );
 
-function expression(random: Random, id: string): Tree {
-  if (random.chance(ODDS.seldom)) {
-    return tree("date_expression", {
+function expression(random: Random, id: string): XmlTree {
+  if (random.chance(PROBABILITY.seldom)) {
+    return xmlElement("date_expression", {
       id,
       ...random.pick([
         { operation: "lt", end: "2020-09-13 12:00:00" },
@@ -124,7 +129,7 @@ function expression(random: Random, id: string): Tree {
       ]),
     });
   }
-  return tree("expression", {
+  return xmlElement("expression", {
     id,
     ...random.pick([
       { attribute: "rack", operation: "eq", value: "a" },
@@ -138,83 +143,97 @@ function expression(random: Random, id: string): Tree {
   });
 }
 
-function colocation(random: Random, id: string, resources: readonly Tree[]): Tree {
+function colocation(random: Random, id: string, resources: readonly XmlTree[]): XmlTree {
   const [dependent, primary] = twoOf(random, resources);
-  return tree("rsc_colocation", {
+  return xmlElement("rsc_colocation", {
     id,
     rsc: dependent.attributes["id"],
     "with-rsc": primary.attributes["id"],
     score: random.pick(SCORES),
     "rsc-role": role(random, dependent),
     "with-rsc-role": role(random, primary),
-    influence: maybe(random, ODDS.rare, () => random.pick(["true", "false"])),
-    "node-attribute": maybe(random, 0.03, () => "rack"),
+    influence: withProbability(random, PROBABILITY.rare, () => random.pick(["true", "false"])),
+    "node-attribute": withProbability(random, 0.03, () => "rack"),
   });
 }
 
-function order(random: Random, id: string, resources: readonly Tree[]): Tree {
+function order(random: Random, id: string, resources: readonly XmlTree[]): XmlTree {
   const [first, then] = twoOf(random, resources);
-  const action = (resource: Tree) =>
-    maybe(
+  const action = (resource: XmlTree) =>
+    withProbability(
       random,
-      ODDS.seldom,
+      PROBABILITY.seldom,
       () =>
         random.pick(isPromotable(resource) ? ["promote", "demote", "start"] : ["start", "stop"]),
     );
-  return tree("rsc_order", {
+  return xmlElement("rsc_order", {
     id,
     first: first.attributes["id"],
     then: then.attributes["id"],
     "first-action": action(first),
     "then-action": action(then),
-    kind: maybe(random, ODDS.often, () => random.pick(["Mandatory", "Optional", "Serialize"])),
-    symmetrical: maybe(random, ODDS.seldom, () => "false"),
-    "require-all": maybe(random, ODDS.rare, () => "false"),
+    kind: withProbability(
+      random,
+      PROBABILITY.often,
+      () => random.pick(["Mandatory", "Optional", "Serialize"]),
+    ),
+    symmetrical: withProbability(random, PROBABILITY.seldom, () => "false"),
+    "require-all": withProbability(random, PROBABILITY.rare, () => "false"),
   });
 }
 
-function sets(random: Random, id: string, resources: readonly Tree[], name: string): Tree {
+function sets(random: Random, id: string, resources: readonly XmlTree[], name: string): XmlTree {
   const members = shuffled(random, resources);
   const cut = random.between(1, members.length);
   const parts = [members.slice(0, cut), members.slice(cut)].filter(({ length }) => length > 0);
   const content = parts.map((members, at) => setOf(random, `${id}-set${at + 1}`, members, name));
   const own = name === "rsc_order"
-    ? { kind: maybe(random, ODDS.often, () => random.pick(["Mandatory", "Optional"])) }
+    ? {
+      kind: withProbability(
+        random,
+        PROBABILITY.often,
+        () => random.pick(["Mandatory", "Optional"]),
+      ),
+    }
     : { score: random.pick(SCORES) };
-  return tree(name, { id, ...own }, content);
+  return xmlElement(name, { id, ...own }, content);
 }
 
 function setOf(
   random: Random,
   id: string,
-  members: readonly Tree[],
+  members: readonly XmlTree[],
   name: string,
-): Tree {
+): XmlTree {
   const ordering = name === "rsc_order";
   const promotable = members.every(isPromotable);
-  return tree(
+  return xmlElement(
     "resource_set",
     {
       id,
-      sequential: name === "rsc_location" ? undefined : maybe(random, ODDS.often, () => "false"),
-      "require-all": ordering ? maybe(random, ODDS.seldom, () => "false") : undefined,
+      sequential: name === "rsc_location"
+        ? undefined
+        : withProbability(random, PROBABILITY.often, () => "false"),
+      "require-all": ordering
+        ? withProbability(random, PROBABILITY.seldom, () => "false")
+        : undefined,
       action: ordering
-        ? maybe(
+        ? withProbability(
           random,
-          ODDS.rare,
+          PROBABILITY.rare,
           () => random.pick(promotable ? ["promote", "demote"] : ["start", "stop"]),
         )
         : undefined,
       role: ordering
         ? undefined
-        : maybe(random, ODDS.rare, () => promotable ? "Promoted" : "Started"),
+        : withProbability(random, PROBABILITY.rare, () => promotable ? "Promoted" : "Started"),
     },
-    members.map(({ attributes }) => tree("resource_ref", { id: attributes["id"] })),
+    members.map(({ attributes }) => xmlElement("resource_ref", { id: attributes["id"] })),
   );
 }
 
 /** Generates the status entry of the ticket that ticket constraints refer to, or no entry. */
-export const ticketState = (random: Random): readonly Tree[] =>
+export const randomTicketState = (random: Random): readonly XmlTree[] =>
   random.chance(0.5)
-    ? [tree("ticket_state", { id: "ticketA", granted: String(random.chance(0.5)) })]
+    ? [xmlElement("ticket_state", { id: "ticketA", granted: String(random.chance(0.5)) })]
     : nvpairs("tickets", "none", {});

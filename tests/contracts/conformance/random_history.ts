@@ -1,30 +1,37 @@
 /** Generates the status section of a random CIB: node states and resource histories. */
 import type { Random } from "../../../src/base/mod.ts";
-import { NOW, ODDS, shuffled } from "./random_cib.ts";
-import { ticketState } from "./random_constraints.ts";
-import { failcounts, history, type Instance, type Story } from "./random_story.ts";
-import { nvpairs, type Tree, tree, walk } from "./tree.ts";
+import { CIB_EXECUTION_DATE, PROBABILITY, shuffled } from "./random_cib.ts";
+import { randomTicketState } from "./random_constraints.ts";
+import {
+  type CibInstance,
+  type HistoryKind,
+  randomFailCounts,
+  randomOperationHistory,
+} from "./random_story.ts";
+import { nvpairs, walkXmlTree, xmlElement, type XmlTree } from "./tree.ts";
 
 /** The kind of history that each instance has on one node, by instance name. */
-type Stories = Map<string, Story>;
+type HistoryKinds = Map<string, HistoryKind>;
 
 export function randomStatus(
   random: Random,
-  resources: readonly Tree[],
+  resources: readonly XmlTree[],
   nodes: readonly string[],
-): readonly Tree[] {
-  const cold = random.chance(ODDS.seldom);
-  const placed = nodes.map((): Stories => new Map());
+): readonly XmlTree[] {
+  const cold = random.chance(PROBABILITY.seldom);
+  const placed = nodes.map((): HistoryKinds => new Map());
   const instances = resources.map((resource) => instancesOf(random, resource, nodes.length));
   if (!cold) {
     for (const tops of instances) place(random, tops, placed);
   }
   const all = instances.flat(2);
   const states = nodes.flatMap((name, at) =>
-    random.chance(0.02) ? [] : [nodeState(random, nodes, name, at + 1, all, placed[at] as Stories)]
+    random.chance(0.02)
+      ? []
+      : [nodeState(random, nodes, name, at + 1, all, placed[at] as HistoryKinds)]
   );
-  const tickets = ticketState(random);
-  return tickets.length === 0 ? states : [...states, tree("tickets", {}, tickets)];
+  const tickets = randomTicketState(random);
+  return tickets.length === 0 ? states : [...states, xmlElement("tickets", {}, tickets)];
 }
 
 /**
@@ -33,14 +40,14 @@ export function randomStatus(
  */
 function instancesOf(
   random: Random,
-  resource: Tree,
+  resource: XmlTree,
   nodes: number,
-): readonly (readonly Instance[])[] {
+): readonly (readonly CibInstance[])[] {
   const options = new Map(
-    [...walk(resource)].filter(({ name }) => name === "nvpair")
+    [...walkXmlTree(resource)].filter(({ name }) => name === "nvpair")
       .map(({ attributes }) => [attributes["name"], attributes["value"]]),
   );
-  const primitives = [...walk(resource)].filter(({ name }) => name === "primitive");
+  const primitives = [...walkXmlTree(resource)].filter(({ name }) => name === "primitive");
   const promotable = options.get("promotable") === "true";
   const named = (suffix: string) =>
     primitives.map((primitive) => ({
@@ -58,45 +65,45 @@ function instancesOf(
 }
 
 /** A resource that has a history but is no longer configured. */
-const ORPHAN: Instance = {
+const ORPHAN: CibInstance = {
   name: "ghost",
-  primitive: tree("primitive", { id: "ghost" }),
+  primitive: xmlElement("primitive", { id: "ghost" }),
   promotable: false,
   cloned: false,
 };
 
-const orphanStory = (random: Random): Story => random.chance(0.7) ? "started" : "stopped";
+const orphanHistory = (random: Random): HistoryKind => random.chance(0.7) ? "started" : "stopped";
 
 function place(
   random: Random,
-  tops: readonly (readonly Instance[])[],
-  placed: readonly Stories[],
+  tops: readonly (readonly CibInstance[])[],
+  placed: readonly HistoryKinds[],
 ): void {
   const turns = shuffled(random, placed.map((_, at) => at));
   for (const [at, members] of tops.entries()) {
     const home = turns[at % turns.length] as number;
     const running = random.chance(0.75);
     for (const { name, promotable, cloned } of members) {
-      const story = activeStory(random, promotable, cloned, at === 0);
-      for (const [node, stories] of placed.entries()) {
+      const historyKind = activeHistory(random, promotable, cloned, at === 0);
+      for (const [node, historyKinds] of placed.entries()) {
         const here = node === home && running;
-        if (!here && stories.has(name)) continue;
+        if (!here && historyKinds.has(name)) continue;
         if (random.chance(0.1) && !here) continue;
-        stories.set(name, here ? story : idleStory(random));
+        historyKinds.set(name, here ? historyKind : idleHistory(random));
       }
-      if (story === "leaving" && running) {
+      if (historyKind === "leaving" && running) {
         placed[(home + 1) % placed.length]?.set(name, random.pick(["arrivalFailed", "arrived"]));
       }
     }
   }
 }
 
-function activeStory(
+function activeHistory(
   random: Random,
   promotable: boolean,
   cloned: boolean,
   first: boolean,
-): Story {
+): HistoryKind {
   if (random.chance(0.1)) return random.pick(["failed", "failed", "startFailed", "stopFailed"]);
   if (random.chance(0.05)) {
     return random.pick(["starting", "stopping", "monitoring", "degraded", "timedOut"]);
@@ -119,7 +126,7 @@ function activeStory(
   return first && random.chance(0.8) ? "promoted" : "started";
 }
 
-function idleStory(random: Random): Story {
+function idleHistory(random: Random): HistoryKind {
   if (random.chance(0.1)) return "stoppedAfterAll";
   if (random.chance(0.94)) return "stopped";
   return random.pick([
@@ -137,38 +144,44 @@ function nodeState(
   nodes: readonly string[],
   uname: string,
   id: number,
-  instances: readonly Instance[],
-  stories: Stories,
-): Tree {
+  instances: readonly CibInstance[],
+  historyKinds: HistoryKinds,
+): XmlTree {
   const state = random.chance(0.84) ? "online" : random.pick(STATES);
   const elsewhere = nodes.find((name) => name !== uname) ?? uname;
   const seen = new Set<string>();
   const histories = instances.flatMap((instance) => {
-    const story = stories.get(instance.name);
-    if (story === undefined || seen.has(instance.name)) return [];
+    const historyKind = historyKinds.get(instance.name);
+    if (historyKind === undefined || seen.has(instance.name)) return [];
     seen.add(instance.name);
-    return [history(random, instance, story, uname, elsewhere)];
+    return [randomOperationHistory(random, instance, historyKind, uname, elsewhere)];
   });
   if (random.chance(0.03)) {
-    histories.push(history(random, ORPHAN, orphanStory(random), uname, elsewhere));
+    histories.push(randomOperationHistory(random, ORPHAN, orphanHistory(random), uname, elsewhere));
   }
   const scored = instances.filter(({ promotable }) => promotable && random.chance(0.6));
   const transient = nvpairs("instance_attributes", `status-${id}`, {
-    shutdown: state === "shutdown" ? NOW - 5 : undefined,
+    shutdown: state === "shutdown" ? CIB_EXECUTION_DATE - 5 : undefined,
     terminate: random.chance(0.01) ? "true" : undefined,
     standby: random.chance(0.02) ? "on" : undefined,
     ...Object.fromEntries(
-      [...stories].flatMap(([name, story]) => failcounts(random, name, story)),
+      [...historyKinds].flatMap(([name, historyKind]) =>
+        randomFailCounts(random, name, historyKind)
+      ),
     ),
     ...Object.fromEntries(
       scored.map(({ name }) => [`master-${name}`, random.pick([1, 5, 10, 100, -1, "INFINITY"])]),
     ),
   });
-  return tree(
+  return xmlElement(
     "node_state",
     { id, uname, ...membership(state) },
-    tree("lrm", { id }, tree("lrm_resources", {}, state === "offline" ? [] : histories)),
-    transient.length === 0 ? [] : [tree("transient_attributes", { id }, transient)],
+    xmlElement(
+      "lrm",
+      { id },
+      xmlElement("lrm_resources", {}, state === "offline" ? [] : histories),
+    ),
+    transient.length === 0 ? [] : [xmlElement("transient_attributes", { id }, transient)],
   );
 }
 

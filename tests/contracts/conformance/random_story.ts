@@ -1,18 +1,18 @@
 /** Generates the operation history of one resource instance on one node. */
 import type { Random } from "../../../src/base/mod.ts";
-import { maybe, NOW } from "./random_cib.ts";
-import { type Tree, tree, walk } from "./tree.ts";
+import { CIB_EXECUTION_DATE, withProbability } from "./random_cib.ts";
+import { walkXmlTree, xmlElement, type XmlTree } from "./tree.ts";
 
-export interface Instance {
+export interface CibInstance {
   /** The instance's id in the status section, such as `a` or `a:0`. */
   readonly name: string;
-  readonly primitive: Tree;
+  readonly primitive: XmlTree;
   readonly promotable: boolean;
   readonly cloned: boolean;
 }
 
 /** The kinds of operation history that can be generated for an instance. */
-export type Story =
+export type HistoryKind =
   | "stopped"
   | "stoppedAfterAll"
   | "started"
@@ -41,7 +41,7 @@ export type Story =
   | "notConfigured"
   | "notInstalled";
 
-const FAILED_OPERATIONS: Readonly<Partial<Record<Story, string>>> = {
+const FAILED_OPERATIONS: Readonly<Partial<Record<HistoryKind, string>>> = {
   failed: "monitor_10000",
   failedOften: "monitor_10000",
   timedOut: "monitor_10000",
@@ -55,17 +55,21 @@ const FAILED_OPERATIONS: Readonly<Partial<Record<Story, string>>> = {
 };
 
 /** Returns the fail-count and last-failure node attributes that match an instance's history. */
-export function failcounts(
+export function randomFailCounts(
   random: Random,
   name: string,
-  story: Story,
+  historyKind: HistoryKind,
 ): readonly (readonly [string, string])[] {
-  const operation = FAILED_OPERATIONS[story];
+  const operation = FAILED_OPERATIONS[historyKind];
   if (operation === undefined || random.chance(0.1)) return [];
   const bare = random.chance(0.95) ? name.replace(/:\d+$/, "") : name;
   const fatal = operation === "start_0" || operation === "stop_0";
   const count = fatal && random.chance(0.8) ? "INFINITY" : String(random.between(1, 3));
-  const at = maybe(random, 0.7, () => String(NOW - random.pick([5, 60, 7200])));
+  const at = withProbability(
+    random,
+    0.7,
+    () => String(CIB_EXECUTION_DATE - random.pick([5, 60, 7200])),
+  );
   return [
     [`fail-count-${bare}#${operation}`, count],
     ...(at === undefined ? [] : [[`last-failure-${bare}#${operation}`, at] as const]),
@@ -103,13 +107,13 @@ const TIMED_OUT = 2;
  * Builds the `lrm_resource` element of an instance. `elsewhere` is the other node of a live
  * migration.
  */
-export function history(
+export function randomOperationHistory(
   random: Random,
-  { name, primitive, promotable }: Instance,
-  story: Story,
+  { name, primitive, promotable }: CibInstance,
+  historyKind: HistoryKind,
   uname: string,
   elsewhere: string,
-): Tree {
+): XmlTree {
   const digests = definition(random);
   let call = 0;
   const entry = (
@@ -123,7 +127,7 @@ export function history(
     call += 1;
     const status = Number(more["op-status"] ?? (rc < 0 ? PENDING : 0));
     const key = `${call}:1:${expected}:00000000-0000-0000-0000-000000000000`;
-    return tree("lrm_rsc_op", {
+    return xmlElement("lrm_rsc_op", {
       id: `${name}_${id}`,
       operation_key: `${name}_${operation}_${interval}`,
       operation,
@@ -135,13 +139,13 @@ export function history(
       "rc-code": rc,
       "op-status": status,
       on_node: uname,
-      "last-rc-change": NOW - 1000 + call,
+      "last-rc-change": CIB_EXECUTION_DATE - 1000 + call,
       ...(interval > 0 ? { "op-digest": DIGESTS.recurring } : digests),
       ...more,
     });
   };
   const monitors = (promoted: boolean) =>
-    [...walk(primitive)].flatMap(({ name, attributes }) => {
+    [...walkXmlTree(primitive)].flatMap(({ name, attributes }) => {
       const { interval = "0", role } = attributes;
       if (name !== "op" || attributes["name"] !== "monitor" || role === "Stopped") return [];
       if ((role === "Promoted") !== promoted) return [];
@@ -160,8 +164,8 @@ export function history(
     entry("last_failure_0", operation, interval, rc, expected);
   const migrate = { migrate_source: uname, migrate_target: elsewhere };
   const arrive = { migrate_source: elsewhere, migrate_target: uname };
-  const entries = (): readonly Tree[] => {
-    switch (story) {
+  const entries = (): readonly XmlTree[] => {
+    switch (historyKind) {
       case "stopped":
         return [entry("last_0", "monitor", 0, 7, 7)];
       case "stoppedAfterAll":
@@ -221,7 +225,7 @@ export function history(
         return [entry("last_0", "monitor", 0, 5, 7), failure("monitor", 0, 5, 7)];
     }
   };
-  return tree(
+  return xmlElement(
     "lrm_resource",
     { id: name, class: "ocf", provider: "pacemaker", type: promotable ? "Stateful" : "Dummy" },
     entries(),

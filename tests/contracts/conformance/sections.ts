@@ -1,6 +1,6 @@
 /** Splits the output of crm_simulate or `hb simulate` into sections, and compares two outputs. */
 
-export interface Sections {
+export interface SimulationSections {
   /** The lines before "Transition Summary". */
   readonly current: readonly string[];
   readonly summary: readonly string[];
@@ -12,14 +12,14 @@ export interface Sections {
  * Splits a simulation's output into sections. White space is normalized, because some regression
  * cases were saved without trailing spaces.
  */
-export function parseSections(text: string): Sections {
+export function parseSections(text: string): SimulationSections {
   const sections = {
     current: [] as string[],
     summary: [] as string[],
     executed: [] as string[],
     revised: [] as string[],
   };
-  let at: keyof Sections = "current";
+  let at: keyof SimulationSections = "current";
   for (const raw of text.split("\n")) {
     const line = raw.trimEnd();
     if (line === "Transition Summary:") at = "summary";
@@ -34,21 +34,25 @@ export function parseSections(text: string): Sections {
 const DATED = /^(Using the original execution date of|Setting effective cluster time): /;
 
 /** For each section, true if it is equal in both outputs. */
-export interface Verdict {
+export interface SectionMatches {
   readonly current: boolean;
   /** True if the transition summaries and the sets of executed actions are equal. */
   readonly plan: boolean;
   readonly revised: boolean;
 }
 
-export const compare = (ours: Sections, theirs: Sections): Verdict => ({
+export const compareSections = (
+  ours: SimulationSections,
+  theirs: SimulationSections,
+): SectionMatches => ({
   current: same(ours.current, theirs.current),
   plan: same(ours.summary, theirs.summary) &&
     same([...ours.executed].sort(), [...theirs.executed].sort()),
   revised: same(ours.revised, theirs.revised),
 });
 
-export const agrees = ({ current, plan, revised }: Verdict): boolean => current && plan && revised;
+export const allSectionsMatch = ({ current, plan, revised }: SectionMatches): boolean =>
+  current && plan && revised;
 
 const same = (one: readonly string[], other: readonly string[]): boolean =>
   one.length === other.length && one.every((line, at) => line === other[at]);
@@ -57,7 +61,10 @@ const same = (one: readonly string[], other: readonly string[]): boolean =>
  * Lists the differing lines by section. `-` marks a line only in the expected output, and `+` a
  * line only in hb's.
  */
-export function differences(ours: Sections, theirs: Sections): readonly string[] {
+export function diffSections(
+  ours: SimulationSections,
+  theirs: SimulationSections,
+): readonly string[] {
   const lines: string[] = [];
   for (const section of ["current", "summary", "executed", "revised"] as const) {
     const gone = without(theirs[section], ours[section]);

@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { compare, differences, parseSections } from "./sections.ts";
+import { compareSections, diffSections, parseSections } from "./sections.ts";
 
 const text = (actions: readonly string[], state: string) =>
   [
@@ -23,15 +23,15 @@ const START = "  * Resource action: a               start on node1";
 Deno.test("the comparison ignores the order of actions, white space and dates", () => {
   const one = parseSections(text([MONITOR, START], "Started node1"));
   const other = parseSections(text([START, MONITOR.replace(/ +/g, " ")], "Started node1 "));
-  assertEquals(compare(one, other), { current: true, plan: true, revised: true });
-  assertEquals(differences(one, other), []);
+  assertEquals(compareSections(one, other), { current: true, plan: true, revised: true });
+  assertEquals(diffSections(one, other), []);
 });
 
 Deno.test("diffSections lists the differing lines under their section", () => {
   const ours = parseSections(text([MONITOR], "Stopped"));
   const theirs = parseSections(text([MONITOR, START], "Started node1"));
-  assertEquals(compare(ours, theirs), { current: true, plan: false, revised: false });
-  assertEquals(differences(ours, theirs), [
+  assertEquals(compareSections(ours, theirs), { current: true, plan: false, revised: false });
+  assertEquals(diffSections(ours, theirs), [
     "executed:",
     "  - * Resource action: a start on node1",
     "revised:",

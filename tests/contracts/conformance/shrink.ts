@@ -1,16 +1,16 @@
 /** Shrinks a CIB to a minimal one that still reproduces a mismatch. */
-import { type Tree, walk } from "./tree.ts";
+import { walkXmlTree, type XmlTree } from "./tree.ts";
 
 /** @returns a CIB for which `isFailing` is true, and false after any further simplification. */
-export async function shrink(
-  cib: Tree,
-  isOdd: (cib: Tree) => Promise<boolean>,
-): Promise<Tree> {
+export async function shrinkCib(
+  cib: XmlTree,
+  isFailing: (cib: XmlTree) => Promise<boolean>,
+): Promise<XmlTree> {
   let smallest = cib;
   for (let progress = true; progress;) {
     progress = false;
     for (const candidate of smaller(smallest)) {
-      if (!await isOdd(candidate)) continue;
+      if (!await isFailing(candidate)) continue;
       smallest = candidate;
       progress = true;
       break;
@@ -45,13 +45,13 @@ const REMOVABLE = new Set([
  * Yields simplified CIBs: first without one element, the largest first, then without one attribute
  * or group.
  */
-function* smaller(cib: Tree): Iterable<Tree> {
-  const parts = [...walk(cib)].filter(({ name }) => REMOVABLE.has(name))
-    .map((part) => ({ part, size: [...walk(part)].length }))
+function* smaller(cib: XmlTree): Iterable<XmlTree> {
+  const parts = [...walkXmlTree(cib)].filter(({ name }) => REMOVABLE.has(name))
+    .map((part) => ({ part, size: [...walkXmlTree(part)].length }))
     .sort((one, other) => other.size - one.size);
   for (const { part } of parts) {
     const names = new Set(
-      [...walk(part)].flatMap(({ name, attributes }) =>
+      [...walkXmlTree(part)].flatMap(({ name, attributes }) =>
         isResource(name) || name === "node" ? [attributes["id"] ?? ""] : []
       ),
     );
@@ -64,8 +64,8 @@ function* smaller(cib: Tree): Iterable<Tree> {
           (one.attributes["uname"] === nodes || one.attributes["node"] === nodes)),
     );
   }
-  for (const part of walk(cib)) {
-    const optional = Object.keys(part.attributes).filter((name) => LOOSE.has(name));
+  for (const part of walkXmlTree(cib)) {
+    const optional = Object.keys(part.attributes).filter((name) => OPTIONAL_ATTRIBUTES.has(name));
     for (const name of optional) yield replace(cib, part, withoutAttribute(part, name));
     // Try replacing a group with its first member.
     if (part.name !== "group" && part.name !== "clone") continue;
@@ -80,7 +80,7 @@ function* smaller(cib: Tree): Iterable<Tree> {
   }
 }
 
-const LOOSE = new Set([
+const OPTIONAL_ATTRIBUTES = new Set([
   "role",
   "rsc-role",
   "with-rsc-role",
@@ -102,22 +102,22 @@ const isResource = (name: string): boolean =>
 
 const REFERENCES = ["rsc", "with-rsc", "first", "then"] as const;
 
-const refersTo = ({ name, attributes }: Tree, names: ReadonlySet<string>): boolean =>
+const refersTo = ({ name, attributes }: XmlTree, names: ReadonlySet<string>): boolean =>
   REFERENCES.some((key) => names.has(attributes[key] ?? "")) ||
   ((name === "resource_ref" || name === "lrm_resource") &&
     names.has((attributes["id"] ?? "").replace(/:\d+$/, "")));
 
 /** Removes the elements that match `isGone`, and the container elements that this leaves empty. */
-function prune(root: Tree, isGone: (one: Tree) => boolean): Tree {
+function prune(root: XmlTree, isGone: (one: XmlTree) => boolean): XmlTree {
   const children = root.children.filter((child) => !isGone(child))
     .map((child) => prune(child, isGone))
     .filter((child) =>
-      child.children.length > 0 || !HOLLOW.has(child.name) || child.name === root.name
+      child.children.length > 0 || !REMOVED_IF_EMPTY.has(child.name) || child.name === root.name
     );
   return { ...root, children };
 }
 
-const HOLLOW = new Set([
+const REMOVED_IF_EMPTY = new Set([
   "meta_attributes",
   "cluster_property_set",
   "instance_attributes",
@@ -130,12 +130,12 @@ const HOLLOW = new Set([
   "tickets",
 ]);
 
-function replace(root: Tree, old: Tree, fresh: Tree): Tree {
+function replace(root: XmlTree, old: XmlTree, fresh: XmlTree): XmlTree {
   if (root === old) return fresh;
   return { ...root, children: root.children.map((child) => replace(child, old, fresh)) };
 }
 
-function withoutAttribute(part: Tree, name: string): Tree {
+function withoutAttribute(part: XmlTree, name: string): XmlTree {
   const { [name]: _, ...attributes } = part.attributes;
   return { ...part, attributes };
 }

@@ -1,16 +1,16 @@
 /** A minimal XML tree for building, pruning and printing CIBs. */
 
-export interface Tree {
+export interface XmlTree {
   readonly name: string;
   readonly attributes: Readonly<Record<string, string>>;
-  readonly children: readonly Tree[];
+  readonly children: readonly XmlTree[];
 }
 
-export const tree = (
+export const xmlElement = (
   name: string,
   attributes: Readonly<Record<string, string | number | undefined>>,
-  ...children: readonly (Tree | readonly Tree[])[]
-): Tree => ({
+  ...children: readonly (XmlTree | readonly XmlTree[])[]
+): XmlTree => ({
   name,
   attributes: Object.fromEntries(
     Object.entries(attributes).flatMap(([key, value]) =>
@@ -20,10 +20,10 @@ export const tree = (
   children: children.flat(),
 });
 
-export function writeTree({ name, attributes, children }: Tree, indent = ""): string {
+export function formatXmlTree({ name, attributes, children }: XmlTree, indent = ""): string {
   const given = Object.entries(attributes).map(([key, value]) => ` ${key}="${escape(value)}"`);
   if (children.length === 0) return `${indent}<${name}${given.join("")}/>\n`;
-  const inner = children.map((child) => writeTree(child, `${indent}  `)).join("");
+  const inner = children.map((child) => formatXmlTree(child, `${indent}  `)).join("");
   return `${indent}<${name}${given.join("")}>\n${inner}${indent}</${name}>\n`;
 }
 
@@ -38,17 +38,17 @@ export function nvpairs(
   set: string,
   id: string,
   values: Readonly<Record<string, string | number | undefined>>,
-): readonly Tree[] {
+): readonly XmlTree[] {
   const pairs = Object.entries(values).flatMap(([name, value]) =>
     value === undefined
       ? []
-      : [tree("nvpair", { id: `${id}-${name.replaceAll(/[^\w.-]/g, "-")}`, name, value })]
+      : [xmlElement("nvpair", { id: `${id}-${name.replaceAll(/[^\w.-]/g, "-")}`, name, value })]
   );
-  return pairs.length === 0 ? [] : [tree(set, { id }, pairs)];
+  return pairs.length === 0 ? [] : [xmlElement(set, { id }, pairs)];
 }
 
 /** Yields the element and all its descendants, depth first. */
-export function* walk(root: Tree): Iterable<Tree> {
+export function* walkXmlTree(root: XmlTree): Iterable<XmlTree> {
   yield root;
-  for (const child of root.children) yield* walk(child);
+  for (const child of root.children) yield* walkXmlTree(child);
 }

@@ -1,6 +1,6 @@
 /** Checks the paths, modules, tasks, simulator loads and packages that the developer documents name. */
 import { assert, assertEquals } from "@std/assert";
-import { CARRIED_DENO } from "../../../tools/denort.ts";
+import { FALLBACK_DENO_VERSION } from "../../../tools/denort.ts";
 import { ALL_LOADS } from "../../sim/draw_config.ts";
 import { moduleOf } from "../modules.ts";
 import { readSources } from "../sources.ts";
@@ -71,5 +71,5 @@ Deno.test("the dependency page names every package and the fallback runtime", ()
   const page = textOf("docs/internals/dependencies.md");
   const packages = captures(Object.keys(imports).join("\n"), /^((?:@[\w-]+\/)?[\w-]+)/gm);
   assertEquals(packages.filter((name) => !page.includes(`| \`${name}\``)), []);
-  assert(page.includes(`Deno ${CARRIED_DENO}`));
+  assert(page.includes(`Deno ${FALLBACK_DENO_VERSION}`));
 });

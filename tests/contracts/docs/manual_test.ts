@@ -2,7 +2,14 @@
 import { assert, assertEquals } from "@std/assert";
 import { existsSync, readdirSync } from "node:fs";
 import { formatProblem, parseConfig } from "../../../src/config/mod.ts";
-import { anchors, codeBlocks, linkTargets, readPage, ROOT, section } from "./markdown.ts";
+import {
+  codeBlocks,
+  headingAnchors,
+  linkTargets,
+  readPage,
+  ROOT,
+  sectionText,
+} from "./markdown.ts";
 
 const filesIn = (folder: string, name: RegExp): readonly string[] =>
   readdirSync(new URL(folder, ROOT), { recursive: true, encoding: "utf8" })
@@ -16,7 +23,7 @@ function isBroken(target: string, page: string): boolean {
   const url = new URL(target, new URL(page, ROOT));
   if (url.protocol !== "file:") return false;
   if (!existsSync(url)) return true;
-  return url.hash !== "" && !anchors(Deno.readTextFileSync(url)).includes(url.hash.slice(1));
+  return url.hash !== "" && !headingAnchors(Deno.readTextFileSync(url)).includes(url.hash.slice(1));
 }
 
 Deno.test("relative links and anchors resolve", () => {
@@ -44,7 +51,10 @@ Deno.test("complete TOML examples are valid configurations", () => {
 });
 
 Deno.test("messages quoted in troubleshooting.md occur in the source", () => {
-  const tables = section(readPage("docs/operate/troubleshooting.md"), "## Log and status messages");
+  const tables = sectionText(
+    readPage("docs/operate/troubleshooting.md"),
+    "## Log and status messages",
+  );
   const firstCells = tables.match(/^\|[^|]*/gm)?.join("") ?? "";
   const phrases = [...firstCells.matchAll(/`([^`]+)`/g)].map(([, phrase = ""]) => phrase);
   assert(phrases.length > 0);

@@ -19,7 +19,7 @@ export function linkTargets(page: string): readonly string[] {
 }
 
 /** The anchors that GitHub derives from the headings. Repeated headings get a numeric suffix. */
-export function anchors(page: string): readonly string[] {
+export function headingAnchors(page: string): readonly string[] {
   const slugs = [...page.replaceAll(CODE_BLOCK, "").matchAll(/^#+ (.*)$/gm)].map(([, title = ""]) =>
     title.toLowerCase().replaceAll(/[^\p{L}\p{N}_ -]/gu, "").replaceAll(" ", "-")
   );
@@ -30,7 +30,7 @@ export function anchors(page: string): readonly string[] {
 }
 
 /** The text between `heading`, such as "## Timers", and the next heading that is not deeper. */
-export function section(page: string, heading: string): string {
+export function sectionText(page: string, heading: string): string {
   const [, rest] = page.split(`\n${heading}\n`);
   if (rest === undefined) throw new Error(`Missing heading: ${heading}`);
   return rest.split(new RegExp(`\n#{2,${heading.indexOf(" ")}} `))[0] ?? "";

@@ -2,24 +2,25 @@
 import { hashOfText } from "../../../src/config/mod.ts";
 import { bansNode, type Millis, type NodeName } from "../../../src/model/mod.ts";
 import type { Effect, Request, Snapshot } from "../../../src/engine/node/mod.ts";
-import { textOf } from "../given_file.ts";
+import { configTextOf } from "../given_file.ts";
 import { Violation } from "../violation.ts";
-import { type Contents, contentsOf, DB, fileWith } from "./shapes.ts";
-import type { Site } from "./site.ts";
+import { configForVariant, type ConfigVariant, DB, variantOf } from "./shapes.ts";
+import type { SimulatedSite } from "./site.ts";
 
 const COMMAND_TIMEOUT: Millis = 10_000;
 
 /** A runtime setting that is either on or off. */
-export type Switch =
+export type ToggleSetting =
   | { readonly kind: "unmanage" | "maintenance"; readonly node: null }
   | { readonly kind: "maintenance" | "ban" | "standby"; readonly node: NodeName };
 
-export const MAINTENANCE: Switch = { kind: "maintenance", node: null };
-export const UNMANAGE: Switch = { kind: "unmanage", node: null };
+export const MAINTENANCE: ToggleSetting = { kind: "maintenance", node: null };
+export const UNMANAGE: ToggleSetting = { kind: "unmanage", node: null };
 
-export const nameOf = ({ kind, node }: Switch): string => node === null ? kind : `${kind}:${node}`;
+export const settingNameOf = ({ kind, node }: ToggleSetting): string =>
+  node === null ? kind : `${kind}:${node}`;
 
-export function isOnIn(status: Snapshot, { kind, node }: Switch): boolean {
+export function isSettingOn(status: Snapshot, { kind, node }: ToggleSetting): boolean {
   if (node === null) {
     return kind === "unmanage" ? status.wishes.managed[DB] === false : status.maintenance;
   }
@@ -27,7 +28,7 @@ export function isOnIn(status: Snapshot, { kind, node }: Switch): boolean {
   return status.nodes.find(({ name }) => name === node)?.[kind] ?? false;
 }
 
-function requestFor({ kind, node }: Switch, on: boolean): Request {
+function requestFor({ kind, node }: ToggleSetting, on: boolean): Request {
   if (kind === "maintenance") return { kind, node, on };
   if (node === null) return { kind: "manage", name: DB, on: !on };
   if (kind === "standby") return { kind, node, on };
@@ -38,7 +39,7 @@ function requestFor({ kind, node }: Switch, on: boolean): Request {
 type Reply = Effect & { readonly kind: "reply" };
 
 interface Entry {
-  readonly setting: Switch;
+  readonly setting: ToggleSetting;
   /** Null if the command failed, but can still take effect. */
   readonly on: boolean | null;
 }
@@ -47,9 +48,9 @@ export class Administrator {
   /** The settings that a command has changed, or may have changed. */
   readonly entries = new Map<string, Entry>();
   /** The last acknowledged configuration. */
-  contents: Contents;
+  contents: ConfigVariant;
   /** The configurations whose change has failed, but can still take effect. */
-  readonly inDoubt: Contents[] = [];
+  readonly inDoubt: ConfigVariant[] = [];
   /** Called after each acknowledged change. */
   onAcknowledged: (what: "setting" | "configuration") => void = () => {};
   /** Called after an acknowledged `hb fence confirm`. */
@@ -59,7 +60,7 @@ export class Administrator {
   readonly #replies = new Map<number, Reply>();
   #lastId = 0;
 
-  constructor(private readonly site: Site) {
+  constructor(private readonly site: SimulatedSite) {
     this.contents = site.shape;
   }
 
@@ -73,67 +74,67 @@ export class Administrator {
     this.#replies.set(reply.id, reply);
   }
 
-  isOn(setting: Switch): boolean {
-    return this.entries.get(nameOf(setting))?.on === true;
+  isOn(setting: ToggleSetting): boolean {
+    return this.entries.get(settingNameOf(setting))?.on === true;
   }
 
-  mayBeOn(setting: Switch): boolean {
-    const entry = this.entries.get(nameOf(setting));
+  mayBeOn(setting: ToggleSetting): boolean {
+    const entry = this.entries.get(settingNameOf(setting));
     return entry !== undefined && entry.on !== false;
   }
 
   /** Returns true if the command succeeded, without a warning about a full disk. */
-  ask(request: Request, at: NodeName = this.node): boolean {
+  submit(request: Request, at: NodeName = this.node): boolean {
     const { site, site: { cluster } } = this;
     const daemon = cluster.daemons.get(at);
     if (daemon === undefined) return false;
     const id = ++this.#lastId;
     site.onFault({ kind: "ask", node: at, request });
-    cluster.give(at, daemon, { kind: "request", id, request, confirm: true, wall: cluster.now });
+    cluster.deliver(at, daemon, { kind: "request", id, request, confirm: true, wall: cluster.now });
     site.waitUntil(() => this.#replies.has(id), COMMAND_TIMEOUT);
     const { problem, warning } = this.#replies.get(id) ?? {};
     const isUnsaved = warning !== undefined && site.connected.some((name) => site.isFull(name));
     return problem === null && !isUnsaved;
   }
 
-  set(setting: Switch, on: boolean): void {
+  set(setting: ToggleSetting, on: boolean): void {
     const { node } = this;
-    const before = this.entries.get(nameOf(setting));
-    this.entries.set(nameOf(setting), { setting, on: null });
-    if (this.ask(requestFor(setting, on))) {
-      this.entries.set(nameOf(setting), { setting, on });
+    const before = this.entries.get(settingNameOf(setting));
+    this.entries.set(settingNameOf(setting), { setting, on: null });
+    if (this.submit(requestFor(setting, on))) {
+      this.entries.set(settingNameOf(setting), { setting, on });
       return this.onAcknowledged("setting");
     }
     const status = this.site.statusOn(node);
-    if (status === undefined || isOnIn(status, setting) === on) return;
-    this.entries.set(nameOf(setting), before ?? { setting, on: false });
+    if (status === undefined || isSettingOn(status, setting) === on) return;
+    this.entries.set(settingNameOf(setting), before ?? { setting, on: false });
   }
 
   confirmOff(node: NodeName): void {
-    if (this.ask({ kind: "fenceConfirm", node })) this.onConfirmed(node);
+    if (this.submit({ kind: "fenceConfirm", node })) this.onConfirmed(node);
   }
 
   overrideQuorum(): void {
     const { node, site } = this;
-    if (!this.ask({ kind: "overrideQuorum", nodes: site.absent })) {
+    if (!this.submit({ kind: "overrideQuorum", nodes: site.absent })) {
       throw new Violation(`unavailable: ${node} refuses the quorum override`);
     }
     this.onOverridden(node);
   }
 
   /** Returns the configuration of node `at`, with a change applied. */
-  edited(change: Partial<Contents>, at: NodeName = this.node): Contents {
-    return { ...contentsOf(this.site.fileOn(at)), ...change };
+  edited(change: Partial<ConfigVariant>, at: NodeName = this.node): ConfigVariant {
+    return { ...variantOf(this.site.fileOn(at)), ...change };
   }
 
   /** Runs a configuration transaction. Returns false if hb refused it. */
-  commit(contents: Contents, at: NodeName = this.node): boolean {
+  commit(contents: ConfigVariant, at: NodeName = this.node): boolean {
     const { site } = this;
     const id = `change${this.#lastId}`;
-    const text = textOf(site.write(contents));
-    const base = hashOfText(textOf(site.fileOn(at)));
+    const text = configTextOf(site.write(contents));
+    const base = hashOfText(configTextOf(site.fileOn(at)));
     const options = { what: id, login: null, force: false, withoutQuorum: false };
-    if (!this.ask({ kind: "changeConfig", id, text, base, ...options }, at)) return false;
+    if (!this.submit({ kind: "changeConfig", id, text, base, ...options }, at)) return false;
     const stateIs = (...states: string[]): boolean =>
       site.statusOn(at)?.revisions?.changes.some((one) =>
         one.id === id && states.includes(one.state)
@@ -141,7 +142,7 @@ export class Administrator {
     site.waitUntil(() => stateIs("committed", "refused", "conflict"), COMMAND_TIMEOUT);
     if (stateIs("refused", "conflict")) return false;
     const isActive = (): boolean =>
-      site.fileOn(at) === fileWith(contents) && site.statusOn(at)?.config.next === null;
+      site.fileOn(at) === configForVariant(contents) && site.statusOn(at)?.config.next === null;
     if (stateIs("committed") && site.waitUntil(isActive, COMMAND_TIMEOUT)) {
       this.#acknowledge(contents);
     } else this.inDoubt.push(contents);
@@ -152,7 +153,7 @@ export class Administrator {
    * Copies a file to the connected nodes and reloads them. The change counts as acknowledged if all
    * load it and have quorum.
    */
-  copy(contents: Contents): void {
+  copy(contents: ConfigVariant): void {
     const { site } = this;
     const file = site.write(contents);
     const { connected } = site;
@@ -164,9 +165,9 @@ export class Administrator {
     else this.inDoubt.push(contents);
   }
 
-  #acknowledge(contents: Contents): void {
+  #acknowledge(contents: ConfigVariant): void {
     this.contents = contents;
-    this.site.config = fileWith(contents);
+    this.site.config = configForVariant(contents);
     this.onAcknowledged("configuration");
   }
 }

@@ -5,25 +5,31 @@
  *
  * `--all` lists every failing sequence instead of the shortest ones of each kind.
  */
-import { allSequences, replay, type Result, sampled, type Shard } from "./explore.ts";
-import { SHAPES } from "./shapes.ts";
+import {
+  allSequences,
+  type NamedSequenceResult,
+  replaySequence,
+  runRandomSequence,
+  type Shard,
+} from "./explore.ts";
+import { INITIAL_CLUSTERS } from "./shapes.ts";
 
 const EXAMPLES = 3;
 
-export function enumerate(args: readonly string[]): number {
+export function runEnumerateCommand(args: readonly string[]): number {
   const [first = "--"] = args;
   if (!first.startsWith("--")) return trace(first);
   const option = (name: string): string | undefined =>
     args.includes(name) ? args[args.indexOf(name) + 1] : undefined;
-  const shapes = option("--shape")?.split(",") ?? Object.keys(SHAPES);
+  const shapes = option("--shape")?.split(",") ?? Object.keys(INITIAL_CLUSTERS);
   const [index = 1, count = 1] = option("--shard")?.split("/").map(Number) ?? [];
   const shard: Shard = { index: index - 1, count };
   const sample = Number(option("--sample") ?? 0);
   const length = Number(option("--length") ?? (sample > 0 ? 6 : 3));
-  function* results(shape: string): Generator<Result> {
+  function* results(shape: string): Generator<NamedSequenceResult> {
     if (sample === 0) yield* allSequences(shape, length, shard);
     for (let nth = shard.index; nth < sample; nth += shard.count) {
-      yield sampled(shape, length, Number(option("--seed") ?? 1) + nth);
+      yield runRandomSequence(shape, length, Number(option("--seed") ?? 1) + nth);
     }
   }
   const failures = shapes.flatMap((shape) => failuresOf(shape, results(shape)));
@@ -32,14 +38,17 @@ export function enumerate(args: readonly string[]): number {
 }
 
 function trace(name: string): number {
-  const { log, violation } = replay(name, true);
+  const { log, violation } = replaySequence(name, true);
   console.log([...log, violation ?? "no violation"].join("\n"));
   return violation === null ? 0 : 1;
 }
 
-function failuresOf(shape: string, results: Iterable<Result>): readonly Result[] {
+function failuresOf(
+  shape: string,
+  results: Iterable<NamedSequenceResult>,
+): readonly NamedSequenceResult[] {
   const begin = performance.now();
-  const failures: Result[] = [];
+  const failures: NamedSequenceResult[] = [];
   let count = 0, events = 0;
   for (const result of results) {
     count += 1;
@@ -56,10 +65,10 @@ function failuresOf(shape: string, results: Iterable<Result>): readonly Result[]
   return failures;
 }
 
-const kindOf = ({ violation }: Result): string =>
+const kindOf = ({ violation }: NamedSequenceResult): string =>
   violation?.split("\n")[0]?.replaceAll(/\bn\d\b/g, "N").replaceAll(/\d+/g, "#") ?? "";
 
-function report(failures: readonly Result[], examples: number): void {
+function report(failures: readonly NamedSequenceResult[], examples: number): void {
   const shortestFirst = failures.toSorted((one, other) => one.steps.length - other.steps.length);
   for (const [kind, results] of Map.groupBy(shortestFirst, kindOf)) {
     console.log(`${kind} (${results.length} sequences)`);

@@ -1,9 +1,9 @@
 /** Lists and plays sequences: all of them up to a length, or a seeded sample. */
 import { Random } from "../../../src/base/mod.ts";
-import { play, type Played } from "./play.ts";
-import { type Contents, SHAPES } from "./shapes.ts";
+import { runSequence, type SequenceResult } from "./play.ts";
+import { type ConfigVariant, INITIAL_CLUSTERS } from "./shapes.ts";
 
-export interface Result extends Played {
+export interface NamedSequenceResult extends SequenceResult {
   /** For example `three-fenced/stop:n1,upgrade`. */
   readonly name: string;
 }
@@ -14,20 +14,22 @@ export interface Shard {
   readonly count: number;
 }
 
-const named = (shape: string, played: Played): Result => (
+const named = (shape: string, played: SequenceResult): NamedSequenceResult => (
   { ...played, name: `${shape}/${played.steps.join(",")}` }
 );
 
-export function replay(name: string, telling = false): Result {
+export function replaySequence(name: string, logging = false): NamedSequenceResult {
   const [shape = "", list = ""] = name.split("/");
   const steps = list.split(",").filter((step) => step !== "");
-  return named(shape, play(contentsOfShape(shape), (_, index) => steps[index], telling));
+  return named(shape, runSequence(contentsOfShape(shape), (_, index) => steps[index], logging));
 }
 
-function contentsOfShape(shape: string): Contents {
-  const contents = SHAPES[shape];
+function contentsOfShape(shape: string): ConfigVariant {
+  const contents = INITIAL_CLUSTERS[shape];
   if (contents !== undefined) return contents;
-  throw new Error(`Unknown shape ${shape}; choose from ${Object.keys(SHAPES).join(", ")}`);
+  throw new Error(
+    `Unknown shape ${shape}; choose from ${Object.keys(INITIAL_CLUSTERS).join(", ")}`,
+  );
 }
 
 /**
@@ -35,11 +37,15 @@ function contentsOfShape(shape: string): Contents {
  * A sequence that fails before its last step has ended has none. Shards divide the sequences that
  * are one step shorter than `length`, and every shard plays the still shorter ones to find them.
  */
-export function* allSequences(shape: string, length: number, shard: Shard): Generator<Result> {
+export function* allSequences(
+  shape: string,
+  length: number,
+  shard: Shard,
+): Generator<NamedSequenceResult> {
   let branches = 0;
-  function* extend(steps: readonly string[]): Generator<Result> {
+  function* extend(steps: readonly string[]): Generator<NamedSequenceResult> {
     if (steps.length === length - 1 && branches++ % shard.count !== shard.index) return;
-    const result = replay(`${shape}/${steps.join(",")}`);
+    const result = replaySequence(`${shape}/${steps.join(",")}`);
     if (steps.length >= length - 1 || shard.index === 0) yield result;
     if (steps.length === length) return;
     for (const step of result.next) yield* extend([...steps, step]);
@@ -47,9 +53,13 @@ export function* allSequences(shape: string, length: number, shard: Shard): Gene
   yield* extend([]);
 }
 
-export function sampled(shape: string, length: number, seed: number): Result {
+export function runRandomSequence(
+  shape: string,
+  length: number,
+  seed: number,
+): NamedSequenceResult {
   const random = new Random(seed);
-  const played = play(
+  const played = runSequence(
     contentsOfShape(shape),
     (names, index) => index < length ? random.pick(names) : undefined,
   );

@@ -9,25 +9,31 @@
  */
 import type { Operation, Outcome } from "../../../src/engine/executor/mod.ts";
 import { type Fault as TableFault, guaranteesOf } from "../../../src/config/mod.ts";
-import { isPair } from "../../../src/engine/membership/mod.ts";
+import { isTwoNodeCluster } from "../../../src/engine/membership/mod.ts";
 import type { ClusterConfig, Millis, NodeName } from "../../../src/model/mod.ts";
 import type { Effect } from "../../../src/engine/node/mod.ts";
 import type { Fault } from "../fault.ts";
-import { has } from "../files.ts";
-import { HarmWatch } from "../harm.ts";
+import { hasNode } from "../files.ts";
+import { HarmChecker } from "../harm.ts";
 import { Violation } from "../violation.ts";
-import { type Administrator, isOnIn, MAINTENANCE, nameOf, UNMANAGE } from "./administrator.ts";
-import { contentsOf, DB, DEADTIME, editOf, fileWith, HOSTS } from "./shapes.ts";
-import { MAKE, type Site, WEATHER } from "./site.ts";
+import {
+  type Administrator,
+  isSettingOn,
+  MAINTENANCE,
+  settingNameOf,
+  UNMANAGE,
+} from "./administrator.ts";
+import { configForVariant, DB, DEADTIME, editNumberOf, HOSTS, variantOf } from "./shapes.ts";
+import { RELIABLE_NETWORK, type SimulatedSite, SITE_HARDWARE } from "./site.ts";
 
 /** The time that hb may need beyond the wait after each step. */
-const PATIENCE: Millis = 4 * DEADTIME;
+const GRACE_PERIOD: Millis = 4 * DEADTIME;
 
-export const isCovered = (config: ClusterConfig, fault: TableFault): boolean =>
+export const isCoveredByGuarantee = (config: ClusterConfig, fault: TableFault): boolean =>
   guaranteesOf(config).some((row) => row.fault === fault && row.atMostOne);
 
-export class Judge {
-  readonly #harm: HarmWatch;
+export class SequenceChecker {
+  readonly #harm: HarmChecker;
   /** Nodes that shut down or were confirmed off, while the other nodes have kept quorum since. */
   readonly #knownOff = new Set<NodeName>();
   /** Absent nodes that may have left the database running because of maintenance. */
@@ -47,14 +53,14 @@ export class Judge {
   /** The node on which quorum is overridden. */
   #proxy: NodeName | null = null;
 
-  constructor(private readonly site: Site, private readonly admin: Administrator) {
+  constructor(private readonly site: SimulatedSite, private readonly admin: Administrator) {
     const { cluster } = site;
-    this.#harm = new HarmWatch(cluster, {
+    this.#harm = new HarmChecker(cluster, {
       get config() {
         return site.config;
       },
-      weather: WEATHER,
-      make: MAKE,
+      networkConditions: RELIABLE_NETWORK,
+      hardware: SITE_HARDWARE,
     });
     cluster.afterStep = () => this.#harm.afterStep();
     cluster.onAgent = (name, operation, outcome) => this.#onAgent(name, operation, outcome);
@@ -113,13 +119,13 @@ export class Judge {
     for (const name of absent) {
       if (this.#isPausedOn(name)) this.#mayRun.add(name);
     }
-    if (site.waitUntil(() => site.active.length > 0 || !this.#couldRun(), PATIENCE)) return;
+    if (site.waitUntil(() => site.active.length > 0 || !this.#couldRun(), GRACE_PERIOD)) return;
     throw new Violation(`unavailable: ${DB} runs nowhere, although a node could run it`);
   }
 
   /** Must be called after all faults are repaired. */
   checkChanges(): void {
-    if (this.site.waitUntil(() => this.#lostChange() === null, PATIENCE)) return;
+    if (this.site.waitUntil(() => this.#lostChange() === null, GRACE_PERIOD)) return;
     throw new Violation(`lost: ${this.#lostChange()}`);
   }
 
@@ -127,7 +133,7 @@ export class Judge {
   checkPlacement(): void {
     const { site } = this;
     const misplaced = (): NodeName | undefined => site.active.find((name) => this.#isBarred(name));
-    site.waitUntil(() => site.active.length <= 1 && misplaced() === undefined, PATIENCE);
+    site.waitUntil(() => site.active.length <= 1 && misplaced() === undefined, GRACE_PERIOD);
     if (site.active.length > 1) throw new Violation(`split brain: ${DB} stays on two hosts`);
     if (misplaced() === undefined) return;
     throw new Violation(`lost: ${DB} stays on ${misplaced()} despite a ban or standby`);
@@ -136,9 +142,10 @@ export class Judge {
   #onFault(fault: Fault): void {
     const { site } = this;
     if (fault.kind === "stop") {
-      this.#isOutsideTable ||= site.active.includes(fault.node) && !isCovered(site.config, "hang");
+      this.#isOutsideTable ||= site.active.includes(fault.node) &&
+        !isCoveredByGuarantee(site.config, "hang");
     }
-    if (fault.kind === "deaf") this.#isOutsideTable ||= !isCovered(site.config, "cut");
+    if (fault.kind === "deaf") this.#isOutsideTable ||= !isCoveredByGuarantee(site.config, "cut");
     this.#harm.onFault(fault);
   }
 
@@ -195,7 +202,7 @@ export class Judge {
   #checkExclusive(name: NodeName, isInWindow: boolean): void {
     const other = this.site.active.find((each) => each !== name);
     if (other === undefined || this.#isOutsideTable) return;
-    if (isInWindow && !contentsOf(this.site.fileOn(name)).fencing) return;
+    if (isInWindow && !variantOf(this.site.fileOn(name)).fencing) return;
     throw new Violation(`split brain: ${name} starts ${DB} while it runs on ${other}`);
   }
 
@@ -207,15 +214,18 @@ export class Judge {
     const kinds = action === "start" ? ["maintenance", "ban", "standby"] as const : [];
     const setting = [MAINTENANCE, UNMANAGE, ...kinds.map((kind) => ({ kind, node }))]
       .find((each) => admin.isOn(each));
-    if (setting !== undefined) return nameOf(setting);
-    return action === "start" && editOf(resource) < admin.contents.edit ? "a later revision" : null;
+    if (setting !== undefined) return settingNameOf(setting);
+    return action === "start" && editNumberOf(resource) < admin.contents.edit
+      ? "a later revision"
+      : null;
   }
 
   #isWindowOpen(): boolean {
     const { site } = this;
     return this.#hasRunUninformed ||= this.#uninformed.values().some((name) => {
       const file = site.fileOn(name);
-      return site.isUp(name) && isPair(file) && !(file.waitForAll && this.#waiting.has(name)) &&
+      return site.isUp(name) && isTwoNodeCluster(file) &&
+        !(file.waitForAll && this.#waiting.has(name)) &&
         file.nodes.some((each) => !site.isUp(each.name) || site.isolated.has(each.name));
     });
   }
@@ -234,7 +244,7 @@ export class Judge {
     const { connected, absent, config } = site;
     // A node that has missed an addition rejects the new node's heartbeats, and so its vote.
     const voters = connected.filter((name) =>
-      connected.every((peer) => has(site.fileOn(name), peer))
+      connected.every((peer) => hasNode(site.fileOn(name), peer))
     );
     const isMembershipInDoubt = admin.inDoubt.some(({ nodes }) =>
       nodes.length !== site.members.length
@@ -257,7 +267,9 @@ export class Judge {
     // In the two-node window, the node can still obey a setting that has ended.
     if (this.#hasRunUninformed && this.#uninformed.has(node)) return false;
     const cannotInstall = site.isFull(node) &&
-      [admin.contents, ...admin.inDoubt].some((each) => site.fileOn(node) !== fileWith(each));
+      [admin.contents, ...admin.inDoubt].some((each) =>
+        site.fileOn(node) !== configForVariant(each)
+      );
     return site.runners.includes(node) && !this.#isPausedOn(node) && !cannotInstall &&
       !(["ban", "standby"] as const).some((kind) => admin.mayBeOn({ kind, node }));
   }
@@ -269,10 +281,10 @@ export class Judge {
       if (status === undefined) return `${name} has no daemon`;
       for (const { setting, on } of admin.entries.values()) {
         const isRemoved = setting.node !== null && !site.members.includes(setting.node);
-        if (on === null || isRemoved || isOnIn(status, setting) === on) continue;
-        return `${name} lacks the acknowledged ${on ? "" : "end of "}${nameOf(setting)}`;
+        if (on === null || isRemoved || isSettingOn(status, setting) === on) continue;
+        return `${name} lacks the acknowledged ${on ? "" : "end of "}${settingNameOf(setting)}`;
       }
-      const isCurrent = [admin.contents, ...admin.inDoubt].map(fileWith).includes(
+      const isCurrent = [admin.contents, ...admin.inDoubt].map(configForVariant).includes(
         site.fileOn(name),
       );
       if (!isCurrent && !this.#mayHaveForked) return `${name} lacks the acknowledged configuration`;

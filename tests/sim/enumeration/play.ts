@@ -1,13 +1,13 @@
 /** Plays one sequence of steps, then loses the active node and repairs the site. */
 import type { Millis, NodeName } from "../../../src/model/mod.ts";
-import { attempt } from "../run.ts";
-import { printTold } from "../told.ts";
+import { catchViolation } from "../run.ts";
+import { formatTraceEntry } from "../told.ts";
 import { Administrator } from "./administrator.ts";
-import { isCovered, Judge } from "./judge.ts";
-import { byRole } from "./roles.ts";
-import { type Contents, DEADTIME, INITDEAD } from "./shapes.ts";
-import { Site } from "./site.ts";
-import { type Step, stepsFor } from "./steps.ts";
+import { isCoveredByGuarantee, SequenceChecker } from "./judge.ts";
+import { filterStepsByRole } from "./roles.ts";
+import { type ConfigVariant, DEADTIME, INITDEAD } from "./shapes.ts";
+import { SimulatedSite } from "./site.ts";
+import { applicableSteps, type SequenceStep } from "./steps.ts";
 
 /**
  * The wait after a command. Other steps use `SHORT_WAIT`, or `LONG_WAIT` if only a timeout can
@@ -18,9 +18,9 @@ const SHORT_WAIT: Millis = DEADTIME / 2;
 const LONG_WAIT: Millis = INITDEAD + DEADTIME / 2;
 
 /** Selects the next step by its name, or returns undefined to end the sequence. */
-export type Choose = (names: readonly string[], index: number) => string | undefined;
+export type StepChooser = (names: readonly string[], index: number) => string | undefined;
 
-export interface Played {
+export interface SequenceResult {
   readonly steps: readonly string[];
   /** The steps that could follow, after the symmetry reduction. */
   readonly next: readonly string[];
@@ -29,21 +29,25 @@ export interface Played {
   readonly log: readonly string[];
 }
 
-export function play(shape: Contents, choose: Choose, telling = false): Played {
+export function runSequence(
+  shape: ConfigVariant,
+  choose: StepChooser,
+  logging = false,
+): SequenceResult {
   const run = new Sequence(shape);
   const { cluster } = run.site;
-  cluster.telling = telling;
+  cluster.logging = logging;
   const steps: string[] = [];
   let next: readonly string[] = [];
-  const violation = attempt(() => {
+  const violation = catchViolation(() => {
     run.perform("boot", "return", () => {
       for (const name of run.site.members) run.site.start(name);
     });
     for (;;) {
-      const options = stepsFor(run.site, run.admin);
+      const options = applicableSteps(run.site, run.admin);
       const name = choose(namesOf(options), steps.length);
       if (name === undefined) {
-        next = namesOf(byRole(run.site, options, steps.at(-1)));
+        next = namesOf(filterStepsByRole(run.site, options, steps.at(-1)));
         return run.finish();
       }
       const step = options.find((each) => each.name === name);
@@ -54,34 +58,35 @@ export function play(shape: Contents, choose: Choose, telling = false): Played {
       run.take(step);
     }
   });
-  return { steps, next, violation, events: cluster.events, log: cluster.log.map(printTold) };
+  return { steps, next, violation, events: cluster.events, log: cluster.log.map(formatTraceEntry) };
 }
 
-const namesOf = (steps: readonly Step[]): readonly string[] => steps.map(({ name }) => name);
+const namesOf = (steps: readonly SequenceStep[]): readonly string[] =>
+  steps.map(({ name }) => name);
 
 class Sequence {
-  readonly site: Site;
+  readonly site: SimulatedSite;
   readonly admin: Administrator;
-  readonly #judge: Judge;
+  readonly #checker: SequenceChecker;
 
-  constructor(shape: Contents) {
-    this.site = new Site(shape);
+  constructor(shape: ConfigVariant) {
+    this.site = new SimulatedSite(shape);
     this.admin = new Administrator(this.site);
-    this.#judge = new Judge(this.site, this.admin);
+    this.#checker = new SequenceChecker(this.site, this.admin);
   }
 
-  take(step: Step): void {
-    if (step.kind === "loss") this.#judge.forgetOffNodes();
+  take(step: SequenceStep): void {
+    if (step.kind === "loss") this.#checker.forgetOffNodes();
     const { site } = this;
     site.cluster.note("step", step.name);
-    this.#judge.beforeStep();
+    this.#checker.beforeStep();
     step.run();
     const wait = site.absent.length === 0 ? SHORT_WAIT : LONG_WAIT;
     site.cluster.run(step.kind === "command" ? COMMAND_WAIT : wait);
-    this.#judge.afterStep();
+    this.#checker.afterStep();
   }
 
-  perform(name: string, kind: Step["kind"], run: () => void): void {
+  perform(name: string, kind: SequenceStep["kind"], run: () => void): void {
     this.take({ name, kind, node: null, run });
   }
 
@@ -107,7 +112,7 @@ class Sequence {
       for (const name of site.members) site.setFull(name, false);
       for (const name of site.members) this.#revive(name);
     });
-    this.#judge.checkChanges();
+    this.#checker.checkChanges();
     const paused = [...admin.entries.values()].map(({ setting }) => setting)
       .filter((one) =>
         (one.kind === "maintenance" || one.kind === "unmanage") && admin.mayBeOn(one)
@@ -119,7 +124,7 @@ class Sequence {
         () => paused.forEach((one) => admin.set(one, false)),
       );
     }
-    this.#judge.checkPlacement();
+    this.#checker.checkPlacement();
   }
 
   /** Injects the worst fault that the guarantee table covers. */
@@ -127,9 +132,10 @@ class Sequence {
     const { site } = this;
     if (site.isHung(name)) return;
     if (!site.isUp(name)) site.powerOff(name);
-    else if (isCovered(site.config, "hang")) site.hang(name);
-    else if (isCovered(site.config, "cut") && !site.isolated.has(name)) site.isolate(name);
-    else site.powerOff(name);
+    else if (isCoveredByGuarantee(site.config, "hang")) site.hang(name);
+    else if (isCoveredByGuarantee(site.config, "cut") && !site.isolated.has(name)) {
+      site.isolate(name);
+    } else site.powerOff(name);
   }
 
   #revive(name: NodeName): void {

@@ -3,8 +3,8 @@
  * enumeration applies each step only to the nodes in certain roles. Samples apply it to any node.
  */
 import type { NodeName } from "../../../src/model/mod.ts";
-import type { Site } from "./site.ts";
-import type { Step } from "./steps.ts";
+import type { SimulatedSite } from "./site.ts";
+import type { SequenceStep } from "./steps.ts";
 
 /**
  * - `active`: the running node that has the database, or else the first running node.
@@ -37,11 +37,11 @@ const TARGETS: Readonly<Record<string, readonly Role[]>> = {
  * Keeps only the steps whose node has one of the step's roles. `last` is the name of the previous
  * step.
  */
-export function byRole(
-  site: Site,
-  steps: readonly Step[],
+export function filterStepsByRole(
+  site: SimulatedSite,
+  steps: readonly SequenceStep[],
   last: string | undefined,
-): readonly Step[] {
+): readonly SequenceStep[] {
   const up = site.members.filter((name) => site.isUp(name));
   const active = up.find((name) => site.active.includes(name)) ?? up[0];
   const others = up.filter((name) => name !== active);

@@ -7,8 +7,8 @@ import {
   type ResourceConfig,
   resourceId,
 } from "../../../src/model/mod.ts";
-import { readConfig } from "../draw_config.ts";
-import { LINK } from "../shape.ts";
+import { parseConfigLines } from "../draw_config.ts";
+import { LINK_TOML } from "../shape.ts";
 
 export const DEADTIME: Millis = 5000;
 export const INITDEAD: Millis = 6000;
@@ -16,7 +16,7 @@ export const DB = resourceId("db");
 export const HOSTS: readonly NodeName[] = ["n1", "n2", "n3"].map(nodeName);
 
 /** The settings in which the enumeration's configurations differ. */
-export interface Contents {
+export interface ConfigVariant {
   readonly nodes: readonly NodeName[];
   readonly witness: NodeName | null;
   readonly fencing: boolean;
@@ -27,11 +27,11 @@ export interface Contents {
   readonly edit: number;
 }
 
-const shape = (count: number, witness: NodeName | null, fencing: boolean): Contents => (
+const shape = (count: number, witness: NodeName | null, fencing: boolean): ConfigVariant => (
   { nodes: HOSTS.slice(0, count), witness, fencing, edit: 0 }
 );
 
-export const SHAPES: Readonly<Record<string, Contents>> = {
+export const INITIAL_CLUSTERS: Readonly<Record<string, ConfigVariant>> = {
   "two": shape(2, null, false),
   "two-fenced": shape(2, null, true),
   "witness": shape(3, nodeName("n3"), false),
@@ -42,38 +42,38 @@ export const SHAPES: Readonly<Record<string, Contents>> = {
 
 const START_TIMEOUT: Millis = 20_000;
 
-export const deviceOf = (node: NodeName): string => `ipmi-${node}`;
+export const fenceDeviceOf = (node: NodeName): string => `ipmi-${node}`;
 
 const FILES = new Map<string, ClusterConfig>();
 
-export function fileWith({ nodes, witness, fencing, edit }: Contents): ClusterConfig {
+export function configForVariant({ nodes, witness, fencing, edit }: ConfigVariant): ClusterConfig {
   const runners = nodes.filter((name) => name !== witness);
   const lines = [
     `[cluster]\nname = "sim"\nkeepalive = "1s"\ndeadtime = "${DEADTIME}ms"`,
     `initdead = "${INITDEAD}ms"`,
     ...nodes.map((name) => `[[node]]\nname = "${name}"\nwitness = ${name === witness}`),
-    LINK,
+    LINK_TOML,
     `[[resource]]\nname = "${DB}"\nagent = "ocf:sim:db"`,
     `[[resource.operation]]\nname = "start"\ntimeout = "${START_TIMEOUT + edit}ms"`,
     // A fenced host stays off, so that only a step brings it back.
     ...fencing ? ['[fencing]\naction = "off"', ...runners.map(deviceTable)] : [],
   ];
   const key = lines.join();
-  const file = FILES.get(key) ?? readConfig(lines);
+  const file = FILES.get(key) ?? parseConfigLines(lines);
   FILES.set(key, file);
   return file;
 }
 
 const deviceTable = (node: NodeName): string =>
-  `[[fence]]\nname = "${deviceOf(node)}"\nagent = "fence_ipmilan"\nnodes = ["${node}"]\n` +
+  `[[fence]]\nname = "${fenceDeviceOf(node)}"\nagent = "fence_ipmilan"\nnodes = ["${node}"]\n` +
   'monitor = "off"\nretries = 0';
 
-export const editOf = ({ timeouts }: ResourceConfig): number =>
+export const editNumberOf = ({ timeouts }: ResourceConfig): number =>
   (timeouts.start ?? START_TIMEOUT) - START_TIMEOUT;
 
-export const contentsOf = ({ nodes, fencing, resources }: ClusterConfig): Contents => ({
+export const variantOf = ({ nodes, fencing, resources }: ClusterConfig): ConfigVariant => ({
   nodes: nodes.map(({ name }) => name),
   witness: nodes.find(({ witness }) => witness)?.name ?? null,
   fencing: fencing.devices.length > 0,
-  edit: Math.max(...resources.map(editOf)),
+  edit: Math.max(...resources.map(editNumberOf)),
 });

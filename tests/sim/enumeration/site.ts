@@ -2,23 +2,31 @@
 import { Random } from "../../../src/base/mod.ts";
 import type { ClusterConfig, FenceDeviceName, Millis, NodeName } from "../../../src/model/mod.ts";
 import type { Snapshot } from "../../../src/engine/node/mod.ts";
-import { Cluster, type Make, PLAIN } from "../cluster.ts";
+import { type HardwareProfile, IDEAL_HARDWARE, SimulatedCluster } from "../cluster.ts";
 import type { Fault } from "../fault.ts";
-import type { Weather } from "../network.ts";
-import { wipe } from "../other_lives.ts";
+import type { NetworkConditions } from "../network.ts";
+import { wipeSavedState } from "../other_lives.ts";
 import { Violation } from "../violation.ts";
-import { type Contents, contentsOf, DB, DEADTIME, deviceOf, fileWith, HOSTS } from "./shapes.ts";
+import {
+  configForVariant,
+  type ConfigVariant,
+  DB,
+  DEADTIME,
+  fenceDeviceOf,
+  HOSTS,
+  variantOf,
+} from "./shapes.ts";
 
-export const WEATHER: Weather = { loss: 0, doubling: 0, slowest: 1 };
-export const MAKE: Make = { ...PLAIN, slowestDevice: 100 };
+export const RELIABLE_NETWORK: NetworkConditions = { loss: 0, doubling: 0, slowest: 1 };
+export const SITE_HARDWARE: HardwareProfile = { ...IDEAL_HARDWARE, slowestDevice: 100 };
 const AGENTS = { slowestStart: 20, slowestStop: 20, startFails: 0 };
 
 const RESTART_TIME: Millis = 300;
 const SHUTDOWN_LIMIT: Millis = 6 * DEADTIME;
 const POLL: Millis = 100;
 
-export class Site {
-  readonly cluster: Cluster;
+export class SimulatedSite {
+  readonly cluster: SimulatedCluster;
   /** The configuration with the last acknowledged membership and fencing. */
   config: ClusterConfig;
   /** The hosts that are cut off from all others, with the functions that reconnect them. */
@@ -34,11 +42,18 @@ export class Site {
    */
   readonly #files: ClusterConfig[];
 
-  constructor(readonly shape: Contents) {
-    this.config = fileWith(shape);
+  constructor(readonly shape: ConfigVariant) {
+    this.config = configForVariant(shape);
     this.#files = [this.config];
-    const all = fileWith({ ...shape, nodes: HOSTS });
-    this.cluster = new Cluster(all, new Random(1), WEATHER, AGENTS, MAKE, this.#files);
+    const all = configForVariant({ ...shape, nodes: HOSTS });
+    this.cluster = new SimulatedCluster(
+      all,
+      new Random(1),
+      RELIABLE_NETWORK,
+      AGENTS,
+      SITE_HARDWARE,
+      this.#files,
+    );
   }
 
   get members(): readonly NodeName[] {
@@ -73,7 +88,7 @@ export class Site {
   }
 
   get isFenced(): boolean {
-    return contentsOf(this.config).fencing;
+    return variantOf(this.config).fencing;
   }
 
   isUp(name: NodeName): boolean {
@@ -85,11 +100,11 @@ export class Site {
   }
 
   isFull(name: NodeName): boolean {
-    return this.cluster.host(name).disk.refuses !== null;
+    return this.cluster.host(name).disk.writeError !== null;
   }
 
   canBeFenced(name: NodeName): boolean {
-    return !this.cluster.outside.devices.behaviours.has(deviceOf(name) as FenceDeviceName);
+    return !this.cluster.external.devices.behaviours.has(fenceDeviceOf(name) as FenceDeviceName);
   }
 
   fileOn(name: NodeName): ClusterConfig {
@@ -101,8 +116,8 @@ export class Site {
     return cluster.daemons.get(name)?.node.snapshot(cluster.host(name).clock.at(cluster.now));
   }
 
-  write(contents: Contents): ClusterConfig {
-    const file = fileWith(contents);
+  write(contents: ConfigVariant): ClusterConfig {
+    const file = configForVariant(contents);
     this.#files.push(file);
     return file;
   }
@@ -118,7 +133,7 @@ export class Site {
 
   /** Starts the daemon, and its host if that is off. */
   start(name: NodeName): void {
-    this.cluster.outside.devices.behaviours.delete(deviceOf(name) as FenceDeviceName);
+    this.cluster.external.devices.behaviours.delete(fenceDeviceOf(name) as FenceDeviceName);
     this.cluster.host(name).powered = true;
     this.onColdStart(name);
     this.cluster.start(name);
@@ -129,7 +144,7 @@ export class Site {
     const daemon = cluster.daemons.get(node);
     if (daemon === undefined) return;
     this.onFault({ kind: "leave", node, for: 0 });
-    cluster.give(node, daemon, { kind: "leave" });
+    cluster.deliver(node, daemon, { kind: "leave" });
     if (this.waitUntil(() => !cluster.daemons.has(node), SHUTDOWN_LIMIT)) return;
     throw new Violation(`unavailable: the shutdown of ${node} does not end`);
   }
@@ -148,7 +163,7 @@ export class Site {
   /** The host's fence device loses power too, as a management controller does. */
   crash(name: NodeName): void {
     this.powerOff(name);
-    this.cluster.outside.devices.behaviours.set(deviceOf(name) as FenceDeviceName, "fails");
+    this.cluster.external.devices.behaviours.set(fenceDeviceOf(name) as FenceDeviceName, "fails");
   }
 
   hang(node: NodeName): void {
@@ -176,13 +191,13 @@ export class Site {
   /** One file system holds the state directory and /etc. */
   setFull(name: NodeName, isFull: boolean): void {
     const host = this.cluster.host(name);
-    host.disk.refuses = isFull ? "No space left on device" : null;
+    host.disk.writeError = isFull ? "No space left on device" : null;
     host.isConfigReadOnly = isFull;
   }
 
   /** Leaves a healthy host without hb's state. */
   reinstall(name: NodeName): void {
-    wipe(this.cluster, name, "disk");
+    wipeSavedState(this.cluster, name, "disk");
     this.setFull(name, false);
     this.heal(name);
   }

@@ -1,11 +1,11 @@
 /** The steps of a sequence, and the states in which each one applies. */
 import { type NodeName, unitName } from "../../../src/model/mod.ts";
-import { NEWER } from "../versions.ts";
-import { type Administrator, MAINTENANCE, type Switch, UNMANAGE } from "./administrator.ts";
+import { NEWER_RELEASE } from "../versions.ts";
+import { type Administrator, MAINTENANCE, type ToggleSetting, UNMANAGE } from "./administrator.ts";
 import { DB, DEADTIME, HOSTS } from "./shapes.ts";
-import type { Site } from "./site.ts";
+import type { SimulatedSite } from "./site.ts";
 
-export interface Step {
+export interface SequenceStep {
   /** For example `stop:n1`. */
   readonly name: string;
   /** The node that the step applies to. Null if it applies to the whole cluster. */
@@ -16,8 +16,8 @@ export interface Step {
 }
 
 const stepOfKind =
-  (kind: Step["kind"]) =>
-  (applies: boolean, verb: string, node: NodeName | null, run: () => void): Step[] =>
+  (kind: SequenceStep["kind"]) =>
+  (applies: boolean, verb: string, node: NodeName | null, run: () => void): SequenceStep[] =>
     applies ? [{ name: node === null ? verb : `${verb}:${node}`, node, kind, run }] : [];
 
 const lossIf = stepOfKind("loss");
@@ -25,7 +25,10 @@ const returnIf = stepOfKind("return");
 const commandIf = stepOfKind("command");
 
 /** The steps that apply now. */
-export function stepsFor(site: Site, admin: Administrator): readonly Step[] {
+export function applicableSteps(
+  site: SimulatedSite,
+  admin: Administrator,
+): readonly SequenceStep[] {
   const canCommand = site.hasVotes;
   return [
     ...site.members.flatMap((node) => hostSteps(site, admin, node)),
@@ -37,10 +40,14 @@ export function stepsFor(site: Site, admin: Administrator): readonly Step[] {
 }
 
 /** The administrator overrides quorum only if the other hosts are really off. */
-const needsOverride = ({ hasVotes, connected, absent, cluster }: Site): boolean =>
+const needsOverride = ({ hasVotes, connected, absent, cluster }: SimulatedSite): boolean =>
   !hasVotes && connected.length > 0 && absent.every((name) => !cluster.host(name).powered);
 
-function hostSteps(site: Site, admin: Administrator, node: NodeName): readonly Step[] {
+function hostSteps(
+  site: SimulatedSite,
+  admin: Administrator,
+  node: NodeName,
+): readonly SequenceStep[] {
   const { cluster } = site;
   const isUp = site.isUp(node);
   const isOff = !cluster.host(node).powered;
@@ -66,13 +73,13 @@ function hostSteps(site: Site, admin: Administrator, node: NodeName): readonly S
   ];
 }
 
-function siteSteps(site: Site): readonly Step[] {
+function siteSteps(site: SimulatedSite): readonly SequenceStep[] {
   const { cluster } = site;
   const up = site.members.filter((name) => site.isUp(name));
   const old = up.filter((name) => cluster.host(name).release === null);
   const upgrade = (): void => {
     for (const name of old) {
-      cluster.host(name).release = NEWER;
+      cluster.host(name).release = NEWER_RELEASE;
       site.restart(name);
       cluster.run(DEADTIME / 2);
     }
@@ -87,11 +94,11 @@ function siteSteps(site: Site): readonly Step[] {
   ];
 }
 
-const maintenanceOf = (node: NodeName): Switch => ({ kind: "maintenance", node });
+const maintenanceOf = (node: NodeName): ToggleSetting => ({ kind: "maintenance", node });
 
-function settingSteps(site: Site, admin: Administrator): readonly Step[] {
+function settingSteps(site: SimulatedSite, admin: Administrator): readonly SequenceStep[] {
   const { active, absent, runners } = site;
-  const toggle = (setting: Switch, mayBegin: boolean): Step[] => {
+  const toggle = (setting: ToggleSetting, mayBegin: boolean): SequenceStep[] => {
     const on = !admin.mayBeOn(setting);
     const verb = on ? setting.kind : `end-${setting.kind}`;
     return commandIf(mayBegin || !on, verb, setting.node, () => admin.set(setting, on));
@@ -112,7 +119,7 @@ function settingSteps(site: Site, admin: Administrator): readonly Step[] {
   ];
 }
 
-function moveSteps(site: Site, admin: Administrator): readonly Step[] {
+function moveSteps(site: SimulatedSite, admin: Administrator): readonly SequenceStep[] {
   const { cluster, active, connected } = site;
   const [from] = active;
   if (from === undefined || active.length > 1 || !connected.includes(from)) return [];
@@ -129,14 +136,14 @@ function moveSteps(site: Site, admin: Administrator): readonly Step[] {
         !isPaused,
         "move",
         to,
-        () => admin.ask({ kind: "move", unit: unitName(DB), to }),
+        () => admin.submit({ kind: "move", unit: unitName(DB), to }),
       ),
       ...commandIf(isPaused, "manual-move", to, moveManually),
     ];
   });
 }
 
-function editSteps(site: Site, admin: Administrator): readonly Step[] {
+function editSteps(site: SimulatedSite, admin: Administrator): readonly SequenceStep[] {
   const edit = Math.max(...site.members.map((node) => admin.edited({}, node).edit)) + 1;
   return [
     // The command also adds fencing, because a node that misses that change can cause a split brain.
@@ -146,7 +153,7 @@ function editSteps(site: Site, admin: Administrator): readonly Step[] {
 }
 
 /** Follows the order and the refusals of `hb node add` and `hb node remove`. */
-function membershipSteps(site: Site, admin: Administrator): readonly Step[] {
+function membershipSteps(site: SimulatedSite, admin: Administrator): readonly SequenceStep[] {
   const { members, connected, cluster } = site;
   const add = (node: NodeName): void => {
     const contents = admin.edited({ nodes: HOSTS, witness: site.shape.witness });

@@ -5,15 +5,15 @@
 import { assertEquals } from "@std/assert";
 import type { ClusterState, Instant } from "../../../src/model/mod.ts";
 import type { Node } from "../../../src/engine/node/mod.ts";
-import { firstInput, forecast } from "../../../src/engine/scheduler/mod.ts";
+import { forecast, initialScheduleInput } from "../../../src/engine/scheduler/mod.ts";
 import { placementsOf } from "../../../src/engine/scheduler/planner/output/placements.ts";
 
 /**
  * Returns each unit's score on each node, after a JSON round trip of the state as on the control
  * socket.
  */
-function explained(picture: ClusterState): readonly string[] {
-  const known = firstInput(JSON.parse(JSON.stringify(picture)));
+function explained(state: ClusterState): readonly string[] {
+  const known = initialScheduleInput(JSON.parse(JSON.stringify(state)));
   return scoresOf(placementsOf(forecast(known).graph, known));
 }
 
@@ -22,8 +22,8 @@ const scoresOf = (placements: ReturnType<typeof placementsOf>): readonly string[
     candidates.map(({ node, total }) => `${unit} on ${node}: ${total}`)
   );
 
-export function assertExplained(node: Node, now: Instant): void {
+export function assertExplainMatchesPlan(node: Node, now: Instant): void {
   const { lastPlan } = node;
   if (lastPlan === null) return;
-  assertEquals(explained(node.picture(now)), scoresOf(lastPlan.transition.placements));
+  assertEquals(explained(node.clusterState(now)), scoresOf(lastPlan.transition.placements));
 }

@@ -1,5 +1,5 @@
 /** Runs the cluster scenarios in tests/sim/scenarios/cases, one per file. */
-import { replay } from "../../support/replay.ts";
-import { play } from "./script.ts";
+import { replayGoldenCases } from "../../support/replay.ts";
+import { runScenarioScript } from "./script.ts";
 
-replay("sim/scenarios/cases", play);
+replayGoldenCases("sim/scenarios/cases", runScenarioScript);

@@ -36,13 +36,13 @@ import {
 } from "../../../src/model/mod.ts";
 import type { Request } from "../../../src/engine/node/mod.ts";
 import { describe, storiesOf } from "../../../src/views/status/mod.ts";
-import { assertExplained } from "./explained.ts";
-import { clusterConfig, type Shape } from "../../support/cluster_config.ts";
-import { Cluster, LINK, PLAIN } from "../cluster.ts";
-import { BEHAVIOURS } from "../power.ts";
-import { exited } from "../world.ts";
+import { assertExplainMatchesPlan } from "./explained.ts";
+import { clusterConfig, type ClusterShape } from "../../support/cluster_config.ts";
+import { IDEAL_HARDWARE, SimulatedCluster, TEST_LINK } from "../cluster.ts";
+import { FENCE_BEHAVIOURS } from "../power.ts";
+import { exitOutcome } from "../world.ts";
 
-const TOOK = {
+const DURATIONS = {
   start: 100,
   stop: 50,
   promote: 100,
@@ -55,17 +55,17 @@ const TOOK = {
   reload: 10,
   announce: 10,
 };
-const CALM = { loss: 0, doubling: 0, slowest: 0 };
+const INSTANT_NETWORK = { loss: 0, doubling: 0, slowest: 0 };
 
-export function play(lines: readonly string[]): string {
+export function runScenarioScript(lines: readonly string[]): string {
   const script = new Script(lines);
   script.play();
-  return script.told.join("\n") + "\n";
+  return script.output.join("\n") + "\n";
 }
 
 class Script {
-  readonly told: string[] = [];
-  readonly #cluster: Cluster;
+  readonly output: string[] = [];
+  readonly #cluster: SimulatedCluster;
   /** The operations that fail, as keys such as `start nginx on n1`. */
   readonly #failing = new Set<string>();
   /** Resources that run on several hosts at this moment. */
@@ -75,34 +75,34 @@ class Script {
 
   constructor(private readonly lines: readonly string[]) {
     const shape = shapeOf(lines);
-    this.#cluster = new Cluster(clusterConfig(shape), new Random(1), CALM, {
+    this.#cluster = new SimulatedCluster(clusterConfig(shape), new Random(1), INSTANT_NETWORK, {
       slowestStart: 1,
       slowestStop: 1,
       startFails: 0,
-    }, { ...PLAIN, boot: 5000 });
-    this.#cluster.outside.devices.duration = () => 500;
+    }, { ...IDEAL_HARDWARE, boot: 5000 });
+    this.#cluster.external.devices.duration = () => 500;
     for (const [name, host] of this.#cluster.hosts) {
-      host.duration = ({ action }) => TOOK[action];
+      host.duration = ({ action }) => DURATIONS[action];
       const perform = host.perform.bind(host);
       host.perform = (operation, ...more) =>
         this.#failing.has(`${operation.action} ${operation.resource.id} on ${name}`)
-          ? exited(1)
+          ? exitOutcome(1)
           : perform(operation, ...more);
     }
-    this.#cluster.afterStep = () => this.#watch();
+    this.#cluster.afterStep = () => this.#noteSplitBrain();
   }
 
   play(): void {
     for (const line of this.lines) {
       const [verb = "", ...words] = line.split(/\s+/);
-      if (!SHAPING.includes(verb)) this.#obey(verb, words, line);
+      if (!CONFIG_COMMANDS.includes(verb)) this.#execute(verb, words, line);
     }
     for (const [name, { node }] of this.#cluster.daemons) {
-      assertExplained(node, this.#cluster.host(name).clock.at(this.#cluster.now));
+      assertExplainMatchesPlan(node, this.#cluster.host(name).clock.at(this.#cluster.now));
     }
   }
 
-  #obey(verb: string, words: readonly string[], line: string): void {
+  #execute(verb: string, words: readonly string[], line: string): void {
     const cluster = this.#cluster;
     const [first = "", second = "", third = ""] = words;
     const name = nodeName(first);
@@ -133,7 +133,7 @@ class Script {
       case "resume":
         return cluster.resume(name);
       case "leave":
-        return this.#give(name, { kind: "leave" });
+        return this.#deliver(name, { kind: "leave" });
       case "die":
         cluster.host(nodeName(third)).running.delete(resourceId(first));
         return;
@@ -144,7 +144,7 @@ class Script {
         this.#failing.add(`stop ${first} on ${third}`);
         return;
       case "hang":
-        cluster.host(nodeName(words[3] ?? "")).mishaps.set(`${first} ${second}`, "hangs");
+        cluster.host(nodeName(words[3] ?? "")).agentFaults.set(`${first} ${second}`, "hangs");
         return;
       case "sleep":
         return cluster.freeze(name, "stands");
@@ -162,10 +162,10 @@ class Script {
         return this.#ping(first, second === "lost" ? words.slice(2) : []);
       case "fence": {
         const action = second === "off" || second === "on" ? second : "reboot";
-        return this.#ask({ kind: "fence", node: name, action });
+        return this.#submit({ kind: "fence", node: name, action });
       }
       case "confirm":
-        return this.#ask({ kind: "fenceConfirm", node: name });
+        return this.#submit({ kind: "fenceConfirm", node: name });
       case "mend":
         for (const action of ["start", "stop"]) {
           this.#failing.delete(`${action} ${first} on ${third}`);
@@ -173,9 +173,9 @@ class Script {
         return;
       case "standby":
       case "online":
-        return this.#ask({ kind: "standby", node: name, on: verb === "standby" });
+        return this.#submit({ kind: "standby", node: name, on: verb === "standby" });
       case "move":
-        return this.#ask({
+        return this.#submit({
           kind: "move",
           unit: unitName(first),
           to: second === "" ? null : nodeName(second),
@@ -183,32 +183,32 @@ class Script {
       case "stop":
         return this.#target(verb, first);
       case "restart":
-        return this.#ask({ kind: "restart", name: first });
+        return this.#submit({ kind: "restart", name: first });
       case "manage":
       case "unmanage":
-        return this.#ask({ kind: "manage", name: first, on: verb === "manage" });
+        return this.#submit({ kind: "manage", name: first, on: verb === "manage" });
       case "maintenance":
-        return this.#ask({
+        return this.#submit({
           kind: "maintenance",
           on: first === "on",
           node: second === "" ? null : nodeName(second),
         });
       case "cleanup":
-        return this.#ask({ kind: "cleanup", resource: null, node: null });
+        return this.#submit({ kind: "cleanup", resource: null, node: null });
       case "attribute":
-        return this.#give(name, {
+        return this.#deliver(name, {
           kind: "request",
           id: 1,
           request: { kind: "attribute", node: name, name: second, value: third, scope: "reboot" },
           wall: this.#cluster.now,
         });
       case "status":
-        return this.#tellStatus();
+        return this.#printStatus();
       case "why":
-        return this.#tellStory(name);
+        return this.#printTimeline(name);
       case "events":
         this.#takeEvents();
-        this.told.push("> events", ...this.#events, "");
+        this.output.push("> events", ...this.#events, "");
         this.#events = [];
         return;
       case "forget":
@@ -221,45 +221,45 @@ class Script {
   }
 
   #device(device: string, what: string, node: string): void {
-    const { behaviours, unreached } = this.#cluster.outside.devices;
-    const behaviour = BEHAVIOURS.find((each) => each === what);
+    const { behaviours, unreachable } = this.#cluster.external.devices;
+    const behaviour = FENCE_BEHAVIOURS.find((each) => each === what);
     if (behaviour !== undefined) behaviours.set(fenceDeviceName(device), behaviour);
-    if (behaviour === "works") unreached.clear();
-    if (what === "cut") unreached.add(`${device}<${node}`);
+    if (behaviour === "works") unreachable.clear();
+    if (what === "cut") unreachable.add(`${device}<${node}`);
   }
 
   #arbiter(what: string, node: NodeName): void {
-    const { arbiter } = this.#cluster.outside;
-    if (what === "up") arbiter.mend();
+    const { arbiter } = this.#cluster.external;
+    if (what === "up") arbiter.repair();
     if (what === "down") arbiter.isUp = false;
-    if (what === "cut") arbiter.unreachedBy.add(node);
+    if (what === "cut") arbiter.unreachableFrom.add(node);
   }
 
   #ping(ping: string, nodes: readonly string[]): void {
-    const { silentPings } = this.#cluster.outside;
-    if (nodes.length === 0) silentPings.clear();
-    for (const node of nodes) silentPings.add(`${ping}<${node}`);
+    const { unreachablePings } = this.#cluster.external;
+    if (nodes.length === 0) unreachablePings.clear();
+    for (const node of nodes) unreachablePings.add(`${ping}<${node}`);
   }
 
   #target(verb: "start" | "stop", name: string): void {
-    this.#ask({ kind: "target", name, role: verb === "start" ? "started" : "stopped" });
+    this.#submit({ kind: "target", name, role: verb === "start" ? "started" : "stopped" });
   }
 
-  #give(name: NodeName, input: Parameters<Cluster["give"]>[2]): void {
+  #deliver(name: NodeName, input: Parameters<SimulatedCluster["deliver"]>[2]): void {
     const daemon = this.#cluster.daemons.get(name);
-    if (daemon !== undefined) this.#cluster.give(name, daemon, input);
+    if (daemon !== undefined) this.#cluster.deliver(name, daemon, input);
   }
 
   #link(name: NodeName, state: "up" | "down"): void {
     const why = state === "up" ? "" : "no carrier";
-    this.#give(name, { kind: "linkState", link: LINK, state, why });
+    this.#deliver(name, { kind: "linkState", link: TEST_LINK, state, why });
   }
 
   /** Submits a request to the first running daemon. */
-  #ask(request: Request): void {
+  #submit(request: Request): void {
     const [name] = this.#cluster.daemons.keys();
     if (name !== undefined) {
-      this.#give(name, { kind: "request", id: 1, request, wall: this.#cluster.now });
+      this.#deliver(name, { kind: "request", id: 1, request, wall: this.#cluster.now });
     }
   }
 
@@ -282,10 +282,10 @@ class Script {
     while (!there() && this.#cluster.now - start < 60_000) this.#cluster.run(10);
     const took = ((this.#cluster.now - start) / 1000).toFixed(2);
     const what = there() ? `${unit} runs on ${name} after ${took} s` : `${unit} never on ${name}`;
-    this.told.push(`> wait ${unit} on ${name}`, what, "");
+    this.output.push(`> wait ${unit} on ${name}`, what, "");
   }
 
-  #tellStatus(): void {
+  #printStatus(): void {
     const cluster = this.#cluster;
     const lines = cluster.names.map((name) => {
       const daemon = cluster.daemons.get(name);
@@ -306,23 +306,23 @@ class Script {
       if (coordinator !== self) return [];
       return units.flatMap(({ name, blocked }) => blocked === null ? [] : `${name}: ${blocked}`);
     });
-    this.told.push("> status", ...lines, ...blocked, "");
+    this.output.push("> status", ...lines, ...blocked, "");
   }
 
   /** Prints the latest timeline of `hb why`, built from the node's own log. */
-  #tellStory(self: NodeName): void {
+  #printTimeline(self: NodeName): void {
     const events = this.#cluster.log.flatMap(({ at: wall, who, what }) =>
       who === self && typeof what !== "string" && describe(what).level !== "debug"
         ? [{ wall, event: what }]
         : []
     );
-    const story = storiesOf(events, self).at(-1);
-    const steps = story?.steps.map(({ at, text }) => `${stamp(at)}  ${text}`) ?? ["nothing"];
-    this.told.push(`> why ${self}`, ...steps, "");
+    const timeline = storiesOf(events, self).at(-1);
+    const steps = timeline?.steps.map(({ at, text }) => `${stamp(at)}  ${text}`) ?? ["nothing"];
+    this.output.push(`> why ${self}`, ...steps, "");
   }
 
   /** Adds an event as soon as a resource begins or ceases to run on several hosts. */
-  #watch(): void {
+  #noteSplitBrain(): void {
     const { names, config } = this.#cluster;
     const many = new Set(
       unitsOf(config).flatMap(({ clone, members }) => clone === null ? [] : members),
@@ -357,7 +357,7 @@ class Script {
 }
 
 /** The commands that define the cluster's configuration before the scenario runs. */
-const SHAPING: readonly string[] = [
+const CONFIG_COMMANDS: readonly string[] = [
   "nodes",
   "node",
   "cluster",
@@ -367,7 +367,7 @@ const SHAPING: readonly string[] = [
   "toml",
 ];
 
-function shapeOf(lines: readonly string[]): Shape {
+function shapeOf(lines: readonly string[]): ClusterShape {
   const of = (verb: string) =>
     lines.filter((line) => line.startsWith(`${verb} `)).map((line) => line.slice(verb.length + 1));
   return {

@@ -4,13 +4,18 @@
  * programs but cannot change its files.
  */
 import { ClusterNode } from "../../../src/cli/demo/lab/cluster_node.ts";
-import { type Ended, LabProblem, must, run } from "../../../src/cli/demo/lab/command.ts";
+import {
+  type CommandResult,
+  LabProblem,
+  runLabCommand,
+  runOrThrow,
+} from "../../../src/cli/demo/lab/command.ts";
 import { type Namespace, processesIn } from "../../../src/cli/demo/lab/namespace.ts";
-import type { Ground, Site } from "../../../src/cli/demo/lab/site.ts";
+import type { LabHost, LabSite } from "../../../src/cli/demo/lab/site.ts";
 import { labNow, until } from "../../../src/cli/demo/lab/until.ts";
 import { shellWord } from "../../../src/base/mod.ts";
 import { HOST_ROOT } from "./debian_13.ts";
-import { REAL_HOST } from "./real_host.ts";
+import { PRODUCTION_HOST_SCRIPT } from "./real_host.ts";
 
 /** The boot timeout, which allows for a busy machine. */
 const BOOT_WITHIN = 120_000;
@@ -34,7 +39,7 @@ mkdir $root/var/log/journal
 tr -d - </proc/sys/kernel/random/uuid >$root/etc/machine-id
 hostname >$root/etc/hostname
 echo "127.0.0.1 localhost $(hostname)" >$root/etc/hosts
-${REAL_HOST}`;
+${PRODUCTION_HOST_SCRIPT}`;
 
 /**
  * Runs "$@" in a new cgroup for the host whose directory is $0, and records it for the site's cleanup.
@@ -67,12 +72,12 @@ export class BootedHost extends ClusterNode {
   #losingPower = false;
   #init = 0;
 
-  private constructor(ground: Ground, private readonly shared: string) {
+  private constructor(ground: LabHost, private readonly shared: string) {
     super(ground);
   }
 
   /** Creates the host `n<number>`, powered off. */
-  static async install(site: Site, number: number): Promise<BootedHost> {
+  static async install(site: LabSite, number: number): Promise<BootedHost> {
     const ground = await site.add({ name: `n${number}`, octet: number, script: DISK });
     return new BootedHost(ground, site.shared);
   }
@@ -193,15 +198,15 @@ export class BootedHost extends ClusterNode {
   }
 
   /** Runs a command in all of the host's namespaces. Exits 255, like ssh, if the host is down. */
-  async run(...argv: readonly string[]): Promise<Ended> {
+  async run(...argv: readonly string[]): Promise<CommandResult> {
     const { init } = this;
     if (init === 0) return { code: 255, output: `${this.name} is down` };
-    return await run(this.#enter(argv, init));
+    return await runLabCommand(this.#enter(argv, init));
   }
 
   /** Runs a shell script that must succeed, and returns its output. @throws {LabProblem} */
   async shell(script: string): Promise<string> {
-    return await must(this.#enter(["sh", "-c", script]));
+    return await runOrThrow(this.#enter(["sh", "-c", script]));
   }
 
   /**
@@ -211,16 +216,16 @@ export class BootedHost extends ClusterNode {
    * @param mode permission bits.
    */
   async write(path: string, text: string, mode = 0o644): Promise<void> {
-    await must(this.#enter(["sh", "-c", WRITE, path, mode.toString(8)]), text);
+    await runOrThrow(this.#enter(["sh", "-c", WRITE, path, mode.toString(8)]), text);
   }
 
   /** Copies this machine's file `from` to `path` on the host. */
   async copy(from: string, path: string, mode = 0o644): Promise<void> {
     const write = this.#enter(["sh", "-c", WRITE, path, mode.toString(8)]);
-    await must(["sh", "-c", 'exec "$@" <"$0"', from, ...write]);
+    await runOrThrow(["sh", "-c", 'exec "$@" <"$0"', from, ...write]);
   }
 
-  override async hb(...args: readonly string[]): Promise<Ended> {
+  override async hb(...args: readonly string[]): Promise<CommandResult> {
     return await this.run("hb", ...args);
   }
 
@@ -228,7 +233,7 @@ export class BootedHost extends ClusterNode {
   async journal(): Promise<string> {
     const directory = `--directory=${this.ground.room}/disk/root/var/log/journal`;
     const argv = ["journalctl", directory, "--no-pager", "--utc", "--output=short-precise"];
-    return (await run(this.space.enter(argv))).output;
+    return (await runLabCommand(this.space.enter(argv))).output;
   }
 
   protected override async log(): Promise<string> {
@@ -256,7 +261,7 @@ function isInit(pid: number): boolean {
 /** Returns the reason why this machine cannot boot hosts, or null if it can. */
 export async function bootProblem(): Promise<string | null> {
   if (Deno.uid() !== 0) return "it needs root";
-  const { code } = await run(["systemd-nspawn", "--version"]);
+  const { code } = await runLabCommand(["systemd-nspawn", "--version"]);
   return code === 0 ? null : "systemd-nspawn is not installed (package systemd-container)";
 }
 

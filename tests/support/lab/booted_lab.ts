@@ -1,18 +1,18 @@
 /** A lab of systemd containers, with a client on their network. */
-import { type Ended, run } from "../../../src/cli/demo/lab/command.ts";
+import { type CommandResult, runLabCommand } from "../../../src/cli/demo/lab/command.ts";
 import { Holding } from "./holding.ts";
 import type { Namespace } from "../../../src/cli/demo/lab/namespace.ts";
 import type { HbCommand } from "../../../src/cli/demo/lab/part.ts";
 import { type Outlet, PowerSwitch } from "./power_switch.ts";
-import { Probe } from "../../../src/cli/demo/lab/probe.ts";
-import { addClient, Site } from "../../../src/cli/demo/lab/site.ts";
+import { HttpProbe } from "../../../src/cli/demo/lab/probe.ts";
+import { addClient, LabSite } from "../../../src/cli/demo/lab/site.ts";
 import { BootedHost, SHARED_MOUNT } from "./booted_host.ts";
 
 export class BootedLab {
   readonly #parts: { end(): Promise<void> }[] = [];
 
   private constructor(
-    private readonly site: Site,
+    private readonly site: LabSite,
     /** The hosts n1, n2 and so on, already powered on. */
     readonly hosts: readonly BootedHost[],
     readonly client: Namespace,
@@ -26,7 +26,7 @@ export class BootedLab {
    * @throws {LabProblem} if `bootProblem` reports a problem.
    */
   static async open(hb: HbCommand, count: number): Promise<BootedLab> {
-    const site = await Site.open(1);
+    const site = await LabSite.open(1);
     try {
       const client = await addClient(site);
       const hosts: BootedHost[] = [];
@@ -42,15 +42,15 @@ export class BootedLab {
   }
 
   /** Starts a client that polls `address` every 10 ms until the lab is closed. */
-  probe(address: string): Probe {
-    const probe = new Probe(this.client, this.hb, address);
+  probe(address: string): HttpProbe {
+    const probe = new HttpProbe(this.client, this.hb, address);
     this.#parts.push(probe);
     return probe;
   }
 
   /** Runs a shell command in the client's network namespace. */
-  runOnClient(command: string): Promise<Ended> {
-    return run(this.client.enter(["sh", "-c", command]));
+  runOnClient(command: string): Promise<CommandResult> {
+    return runLabCommand(this.client.enter(["sh", "-c", command]));
   }
 
   /** A fence device until the lab is closed. */

@@ -3,7 +3,7 @@
  * Each change adds its own node attribute, so no later change can hide that it was lost.
  */
 import type { ClusterNode } from "../../../src/cli/demo/lab/cluster_node.ts";
-import type { Ended } from "../../../src/cli/demo/lab/mod.ts";
+import type { CommandResult } from "../../../src/cli/demo/lab/mod.ts";
 
 /**
  * unknown: the command was interrupted or timed out, so the change may take effect or not.
@@ -31,7 +31,10 @@ export class ChangeLedger {
   }
 
   /** Runs `hb set` with a new marker and records the result. */
-  async set(node: ClusterNode, ...options: readonly string[]): Promise<Ended & { marker: string }> {
+  async set(
+    node: ClusterNode,
+    ...options: readonly string[]
+  ): Promise<CommandResult & { marker: string }> {
     const marker = this.begin();
     const ended = await node.hb("set", pathOfMarker(marker), "yes", ...options);
     if (ended.code === 0) this.finish(marker, "acknowledged");

@@ -1,6 +1,6 @@
 /** Hosts outside of the cluster: they record real datagrams, and send any from any address. */
 import type { Namespace } from "../../../src/cli/demo/lab/namespace.ts";
-import { PartProcess, tell } from "../../../src/cli/demo/lab/part.ts";
+import { HelperProcess, reportToLab } from "../../../src/cli/demo/lab/part.ts";
 import { scriptCommand } from "./script_command.ts";
 
 /** The part that listens on a UDP port and tells every datagram, until it is killed. */
@@ -11,8 +11,8 @@ async function playListener(port: string): Promise<void> {
     port: Number(port),
     reuseAddress: true,
   });
-  tell({ listening: true });
-  for await (const [bytes] of socket) tell({ bytes: toHex(bytes) });
+  reportToLab({ listening: true });
+  for await (const [bytes] of socket) reportToLab({ bytes: toHex(bytes) });
 }
 
 /** The part that sends each line of its input (hexadecimal) as one datagram. */
@@ -28,17 +28,17 @@ async function playSender(port: string, hostname: string): Promise<void> {
       sent += 1;
     }
   }
-  tell({ sent });
+  reportToLab({ sent });
 }
 
 /** Whatever arrives at `port` in `space`, until `end`. */
 export class Listener {
-  readonly #part: PartProcess<
+  readonly #part: HelperProcess<
     { readonly at: number; readonly bytes?: string; readonly listening?: boolean }
   >;
 
   constructor(space: Namespace, port: number) {
-    this.#part = new PartProcess(space.enter(scriptCommand(import.meta.url, String(port))));
+    this.#part = new HelperProcess(space.enter(scriptCommand(import.meta.url, String(port))));
   }
 
   get pid(): number {
@@ -70,7 +70,9 @@ export async function sendDatagrams(
   port: number,
   datagrams: Iterable<Uint8Array>,
 ): Promise<void> {
-  const part = new PartProcess(space.enter(scriptCommand(import.meta.url, String(port), address)));
+  const part = new HelperProcess(
+    space.enter(scriptCommand(import.meta.url, String(port), address)),
+  );
   await part.write([...datagrams].map((bytes) => `${toHex(bytes)}\n`).join(""));
   await part.ended();
 }

@@ -2,7 +2,7 @@
  * A Debian 13 root file system for the booted hosts. With systemd 257, cgroup v2 and current firewalld
  * and NetworkManager, it is the closest available stand-in for RHEL 10.
  */
-import { must } from "../../../src/cli/demo/lab/command.ts";
+import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 
 /** The variable that makes hosts boot this directory instead of the machine's own root. */
 export const HOST_ROOT = "HB_HOST_ROOT";
@@ -24,8 +24,8 @@ export async function prepareDebian13(): Promise<Record<string, string>> {
   const stamp = `${ROOT}.inputs`;
   if (await Deno.readTextFile(stamp).catch(() => null) !== BUILD + PACKAGES) {
     console.log(`Preparing Debian 13 in ${ROOT}. This takes a few minutes, and needs mmdebstrap.`);
-    await must(["rm", "-f", stamp]);
-    await must(["sh", "-ec", BUILD, ROOT, PACKAGES]);
+    await runOrThrow(["rm", "-f", stamp]);
+    await runOrThrow(["sh", "-ec", BUILD, ROOT, PACKAGES]);
     await Deno.writeTextFile(stamp, BUILD + PACKAGES);
   }
   return { [HOST_ROOT]: ROOT, SYSTEMD_NSPAWN_UNIFIED_HIERARCHY: "1" };

@@ -1,6 +1,10 @@
 /** Which node has which address, and when. Asked of each node's kernel, not of hb. */
 import type { Namespace } from "../../../src/cli/demo/lab/namespace.ts";
-import { PartProcess, promptly, tell } from "../../../src/cli/demo/lab/part.ts";
+import {
+  HelperProcess,
+  reportToLab,
+  withRealTimePriority,
+} from "../../../src/cli/demo/lab/part.ts";
 import { labNow, pause } from "../../../src/cli/demo/lab/until.ts";
 import type { Lab } from "../../../src/cli/demo/lab/lab.ts";
 import { scriptCommand } from "./script_command.ts";
@@ -24,7 +28,7 @@ async function playHolding(): Promise<void> {
       .filter(({ family, name }) => family === "IPv4" && name !== "lo")
       .map(({ address }) => address);
     const now = addresses.join(" ");
-    if (now !== before) tell({ addresses, lastLook });
+    if (now !== before) reportToLab({ addresses, lastLook });
     before = now;
     lastLook = look;
     await pause(INTERVAL);
@@ -40,13 +44,15 @@ export interface Overlap {
 
 /** Watches all nodes of a lab. */
 export class Holding {
-  readonly #parts: ReadonlyMap<string, PartProcess<Addresses>>;
+  readonly #parts: ReadonlyMap<string, HelperProcess<Addresses>>;
 
   constructor(nodes: readonly { name: string; space: Namespace }[]) {
     this.#parts = new Map(
       nodes.map(({ name, space }) => [
         name,
-        new PartProcess<Addresses>(space.enter(promptly(scriptCommand(import.meta.url)))),
+        new HelperProcess<Addresses>(
+          space.enter(withRealTimePriority(scriptCommand(import.meta.url))),
+        ),
       ]),
     );
   }

@@ -6,7 +6,7 @@ import type { BootedHost } from "./booted_host.ts";
 import type { BootedLab } from "./booted_lab.ts";
 
 /** The name of eth0's connection profile. */
-export const PROFILE = "lan";
+export const NM_PROFILE = "lan";
 
 /** The client's address on the hosts' subnet. */
 export const GATEWAY = `${networkPrefix(0)}.100`;
@@ -36,9 +36,9 @@ export async function enableNetworkManager(
     await host.shell(`set -e
       ip address flush dev eth0
       systemctl --quiet enable --now NetworkManager
-      nmcli connection add type ethernet con-name ${PROFILE} ifname eth0 ipv6.method ignore \\
+      nmcli connection add type ethernet con-name ${NM_PROFILE} ifname eth0 ipv6.method ignore \\
         ipv4.method manual ipv4.addresses ${host.cables[0]?.address}/24 ipv4.gateway ${GATEWAY}
-      nmcli --wait 30 connection up ${PROFILE}`);
+      nmcli --wait 30 connection up ${NM_PROFILE}`);
   }));
 }
 

@@ -1,10 +1,10 @@
 import { assertEquals } from "@std/assert";
-import { PartProcess } from "../../../src/cli/demo/lab/part.ts";
+import { HelperProcess } from "../../../src/cli/demo/lab/part.ts";
 
 Deno.test("a test whose event loop was blocked sees all reports of a lab process", async () => {
   const marker = await Deno.makeTempFile();
   const script = `printf '1\\n2\\n3'; rm "$0"; read -r _; echo 4`;
-  const part = new PartProcess<number>(["sh", "-c", script, marker]);
+  const part = new HelperProcess<number>(["sh", "-c", script, marker]);
   try {
     const args = ["60", "sh", "-c", 'while [ -e "$0" ]; do sleep 0.01; done', marker];
     new Deno.Command("timeout", { args }).outputSync();

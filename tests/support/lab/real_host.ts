@@ -3,7 +3,7 @@
  * /run is `noexec`, and firewalld admits only SSH and HTTP. It removes the firewalld definitions
  * that no test uses, because they slow down each boot and each query.
  */
-export const REAL_HOST = `
+export const PRODUCTION_HOST_SCRIPT = `
 for name in 'crm*' 'cib*' 'pcs*' attrd_updater stonith_admin pacemakerd hb; do
   rm -f $root/usr/sbin/$name $root/usr/bin/$name
 done

@@ -3,8 +3,8 @@
  * cluster with a native node. It needs the Debian packages qemu-user and libgcc-s1-arm64-cross.
  */
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { must, run } from "../../../src/cli/demo/lab/command.ts";
-import { clusterFile, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
+import { runLabCommand, runOrThrow } from "../../../src/cli/demo/lab/command.ts";
+import { labClusterToml, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
 import { bundleDirectory, RUNTIME_FLAGS } from "../../../tools/executable.ts";
 import { ROOT } from "../../../tools/suite.ts";
 import { ADDRESS, allSee, scenario, UNIT } from "../e2e/scenario.ts";
@@ -26,11 +26,11 @@ scenario("an aarch64 node serves, notices a service's exit, and takes over", {
     nginx: "nginx-light",
   },
 }, async (lab) => {
-  await must(["sh", "-ec", DOWNLOAD, CACHE, `@deno/linux-arm64-glibc@${Deno.version.deno}`]);
-  assertMatch(await must([...EMULATED_DENO, "--version"]), /aarch64-unknown-linux-gnu/);
+  await runOrThrow(["sh", "-ec", DOWNLOAD, CACHE, `@deno/linux-arm64-glibc@${Deno.version.deno}`]);
+  assertMatch(await runOrThrow([...EMULATED_DENO, "--version"]), /aarch64-unknown-linux-gnu/);
   const [arm, native] = [lab.node(1), lab.node(2)];
   arm.executable = [...EMULATED_DENO, "run", ...RUNTIME_FLAGS, `${bundleDirectory("hb")}/main.js`];
-  await lab.configure(clusterFile({
+  await lab.configure(labClusterToml({
     nodes: lab.names,
     room: lab.room,
     keepalive: "1s",
@@ -41,18 +41,19 @@ scenario("an aarch64 node serves, notices a service's exit, and takes over", {
   }));
   const [probe, holding] = [lab.probe(ADDRESS), watchHolding(lab)];
   const serves = (name: string, since = labNow()) =>
-    until(`${name} serves`, SLOWLY, () => probe.firstFrom(name, since), () => arm.lastWords());
+    until(`${name} serves`, SLOWLY, () => probe.firstFrom(name, since), () => arm.diagnostics());
   for (const node of lab.nodes) node.start({ DENO_NO_UPDATE_CHECK: "1" });
   await serves("n1");
   await allSee(lab, "n1", SLOWLY);
 
   console.log("nginx exits, which only its pidfd can reveal before the next monitor");
-  const descriptors = async () => (await run(["ls", "-l", `/proc/${arm.daemon.pid}/fd`])).output;
+  const descriptors = async () =>
+    (await runLabCommand(["ls", "-l", `/proc/${arm.daemon.pid}/fd`])).output;
   await until("hb has a pidfd", SLOWLY, async () => (await descriptors()).includes("pidfd"));
   const killed = arm.processes("nginx");
   arm.killService();
   const isRestarted = () => arm.processes("nginx").some((pid) => !killed.includes(pid));
-  await until("nginx is restarted", SLOWLY, isRestarted, () => arm.lastWords());
+  await until("nginx is restarted", SLOWLY, isRestarted, () => arm.diagnostics());
   await serves("n1");
 
   console.log("a planned move, and a power loss of the other node");

@@ -1,8 +1,8 @@
 /** Checks the kernel's state against the guarantees, and `hb status` against the kernel's state. */
 import type { Snapshot } from "../../../src/engine/node/mod.ts";
-import type { Exclusion } from "./guarantees.ts";
-import { duplicated, type Placement } from "./kernel.ts";
-import { RESOURCES } from "./plan.ts";
+import type { MutualExclusion } from "./guarantees.ts";
+import { duplicatedResources, type ObservedPlacement } from "./kernel.ts";
+import { WORKLOAD_RESOURCES } from "./plan.ts";
 
 /** The stops need 0.3 s. An overlap that lasts this long is not a slow stop, even under load. */
 export const SLOW_STOP = 8000;
@@ -15,9 +15,9 @@ export class SafetyChecker {
    * Returns a violation, or null. Samples are not atomic, so a violation must appear in two
    * consecutive samples.
    */
-  check(placement: Placement, exclusion: Exclusion, now: number): string | null {
+  check(placement: ObservedPlacement, exclusion: MutualExclusion, now: number): string | null {
     const anomalies = [
-      ...(exclusion === "none" ? [] : duplicated(placement)).map((resource) => ({
+      ...(exclusion === "none" ? [] : duplicatedResources(placement)).map((resource) => ({
         text: `Split brain: ${resource} runs on ${placement[resource].join(" and ")}`,
         tolerance: exclusion === "slowStop" && resource !== "vip" ? SLOW_STOP : 0,
       })),
@@ -35,11 +35,11 @@ export class SafetyChecker {
 /** Returns the first difference between a status and the kernel state of `nodes`, or null. */
 export function statusMismatch(
   { node: reporter, units }: Pick<Snapshot, "node" | "units">,
-  placement: Placement,
+  placement: ObservedPlacement,
   nodes: readonly string[],
 ): string | null {
   for (const node of nodes) {
-    for (const id of RESOURCES) {
+    for (const id of WORKLOAD_RESOURCES) {
       const unit = units.find(({ resources }) => resources.some((each) => each.id === id));
       const state = unit?.resources.find((each) => each.id === id)?.on
         .find((each) => each.node === node)?.state;

@@ -2,14 +2,18 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import type { Snapshot } from "../../../src/engine/node/mod.ts";
 import { SafetyChecker, SLOW_STOP, statusMismatch } from "./checker.ts";
-import type { Exclusion } from "./guarantees.ts";
-import type { Placement } from "./kernel.ts";
-import { RESOURCES } from "./plan.ts";
+import type { MutualExclusion } from "./guarantees.ts";
+import type { ObservedPlacement } from "./kernel.ts";
+import { WORKLOAD_RESOURCES } from "./plan.ts";
 
 const BOTH = ["n1", "n2"];
-const HEALTHY: Placement = { disk: ["n1"], database: ["n1"], vip: ["n1"] };
+const HEALTHY: ObservedPlacement = { disk: ["n1"], database: ["n1"], vip: ["n1"] };
 
-function verdict(change: Partial<Placement>, exclusion: Exclusion, lasts: number): string {
+function verdict(
+  change: Partial<ObservedPlacement>,
+  exclusion: MutualExclusion,
+  lasts: number,
+): string {
   const checker = new SafetyChecker();
   assertEquals(checker.check({ ...HEALTHY, ...change }, exclusion, 0), null);
   return checker.check({ ...HEALTHY, ...change }, exclusion, lasts) ?? "safe";
@@ -30,9 +34,9 @@ Deno.test("a database without its mount is always a violation", () => {
 
 Deno.test("statusMismatch detects a status that omits a running instance or reports a stopped one as started", () => {
   const on = [{ node: "n1", state: "started" }, { node: "n2", state: "stopped" }];
-  const units = RESOURCES.map((id) => ({ holders: ["n1"], resources: [{ id, on }] }));
+  const units = WORKLOAD_RESOURCES.map((id) => ({ holders: ["n1"], resources: [{ id, on }] }));
   const status = { node: "n1", units } as unknown as Snapshot;
-  const compare = (change: Partial<Placement>): string =>
+  const compare = (change: Partial<ObservedPlacement>): string =>
     statusMismatch(status, { ...HEALTHY, ...change }, BOTH) ?? "equal";
   assertEquals(compare({}), "equal");
   assertMatch(compare({ disk: BOTH }), /disk on n2 as stopped/);

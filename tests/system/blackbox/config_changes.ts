@@ -3,7 +3,7 @@ import { editToml } from "../../../src/config/mod.ts";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { ChangeLedger, pathOfMarker } from "../../support/lab/change_ledger.ts";
-import type { ChangeAction } from "./plan.ts";
+import type { ConfigChangeAction } from "./plan.ts";
 import { CONFIG_PATH } from "./workload.ts";
 
 const CONVERGENCE_LIMIT = 60_000;
@@ -21,7 +21,7 @@ export class ConfigChanges {
   ) {}
 
   /** Each action begins when the nodes have converged after the previous action. */
-  async perform(action: ChangeAction, host: BootedHost): Promise<void> {
+  async perform(action: ConfigChangeAction, host: BootedHost): Promise<void> {
     await this.#converge();
     switch (action.kind) {
       case "concurrentSet":

@@ -1,5 +1,5 @@
 /** The README's guarantee table, applied to a round. Deliberately independent of hb's own table. */
-import type { Round, Shape, Step } from "./plan.ts";
+import type { ClusterShape, NemesisRound, NemesisStep } from "./plan.ts";
 
 /**
  * The guarantee of mutual exclusion during a round:
@@ -7,25 +7,26 @@ import type { Round, Shape, Step } from "./plan.ts";
  * - `slowStop`: the same, except while a node that lost quorum is still stopping its resources.
  * - `none`: a split brain is possible until the faults are repaired.
  */
-export type Exclusion = "strict" | "slowStop" | "none";
+export type MutualExclusion = "strict" | "slowStop" | "none";
 
-export interface Guarantee {
-  readonly exclusion: Exclusion;
+export interface RoundGuarantee {
+  readonly exclusion: MutualExclusion;
   /** True if the service must run even before the faults are repaired. */
   readonly available: boolean;
 }
 
-export function guaranteeOf(shape: Shape, round: Round): Guarantee {
+export function guaranteeForRound(shape: ClusterShape, round: NemesisRound): RoundGuarantee {
   return { exclusion: exclusionOf(shape, round), available: isAvailable(shape, round) };
 }
 
-const isFault = ({ kind }: Step): boolean =>
+const isFault = ({ kind }: NemesisStep): boolean =>
   ["systemctl", "killDaemon", "partition", "hang", "reboot", "powerLoss"].includes(kind);
-const isPartition = ({ kind }: Step): boolean => kind === "partition";
-const isHang = ({ kind }: Step): boolean => kind === "hang";
-const suspends = ({ kind }: Step): boolean => kind === "suspend" || kind === "timedMaintenance";
+const isPartition = ({ kind }: NemesisStep): boolean => kind === "partition";
+const isHang = ({ kind }: NemesisStep): boolean => kind === "hang";
+const suspends = ({ kind }: NemesisStep): boolean =>
+  kind === "suspend" || kind === "timedMaintenance";
 
-function exclusionOf({ nodes, fencing }: Shape, round: Round): Exclusion {
+function exclusionOf({ nodes, fencing }: ClusterShape, round: NemesisRound): MutualExclusion {
   if (fencing) return "strict";
   if (round.some(isHang) || (nodes === 2 && pairCannotDecide(round))) return "none";
   return round.some(isPartition) ? "slowStop" : "strict";
@@ -35,7 +36,7 @@ function exclusionOf({ nodes, fencing }: Shape, round: Round): Exclusion {
  * True if the table allows a split brain of two nodes: they have no working link, or they start
  * without contact.
  */
-function pairCannotDecide(round: Round): boolean {
+function pairCannotDecide(round: NemesisRound): boolean {
   const faults = round.filter(isFault);
   const isSplit = faults.some((step) =>
     step.kind === "partition" && (step.drops === "all" || faults.length > 1)
@@ -50,12 +51,12 @@ function pairCannotDecide(round: Round): boolean {
  * True if availability is guaranteed, which requires that only one node has faults and that the
  * resources stay managed.
  */
-function isAvailable({ nodes }: Shape, round: Round): boolean {
+function isAvailable({ nodes }: ClusterShape, round: NemesisRound): boolean {
   const faults = round.filter(isFault);
   if (round.some(suspends) || targetsOf(faults) > 1) return false;
   // A partition affects both of two nodes, so a further fault may hit the only survivor.
   return nodes > 2 || faults.length === 1 || !faults.some(isPartition);
 }
 
-const targetsOf = (steps: readonly Step[]): number =>
+const targetsOf = (steps: readonly NemesisStep[]): number =>
   new Set(steps.map(({ target }) => target)).size;

@@ -1,16 +1,16 @@
 /** Reads mounts, processes and addresses from /proc. It starts no process and never queries hb. */
 import type { BootedHost } from "../../support/lab/booted_host.ts";
-import { type Resource, RESOURCES } from "./plan.ts";
+import { WORKLOAD_RESOURCES, type WorkloadResource } from "./plan.ts";
 import { MOUNT_POINT, PROCESS_NAME, VIRTUAL_IP } from "./workload.ts";
 
 /** The nodes on which each resource runs. */
-export type Placement = Readonly<Record<Resource, readonly string[]>>;
+export type ObservedPlacement = Readonly<Record<WorkloadResource, readonly string[]>>;
 
 /**
  * For each resource, a check whether it runs on a host. The argument is the /proc directory of the
  * host's PID 1.
  */
-const RUNS: Readonly<Record<Resource, (init: string) => boolean>> = {
+const RUNS: Readonly<Record<WorkloadResource, (init: string) => boolean>> = {
   disk: (init) => Deno.readTextFileSync(`${init}/mounts`).includes(` ${MOUNT_POINT} `),
   database: (init) =>
     [...Deno.readDirSync(`${init}/root/proc`)].some(({ name }) =>
@@ -34,20 +34,23 @@ function unlessExited(read: () => boolean): boolean {
 }
 
 /** Reads the hosts one after another, so the result is not atomic. */
-export function readPlacement(hosts: readonly BootedHost[]): Placement {
+export function readPlacement(hosts: readonly BootedHost[]): ObservedPlacement {
   const booted = hosts.map(({ name, init }) => ({ name, init })).filter(({ init }) => init !== 0);
-  const nodesWith = (resource: Resource): readonly string[] =>
+  const nodesWith = (resource: WorkloadResource): readonly string[] =>
     booted.filter(({ init }) => unlessExited(() => RUNS[resource](`/proc/${init}`)))
       .map(({ name }) => name);
   return { disk: nodesWith("disk"), database: nodesWith("database"), vip: nodesWith("vip") };
 }
 
 /** The nodes that run every resource. */
-export const servingNodes = (placement: Placement): readonly string[] =>
-  placement.vip.filter((node) => RESOURCES.every((resource) => placement[resource].includes(node)));
+export const servingNodes = (placement: ObservedPlacement): readonly string[] =>
+  placement.vip.filter((node) =>
+    WORKLOAD_RESOURCES.every((resource) => placement[resource].includes(node))
+  );
 
-export const duplicated = (placement: Placement): readonly Resource[] =>
-  RESOURCES.filter((resource) => placement[resource].length > 1);
+export const duplicatedResources = (placement: ObservedPlacement): readonly WorkloadResource[] =>
+  WORKLOAD_RESOURCES.filter((resource) => placement[resource].length > 1);
 
-export const formatPlacement = (placement: Placement): string =>
-  RESOURCES.map((resource) => `${resource}=${placement[resource].join("+") || "none"}`).join(" ");
+export const formatPlacement = (placement: ObservedPlacement): string =>
+  WORKLOAD_RESOURCES.map((resource) => `${resource}=${placement[resource].join("+") || "none"}`)
+    .join(" ");

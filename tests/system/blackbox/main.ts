@@ -5,8 +5,8 @@
  */
 import { parseArgs } from "node:util";
 import { labNow } from "../../../src/cli/demo/lab/mod.ts";
-import { giveUp } from "../../../tools/command.ts";
-import { needBinary, ROOT } from "../../../tools/suite.ts";
+import { exitWithError } from "../../../tools/command.ts";
+import { requireBinary, ROOT } from "../../../tools/suite.ts";
 import { bootProblem } from "../../support/lab/booted_host.ts";
 import { ROUNDS } from "./plan.ts";
 import { runSeed, type SeedOptions } from "./run_seed.ts";
@@ -28,14 +28,16 @@ async function readOptions(): Promise<SeedOptions & { readonly seconds: number }
   };
   const seed = integer("seed", 2 ** 32 - 1) ?? 1 + Math.floor(Math.random() * 1e9);
   const [round, seconds = 0] = [integer("round", ROUNDS), integer("for", 1e6)];
-  if (values.executable === undefined) await needBinary();
+  if (values.executable === undefined) await requireBinary();
   const executable = await Deno.realPath(values.executable ?? `${ROOT}/dist/hb`);
   return { seed, round, seconds, executable, verbose: values.verbose };
 }
 
 const problem = await bootProblem();
-if (problem !== null) giveUp(`Cannot boot hosts: ${problem}`);
-const options = await readOptions().catch(({ message }: Error) => giveUp(`${message}\n${USAGE}`));
+if (problem !== null) exitWithError(`Cannot boot hosts: ${problem}`);
+const options = await readOptions().catch(({ message }: Error) =>
+  exitWithError(`${message}\n${USAGE}`)
+);
 
 const deadline = labNow() + 1000 * options.seconds;
 const failed: number[] = [];

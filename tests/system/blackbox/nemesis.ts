@@ -1,8 +1,8 @@
 /** Performs a plan's random actions on the hosts, and repairs the faults afterwards. */
-import { type Ended, labNow, pause } from "../../../src/cli/demo/lab/mod.ts";
+import { type CommandResult, labNow, pause } from "../../../src/cli/demo/lab/mod.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import type { ConfigChanges } from "./config_changes.ts";
-import type { Action, Resource } from "./plan.ts";
+import type { NemesisAction, WorkloadResource } from "./plan.ts";
 import { CONFIG_PATH } from "./workload.ts";
 
 const TYPO = "[[resuorce]]";
@@ -29,7 +29,7 @@ export class Nemesis {
     private readonly record: (line: string) => void,
   ) {}
 
-  async perform(action: Action, host: BootedHost): Promise<void> {
+  async perform(action: NemesisAction, host: BootedHost): Promise<void> {
     switch (action.kind) {
       case "systemctl": {
         const script = action.verbs.map((verb) => `systemctl ${verb} hb`).join("; ");
@@ -146,7 +146,7 @@ export class Nemesis {
     while (this.#commands.has(command) && labNow() < deadline) await pause(10);
   }
 
-  async #run(host: BootedHost, script: string): Promise<Ended> {
+  async #run(host: BootedHost, script: string): Promise<CommandResult> {
     this.record(`${host.name}# ${script}`);
     const ended = await host.run("sh", "-c", script);
     this.record(`${host.name}  exit ${ended.code} ${ended.output.trim().split("\n")[0]}`);
@@ -154,8 +154,8 @@ export class Nemesis {
   }
 }
 
-const suspendCommand = (resource: Resource | null): string =>
+const suspendCommand = (resource: WorkloadResource | null): string =>
   resource === null ? "maintenance on" : `unmanage ${resource}`;
 
-const resumeCommand = (resource: Resource | null): string =>
+const resumeCommand = (resource: WorkloadResource | null): string =>
   resource === null ? "maintenance off" : `manage ${resource}`;

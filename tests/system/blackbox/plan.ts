@@ -1,10 +1,10 @@
 /** Generates a random cluster layout and rounds of actions from a seed. */
 import { Random } from "../../../src/base/mod.ts";
 
-export const RESOURCES = ["disk", "database", "vip"] as const;
-export type Resource = typeof RESOURCES[number];
+export const WORKLOAD_RESOURCES = ["disk", "database", "vip"] as const;
+export type WorkloadResource = typeof WORKLOAD_RESOURCES[number];
 
-export interface Shape {
+export interface ClusterShape {
   readonly nodes: number;
   readonly fencing: boolean;
   /** The database and the virtual IP form a group; otherwise constraints tie them together. */
@@ -15,14 +15,14 @@ export interface Shape {
 
 type Verb = "start" | "stop" | "restart" | "reload";
 
-export type ChangeAction =
+export type ConfigChangeAction =
   | { readonly kind: "concurrentSet" }
   | { readonly kind: "writeFailure"; readonly directory: string }
   | { readonly kind: "copyFile"; readonly verb: "reload" | "restart" }
   | { readonly kind: "reinstall"; readonly stale: boolean };
 
-export type Action =
-  | ChangeAction
+export type NemesisAction =
+  | ConfigChangeAction
   /** Runs the verbs without a pause. If `typo` is set, it first adds an error to cluster.toml. */
   | { readonly kind: "systemctl"; readonly verbs: readonly Verb[]; readonly typo: boolean }
   | { readonly kind: "killDaemon"; readonly typo: boolean }
@@ -31,13 +31,13 @@ export type Action =
    * `suspend` enters maintenance mode if `resource` is null, and otherwise runs `hb unmanage`.
    * `resume` undoes it.
    */
-  | { readonly kind: "suspend" | "resume"; readonly resource: Resource | null }
+  | { readonly kind: "suspend" | "resume"; readonly resource: WorkloadResource | null }
   | { readonly kind: "timedMaintenance"; readonly seconds: number }
   | { readonly kind: "apply"; readonly megabytes: number; readonly typo: boolean }
   | { readonly kind: "reconnect" | "hang" | "killDatabase" | "reboot" | "powerLoss" }
   | { readonly kind: "cleanup" | "move" };
 
-export type Step = Action & {
+export type NemesisStep = NemesisAction & {
   /**
    * The index of the target node. 0 is the active node at the start of the round, and the others
    * follow by name.
@@ -48,11 +48,11 @@ export type Step = Action & {
 };
 
 /** A round begins in a healthy cluster, and all of its faults are repaired at its end. */
-export type Round = readonly Step[];
+export type NemesisRound = readonly NemesisStep[];
 
-export interface Plan {
-  readonly shape: Shape;
-  readonly rounds: readonly Round[];
+export interface BlackboxPlan {
+  readonly shape: ClusterShape;
+  readonly rounds: readonly NemesisRound[];
 }
 
 export const ROUNDS = 7;
@@ -66,9 +66,9 @@ export const FIXED_SEED = 496117;
  */
 const DELAYS = [0, 0, 100, 500, 1500, 3200, 4200, 6000];
 
-export function drawPlan(seed: number): Plan {
+export function generatePlan(seed: number): BlackboxPlan {
   const random = new Random(seed);
-  const shape: Shape = {
+  const shape: ClusterShape = {
     nodes: random.pick([2, 3, 3]),
     fencing: random.chance(0.4),
     grouped: random.chance(0.5),
@@ -83,31 +83,31 @@ export function drawPlan(seed: number): Plan {
  * Generates a round with every kind of configuration change in random order, and then a fault
  * during concurrent changes.
  */
-function drawChangeRound(random: Random, { nodes, fencing }: Shape): Round {
-  const step = (action: Action, delay: number = 0): Step => (
+function drawChangeRound(random: Random, { nodes, fencing }: ClusterShape): NemesisRound {
+  const step = (action: NemesisAction, delay: number = 0): NemesisStep => (
     { ...action, target: random.between(0, nodes - 1), delay }
   );
-  const changes: readonly ChangeAction[] = [
+  const changes: readonly ConfigChangeAction[] = [
     { kind: "concurrentSet" },
     { kind: "writeFailure", directory: random.pick(["/etc/hb", "/var/lib/hb"]) },
     { kind: "copyFile", verb: random.pick(["reload", "restart"]) },
     { kind: "reinstall", stale: random.chance(0.5) },
   ];
-  const steps: Step[] = [];
+  const steps: NemesisStep[] = [];
   for (const change of changes) steps.splice(random.between(0, steps.length), 0, step(change));
-  const faults: Action[] = [{ kind: "killDaemon", typo: false }, { kind: "powerLoss" }];
+  const faults: NemesisAction[] = [{ kind: "killDaemon", typo: false }, { kind: "powerLoss" }];
   // In a split brain both nodes have quorum, so their changes can conflict.
   if (nodes > 2 || fencing) faults.push({ kind: "partition", drops: "all" });
   const fault = step(random.pick(faults), random.between(100, 1000));
   return [...steps, step({ kind: "concurrentSet" }), fault];
 }
 
-function drawRound(random: Random, { nodes }: Shape): Round {
+function drawRound(random: Random, { nodes }: ClusterShape): NemesisRound {
   const anyNode = (): number => random.between(0, nodes - 1);
-  const step = (action: Action, target: number): Step => (
+  const step = (action: NemesisAction, target: number): NemesisStep => (
     { ...action, target, delay: random.pick(DELAYS) }
   );
-  const steps: Step[] = [];
+  const steps: NemesisStep[] = [];
   for (let left = random.between(1, 3); left > 0; left -= 1) {
     const next = step(drawAction(random), random.chance(0.5) ? 0 : anyNode());
     steps.push(next);
@@ -116,8 +116,8 @@ function drawRound(random: Random, { nodes }: Shape): Round {
     }
   }
   if (random.chance(0.35)) {
-    const resource = random.chance(0.6) ? null : random.pick(RESOURCES);
-    const begin: Action = random.chance(0.25)
+    const resource = random.chance(0.6) ? null : random.pick(WORKLOAD_RESOURCES);
+    const begin: NemesisAction = random.chance(0.25)
       ? { kind: "timedMaintenance", seconds: random.between(3, 8) }
       : { kind: "suspend", resource };
     steps.splice(random.pick([0, 0, 1]), 0, step(begin, anyNode()));
@@ -133,7 +133,7 @@ function drawRound(random: Random, { nodes }: Shape): Round {
   return steps.map((each, index) => index === 0 ? { ...each, delay: 0 } : each);
 }
 
-function drawAction(random: Random): Action {
+function drawAction(random: Random): NemesisAction {
   const dice = random.next();
   if (dice < 0.35) {
     const verbs = Array.from(

@@ -1,14 +1,14 @@
 /** A change to the plan generator must not silently remove cases from the seed that CI runs. */
 import { assertEquals, assertMatch } from "@std/assert";
-import { drawPlan, FIXED_SEED, type Step } from "./plan.ts";
+import { FIXED_SEED, generatePlan, type NemesisStep } from "./plan.ts";
 
-function nameOf(step: Step): string {
+function nameOf(step: NemesisStep): string {
   if (step.kind === "systemctl") return step.verbs.join(",");
   return step.kind === "partition" ? `drop-${step.drops}` : step.kind;
 }
 
 Deno.test("the fixed seed covers a stop during probes, a partition, and a partition in maintenance mode", () => {
-  const { shape, rounds } = drawPlan(FIXED_SEED);
+  const { shape, rounds } = generatePlan(FIXED_SEED);
   assertEquals([shape.nodes, shape.fencing, shape.monitorSeconds], [3, false, 1]);
   const text = rounds
     .map((round) => round.map((step) => `${nameOf(step)}@${step.target}`).join(" ")).join("\n");
@@ -18,7 +18,7 @@ Deno.test("the fixed seed covers a stop during probes, a partition, and a partit
 });
 
 Deno.test("the fixed seed covers concurrent changes, write failures and a reinstalled node", () => {
-  const kinds: readonly string[] = drawPlan(FIXED_SEED).rounds.flat().map(({ kind }) => kind);
+  const kinds: readonly string[] = generatePlan(FIXED_SEED).rounds.flat().map(({ kind }) => kind);
   const wanted = ["concurrentSet", "writeFailure", "copyFile", "reinstall"];
   assertEquals(wanted.filter((kind) => !kinds.includes(kind)), []);
 });

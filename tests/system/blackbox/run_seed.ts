@@ -4,9 +4,9 @@ import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { BootedLab } from "../../support/lab/booted_lab.ts";
 import { ConfigChanges } from "./config_changes.ts";
 import { Nemesis } from "./nemesis.ts";
-import { drawPlan } from "./plan.ts";
-import { Trial } from "./trial.ts";
-import { CONFIG_PATH, configuration, installWorkload } from "./workload.ts";
+import { generatePlan } from "./plan.ts";
+import { RoundRunner } from "./trial.ts";
+import { CONFIG_PATH, installWorkload, workloadConfig } from "./workload.ts";
 
 const EVIDENCE = new URL("../../../.cache/blackbox", import.meta.url).pathname;
 
@@ -22,7 +22,7 @@ export interface SeedOptions {
 /** Returns the report of a failure, or null if the seed passes. */
 export async function runSeed(options: SeedOptions): Promise<string | null> {
   const { seed, executable } = options;
-  const { shape, rounds } = drawPlan(seed);
+  const { shape, rounds } = generatePlan(seed);
   const history: string[] = [];
   const record = (line: string): void => {
     history.push(`${new Date().toISOString().slice(11, 23)} ${line}`);
@@ -42,13 +42,13 @@ export async function runSeed(options: SeedOptions): Promise<string | null> {
     // Like a real fence device, this returns without waiting for the boot.
     powerOn: () => Promise.resolve(host.switchOn()),
   })));
-  const file = (megabytes: number): string => configuration(shape, command, megabytes);
+  const file = (megabytes: number): string => workloadConfig(shape, command, megabytes);
   const changes = new ConfigChanges(lab.hosts, record);
   const nemesis = new Nemesis(lab.hosts, file, changes, record);
   let current = 1;
   try {
     await Promise.all(lab.hosts.map((host) => installWorkload(host, shape)));
-    using trial = new Trial(lab.hosts, shape, nemesis, changes, record);
+    using trial = new RoundRunner(lab.hosts, shape, nemesis, changes, record);
     await installCluster(lab.hosts, executable, file(1));
     for (const [index, round] of rounds.entries()) {
       current = index + 1;

@@ -7,16 +7,16 @@ import type { Snapshot } from "../../../src/engine/node/mod.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { SafetyChecker, statusMismatch } from "./checker.ts";
 import type { ConfigChanges } from "./config_changes.ts";
-import { type Exclusion, guaranteeOf } from "./guarantees.ts";
+import { guaranteeForRound, type MutualExclusion } from "./guarantees.ts";
 import {
-  duplicated,
+  duplicatedResources,
   formatPlacement,
-  type Placement,
+  type ObservedPlacement,
   readPlacement,
   servingNodes,
 } from "./kernel.ts";
 import type { Nemesis } from "./nemesis.ts";
-import type { Round, Shape } from "./plan.ts";
+import type { ClusterShape, NemesisRound } from "./plan.ts";
 import { DEADTIME } from "./workload.ts";
 
 const SAMPLE_INTERVAL = 50;
@@ -29,16 +29,16 @@ const EVENTUALLY = 60_000;
 /** Null if a condition is met, else the reason why it is not. */
 type Obstacle = string | null;
 
-export class Trial implements Disposable {
+export class RoundRunner implements Disposable {
   readonly #checker = new SafetyChecker();
   readonly #timer = setInterval(() => this.#sample(), SAMPLE_INTERVAL);
-  #placement: Placement = { disk: [], database: [], vip: [] };
-  #exclusion: Exclusion = "strict";
+  #placement: ObservedPlacement = { disk: [], database: [], vip: [] };
+  #exclusion: MutualExclusion = "strict";
   #violation: string | null = null;
 
   constructor(
     private readonly hosts: readonly BootedHost[],
-    private readonly shape: Shape,
+    private readonly shape: ClusterShape,
     private readonly nemesis: Nemesis,
     private readonly changes: ConfigChanges,
     private readonly record: (line: string) => void,
@@ -48,9 +48,9 @@ export class Trial implements Disposable {
     clearInterval(this.#timer);
   }
 
-  async play(round: Round): Promise<void> {
+  async play(round: NemesisRound): Promise<void> {
     await this.#eventually("the cluster is healthy", () => this.#unhealthy(null));
-    const { exclusion, available } = guaranteeOf(this.shape, round);
+    const { exclusion, available } = guaranteeForRound(this.shape, round);
     this.record(`guarantee: exclusion=${exclusion} available=${available}`);
     this.#exclusion = exclusion;
     const isActive = ({ name }: BootedHost): number => Number(this.#placement.disk.includes(name));
@@ -64,7 +64,7 @@ export class Trial implements Disposable {
       await this.#eventually("the service runs despite the fault", () => this.#outage());
     }
     // A repair must not hide an overlap that the checker still tolerates as a slow stop.
-    while (exclusion !== "none" && duplicated(this.#placement).length > 0) {
+    while (exclusion !== "none" && duplicatedResources(this.#placement).length > 0) {
       await this.#wait(POLL_INTERVAL);
     }
     this.record("repairing all faults");
@@ -123,7 +123,7 @@ export class Trial implements Disposable {
    * the problem. It ends any maintenance mode or unmanage that `round` began, but never runs `hb
    * cleanup`, which would hide a stuck cluster.
    */
-  async #unhealthy(round: Round | null): Promise<Obstacle> {
+  async #unhealthy(round: NemesisRound | null): Promise<Obstacle> {
     const names = this.hosts.map(({ name }) => name);
     const suspension = round?.find(({ kind }) => kind === "suspend");
     for (const host of this.hosts) {
@@ -136,7 +136,7 @@ export class Trial implements Disposable {
         return `${host.name} reports maintenance mode or an unmanaged resource`;
       }
       const placement = this.#placement;
-      if (servingNodes(placement).length === 0 || duplicated(placement).length > 0) {
+      if (servingNodes(placement).length === 0 || duplicatedResources(placement).length > 0) {
         return formatPlacement(placement);
       }
       const online = onlineNodes(status);

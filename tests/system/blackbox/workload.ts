@@ -1,7 +1,7 @@
 /** The service under test: a mount, a process that keeps the mount busy, and a virtual IP. */
-import { clusterFile } from "../../../src/cli/demo/lab/mod.ts";
+import { labClusterToml } from "../../../src/cli/demo/lab/mod.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
-import type { Shape } from "./plan.ts";
+import type { ClusterShape } from "./plan.ts";
 
 export const MOUNT_POINT = "/srv/data";
 export const PROCESS_NAME = "database";
@@ -15,7 +15,7 @@ const AGENTS = "/usr/lib/ocf/resource.d/test";
  * Unlike ocf:heartbeat:Filesystem, this agent neither retries an unmount nor kills processes, so a
  * stop in the wrong order fails.
  */
-const diskAgent = ({ monitorSeconds }: Shape): string =>
+const diskAgent = ({ monitorSeconds }: ClusterShape): string =>
   `#!/bin/sh
 mounted() { grep -q ' ${MOUNT_POINT} ' /proc/mounts; }
 case $1 in
@@ -67,8 +67,12 @@ with = "${first}"
  * Returns the workload's cluster.toml. A change of `megabytes` restarts the disk and the resources
  * that depend on it.
  */
-export function configuration(shape: Shape, fenceCommand: string, megabytes: number): string {
-  const cluster = clusterFile({
+export function workloadConfig(
+  shape: ClusterShape,
+  fenceCommand: string,
+  megabytes: number,
+): string {
+  const cluster = labClusterToml({
     nodes: Array.from({ length: shape.nodes }, (_, index) => `n${index + 1}`),
     room: "/etc/hb",
     keepalive: "400ms",
@@ -96,7 +100,7 @@ params = { address = "${VIRTUAL_IP}/24", interface = "eth0" }
 ${constraints}`;
 }
 
-export async function installWorkload(host: BootedHost, shape: Shape): Promise<void> {
+export async function installWorkload(host: BootedHost, shape: ClusterShape): Promise<void> {
   await host.shell(
     `mkdir -p ${MOUNT_POINT} ${AGENTS} && cp /bin/sleep /usr/local/bin/${PROCESS_NAME}`,
   );

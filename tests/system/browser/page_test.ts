@@ -5,9 +5,9 @@
 import { assert, assertEquals, assertLess, assertMatch, assertStringIncludes } from "@std/assert";
 import type { Page } from "playwright-core";
 import { BAD_DAY, BROKEN_STANDBY, GOOD_DAY } from "./scenes.ts";
-import { eventually } from "../../unit/daemon/etcd_members.ts";
+import { eventually } from "../../support/eventually.ts";
 import { CHROMIUM, Stage } from "./stage.ts";
-import { lowContrasts, namelessControls } from "./legibility.ts";
+import { FIND_LOW_CONTRAST, FIND_UNLABELLED_CONTROLS } from "./legibility.ts";
 
 const PICTURES = new URL("../../../docs/", import.meta.url).pathname;
 
@@ -121,8 +121,8 @@ browserTest("it can be read and used at all widths, in both schemes", async (sta
         const page = await stage.page(width, scheme);
         const wide = await page.evaluate("document.documentElement.scrollWidth");
         assertEquals(wide, width, `${width} ${scheme}`);
-        assertEquals(await page.evaluate(lowContrasts), [], `${width} ${scheme}`);
-        assertEquals(await page.evaluate(namelessControls), []);
+        assertEquals(await page.evaluate(FIND_LOW_CONTRAST), [], `${width} ${scheme}`);
+        assertEquals(await page.evaluate(FIND_UNLABELLED_CONTROLS), []);
         assertLess((await page.content()).length, 50_000);
         await page.context().close();
       }

@@ -10,7 +10,7 @@ scenario("a removed virtual IP is restored without a failure, unless it keeps ha
   const file = await Deno.readTextFile(`${n1.room}/cluster.toml`);
   await lab.configure(file.replace(`${ADDRESS}/24"`, `${ADDRESS}/24", source = true`));
   const wait = (what: string, holds: () => Promise<boolean>) =>
-    until(what, EVENTUALLY, holds, () => n1.lastWords());
+    until(what, EVENTUALLY, holds, () => n1.diagnostics());
   const shows = (command: string, text: string) =>
     wait(`${command} shows ${text}`, async () => (await n1.shell(command)).includes(text));
   const addresses = `ip -o addr show to ${ADDRESS}`;

@@ -36,7 +36,7 @@ for (const address of [ADDRESS, IPV6]) {
     await until("both have refused it", EVENTUALLY, async () => {
       const { output } = await n1.hb("status", "-1");
       return output.split(`the address is in use by ${mac}`).length > 2;
-    }, () => n1.lastWords());
+    }, () => n1.diagnostics());
     assertEquals([await has(n1, address), await has(n2, address)], [false, false]);
 
     await stranger.shell(`ip addr del ${address}/24 dev eth0`);
@@ -45,7 +45,7 @@ for (const address of [ADDRESS, IPV6]) {
       "one of them has it",
       EVENTUALLY,
       async () => await has(n1, address) !== await has(n2, address),
-      () => n1.lastWords(),
+      () => n1.diagnostics(),
     );
   });
 }
@@ -82,7 +82,7 @@ servedBy1("one address more stops nothing", {}, async ({ lab, n1, probe }) => {
   await lab.configure(file.replace(`${ADDRESS}/24`, `${ADDRESS}/24 ${more}/24`));
   const changed = labNow();
   for (const node of lab.nodes) node.signal("SIGHUP");
-  await until("it is there", EVENTUALLY, () => has(n1, more), () => n1.lastWords());
+  await until("it is there", EVENTUALLY, () => has(n1, more), () => n1.diagnostics());
   const done = (await n1.status())?.events.flatMap(({ event }) =>
     event.kind === "operation" ? [event.action] : []
   );
@@ -108,7 +108,7 @@ for (const links of [["ucast"], ["ucast", "ucast"]] as const) {
       "n1 answers",
       EVENTUALLY,
       () => probe.firstFrom("n1", crashed) !== null,
-      () => n1.lastWords(),
+      () => n1.diagnostics(),
     );
   });
 }

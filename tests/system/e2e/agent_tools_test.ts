@@ -1,6 +1,6 @@
 /** Pacemaker's own agents on two nodes with a noexec /run. n2 has a read-only /usr/local too. */
 import { assertEquals, assertNotMatch, assertStringIncludes } from "@std/assert";
-import { clusterFile, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
+import { labClusterToml, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
 import { allSee, EVENTUALLY, scenario, UNIT } from "./scenario.ts";
 
 const GATEWAY = "10.77.0.100";
@@ -50,7 +50,7 @@ scenario("agents promote, dampen and ban on a noexec /run, and refusals are logg
   },
 }, async (lab) => {
   const [n1, n2] = [lab.node(1), lab.node(2)];
-  const file = clusterFile({ nodes: lab.names, room: lab.room, groups: [] });
+  const file = labClusterToml({ nodes: lab.names, room: lab.room, groups: [] });
   await lab.configure(file.replace(/^(deadtime|initdead) = .*/gm, '$1 = "20s"') + RESOURCES);
   for (const [node, mode] of [[n1, "rw"], [n2, "ro"]] as const) {
     await node.shell("mount -o remount,bind,noexec /run");

@@ -8,11 +8,11 @@
  */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import {
-  clusterFile,
+  type HttpProbe,
   type Lab,
+  labClusterToml,
   type LabNode,
   labNow,
-  type Probe,
   until,
 } from "../../../src/cli/demo/lab/mod.ts";
 import {
@@ -44,7 +44,7 @@ const configOf = (lab: Lab): string => `${lab.room}/nginx.conf`;
 
 const groupFile = (lab: Lab): string =>
   `${
-    clusterFile({
+    labClusterToml({
       nodes: lab.names,
       room: lab.room,
       groups: [],
@@ -96,7 +96,7 @@ interface Stage {
   readonly lab: Lab;
   readonly n1: LabNode;
   readonly n2: LabNode;
-  readonly probe: Probe;
+  readonly probe: HttpProbe;
   readonly holding: Holding;
 }
 
@@ -140,7 +140,7 @@ servedByAgents(
         `n1 tells of failure ${failure}`,
         EVENTUALLY,
         async () => await failuresOn(n2, "n1") === failure,
-        () => n1.lastWords(),
+        () => n1.diagnostics(),
       );
       await served(stage, failure < THRESHOLD ? "n1" : "n2", EVENTUALLY);
     }
@@ -186,7 +186,7 @@ async function served({ lab, probe, holding }: Stage, node: string, bound: numbe
     `${node} serves the client`,
     bound,
     () => probe.answers.length > asked && probe.last?.from === node,
-    async () => (await Promise.all(lab.nodes.map((each) => each.lastWords()))).join(""),
+    async () => (await Promise.all(lab.nodes.map((each) => each.diagnostics()))).join(""),
   );
   await holdsAlone(holding, node, bound);
 }

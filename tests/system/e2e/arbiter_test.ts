@@ -9,8 +9,8 @@
  */
 import { assertEquals, assertLess, assertMatch } from "@std/assert";
 import {
-  clusterFile,
   type Lab,
+  labClusterToml,
   type LabNode,
   labNow,
   until,
@@ -39,7 +39,7 @@ const LOSSES: readonly (readonly [string, (node: LabNode) => Promise<unknown>])[
 
 const arbiterFile = (lab: Lab, etcd: Etcd): string =>
   `${
-    clusterFile({
+    labClusterToml({
       nodes: ["n1", "n2"],
       room: lab.room,
       groups: [{ name: UNIT, address: ADDRESS, prefer: ["n1"] }],
@@ -72,7 +72,7 @@ class Stage {
       "no node holds the address",
       bound,
       () => this.holding.holders(ADDRESS).length === 0,
-      () => this.n1.lastWords(),
+      () => this.n1.diagnostics(),
     );
   }
 }
@@ -197,7 +197,7 @@ arbitrated(
     const died = await n2.crash();
     await stage.held(null, DEADTIME + SLACK);
     console.log(`no etcd, no peer: released all after ${Math.round(labNow() - died)} ms`);
-    assertMatch(await n1.lastWords(), /arbiter/i);
+    assertMatch(await n1.diagnostics(), /arbiter/i);
     stage.etcd.start();
     await stage.held("n1", EVENTUALLY);
   },

@@ -5,7 +5,7 @@
  * Bounds: monitors every 500 ms, so within some seconds each has looked several times.
  */
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { clusterFile, type Lab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
+import { type Lab, labClusterToml, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, allSee, EVENTUALLY, scenario, UNIT } from "./scenario.ts";
 import { installPowerSwitch } from "../../support/lab/power_switch.ts";
 
@@ -34,7 +34,7 @@ scenario("an agent that cannot be executed forbids its host alone, and fences no
   const [n1, n2] = [lab.node(1), lab.node(2)];
   const power = await installPowerSwitch(lab);
   await lab.configure(`${
-    clusterFile({
+    labClusterToml({
       nodes: lab.names,
       room: lab.room,
       groups: [{ name: UNIT, address: ADDRESS, agent: `lsb:${SERVICE}`, prefer: ["n1"] }],
@@ -133,7 +133,7 @@ scenario("a systemd that does not answer for a while costs no unit its place", {
 });
 
 const configure = async (lab: Lab, agent: string): Promise<void> =>
-  await lab.configure(clusterFile({
+  await lab.configure(labClusterToml({
     nodes: lab.names,
     room: lab.room,
     groups: [{ name: UNIT, address: ADDRESS, agent, prefer: ["n1"] }],

@@ -104,7 +104,7 @@ export async function playChaos(holding: Holding, chaos: Chaos): Promise<void> {
       "exactly one holder after all is mended",
       HEALING,
       () => holding.holders(ADDRESS).length === 1,
-      async () => (await Promise.all(nodes.map((node) => node.lastWords()))).join("\n"),
+      async () => (await Promise.all(nodes.map((node) => node.diagnostics()))).join("\n"),
     );
     assertEquals(holding.overlaps(ADDRESS), [], "two nodes had the address");
     console.log(

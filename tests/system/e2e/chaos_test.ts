@@ -4,7 +4,7 @@
  *
  * `HB_CHAOS_SECONDS` sets the duration, and `SEED` selects the faults.
  */
-import { clusterFile, type Lab } from "../../../src/cli/demo/lab/mod.ts";
+import { type Lab, labClusterToml } from "../../../src/cli/demo/lab/mod.ts";
 import { SEED } from "../../support/seed.ts";
 import { type FaultName, HONEST, playChaos } from "./chaos.ts";
 import { ETCD, Etcd } from "./etcd.ts";
@@ -27,7 +27,7 @@ function chaos(name: string, { faults, members, file, ...needs }: Stage): void {
   scenario(name, { ...needs, needs: { ...TC, ...needs.needs } }, async (lab) => {
     const holding = watchHolding(lab);
     const nodes = lab.nodes.slice(0, members);
-    const plain = clusterFile({
+    const plain = labClusterToml({
       nodes: nodes.map((node) => node.name),
       room: lab.room,
       groups: [{ name: UNIT, address: ADDRESS, agent: `lsb:${lab.service}`, prefer: ["n1"] }],

@@ -6,13 +6,13 @@
  */
 import { assertEquals, assertLess, assertStringIncludes } from "@std/assert";
 import {
-  clusterFile,
+  type HttpProbe,
   type Lab,
   type LabCluster,
+  labClusterToml,
   type LabNode,
   labNow,
   pause,
-  type Probe,
   until,
 } from "../../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, EVENTUALLY, scenario, UNDISTURBED, UNIT } from "./scenario.ts";
@@ -30,7 +30,7 @@ class Service {
 
   private constructor(
     readonly lab: Lab,
-    readonly probe: Probe,
+    readonly probe: HttpProbe,
     readonly holding: Holding,
   ) {
     this.n1 = lab.node(1);
@@ -47,7 +47,7 @@ class Service {
   }
 
   file(changes: Partial<LabCluster>): string {
-    return clusterFile({
+    return labClusterToml({
       nodes: TWO,
       room: this.lab.room,
       groups: [{ name: UNIT, address: ADDRESS, agent: `lsb:${this.lab.service}`, prefer: ["n1"] }],
@@ -82,7 +82,7 @@ async function waits(node: LabNode, changes: readonly string[]): Promise<string>
       const next = (await node.status())?.snapshot.config.next;
       return next?.changes.join() === changes.join();
     },
-    () => node.lastWords(),
+    () => node.diagnostics(),
   );
   await pause(WAITS);
   const { code, output } = await node.hb("status", "-1");
@@ -99,7 +99,7 @@ const goesBy = (node: LabNode, deadtime: number): Promise<true> =>
       const document = await node.status();
       return document?.deadtime === deadtime && document.snapshot.config.next === null;
     },
-    () => node.lastWords(),
+    () => node.diagnostics(),
   );
 
 const deadtimes = (...nodes: readonly LabNode[]): Promise<readonly (number | undefined)[]> =>
@@ -231,7 +231,7 @@ const countsNodes = (nodes: readonly LabNode[], count: number) =>
           snapshot.nodes.every(({ because }) => because === "heard" || because === "self") &&
           snapshot.config.next === null;
       },
-      () => node.lastWords(),
+      () => node.diagnostics(),
     )
   ));
 

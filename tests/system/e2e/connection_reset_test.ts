@@ -1,7 +1,7 @@
 /** A client that waits on an idle connection learns of a planned move. */
 import { assertEquals } from "@std/assert";
-import { run } from "../../../src/cli/demo/lab/command.ts";
-import { clusterFile, type Lab, until } from "../../../src/cli/demo/lab/mod.ts";
+import { runLabCommand } from "../../../src/cli/demo/lab/command.ts";
+import { type Lab, labClusterToml, until } from "../../../src/cli/demo/lab/mod.ts";
 import { allSee, EVENTUALLY, scenario, UNIT } from "./scenario.ts";
 
 /** More than one pass of the reset handles. */
@@ -21,7 +21,7 @@ time.sleep(600)`;
 
 /** The number of the client's established connections, by the server's address and port. */
 async function connections({ client }: Lab): Promise<Record<string, number>> {
-  const { output } = await run(client.enter(["ss", "-Hnt", "state", "established"]));
+  const { output } = await runLabCommand(client.enter(["ss", "-Hnt", "state", "established"]));
   const peers = Object.groupBy(output.match(/\S+:700\d/g) ?? [], (peer) => peer);
   return Object.fromEntries(Object.entries(peers).map(([peer, all]) => [peer, all!.length]));
 }
@@ -30,7 +30,7 @@ scenario("a planned move resets the connections to the virtual IPs, and no other
   needs: { python3: "python3" },
 }, async (lab) => {
   const [n1, n2] = [lab.node(1), lab.node(2)];
-  await lab.configure(`${clusterFile({ nodes: lab.names, room: lab.room, groups: [] })}
+  await lab.configure(`${labClusterToml({ nodes: lab.names, room: lab.room, groups: [] })}
 [[group]]
 name = "${UNIT}"
 prefer = ["n1"]
@@ -53,7 +53,7 @@ params = { address = "10.77.0.201/24", reset_connections = false }
   const targets = `10.77.0.200/7004/${COUNT} 10.77.0.200/7006/1 fd00::200/7006/1 ` +
     "10.77.0.201/7004/1 10.77.0.1/7004/1";
   const script = `ip address add fd00::100/64 dev eth0 nodad; ${python(CLIENT, targets)}`;
-  await run(lab.client.enter(["sh", "-c", script]));
+  await runLabCommand(lab.client.enter(["sh", "-c", script]));
   const describe = async () => JSON.stringify(await connections(lab));
   await until(
     "all are open",

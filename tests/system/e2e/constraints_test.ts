@@ -6,7 +6,7 @@
  * the order is not known, so two moments may be the same.
  */
 import { assert, assertEquals, assertLess, assertStringIncludes } from "@std/assert";
-import { clusterFile, type Lab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
+import { type Lab, labClusterToml, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
 import { deedsOf, Marks } from "./marks.ts";
 import { EVENTUALLY, kinds, scenario } from "./scenario.ts";
 
@@ -27,7 +27,7 @@ ${more}
 `;
 
 const fileOf = (lab: Lab, tables: string): string =>
-  clusterFile({ nodes: lab.names, room: lab.room, groups: [] }) + tables;
+  labClusterToml({ nodes: lab.names, room: lab.room, groups: [] }) + tables;
 
 scenario(
   "groups stay together, apart and in order; simulate knows what a crash does",
@@ -49,7 +49,7 @@ scenario(
     const foretold = await foretell(n2, "n1");
     await n1.crash();
     for (const [id, node] of Object.entries(foretold)) {
-      await marks.only([node], markOf(id), undefined, EVENTUALLY, () => n2.lastWords());
+      await marks.only([node], markOf(id), undefined, EVENTUALLY, () => n2.diagnostics());
     }
     assertEquals(new Set([...BASE, ...APP].map((id) => foretold[id])).size, 1, "not together");
     assert(foretold.base1 !== foretold.other1, "not apart");
@@ -118,14 +118,14 @@ score = "-INFINITY"
     );
 
     await attribute(n1, "n2", "disk", "fast");
-    await marks.only(["n2"], markOf("job"), undefined, EVENTUALLY, () => n1.lastWords());
+    await marks.only(["n2"], markOf("job"), undefined, EVENTUALLY, () => n1.diagnostics());
     await attribute(n1, "n3", "disk", "fast");
     await attribute(n1, "n2", "disk", "slow");
-    await marks.only(["n3"], markOf("job"), undefined, EVENTUALLY, () => n1.lastWords());
+    await marks.only(["n3"], markOf("job"), undefined, EVENTUALLY, () => n1.diagnostics());
     await attribute(n1, "--delete", "n3", "disk");
-    await marks.only([], markOf("job"), undefined, EVENTUALLY, () => n1.lastWords());
+    await marks.only([], markOf("job"), undefined, EVENTUALLY, () => n1.diagnostics());
     await attribute(n1, "--transient", "n1", "disk", "fast");
-    await marks.only(["n1"], markOf("job"), undefined, EVENTUALLY, () => n1.lastWords());
+    await marks.only(["n1"], markOf("job"), undefined, EVENTUALLY, () => n1.diagnostics());
     assertEquals(marks.overlaps(markOf("job")), []);
   },
 );
@@ -136,7 +136,7 @@ scenario("a cloned group follows a clone on each node by itself", WANTED, async 
   const [n1] = [lab.node(1)];
   lab.nodes.forEach((node) => node.start());
   for (const id of LAYERS) {
-    await marks.only(lab.names, markOf(id), undefined, EVENTUALLY, () => n1.lastWords());
+    await marks.only(lab.names, markOf(id), undefined, EVENTUALLY, () => n1.diagnostics());
   }
   for (const node of lab.names) inOrder(marks, LAYERS, "started", node);
 
@@ -217,7 +217,7 @@ scenario(
         `${node.name} has called ${wanted.join(" ")}`,
         EVENTUALLY,
         () => deedsOf(node, callsFile("vm")).join() === wanted.join(),
-        async () => `${deedsOf(node, callsFile("vm")).join(" ")} ${await node.lastWords()}`,
+        async () => `${deedsOf(node, callsFile("vm")).join(" ")} ${await node.diagnostics()}`,
       );
     }
   },
@@ -238,7 +238,7 @@ scenario("a migration that does not arrive ends with one that runs", WANTED, asy
     "it has been stopped on n2",
     EVENTUALLY,
     () => deedsOf(n2, callsFile("vm")).includes("stop"),
-    () => n2.lastWords(),
+    () => n2.diagnostics(),
   );
   assertEquals(deedsOf(n2, callsFile("vm")).slice(0, 2), ["migrate_from", "stop"]);
   assertEquals(deedsOf(n1, callsFile("vm")).slice(0, 2), ["start", "migrate_to"]);
@@ -246,7 +246,7 @@ scenario("a migration that does not arrive ends with one that runs", WANTED, asy
     const view = await unit(n1, "vm");
     const where = marks.where(markOf("vm"));
     return where.length === 1 && where[0] !== "n2" && view?.holder === where[0] as unknown;
-  }, () => n1.lastWords());
+  }, () => n1.diagnostics());
   assertEquals(marks.overlaps(markOf("vm")), []);
 });
 
@@ -303,7 +303,7 @@ async function runsOnly(
   ids: readonly string[],
 ): Promise<void> {
   for (const id of ids) {
-    await marks.only([node], markOf(id), undefined, EVENTUALLY, () => lab.node(2).lastWords());
+    await marks.only([node], markOf(id), undefined, EVENTUALLY, () => lab.node(2).diagnostics());
   }
 }
 

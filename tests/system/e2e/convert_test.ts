@@ -59,7 +59,7 @@ scenario("Heartbeat's files are converted, and their cluster starts and fails ov
     assertEquals(checked.code, 0, checked.output);
     node.start();
   }
-  await until("an answer", EVENTUALLY, () => probe.last !== null, () => n1.lastWords());
+  await until("an answer", EVENTUALLY, () => probe.last !== null, () => n1.diagnostics());
   const [holder, other] = probe.last?.from === "n1" ? [n1, n2] : [n2, n1];
   await other.sees(UNIT, holder === n1 ? "node1" : "node2", EVENTUALLY);
 
@@ -68,7 +68,7 @@ scenario("Heartbeat's files are converted, and their cluster starts and fails ov
     `${other.name} answers`,
     DEADTIME + EVENTUALLY,
     () => probe.firstFrom(other.name, crashed) !== null,
-    () => other.lastWords(),
+    () => other.diagnostics(),
   );
   const gap = probe.longestGap(crashed);
   console.log(`converted cluster, crash: the client waited ${Math.round(gap)} ms`);

@@ -25,7 +25,7 @@ servedBy1("a crashed node's work is taken over after deadtime", {}, async (stage
     "n2 answers",
     DEADTIME + SLACK,
     () => probe.firstFrom("n2", crashed) !== null,
-    () => n2.lastWords(),
+    () => n2.diagnostics(),
   );
   console.log(`crash: the client waited ${Math.round(probe.longestGap(crashed))} ms`);
 
@@ -63,7 +63,7 @@ servedBy1("of three nodes two go on after a crash, one does not", {
     `${left.name} releases all`,
     DEADTIME + SLACK + EVENTUALLY,
     () => !holding.holders(ADDRESS).includes(left.name),
-    () => left.lastWords(),
+    () => left.diagnostics(),
   );
   assertEquals((await left.get("/cluster"))?.status, 503);
 });

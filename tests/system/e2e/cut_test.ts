@@ -86,7 +86,7 @@ servedBy1("a second network keeps the cluster whole when the first is cut", {
     const peer = (await n1.status())?.snapshot.nodes.find(({ name }) => name === "n2");
     return peer?.standing === "online" && peer.links.some(({ up }) => !up) &&
       peer.links.some(({ up }) => up);
-  }, () => n1.lastWords());
+  }, () => n1.diagnostics());
   await n2.cables[0]?.mendSilently();
   await allSee(lab, "n1", EVENTUALLY);
   assertEquals(holding.overlaps(ADDRESS), []);
@@ -114,7 +114,7 @@ servedBy1("a node that hears nobody does not become a second holder", {
   await until("n2 is shown as deaf", EVENTUALLY, async () => {
     const peer = (await n1.status())?.snapshot.nodes.find(({ name }) => name === "n2");
     return peer !== undefined && (peer.hearsUs === false || peer.standing !== "online");
-  }, () => n1.lastWords());
+  }, () => n1.diagnostics());
   // n1 cannot make itself heard and is about to be taken for dead: it releases all before that. (n2
   // hears its clients no more than its peer; but it cannot know, and one holder comes first.)
   await holdsAlone(holding, "n2", EVENTUALLY);

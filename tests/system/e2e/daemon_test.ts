@@ -5,9 +5,9 @@
  * longer than deadtime has released all within 1 s and slack after it wakes; the rest as in cut_test.
  */
 import { assert, assertEquals, assertLess, assertLessOrEqual, assertMatch } from "@std/assert";
-import { must } from "../../../src/cli/demo/lab/command.ts";
+import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import { type LabNode, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
-import { inRealTime } from "../../../src/cli/demo/lab/part.ts";
+import { withInheritedRealTimePriority } from "../../../src/cli/demo/lab/part.ts";
 import {
   ADDRESS,
   allSee,
@@ -71,7 +71,7 @@ servedBy1("a short sleep changes nothing", {}, async ({ lab, n1, probe, holding 
   const slept = labNow();
   // A delay of the test process must not prolong the pause.
   const script = `kill -STOP $0; sleep ${DEADTIME / 4 / 1000}; kill -CONT $0`;
-  await must(inRealTime(["sh", "-ec", script, String(n1.daemon.pid)]));
+  await runOrThrow(withInheritedRealTimePriority(["sh", "-ec", script, String(n1.daemon.pid)]));
   await pause(DEADTIME);
   await allSee(lab, "n1", EVENTUALLY);
   assertEquals(probe.firstFrom("n2", slept), null);
@@ -87,7 +87,7 @@ servedBy1("the standby node's interface goes and comes back", {}, async (stage) 
     const view = (await n1.status())?.snapshot.nodes.find(({ name }) => name === "n2");
     return view?.standing === "offline";
   });
-  await cable?.lay();
+  await cable?.create();
   await allSee(lab, "n1", EVENTUALLY);
   await holdsAlone(holding, "n1", SLACK);
   assertLess(probe.longestGap(removed), DEADTIME);
@@ -99,7 +99,7 @@ servedBy1("the active node's interface goes and comes back", {}, async (stage) =
   await n1.cables[0]?.remove();
   await until("n2 answers", DEADTIME + SLACK, () => probe.firstFrom("n2", removed) !== null);
   const laid = labNow();
-  await n1.cables[0]?.lay();
+  await n1.cables[0]?.create();
   await allSee(lab, "n2", EVENTUALLY);
   await holdsAlone(holding, "n2", SLACK);
   assertLessOrEqual(probe.longestGap(laid), DEADTIME);

@@ -3,7 +3,7 @@
  * the kernel's. A container has no DRBD module, so only the disk states are supplied by the test.
  */
 import { assertEquals } from "@std/assert";
-import { run } from "../../../src/cli/demo/lab/command.ts";
+import { runLabCommand } from "../../../src/cli/demo/lab/command.ts";
 import { type Lab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
 import { EVENTUALLY, HB, scenario } from "./scenario.ts";
 import { installPowerSwitch } from "../../support/lab/power_switch.ts";
@@ -83,7 +83,7 @@ async function runHandler(
     DRBD_NODE_ID_1: "n2",
     UP_TO_DATE_NODES: `0x${inSync ? 3 : 1 << id}`,
   }).map(([name, value]) => `${name}=${value}`);
-  return (await run(
+  return (await runLabCommand(
     node.space.enter(["env", "-i", ...environment, ...more, `${HANDLERS}/${script}`]),
   )).code;
 }
@@ -116,7 +116,7 @@ scenario(
         async () =>
           (await node.status())?.snapshot.nodes.every(({ standing }) => standing === "online") ===
             true,
-        () => node.lastWords(),
+        () => node.diagnostics(),
       );
     }
 

@@ -120,7 +120,7 @@ scenario(
       "n2 copies again",
       EVENTUALLY,
       async () => (await Deno.readTextFile(`${state}/n2`).catch(() => "")) === "Secondary\n",
-      () => n1.lastWords(),
+      () => n1.diagnostics(),
     );
     await serves(n1);
     const refused = await Deno.readTextFile(`${state}/refused`).catch(() => "");

@@ -1,6 +1,6 @@
 /** etcd of one member on a node of the lab, which is no node of the cluster then. */
 import type { LabNode } from "../../../src/cli/demo/lab/mod.ts";
-import { inRealTime } from "../../../src/cli/demo/lab/part.ts";
+import { withInheritedRealTimePriority } from "../../../src/cli/demo/lab/part.ts";
 
 /** Programs without which a test of it is left out. */
 export const ETCD = { etcd: "etcd-server", etcdctl: "etcd-client" };
@@ -18,7 +18,7 @@ export class Etcd {
 
   start(): void {
     // A busy machine would otherwise delay etcd beyond the arbiter's timeout.
-    const [program = "", ...args] = this.#host.space.enter(inRealTime([
+    const [program = "", ...args] = this.#host.space.enter(withInheritedRealTimePriority([
       "etcd",
       `--data-dir=${this.#host.room}/etcd`,
       `--listen-client-urls=${this.url}`,

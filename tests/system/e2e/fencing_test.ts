@@ -7,8 +7,8 @@
  */
 import { assert, assertEquals, assertLessOrEqual, assertStringIncludes } from "@std/assert";
 import {
-  clusterFile,
   type Lab,
+  labClusterToml,
   type LabNode,
   labNow,
   until,
@@ -66,7 +66,7 @@ function withSwitch(name: string, wanted: Wanted, play: (stage: Stage) => Promis
   scenario(name, wanted, async (lab) => {
     const holding = watchHolding(lab);
     const power = await installPowerSwitch(lab);
-    const cluster = clusterFile({
+    const cluster = labClusterToml({
       nodes: lab.names,
       room: lab.room,
       ...wanted.noQuorum === undefined ? {} : { noQuorum: wanted.noQuorum },
@@ -157,7 +157,7 @@ servedBy1("what no device can end an operator can: hb fence confirm", {}, async 
   await until("the status says why nothing runs", EVENTUALLY, async () => {
     const unit = (await n2.status())?.snapshot.units.find(({ name }) => name === UNIT);
     return unit?.blocked?.includes("n1") === true;
-  }, () => n2.lastWords());
+  }, () => n2.diagnostics());
   const list = await n2.hb("fence", "list", "n1");
   assertStringIncludes(list.output, "failed (exit status 1)");
 
@@ -184,7 +184,7 @@ servedBy1("of two nodes that are cut off from each other one survives: the one t
     "n2 has been reset",
     EVENTUALLY,
     () => power.calls.some(({ action, node }) => action === "reboot" && node === "n2"),
-    () => n1.lastWords(),
+    () => n1.diagnostics(),
   );
   await holdsAlone(holding, "n1", EVENTUALLY);
   // powerOn has put the cables in again

@@ -6,7 +6,7 @@
 import { assert, assertEquals, assertNotEquals } from "@std/assert";
 import { type Lab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
 import { firstKey } from "../../../src/model/mod.ts";
-import { decodeMessage, LEVELS, openEnvelope } from "../../../src/engine/wire/mod.ts";
+import { decodeMessage, openEnvelope, PROTOCOL_LEVELS } from "../../../src/engine/wire/mod.ts";
 import { ADDRESS, EVENTUALLY, servedBy1, SLACK, UNIT } from "./scenario.ts";
 import { Listener } from "../../support/lab/datagrams.ts";
 
@@ -30,7 +30,7 @@ servedBy1("a killed daemon's next life speaks first, then goes on as what it ann
   const numbers = said.map(({ seq }) => seq);
   assertEquals(numbers[0], 1);
   assertEquals(numbers, [...new Set(numbers)].sort((one, other) => one - other));
-  const first = decodeMessage(said[0]?.body ?? new Uint8Array(), LEVELS);
+  const first = decodeMessage(said[0]?.body ?? new Uint8Array(), PROTOCOL_LEVELS);
   assert(first.ok && first.value.message.kind === "keepalive", "the first word is a keepalive");
   const { phase, succeeds, hears, listening } = first.value.message;
   assertEquals({ phase, succeeds, hears, listening }, {

@@ -4,7 +4,7 @@
  * It kills by name, and resets its host where a stop fails: so it has processes of its own (a PID
  * namespace), and what would reset the machine does nothing there.
  */
-import type { Ended, LabNode } from "../../../src/cli/demo/lab/mod.ts";
+import type { CommandResult, LabNode } from "../../../src/cli/demo/lab/mod.ts";
 import { OwnProcesses } from "./own_processes.ts";
 
 export const HEARTBEAT = "/usr/libexec/heartbeat/heartbeat";
@@ -82,7 +82,7 @@ export class HeartbeatNode {
   }
 
   /** A command on the node while Heartbeat runs there. */
-  async run(...argv: readonly string[]): Promise<Ended> {
+  async run(...argv: readonly string[]): Promise<CommandResult> {
     return await this.#own.run(...argv);
   }
 
@@ -95,11 +95,11 @@ export class HeartbeatNode {
     return (await this.run("cl_status", "rscstatus")).output.trim();
   }
 
-  standby(what: string): Promise<Ended> {
+  standby(what: string): Promise<CommandResult> {
     return this.run(`${SCRIPTS}/hb_standby`, what);
   }
 
-  takeover(what: string): Promise<Ended> {
+  takeover(what: string): Promise<CommandResult> {
     return this.run(`${SCRIPTS}/hb_takeover`, what);
   }
 

@@ -7,11 +7,11 @@
  */
 import { assertEquals } from "@std/assert";
 import {
-  clusterFile,
+  type HttpProbe,
   type Lab,
+  labClusterToml,
   type LabNode,
   labNow,
-  type Probe,
   until,
 } from "../../../src/cli/demo/lab/mod.ts";
 import {
@@ -32,7 +32,7 @@ interface Beside {
   readonly n2: LabNode;
   /** Heartbeat on n1 and n2, where it is started there. */
   readonly heartbeats: readonly [HeartbeatNode, HeartbeatNode];
-  readonly probe: Probe;
+  readonly probe: HttpProbe;
   readonly holding: Holding;
   /** cluster.toml of hb's own cluster, after the roll. */
   readonly plain: string;
@@ -54,7 +54,7 @@ function besideHeartbeat(
         deadtime: DEADTIME,
       });
     }
-    const plain = clusterFile({
+    const plain = labClusterToml({
       nodes: lab.names,
       room: lab.room,
       deadtime: `${DEADTIME}s`,
@@ -163,7 +163,7 @@ besideHeartbeat(
           return snapshot?.epoch !== null && snapshot?.phase === "joined" &&
             snapshot.units.every(({ holder }) => holder === "n2");
         },
-        () => node.lastWords(),
+        () => node.diagnostics(),
       );
     }
     await servedBy(beside, "n2", "Heartbeat's protocol left", left);

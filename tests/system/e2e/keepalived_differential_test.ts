@@ -5,7 +5,7 @@
  *     deno test -A tests/system/e2e/keepalived_differential_test.ts -- --seeds=1-12
  */
 import { assert, assertEquals, assertLess } from "@std/assert";
-import { must } from "../../../src/cli/demo/lab/command.ts";
+import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import { Lab, type LabNode, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
 import {
   type Fault,
@@ -165,7 +165,7 @@ for (const seed of requested.length > 0 ? requested : RECORDED.keys()) {
       const keepalived = await keepalivedCluster(reference, generated);
       await compare(keepalived, await hbCluster(lab, generated), generated, recorded);
     } catch (cause) {
-      for (const node of reference.nodes) console.error(await node.lastWords());
+      for (const node of reference.nodes) console.error(await node.diagnostics());
       throw cause;
     } finally {
       await reference.close();
@@ -203,8 +203,8 @@ vrrp_instance VI {
 /** Lets the preferred host join late. Returns each host's routes before and after the failback. */
 async function observeFailback(cluster: Cluster): Promise<readonly string[]> {
   const { lab } = cluster;
-  const client = (script: string) => must(lab.client.enter(["sh", "-c", script]));
-  const log = () => lab.node(1).lastWords();
+  const client = (script: string) => runOrThrow(lab.client.enter(["sh", "-c", script]));
+  const log = () => lab.node(1).diagnostics();
   const reach = (host: string) =>
     until(`${host} is active`, EVENTUALLY, () => placement(cluster, [ADDRESS]) === host, log);
   const routes = () =>

@@ -81,7 +81,7 @@ scenario("keepalived's files, converted, serve and fail over", {}, async (lab) =
     "an answer from n1",
     EVENTUALLY,
     () => probe.last?.from === "n1",
-    () => n1.lastWords(),
+    () => n1.diagnostics(),
   );
 
   await n1.shell("touch /run/broken");

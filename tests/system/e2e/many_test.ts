@@ -34,13 +34,13 @@ scenario("five nodes run twenty groups, and go on when one crashes", {
   const places = await until("twenty groups run as they prefer", EVENTUALLY, async () => {
     const now = await placed(lab.node(5));
     return now?.every((place, group) => place === `n${1 + (group % NODES)}`) ? now : null;
-  }, () => lab.node(5).lastWords());
+  }, () => lab.node(5).diagnostics());
 
   await lab.node(1).crash();
   const after = await until("all run without n1", EVENTUALLY, async () => {
     const now = await placed(lab.node(5));
     return now !== null && !now.includes("n1") ? now : null;
-  }, () => lab.node(5).lastWords());
+  }, () => lab.node(5).diagnostics());
   assert(
     places.every((place, group) => place === "n1" || place === after[group]),
     "groups moved that had no reason to",

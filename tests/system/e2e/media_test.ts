@@ -4,7 +4,7 @@
  * Bounds: as in `cut_test`. A line of 38400 baud carries twenty keepalives a second.
  */
 import { assertEquals, assertLess } from "@std/assert";
-import { clusterFile, type Lab, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
+import { type Lab, labClusterToml, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, allSee, EVENTUALLY, scenario, UNDISTURBED, UNIT } from "./scenario.ts";
 import { SerialCable } from "./serial_cable.ts";
 import { watchHolding } from "../../support/lab/holding.ts";
@@ -33,7 +33,7 @@ async function start(lab: Lab, media: readonly string[], modem: SerialCable): Pr
       ? `kind = "serial"\nbaud = 38400\ndevices = { n1 = "${one}", n2 = "${other}" }`
       : `interface = "eth${at}"\n${BY_NETWORK[medium]?.(lab, at)}`
   );
-  await lab.configure(clusterFile({
+  await lab.configure(labClusterToml({
     nodes: lab.names,
     room: lab.room,
     groups: [{ name: UNIT, address: ADDRESS, agent: `lsb:${lab.service}`, prefer: ["n1"] }],
@@ -100,7 +100,7 @@ scenario("any one link that is left keeps the cluster whole, and carries orders"
         `heard by ${those.join()} alone`,
         EVENTUALLY,
         async () => await linksUp() === those.join(),
-        () => n1.lastWords(),
+        () => n1.diagnostics(),
       );
 
     for (const left of media) {

@@ -1,6 +1,6 @@
 /** The daemon runs on RHEL 8's version of glibc, in a chroot that has no other libraries. */
 import { assertEquals, assertMatch } from "@std/assert";
-import { must, run } from "../../../src/cli/demo/lab/command.ts";
+import { runLabCommand, runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import { UNCOMPILED_COMMAND, UNCOMPILED_DIRECTORY } from "../../../tools/uncompiled.ts";
 import {
   ADDRESS,
@@ -36,7 +36,7 @@ for directory in proc sys dev run; do mount --rbind /$directory $directory; done
 echo $$ >/run/daemon.pid
 PATH=$PATH:/usr/sbin exec chroot . "$@" run --config /cluster.toml --state /state >"$log" 2>&1`;
 
-const micromamba = (await run(["sh", "-c", "command -v micromamba"])).output.trim();
+const micromamba = (await runLabCommand(["sh", "-c", "command -v micromamba"])).output.trim();
 
 scenario("the daemon runs a virtual IP on glibc 2.28 and hands it over", {
   needs: { [micromamba || "micromamba"]: "micromamba" },
@@ -46,13 +46,15 @@ scenario("the daemon runs a virtual IP on glibc 2.28 and hands it over", {
     groups: [{ name: UNIT, address: ADDRESS, prefer: ["n1"] }],
   },
 }, async (lab) => {
-  await must(["sh", "-ec", DOWNLOAD, CACHE]);
+  await runOrThrow(["sh", "-ec", DOWNLOAD, CACHE]);
   const [n1, holding] = [lab.node(1), watchHolding(lab)];
   const [files, command] = HB === COMPILED
     ? [HB[0], HB]
     : [UNCOMPILED_DIRECTORY, UNCOMPILED_COMMAND];
   const args = [CACHE, files, lab.room, n1.room, n1.logFile, ...command];
-  const daemon = run(n1.space.enter(["unshare", "--mount", "sh", "-ec", DAEMON, ...args]));
+  const daemon = runLabCommand(
+    n1.space.enter(["unshare", "--mount", "sh", "-ec", DAEMON, ...args]),
+  );
   lab.node(2).start();
   await allSee(lab, "n1", EVENTUALLY);
   await holdsAlone(holding, "n1", EVENTUALLY);

@@ -2,13 +2,13 @@
  * What hb keeps beside the cluster: programs of [[run]], and the status port with a certificate and a token.
  */
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { clusterFile, type Lab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
+import { type Lab, labClusterToml, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
 import { withCertificate } from "../../unit/daemon/certificate.ts";
 import { EVENTUALLY, HB, scenario } from "./scenario.ts";
 
 /** One node, nothing to run, and `more` lines. */
 const configure = (lab: Lab, more: string): Promise<void> =>
-  lab.configure(clusterFile({
+  lab.configure(labClusterToml({
     nodes: lab.names,
     room: lab.room,
     groups: [],
@@ -42,7 +42,7 @@ scenario(
         `start ${times}`,
         EVENTUALLY,
         () => begun() === times && alive() === 1,
-        () => n1.lastWords(),
+        () => n1.diagnostics(),
       );
     n1.start();
     await runs(1);
@@ -62,7 +62,7 @@ scenario(
 
     await configure(lab, "");
     n1.signal("SIGHUP");
-    await until("it is ended", EVENTUALLY, () => alive() === 0, () => n1.lastWords());
+    await until("it is ended", EVENTUALLY, () => alive() === 0, () => n1.diagnostics());
     assertEquals(await n1.stop(), 0);
   },
 );

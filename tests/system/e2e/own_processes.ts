@@ -2,7 +2,7 @@
  * Processes that a node has to itself, in a PID namespace: for clusters that kill by name, or find their
  * parts by numbers.
  */
-import { type Ended, type LabNode, run } from "../../../src/cli/demo/lab/mod.ts";
+import { type CommandResult, type LabNode, runLabCommand } from "../../../src/cli/demo/lab/mod.ts";
 
 /** They go before what else the machine has to do, so that they are measured and not that. */
 const FIRST_OF_ALL = ["nice", "-n", "-20"];
@@ -33,10 +33,18 @@ export class OwnProcesses {
   }
 
   /** A command among them. */
-  async run(...argv: readonly string[]): Promise<Ended> {
+  async run(...argv: readonly string[]): Promise<CommandResult> {
     const pid = this.#firstPid();
     if (pid === null) return { code: 127, output: "nothing runs there" };
-    return await run(["nsenter", "-t", String(pid), "-a", "--", ...FIRST_OF_ALL, ...argv]);
+    return await runLabCommand([
+      "nsenter",
+      "-t",
+      String(pid),
+      "-a",
+      "--",
+      ...FIRST_OF_ALL,
+      ...argv,
+    ]);
   }
 
   /** Ends all of them. */

@@ -161,7 +161,7 @@ export async function followedInSync(node: LabNode, bound: number): Promise<stri
       attributes.transient["db-status"] === "HS:sync" && attributes.transient["master-db"] === "100"
     );
     return first?.name ?? null;
-  }, () => node.lastWords());
+  }, () => node.diagnostics());
 }
 
 /** Writes numbers at the address, one after another, and remembers those that were committed. */

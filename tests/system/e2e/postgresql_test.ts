@@ -52,7 +52,7 @@ scenario("a primary that dies loses no committed row, and comes back only as a n
   await until("the old primary refuses to run on its old data", AGENTS, async () => {
     const here = await databaseOn(second, primary.name);
     return here?.failcount === INFINITY && here.state === "stopped" && here.busy === null;
-  }, () => primary.lastWords());
+  }, () => primary.diagnostics());
   await copyFrom(primary, ADDRESS);
   assertEquals((await second.hb("cleanup", "db")).code, 0);
   await until(
@@ -63,7 +63,7 @@ scenario("a primary that dies loses no committed row, and comes back only as a n
         (name as string) === primary.name &&
         /^HS:(sync|async|potential)$/.test(attributes.transient["db-status"] ?? "")
       ) ?? false,
-    () => primary.lastWords(),
+    () => primary.diagnostics(),
   );
   await writer.stop();
   assert(writer.committed.length > before);
@@ -91,7 +91,7 @@ scenario("where the primary's processes die, the follower in sync takes over", {
   await until("another one is promoted", TAKEOVER, async () => {
     const now = await promotedOn(primary);
     return now !== null && now !== primary.name;
-  }, () => primary.lastWords());
+  }, () => primary.diagnostics());
   assertEquals((await theOne(lab, lab.nodes, EVENTUALLY)).name, successor);
   const before = writer.committed.length;
   await until("writing goes on", TAKEOVER, () => writer.committed.length > before + 5);
@@ -108,7 +108,7 @@ async function theOne(lab: Lab, nodes: readonly LabNode[], bound: number): Promi
     const seen = await Promise.all(nodes.map(promotedOn));
     const alive = nodes.some((node) => node.name === seen[0]);
     return alive && seen.every((each) => each === seen[0]) ? seen[0] as string : null;
-  }, () => first.lastWords());
+  }, () => first.diagnostics());
   return lab.nodes.find((node) => node.name === name) as LabNode;
 }
 

@@ -8,7 +8,7 @@
  * comes to be.
  */
 import { assert, assertEquals, assertLess } from "@std/assert";
-import { clusterFile, type Lab, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
+import { type Lab, labClusterToml, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
 import { callsOf, deedsOf, Marks } from "./marks.ts";
 import { ADDRESS, EVENTUALLY, holdsAlone, scenario, SLACK } from "./scenario.ts";
 import { type Holding, watchHolding } from "../../support/lab/holding.ts";
@@ -24,7 +24,7 @@ const AGENTS = 2 * SLACK;
 /** auto_failback: else what is promoted stays so, whatever the others' scores. */
 const promotableFile = (lab: Lab): string =>
   `${
-    clusterFile({
+    labClusterToml({
       nodes: lab.names,
       room: lab.room,
       groups: [],
@@ -152,7 +152,7 @@ promotedOn1("a killed daemon finds its instance promoted and leaves it so", asyn
       document?.snapshot.coordinator !== null &&
       document?.snapshot.units.find(({ name }) => (name as string) === "vip")?.holder === "n1"
     );
-  }, () => lab.node(1).lastWords());
+  }, () => lab.node(1).diagnostics());
   await settled(lab);
   const looked = callsOf(lab.node(1), CALLS).length;
   await until(
@@ -196,7 +196,7 @@ async function takenOver(stage: Stage, lost: number): Promise<string> {
       const promoted = marks.where(ROLE, "Promoted");
       return promoted.length === 1 && promoted[0] !== "n1" ? promoted : null;
     },
-    () => lab.node(2).lastWords(),
+    () => lab.node(2).diagnostics(),
   ) as [string];
   await until(
     "the address is there too",
@@ -213,7 +213,7 @@ async function isPromoted(
   node: string,
   bound: number,
 ): Promise<void> {
-  await marks.only([node], ROLE, "Promoted", bound, () => lab.node(1).lastWords());
+  await marks.only([node], ROLE, "Promoted", bound, () => lab.node(1).diagnostics());
   await holdsAlone(holding, node, bound);
 }
 

@@ -1,6 +1,6 @@
 /** Standby readiness with the real `nginx -t`. Each node has its own /run, and so its own file. */
 import { assertEquals, assertMatch } from "@std/assert";
-import { clusterFile, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
+import { labClusterToml, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, allSee, EVENTUALLY, scenario, UNIT } from "./scenario.ts";
 
 const FILE = "/run/preflight.conf";
@@ -28,7 +28,7 @@ scenario(
     const agent = `lsb:${lab.service}`;
     const groups = [{ name: UNIT, address: ADDRESS, agent, prefer: ["n1"] }];
     await lab.configure(
-      clusterFile({ nodes: lab.names, room: lab.room, deadtime: "5s", initdead: "30s", groups })
+      labClusterToml({ nodes: lab.names, room: lab.room, deadtime: "5s", initdead: "30s", groups })
         .replace(`agent = "${agent}"`, `$&\npreflight = ["nginx", "-t", "-c", "${FILE}"]`),
     );
     await writeConfig(n1, "listen 8080");

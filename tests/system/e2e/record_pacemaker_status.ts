@@ -1,6 +1,6 @@
 /** `deno task record-status`: records the status commands of real Pacemaker and pcs. */
 import { until } from "../../../src/cli/demo/lab/mod.ts";
-import { COROSYNC, pacemakerOn } from "../../bench/contenders.ts";
+import { COROSYNC_CONF, pacemakerStartScript } from "../../bench/contenders.ts";
 import { OwnProcesses } from "./own_processes.ts";
 import { EVENTUALLY, scenario } from "./scenario.ts";
 import { RECORDING, recordStates } from "./status_comparison.ts";
@@ -53,12 +53,12 @@ scenario("record Pacemaker's status", { needs, rootOnly: true }, async (lab) => 
   const [n1, n2] = [lab.node(1), lab.node(2)];
   const [first, second] = [new OwnProcesses(n1), new OwnProcesses(n2)];
   for (const { room } of lab.nodes) {
-    await Deno.writeTextFile(`${room}/corosync.conf`, COROSYNC);
+    await Deno.writeTextFile(`${room}/corosync.conf`, COROSYNC_CONF);
     await Deno.writeTextFile(`${room}/cib.xml`, CIB);
   }
   try {
     const recorded = await recordStates({
-      start: (node) => (node === n1 ? first : second).start(pacemakerOn(node)),
+      start: (node) => (node === n1 ? first : second).start(pacemakerStartScript(node)),
       stop: async (node) => {
         for (const program of ["pacemakerd", "corosync"]) {
           const pids = node.processes(program);

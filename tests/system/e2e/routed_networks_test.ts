@@ -1,14 +1,14 @@
 /** The examples of docs/operate/routed-networks.md, with a client that can reach only the active node. */
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
-import { must } from "../../../src/cli/demo/lab/command.ts";
+import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import {
+  type HttpProbe,
   type Lab,
   type LabNode,
   labNow,
-  type Probe,
   until,
 } from "../../../src/cli/demo/lab/mod.ts";
-import { codeBlocks, readPage, section } from "../../contracts/docs/markdown.ts";
+import { codeBlocks, readPage, sectionText } from "../../contracts/docs/markdown.ts";
 import { configureExample, replaceEach } from "../../support/lab/examples.ts";
 import {
   buildRoutedNetwork,
@@ -22,13 +22,13 @@ const PAGE = readPage("docs/operate/routed-networks.md");
 const NGINX = { nginx: "nginx-light" };
 const LAB_ADDRESSES = { "192.168.1.": "10.77.0.", "192.168.2.": "10.77.1." };
 
-async function servedBy(probe: Probe, node: LabNode): Promise<void> {
+async function servedBy(probe: HttpProbe, node: LabNode): Promise<void> {
   const since = labNow();
   const answers = () => probe.firstFrom(node.name, since);
-  await until(`${node.name} serves the client`, EVENTUALLY, answers, () => node.lastWords());
+  await until(`${node.name} serves the client`, EVENTUALLY, answers, () => node.diagnostics());
 }
 
-async function startPair(lab: Lab, probe: Probe): Promise<readonly [LabNode, LabNode]> {
+async function startPair(lab: Lab, probe: HttpProbe): Promise<readonly [LabNode, LabNode]> {
   const nodes = [lab.node(1), lab.node(2)] as const;
   for (const node of nodes) node.start();
   await servedBy(probe, nodes[0]);
@@ -92,7 +92,7 @@ scenario("load-balancer.toml: HAProxy follows a move and a power loss", {
   needs: { ...NGINX, haproxy: "haproxy" },
 }, async (lab) => {
   const balancer = lab.node(3);
-  const [config = ""] = codeBlocks(section(PAGE, "## Load balancer"), "text");
+  const [config = ""] = codeBlocks(sectionText(PAGE, "## Load balancer"), "text");
   const path = `${balancer.room}/haproxy.cfg`;
   await Deno.writeTextFile(path, replaceEach(config, { "192.168.1.": "10.77.0." }));
   await balancer.shell(`haproxy -D -n 100 -f ${path} >/dev/null 2>&1`);
@@ -123,7 +123,7 @@ scenario("floating-ip.toml: a failed claim is shown and retried, and moves nothi
   needs: NGINX,
 }, async (lab) => {
   const [cloud, claim, down] = ["cloud", "claim", "down"].map((name) => `${lab.room}/${name}`);
-  const [script = ""] = codeBlocks(section(PAGE, "## Floating IP"), "sh");
+  const [script = ""] = codeBlocks(sectionText(PAGE, "## Floating IP"), "sh");
   await Deno.writeTextFile(cloud!, mockCloud(lab), { mode: 0o700 });
   await Deno.writeTextFile(claim!, replaceEach(script, { cloud: cloud! }), { mode: 0o700 });
   await configureExample(lab, "floating-ip", {
@@ -139,7 +139,7 @@ scenario("floating-ip.toml: a failed claim is shown and retried, and moves nothi
   };
 
   console.log("the active node reclaims the address");
-  await must(lab.client.enter([cloud!, "ip", "assign", FLOATING, "n2"]));
+  await runOrThrow(lab.client.enter([cloud!, "ip", "assign", FLOATING, "n2"]));
   await until(
     "n1 owns it",
     EVENTUALLY,

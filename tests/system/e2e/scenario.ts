@@ -1,13 +1,13 @@
 /** What every end-to-end test stands on: a lab with the built binary, and the truth about holders. */
 import { assertEquals } from "@std/assert";
 import {
-  clusterFile,
+  checkLabSupport,
   type HbCommand,
+  type HttpProbe,
   Lab,
   type LabCluster,
+  labClusterToml,
   type LabNode,
-  labProblem,
-  type Probe,
   until,
 } from "../../../src/cli/demo/lab/mod.ts";
 import { LAUNCHER } from "../../../tools/uncompiled.ts";
@@ -34,7 +34,7 @@ export interface Stage {
   readonly lab: Lab;
   readonly n1: LabNode;
   readonly n2: LabNode;
-  readonly probe: Probe;
+  readonly probe: HttpProbe;
   readonly holding: Holding;
 }
 
@@ -76,7 +76,7 @@ export function scenario(
       });
       const spaces = lab.nodes.map(({ space }) => space.net);
       try {
-        await lab.configure(clusterFile({
+        await lab.configure(labClusterToml({
           nodes: lab.names,
           room: lab.room,
           groups: [{ name: UNIT, address: ADDRESS, agent: `lsb:${lab.service}`, prefer: ["n1"] }],
@@ -85,7 +85,7 @@ export function scenario(
         wanted.prepare?.(lab);
         await play(lab);
       } catch (cause) {
-        for (const node of lab.nodes) console.error(await node.lastWords());
+        for (const node of lab.nodes) console.error(await node.diagnostics());
         throw cause;
       } finally {
         await lab.close();
@@ -105,7 +105,12 @@ export function servedBy1(
     const probe = lab.probe(ADDRESS);
     const holding = watchHolding(lab);
     lab.nodes.forEach((node) => node.start());
-    await until("an answer", EVENTUALLY, () => probe.last !== null, () => lab.node(1).lastWords());
+    await until(
+      "an answer",
+      EVENTUALLY,
+      () => probe.last !== null,
+      () => lab.node(1).diagnostics(),
+    );
     await allSee(lab, "n1", EVENTUALLY);
     await until("the client is served by n1", EVENTUALLY, () => probe.last?.from === "n1");
     await play({ lab, n1: lab.node(1), n2: lab.node(2), probe, holding });
@@ -133,7 +138,7 @@ export async function tells(node: LabNode, kind: string, bound: number): Promise
     `${node.name} tells of ${kind}`,
     bound,
     async () => (await kinds(node)).includes(kind),
-    () => node.lastWords(),
+    () => node.diagnostics(),
   );
 }
 
@@ -150,7 +155,7 @@ async function problemOfAll(): Promise<string | null> {
   } catch {
     return "dist/hb is not there; deno task build makes it";
   }
-  return await labProblem();
+  return await checkLabSupport();
 }
 
 function missing(needs: Readonly<Record<string, string>>): string | null {

@@ -3,20 +3,24 @@
  * while real-time daemons start, and the nodes would see that as an outage of the cable.
  */
 import { until } from "../../../src/cli/demo/lab/until.ts";
-import { PartProcess, promptly, tell } from "../../../src/cli/demo/lab/part.ts";
+import {
+  HelperProcess,
+  reportToLab,
+  withRealTimePriority,
+} from "../../../src/cli/demo/lab/part.ts";
 import { NullModem } from "../../unit/daemon/null_modem.ts";
 
 const TIMEOUT = 60_000;
 
 export class SerialCable {
   private constructor(
-    private readonly process: PartProcess<unknown>,
+    private readonly process: HelperProcess<unknown>,
     readonly devices: readonly [string, string],
   ) {}
 
   static async connect(baud: number): Promise<SerialCable> {
-    const process = new PartProcess<Pick<NullModem, "devices">>(
-      promptly([Deno.execPath(), "run", "-A", import.meta.filename!, String(baud)]),
+    const process = new HelperProcess<Pick<NullModem, "devices">>(
+      withRealTimePriority([Deno.execPath(), "run", "-A", import.meta.filename!, String(baud)]),
     );
     const { devices } = await until("the cable exists", TIMEOUT, () => process.told[0] ?? null);
     return new SerialCable(process, devices);
@@ -35,10 +39,10 @@ export class SerialCable {
 
 if (import.meta.main) {
   const modem = new NullModem(Number(Deno.args[0]));
-  tell({ devices: modem.devices });
+  reportToLab({ devices: modem.devices });
   for await (const command of Deno.stdin.readable.pipeThrough(new TextDecoderStream())) {
     modem.isCut = command === "1";
-    tell({});
+    reportToLab({});
   }
   modem.close();
 }

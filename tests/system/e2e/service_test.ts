@@ -32,7 +32,7 @@ servedBy1("a dead nginx is started again where it was", {
     "n1 answers again",
     MONITOR + SLACK,
     () => probe.firstFrom("n1", died + 50) !== null,
-    () => n1.lastWords(),
+    () => n1.diagnostics(),
   );
   await allSee(lab, "n1", EVENTUALLY);
   assertEquals(probe.firstFrom("n2", died), null, "it moved");
@@ -50,7 +50,7 @@ servedBy1("with migration_threshold = 1 it moves at its first death", {
     "n2 answers",
     MONITOR + SLACK,
     () => probe.firstFrom("n2", died) !== null,
-    () => n2.lastWords(),
+    () => n2.diagnostics(),
   );
   console.log(`nginx death, moved: the client waited ${Math.round(probe.longestGap(died))} ms`);
   await allSee(lab, "n2", EVENTUALLY);

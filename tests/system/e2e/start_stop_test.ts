@@ -33,7 +33,12 @@ scenario("two nodes started at once serve the client", {}, async (lab) => {
   const holding = watchHolding(lab);
   const began = labNow();
   lab.nodes.forEach((node) => node.start());
-  await until("an answer", COLD + SLACK, () => probe.last !== null, () => lab.node(1).lastWords());
+  await until(
+    "an answer",
+    COLD + SLACK,
+    () => probe.last !== null,
+    () => lab.node(1).diagnostics(),
+  );
   console.log(`cold start: ${Math.round((probe.last?.at ?? 0) - began)} ms`);
   await allSee(lab, "n1", EVENTUALLY);
   assertEquals(probe.last?.from, "n1");

@@ -3,7 +3,7 @@
  * renews the recording.
  */
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import { clusterFile, type LabNode, run } from "../../../src/cli/demo/lab/mod.ts";
+import { labClusterToml, type LabNode, runLabCommand } from "../../../src/cli/demo/lab/mod.ts";
 import { HB, scenario } from "./scenario.ts";
 import { RECORDING, recordStates } from "./status_comparison.ts";
 
@@ -41,7 +41,7 @@ const needs = {
 
 scenario("crm_mon and pcs print the same status as under Pacemaker", { needs }, async (lab) => {
   const [n1, n2] = [lab.node(1), lab.node(2)];
-  const text = clusterFile({
+  const text = labClusterToml({
     nodes: lab.names,
     room: lab.room,
     deadtime: "2s",
@@ -61,7 +61,8 @@ scenario("crm_mon and pcs print the same status as under Pacemaker", { needs }, 
     {
       start: (node) => node.start(),
       stop: (node) => node.stop(),
-      run: (command) => run(n1.space.enter(["sh", "-c", `PATH=${tools}:$PATH; ${command}`])),
+      run: (command) =>
+        runLabCommand(n1.space.enter(["sh", "-c", `PATH=${tools}:$PATH; ${command}`])),
     },
     [n1, n2],
     () => checkExporter(n1, tools),

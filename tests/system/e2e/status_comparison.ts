@@ -3,7 +3,7 @@
  * status commands in each state.
  */
 import { assertEquals } from "@std/assert";
-import { type Ended, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
+import { type CommandResult, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
 import { EVENTUALLY } from "./scenario.ts";
 
 export const RECORDING = new URL("status_of_pacemaker.txt", import.meta.url);
@@ -13,7 +13,7 @@ export interface Cluster {
   readonly start: (node: LabNode) => void;
   readonly stop: (node: LabNode) => Promise<unknown>;
   /** Runs a shell command on n1. */
-  readonly run: (command: string) => Promise<Ended>;
+  readonly run: (command: string) => Promise<CommandResult>;
 }
 
 /** Only the verdict is compared, because `crm_mon -s` is broken as a Nagios plugin in 2.1.5. */

@@ -14,8 +14,8 @@ import {
   labNow,
   until,
 } from "../../../src/cli/demo/lab/mod.ts";
-import { LEVELS } from "../../../src/engine/wire/mod.ts";
-import { makeTomorrow, TOMORROW } from "../../contracts/future_version.ts";
+import { PROTOCOL_LEVELS } from "../../../src/engine/wire/mod.ts";
+import { buildFutureVersion, FUTURE_VERSION } from "../../contracts/future_version.ts";
 import {
   ADDRESS,
   allSee,
@@ -38,7 +38,7 @@ const ROLLING_DEADTIME = 3000;
 const PLANNED = 2500;
 const HEAL = 1000;
 
-const NEXT: HbCommand = Deno.env.has("HB_NO_BINARY") ? HB : [await makeTomorrow()];
+const NEXT: HbCommand = Deno.env.has("HB_NO_BINARY") ? HB : [await buildFutureVersion()];
 const versionOf = (hb: HbCommand): string => hb === HB ? "today's" : "tomorrow's";
 
 /** Nodes begin with these, in order. */
@@ -62,7 +62,7 @@ async function allSpeak(lab: Lab, level: number, isMixed: boolean): Promise<void
       const text = (await node.hb("status")).output;
       return (await node.status())?.snapshot.level === level &&
         text.includes("MIXED-VERSION") === isMixed;
-    }, () => node.lastWords());
+    }, () => node.diagnostics());
   }
 }
 
@@ -74,14 +74,14 @@ for (const [holder, other] of [[HB, NEXT], [NEXT, HB]] as const) {
     [holder, other],
     ROLLING,
     async ({ lab, n1, n2, probe, holding }) => {
-      await allSpeak(lab, LEVELS.highest, true);
+      await allSpeak(lab, PROTOCOL_LEVELS.highest, true);
       // The command of the one version understands the daemon of the other.
       for (const node of lab.nodes) {
         for (const executable of [HB, NEXT]) {
           node.executable = executable;
           const { code, output } = await node.hb("status", "-1Afrn");
           assertEquals(code, 0, output);
-          assertMatch(output, new RegExp(`MIXED-VERSION: .*hb ${TOMORROW}`));
+          assertMatch(output, new RegExp(`MIXED-VERSION: .*hb ${FUTURE_VERSION}`));
         }
       }
       n1.executable = holder;
@@ -121,7 +121,7 @@ for (const [holder, other] of [[HB, NEXT], [NEXT, HB]] as const) {
       await allSee(lab, kept, EVENTUALLY);
       await until("it answers", HEAL, () => (probe.last?.at ?? 0) > labNow() - 50);
       assertLessOrEqual(probe.longestGap(healed), HEAL);
-      await allSpeak(lab, LEVELS.highest, true);
+      await allSpeak(lab, PROTOCOL_LEVELS.highest, true);
       await onlyKnownKindsAreUnderstood(holder === HB ? n1 : n2, holder === HB ? n2 : n1);
     },
   );
@@ -164,7 +164,7 @@ async function wishesAreKept(lab: Lab): Promise<void> {
       `${node.name} knows all that was wished`,
       EVENTUALLY,
       async () => (await read()).join() === "north,true,1",
-      async () => `${await read()}${await node.lastWords()}`,
+      async () => `${await read()}${await node.diagnostics()}`,
     );
   }
 }
@@ -230,10 +230,10 @@ for (
       await leaveWishes(stage);
       await up(stage, NEXT);
       await wishesAreKept(lab);
-      await allSpeak(lab, LEVELS.highest + 1, false);
+      await allSpeak(lab, PROTOCOL_LEVELS.highest + 1, false);
       await down(stage, HB);
       await wishesAreKept(lab);
-      await allSpeak(lab, LEVELS.highest, false);
+      await allSpeak(lab, PROTOCOL_LEVELS.highest, false);
       // Tomorrow's state is kept for its day, and today's has said so.
       for (const node of lab.nodes) {
         await node.shell(`grep -q '"format": 2' ${node.room}/state/state.json.format2`);

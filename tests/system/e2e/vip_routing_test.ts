@@ -1,11 +1,11 @@
 /** Virtual IPs on routers: routes that move with the address, and the IPv6 Router flag. */
 import { assertEquals, assertMatch } from "@std/assert";
-import { must } from "../../../src/cli/demo/lab/command.ts";
-import { clusterFile, type Lab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
+import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
+import { type Lab, labClusterToml, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
 import { EVENTUALLY, scenario } from "./scenario.ts";
 
 const configure = (lab: Lab, params: string): Promise<void> =>
-  lab.configure(`${clusterFile({ nodes: lab.names, room: lab.room, groups: [] })}
+  lab.configure(`${labClusterToml({ nodes: lab.names, room: lab.room, groups: [] })}
 [[resource]]
 name = "vip"
 agent = "hb:vip"
@@ -41,7 +41,7 @@ scenario("routes move with the virtual IP, and the host keeps its own", {}, asyn
   await n1.sees("vip", "n1", EVENTUALLY);
   assertEquals([await routesOn(n1), await routesOn(n2)], [ROUTES, []]);
   assertMatch(
-    await n1.lastWords(),
+    await n1.diagnostics(),
     /Cannot add route 10\.9\.0\.0\/16 via 192\.0\.2\.1: Network is unreach/,
   );
 
@@ -53,7 +53,7 @@ scenario("routes move with the virtual IP, and the host keeps its own", {}, asyn
   await withRoutes(ROUTES.slice(1));
   for (const node of lab.nodes) node.signal("SIGHUP");
   await has(n1, ROUTES.slice(1));
-  assertEquals((await n1.lastWords()).includes("stop of vip"), false);
+  assertEquals((await n1.diagnostics()).includes("stop of vip"), false);
 
   assertEquals((await n1.hb("move", "vip", "n2")).code, 0);
   assertEquals([await routesOn(n1), await routesOn(n2)], [[], ROUTES.slice(1)]);
@@ -65,7 +65,7 @@ scenario(
   {},
   async (lab) => {
     const [n1, n2] = [lab.node(1), lab.node(2)];
-    const client = (script: string) => must(lab.client.enter(["sh", "-c", script]));
+    const client = (script: string) => runOrThrow(lab.client.enter(["sh", "-c", script]));
     const entryWith = async (node: LabNode): Promise<string> => {
       const mac = /ether (\S+)/.exec(await node.shell("ip link show eth0"))?.[1];
       const entry = () => client("ip neighbor show fe80::1");

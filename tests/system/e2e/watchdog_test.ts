@@ -6,7 +6,7 @@
  * within deadtime and slack.
  */
 import { assert, assertEquals } from "@std/assert";
-import { clusterFile, type Lab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
+import { type Lab, labClusterToml, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
 import { Softdog, whyNoSoftdog } from "../../unit/daemon/softdog.ts";
 import { ADDRESS, allSee, EVENTUALLY, holdsAlone, scenario, SLACK, UNIT } from "./scenario.ts";
 import { watchHolding } from "../../support/lab/holding.ts";
@@ -29,7 +29,7 @@ function watched(name: string, play: (lab: Lab, softdog: Softdog) => Promise<voi
     const groups = [{ name: UNIT, address: ADDRESS, prefer: ["n1"] }];
     const cluster = { nodes: lab.names, room: lab.room, groups, deadtime: `${LATE_DEATH}ms` };
     const watchdog = `[watchdog]\ndevice = "${softdog.path}"\ntimeout = "${TIMEOUT}ms"\n`;
-    await lab.configure(clusterFile({ ...cluster, initdead: "5s" }) + watchdog);
+    await lab.configure(labClusterToml({ ...cluster, initdead: "5s" }) + watchdog);
     lab.nodes.forEach((node) => node.start());
     await allSee(lab, "n1", EVENTUALLY);
     await until("it is armed", EVENTUALLY, async () => (await report(n1))?.armed === true);

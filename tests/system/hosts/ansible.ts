@@ -1,6 +1,6 @@
 /** `deno task ansible-test`: config/ansible under real Ansible, with n3 as the control node. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { must } from "../../../src/cli/demo/lab/command.ts";
+import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { codeBlocks, readPage, ROOT } from "../../contracts/docs/markdown.ts";
 import { ADDRESS, EVENTUALLY, HB } from "../e2e/scenario.ts";
@@ -23,7 +23,12 @@ onBareHosts("the Ansible role installs, validates and reloads, and is idempotent
   const [config = ""] = codeBlocks(readmeSteps(), "toml");
   const [prepare, preview, deploy] = codeBlocks(forLab(readPage("docs/start/ansible.md")), "sh");
   assert(prepare && preview && deploy, "the manual lacks a step");
-  const role = await must(["sh", "-c", 'tar -cC "$0" config/ansible | base64', ROOT.pathname]);
+  const role = await runOrThrow([
+    "sh",
+    "-c",
+    'tar -cC "$0" config/ansible | base64',
+    ROOT.pathname,
+  ]);
   await control.write("/srv/role.tar", role);
   await control.shell("cd /srv; base64 -d role.tar | tar -x; mkdir dist");
   await control.copy(HB[0], "/srv/dist/hb", 0o755);

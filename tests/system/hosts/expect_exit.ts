@@ -1,9 +1,9 @@
 /** Checks the exit status and the output of a command. */
 import { assertEquals, assertMatch } from "@std/assert";
-import type { Ended } from "../../../src/cli/demo/lab/command.ts";
+import type { CommandResult } from "../../../src/cli/demo/lab/command.ts";
 
 export async function expect(
-  running: Promise<Ended>,
+  running: Promise<CommandResult>,
   status: number,
   ...patterns: readonly RegExp[]
 ): Promise<void> {

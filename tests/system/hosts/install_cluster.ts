@@ -1,5 +1,5 @@
 /** The README's installation steps on booted hosts. */
-import { must } from "../../../src/cli/demo/lab/command.ts";
+import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 
 /** Installs `executable` with `file` as cluster.toml, and starts hb on all hosts. */
@@ -8,7 +8,7 @@ export async function installCluster(
   executable: string,
   file: string,
 ): Promise<void> {
-  const keys = await must([executable, "keygen"]);
+  const keys = await runOrThrow([executable, "keygen"]);
   await Promise.all(hosts.map(async (host) => {
     await host.copy(executable, "/root/hb", 0o755);
     await host.shell("/root/hb install && rm /root/hb");

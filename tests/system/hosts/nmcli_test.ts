@@ -1,6 +1,6 @@
 /** Virtual IPs on booted hosts whose interfaces belong to the real NetworkManager. */
 import { assertEquals, assertMatch } from "@std/assert";
-import { must } from "../../../src/cli/demo/lab/command.ts";
+import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import { type LabCluster, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, EVENTUALLY } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
@@ -9,7 +9,7 @@ import {
   enableNetworkManager,
   GATEWAY,
   moveClientBehindRouter,
-  PROFILE,
+  NM_PROFILE,
   rebootSwitch,
 } from "../../support/lab/nmcli.ts";
 import { bothSee, onBareHosts, setUp } from "./stage.ts";
@@ -62,25 +62,25 @@ onBareHosts("a node that loses its own address or route hands the service over",
   const { n1, n2, probe, holding, serves, recovered } = await startCluster(lab, { more: PING });
 
   console.log("a reactivated profile moves nothing");
-  await n1.shell(`nmcli connection up ${PROFILE}`);
+  await n1.shell(`nmcli connection up ${NM_PROFILE}`);
   await serves(n1);
   await pause(1500);
   assertEquals(probe.firstFrom("n2", 0), null);
 
   console.log("the profile is deactivated");
-  await n1.shell(`nmcli connection down ${PROFILE}`);
+  await n1.shell(`nmcli connection down ${NM_PROFILE}`);
   await serves(n2);
-  await n1.shell(`nmcli connection up ${PROFILE}`);
+  await n1.shell(`nmcli connection up ${NM_PROFILE}`);
   await recovered();
 
   console.log("the default route is lost");
   await n2.shell("ip route del default");
   await serves(n1);
-  await n2.shell(`nmcli connection up ${PROFILE}`);
+  await n2.shell(`nmcli connection up ${NM_PROFILE}`);
   await recovered();
 
   console.log("the host's address expires, and the virtual IP remains");
-  await must(n1.space.enter(["sysctl", "net.ipv4.conf.eth0.promote_secondaries=1"]));
+  await runOrThrow(n1.space.enter(["sysctl", "net.ipv4.conf.eth0.promote_secondaries=1"]));
   await n1.shell(`ip address del ${n1.cables[0]?.address}/24 dev eth0`);
   await serves(n2);
   assertEquals(holding.overlaps(ADDRESS), []);
@@ -89,7 +89,7 @@ onBareHosts("a node that loses its own address or route hands the service over",
 onBareHosts("a switch reboot strands no host and fails no resource", async (lab) => {
   const [first, second] = lab.hosts as [BootedHost, BootedHost];
   const cable = `ip link add eth1 type veth peer name eth1 netns ${second.space.pid}`;
-  await must(first.space.enter(cable.split(" ")));
+  await runOrThrow(first.space.enter(cable.split(" ")));
   for (const [index, host] of lab.hosts.entries()) {
     await host.shell(`ip address add 10.77.1.${index + 1}/24 dev eth1 && ip link set eth1 up`);
   }

@@ -18,7 +18,7 @@ onBareHosts("pcs commands build a web cluster that survives a power loss", async
       `${host.name} serves`,
       EVENTUALLY,
       () => probe.firstFrom(host.name, since) !== null,
-      () => host.lastWords(),
+      () => host.diagnostics(),
     );
   };
   const network = networkPrefix(0);
@@ -36,7 +36,7 @@ onBareHosts("pcs commands build a web cluster that survives a power loss", async
       const snapshot = (await host.status())?.snapshot;
       return snapshot?.phase === "joined" && snapshot.quorum.held &&
         snapshot.nodes.every(({ standing }) => standing === "online");
-    }, () => host.lastWords());
+    }, () => host.diagnostics());
   }
 
   await n1.shell(script(`

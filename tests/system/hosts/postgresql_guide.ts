@@ -4,7 +4,7 @@
  */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { labNow, until } from "../../../src/cli/demo/lab/mod.ts";
-import { codeBlocks, readPage, section } from "../../contracts/docs/markdown.ts";
+import { codeBlocks, readPage, sectionText } from "../../contracts/docs/markdown.ts";
 import { Writer } from "../e2e/postgres.ts";
 import { ADDRESS, HB } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
@@ -13,7 +13,7 @@ import { enableSsh } from "./ssh_access.ts";
 import { onBareHosts } from "./stage.ts";
 
 const GUIDE = forLab(readPage("docs/operate/postgresql.md"));
-const stepsOf = (heading: string) => codeBlocks(section(GUIDE, `## ${heading}`), "sh");
+const stepsOf = (heading: string) => codeBlocks(sectionText(GUIDE, `## ${heading}`), "sh");
 const [variables, configure, createUser, copy, share, start] = stepsOf("Set-up");
 const [switchover] = stepsOf("Planned switchover");
 const [checkpoint, standby, rewind, baseBackup, online] = stepsOf("Rejoin a former primary");

@@ -1,5 +1,5 @@
 /** The manual's two-node set-up, with the lab's names and addresses. */
-import { readPage, section } from "../../contracts/docs/markdown.ts";
+import { readPage, sectionText } from "../../contracts/docs/markdown.ts";
 import { ADDRESS } from "../e2e/scenario.ts";
 
 export const forLab = (text: string): string =>
@@ -8,4 +8,4 @@ export const forLab = (text: string): string =>
     .replaceAll(/\bnode(\d)\b/g, "n$1");
 
 export const readmeSteps = (): string =>
-  forLab(section(readPage("docs/start/installation.md"), "## Manual set-up"));
+  forLab(sectionText(readPage("docs/start/installation.md"), "## Manual set-up"));

@@ -32,7 +32,7 @@ async function crashDaemon(host: BootedHost): Promise<void> {
   const isBack = async () =>
     (await host.run("systemctl", "is-active", "hb")).code === 0 &&
     ![killed, "0\n"].includes(await pid());
-  await until("the daemon has restarted", EVENTUALLY, isBack, () => host.lastWords(), 100);
+  await until("the daemon has restarted", EVENTUALLY, isBack, () => host.diagnostics(), 100);
 }
 
 onBareHosts("hb copes with RHEL's paths, units and host names", async (lab) => {

@@ -1,7 +1,7 @@
 /** Deployment of a file, key rotation and restore. CI does not run it, because it is slow. */
 import { assert, assertEquals } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
-import { codeBlocks, readPage, section } from "../../contracts/docs/markdown.ts";
+import { codeBlocks, readPage, sectionText } from "../../contracts/docs/markdown.ts";
 import { ADDRESS, EVENTUALLY, HB } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { expect } from "./expect_exit.ts";
@@ -71,7 +71,7 @@ onBareHosts(
 
     console.log("the manual's backup is restored on wiped hosts");
     const [backup = "", restore = ""] = codeBlocks(
-      forLab(section(readPage("docs/operate/operations.md"), "## Backup and restore")),
+      forLab(sectionText(readPage("docs/operate/operations.md"), "## Backup and restore")),
       "sh",
     );
     await expect(sh(workstation, backup), 0);

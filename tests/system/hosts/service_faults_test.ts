@@ -29,7 +29,7 @@ onHosts("nginx recovers from its faults without a cleanup", CLUSTER, async (host
       `the status matches ${pattern}`,
       EVENTUALLY,
       async () => pattern.test((await n1.hb("status", "--nagios")).output),
-      () => n1.lastWords(),
+      () => n1.diagnostics(),
       250,
     );
   const apply = (edit: string) =>

@@ -1,6 +1,6 @@
 /** `hb setup` and `hb node` on booted hosts with sshd, sudo and firewalld. */
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import type { Ended } from "../../../src/cli/demo/lab/command.ts";
+import type { CommandResult } from "../../../src/cli/demo/lab/command.ts";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, EVENTUALLY, HB } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
@@ -11,7 +11,7 @@ import { onBareHosts, serveHostName } from "./stage.ts";
 const CLIENT = labAddress(100);
 const WEB = `--vip ${ADDRESS} --service nginx`;
 
-const hb = (host: BootedHost, args: string): Promise<Ended> =>
+const hb = (host: BootedHost, args: string): Promise<CommandResult> =>
   host.run("/opt/hb", ...args.split(" "));
 
 const FINGERPRINT =

@@ -1,5 +1,10 @@
 /** What every test on booted hosts stands on: two of them, set up as the README says, and a client. */
-import { clusterFile, type LabCluster, type Probe, until } from "../../../src/cli/demo/lab/mod.ts";
+import {
+  type HttpProbe,
+  type LabCluster,
+  labClusterToml,
+  until,
+} from "../../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, EVENTUALLY, HB, UNIT } from "../e2e/scenario.ts";
 import { type BootedHost, bootProblem } from "../../support/lab/booted_host.ts";
 import { BootedLab } from "../../support/lab/booted_lab.ts";
@@ -9,7 +14,7 @@ import type { Holding } from "../../support/lab/holding.ts";
 export interface Hosts {
   readonly n1: BootedHost;
   readonly n2: BootedHost;
-  readonly probe: Probe;
+  readonly probe: HttpProbe;
   readonly holding: Holding;
 }
 
@@ -25,7 +30,7 @@ export function onHosts(
     const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
     const [probe, holding] = [lab.probe(ADDRESS), lab.watchHolding()];
     await setUp([n1, n2], cluster);
-    await until("n1 serves", EVENTUALLY, () => probe.last?.from === "n1", () => n1.lastWords());
+    await until("n1 serves", EVENTUALLY, () => probe.last?.from === "n1", () => n1.diagnostics());
     await bothSee({ n1, n2 }, "n1");
     await play({ n1, n2, probe, holding });
   });
@@ -45,7 +50,7 @@ export function onBareHosts(
       try {
         await play(lab);
       } catch (cause) {
-        for (const host of lab.hosts) console.error(await host.lastWords());
+        for (const host of lab.hosts) console.error(await host.diagnostics());
         throw cause;
       } finally {
         await lab.close();
@@ -63,7 +68,7 @@ export async function bothSee({ n1, n2 }: Pick<Hosts, "n1" | "n2">, holder: stri
 export const killNginx = (on: BootedHost) => on.run("systemctl", "kill", "--signal=KILL", "nginx");
 
 /** The client's longest wait since `began`, said for the reader of the test's output. */
-export function tellGap(probe: Probe, began: number, what: string): number {
+export function tellGap(probe: HttpProbe, began: number, what: string): number {
   const gap = Math.round(probe.longestGap(began));
   console.log(`${what}: the client waited ${gap} ms`);
   return gap;
@@ -85,7 +90,7 @@ export async function setUp(
   cluster: Partial<LabCluster>,
   executable: string = HB[0],
 ): Promise<void> {
-  const file = clusterFile({
+  const file = labClusterToml({
     nodes: hosts.map(({ name }) => name),
     room: "/etc/hb",
     groups: [{ name: UNIT, address: ADDRESS, agent: "systemd:nginx", prefer: ["n1"] }],

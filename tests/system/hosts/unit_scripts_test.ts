@@ -1,6 +1,10 @@
 /** The scripts for systemd units against a real systemd, judged by the process table. */
 import { assert, assertEquals, assertMatch, assertNotEquals, assertNotMatch } from "@std/assert";
-import { invocationOf, type Meaning, meaningOf } from "../../../src/engine/executor/mod.ts";
+import {
+  type InterpretedResult,
+  interpretOutcome,
+  invocationOf,
+} from "../../../src/engine/executor/mod.ts";
 import { monotonicNow } from "../../../src/host/system/clock.ts";
 import type { AgentAction } from "../../../src/model/mod.ts";
 import { HOST, operation } from "../../unit/engine/executor/agents.ts";
@@ -41,12 +45,12 @@ async function runAction(
   unit: string,
   action: AgentAction,
   staleBefore = monotonicNow(),
-): Promise<Meaning> {
+): Promise<InterpretedResult> {
   const signalsReadiness = SERVICES[unit]?.startsWith(FORKS) ?? false;
   const run = operation(`systemd:${unit}`, action, { signalsReadiness, staleBefore });
   const { programs, args } = invocationOf(run, HOST)!;
   const { code, output } = await host.run("timeout", "30", ...programs, ...args);
-  return meaningOf(run.resource.agent, action, exited(code, output));
+  return interpretOutcome(run.resource.agent, action, exited(code, output));
 }
 
 async function checkUnits(t: Deno.TestContext, host: BootedHost): Promise<void> {

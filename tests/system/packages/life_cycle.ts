@@ -3,11 +3,11 @@
  * hosts under a client. EXECUTABLE is the last release. CI runs only tests/system/hosts/package_test.ts.
  */
 import { assert, assertEquals, assertMatch, assertNotMatch } from "@std/assert";
-import { must } from "../../../src/cli/demo/lab/command.ts";
-import { clusterFile, labNow, type Probe, until } from "../../../src/cli/demo/lab/mod.ts";
-import { giveUp } from "../../../tools/command.ts";
+import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
+import { type HttpProbe, labClusterToml, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
+import { exitWithError } from "../../../tools/command.ts";
 import { inTemporaryDirectory } from "../../../tools/package/contents.ts";
-import { needBinary, ROOT } from "../../../tools/suite.ts";
+import { requireBinary, ROOT } from "../../../tools/suite.ts";
 import { ADDRESS, EVENTUALLY, UNIT } from "../e2e/scenario.ts";
 import { bothSee, onBareHosts, serveHostName, setUp, tellGap } from "../hosts/stage.ts";
 import { type BootedHost, bootProblem } from "../../support/lab/booted_host.ts";
@@ -23,14 +23,14 @@ import {
 } from "./rpm_and_dpkg.ts";
 
 const problem = await bootProblem();
-if (problem !== null) giveUp(`Cannot boot hosts: ${problem}`);
-await needBinary();
+if (problem !== null) exitWithError(`Cannot boot hosts: ${problem}`);
+await requireBinary();
 const OLD = Deno.args[0] ?? await buildRelease();
 const TIMERS = { deadtime: "10s", initdead: "20s" } as const;
 
 type Pair = readonly [BootedHost, BootedHost];
 
-const serves = (probe: Probe, node: string) =>
+const serves = (probe: HttpProbe, node: string) =>
   until(`${node} serves`, EVENTUALLY, () => probe.last?.from === node);
 
 const SECOND_CLUSTER = `set -e
@@ -117,9 +117,16 @@ async function assertFitsRhel8(host: BootedHost): Promise<void> {
 /** Builds the committed sources, copies the results to the hosts, and deletes the clone. */
 function uploadFromClone([n1, n2]: Pair): Promise<void> {
   return inTemporaryDirectory(async (clone) => {
-    await must(["git", "clone", "--quiet", "--depth=1", `file://${ROOT}`, clone]);
-    await must(["env", "-C", clone, Deno.execPath(), "task", "package"]);
-    const checked = await must(["env", "-C", `${clone}/dist`, "sha256sum", "-c", "SHA256SUMS"]);
+    await runOrThrow(["git", "clone", "--quiet", "--depth=1", `file://${ROOT}`, clone]);
+    await runOrThrow(["env", "-C", clone, Deno.execPath(), "task", "package"]);
+    const checked = await runOrThrow([
+      "env",
+      "-C",
+      `${clone}/dist`,
+      "sha256sum",
+      "-c",
+      "SHA256SUMS",
+    ]);
     const [, rpm, deb] = /^hb: OK\n(.*\.rpm): OK\n(.*\.deb): OK\n$/.exec(checked) ?? [];
     assert(rpm !== undefined, checked);
     await n1.copy(`${clone}/dist/${rpm}`, PACKAGE);
@@ -134,7 +141,7 @@ onBareHosts("the packages and the executable from a fresh clone fail over", asyn
   await assertFitsRhel8(n1);
   const keys = await n1.shell("/root/hb keygen");
   const groups = [{ name: UNIT, address: ADDRESS, agent: "systemd:nginx", prefer: ["n1"] }];
-  const file = clusterFile({ nodes: ["n1", "n2"], room: "/etc/hb", groups, ...TIMERS });
+  const file = labClusterToml({ nodes: ["n1", "n2"], room: "/etc/hb", groups, ...TIMERS });
   for (const [host, manager] of [[n1, RPM], [n2, DEB]] as const) {
     await runCleanly(host, manager.install);
     await host.shell("cmp /root/hb /usr/bin/hb && test -s /etc/hb/cluster.toml");

@@ -4,10 +4,10 @@
  */
 import { assert, assertEquals, assertLess, assertMatch, assertStringIncludes } from "@std/assert";
 import { editToml } from "../../../src/config/mod.ts";
-import { must } from "../../../src/cli/demo/lab/command.ts";
+import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import { labNow, until } from "../../../src/cli/demo/lab/mod.ts";
-import { giveUp } from "../../../tools/command.ts";
-import { needBinary } from "../../../tools/suite.ts";
+import { exitWithError } from "../../../tools/command.ts";
+import { requireBinary } from "../../../tools/suite.ts";
 import { CONFIG_PATH } from "../blackbox/workload.ts";
 import { ADDRESS, EVENTUALLY, HB, holdsAlone, UNDISTURBED, UNIT } from "../e2e/scenario.ts";
 import { setUp } from "../hosts/stage.ts";
@@ -17,11 +17,11 @@ import { ChangeLedger, pathOfMarker } from "../../support/lab/change_ledger.ts";
 import { buildRelease, RELEASES } from "./release.ts";
 
 const problem = await bootProblem();
-if (problem !== null) giveUp(`Cannot boot hosts: ${problem}`);
-await needBinary();
+if (problem !== null) exitWithError(`Cannot boot hosts: ${problem}`);
+await requireBinary();
 const [NEW] = HB;
 const OLD = Deno.args[0] ?? await buildRelease();
-const oldVersion = await must([OLD, "version"]);
+const oldVersion = await runOrThrow([OLD, "version"]);
 const [RELEASE] = Object.entries(RELEASES).find(([, commit]) => oldVersion.includes(commit)) ?? [];
 assert(RELEASE !== undefined, `not a release: ${oldVersion}`);
 
@@ -149,7 +149,7 @@ function fromRelease(
       await holdsAlone(holding, "n1", EVENTUALLY);
       assertEquals(holding.overlaps(ADDRESS), []);
     } catch (cause) {
-      for (const host of hosts) console.error(await host.lastWords());
+      for (const host of hosts) console.error(await host.diagnostics());
       throw cause;
     } finally {
       await lab.close();

@@ -1,5 +1,5 @@
 /** Provides the executable of the last release. */
-import { must } from "../../../src/cli/demo/lab/command.ts";
+import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
 import { ROOT } from "../../../tools/suite.ts";
 
 /** The commit of each release. */
@@ -12,9 +12,9 @@ export async function buildRelease(): Promise<string> {
   const executable = `${directory}/dist/hb`;
   if (await Deno.stat(executable).then(() => true, () => false)) return executable;
   console.log(`Building ${executable} …`);
-  await must(["rm", "-rf", directory]);
-  await must(["git", "clone", "--quiet", "--shared", "--no-checkout", ROOT, directory]);
-  await must(["git", "-C", directory, "checkout", "--quiet", RELEASE]);
-  await must([Deno.execPath(), "task", "--config", `${directory}/deno.json`, "build"]);
+  await runOrThrow(["rm", "-rf", directory]);
+  await runOrThrow(["git", "clone", "--quiet", "--shared", "--no-checkout", ROOT, directory]);
+  await runOrThrow(["git", "-C", directory, "checkout", "--quiet", RELEASE]);
+  await runOrThrow([Deno.execPath(), "task", "--config", `${directory}/deno.json`, "build"]);
   return executable;
 }

@@ -5,9 +5,9 @@ import {
   printableData,
   printableJson,
   printableLines,
-  withoutCodes,
+  stripControlCodes,
 } from "../../../src/base/mod.ts";
-import { CONTROL, foreignText } from "../model/foreign_text.ts";
+import { CONTROL_CHARACTERS, hostileText } from "../model/foreign_text.ts";
 
 Deno.test("printable escapes control characters and keeps other Unicode text", () => {
   assertEquals(printable("a\nb\r\tc\x1b]0;t\x07\x9b2J"), "a\\nb\\r\\tc\\u001b]0;t\\u0007\\u009b2J");
@@ -16,18 +16,18 @@ Deno.test("printable escapes control characters and keeps other Unicode text", (
 });
 
 Deno.test("printable leaves no control characters and is idempotent", () => {
-  fc.assert(fc.property(fc.oneof(foreignText, fc.string({ unit: "binary" })), (text) => {
+  fc.assert(fc.property(fc.oneof(hostileText, fc.string({ unit: "binary" })), (text) => {
     const shown = printable(text);
-    assertNotMatch(shown, CONTROL);
+    assertNotMatch(shown, CONTROL_CHARACTERS);
     assertEquals(printable(shown), shown);
     assertEquals(printableLines([text, text]), [shown, shown]);
   }));
 });
 
 Deno.test("printableJson round-trips the data and contains no control characters", () => {
-  fc.assert(fc.property(fc.dictionary(foreignText, fc.array(foreignText)), (data) => {
+  fc.assert(fc.property(fc.dictionary(hostileText, fc.array(hostileText)), (data) => {
     const json = printableJson(data, 2);
-    for (const line of json.split("\n")) assertNotMatch(line, CONTROL);
+    for (const line of json.split("\n")) assertNotMatch(line, CONTROL_CHARACTERS);
     assertEquals(JSON.parse(json), JSON.parse(JSON.stringify(data)));
   }));
   assertEquals(printableJson(undefined), "null");
@@ -41,5 +41,5 @@ Deno.test("printableData escapes all strings and property names, and keeps other
 });
 
 Deno.test("stripControlCodes removes colour codes and collapses whitespace", () => {
-  assertEquals(withoutCodes(" \x1b[1;31mfailed\x1b[0m\tto  start \r"), "failed to start");
+  assertEquals(stripControlCodes(" \x1b[1;31mfailed\x1b[0m\tto  start \r"), "failed to start");
 });

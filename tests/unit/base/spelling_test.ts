@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { editDistance, nearest } from "../../../src/base/mod.ts";
+import { closestMatch, editDistance } from "../../../src/base/mod.ts";
 
 const KEYS = ["keepalive", "deadtime", "warntime", "initdead", "auto_failback", "monitor"];
 
@@ -19,9 +19,13 @@ Deno.test("closestMatch finds the intended key despite typos, case, separators o
     "keep-alive": "keepalive",
     failback: "auto_failback",
   };
-  for (const [word, key] of Object.entries(meant)) assertEquals(nearest(word, KEYS), key);
+  for (const [word, key] of Object.entries(meant)) assertEquals(closestMatch(word, KEYS), key);
 });
 
 Deno.test("closestMatch returns null if no candidate is similar", () => {
-  assertEquals([nearest("foo", KEYS), nearest("x", KEYS), nearest("", KEYS)], [null, null, null]);
+  assertEquals([closestMatch("foo", KEYS), closestMatch("x", KEYS), closestMatch("", KEYS)], [
+    null,
+    null,
+    null,
+  ]);
 });

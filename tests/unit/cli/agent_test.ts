@@ -2,7 +2,7 @@ import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import type { World } from "../../../src/cli/world.ts";
 import { ok } from "../../../src/base/mod.ts";
-import { exited, fakeWorld } from "./fake_world.ts";
+import { exitedOutcome, fakeWorld } from "./fake_world.ts";
 
 /**
  * A fake LSB-compliant init script. `broken` makes a second stop fail, or starts with the service
@@ -16,12 +16,12 @@ function service(broken: { readonly stopTwice?: number; readonly running?: boole
     if (action === "start") running = true;
     if (action === "stop") {
       if (!running && broken.stopTwice !== undefined) {
-        return Promise.resolve(exited(broken.stopTwice));
+        return Promise.resolve(exitedOutcome(broken.stopTwice));
       }
       running = false;
     }
     const asks = action === "probe" || action === "monitor";
-    return Promise.resolve(exited(asks && !running ? 3 : 0));
+    return Promise.resolve(exitedOutcome(asks && !running ? 3 : 0));
   };
   return { steps, runOperation };
 }
@@ -88,9 +88,9 @@ Deno.test("hb agent test fails if the agent is not installed", async () => {
 });
 
 Deno.test("hb agent test passes if the agent does not implement validate-all", async () => {
-  const runInquiry = () => Promise.resolve(exited(3, "usage"));
+  const runInquiry = () => Promise.resolve(exitedOutcome(3, "usage"));
   const { code, text } = await tryOut("ocf:heartbeat:IPaddr2", {
-    runOperation: () => Promise.resolve(exited(7)),
+    runOperation: () => Promise.resolve(exitedOutcome(7)),
     runInquiry,
   });
   assertEquals(code, 0);
@@ -101,7 +101,7 @@ Deno.test("hb agent test passes the parameters to validate-all and reports its f
   const seen: unknown[] = [];
   const runInquiry: World["runInquiry"] = (resource, inquiry, _host, timeout) => {
     seen.push(resource.params, inquiry, timeout);
-    return Promise.resolve(exited(6, "ocf-exit-reason:ip is missing"));
+    return Promise.resolve(exitedOutcome(6, "ocf-exit-reason:ip is missing"));
   };
   const { code, text } = await tryOut("ocf:heartbeat:IPaddr2 nic=eth0 x=a=b --timeout 3s", {
     ...service(),
@@ -139,7 +139,7 @@ Deno.test("hb agent list prints installed agents in cluster.toml's syntax, witho
 
 Deno.test("hb agent meta prints an OCF agent's meta-data, and fails for an LSB agent", async () => {
   const runInquiry: World["runInquiry"] = ({ agent }, inquiry) =>
-    Promise.resolve(agent.class === "ocf" ? exited(0, `<${inquiry}/>\n`) : null);
+    Promise.resolve(agent.class === "ocf" ? exitedOutcome(0, `<${inquiry}/>\n`) : null);
   const world = fakeWorld({ changes: { runInquiry } });
   assertEquals(await main(["agent", "meta", "ocf:heartbeat:IPaddr2"], world), 0);
   assertEquals(world.printed, ["<meta-data/>"]);
@@ -154,7 +154,9 @@ Deno.test("hb agent validate checks an OCF agent's parameters and starts nothing
   const { steps, runOperation } = service();
   const validate = async (agent: string, status: number | null) => {
     const runInquiry = () =>
-      Promise.resolve(status === null ? null : exited(status, "ocf-exit-reason:no such file"));
+      Promise.resolve(
+        status === null ? null : exitedOutcome(status, "ocf-exit-reason:no such file"),
+      );
     const world = fakeWorld({ changes: { runInquiry, runOperation } });
     return [
       await main(["agent", "validate", agent], world),

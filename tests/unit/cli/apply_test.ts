@@ -5,7 +5,7 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import { documentOf } from "../views/status/documents.ts";
-import { fakeWorld, type Scene } from "./fake_world.ts";
+import { fakeWorld, type FakeWorldSetup } from "./fake_world.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 
 const BEFORE = `[cluster]
@@ -14,7 +14,7 @@ name = "shop"
 deadtime = "10s"
 ${TWO_NODES}`;
 
-async function hb(args: readonly string[], scene: Scene = {}) {
+async function hb(args: readonly string[], scene: FakeWorldSetup = {}) {
   const world = fakeWorld({ documents: [documentOf()], inForce: BEFORE, ...scene });
   const code = await main(args, world);
   const { complaints, printed, requests } = world;

@@ -27,7 +27,7 @@ function database(): Rig {
   const more = ['[[clone]]\nname = "dbs"\nof = "db"\npromotable = true'];
   const rig = Rig.settled({ nodes: 3, alone: ["db"], more });
   rig.names.forEach((node, index) =>
-    rig.ask(node, {
+    rig.sendRequest(node, {
       kind: "attribute",
       node,
       name: "master-db",
@@ -110,7 +110,7 @@ Deno.test("a ban with a custom ID is saved and reaches the DC, and only clear --
   await hb(rig, N1, "clear dbs --id drbd-fence");
   rig.run(1000);
   assertEquals(promoted(rig).length, 1);
-  for (const name of [N2, N3]) rig.host(name).disk.refuses = "disk full";
+  for (const name of [N2, N3]) rig.host(name).disk.writeError = "disk full";
   assertMatch(submit(rig, N2, FENCE_PEER) ?? "", /has not saved it.*n2: disk full; n3: disk full/);
 });
 

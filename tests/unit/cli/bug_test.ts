@@ -1,9 +1,9 @@
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
-import { fakeWorld, type Scene } from "./fake_world.ts";
+import { fakeWorld, type FakeWorldSetup } from "./fake_world.ts";
 
 /** A fake world whose `readFile` throws, to simulate an internal error. */
-const broken = (environment: Scene["environment"] = {}) =>
+const broken = (environment: FakeWorldSetup["environment"] = {}) =>
   fakeWorld({
     environment,
     changes: {

@@ -3,7 +3,7 @@ import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { ExitCode } from "../../../src/cli/exit_code.ts";
 import { main } from "../../../src/cli/mod.ts";
 import { hashOfText } from "../../../src/config/mod.ts";
-import type { ChangeRequest } from "../../../src/engine/node/mod.ts";
+import type { ConfigChangeRequest } from "../../../src/engine/node/mod.ts";
 import type { RevisionsView } from "../../../src/engine/reconfiguration/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 import { documentOf, n2 } from "../views/status/documents.ts";
@@ -26,10 +26,10 @@ async function run(
   const files = { "/new.toml": BEFORE.replace("10s", "20s") };
   const scene = { documents: [document], inForce: BEFORE, files };
   const world = fakeWorld(scene);
-  const sent: ChangeRequest[] = [];
+  const sent: ConfigChangeRequest[] = [];
   const request: typeof world.request = (socket, method, path, body) => {
     if (method === "POST") {
-      const change = body as ChangeRequest;
+      const change = body as ConfigChangeRequest;
       const result = { number: 2, why: "the reason" };
       const revisions = {
         ...document.snapshot.revisions,

@@ -6,7 +6,7 @@ import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import type { StatusDocument } from "../../../src/views/status/mod.ts";
 import { documentOf, n2, n3, ownView, peerView } from "../views/status/documents.ts";
-import { fakeWorld, type Scene } from "./fake_world.ts";
+import { fakeWorld, type FakeWorldSetup } from "./fake_world.ts";
 
 const KEYS = "key-1 0707070707070707070707070707070707070707070707070707070707070707\n";
 
@@ -50,7 +50,7 @@ ${draft.more ?? ""}
 `;
 };
 
-async function check(before: string, after: string, scene: Scene = {}) {
+async function check(before: string, after: string, scene: FakeWorldSetup = {}) {
   const running = scene.documents !== undefined;
   const world = fakeWorld({
     files: { "/new.toml": after, "/old.toml": before, "/keys": KEYS },
@@ -64,7 +64,7 @@ async function check(before: string, after: string, scene: Scene = {}) {
   return { code, compared, text, complaints: world.complaints.join("\n") };
 }
 
-const running = (...documents: readonly StatusDocument[]): Scene => ({ documents });
+const running = (...documents: readonly StatusDocument[]): FakeWorldSetup => ({ documents });
 
 Deno.test("hb check --against reports no difference for an identical file", async () => {
   const { code, compared } = await check(toml(), toml());

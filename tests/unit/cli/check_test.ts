@@ -1,6 +1,6 @@
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
-import { exited, fakeWorld } from "./fake_world.ts";
+import { exitedOutcome, fakeWorld } from "./fake_world.ts";
 
 const KEYS = "key-1 0707070707070707070707070707070707070707070707070707070707070707\n";
 
@@ -149,7 +149,7 @@ Deno.test("hb check warns if the agent of a promotable clone has no promote acti
       runInquiry: ({ id }, inquiry) => {
         asked.push(`${inquiry} of ${id}`);
         const actions = ["start", "stop"].map((name) => `<action name="${name}" timeout="20s"/>`);
-        return Promise.resolve(exited(
+        return Promise.resolve(exitedOutcome(
           0,
           `<resource-agent name="Dummy"><actions>${actions.join("")}</actions></resource-agent>`,
         ));

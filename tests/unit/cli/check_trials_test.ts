@@ -6,10 +6,10 @@ import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { ok } from "../../../src/base/mod.ts";
 import { type CheckResult, type NodeName, nodeName } from "../../../src/model/mod.ts";
 import type { Input } from "../../../src/engine/node/mod.ts";
-import { clusterConfig, type Shape } from "../../support/cluster_config.ts";
+import { clusterConfig, type ClusterShape } from "../../support/cluster_config.ts";
 import { Rig } from "../engine/node/rig.ts";
-import type { Daemon } from "../../sim/cluster.ts";
-import { textOf } from "../../sim/given_file.ts";
+import type { SimulatedDaemon } from "../../sim/cluster.ts";
+import { configTextOf } from "../../sim/given_file.ts";
 import { engineOf, hb } from "./simulated_cluster.ts";
 
 const [n1, n2] = [nodeName("n1"), nodeName("n2")];
@@ -26,20 +26,20 @@ class TrialRig extends Rig {
   /** The node on which each trial ran, in order. */
   readonly triedOn: NodeName[] = [];
 
-  override give(name: NodeName, daemon: Daemon, input: Input): void {
+  override deliver(name: NodeName, daemon: SimulatedDaemon, input: Input): void {
     const task = input.kind === "fileAnswered" ? this.effects(name, "file").at(-1) : undefined;
     if (input.kind !== "fileAnswered" || task?.action !== "stage") {
-      return super.give(name, daemon, input);
+      return super.deliver(name, daemon, input);
     }
     const checks = (task.trials ?? []).map(({ check }) => RESULTS[new URL(check.http!).port]!);
     this.triedOn.push(...checks.map(() => name));
-    super.give(name, daemon, { ...input, checks });
+    super.deliver(name, daemon, { ...input, checks });
   }
 
   /** The check's URL in the configuration of each node. */
   get urls(): readonly (string | undefined)[] {
     return this.names.map((name) =>
-      engineOf(this, name).picture(this.now).config.resources.at(-1)?.check?.http
+      engineOf(this, name).clusterState(this.now).config.resources.at(-1)?.check?.http
     );
   }
 }
@@ -47,7 +47,7 @@ class TrialRig extends Rig {
 const ORIGINAL = "http://127.0.0.1/";
 const AGENT = 'agent = "ocf:heartbeat:Dummy"';
 
-function cluster(shape: Partial<Shape> = {}, more = ""): TrialRig {
+function cluster(shape: Partial<ClusterShape> = {}, more = ""): TrialRig {
   const resource = { app: [AGENT, `check = { http = "${ORIGINAL}", interval = "1s"${more} }`] };
   const groups = ["web: vip app prefer n1"];
   const rig = new TrialRig(clusterConfig({ nodes: 2, groups, resource, ...shape }));
@@ -61,7 +61,7 @@ const setPort = (port: number): string => `set resource.app.check.http ${url(por
 
 /** Runs the command on n2 with /new.toml as an edited copy of the configuration. */
 const withFile = (rig: Rig, line: string, edit: (text: string) => string): Promise<string> =>
-  hb(rig, n2, line, { readFile: () => Promise.resolve(ok(edit(textOf(rig.config)))) });
+  hb(rig, n2, line, { readFile: () => Promise.resolve(ok(edit(configTextOf(rig.config)))) });
 
 Deno.test("a changed health check is applied if it passes on the active node", async () => {
   const rig = cluster();
@@ -157,7 +157,13 @@ Deno.test("pcs refuses a shorter monitor interval if the health check then fails
 Deno.test("a check with a role is tried only on instances in that role", async () => {
   const more = ['[[clone]]\nname = "apps"\nof = "app"\npromotable = true'];
   const rig = cluster({ groups: [], alone: ["app"], more }, ', role = "promoted"');
-  rig.ask(n2, { kind: "attribute", node: n2, name: "master-app", value: "10", scope: "reboot" });
+  rig.sendRequest(n2, {
+    kind: "attribute",
+    node: n2,
+    name: "master-app",
+    value: "10",
+    scope: "reboot",
+  });
   rig.run(1000);
   assertMatch(await hb(rig, n1, setPort(81)), /^\[1\].*n2 rejected/s);
   assertEquals(rig.triedOn, [n2]);

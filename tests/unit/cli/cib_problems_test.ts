@@ -1,7 +1,7 @@
 /** `hb simulate --cib` reports the CIB elements that it ignores or cannot support. */
 import { assertEquals } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
-import { document, dummy } from "../interop/cib/small_cib.ts";
+import { cibXml, dummyPrimitiveXml } from "../interop/cib/small_cib.ts";
 import { fakeWorld } from "./fake_world.ts";
 
 async function complaintsOf(cib: string) {
@@ -15,8 +15,8 @@ Deno.test("hb simulate --cib warns about ignored elements and groups similar war
     { length: 16 },
     (_, at) => `<rsc_location id="l${at}" rsc="ghost${at}" node="node1" score="1"/>`,
   );
-  const { code, lines } = await complaintsOf(document({
-    resources: dummy("a") + '<group id="g"/>',
+  const { code, lines } = await complaintsOf(cibXml({
+    resources: dummyPrimitiveXml("a") + '<group id="g"/>',
     constraints: ghosts.join("") + '<rsc_location id="empty" rsc="a"/>',
   }));
   assertEquals(code, 0);
@@ -31,7 +31,7 @@ Deno.test("hb simulate --cib warns about ignored elements and groups similar war
 });
 
 Deno.test("hb simulate --cib refuses an unsupported element and malformed XML", async () => {
-  assertEquals(await complaintsOf(document({ resources: '<bundle id="b"/>' })), {
+  assertEquals(await complaintsOf(cibXml({ resources: '<bundle id="b"/>' })), {
     code: 78,
     lines: ["/c.xml: bundle b is a bundle, which hb does not support"],
   });

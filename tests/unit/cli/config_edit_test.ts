@@ -1,7 +1,7 @@
 /** Runs real editors on real files, against a fake daemon. */
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
-import { createDraft, type Draft, readPackedText } from "../../../src/host/mod.ts";
+import { createDraft, type EditorDraft, readPackedText } from "../../../src/host/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 import { documentOf } from "../views/status/documents.ts";
 import { fakeWorld } from "./fake_world.ts";
@@ -18,7 +18,7 @@ async function edit(
 ) {
   const scene = { documents: [documentOf()], inForce: BEFORE, environment, refusal: "no quorum" };
   const world = fakeWorld(scene);
-  const drafts: Draft[] = [];
+  const drafts: EditorDraft[] = [];
   const code = await main(["config", "edit"], {
     ...world,
     readFile: readPackedText,

@@ -6,7 +6,7 @@ import { addHistoryRoutes, REVISIONS_PATH, statusApp } from "../../../src/views/
 import { TWO_NODES } from "../../support/cluster_config.ts";
 import { HistoryRig, revisionOf } from "../daemon/history_rig.ts";
 import { documentOf } from "../views/status/documents.ts";
-import { exited, fakeWorld } from "./fake_world.ts";
+import { exitedOutcome, fakeWorld } from "./fake_world.ts";
 
 const textOf = (seconds: number): string =>
   `[cluster]\nname = "shop"\ndeadtime = "${seconds}s"\n${TWO_NODES}`;
@@ -32,7 +32,7 @@ async function hb(line: string, revisions: readonly Stored[], { file = "", uid =
   });
   const code = await main(["config", ...line.split(" ")], {
     ...world,
-    runInquiry: () => Promise.resolve(exited(0, METADATA)),
+    runInquiry: () => Promise.resolve(exitedOutcome(0, METADATA)),
     request: async (socket, method, path, body) => {
       if (!path.startsWith(REVISIONS_PATH)) return await world.request(socket, method, path, body);
       const response = await app.request(path, {}, { by: null, uid });

@@ -2,7 +2,7 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import { documentOf } from "../views/status/documents.ts";
-import { exited, fakeWorld } from "./fake_world.ts";
+import { exitedOutcome, fakeWorld } from "./fake_world.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 
 const IN_FORCE = `[cluster]
@@ -42,7 +42,7 @@ async function config(...more: readonly string[]) {
   const world = fakeWorld({
     documents: [documentOf()],
     inForce: IN_FORCE,
-    changes: { runInquiry: () => Promise.resolve(exited(0, METADATA)) },
+    changes: { runInquiry: () => Promise.resolve(exitedOutcome(0, METADATA)) },
   });
   const code = await main(["config", ...more], world);
   return { code, text: world.printed.join("\n"), complaints: world.complaints };

@@ -1,7 +1,7 @@
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import { parseConfig, parseKeys } from "../../../src/config/mod.ts";
-import { fakeWorld, type Scene } from "./fake_world.ts";
+import { fakeWorld, type FakeWorldSetup } from "./fake_world.ts";
 
 const FILES = {
   "/etc/ha.d/ha.cf": "node n1 n2\nkeepalive 1\ndeadtime 10\nbcast eth0\nauto_failback off\n",
@@ -10,7 +10,11 @@ const FILES = {
   "/etc/ha.d/README.config": "not for hb",
 };
 
-async function run(typed: string, files: Readonly<Record<string, string>>, more: Scene = {}) {
+async function run(
+  typed: string,
+  files: Readonly<Record<string, string>>,
+  more: FakeWorldSetup = {},
+) {
   const world = fakeWorld({ files, ...more });
   return { world, status: await main(`convert ${typed}`.split(" "), world) };
 }

@@ -1,7 +1,7 @@
 /** The text of cluster.toml that hb's editing commands send to the daemon. */
 import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
-import { listObjects, parseConfig, readValue } from "../../../src/config/mod.ts";
+import { listConfigObjects, parseConfig, readValue } from "../../../src/config/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 import { documentOf } from "../views/status/documents.ts";
 import { fakeWorld } from "./fake_world.ts";
@@ -37,7 +37,7 @@ async function after(
   return text;
 }
 
-const namesIn = (text: string): string => listObjects(text).map(({ name }) => name).join(" ");
+const namesIn = (text: string): string => listConfigObjects(text).map(({ name }) => name).join(" ");
 
 Deno.test("commands build a configuration, and their inverses restore the original text", async () => {
   const built = await after(

@@ -9,7 +9,7 @@ Deno.test("hb explain names the nodes that have no promotion score", async () =>
   const rig = Rig.settled({ nodes: 3, alone: ["db"], more });
   for (const [name, value] of [["n1", "9000"], ["n2", "1"], ["n3", null]] as const) {
     const node = nodeName(name);
-    rig.ask(node, { kind: "attribute", node, name: "master-db", value, scope: "reboot" });
+    rig.sendRequest(node, { kind: "attribute", node, name: "master-db", value, scope: "reboot" });
     rig.run(500);
   }
   const output = await hb(rig, nodeName("n1"), "explain dbs");

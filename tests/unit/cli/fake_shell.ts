@@ -7,9 +7,9 @@ import type { RootShell } from "../../../src/host/mod.ts";
  * Maps a script fragment to the reply for any script that contains it: an output, an exit status or
  * a callback.
  */
-export type Replies = Readonly<Record<string, string | number | ((input: string) => void)>>;
+export type ShellReplies = Readonly<Record<string, string | number | ((input: string) => void)>>;
 
-const bareHost = (number: string): Replies => ({
+const bareHost = (number: string): ShellReplies => ({
   "uname -s": "",
   "uname -n": `node${number}.example.com\n`,
   "uname -m": `${Deno.build.arch}\n`,
@@ -29,7 +29,7 @@ const bareHost = (number: string): Replies => ({
 });
 
 /** `overrides` take precedence over the replies of a host without a cluster. */
-export function fakeShell(number: string, overrides: Replies): RootShell {
+export function fakeShell(number: string, overrides: ShellReplies): RootShell {
   const replies = [overrides, bareHost(number)].flatMap((one) => Object.entries(one));
   return {
     run: (script, input) => {

@@ -24,7 +24,7 @@ export interface FakeWorld extends Outside {
   readonly sockets: Set<string>;
 }
 
-export interface Scene {
+export interface FakeWorldSetup {
   /**
    * The status documents for successive queries; the last one repeats. If there are none, no daemon
    * is running.
@@ -43,7 +43,7 @@ export interface Scene {
   readonly changes?: Partial<Outside>;
 }
 
-export function fakeWorld(scene: Scene = {}): FakeWorld {
+export function fakeWorld(scene: FakeWorldSetup = {}): FakeWorld {
   const documents = [...scene.documents ?? []];
   const [printed, complaints, requests]: [string[], string[], NodeRequest[]] = [[], [], []];
   const sockets = new Set<string>();
@@ -156,17 +156,17 @@ export function fakeWorld(scene: Scene = {}): FakeWorld {
       tools: null,
       socket: null,
     }),
-    runOperation: () => Promise.resolve(exited(0)),
+    runOperation: () => Promise.resolve(exitedOutcome(0)),
     runInquiry: () => Promise.resolve(null),
     whyNotRun: () => Promise.resolve(null),
-    askFenceAgent: () => Promise.resolve(parseMetadata("<resource-agent/>")),
+    queryFenceMetadata: () => Promise.resolve(parseMetadata("<resource-agent/>")),
     checkSbd: () => Promise.resolve({ ok: false, problem: "sbd is not running" }),
     runFence: () => Promise.resolve({ kind: "done" }),
     ...scene.changes,
   };
 }
 
-export const exited = (status: number, output = ""): Outcome => ({
+export const exitedOutcome = (status: number, output = ""): Outcome => ({
   kind: "exited",
   status,
   output,

@@ -16,10 +16,10 @@ import {
 } from "../views/status/documents.ts";
 import { n1 } from "../views/status/documents.ts";
 import { attempt, FENCING } from "../views/status/fencing.ts";
-import { fakeWorld, type Scene } from "./fake_world.ts";
+import { fakeWorld, type FakeWorldSetup } from "./fake_world.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 
-async function type(typed: string, scene: Scene) {
+async function type(typed: string, scene: FakeWorldSetup) {
   const world = fakeWorld(scene);
   const code = await main(typed.split(" "), world);
   return { code, said: world.printed, complaints: world.complaints, requests: world.requests };

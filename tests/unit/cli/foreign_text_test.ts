@@ -5,18 +5,18 @@
 import { assert, assertEquals, assertNotMatch } from "@std/assert";
 import fc from "fast-check";
 import { main } from "../../../src/cli/mod.ts";
-import { CONTROL, foreignText } from "../model/foreign_text.ts";
+import { CONTROL_CHARACTERS, hostileText } from "../model/foreign_text.ts";
 import { documentOf, ownView, peerView } from "../views/status/documents.ts";
-import { exited, fakeWorld, type Scene } from "./fake_world.ts";
+import { exitedOutcome, fakeWorld, type FakeWorldSetup } from "./fake_world.ts";
 
-async function linesOf(args: readonly string[], scene: Scene): Promise<readonly string[]> {
+async function linesOf(args: readonly string[], scene: FakeWorldSetup): Promise<readonly string[]> {
   const world = fakeWorld(scene);
   await main(args, world);
   return [...world.printed, ...world.complaints].join("\n").split("\n");
 }
 
 function assertPlain(lines: readonly string[]): void {
-  for (const line of lines) assertNotMatch(line, CONTROL);
+  for (const line of lines) assertNotMatch(line, CONTROL_CHARACTERS);
 }
 
 const COMMANDS = [
@@ -28,7 +28,7 @@ const COMMANDS = [
 
 Deno.test("error messages escape control characters in command-line arguments", () => {
   return fc.assert(
-    fc.asyncProperty(fc.constantFrom(...COMMANDS), foreignText, async (command, text) => {
+    fc.asyncProperty(fc.constantFrom(...COMMANDS), hostileText, async (command, text) => {
       const scene = { documents: [documentOf()], files: { "/etc/hb/cluster.toml": text } };
       assertPlain(await linesOf([...command.split(" "), text], scene));
       assertPlain(await linesOf([text, command], scene));
@@ -38,7 +38,7 @@ Deno.test("error messages escape control characters in command-line arguments", 
 });
 
 Deno.test("an attribute value is printed on one line with its control characters escaped", () => {
-  return fc.assert(fc.asyncProperty(foreignText, async (text) => {
+  return fc.assert(fc.asyncProperty(hostileText, async (text) => {
     const attributes = { transient: { x: text }, permanent: { x: text, [text]: text } };
     const own = ownView({ attributes: { ...attributes, utilization: {} } });
     const scene = { documents: [documentOf({ nodes: [own, peerView()] })] };
@@ -67,7 +67,7 @@ Deno.test("hb prints its own colours on a terminal, but escapes the sequences in
 Deno.test("control characters in names from a CIB are escaped", () => {
   const xmlOf = (text: string) =>
     [...text].map((one) => `&#x${one.codePointAt(0)?.toString(16)};`).join("");
-  return fc.assert(fc.asyncProperty(foreignText, async (text) => {
+  return fc.assert(fc.asyncProperty(hostileText, async (text) => {
     // Removes the characters that XML 1.0 forbids, because no CIB can contain them.
     // deno-lint-ignore no-control-regex -- these are what it is there for
     const name = xmlOf(text.toWellFormed().replace(/[\0-\x08\v\f\x0e-\x1f]/g, ""));
@@ -88,8 +88,8 @@ Deno.test("control characters in names from a CIB are escaped", () => {
 });
 
 Deno.test("control characters in an agent's output are escaped", () => {
-  return fc.assert(fc.asyncProperty(foreignText, async (text) => {
-    const runOperation = () => Promise.resolve(exited(1, `ocf-exit-reason:${text}`));
+  return fc.assert(fc.asyncProperty(hostileText, async (text) => {
+    const runOperation = () => Promise.resolve(exitedOutcome(1, `ocf-exit-reason:${text}`));
     const runFence = () => Promise.resolve({ kind: "failed", why: text } as const);
     const changes = { runOperation, runFence };
     assertPlain(await linesOf(["agent", "test", "ocf:x:y"], { changes }));

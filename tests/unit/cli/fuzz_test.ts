@@ -2,7 +2,7 @@
 import { assert, assertNotEquals } from "@std/assert";
 import fc from "fast-check";
 import { main } from "../../../src/cli/mod.ts";
-import { mutated, mutatedData, ODD, runs } from "../../support/fuzz.ts";
+import { fuzzRuns, mutatedData, mutatedText, TRICKY_STRINGS } from "../../support/fuzz.ts";
 import { documentOf } from "../views/status/documents.ts";
 import { fakeWorld } from "./fake_world.ts";
 
@@ -22,7 +22,7 @@ Deno.test("a mutated --state file is simulated or rejected, and never causes an 
     mutatedData(STATE, [...nodes, "web", "vip", "started", "online"]).map((one) =>
       JSON.stringify(one)
     ),
-    mutated(JSON.stringify(STATE)),
+    mutatedText(JSON.stringify(STATE)),
   );
   let good = 0;
   await fc.assert(
@@ -31,7 +31,7 @@ Deno.test("a mutated --state file is simulated or rejected, and never causes an 
       good += await run(["simulate", "c.toml", "--state", "state"], files) === 0 ? 1 : 0;
       await run(["explain", "web", "c.toml", "--state", "state"], files);
     }),
-    runs(200),
+    fuzzRuns(200),
   );
   assert(good > 0);
 });
@@ -50,14 +50,14 @@ Deno.test("arbitrary arguments never cause an internal error", async () => {
       "--",
       "c.toml",
     ),
-    fc.constantFrom(...ODD),
-    fc.constantFrom(...ODD).map((odd) => `--${odd}`),
-    fc.constantFrom(...ODD).map((odd) => `--at=${odd}`),
+    fc.constantFrom(...TRICKY_STRINGS),
+    fc.constantFrom(...TRICKY_STRINGS).map((odd) => `--${odd}`),
+    fc.constantFrom(...TRICKY_STRINGS).map((odd) => `--at=${odd}`),
   );
   await fc.assert(
     fc.asyncProperty(fc.array(words, { maxLength: 6 }), async (args) => {
       await run(args, { "c.toml": CONFIG });
     }),
-    runs(500),
+    fuzzRuns(500),
   );
 });

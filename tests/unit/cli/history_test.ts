@@ -14,33 +14,37 @@ const FILES = {
   [FILE]: `${line(90, "two", "error")}\n${line(5, "three")}\n{"at":16000`,
 };
 
-async function told(...args: readonly string[]): Promise<readonly string[]> {
+async function historyLines(...args: readonly string[]): Promise<readonly string[]> {
   const world = fakeWorld({ files: FILES });
   assertEquals(await main(["history", ...args], world), 0, world.complaints.join());
   return world.printed.join("\n").split("\n").map((one) => one.replace(/^\S+ \S+ {2}/, ""));
 }
 
 Deno.test("hb history prints both files, oldest first, and skips a truncated last line", async () => {
-  assertEquals(await told(), ["one", "error: two", "three"]);
+  assertEquals(await historyLines(), ["one", "error: two", "three"]);
 });
 
 Deno.test("hb history --since accepts a duration, a time of day or a date", async () => {
-  assertEquals(await told("--since", "2h"), ["error: two", "three"]);
+  assertEquals(await historyLines("--since", "2h"), ["error: two", "three"]);
   const clock = new Date(NOW - 10 * 60_000).toTimeString().slice(0, 5);
-  assertEquals(await told("--since", clock), ["three"]);
+  assertEquals(await historyLines("--since", clock), ["three"]);
   const tomorrow = new Date(NOW + 3_600_000).toTimeString().slice(0, 5);
-  assertEquals((await told("--since", tomorrow)).length, 3, "a time to come is yesterday's");
-  assertEquals(await told("--since", new Date(NOW - 100 * 60_000).toISOString()), [
+  assertEquals(
+    (await historyLines("--since", tomorrow)).length,
+    3,
+    "a time to come is yesterday's",
+  );
+  assertEquals(await historyLines("--since", new Date(NOW - 100 * 60_000).toISOString()), [
     "error: two",
     "three",
   ]);
-  assertEquals(await told("--since", "1m"), [""]);
+  assertEquals(await historyLines("--since", "1m"), [""]);
   const world = fakeWorld({ files: FILES });
   assertEquals(await main(["history", "--since", "soon"], world), 64);
 });
 
 Deno.test("hb history --json prints each event exactly as it is stored", async () => {
-  assertEquals(await told("--json", "--since", "10m"), [line(5, "three")]);
+  assertEquals(await historyLines("--json", "--since", "10m"), [line(5, "three")]);
 });
 
 Deno.test("hb history reports the reason if the history file is missing", async () => {

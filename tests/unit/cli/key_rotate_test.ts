@@ -4,8 +4,8 @@ import { parseKeys, printKey } from "../../../src/config/mod.ts";
 import { ok, refuse } from "../../../src/base/mod.ts";
 import { nodeName } from "../../../src/model/mod.ts";
 import { Rig, WEB } from "../engine/node/rig.ts";
-import { textOf } from "../../sim/given_file.ts";
-import { fakeShell, type Replies } from "./fake_shell.ts";
+import { configTextOf } from "../../sim/given_file.ts";
+import { fakeShell, type ShellReplies } from "./fake_shell.ts";
 import { hb } from "./simulated_cluster.ts";
 
 const OLD = `old ${"ab".repeat(32)}\n`;
@@ -26,7 +26,8 @@ class Hosts {
 
   /** Runs `hb key rotate`. All connections fail after `limit` writes and reloads. */
   async rotate(
-    { limit = Infinity, hosts = "", unreachable = "", status = {}, replies = {} as Replies } = {},
+    { limit = Infinity, hosts = "", unreachable = "", status = {}, replies = {} as ShellReplies } =
+      {},
   ): Promise<string> {
     const json = JSON.parse((await hb(this.rig, nodeName("n1"), "status --json")).slice(3));
     const seed = ++this.#runs;
@@ -41,7 +42,7 @@ class Hosts {
         "uname -n": name,
         "systemctl show": "ActiveState=active",
         "hb status": JSON.stringify({ ...json, hasUnloadedFile: false, ...status }),
-        "cat /etc/hb/cluster.toml": textOf(this.rig.config),
+        "cat /etc/hb/cluster.toml": configTextOf(this.rig.config),
         "keys.part": (text) => change(this.disk, name, text),
         "then cat": this.disk.get(name)!,
         "reload hb": () => change(this.loaded, name, this.disk.get(name)!),

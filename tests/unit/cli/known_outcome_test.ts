@@ -1,7 +1,7 @@
 /** A command stops waiting as soon as its outcome is known, instead of running into its timeout. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { nodeName } from "../../../src/model/mod.ts";
-import type { Shape } from "../../support/cluster_config.ts";
+import type { ClusterShape } from "../../support/cluster_config.ts";
 import { Rig, WEB } from "../engine/node/rig.ts";
 import { ServiceRig } from "../engine/node/service_rig.ts";
 import { activeOn, hb } from "./simulated_cluster.ts";
@@ -17,7 +17,7 @@ async function promptly(rig: Rig, line: string): Promise<string> {
 }
 
 const ON_N1 = ['agent = "ocf:heartbeat:Dummy"', 'prefer = ["n1"]'];
-const ORDERED: Shape = {
+const ORDERED: ClusterShape = {
   nodes: 2,
   alone: ["web", "job"],
   resource: { web: ON_N1, job: ON_N1 },
@@ -26,7 +26,7 @@ const ORDERED: Shape = {
 
 Deno.test("hb standby reports a failed stop immediately", async () => {
   const rig = Rig.settled({ nodes: 2, ...WEB });
-  rig.host(n1).mishaps.set("stop nginx", "fails");
+  rig.host(n1).agentFaults.set("stop nginx", "fails");
   const output = await promptly(rig, "standby n1");
   assertMatch(output, /^\[1\] Cannot set n1 to standby: .*nginx could not be stopped on n1/);
   assertMatch(output, /The request remains in effect/);
@@ -35,7 +35,7 @@ Deno.test("hb standby reports a failed stop immediately", async () => {
 Deno.test("a command fails promptly if the failed stop of a dependent resource blocks it", async () => {
   for (const line of ["stop web", "restart web", "move web n2", "takeover web", "ban web"]) {
     const rig = Rig.settled(ORDERED);
-    rig.host(n1).mishaps.set("stop job", "fails");
+    rig.host(n1).agentFaults.set("stop job", "fails");
     assertMatch(await promptly(rig, line), /^\[1\] Cannot .*job could not be stopped on n1/s, line);
   }
 });
@@ -44,7 +44,7 @@ Deno.test("hb start and hb restart report a start that fails on every node", asy
   for (const [before, line] of [["stop web", "start web"], ["status", "restart web"]] as const) {
     const rig = Rig.settled({ nodes: 2, ...WEB });
     await hb(rig, n2, before);
-    for (const name of rig.names) rig.host(name).mishaps.set("start nginx", "fails");
+    for (const name of rig.names) rig.host(name).agentFaults.set("start nginx", "fails");
     assertMatch(await promptly(rig, line), /^\[1\] Cannot \w+ web: .*nginx.*next attempt at/, line);
   }
 });
@@ -52,7 +52,13 @@ Deno.test("hb start and hb restart report a start that fails on every node", asy
 Deno.test("hb move reports that no other instance can be promoted", async () => {
   const more = ['[[clone]]\nname = "dbs"\nof = "db"\npromotable = true'];
   const rig = Rig.settled({ nodes: 2, alone: ["db"], more });
-  rig.ask(n1, { kind: "attribute", node: n1, name: "master-db", value: "10", scope: "reboot" });
+  rig.sendRequest(n1, {
+    kind: "attribute",
+    node: n1,
+    name: "master-db",
+    value: "10",
+    scope: "reboot",
+  });
   rig.run(500);
   const output = await promptly(rig, "move dbs");
   assertMatch(output, /^\[1\] Cannot move dbs: it is promoted on n1.*hb explain dbs/s);
@@ -70,12 +76,12 @@ Deno.test("hb standby waits for the promotion score that a later monitor sets", 
   const more = ['[[clone]]\nname = "dbs"\nof = "db"\npromotable = true'];
   const rig = Rig.settled({ nodes: 2, alone: ["db"], defaults: ['monitor = "5s"'], more });
   const score = { kind: "attribute", name: "master-db", value: "10", scope: "reboot" } as const;
-  rig.ask(n1, { ...score, node: n1 });
+  rig.sendRequest(n1, { ...score, node: n1 });
   rig.run(500);
   const due = rig.now + 4000;
   const pause = (length: number): Promise<void> => {
     rig.run(length);
-    if (rig.now >= due) rig.ask(n2, { ...score, node: n2 });
+    if (rig.now >= due) rig.sendRequest(n2, { ...score, node: n2 });
     return Promise.resolve();
   };
   assertMatch(await hb(rig, n2, "standby n1", { pause }), /^\[0\].*dbs is now promoted on n2/);

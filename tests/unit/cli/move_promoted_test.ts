@@ -18,7 +18,7 @@ function cluster(...scores: readonly (string | null)[]): Rig {
   const rig = Rig.settled({ nodes: scores.length, alone: ["db", "vip"], more });
   rig.names.forEach((node, index) => {
     const value = scores[index] ?? null;
-    rig.ask(node, { kind: "attribute", node, name: "master-db", value, scope: "reboot" });
+    rig.sendRequest(node, { kind: "attribute", node, name: "master-db", value, scope: "reboot" });
     rig.run(500);
   });
   assertEquals(promotedOn(rig), ["n1"]);
@@ -45,7 +45,10 @@ Deno.test("hb move without a node promotes the instance with the next best score
 
 Deno.test("hb move without a node promotes no instance whose promotion score is negative or unset", () => {
   const rig = cluster("1001", "-1000", null);
-  assertEquals(rig.ask(n1, { kind: "move", unit: rig.config.clones[0]!.name, to: null }), null);
+  assertEquals(
+    rig.sendRequest(n1, { kind: "move", unit: rig.config.clones[0]!.name, to: null }),
+    null,
+  );
   rig.run(3000);
   assertEquals(roleChanges(rig), []);
 });

@@ -4,9 +4,9 @@ import { parseConfig } from "../../../src/config/mod.ts";
 import { ok, refuse } from "../../../src/base/mod.ts";
 import { type NodeName, nodeName, resourceId } from "../../../src/model/mod.ts";
 import { Rig, WEB } from "../engine/node/rig.ts";
-import { textOf } from "../../sim/given_file.ts";
-import { wipe } from "../../sim/other_lives.ts";
-import { fakeShell, type Replies } from "./fake_shell.ts";
+import { configTextOf } from "../../sim/given_file.ts";
+import { wipeSavedState } from "../../sim/other_lives.ts";
+import { fakeShell, type ShellReplies } from "./fake_shell.ts";
 import { activeOn, engineOf, hb } from "./simulated_cluster.ts";
 
 const [n1, n2, n3] = [nodeName("n1"), nodeName("n2"), nodeName("n3")];
@@ -20,7 +20,7 @@ const members = (rig: Rig): readonly NodeName[] =>
  * Runs a command on n1 and matches its output. SSH fails unless `host` provides the replies of the
  * destination.
  */
-async function expect(rig: Rig, line: string, pattern: RegExp, host?: Replies): Promise<void> {
+async function expect(rig: Rig, line: string, pattern: RegExp, host?: ShellReplies): Promise<void> {
   const output = await hb(rig, n1, line, {
     // Each transaction needs its own ID.
     randomBytes: (count) => new TextEncoder().encode(String(rig.now).padEnd(count)),
@@ -36,22 +36,22 @@ async function expect(rig: Rig, line: string, pattern: RegExp, host?: Replies): 
 
 const DONE = /^\[0\]/;
 
-const member = (rig: Rig, name: NodeName): Replies => ({
+const member = (rig: Rig, name: NodeName): ShellReplies => ({
   "rm -rf": "",
   "cat /etc/hb/keys": KEYS,
-  "cat /etc/hb/cluster.toml": textOf(rig.host(name).file ?? rig.config),
+  "cat /etc/hb/cluster.toml": configTextOf(rig.host(name).file ?? rig.config),
   "state.json": 0,
   "systemctl stop hb": () => {
-    if (rig.daemons.has(name)) rig.tell(name, { kind: "leave" });
+    if (rig.daemons.has(name)) rig.sendInput(name, { kind: "leave" });
     rig.run(1000);
   },
 });
 
-const newHost = (rig: Rig, name: NodeName): Replies => ({
+const newHost = (rig: Rig, name: NodeName): ShellReplies => ({
   "ip -o address": "2: eth0    inet 10.0.0.9/24 scope global eth0\n",
   "keys.part": "",
   "cluster.toml.part": (text) => {
-    wipe(rig, name, "all");
+    wipeSavedState(rig, name, "all");
     rig.host(name).file = parseConfig(text, "").config;
   },
   "hb install": "",
@@ -89,9 +89,9 @@ Deno.test("hb node remove accepts a dead node only after it is confirmed off", a
 Deno.test("hb node remove refuses the active node while a fail count bans the other node", async () => {
   const rig = Rig.settled({ ...WEB, nodes: 2 });
   await expect(rig, "move web n2", DONE);
-  rig.host(n1).mishaps.set("start nginx", "fails");
+  rig.host(n1).agentFaults.set("start nginx", "fails");
   await expect(rig, "move web n1", /^\[1\]/);
-  rig.host(n1).mishaps.clear();
+  rig.host(n1).agentFaults.clear();
   await expect(rig, "node remove n2 --yes", /^\[1\].*No other node is ready/s, member(rig, n2));
   await expect(rig, "cleanup", DONE);
   await expect(rig, "node remove n2 --yes", DONE, member(rig, n2));
@@ -149,7 +149,7 @@ Deno.test("hb node add resets a former member, but refuses a node of another clu
   });
   await expect(rig, "node add n2 --yes", /^\[1\].*existing cluster found/s, {
     ...former,
-    "cat /etc/hb/cluster.toml": textOf(rig.config).replaceAll("n1", "other"),
+    "cat /etc/hb/cluster.toml": configTextOf(rig.config).replaceAll("n1", "other"),
   });
   await expect(rig, "node add n2 --yes", /^\[0\].*n2: delete the saved state/s, former);
 });
@@ -221,7 +221,7 @@ Deno.test("hb fence confirm succeeds for a node that shut down cleanly", async (
   for (const nodes of [2, 3]) {
     for (const more of [[], FENCING]) {
       const rig = Rig.settled({ ...WEB, nodes, more });
-      rig.tell(n2, { kind: "leave" });
+      rig.sendInput(n2, { kind: "leave" });
       rig.run(500);
       await expect(rig, "fence confirm n2 --yes", DONE);
     }

@@ -15,9 +15,9 @@ import {
   webOn,
 } from "../views/status/documents.ts";
 import { resourceId } from "../../../src/model/mod.ts";
-import { fakeWorld, type Scene } from "./fake_world.ts";
+import { fakeWorld, type FakeWorldSetup } from "./fake_world.ts";
 
-async function order(typed: string, scene: Scene) {
+async function order(typed: string, scene: FakeWorldSetup) {
   const world = fakeWorld(scene);
   const code = await main(typed.split(" "), world);
   return { code, said: world.printed, complaints: world.complaints, requests: world.requests };

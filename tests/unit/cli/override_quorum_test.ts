@@ -1,14 +1,14 @@
 /** `hb fence confirm --override-quorum` against simulated engines. */
 import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
 import { nodeName } from "../../../src/model/mod.ts";
-import { clusterConfig, type Shape } from "../../support/cluster_config.ts";
+import { clusterConfig, type ClusterShape } from "../../support/cluster_config.ts";
 import { Rig, WEB } from "../engine/node/rig.ts";
 import { activeOn, hb } from "./simulated_cluster.ts";
 
 const [n1, n2] = [nodeName("n1"), nodeName("n2")];
 const COMMAND = "fence confirm n2 n3 --override-quorum";
 
-function alone(uptime: number, shape: Partial<Shape> = {}): Rig {
+function alone(uptime: number, shape: Partial<ClusterShape> = {}): Rig {
   const rig = new Rig(clusterConfig({ nodes: 3, ...WEB, ...shape }));
   rig.start(n1);
   rig.run(uptime);

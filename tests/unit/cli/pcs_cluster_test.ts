@@ -4,11 +4,11 @@ import { parseConfig } from "../../../src/config/mod.ts";
 import { ok, refuse } from "../../../src/base/mod.ts";
 import { nodeName } from "../../../src/model/mod.ts";
 import { Rig, WEB } from "../engine/node/rig.ts";
-import { fakeShell, type Replies } from "./fake_shell.ts";
+import { fakeShell, type ShellReplies } from "./fake_shell.ts";
 import { hb } from "./simulated_cluster.ts";
 
 /** Runs pcs on n1. SSH fails for a host without replies. */
-const pcs = (rig: Rig, line: string, hosts: Readonly<Record<string, Replies>> = {}) =>
+const pcs = (rig: Rig, line: string, hosts: Readonly<Record<string, ShellReplies>> = {}) =>
   hb(rig, nodeName("n1"), `tool pcs ${line}`, {
     hostname: () => "n1",
     openRootShell: (destination) => {
@@ -30,7 +30,9 @@ Deno.test("pcs cluster start needs no SSH for nodes that are online", async () =
 Deno.test("pcs cluster stop refuses to lose quorum or to stop the wrong host", async () => {
   const rig = Rig.settled({ ...WEB, nodes: 3 });
   const stopped: string[] = [];
-  const host = (name: string): Replies => ({ "systemctl stop hb": () => void stopped.push(name) });
+  const host = (name: string): ShellReplies => ({
+    "systemctl stop hb": () => void stopped.push(name),
+  });
   const hosts = { n2: host("n2"), n3: host("n3") };
   assertMatch(await pcs(rig, "cluster stop n2 n3", hosts), /^\[1\].*loss of the quorum/s);
   assertMatch(
@@ -58,7 +60,7 @@ Deno.test("pcs host auth reports each host", async () => {
 
 Deno.test("pcs cluster setup writes one link for each address", async () => {
   let written = "";
-  const bare = (last: number): Replies => ({
+  const bare = (last: number): ShellReplies => ({
     "ip -o address": `2: eth0 inet 192.168.1.${last}/24 scope global eth0\n` +
       `3: eth1 inet6 fd00::${last}/64 scope global\n`,
     "uname -s": "",

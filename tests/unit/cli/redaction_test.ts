@@ -11,7 +11,7 @@ import { TWO_NODES } from "../../support/cluster_config.ts";
 import { HistoryRig, revisionOf } from "../daemon/history_rig.ts";
 import { Rig } from "../engine/node/rig.ts";
 import { documentOf, n1 } from "../views/status/documents.ts";
-import { exited, type FakeWorld, fakeWorld, type Scene } from "./fake_world.ts";
+import { exitedOutcome, type FakeWorld, fakeWorld, type FakeWorldSetup } from "./fake_world.ts";
 
 const EMPTY = `[cluster]\nname = "shop"\n${TWO_NODES}`;
 
@@ -75,14 +75,14 @@ function parsed(text: string): ClusterConfig {
   return config;
 }
 
-async function hb(line: string, scene: Scene = {}): Promise<string> {
+async function hb(line: string, scene: FakeWorldSetup = {}): Promise<string> {
   const world = fakeWorld({
     documents: [documentOf()],
     inForce: TOML,
     files: { "/etc/hb/cluster.toml": TOML, "/c.toml": TOML },
     changes: {
-      runInquiry: () => Promise.resolve(exited(0, METADATA)),
-      askFenceAgent: () => Promise.resolve(parseMetadata(METADATA)),
+      runInquiry: () => Promise.resolve(exitedOutcome(0, METADATA)),
+      queryFenceMetadata: () => Promise.resolve(parseMetadata(METADATA)),
       runTool: () => Promise.resolve({ status: 0, output: "" }),
     },
     ...scene,

@@ -3,7 +3,7 @@ import { main } from "../../../src/cli/mod.ts";
 import type { World } from "../../../src/cli/world.ts";
 import { documentOf, n1, n2, on, resource, unit } from "../views/status/documents.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
-import { exited, fakeWorld } from "./fake_world.ts";
+import { exitedOutcome, fakeWorld } from "./fake_world.ts";
 
 const IN_FORCE = `[cluster]
 name = "shop"
@@ -20,7 +20,7 @@ async function reload(name: string, nodes = [n1], status = 0, number = "") {
   const begun: string[] = [];
   const runOperation: World["runOperation"] = ({ action, resource: { id } }) => {
     begun.push(`${action} ${id}`);
-    return Promise.resolve(exited(status, "nginx: bad file"));
+    return Promise.resolve(exitedOutcome(status, "nginx: bad file"));
   };
   const places = nodes.map((node) => on(node, "started"));
   const resources = [

@@ -27,12 +27,12 @@ for (
 
   Deno.test(`hb ${line} fails if the stop fails`, async () => {
     const rig = cluster();
-    rig.host(n1).mishaps.set("stop nginx", "fails");
+    rig.host(n1).agentFaults.set("stop nginx", "fails");
     assertMatch(await hb(rig, n2, line), /^\[1\].*Cannot stop removed resources: nginx on n1/s);
     rig.host(n1).running.clear();
     assertMatch(await hb(rig, n2, "cleanup"), /^\[0\]/);
     rig.run(1000);
-    assertEquals(Object.keys(engineOf(rig, n1).picture(rig.now).nodes[0]?.resources ?? {}), [
+    assertEquals(Object.keys(engineOf(rig, n1).clusterState(rig.now).nodes[0]?.resources ?? {}), [
       "vip",
     ]);
   });

@@ -5,7 +5,7 @@ import { main } from "../../../src/cli/mod.ts";
 import { ok, refuse } from "../../../src/base/mod.ts";
 import { documentOf, n2 } from "../views/status/documents.ts";
 import type { World } from "../../../src/cli/world.ts";
-import { fakeWorld, type Scene } from "./fake_world.ts";
+import { fakeWorld, type FakeWorldSetup } from "./fake_world.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 
 const SECRETS = {
@@ -53,7 +53,7 @@ function unpacked(bytes: Uint8Array): ReadonlyMap<string, string> {
   return files;
 }
 
-async function report(scene: Scene = {}) {
+async function report(scene: FakeWorldSetup = {}) {
   const world = fakeWorld({
     documents: [documentOf()],
     inForce: TOML,

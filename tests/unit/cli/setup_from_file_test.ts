@@ -3,7 +3,7 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import type { Outside } from "../../../src/cli/world.ts";
 import { ok } from "../../../src/base/mod.ts";
-import { fakeShell, type Replies } from "./fake_shell.ts";
+import { fakeShell, type ShellReplies } from "./fake_shell.ts";
 import { fakeWorld } from "./fake_world.ts";
 
 const CONFIG = `[cluster]
@@ -34,7 +34,7 @@ async function expect(
   status: number,
   line: string,
   text: string,
-  replies: Replies = {},
+  replies: ShellReplies = {},
   files: Readonly<Record<string, string>> = FILES,
   onInterrupt: Outside["onInterrupt"] = () => () => {},
 ): Promise<string> {
@@ -45,7 +45,7 @@ async function expect(
       namesIn: () => Promise.resolve(ok(Object.keys(files).map((path) => path.slice(4)))),
       openRootShell: (destination) => {
         const number = destination?.at(-1) ?? "";
-        const subnet: Replies = number === "2" ? { "ip -o address": OTHER_SUBNET } : {};
+        const subnet: ShellReplies = number === "2" ? { "ip -o address": OTHER_SUBNET } : {};
         return Promise.resolve(ok(fakeShell(number, { ...subnet, ...replies })));
       },
     },
@@ -70,7 +70,7 @@ Deno.test("hb setup --config plans nodes in different subnets", async () => {
 
 Deno.test("hb setup --no-start writes both files beside a running cluster, and starts nothing", async () => {
   const written: string[] = [];
-  const oldCluster: Replies = {
+  const oldCluster: ShellReplies = {
     "for unit in pacemaker": 1,
     "--udp": "UNCONN 0 0 0.0.0.0:694 0.0.0.0:*",
     "-- nginx": "LoadState=loaded\nActiveState=active",
@@ -85,7 +85,7 @@ Deno.test("hb setup --no-start writes both files beside a running cluster, and s
 
 Deno.test("Ctrl-C ends hb setup after the current step, and explains how to resume", async () => {
   let interrupt = (): void => {};
-  const replies: Replies = { "keys.part": () => interrupt() };
+  const replies: ShellReplies = { "keys.part": () => interrupt() };
   const resume = "Interrupted\nThe completed steps remain in effect";
   await expect(130, `${SETUP} --yes`, resume, replies, FILES, (act) => {
     interrupt = act;
@@ -95,7 +95,7 @@ Deno.test("Ctrl-C ends hb setup after the current step, and explains how to resu
 
 Deno.test("hb setup --config refuses before it changes a host", async () => {
   const line = `${SETUP} --yes`;
-  const cases: readonly (readonly [string, Replies, Record<string, string>?])[] = [
+  const cases: readonly (readonly [string, ShellReplies, Record<string, string>?])[] = [
     ["Cannot read new/cluster.toml", {}, {}],
     ["new/cluster.toml:1:", {}, { "new/cluster.toml": "[cluster" }],
     ["new/keys:1:", {}, { ...FILES, "new/keys": "junk" }],

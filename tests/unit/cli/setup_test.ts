@@ -4,14 +4,17 @@ import { BUILD } from "../../../src/cli/build_info.ts";
 import { exampleAt } from "../../../src/cli/install/installed_files.ts";
 import { main } from "../../../src/cli/mod.ts";
 import { firstConfig, type Member } from "../../../src/cli/setup/first_config.ts";
-import { guaranteesOf, holdersIn, parseConfig } from "../../../src/config/mod.ts";
+import { guaranteesOf, parseConfig, summarizeGuarantee } from "../../../src/config/mod.ts";
 import { ok } from "../../../src/base/mod.ts";
-import { codeBlocks, readPage, section } from "../../contracts/docs/markdown.ts";
-import { fakeShell, type Replies } from "./fake_shell.ts";
+import { codeBlocks, readPage, sectionText } from "../../contracts/docs/markdown.ts";
+import { fakeShell, type ShellReplies } from "./fake_shell.ts";
 import { fakeWorld } from "./fake_world.ts";
 
 /** Any script that changes a host has no reply, and so fails the command as a bug. */
-async function hb(line: string, node2: Replies = {}): Promise<{ status: number; output: string }> {
+async function hb(
+  line: string,
+  node2: ShellReplies = {},
+): Promise<{ status: number; output: string }> {
   const world = fakeWorld({
     changes: {
       confirm: () => null,
@@ -25,7 +28,12 @@ async function hb(line: string, node2: Replies = {}): Promise<{ status: number; 
   return { status, output: [...world.printed, ...world.complaints].join("\n") };
 }
 
-async function expect(status: number, line: string, text: string, node2?: Replies): Promise<void> {
+async function expect(
+  status: number,
+  line: string,
+  text: string,
+  node2?: ShellReplies,
+): Promise<void> {
   const result = await hb(line, node2);
   assertStringIncludes(result.output, text);
   assertEquals(result.status, status, result.output);
@@ -33,25 +41,28 @@ async function expect(status: number, line: string, text: string, node2?: Replie
 
 const VIP = "setup node1 node2 --vip 192.168.1.100";
 const WEB = `${VIP} --service nginx`;
-const RUNNING: Replies = {
+const RUNNING: ShellReplies = {
   "-- nginx": "LoadState=loaded\nActiveState=active",
   "--tcp": "LISTEN 0 511 *:80 *:*",
   "nginx -t": 0,
 };
-const PACKAGED: Replies = {
+const PACKAGED: ShellReplies = {
   "rpm -qf": 0,
   "hb version": `hb ${BUILD.version} (commit 1234567, deno)`,
 };
 
 Deno.test("hb setup plans the README's cluster and waits for confirmation", async () => {
-  const [command = ""] = codeBlocks(section(readPage("README.md"), "## Set up two nodes"), "sh");
+  const [command = ""] = codeBlocks(
+    sectionText(readPage("README.md"), "## Set up two nodes"),
+    "sh",
+  );
   const line = /hb (setup .*)/.exec(command)?.[1] ?? "";
   await expect(0, `${line} --dry-run`, 'http = "http://192.168.1.100/"');
   await expect(1, line, "add --yes\nNothing was changed");
 });
 
 Deno.test("hb setup adapts the plan to the service and the hosts", async () => {
-  const cases: readonly (readonly [string, string, Replies?])[] = [
+  const cases: readonly (readonly [string, string, ShellReplies?])[] = [
     [VIP, 'members = ["vip"]'],
     [WEB, 'interfaces = { "node2.example.com" = "eth2" }'],
     [WEB, "has no default gateway"],
@@ -85,7 +96,7 @@ Deno.test("hb setup's timers detect faults within 2 s and weaken no guarantee", 
   const assess = (text: string) => {
     const { config, problems } = parseConfig(text, "cluster.toml");
     assert(config !== null, text);
-    const guarantees = guaranteesOf(config).map((row) => [row.fault, holdersIn(row)]);
+    const guarantees = guaranteesOf(config).map((row) => [row.fault, summarizeGuarantee(row)]);
     return { config, guarantees, warnings: problems.length };
   };
   for (const nodes of [members.slice(0, 2), members, withWitness]) {
@@ -104,7 +115,7 @@ Deno.test("hb setup's timers detect faults within 2 s and weaken no guarantee", 
 });
 
 Deno.test("hb setup refuses unsuitable hosts before it changes any", async () => {
-  const cases: readonly (readonly [string, string, Replies?])[] = [
+  const cases: readonly (readonly [string, string, ShellReplies?])[] = [
     ["setup node1 node2 --vip 10.9.9.9", "no interface is in the subnet of 10.9.9.9"],
     ["setup node1 node2 --vip 192.168.1.2", "already in use on this host"],
     ["setup node1 node2 --vip 192.168.1.255", "broadcast address"],

@@ -6,7 +6,7 @@ import type { NodeName } from "../../../src/model/mod.ts";
 import { FailoverTracker, type Node, type Request } from "../../../src/engine/node/mod.ts";
 import { controlApp, CURRENT_STATUS_PATH } from "../../../src/views/status/mod.ts";
 import type { Rig } from "../engine/node/rig.ts";
-import { textOf } from "../../sim/given_file.ts";
+import { configTextOf } from "../../sim/given_file.ts";
 import { documentOf } from "../views/status/documents.ts";
 import { fakeWorld } from "./fake_world.ts";
 
@@ -18,7 +18,7 @@ export function submit(rig: Rig, name: NodeName, request: Request): string | nul
   rig.onEffect = (_name, effect) => {
     if (effect.kind === "reply" && effect.id === 7) replies.push(effect.problem);
   };
-  rig.tell(name, { kind: "request", id: 7, request, confirm: true, wall: rig.now });
+  rig.sendInput(name, { kind: "request", id: 7, request, confirm: true, wall: rig.now });
   if (rig.until(() => replies.length > 0, 10_000) === null) throw new Error("no reply");
   return replies[0] ?? null;
 }
@@ -30,7 +30,7 @@ export async function hb(
   line: string,
   changes: Partial<Outside> = {},
 ): Promise<string> {
-  const text = (): string => textOf(rig.host(name).file ?? rig.config);
+  const text = (): string => configTextOf(rig.host(name).file ?? rig.config);
   const tracker = new FailoverTracker();
   const app = controlApp(
     () => ({
@@ -43,7 +43,7 @@ export async function hb(
     {
       config: text,
       loaded: text,
-      picture: () => engineOf(rig, name).picture(rig.now),
+      picture: () => engineOf(rig, name).clusterState(rig.now),
       uid: null,
     },
   );

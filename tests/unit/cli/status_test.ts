@@ -1,9 +1,9 @@
 import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import { documentOf } from "../views/status/documents.ts";
-import { fakeWorld, type Scene } from "./fake_world.ts";
+import { fakeWorld, type FakeWorldSetup } from "./fake_world.ts";
 
-async function show(typed: string, scene: Scene = { documents: [documentOf()] }) {
+async function show(typed: string, scene: FakeWorldSetup = { documents: [documentOf()] }) {
   const world = fakeWorld(scene);
   const code = await main(["status", ...typed.split(" ").filter((word) => word !== "")], world);
   return { code, text: world.printed.join("\n"), world };

@@ -1,7 +1,7 @@
 /** `hb start`, `stop`, `restart`, `manage`, `unmanage`, `maintenance` and `failcount`. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
-import { NO_WISHES } from "../../../src/model/mod.ts";
+import { NO_OVERRIDES } from "../../../src/model/mod.ts";
 import type { ResourceOnNode, ResourceView, UnitView } from "../../../src/engine/node/mod.ts";
 import type { StatusDocument } from "../../../src/views/status/mod.ts";
 import { DBS, THREE } from "../views/status/clones.ts";
@@ -20,9 +20,9 @@ import {
   WALL,
   webOn,
 } from "../views/status/documents.ts";
-import { fakeWorld, type Scene } from "./fake_world.ts";
+import { fakeWorld, type FakeWorldSetup } from "./fake_world.ts";
 
-async function order(typed: string, scene: Scene) {
+async function order(typed: string, scene: FakeWorldSetup) {
   const world = fakeWorld(scene);
   const code = await main(typed.split(" "), world);
   return { code, said: world.printed, complaints: world.complaints, requests: world.requests };
@@ -124,7 +124,7 @@ Deno.test("start of a promotable clone tells where it is promoted", async () => 
 
 Deno.test("restart waits for the stop and the start", async () => {
   const under = documentOf({
-    wishes: { ...NO_WISHES, restarting: ["web"] },
+    wishes: { ...NO_OVERRIDES, restarting: ["web"] },
     units: [web([on(n1, "started", { busy: "stop" })], STOPPED)],
   });
   const again = documentOf({

@@ -3,7 +3,12 @@ import { TWO_NODES } from "../../support/cluster_config.ts";
 import { assertEquals } from "@std/assert";
 import postgresqlExample from "../../../config/postgresql.toml" with { type: "text" };
 import { parseMetadata } from "../../../src/engine/executor/mod.ts";
-import { type AgentsSay, checkHost, formatProblem, parseConfig } from "../../../src/config/mod.ts";
+import {
+  type AgentDescriptions,
+  checkHost,
+  formatProblem,
+  parseConfig,
+} from "../../../src/config/mod.ts";
 import { refuse } from "../../../src/base/mod.ts";
 import { nodeName } from "../../../src/model/mod.ts";
 
@@ -26,7 +31,7 @@ const FENCE = (...actions: readonly string[]) =>
   <parameter name="ip" required="1" obsoletes="ipaddr"/><parameter name="ipaddr" deprecated="1"/>
 </parameters><actions>${actions.map((name) => `<action ${name}/>`).join("")}</actions>`);
 
-function check(agents: AgentsSay, more: string): readonly string[] {
+function check(agents: AgentDescriptions, more: string): readonly string[] {
   const text = `[cluster]
 name = "shop"
 keys = "/keys"

@@ -4,10 +4,10 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import {
   checkHost,
   guaranteesOf,
-  holdersIn,
+  liveChangeProblem,
   parseConfig,
   printConfig,
-  problemOf,
+  summarizeGuarantee,
 } from "../../../src/config/mod.ts";
 import { type ClusterConfig, nodeName } from "../../../src/model/mod.ts";
 
@@ -52,7 +52,7 @@ Deno.test("what Heartbeat has nothing like is refused", () => {
 
 Deno.test("a crash leaves one holder, and nearly everything else may leave two", () => {
   const promises = guaranteesOf(read(`${BASE}\n${COMPAT}`));
-  const held = Object.fromEntries(promises.map((each) => [each.fault, holdersIn(each)]));
+  const held = Object.fromEntries(promises.map((each) => [each.fault, summarizeGuarantee(each)]));
   assertEquals(held["crash"], "exactly one");
   for (const fault of ["hang", "vmPause", "cut", "oneWayCut", "slowStop", "powerUp"]) {
     assertEquals(held[fault], "split brain possible", fault);
@@ -61,8 +61,8 @@ Deno.test("a crash leaves one holder, and nearly everything else may leave two",
 
 Deno.test("a running cluster leaves Heartbeat's protocol, and joins it by a start only", () => {
   const [plain, member] = [read(BASE), read(`${BASE}\n${COMPAT}`)];
-  assertEquals(problemOf(member, plain), null);
-  assertMatch(problemOf(plain, member) ?? "", /systemctl restart hb/);
+  assertEquals(liveChangeProblem(member, plain), null);
+  assertMatch(liveChangeProblem(plain, member) ?? "", /systemctl restart hb/);
 });
 
 Deno.test("authkeys must be there, and root's alone", () => {

@@ -2,16 +2,16 @@ import "../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { isDeepStrictEqual } from "node:util";
-import { changesOf, type Difference, differenceOf } from "../../../src/config/mod.ts";
+import { changedQuorumKeys, type ConfigDifference, diffConfigs } from "../../../src/config/mod.ts";
 import { type ClusterConfig, QUORUM_KEYS } from "../../../src/model/mod.ts";
-import { clusterConfig, nodes, type Shape } from "../../support/cluster_config.ts";
-import { runs } from "../../support/fuzz.ts";
+import { clusterConfig, type ClusterShape, nodes } from "../../support/cluster_config.ts";
+import { fuzzRuns } from "../../support/fuzz.ts";
 import { arbitraryConfig } from "./arbitrary_config.ts";
 
-const BASE: Shape = { nodes: 3, groups: ["web: vip nginx"] };
+const BASE: ClusterShape = { nodes: 3, groups: ["web: vip nginx"] };
 
-const change = (more: Partial<Shape>, base: Shape = BASE): Difference =>
-  differenceOf(clusterConfig(base), clusterConfig({ ...base, ...more }));
+const change = (more: Partial<ClusterShape>, base: ClusterShape = BASE): ConfigDifference =>
+  diffConfigs(clusterConfig(base), clusterConfig({ ...base, ...more }));
 
 const ETCD = (more: string) =>
   `[arbiter]\nkind = "etcd"\nendpoints = ["http://10.9.0.1:2379"]\n${more}`;
@@ -39,7 +39,7 @@ Deno.test("nodes that come and go are told by name, and so is another order of t
   assertEquals(change({ nodes: 2 }).removed, nodes(3).slice(2));
   const config = clusterConfig(BASE);
   const turned = { ...config, nodes: config.nodes.toReversed() };
-  assertEquals(differenceOf(config, turned).together, ["node order"]);
+  assertEquals(diffConfigs(config, turned).together, ["node order"]);
   assertEquals(change({ nodes: 4 }).together, []);
 });
 
@@ -63,7 +63,7 @@ Deno.test("what each node takes by itself: tables, groups, a resource's own keys
 });
 
 Deno.test("a resource is another one by agent or parameters, in whatever order these stand", () => {
-  const params = (text: string): Partial<Shape> => ({
+  const params = (text: string): Partial<ClusterShape> => ({
     resource: { vip: ['agent = "ocf:heartbeat:Dummy"', `params = { ${text} }`] },
   });
   const base = { ...BASE, ...params('a = "1", b = "2"') };
@@ -93,23 +93,23 @@ Deno.test("a third node weakens no guarantee", () => {
 });
 
 Deno.test("told as shared is what the engine has all nodes agree on, and nothing else", () => {
-  const isSilent = ({ problem, added, removed, together }: Difference) =>
+  const isSilent = ({ problem, added, removed, together }: ConfigDifference) =>
     problem === null && [...added, ...removed, ...together].length === 0;
   fc.assert(
     fc.property(arbitraryConfig, arbitraryConfig, (one, other) => {
       for (const key of Object.keys(one) as (keyof ClusterConfig)[]) {
         const mixed: ClusterConfig = { ...one, [key]: other[key] };
-        const difference = differenceOf(one, mixed);
+        const difference = diffConfigs(one, mixed);
         const { atOnce, redefined } = difference;
-        assertEquals(isSilent(difference), changesOf(one, mixed).length === 0, key);
+        assertEquals(isSilent(difference), changedQuorumKeys(one, mixed).length === 0, key);
         const isShared = QUORUM_KEYS.some((term) => term === key);
         if (isShared && key !== "nodes" && key !== "arbiter") assertEquals(atOnce, []);
         if (key !== "resources") assertEquals(redefined.size, 0);
       }
-      const none = differenceOf(one, one);
+      const none = diffConfigs(one, one);
       assertEquals([none.atOnce, [...none.redefined], none.weaker], [[], [], []]);
     }),
-    runs(100),
+    fuzzRuns(100),
   );
 });
 
@@ -120,7 +120,7 @@ Deno.test("a preview prints a key without a value as unset", () => {
 });
 
 Deno.test("a preview names a changed constraint", () => {
-  const location = (score: number): Partial<Shape> => ({
+  const location = (score: number): Partial<ClusterShape> => ({
     more: [`[[location]]\nname = "near"\nresource = "web"\nnode = "n1"\nscore = ${score}`],
   });
   assertEquals(change(location(5)).atOnce, ["location near is added"]);
@@ -147,7 +147,7 @@ Deno.test("any two different configurations have a non-empty preview", () => {
   fc.assert(
     fc.property(arbitraryConfig, arbitraryConfig, (one, other) => {
       for (const variant of variantsOf(one, other)) {
-        const { problem, added, removed, together, atOnce } = differenceOf(
+        const { problem, added, removed, together, atOnce } = diffConfigs(
           one,
           variant as ClusterConfig,
         );
@@ -155,6 +155,6 @@ Deno.test("any two different configurations have a non-empty preview", () => {
         if (lines.length === 0) assertEquals(variant, one);
       }
     }),
-    runs(5),
+    fuzzRuns(5),
   );
 });

@@ -1,8 +1,8 @@
 import { assert, assertEquals, assertMatch, assertNotEquals } from "@std/assert";
-import { Digests, parseConfig } from "../../../src/config/mod.ts";
+import { ConfigDigests, parseConfig } from "../../../src/config/mod.ts";
 import {
   type ClusterConfig,
-  type Key,
+  type ClusterKey,
   type ResourceConfig,
   sameDigest,
 } from "../../../src/model/mod.ts";
@@ -15,9 +15,9 @@ function read(text: string): ClusterConfig {
   return config;
 }
 
-const key = (id: string): Key => ({ id, secret: new TextEncoder().encode(id.repeat(16)) });
+const key = (id: string): ClusterKey => ({ id, secret: new TextEncoder().encode(id.repeat(16)) });
 const [one, two] = [key("one"), key("two")];
-const digests = new Digests([one]);
+const digests = new ConfigDigests([one]);
 const configDigest = (config: ClusterConfig) => digests.ofConfig(config);
 const resourceDigest = (resource: ResourceConfig) => digests.ofResource(resource);
 
@@ -73,7 +73,7 @@ Deno.test("what later versions added changes no digest of a file that does not u
 });
 
 Deno.test("without the keys nobody can try what a digest is of", () => {
-  const others = new Digests([two]);
+  const others = new ConfigDigests([two]);
   assertNotEquals(others.ofConfig(read(BASE)), configDigest(read(BASE)));
   assertNotEquals(others.ofResource(vip(BASE)), resourceDigest(vip(BASE)));
   assert(!sameDigest(others.ofResource(vip(BASE)), resourceDigest(vip(BASE))));
@@ -84,7 +84,7 @@ Deno.test("nodes with a key in common see that they read the same, whatever othe
   const other = read(BASE.replace("10.1.0.100", "10.1.0.101"));
   for (const [at, mine] of steps.entries()) {
     for (const theirs of steps.slice(at, at + 2)) {
-      const [here, there] = [new Digests(mine), new Digests(theirs)];
+      const [here, there] = [new ConfigDigests(mine), new ConfigDigests(theirs)];
       assert(sameDigest(here.ofConfig(read(BASE)), there.ofConfig(read(BASE))));
       assert(sameDigest(here.ofResource(vip(BASE)), there.ofResource(vip(BASE))));
       assert(!sameDigest(here.ofConfig(read(BASE)), there.ofConfig(other)));
@@ -94,5 +94,5 @@ Deno.test("nodes with a key in common see that they read the same, whatever othe
 
 Deno.test("digests of many keys fit into a message", () => {
   const [first, ...more] = Array.from({ length: 40 }, (_, index) => key(`k${index}`));
-  assert(new Digests([first!, ...more]).ofConfig(read(BASE)).length <= 255);
+  assert(new ConfigDigests([first!, ...more]).ofConfig(read(BASE)).length <= 255);
 });

@@ -1,6 +1,6 @@
 /** The fence calls that a configuration shows to be aimed at the wrong node. */
 import { assert, assertEquals, assertNotEquals } from "@std/assert";
-import { Digests, parseConfig } from "../../../src/config/mod.ts";
+import { ConfigDigests, parseConfig } from "../../../src/config/mod.ts";
 import { type ClusterConfig, fenceConflicts, nodeNamedBy } from "../../../src/model/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 
@@ -56,7 +56,7 @@ Deno.test("a plug is named after a node regardless of case and domain, if that i
 });
 
 Deno.test("allow_shared_plug changes the digest only if it is set", () => {
-  const digests = new Digests([{ id: "1", secret: new Uint8Array(32) }]);
+  const digests = new ConfigDigests([{ id: "1", secret: new Uint8Array(32) }]);
   const config = configOf("fence_gce");
   const older = JSON.parse(
     JSON.stringify(config, (key, value) => key === "allowSharedPlug" ? undefined : value),

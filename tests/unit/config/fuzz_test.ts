@@ -10,7 +10,7 @@ import {
   printConfig,
 } from "../../../src/config/mod.ts";
 import { nodeName } from "../../../src/model/mod.ts";
-import { mutated, ODD, runs } from "../../support/fuzz.ts";
+import { fuzzRuns, mutatedText, TRICKY_STRINGS } from "../../support/fuzz.ts";
 
 const folder = new URL("../../../config/", import.meta.url);
 const EXAMPLES = [...Deno.readDirSync(folder)].map(({ name }) => name)
@@ -46,8 +46,8 @@ function assertRead(drawn: string): ParsedConfig {
 
 Deno.test("any change of an example is read, or refused with places", () => {
   fc.assert(
-    fc.property(fc.oneof(...EXAMPLES.map(mutated)), (text) => void assertRead(text)),
-    runs(400),
+    fc.property(fc.oneof(...EXAMPLES.map(mutatedText)), (text) => void assertRead(text)),
+    fuzzRuns(400),
   );
 });
 
@@ -56,7 +56,9 @@ const values = fc.oneof(
   fc.constantFrom(
     ...EXAMPLES.flatMap((text) => [...text.matchAll(/= (.+)$/gm)].map(([, value = ""]) => value)),
   ),
-  fc.constantFrom(...ODD).map((odd) => JSON.stringify(odd).replace(/\\u(?![0-9a-fA-F]{4})/g, "u")),
+  fc.constantFrom(...TRICKY_STRINGS).map((odd) =>
+    JSON.stringify(odd).replace(/\\u(?![0-9a-fA-F]{4})/g, "u")
+  ),
   fc.constantFrom(
     "inf",
     "nan",
@@ -92,7 +94,7 @@ const tables = fc.tuple(headers, fc.array(fc.tuple(names, values), { maxLength: 
 Deno.test("any tables with any keys and values are read, or refused with places", () => {
   const files = fc.array(tables, { maxLength: 8 }).map((all) => all.join("\n"));
   const added = fc.tuple(fc.constantFrom(...EXAMPLES), files).map((texts) => texts.join("\n"));
-  fc.assert(fc.property(fc.oneof(files, added), (text) => void assertRead(text)), runs(400));
+  fc.assert(fc.property(fc.oneof(files, added), (text) => void assertRead(text)), fuzzRuns(400));
 });
 
 /** Each value of an example replaced: so that the file is good but for one thing. */
@@ -105,17 +107,17 @@ Deno.test("any value in the place of another is read, or refused with places", (
       return text.slice(0, found.index) + value + text.slice(found.index + found[0].length);
     },
   );
-  fc.assert(fc.property(texts, (text) => void assertRead(text)), runs(400));
+  fc.assert(fc.property(texts, (text) => void assertRead(text)), fuzzRuns(400));
 });
 
 Deno.test("any keys file is read, or refused with places, and no secret is quoted", () => {
   const secret = "0123456789abcdef".repeat(4);
   fc.assert(
-    fc.property(mutated(`# keys\nk1 ${secret}\nk2 ${"f".repeat(64)}\n`), (text) => {
+    fc.property(mutatedText(`# keys\nk1 ${secret}\nk2 ${"f".repeat(64)}\n`), (text) => {
       const { keys, problems } = parseKeys(text, "keys");
       assertEquals(keys === null, problems.length > 0);
       for (const { message } of problems) assert(!/[0-9a-f]{17}/.test(message), message);
     }),
-    runs(300),
+    fuzzRuns(300),
   );
 });

@@ -1,7 +1,7 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import fc from "fast-check";
 import { formatProblem, generateKeys, parseKeys, printKeys } from "../../../src/config/mod.ts";
-import type { Key, Keys } from "../../../src/model/mod.ts";
+import type { ClusterKey, ClusterKeys } from "../../../src/model/mod.ts";
 
 const SECRET = "00112233445566778899aabbccddeeff";
 const OTHER = "ffeeddccbbaa99887766554433221100";
@@ -70,7 +70,7 @@ Deno.test("a file without a key is no keys file", () => {
 });
 
 Deno.test("what is printed is read as the same keys", () => {
-  const key: fc.Arbitrary<Key> = fc.record({
+  const key: fc.Arbitrary<ClusterKey> = fc.record({
     id: fc.stringMatching(/^[A-Za-z0-9._-]{1,32}$/),
     secret: fc.uint8Array({ minLength: 16, maxLength: 64 }).map((bytes) => Uint8Array.from(bytes)),
   });
@@ -81,8 +81,8 @@ Deno.test("what is printed is read as the same keys", () => {
   });
   fc.assert(fc.property(keys, (some) => {
     assertEquals(
-      parseKeys(printKeys(some as unknown as Keys), "keys").keys,
-      some as unknown as Keys,
+      parseKeys(printKeys(some as unknown as ClusterKeys), "keys").keys,
+      some as unknown as ClusterKeys,
     );
   }));
 });

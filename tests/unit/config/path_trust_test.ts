@@ -1,6 +1,10 @@
 /** Who else could change a file, by the way to it. */
 import { assertEquals } from "@std/assert";
-import { explainDistrust, isOpen, type PathFacts } from "../../../src/config/host/path_trust.ts";
+import {
+  explainUntrustedPath,
+  isReadableByOthers,
+  type PathFacts,
+} from "../../../src/config/host/path_trust.ts";
 
 const ROOT = { uid: 0, gid: 0 };
 
@@ -11,7 +15,7 @@ const way = (...lines: readonly string[]): readonly PathFacts[] =>
     return { path, mode: parseInt(mode, 8), uid: Number(uid), gid: Number(gid) };
   });
 
-const judged = (...lines: readonly string[]) => explainDistrust(way(...lines), ROOT);
+const judged = (...lines: readonly string[]) => explainUntrustedPath(way(...lines), ROOT);
 
 Deno.test("a file is in good hands where root alone may write it and each folder above", () => {
   assertEquals(judged("/etc 755 0:0", "/etc/init.d 755 0:0", "/etc/init.d/a 755 0:0"), null);
@@ -47,14 +51,17 @@ Deno.test("in a sticky folder each file is its owner's alone", () => {
 
 Deno.test("what hb's own user and group have is theirs", () => {
   const self = { uid: 1000, gid: 1000 };
-  assertEquals(explainDistrust(way("/home/a 775 1000:1000"), self), null);
-  assertEquals(explainDistrust([{ path: "/a", mode: 0o775, uid: null, gid: null }], self), null);
+  assertEquals(explainUntrustedPath(way("/home/a 775 1000:1000"), self), null);
+  assertEquals(
+    explainUntrustedPath([{ path: "/a", mode: 0o775, uid: null, gid: null }], self),
+    null,
+  );
 });
 
 Deno.test("a file is open where the group or everyone else may read it", () => {
   const open = (mode: string, gid = 0) =>
-    isOpen(way("/etc 755 0:0", `/etc/a ${mode} 0:${gid}`), ROOT);
+    isReadableByOthers(way("/etc 755 0:0", `/etc/a ${mode} 0:${gid}`), ROOT);
   assertEquals(["600", "640", "644", "604"].map((mode) => open(mode)), [false, false, true, true]);
   assertEquals(["600", "640"].map((mode) => open(mode, 33)), [false, true]);
-  assertEquals(isOpen([], ROOT), false);
+  assertEquals(isReadableByOthers([], ROOT), false);
 });

@@ -1,9 +1,9 @@
 import { assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { Digests, formatProblem, parseConfig, printConfig } from "../../../src/config/mod.ts";
+import { ConfigDigests, formatProblem, parseConfig, printConfig } from "../../../src/config/mod.ts";
 import { arbitraryConfig } from "./arbitrary_config.ts";
 
-const DIGESTS = new Digests([{ id: "test", secret: new Uint8Array(32) }]);
+const DIGESTS = new ConfigDigests([{ id: "test", secret: new Uint8Array(32) }]);
 
 Deno.test("what is printed is read as the same configuration", () => {
   fc.assert(fc.property(arbitraryConfig, (config) => {

@@ -5,10 +5,10 @@
 import { assertEquals } from "@std/assert";
 import {
   type Fault,
-  FAULT_WORDS,
+  FAULT_DESCRIPTIONS,
   FAULTS,
   guaranteesOf,
-  holdersIn,
+  summarizeGuarantee,
 } from "../../../src/config/mod.ts";
 import type { ClusterConfig } from "../../../src/model/mod.ts";
 import { clusterConfig } from "../../support/cluster_config.ts";
@@ -30,7 +30,7 @@ const COLUMNS: Readonly<Record<string, ClusterConfig>> = {
 
 function cell(config: ClusterConfig, fault: Fault): string {
   const found = guaranteesOf(config).find((promise) => promise.fault === fault);
-  return found === undefined ? "" : holdersIn(found);
+  return found === undefined ? "" : summarizeGuarantee(found);
 }
 
 const row = (cells: readonly string[]): string => `| ${cells.join(" | ")} |`;
@@ -38,7 +38,7 @@ const row = (cells: readonly string[]): string => `| ${cells.join(" | ")} |`;
 const table = [
   row(["Fault", ...Object.keys(COLUMNS)]),
   ...FAULTS.map((fault) =>
-    row([FAULT_WORDS[fault], ...Object.values(COLUMNS).map((config) => cell(config, fault))])
+    row([FAULT_DESCRIPTIONS[fault], ...Object.values(COLUMNS).map((config) => cell(config, fault))])
   ),
 ];
 

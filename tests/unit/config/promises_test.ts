@@ -1,16 +1,16 @@
 import "../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import fc from "fast-check";
-import { type Fault, guaranteesOf, holdersIn } from "../../../src/config/mod.ts";
+import { type Fault, guaranteesOf, summarizeGuarantee } from "../../../src/config/mod.ts";
 import type { ClusterConfig } from "../../../src/model/mod.ts";
-import { clusterConfig, type Shape } from "../../support/cluster_config.ts";
+import { clusterConfig, type ClusterShape } from "../../support/cluster_config.ts";
 import { arbitraryConfig } from "./arbitrary_config.ts";
 
 const IPMI = '[[fence]]\nname = "ipmi"\nagent = "fence_ipmilan"\nrandom_delay = "5s"';
 const ETCD = '[arbiter]\nkind = "etcd"\nendpoints = ["http://10.9.0.1:2379"]';
 
 /** n1, n2, … ; the last is a witness where that is said. */
-function cluster(shape: Shape & { readonly witness?: true }): ClusterConfig {
+function cluster(shape: ClusterShape & { readonly witness?: true }): ClusterConfig {
   const config = clusterConfig({ alone: ["vip"], ...shape });
   const last = config.nodes.length - 1;
   const nodes = config.nodes.map((node, index) => ({ ...node, witness: index === last }));
@@ -23,7 +23,8 @@ function promise(config: ClusterConfig, fault: Fault) {
   return found;
 }
 
-const held = (config: ClusterConfig, fault: Fault): string => holdersIn(promise(config, fault));
+const held = (config: ClusterConfig, fault: Fault): string =>
+  summarizeGuarantee(promise(config, fault));
 
 Deno.test("of two nodes alone a crash leaves one holder, a cut leaves two", () => {
   const pair = cluster({ nodes: 2 });

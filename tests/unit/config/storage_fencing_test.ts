@@ -1,6 +1,6 @@
 /** Storage fencing guarantees less than power fencing, because the victim keeps running. */
 import { assertEquals } from "@std/assert";
-import { guaranteesOf, holdersIn } from "../../../src/config/guarantees/guarantees.ts";
+import { guaranteesOf, summarizeGuarantee } from "../../../src/config/guarantees/guarantees.ts";
 import { clusterConfig } from "../../support/cluster_config.ts";
 
 const DISK = '[[fence]]\nname = "disk"\nagent = "fence_scsi"\nparams = { devices = "/dev/sda" }';
@@ -9,7 +9,9 @@ const [ONE, BLOCKED, SPLIT] = ["exactly one", "at most one", "split brain possib
 
 function guarantees(nodes: number, ...more: string[]): readonly string[] {
   return guaranteesOf(clusterConfig({ nodes, groups: ["web: vip nginx"], more }))
-    .filter(({ fault }) => ["crash", "hang", "cut", "stopFails"].includes(fault)).map(holdersIn);
+    .filter(({ fault }) => ["crash", "hang", "cut", "stopFails"].includes(fault)).map(
+      summarizeGuarantee,
+    );
 }
 
 Deno.test("storage fencing does not end a hung node's resources or a failed stop", () => {

@@ -1,6 +1,6 @@
 import { assertEquals } from "@std/assert";
-import { Child } from "./child.ts";
-import { Namespaces, namespaceTest } from "./namespaces.ts";
+import { NamespaceChild } from "./child.ts";
+import { namespaceTest, TestNamespaces } from "./namespaces.ts";
 
 const LAN = `
   ip link add port type veth peer name eth0 netns host && ip link set port up
@@ -10,14 +10,14 @@ const LAN = `
 
 const on = (address: string) => ({ address, interface: "eth0" });
 
-const assigned = async (spaces: Namespaces) =>
+const assigned = async (spaces: TestNamespaces) =>
   (await spaces.sh(["ip -n host -o addr show eth0 scope global | awk '{print $4}'"])).trim();
 
 namespaceTest(
   "a batch changes all of its addresses before the first operation completes",
   async () => {
-    await using spaces = await Namespaces.open(["host"], LAN);
-    await using host = new Child(spaces, "host");
+    await using spaces = await TestNamespaces.open(["host"], LAN);
+    await using host = new NamespaceChild(spaces, "host");
     const all = Array.from(
       { length: 600 },
       (_, at) => on(at % 3 ? `10.8.${at >> 7}.${at % 128 + 1}/32` : `fd00::1:${at}/64`),
@@ -32,8 +32,8 @@ namespaceTest(
 );
 
 namespaceTest("a cancelled or refused start affects no other address of its batch", async () => {
-  await using spaces = await Namespaces.open(["host"], LAN);
-  await using host = new Child(spaces, "host");
+  await using spaces = await TestNamespaces.open(["host"], LAN);
+  await using host = new NamespaceChild(spaces, "host");
   await spaces.sh(["ip netns exec host sysctl -qw net.ipv6.conf.eth0.disable_ipv6=1"]);
   const all = ["10.8.0.1/32", "fd00::1/64", "10.8.0.3/32"].map(on);
   const { results } = await host.ask({ kind: "vips", action: "start", all, cancel: 0 });
@@ -42,8 +42,8 @@ namespaceTest("a cancelled or refused start affects no other address of its batc
 });
 
 namespaceTest("a batch of stops keeps the other addresses of the subnet", async () => {
-  await using spaces = await Namespaces.open(["host"], LAN);
-  await using host = new Child(spaces, "host");
+  await using spaces = await TestNamespaces.open(["host"], LAN);
+  await using host = new NamespaceChild(spaces, "host");
   const all = ["10.8.0.1/24", "10.8.0.2/24", "10.8.0.3/24"].map(on);
   await host.ask({ kind: "vips", action: "start", all });
   await host.ask({ kind: "vips", action: "stop", all: all.slice(0, 2) });
@@ -51,8 +51,8 @@ namespaceTest("a batch of stops keeps the other addresses of the subnet", async 
 });
 
 namespaceTest("an address inherits the prefix length of its resource's first address", async () => {
-  await using spaces = await Namespaces.open(["host"], LAN);
-  await using host = new Child(spaces, "host");
+  await using spaces = await TestNamespaces.open(["host"], LAN);
+  await using host = new NamespaceChild(spaces, "host");
   await host.ask({ kind: "vip", action: "start", params: on("10.8.0.1/24 10.8.0.2") });
   assertEquals(await assigned(spaces), "10.8.0.1/24\n10.8.0.2/24");
 });

@@ -1,6 +1,6 @@
 /** Slow or failing meta-data never shortens an agent's timeouts silently. */
 import { assertEquals, assertMatch } from "@std/assert";
-import { type Agents, timeoutOf } from "../../../src/engine/executor/mod.ts";
+import { actionTimeoutOf, type AgentTraitsMap } from "../../../src/engine/executor/mod.ts";
 import { AgentCatalog } from "../../../src/daemon/agent/metadata.ts";
 import { HOST, resource } from "../engine/executor/agents.ts";
 
@@ -13,18 +13,18 @@ echo '<resource-agent name="slow"><parameters><parameter name="p"/></parameters>
 <action name="start" timeout="90s"/><action name="reload"/></actions></resource-agent>'
 `;
 
-const startTimeout = (agents: Agents): number =>
-  timeoutOf({ ...SLOW, timeouts: {} }, "start", agents);
+const startTimeout = (agents: AgentTraitsMap): number =>
+  actionTimeoutOf({ ...SLOW, timeouts: {} }, "start", agents);
 
 interface Loaded {
   readonly catalog: AgentCatalog;
-  readonly first: Agents;
-  readonly later: Promise<Agents>;
+  readonly first: AgentTraitsMap;
+  readonly later: Promise<AgentTraitsMap>;
   readonly warnings: readonly string[];
 }
 
 async function load(dir: string, wait = 60_000): Promise<Loaded> {
-  const { promise: later, resolve } = Promise.withResolvers<Agents>();
+  const { promise: later, resolve } = Promise.withResolvers<AgentTraitsMap>();
   const warnings: string[] = [];
   const catalog = new AgentCatalog(dir, resolve, (text) => warnings.push(text), {
     wait,

@@ -21,8 +21,8 @@ const lost = (node: string) =>
   ({ kind: "node", facts: { node, desc: "lost" }, text: `node ${node} is dead` }) as const;
 
 Deno.test("each recipient gets all events in order, in Pacemaker's CRM_alert variables", async () => {
-  const room = await Deno.makeTempDir();
-  const [program, file] = [`${room}/by-mail`, `${room}/mail`];
+  const directory = await Deno.makeTempDir();
+  const [program, file] = [`${directory}/by-mail`, `${directory}/mail`];
   await Deno.writeTextFile(
     program,
     `#!/bin/sh\n[ "$CRM_alert_node" = n1 ] && sleep 0.1\n` +
@@ -30,60 +30,60 @@ Deno.test("each recipient gets all events in order, in Pacemaker's CRM_alert var
     { mode: 0o755 },
   );
   try {
-    const said: string[] = [];
-    const alerts = new Alerts((text) => said.push(text));
+    const problems: string[] = [];
+    const alerts = new Alerts((text) => problems.push(text));
     const configs = [
       alert(program, { recipients: ["a", "b"] }),
       alert(program, { on: ["fencing"] }),
     ];
-    for (const node of ["n1", "n2"]) alerts.tell(lost(node), configs);
+    for (const node of ["n1", "n2"]) alerts.send(lost(node), configs);
     for (const recipient of ["a", "b"]) {
       const read = () => Deno.readTextFile(`${file}.${recipient}`).catch(() => "");
       await eventually(async () => (await read()).split("\n").length === 3, "both");
       assertEquals(await read(), "node n1 lost\nnode n2 lost\n");
     }
-    assertEquals(said, []);
+    assertEquals(problems, []);
   } finally {
-    await Deno.remove(room, { recursive: true });
+    await Deno.remove(directory, { recursive: true });
   }
 });
 
 Deno.test("an alert program that fails, hangs or is missing causes one warning per alert", async () => {
-  const said: string[] = [];
-  const alerts = new Alerts((text) => said.push(text));
-  alerts.tell(lost("n1"), [
+  const problems: string[] = [];
+  const alerts = new Alerts((text) => problems.push(text));
+  alerts.send(lost("n1"), [
     alert("/bin/false"),
     alert("/nowhere", { name: "gone" }),
     alert("/usr/bin/yes", { name: "slow", timeout: 300 }),
   ]);
-  await eventually(() => said.length === 3, "three complaints");
+  await eventually(() => problems.length === 3, "three complaints");
   assertMatch(
-    said.toSorted().join("\n"),
+    problems.toSorted().join("\n"),
     /gone: \/nowhere does not exist.*\n.*mail: exit status 1\n.*slow: timed out/,
   );
-  alerts.tell(lost("n2"), [alert("/bin/false")]);
-  alerts.tell(lost("n2"), [alert("/bin/false", { name: "other" })]);
-  await eventually(() => said.length === 4, "the other");
-  assertMatch(said[3]!, /other: exit status 1/);
+  alerts.send(lost("n2"), [alert("/bin/false")]);
+  alerts.send(lost("n2"), [alert("/bin/false", { name: "other" })]);
+  await eventually(() => problems.length === 4, "the other");
+  assertMatch(problems[3]!, /other: exit status 1/);
 });
 
 Deno.test("sendmail receives one complete message for all addresses", async () => {
-  const room = await Deno.makeTempDir();
-  const [sendmail, file] = [`${room}/sendmail`, `${room}/mail`];
+  const directory = await Deno.makeTempDir();
+  const [sendmail, file] = [`${directory}/sendmail`, `${directory}/mail`];
   const script = `#!/bin/sh\n{ echo "$*"; cat; } >${file}.new; mv ${file}.new ${file}\n`;
   await Deno.writeTextFile(sendmail, script, { mode: 0o755 });
   try {
-    const said: string[] = [];
-    const alerts = new Alerts((text) => said.push(text), { sendmail });
-    alerts.tell(lost("n1"), [alert(null, { mail: ["a@example.org", "b@example.org"] })]);
+    const problems: string[] = [];
+    const alerts = new Alerts((text) => problems.push(text), { sendmail });
+    alerts.send(lost("n1"), [alert(null, { mail: ["a@example.org", "b@example.org"] })]);
     const read = () => Deno.readTextFile(file).catch(() => "");
-    await eventually(async () => await read() !== "" || said.length > 0, "the mail");
+    await eventually(async () => await read() !== "" || problems.length > 0, "the mail");
     assertMatch(
       await read(),
       /^-t -i\nTo: a@example.org, b@example.org\nSubject: node n1 is dead\n[^]*\n\nnode n1 is dead\n/,
     );
   } finally {
-    await Deno.remove(room, { recursive: true });
+    await Deno.remove(directory, { recursive: true });
   }
 });
 
@@ -100,23 +100,23 @@ Deno.test("a webhook receives all events in order with its headers, and is retri
         return new Response("ok");
       },
     );
-    const said: string[] = [];
-    const alerts = new Alerts((text) => said.push(text), {
+    const problems: string[] = [];
+    const alerts = new Alerts((text) => problems.push(text), {
       pauses: [1, 1, 1],
       authorities: [certificate],
     });
     const webhook = `https://127.0.0.1:${server.addr.port}/hooks/secret`;
     const chat = alert(null, { name: "chat", webhook, headers: { "X-Token": "secret" } });
-    for (const node of ["n1", "n2"]) alerts.tell(lost(node), [chat]);
-    await eventually(() => got.length === 2 || said.length > 0, "both");
-    assertEquals(said, []);
+    for (const node of ["n1", "n2"]) alerts.send(lost(node), [chat]);
+    await eventually(() => got.length === 2 || problems.length > 0, "both");
+    assertEquals(problems, []);
     assertEquals(got, ["secret|node n1 is dead|n1|node", "secret|node n2 is dead|n2|node"]);
     await server.shutdown();
-    for (const node of ["n3", "n4"]) alerts.tell(lost(node), [chat]);
-    await eventually(() => said.length > 0, "a complaint");
+    for (const node of ["n3", "n4"]) alerts.send(lost(node), [chat]);
+    await eventually(() => problems.length > 0, "a complaint");
     await alerts.close();
-    assertMatch(said.join("\n"), /^Cannot deliver alert chat: [^\n]*refused[^\n]*$/i);
-    assertEquals(said.join().includes("secret"), false);
+    assertMatch(problems.join("\n"), /^Cannot deliver alert chat: [^\n]*refused[^\n]*$/i);
+    assertEquals(problems.join().includes("secret"), false);
   });
 });
 
@@ -130,16 +130,16 @@ Deno.test("a webhook request times out without a response, and is not retried af
       )
       : new Response("", { status: 404 });
   });
-  const said: string[] = [];
-  const alerts = new Alerts((text) => said.push(text), { pauses: [1], authorities: [] });
+  const problems: string[] = [];
+  const alerts = new Alerts((text) => problems.push(text), { pauses: [1], authorities: [] });
   const at = (path: string) => `http://127.0.0.1:${server.addr.port}/${path}`;
-  alerts.tell(lost("n1"), [
+  alerts.send(lost("n1"), [
     alert(null, { name: "gone", webhook: at("gone") }),
     alert(null, { name: "deaf", webhook: at("deaf"), timeout: 200 }),
   ]);
-  await eventually(() => said.length === 2, "two complaints");
+  await eventually(() => problems.length === 2, "two complaints");
   assertMatch(
-    said.join("\n"),
+    problems.join("\n"),
     /gone: the server returned HTTP status 404\n.*deaf: no response within 0.2 s/,
   );
   assertEquals(asked, 3);
@@ -150,22 +150,22 @@ Deno.test("a webhook request times out without a response, and is not retried af
 const onListen = () => {};
 
 Deno.test("a flood of resource alerts does not displace a node alert", async () => {
-  const room = await Deno.makeTempDir();
-  const [program, file] = [`${room}/agent`, `${room}/kinds`];
+  const directory = await Deno.makeTempDir();
+  const [program, file] = [`${directory}/agent`, `${directory}/kinds`];
   await Deno.writeTextFile(program, `#!/bin/sh\necho $CRM_alert_kind >>${file}\n`, { mode: 0o755 });
   try {
     const warnings: string[] = [];
     const alerts = new Alerts((text) => warnings.push(text));
     const configs = [alert(program, { on: ["node", "resource"] })];
     for (let count = 0; count < 150; count++) {
-      alerts.tell({ kind: "resource", facts: {}, text: "started" }, configs);
+      alerts.send({ kind: "resource", facts: {}, text: "started" }, configs);
     }
-    alerts.tell(lost("n1"), configs);
+    alerts.send(lost("n1"), configs);
     const read = () => Deno.readTextFile(file).catch(() => "");
     await eventually(async () => (await read()).endsWith("node\n"), "the node alert");
     assertEquals(await read(), `${"resource\n".repeat(100)}node\n`);
     assertEquals(warnings, ["Cannot deliver alert mail: its queue is full (100 resource events)"]);
   } finally {
-    await Deno.remove(room, { recursive: true });
+    await Deno.remove(directory, { recursive: true });
   }
 });

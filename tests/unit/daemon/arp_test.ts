@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { arpFrame, holderIn } from "../../../src/daemon/vip/arp.ts";
+import { arpFrame, arpSenderMac } from "../../../src/daemon/vip/arp.ts";
 import { formatIpv4 } from "../../../src/host/net/ip.ts";
 import { formatMac } from "../../../src/daemon/vip/packet_socket.ts";
 import { parseIpv4, sharePrefix } from "../../../src/base/mod.ts";
@@ -20,9 +20,9 @@ Deno.test("a gratuitous ARP frame has the layout of RFC 826", () => {
 Deno.test("an ARP reply identifies the owner of an address, but a probe or a truncated frame does not", () => {
   const reply = arpFrame(2, MAC, address("10.0.0.5"), MAC, address("10.0.0.9"));
   const probe = arpFrame(1, MAC, 0, new Uint8Array(6), address("10.0.0.5"));
-  assertEquals(holderIn(reply, address("10.0.0.5")), formatMac(MAC));
-  assertEquals(holderIn(probe, address("10.0.0.5")), null);
-  assertEquals(holderIn(reply.subarray(0, 41), address("10.0.0.5")), null);
+  assertEquals(arpSenderMac(reply, address("10.0.0.5")), formatMac(MAC));
+  assertEquals(arpSenderMac(probe, address("10.0.0.5")), null);
+  assertEquals(arpSenderMac(reply.subarray(0, 41), address("10.0.0.5")), null);
 });
 
 Deno.test("parseIpv4 rejects malformed addresses", () => {

@@ -2,22 +2,23 @@
 import { assertEquals } from "@std/assert";
 import { checkFile } from "../../../src/daemon/checks/probe/tracked_file.ts";
 import { verifyPrograms } from "../../../src/daemon/checks/readiness/verify.ts";
-import { dummy } from "../engine/executor/executor_rig.ts";
-import { replaced } from "./replaced.ts";
+import { dummyResource } from "../engine/executor/executor_rig.ts";
+import { stubProperty } from "./replaced.ts";
 
 const NOT_ISOLATED = { wrap: (command: readonly string[]) => Promise.resolve(command) };
 
 const host = { fileExists: () => true, commandPath: () => null };
 const CHECKS: Readonly<Record<string, () => Promise<unknown>>> = {
   "a tracked file": () => checkFile("/nfs/value", 0),
-  "readiness": () => verifyPrograms([dummy("a")], host, NOT_ISOLATED, new AbortController().signal),
+  "readiness": () =>
+    verifyPrograms([dummyResource("a")], host, NOT_ISOLATED, new AbortController().signal),
 };
 
 for (const [name, check] of Object.entries(CHECKS)) {
   Deno.test(`blocked file accesses do not accumulate: ${name}`, async () => {
     const blocked = Promise.withResolvers<never>();
     let accesses = 0;
-    using _stat = replaced(Deno, "stat", () => {
+    using _stat = stubProperty(Deno, "stat", () => {
       accesses += 1;
       return blocked.promise;
     });

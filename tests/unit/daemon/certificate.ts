@@ -1,7 +1,7 @@
 /** Creates a self-signed certificate for 127.0.0.1 with openssl, for the duration of one test. */
 import { assert } from "@std/assert";
 
-export interface Certificate {
+export interface TestCertificate {
   readonly cert: string;
   readonly key: string;
   /** The path of the certificate file. */
@@ -17,19 +17,19 @@ const SERVER_EXTENSIONS: readonly string[] = [
 ];
 
 export async function withCertificate(
-  act: (made: Certificate) => Promise<void>,
+  act: (made: TestCertificate) => Promise<void>,
   extensions: readonly string[] = SERVER_EXTENSIONS,
   days = 2,
 ): Promise<void> {
-  const room = await Deno.makeTempDir();
-  const [certificate, keyFile] = [`${room}/cert.pem`, `${room}/key.pem`];
+  const directory = await Deno.makeTempDir();
+  const [certificate, keyFile] = [`${directory}/cert.pem`, `${directory}/key.pem`];
   const renew = () => make(certificate, keyFile, extensions, days);
   try {
     await renew();
     const [cert, key] = [certificate, keyFile].map((path) => Deno.readTextFileSync(path));
     await act({ cert: cert!, key: key!, certificate, keyFile, renew });
   } finally {
-    await Deno.remove(room, { recursive: true });
+    await Deno.remove(directory, { recursive: true });
   }
 }
 

@@ -1,11 +1,15 @@
 /** Tests the built-in agent `ocf:hb:check` as the daemon runs it. */
 import { assertEquals } from "@std/assert";
-import { type AgentHost, meaningOf, parseMetadata } from "../../../src/engine/executor/mod.ts";
+import {
+  type AgentHost,
+  interpretOutcome,
+  parseMetadata,
+} from "../../../src/engine/executor/mod.ts";
 import { runInquiry, runOperation } from "../../../src/daemon/agent/run_agent.ts";
 import type { AgentAction } from "../../../src/model/mod.ts";
 import { HOST, operation, resource } from "../engine/executor/agents.ts";
 
-interface Stage {
+interface CheckFixture {
   /** Runs one action. Returns the engine's verdict and its reason. */
   readonly act: (action: AgentAction, params?: Readonly<Record<string, string>>) => Promise<string>;
   /** Returns every value that the attribute has had, separated by spaces. */
@@ -13,11 +17,11 @@ interface Stage {
   readonly dir: string;
 }
 
-async function onStage(play: (stage: Stage) => Promise<void>): Promise<void> {
+async function withCheck(play: (stage: CheckFixture) => Promise<void>): Promise<void> {
   const dir = await Deno.makeTempDir();
   const values: string[] = [];
   const host: AgentHost = { ...HOST, stateDir: dir, tools: dir };
-  const act: Stage["act"] = async (action, params = {}) => {
+  const act: CheckFixture["act"] = async (action, params = {}) => {
     const check = resource("ocf:hb:check", {
       command: `test -e ${dir}/well`,
       timeout: "15",
@@ -28,7 +32,7 @@ async function onStage(play: (stage: Stage) => Promise<void>): Promise<void> {
     if (outcome.kind === "exited" && outcome.attribute) {
       values.push(outcome.attribute.value ?? "deleted");
     }
-    const { verdict, reason } = meaningOf(check.agent, action, outcome);
+    const { verdict, reason } = interpretOutcome(check.agent, action, outcome);
     return `${verdict} ${reason}`.trim();
   };
   const told = () => values.join(" ");
@@ -40,7 +44,7 @@ async function onStage(play: (stage: Stage) => Promise<void>): Promise<void> {
 }
 
 Deno.test("a check sets an attribute, which changes after `fall` failures or `rise` successes in a row", async () => {
-  await onStage(async ({ act, told, dir }) => {
+  await withCheck(async ({ act, told, dir }) => {
     const params = { fall: "2", rise: "2" };
     assertEquals(await act("probe", params), "stopped");
     await Deno.writeTextFile(`${dir}/well`, "");
@@ -58,14 +62,14 @@ Deno.test("a check sets an attribute, which changes after `fall` failures or `ri
 });
 
 Deno.test("a check that fails during the start sets its attribute to 0 immediately, and the start succeeds", async () => {
-  await onStage(async ({ act, told }) => {
+  await withCheck(async ({ act, told }) => {
     assertEquals(await act("start", { fall: "5" }), "done");
     assertEquals(told(), "0");
   });
 });
 
 Deno.test("a check whose command hangs times out and sets its attribute to 0", async () => {
-  await onStage(async ({ act, told }) => {
+  await withCheck(async ({ act, told }) => {
     await act("start", { command: "true" });
     await act("monitor", { command: "sleep 30", timeout: "" });
     assertEquals(told(), "1 0");
@@ -73,7 +77,7 @@ Deno.test("a check whose command hangs times out and sets its attribute to 0", a
 });
 
 Deno.test("a check fails to start if its command is missing or a number is invalid", async () => {
-  await onStage(async ({ act }) => {
+  await withCheck(async ({ act }) => {
     assertEquals(await act("start", { command: "" }), "failed command is missing");
     const reason = "fall, rise and timeout must be positive integers, not many";
     assertEquals(await act("start", { fall: "many" }), `failed ${reason}`);
@@ -104,14 +108,14 @@ Deno.test("the check agent lists its parameters in OCF meta-data", async () => {
 });
 
 Deno.test("pgrep -f does not match the shell that runs the check", async () => {
-  await onStage(async ({ act, told }) => {
+  await withCheck(async ({ act, told }) => {
     await act("start", { command: `pgrep -f ${crypto.randomUUID()}; test $? = 1` });
     assertEquals(told(), "1");
   });
 });
 
 Deno.test("a check continues from the state file of the previous release", async () => {
-  await onStage(async ({ act, told, dir }) => {
+  await withCheck(async ({ act, told, dir }) => {
     await Deno.writeTextFile(`${dir}/check-r1`, "1 1\n");
     assertEquals(await act("probe"), "running");
     await act("monitor", { fall: "3" });
@@ -122,7 +126,7 @@ Deno.test("a check continues from the state file of the previous release", async
 });
 
 Deno.test("init_fail requires rise successes, and an unknown user fails the start", async () => {
-  await onStage(async ({ act, told }) => {
+  await withCheck(async ({ act, told }) => {
     const params = { command: "true", init_fail: "true", rise: "2" };
     await act("start", params);
     await act("monitor", params);
@@ -132,7 +136,7 @@ Deno.test("init_fail requires rise successes, and an unknown user fails the star
 });
 
 Deno.test("a tracked file sets a score, or with weight 0 passes only if it contains 0", async () => {
-  await onStage(async ({ act, told, dir }) => {
+  await withCheck(async ({ act, told, dir }) => {
     const params = { command: "", file: `${dir}/value`, weight: "2" };
     await act("start", params);
     await act("start", { ...params, init_file: "3" });
@@ -150,7 +154,7 @@ Deno.test("a tracked file sets a score, or with weight 0 passes only if it conta
 });
 
 Deno.test("default_user applies only if it exists", { ignore: Deno.uid() !== 0 }, async () => {
-  await onStage(async ({ act, told }) => {
+  await withCheck(async ({ act, told }) => {
     const runsAs = (user: string) => ({ command: `test "$(id -un)" = ${user}` });
     await act("start", { ...runsAs("daemon"), default_user: "daemon" });
     await act("monitor", { ...runsAs("daemon"), default_user: "daemon" });

@@ -2,7 +2,11 @@
  * Runs parts of `src/daemon` in a child process inside a network namespace. The test sends commands
  * as JSON lines.
  */
-import { type AgentHost, type Outcome, trial } from "../../../src/engine/executor/mod.ts";
+import {
+  type AgentHost,
+  type Outcome,
+  standaloneOperation,
+} from "../../../src/engine/executor/mod.ts";
 import { AgentRunner } from "../../../src/daemon/agent/run_agent.ts";
 import { Links } from "../../../src/daemon/link/links.ts";
 import { Pings } from "../../../src/daemon/ping/pings.ts";
@@ -14,10 +18,10 @@ import {
   type PingConfig,
   type ResourceConfig,
 } from "../../../src/model/mod.ts";
-import type { Namespaces } from "./namespaces.ts";
+import type { TestNamespaces } from "./namespaces.ts";
 
 /** A command that the test sends to the child process. */
-export type Command =
+export type ChildCommand =
   | {
     readonly kind: "vip";
     readonly action: AgentAction;
@@ -40,21 +44,21 @@ export type Command =
 
 /** A JSON message from the child process: a reply to a command, or an event. */
 // deno-lint-ignore no-explicit-any
-export type Said = any;
+export type ChildMessage = any;
 
 /** The timeout for replies, events and agent operations. */
-const PATIENCE_MS = 20_000;
+const TIMEOUT_MS = 20_000;
 
 /** The test's handle on the child process. */
-export class Child implements AsyncDisposable {
+export class NamespaceChild implements AsyncDisposable {
   readonly #process: Deno.ChildProcess;
   readonly #input: WritableStreamDefaultWriter<Uint8Array>;
   readonly #reading: Promise<void>;
-  readonly said: Said[] = [];
+  readonly messages: ChildMessage[] = [];
   #wake = () => {};
 
   /** @param prefix a wrapper command for the process, for example one that drops capabilities. */
-  constructor(namespaces: Namespaces, name: string, prefix: readonly string[] = []) {
+  constructor(namespaces: TestNamespaces, name: string, prefix: readonly string[] = []) {
     const argv = [...prefix, Deno.execPath(), "run", "--allow-all", import.meta.filename!];
     this.#process = namespaces.spawn(name, argv);
     this.#input = this.#process.stdin.getWriter();
@@ -62,19 +66,19 @@ export class Child implements AsyncDisposable {
   }
 
   /** Sends a command and waits for its reply. */
-  async ask(command: Command): Promise<Said> {
-    const before = this.said.length;
+  async ask(command: ChildCommand): Promise<ChildMessage> {
+    const before = this.messages.length;
     await this.#input.write(new TextEncoder().encode(`${JSON.stringify(command)}\n`));
     return (await this.until((said) => said.answer !== undefined, before)).answer;
   }
 
   /** Waits for the first matching message at or after the index `from`. */
-  async until(fits: (said: Said) => boolean, from = 0): Promise<Said> {
-    const deadline = Date.now() + PATIENCE_MS;
+  async until(fits: (said: ChildMessage) => boolean, from = 0): Promise<ChildMessage> {
+    const deadline = Date.now() + TIMEOUT_MS;
     for (;;) {
-      const found = this.said.slice(from).find(fits);
+      const found = this.messages.slice(from).find(fits);
       if (found !== undefined) return found;
-      if (Date.now() > deadline) throw new Error(`not said: ${JSON.stringify(this.said)}`);
+      if (Date.now() > deadline) throw new Error(`not said: ${JSON.stringify(this.messages)}`);
       let timer;
       await new Promise<void>((resolve) => {
         this.#wake = resolve;
@@ -99,22 +103,25 @@ export class Child implements AsyncDisposable {
     for await (const chunk of this.#process.stdout.pipeThrough(new TextDecoderStream())) {
       const lines = (rest + chunk).split("\n");
       rest = lines.pop() ?? "";
-      this.said.push(...lines.map((line) => JSON.parse(line)));
+      this.messages.push(...lines.map((line) => JSON.parse(line)));
       this.#wake();
     }
   }
 }
 
 /** Prints a message for the test. The code from here on runs in the child process. */
-const say = (said: unknown) => console.log(JSON.stringify(said));
+const emit = (said: unknown) => console.log(JSON.stringify(said));
 
 function runVip(
-  { action, params, before }: Command & { kind: "vip" },
+  { action, params, before }: ChildCommand & { kind: "vip" },
   isCancelled = false,
 ): Promise<Outcome> {
   const resource = (params: unknown) =>
     ({ id: "ip", agent: { class: "hb", type: "vip" }, params }) as ResourceConfig;
-  const operation = { ...trial(resource(params), action, PATIENCE_MS), before: resource(before) };
+  const operation = {
+    ...standaloneOperation(resource(params), action, TIMEOUT_MS),
+    before: resource(before),
+  };
   return new Promise((resolve) => {
     const host = { node: nodeName("n1") } as AgentHost;
     const runner = new AgentRunner(host, (_, outcome) => resolve(outcome));
@@ -129,7 +136,7 @@ function countAddresses(): number {
   return new TextDecoder().decode(stdout).match(/"local"/g)?.length ?? 0;
 }
 
-async function carryOut(command: Command, links: Links, pings: Pings): Promise<unknown> {
+async function execute(command: ChildCommand, links: Links, pings: Pings): Promise<unknown> {
   switch (command.kind) {
     case "vip":
       return await runVip(command);
@@ -158,22 +165,22 @@ if (import.meta.main) {
     onDatagram: (link, bytes) => {
       const heard = new TextDecoder("latin1").decode(bytes);
       const isPeers = !heard.startsWith("junk");
-      if (isPeers) say({ link, heard });
+      if (isPeers) emit({ link, heard });
       return isPeers;
     },
-    onFlood: (flood) => say({ flood }),
-    onState: (link, state, why) => say({ link, state, why }),
+    onFlood: (flood) => emit({ flood }),
+    onState: (link, state, why) => emit({ link, state, why }),
   });
   const pings = new Pings({
-    onAnswer: (ping) => say({ ping }),
-    onProblem: (problem) => say({ problem }),
+    onAnswer: (ping) => emit({ ping }),
+    onProblem: (problem) => emit({ problem }),
   });
   let rest = "";
   for await (const chunk of Deno.stdin.readable.pipeThrough(new TextDecoderStream())) {
     const lines = (rest + chunk).split("\n");
     rest = lines.pop() ?? "";
     for (const line of lines) {
-      say({ answer: (await carryOut(JSON.parse(line), links, pings)) ?? null });
+      emit({ answer: (await execute(JSON.parse(line), links, pings)) ?? null });
     }
   }
   links.close();

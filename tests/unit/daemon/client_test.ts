@@ -1,6 +1,6 @@
 /** Tests the TCP and HTTP client helpers against a local server. */
 import { assertEquals, assertMatch } from "@std/assert";
-import { answersOn, getText } from "../../../src/host/mod.ts";
+import { acceptsTcpConnection, fetchText } from "../../../src/host/mod.ts";
 import { freePort } from "./free_port.ts";
 
 Deno.test("the client detects an open port, reads a body, and reports status 503 and a refused connection", async () => {
@@ -10,14 +10,14 @@ Deno.test("the client detects an open port, reads a body, and reports status 503
     ({ url }) => new Response("héllo", { status: url.endsWith("/no") ? 503 : 200 }),
   );
   const url = `http://127.0.0.1:${port}`;
-  assertEquals(await answersOn("127.0.0.1", port, 60_000), true);
-  assertEquals(await getText(`${url}/`, 60_000), { ok: true, value: "héllo" });
-  assertEquals(await getText(`${url}/no`, 60_000), {
+  assertEquals(await acceptsTcpConnection("127.0.0.1", port, 60_000), true);
+  assertEquals(await fetchText(`${url}/`, 60_000), { ok: true, value: "héllo" });
+  assertEquals(await fetchText(`${url}/no`, 60_000), {
     ok: false,
     problem: "the server returned HTTP status 503",
   });
   await server.shutdown();
-  assertEquals(await answersOn("127.0.0.1", port, 60_000), false);
-  const nobody = await getText(`${url}/`, 60_000);
+  assertEquals(await acceptsTcpConnection("127.0.0.1", port, 60_000), false);
+  const nobody = await fetchText(`${url}/`, 60_000);
   assertMatch(nobody.ok ? "" : nobody.problem, /refused/i);
 });

@@ -1,10 +1,10 @@
 /** Tests the connection limits and the eviction of idle clients. */
 import { assertEquals } from "@std/assert";
-import { Connections } from "../../../src/daemon/http/connections.ts";
+import { ConnectionTable } from "../../../src/daemon/http/connections.ts";
 
-function door(most: number, mostOf: number) {
+function limitedConnections(most: number, mostOf: number) {
   const gone: string[] = [];
-  const clients = new Connections({ most, mostOf: () => mostOf });
+  const clients = new ConnectionTable({ maxTotal: most, maxPerPeer: () => mostOf });
   const come = (name: string, peer = name) => {
     const client = { peer, disconnect: () => gone.push(name) };
     return { client, isIn: clients.accept(client) };
@@ -13,7 +13,7 @@ function door(most: number, mostOf: number) {
 }
 
 Deno.test("a peer's oldest idle connection is evicted when the peer exceeds its limit", () => {
-  const { clients, gone, come } = door(10, 2);
+  const { clients, gone, come } = limitedConnections(10, 2);
   come("a1", "a");
   come("b1", "b");
   come("a2", "a");
@@ -24,32 +24,32 @@ Deno.test("a peer's oldest idle connection is evicted when the peer exceeds its 
 });
 
 Deno.test("the oldest idle connection is evicted when the total limit is exceeded", () => {
-  const { gone, come } = door(2, 2);
+  const { gone, come } = limitedConnections(2, 2);
   for (const name of ["a", "b", "c", "d"]) come(name);
   assertEquals(gone, ["a", "b"]);
 });
 
 Deno.test("a connection is not evicted while it is served, and a new one is rejected if all are served", () => {
-  const { clients, gone, come } = door(2, 2);
+  const { clients, gone, come } = limitedConnections(2, 2);
   const [a, b] = [come("a"), come("b")];
-  clients.serve(a.client);
+  clients.markBusy(a.client);
   assertEquals(come("c").isIn, true);
   assertEquals(gone, ["b"]);
   clients.remove(b.client);
   const d = come("d");
   assertEquals(gone, ["b", "c"]);
-  clients.serve(d.client);
+  clients.markBusy(d.client);
   assertEquals(come("e").isIn, false);
   assertEquals(clients.count, 2);
   assertEquals(clients.rejected, 3);
 });
 
 Deno.test("a connection's idle time restarts after its response", () => {
-  const { clients, gone, come } = door(2, 2);
+  const { clients, gone, come } = limitedConnections(2, 2);
   const a = come("a");
   come("b");
-  clients.serve(a.client);
-  clients.await(a.client);
+  clients.markBusy(a.client);
+  clients.markIdle(a.client);
   come("c");
   assertEquals(gone, ["b"]);
 });

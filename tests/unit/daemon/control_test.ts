@@ -2,11 +2,11 @@
 import { assert, assertEquals, assertLess, assertMatch } from "@std/assert";
 import { Hono } from "hono";
 import { parseNetwork } from "../../../src/config/mod.ts";
-import { readAnswer, request } from "../../../src/daemon/http/control_client.ts";
-import { openControl } from "../../../src/daemon/http/control_server.ts";
-import { groupId, userWords } from "../../../src/host/facts/host.ts";
-import type { Handler } from "../../../src/daemon/http/server.ts";
-import { peerOf, StatusEndpoint } from "../../../src/daemon/http/status_endpoint.ts";
+import { parseHttpResponse, sendControlRequest } from "../../../src/daemon/http/control_client.ts";
+import { openControlSocket } from "../../../src/daemon/http/control_server.ts";
+import { describeUser, groupId } from "../../../src/host/facts/host.ts";
+import type { HttpHandler } from "../../../src/daemon/http/server.ts";
+import { connectionPeerOf, StatusEndpoint } from "../../../src/daemon/http/status_endpoint.ts";
 import { testInOwnProcess } from "../../support/own_process.ts";
 
 async function inDirectory(act: (directory: string) => Promise<void>): Promise<void> {
@@ -18,8 +18,8 @@ async function inDirectory(act: (directory: string) => Promise<void>): Promise<v
   }
 }
 
-async function open(path: string, handler: Handler) {
-  const server = await openControl(path, handler);
+async function open(path: string, handler: HttpHandler) {
+  const server = await openControlSocket(path, handler);
   assert(server.ok, server.ok ? "" : server.problem);
   return server.value;
 }
@@ -41,7 +41,7 @@ Deno.test("the control client receives short, long, streamed and error responses
     const path = `${directory}/run/hb.sock`;
     const server = await open(path, app.fetch);
     const get = async (what: string) => {
-      const answer = await request(path, "GET", what);
+      const answer = await sendControlRequest(path, "GET", what);
       assert(answer.ok);
       return answer.value;
     };
@@ -49,7 +49,7 @@ Deno.test("the control client receives short, long, streamed and error responses
     assertEquals((await get("/long")).body.length, 300_000);
     assertEquals((await get("/stream")).body, "one two three");
     assertEquals((await get("/fault")).status, 500);
-    assertEquals(await request(path, "POST", "/echo", { node: "n1" }), {
+    assertEquals(await sendControlRequest(path, "POST", "/echo", { node: "n1" }), {
       ok: true,
       value: { status: 409, body: '{"node":"n1"}' },
     });
@@ -85,10 +85,10 @@ Deno.test("a stale control socket is replaced, but the socket of a running daemo
     });
     assert((await stale.output()).success);
     const server = await open(path, app.fetch);
-    const other = await openControl(path, app.fetch);
+    const other = await openControlSocket(path, app.fetch);
     assert(!other.ok);
     assertMatch(other.problem, /another hb daemon is using it; .*--socket/);
-    assert((await request(path, "GET", "/hello")).ok);
+    assert((await sendControlRequest(path, "GET", "/hello")).ok);
     await server.close();
   }));
 
@@ -112,8 +112,8 @@ print(s.recv(100))`;
     // Idle and concurrent connections must not mix up the callers' identities.
     const idle = [await Deno.connect({ transport: "unix", path })];
     idle.push(await Deno.connect({ transport: "unix", path }));
-    await request(path, "GET", "/");
-    assertEquals(askers, [userWords(Deno.uid()!)]);
+    await sendControlRequest(path, "GET", "/");
+    assertEquals(askers, [describeUser(Deno.uid()!)]);
     if (Deno.uid() === 0) {
       askers.length = 0;
       await Promise.all([ask("65533"), ask("65532"), ask(), ask("65533")]);
@@ -131,7 +131,7 @@ Deno.test("one user's idle connections do not keep another user out", () =>
     for (let count = 0; count < 100; count++) {
       idle.push(await Deno.connect({ transport: "unix", path }));
     }
-    assert((await request(path, "GET", "/hello")).ok);
+    assert((await sendControlRequest(path, "GET", "/hello")).ok);
     assert(server.rejected > 30);
     for (const connection of idle) connection.close();
     await server.close();
@@ -141,7 +141,7 @@ Deno.test("a regular file at the control socket's path is reported and not remov
   inDirectory(async (directory) => {
     const path = `${directory}/hb.sock`;
     await Deno.writeTextFile(path, "precious");
-    const server = await openControl(path, app.fetch);
+    const server = await openControlSocket(path, app.fetch);
     assert(!server.ok);
     assertMatch(server.problem, /^Cannot listen on control socket .*not a socket; remove it$/);
     assertEquals(await Deno.readTextFile(path), "precious");
@@ -149,7 +149,7 @@ Deno.test("a regular file at the control socket's path is reported and not remov
 
 Deno.test("the control client suggests hb run if no daemon is running", () =>
   inDirectory(async (directory) => {
-    const answer = await request(`${directory}/none.sock`, "GET", "/");
+    const answer = await sendControlRequest(`${directory}/none.sock`, "GET", "/");
     assert(!answer.ok);
     assertEquals(answer.problem.kind, "noDaemon");
     assertMatch(answer.problem.why, /^Cannot connect to the daemon on .*; start it with: hb run/);
@@ -160,7 +160,7 @@ Deno.test("the control client times out if the daemon does not respond", () =>
     const path = `${directory}/hb.sock`;
     const { promise, resolve } = Promise.withResolvers<Response>();
     const server = await open(path, () => promise);
-    const answer = await request(path, "GET", "/", undefined, 50);
+    const answer = await sendControlRequest(path, "GET", "/", undefined, 50);
     assert(!answer.ok);
     assertEquals(answer.problem.kind, "broken");
     assertMatch(answer.problem.why, /timed out after 0.05s$/);
@@ -172,7 +172,7 @@ Deno.test("an oversized request body is rejected with status 413", () =>
   inDirectory(async (directory) => {
     const path = `${directory}/hb.sock`;
     const server = await open(path, app.fetch);
-    const answer = await request(path, "POST", "/echo", "x".repeat(100_000));
+    const answer = await sendControlRequest(path, "POST", "/echo", "x".repeat(100_000));
     assert(answer.ok);
     assertEquals(answer.value.status, 413);
     await server.close();
@@ -199,9 +199,9 @@ Deno.test("readAnswer joins a character that is split between reads", async () =
   assertEquals(await readBytewise(chunked), { status: 200, body: "…!" });
 });
 
-function readBytewise(text: string): ReturnType<typeof readAnswer> {
+function readBytewise(text: string): ReturnType<typeof parseHttpResponse> {
   const bytes = [...new TextEncoder().encode(text)];
-  return readAnswer({
+  return parseHttpResponse({
     read: (buffer) => {
       const byte = bytes.shift();
       buffer[0] = byte ?? 0;
@@ -213,13 +213,13 @@ function readBytewise(text: string): ReturnType<typeof readAnswer> {
 Deno.test("a status port that is in use is reported once, and another port can be configured", async () => {
   const taken = Deno.listen({ hostname: "127.0.0.1", port: 0 });
   const { port } = taken.addr as Deno.NetAddr;
-  const said: string[] = [];
-  const endpoint = new StatusEndpoint(app.fetch, (problem) => said.push(problem));
+  const problems: string[] = [];
+  const endpoint = new StatusEndpoint(app.fetch, (problem) => problems.push(problem));
   await endpoint.configure({ listen: { hostname: "127.0.0.1", port } });
   assertEquals(endpoint.address(), null);
-  assertLess(said.length, 2);
+  assertLess(problems.length, 2);
   assertMatch(
-    said[0]!,
+    problems[0]!,
     /^Cannot serve the status endpoint on 127\.0\.0\.1:\d+: Address already in use/,
   );
   taken.close();
@@ -255,7 +255,7 @@ Deno.test("the status port accepts only known Host names, and accepts this host 
 
 Deno.test("this host may always use the status port, and other clients only if the allow list has them", () => {
   const allowed = ["10.0.0.0/24", "fd00::/8"].flatMap((text) => parseNetwork(text) ?? []);
-  const peer = (remote: string, local = "10.0.0.1") => peerOf(remote, local, allowed);
+  const peer = (remote: string, local = "10.0.0.1") => connectionPeerOf(remote, local, allowed);
   for (const own of ["127.0.0.1", "127.9.9.9", "::1", "::ffff:127.0.0.1", "10.0.0.1"]) {
     assertEquals([own, peer(own)], [own, "this host"]);
   }
@@ -266,5 +266,5 @@ Deno.test("this host may always use the status port, and other clients only if t
   assertEquals(peer("10.0.0.7"), peer("::ffff:10.0.0.7"));
   const peers = ["fd00::1", "fd00:0:0:1::1", "10.0.0.7", "10.0.0.8"].map((each) => peer(each));
   assertEquals(new Set([...peers, "this host", null]).size, 6);
-  assertEquals(typeof peerOf("192.0.2.8", "10.0.0.1", null), "string");
+  assertEquals(typeof connectionPeerOf("192.0.2.8", "10.0.0.1", null), "string");
 });

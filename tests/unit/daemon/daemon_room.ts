@@ -1,16 +1,16 @@
 /** Runs the daemon from source as a single node, in a temporary directory. */
 import { assert } from "@std/assert";
-import { request } from "../../../src/daemon/mod.ts";
+import { sendControlRequest } from "../../../src/daemon/mod.ts";
 import type { StatusDocument } from "../../../src/views/status/mod.ts";
 import { until } from "../../../src/cli/demo/lab/until.ts";
 
-const ROOM_NEEDS = Deno.uid() === 0 &&
+const CAN_RUN_DAEMON = Deno.uid() === 0 &&
   await Deno.stat("/usr/lib/ocf/resource.d/heartbeat/Dummy").then(() => true, () => false);
-if (!ROOM_NEEDS) {
+if (!CAN_RUN_DAEMON) {
   console.log("skipped: tests of the daemon, because they need root and resource-agents");
 }
 
-export const CONFIG = `
+export const SINGLE_NODE_CONFIG = `
 [cluster]
 name = "test"
 deadtime = "1s"
@@ -26,7 +26,7 @@ agent = "ocf:heartbeat:Dummy"
 listen = "off"
 `;
 
-export class Room {
+export class DaemonSandbox {
   readonly dir: string;
   readonly #children: Deno.ChildProcess[] = [];
 
@@ -74,7 +74,7 @@ export class Room {
   }
 
   async status(): Promise<StatusDocument | null> {
-    const answer = await request(this.socket, "GET", "/api/v1/status");
+    const answer = await sendControlRequest(this.socket, "GET", "/api/v1/status");
     return answer.ok ? JSON.parse(answer.value.body) : null;
   }
 
@@ -86,7 +86,7 @@ export class Room {
     });
   }
 
-  get isDummyThere(): boolean {
+  get hasDummyStateFile(): boolean {
     try {
       return Deno.statSync(`${this.dir}/run/agents/Dummy-dummy.state`).isFile;
     } catch {
@@ -108,27 +108,29 @@ export class Room {
   }
 }
 
-export const inRoom = (name: string, act: (room: Room) => Promise<void>) =>
+export const daemonTest = (name: string, act: (sandbox: DaemonSandbox) => Promise<void>) =>
   Deno.test({
     name,
-    ignore: !ROOM_NEEDS,
+    ignore: !CAN_RUN_DAEMON,
     fn: async () => {
-      const room = new Room(await Deno.makeTempDir());
+      const sandbox = new DaemonSandbox(await Deno.makeTempDir());
       try {
         const secret = "0123456789abcdef".repeat(4);
-        await Deno.writeTextFile(`${room.dir}/keys`, `k1 ${secret}\n`, { mode: 0o600 });
-        await room.write(CONFIG);
-        await act(room);
+        await Deno.writeTextFile(`${sandbox.dir}/keys`, `k1 ${secret}\n`, { mode: 0o600 });
+        await sandbox.write(SINGLE_NODE_CONFIG);
+        await act(sandbox);
       } finally {
-        await room.close();
+        await sandbox.close();
       }
     },
   });
 
-export const runs = ({ snapshot }: StatusDocument) => snapshot.units[0]?.holder === "n1";
+export const isDummyActive = ({ snapshot }: StatusDocument) => snapshot.units[0]?.holder === "n1";
 
 /** Waits until the daemon exits. Returns its exit status and its standard error. */
-export async function ending(child: Deno.ChildProcess): Promise<{ code: number; said: string }> {
+export async function waitForDaemonExit(
+  child: Deno.ChildProcess,
+): Promise<{ code: number; said: string }> {
   const said = await new Response(child.stderr).text();
   return { code: (await child.status).code, said };
 }
@@ -137,7 +139,7 @@ export async function ending(child: Deno.ChildProcess): Promise<{ code: number; 
  * Returns a function that waits until the daemon's log satisfies a predicate. That function fails
  * if the daemon exits first.
  */
-export function saidBy(child: Deno.ChildProcess) {
+export function daemonLogWaiter(child: Deno.ChildProcess) {
   const reader = child.stderr.pipeThrough(new TextDecoderStream()).getReader();
   let text = "";
   return async (fits: (text: string) => boolean): Promise<void> => {

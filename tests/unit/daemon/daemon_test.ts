@@ -1,95 +1,105 @@
 /** Runs the daemon as a process, with one node, no network and a real OCF agent. */
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import { userWords } from "../../../src/host/facts/host.ts";
-import { request } from "../../../src/daemon/mod.ts";
+import { describeUser } from "../../../src/host/facts/host.ts";
+import { sendControlRequest } from "../../../src/daemon/mod.ts";
 import { nagios, type StatusDocument } from "../../../src/views/status/mod.ts";
-import { CONFIG, ending, inRoom, runs, saidBy } from "./daemon_room.ts";
+import {
+  daemonLogWaiter,
+  daemonTest,
+  isDummyActive,
+  SINGLE_NODE_CONFIG,
+  waitForDaemonExit,
+} from "./daemon_room.ts";
 
-inRoom(
+daemonTest(
   "the daemon starts its resource, records a command's user, and stops the resource on SIGTERM",
-  async (room) => {
-    const child = room.start();
-    await room.until("the resource runs", runs);
-    assert(room.isDummyThere);
+  async (sandbox) => {
+    const child = sandbox.start();
+    await sandbox.until("the resource runs", isDummyActive);
+    assert(sandbox.hasDummyStateFile);
     const body = { name: "note", value: "1" };
-    assert((await request(room.socket, "POST", "/control/property", body)).ok);
-    const { events } = await room.until(
+    assert((await sendControlRequest(sandbox.socket, "POST", "/control/property", body)).ok);
+    const { events } = await sandbox.until(
       "the command is logged",
       ({ events }) => events.some(({ event }) => event.kind === "setting"),
     );
-    const told = events.flatMap(({ event }) => event.kind === "setting" ? [event.user] : []);
-    assertEquals(told, [userWords(Deno.uid()!)]);
+    const users = events.flatMap(({ event }) => event.kind === "setting" ? [event.user] : []);
+    assertEquals(users, [describeUser(Deno.uid()!)]);
     child.kill("SIGTERM");
-    const { code, said } = await ending(child);
-    assertEquals([code, room.isDummyThere], [0, false], said);
-    assertEquals((await request(room.socket, "GET", "/")).ok, false);
+    const { code, said } = await waitForDaemonExit(child);
+    assertEquals([code, sandbox.hasDummyStateFile], [0, false], said);
+    assertEquals((await sendControlRequest(sandbox.socket, "GET", "/")).ok, false);
   },
 );
 
-inRoom(
+daemonTest(
   "a resource survives SIGKILL of the daemon, and the next generation adopts it without a restart",
-  async (room) => {
-    const first = room.start();
-    const before = await room.until("the resource runs", runs);
+  async (sandbox) => {
+    const first = sandbox.start();
+    const before = await sandbox.until("the resource runs", isDummyActive);
     first.kill("SIGKILL");
     await first.status;
-    assert(room.isDummyThere);
-    const { mtime } = Deno.statSync(`${room.dir}/run/agents/Dummy-dummy.state`);
-    const second = room.start();
-    const after = await room.until("it is adopted", runs);
+    assert(sandbox.hasDummyStateFile);
+    const { mtime } = Deno.statSync(`${sandbox.dir}/run/agents/Dummy-dummy.state`);
+    const second = sandbox.start();
+    const after = await sandbox.until("it is adopted", isDummyActive);
     assert(after.snapshot.generation > before.snapshot.generation);
-    assertEquals(Deno.statSync(`${room.dir}/run/agents/Dummy-dummy.state`).mtime, mtime);
+    assertEquals(Deno.statSync(`${sandbox.dir}/run/agents/Dummy-dummy.state`).mtime, mtime);
     second.kill("SIGTERM");
-    assertEquals((await ending(second)).code, 0);
+    assertEquals((await waitForDaemonExit(second)).code, 0);
   },
 );
 
-inRoom(
+daemonTest(
   "SIGHUP rejects an invalid file with all its errors, and loads a valid file",
-  async (room) => {
-    const child = room.start();
-    await room.until("the resource runs", runs);
-    const said = saidBy(child);
-    await room.write(CONFIG.replace("deadtime", "deadtyme").replace("200ms", "soon"));
+  async (sandbox) => {
+    const child = sandbox.start();
+    await sandbox.until("the resource runs", isDummyActive);
+    const said = daemonLogWaiter(child);
+    await sandbox.write(
+      SINGLE_NODE_CONFIG.replace("deadtime", "deadtyme").replace("200ms", "soon"),
+    );
     child.kill("SIGHUP");
     await said((text) => text.includes("active configuration is unchanged"));
     await said((text) => text.includes("deadtyme") && text.includes('"soon"'));
-    assertEquals((await room.until("it still runs", runs)).deadtime, 1000);
-    await room.write(CONFIG.replace('deadtime = "1s"', 'deadtime = "1500ms"'));
+    assertEquals((await sandbox.until("it still runs", isDummyActive)).deadtime, 1000);
+    await sandbox.write(SINGLE_NODE_CONFIG.replace('deadtime = "1s"', 'deadtime = "1500ms"'));
     child.kill("SIGHUP");
-    await room.until("the new deadtime is active", ({ deadtime }) => deadtime === 1500);
+    await sandbox.until("the new deadtime is active", ({ deadtime }) => deadtime === 1500);
     child.kill("SIGTERM");
     await said((text) => text.includes("left the cluster: handover complete"));
     assertEquals((await child.status).code, 0);
   },
 );
 
-inRoom(
+daemonTest(
   "the daemon does not start with an invalid file, and prints all its errors",
-  async (room) => {
-    await room.write(CONFIG.replace("keepalive", "keepalife").replace('"1s"', '"soon"'));
-    const { code, said } = await ending(room.start());
+  async (sandbox) => {
+    await sandbox.write(
+      SINGLE_NODE_CONFIG.replace("keepalive", "keepalife").replace('"1s"', '"soon"'),
+    );
+    const { code, said } = await waitForDaemonExit(sandbox.start());
     assertEquals(code, 78);
     assertMatch(said, /cluster\.toml:\d+:\d+: error: .*keepalife/);
     assertStringIncludes(said, "soon");
   },
 );
 
-inRoom(
+daemonTest(
   "a second daemon cannot use the same state directory, and the first keeps running",
-  async (room) => {
-    const first = room.start();
-    await room.until("the resource runs", runs);
-    const { code, said } = await ending(room.start(`${room.dir}/other.sock`));
+  async (sandbox) => {
+    const first = sandbox.start();
+    await sandbox.until("the resource runs", isDummyActive);
+    const { code, said } = await waitForDaemonExit(sandbox.start(`${sandbox.dir}/other.sock`));
     assertEquals(code, 1);
     assertStringIncludes(said, "another hb daemon is using state directory");
-    await room.until("the first still runs it", runs);
+    await sandbox.until("the first still runs it", isDummyActive);
     first.kill("SIGTERM");
-    assertEquals((await ending(first)).code, 0);
+    assertEquals((await waitForDaemonExit(first)).code, 0);
   },
 );
 
-const PROMOTABLE = `${CONFIG}
+const PROMOTABLE = `${SINGLE_NODE_CONFIG}
 [[resource]]
 name = "st"
 agent = "ocf:heartbeat:Stateful"
@@ -100,19 +110,19 @@ of = "st"
 promotable = true
 `;
 
-inRoom(
+daemonTest(
   "agents set promotion scores and query attributes with Pacemaker's tools",
-  async (room) => {
-    await room.write(PROMOTABLE);
-    const child = room.start();
+  async (sandbox) => {
+    await sandbox.write(PROMOTABLE);
+    const child = sandbox.start();
     const score = ({ snapshot }: StatusDocument) =>
       snapshot.nodes[0]?.attributes.transient["master-st"];
     // The Stateful agent sets the score 5 after a start and 10 after a promotion.
-    await room.until("it is promoted for its score", (status) => score(status) === "10");
+    await sandbox.until("it is promoted for its score", (status) => score(status) === "10");
     const call = async (tool: string, ...args: readonly string[]) => {
-      const { code, stdout } = await new Deno.Command(`${room.dir}/run/bin/${tool}`, {
+      const { code, stdout } = await new Deno.Command(`${sandbox.dir}/run/bin/${tool}`, {
         args: [...args],
-        env: { HB_NODE: "n1", HB_SOCKET: room.socket },
+        env: { HB_NODE: "n1", HB_SOCKET: sandbox.socket },
         stderr: "null",
       }).output();
       return `${new TextDecoder().decode(stdout).trim()} [${code}]`;
@@ -129,17 +139,17 @@ inRoom(
       "resource st is running on: n1 Promoted [0]",
     );
     child.kill("SIGTERM");
-    assertEquals((await ending(child)).code, 0);
+    assertEquals((await waitForDaemonExit(child)).code, 0);
     assertEquals(await call("crm_node", "-l"), " [102]", "nobody answers");
   },
 );
 
-inRoom("the status warns about a changed file until it is reloaded", async (room) => {
-  const child = room.start();
+daemonTest("the status warns about a changed file until it is reloaded", async (sandbox) => {
+  const child = sandbox.start();
   const isWarned = (status: StatusDocument) => /file not loaded on n1/.test(nagios(status).line);
-  assert(!isWarned(await room.until("the resource runs", runs)));
-  await room.write(`${CONFIG}# A change.\n`);
-  assertEquals(nagios(await room.until("the status warns", isWarned)).code, 1);
+  assert(!isWarned(await sandbox.until("the resource runs", isDummyActive)));
+  await sandbox.write(`${SINGLE_NODE_CONFIG}# A change.\n`);
+  assertEquals(nagios(await sandbox.until("the status warns", isWarned)).code, 1);
   child.kill("SIGHUP");
-  await room.until("the warning ends", (status) => !isWarned(status));
+  await sandbox.until("the warning ends", (status) => !isWarned(status));
 });

@@ -10,30 +10,30 @@ testInOwnProcess(
   import.meta,
   "all users can access the agents' tools and directory even with umask 077",
   async () => {
-    const room = await Deno.makeTempDir();
+    const directory = await Deno.makeTempDir();
     Deno.umask(0o077);
     try {
-      makeDirectory(`${room}/run/hb`, 0o755);
-      makeDirectory(`${room}/run/hb/agents`, 0o755, true);
-      await makeAgentTools(`${room}/run/hb/bin`, `${room}/run/hb/hb.sock`);
+      makeDirectory(`${directory}/run/hb`, 0o755);
+      makeDirectory(`${directory}/run/hb/agents`, 0o755, true);
+      await makeAgentTools(`${directory}/run/hb/bin`, `${directory}/run/hb/hb.sock`);
       for (const path of ["", "/agents", "/bin", "/bin/crm_attribute"]) {
-        assertEquals([path, await modeOf(`${room}/run/hb${path}`)], [path, 0o755]);
+        assertEquals([path, await modeOf(`${directory}/run/hb${path}`)], [path, 0o755]);
       }
     } finally {
-      await Deno.remove(room, { recursive: true });
+      await Deno.remove(directory, { recursive: true });
     }
   },
 );
 
 Deno.test("makeDirectory resets the mode of an existing directory only if it belongs to hb", async () => {
-  const room = await Deno.makeTempDir();
+  const directory = await Deno.makeTempDir();
   try {
     for (const [own, mode] of [[false, 0o700], [true, 0o755]] as const) {
-      await Deno.chmod(room, 0o700);
-      makeDirectory(room, 0o755, own);
-      assertEquals(await modeOf(room), mode);
+      await Deno.chmod(directory, 0o700);
+      makeDirectory(directory, 0o755, own);
+      assertEquals(await modeOf(directory), mode);
     }
   } finally {
-    await Deno.remove(room, { recursive: true });
+    await Deno.remove(directory, { recursive: true });
   }
 });

@@ -1,5 +1,5 @@
 import { assert, assertEquals } from "@std/assert";
-import { Driver, type Engine, type World } from "../../../src/daemon/core/driver.ts";
+import { Driver, type DriverHost, type Engine } from "../../../src/daemon/core/driver.ts";
 import { workQueue } from "../../../src/host/system/work_queue.ts";
 import type { Operation } from "../../../src/engine/executor/mod.ts";
 import type { FenceOperation } from "../../../src/engine/fencing/mod.ts";
@@ -14,7 +14,7 @@ import type {
 } from "../../../src/engine/node/mod.ts";
 
 /** Runs a Driver with a fake engine and a manual clock, and logs every step and effect. */
-class Stage {
+class DriverFixture {
   time = 0;
   /** The time at which the fake engine requests its next wake. */
   deadline = 1000;
@@ -35,11 +35,11 @@ class Stage {
       },
       deadline: () => instant(this.deadline),
       snapshot: () => ({}) as Snapshot,
-      picture: () => null,
+      clusterState: () => null,
       mayClaimAddress: () => true,
       accepted: 0,
     };
-    const world: World = {
+    const world: DriverHost = {
       config: () => Promise.resolve(null),
       now: (): Instant => instant(this.time),
       wall: () => 0,
@@ -78,8 +78,8 @@ class Stage {
   }
 }
 
-const onStage = async (act: (stage: Stage) => void | Promise<void>) => {
-  const stage = new Stage().begin();
+const withDriver = async (act: (fixture: DriverFixture) => void | Promise<void>) => {
+  const stage = new DriverFixture().begin();
   try {
     await act(stage);
   } finally {
@@ -93,24 +93,24 @@ const queueIsIdle = (): Promise<void> =>
   new Promise((resolve) => workQueue.add("background", resolve));
 
 Deno.test("1,000 results take four steps in order, and a due heartbeat leaves between them", () =>
-  onStage(async (stage) => {
+  withDriver(async (fixture) => {
     const results = Array.from(
       { length: 1000 },
       (_, at): Input => ({ kind: "persisted", problem: `${at}` }),
     );
     const received: Input[] = [];
-    stage.answers = (input) => {
-      if (input.kind === "batch") stage.time = 2 * received.push(...input.inputs);
+    fixture.answers = (input) => {
+      if (input.kind === "batch") fixture.time = 2 * received.push(...input.inputs);
       return [];
     };
-    for (const result of results) stage.driver.post(result);
+    for (const result of results) fixture.driver.post(result);
     await queueIsIdle();
-    assertEquals(stage.log, ["0 batch", "500 batch", "1000 wake", "1000 batch", "1500 batch"]);
+    assertEquals(fixture.log, ["0 batch", "500 batch", "1000 wake", "1000 batch", "1500 batch"]);
     assertEquals(received, results);
   }));
 
 Deno.test("the effects of one step share one snapshot", () =>
-  onStage(({ driver }) => {
+  withDriver(({ driver }) => {
     const first = driver.snapshotOfStep();
     assert(driver.snapshotOfStep() === first);
     driver.turn(datagram);
@@ -118,8 +118,8 @@ Deno.test("the effects of one step share one snapshot", () =>
   }));
 
 Deno.test("effects are executed in the order that the engine returns them", () =>
-  onStage((stage) => {
-    stage.answers = (input) =>
+  withDriver((fixture) => {
+    fixture.answers = (input) =>
       input.kind === "wake"
         ? [
           { kind: "report", event: { kind: "leaving" } },
@@ -127,12 +127,12 @@ Deno.test("effects are executed in the order that the engine returns them", () =
           { kind: "send", datagram: new Uint8Array(2), to: nodeName("n2") },
         ]
         : [];
-    stage.driver.turn({ kind: "wake" });
-    assertEquals(stage.log, ["0 wake", "report leaving", "cancel 3", "send 2 to n2"]);
+    fixture.driver.turn({ kind: "wake" });
+    assertEquals(fixture.log, ["0 wake", "report leaving", "cancel 3", "send 2 to n2"]);
   }));
 
 Deno.test("an input that arrives before the start is processed after the first wake", () => {
-  const { driver, log } = new Stage();
+  const { driver, log } = new DriverFixture();
   driver.turn(datagram);
   assertEquals(log, []);
   driver.start();
@@ -141,67 +141,71 @@ Deno.test("an input that arrives before the start is processed after the first w
 });
 
 Deno.test("an overdue engine is woken before it receives datagrams", () =>
-  onStage((stage) => {
-    stage.driver.turn(datagram);
-    stage.time = 60_000;
-    stage.driver.turn(datagram);
-    stage.driver.turn(datagram);
-    assertEquals(stage.log, ["0 datagram", "60000 wake", "60000 datagram", "60000 datagram"]);
+  withDriver((fixture) => {
+    fixture.driver.turn(datagram);
+    fixture.time = 60_000;
+    fixture.driver.turn(datagram);
+    fixture.driver.turn(datagram);
+    assertEquals(fixture.log, ["0 datagram", "60000 wake", "60000 datagram", "60000 datagram"]);
   }));
 
 Deno.test("a late wake delivers the datagrams that are queued in the kernel", () =>
-  onStage((stage) => {
+  withDriver((fixture) => {
     const heard: unknown[] = [];
-    stage.answers = (input) => {
-      if (input.kind === "wake") heard.push(input.heard?.map(({ bytes }) => bytes.length));
+    fixture.answers = (input) => {
+      if (input.kind === "wake") heard.push(input.queued?.map(({ bytes }) => bytes.length));
       return [];
     };
     const bytes = new Uint8Array(3);
-    stage.driver.turn(datagram);
-    stage.inKernel.push({ link: "l" as never, bytes });
-    stage.time = 1005;
-    stage.driver.turn(datagram);
-    stage.time = 2100;
-    stage.driver.turn(datagram);
+    fixture.driver.turn(datagram);
+    fixture.inKernel.push({ link: "l" as never, bytes });
+    fixture.time = 1005;
+    fixture.driver.turn(datagram);
+    fixture.time = 2100;
+    fixture.driver.turn(datagram);
     assertEquals(heard, [undefined, [3]], "in time, then late");
-    assertEquals(stage.inKernel, []);
+    assertEquals(fixture.inKernel, []);
   }));
 
 Deno.test("a datagram that was prepared before a stall is not sent after it", () =>
-  onStage((stage) => {
-    stage.answers = (input) => {
+  withDriver((fixture) => {
+    fixture.answers = (input) => {
       if (input.kind !== "datagram") return [];
-      stage.time += 60_000;
+      fixture.time += 60_000;
       return [{ kind: "send", datagram: new Uint8Array(2), to: null }];
     };
-    stage.driver.turn(datagram);
-    assertEquals(stage.log, ["0 datagram", "60000 wake"]);
+    fixture.driver.turn(datagram);
+    assertEquals(fixture.log, ["0 datagram", "60000 wake"]);
   }));
 
 /**
  * Simulates a stall of one minute between a step and its effects `before`. The wake after the stall
  * returns the effects `woken`.
  */
-const stopping = (stage: Stage, before: readonly Effect[], woken: readonly Effect[]) => {
-  stage.answers = (input) => {
+const stallBeforeEffects = (
+  fixture: DriverFixture,
+  before: readonly Effect[],
+  woken: readonly Effect[],
+) => {
+  fixture.answers = (input) => {
     if (input.kind === "wake") return woken;
     if (input.kind !== "datagram") return [];
-    stage.time += 60_000;
+    fixture.time += 60_000;
     return before;
   };
-  stage.driver.turn(datagram);
+  fixture.driver.turn(datagram);
 };
 
 const operation = (id: number) => ({ id }) as Operation & FenceOperation;
 
 Deno.test("after a stall, an agent does not run if the engine's next wake cancels it", () =>
-  onStage((stage) => {
+  withDriver((fixture) => {
     const before: readonly Effect[] = [
       { kind: "runAgent", operation: operation(1) },
       { kind: "runAgent", operation: operation(2) },
     ];
-    stopping(stage, before, [{ kind: "cancelAgent", operation: 1 }]);
-    assertEquals(stage.log, [
+    stallBeforeEffects(fixture, before, [{ kind: "cancelAgent", operation: 1 }]);
+    assertEquals(fixture.log, [
       "0 datagram",
       "60000 wake",
       "run 2",
@@ -211,14 +215,14 @@ Deno.test("after a stall, an agent does not run if the engine's next wake cancel
   }));
 
 Deno.test("after a stall, the pending fencing and watchdog feed are dropped", () =>
-  onStage((stage) => {
+  withDriver((fixture) => {
     const before: readonly Effect[] = [
       { kind: "feedWatchdog" },
       { kind: "runFence", operation: operation(1) },
       { kind: "report", event: { kind: "leaving" } },
     ];
-    stopping(stage, before, [{ kind: "feedWatchdog" }]);
-    assertEquals(stage.log, [
+    stallBeforeEffects(fixture, before, [{ kind: "feedWatchdog" }]);
+    assertEquals(fixture.log, [
       "0 datagram",
       "60000 wake",
       "report leaving",
@@ -228,15 +232,15 @@ Deno.test("after a stall, the pending fencing and watchdog feed are dropped", ()
   }));
 
 Deno.test("a stall does not fail the monitor of a fence device", () =>
-  onStage((stage) => {
+  withDriver((fixture) => {
     const monitor: FenceOperation = { ...operation(1) as FenceOperation, action: "monitor" };
-    stopping(stage, [{ kind: "runFence", operation: monitor }], []);
-    assertEquals(stage.log, ["0 datagram", "60000 wake", "fence 1"]);
+    stallBeforeEffects(fixture, [{ kind: "runFence", operation: monitor }], []);
+    assertEquals(fixture.log, ["0 datagram", "60000 wake", "fence 1"]);
   }));
 
 Deno.test("a stall between two effects is detected before the second is executed", () =>
-  onStage((stage) => {
-    stage.answers = (input) =>
+  withDriver((fixture) => {
+    fixture.answers = (input) =>
       input.kind === "datagram"
         ? [
           { kind: "feedWatchdog" },
@@ -244,95 +248,95 @@ Deno.test("a stall between two effects is detected before the second is executed
           { kind: "send", datagram: new Uint8Array(2), to: null },
         ]
         : [];
-    stage.onCancel = () => stage.time += 60_000;
-    stage.driver.turn(datagram);
-    assertEquals(stage.log, ["0 datagram", "feed", "cancel 7", "60000 wake"]);
+    fixture.onCancel = () => fixture.time += 60_000;
+    fixture.driver.turn(datagram);
+    assertEquals(fixture.log, ["0 datagram", "feed", "cancel 7", "60000 wake"]);
   }));
 
 Deno.test("an input that arrives during a step is processed after that step", () =>
-  onStage((stage) => {
-    stage.answers = (input) => {
+  withDriver((fixture) => {
+    fixture.answers = (input) => {
       if (input.kind === "wake") {
-        stage.driver.turn({ kind: "leave" });
-        stage.log.push("wake is not over");
+        fixture.driver.turn({ kind: "leave" });
+        fixture.log.push("wake is not over");
       }
       return [];
     };
-    stage.driver.turn({ kind: "wake" });
-    assertEquals(stage.log, ["0 wake", "wake is not over", "0 leave"]);
+    fixture.driver.turn({ kind: "wake" });
+    assertEquals(fixture.log, ["0 wake", "wake is not over", "0 leave"]);
   }));
 
 Deno.test("the engine receives the error of a failed state write", () =>
-  onStage(async (stage) => {
+  withDriver(async (fixture) => {
     const problems: (string | null)[] = [];
-    stage.persisted = Promise.resolve("disk full");
-    stage.answers = (input) => {
+    fixture.persisted = Promise.resolve("disk full");
+    fixture.answers = (input) => {
       if (input.kind === "persisted") problems.push(input.problem);
       return input.kind === "wake" ? [{ kind: "persist", state: {} as SavedState }] : [];
     };
-    stage.driver.turn({ kind: "wake" });
-    assertEquals(stage.log, ["0 wake"]);
-    await stage.persisted;
+    fixture.driver.turn({ kind: "wake" });
+    assertEquals(fixture.log, ["0 wake"]);
+    await fixture.persisted;
     await queueIsIdle();
     assertEquals(problems, ["disk full"]);
   }));
 
 Deno.test("each request receives its own reply, even if the replies are out of order", () =>
-  onStage(async (stage) => {
+  withDriver(async (fixture) => {
     const ids: number[] = [];
-    stage.answers = (input) => {
+    fixture.answers = (input) => {
       if (input.kind === "request") ids.push(input.id);
       return input.kind === "wake"
         ? ids.toReversed().map((id) => ({ kind: "reply", id, problem: `refused ${id}` }))
         : [];
     };
     const move = { kind: "move", unit: "web" as never, to: null } as const;
-    const answers = [stage.driver.request(move, null), stage.driver.request(move, null)];
-    stage.driver.turn({ kind: "wake" });
+    const answers = [fixture.driver.request(move, null), fixture.driver.request(move, null)];
+    fixture.driver.turn({ kind: "wake" });
     assertEquals(await Promise.all(answers), ["refused 1", "refused 2"]);
   }));
 
 Deno.test("an exception in the engine stops the driver immediately", () =>
-  onStage((stage) => {
-    stage.answers = () => {
+  withDriver((fixture) => {
+    fixture.answers = () => {
       throw new Bug("two holders");
     };
-    stage.driver.turn({ kind: "wake" });
-    stage.driver.turn({ kind: "wake" });
-    assertEquals(stage.log, ["0 wake", "crash two holders"]);
+    fixture.driver.turn({ kind: "wake" });
+    fixture.driver.turn({ kind: "wake" });
+    assertEquals(fixture.log, ["0 wake", "crash two holders"]);
   }));
 
 Deno.test("after the exit no more steps run, and pending requests are rejected", () =>
-  onStage(async (stage) => {
+  withDriver(async (fixture) => {
     const move = { kind: "move", unit: "web" as never, to: null } as const;
-    const answer = stage.driver.request(move, null);
-    stage.answers = () => [{ kind: "exit", code: 0 }, { kind: "cancelAgent", operation: 1 }];
-    stage.driver.turn({ kind: "leave" });
-    stage.driver.turn({ kind: "wake" });
-    assertEquals(stage.log, ["0 request", "0 leave", "exit 0", "cancel 1"]);
+    const answer = fixture.driver.request(move, null);
+    fixture.answers = () => [{ kind: "exit", code: 0 }, { kind: "cancelAgent", operation: 1 }];
+    fixture.driver.turn({ kind: "leave" });
+    fixture.driver.turn({ kind: "wake" });
+    assertEquals(fixture.log, ["0 request", "0 leave", "exit 0", "cancel 1"]);
     assertEquals(await answer, "the daemon is shutting down");
-    assertEquals(await stage.driver.request(move, null), "the daemon is shutting down");
+    assertEquals(await fixture.driver.request(move, null), "the daemon is shutting down");
   }));
 
 Deno.test("the timer wakes the engine at each successive deadline", () =>
-  onStage(async (stage) => {
+  withDriver(async (fixture) => {
     const { promise, resolve } = Promise.withResolvers<void>();
     let wakes = 0;
-    stage.deadline = 5;
-    stage.answers = (input) => {
+    fixture.deadline = 5;
+    fixture.answers = (input) => {
       if (input.kind === "wake" && ++wakes === 3) resolve();
-      stage.deadline = stage.time + 5;
+      fixture.deadline = fixture.time + 5;
       return [];
     };
-    const clock = setInterval(() => stage.time += 1, 1);
-    stage.driver.turn(datagram);
+    const clock = setInterval(() => fixture.time += 1, 1);
+    fixture.driver.turn(datagram);
     await promise;
     clearInterval(clock);
-    assert(stage.log.length >= 4);
+    assert(fixture.log.length >= 4);
   }));
 
 Deno.test("a stall drops neither a ping nor a readiness verification", () =>
-  onStage((stage) => {
-    stopping(stage, [{ kind: "ping" }, { kind: "verifyReadiness", resources: [] }], []);
-    assertEquals(stage.log, ["0 datagram", "60000 wake", "ping", "verifyReadiness"]);
+  withDriver((fixture) => {
+    stallBeforeEffects(fixture, [{ kind: "ping" }, { kind: "verifyReadiness", resources: [] }], []);
+    assertEquals(fixture.log, ["0 datagram", "60000 wake", "ping", "verifyReadiness"]);
   }));

@@ -13,24 +13,24 @@ interface Member {
   process: Deno.ChildProcess | null;
 }
 
-export interface Tls {
+export interface EtcdTlsFiles {
   readonly ca: string;
   readonly cert: string;
   readonly key: string;
 }
 
 export class EtcdMembers implements AsyncDisposable {
-  readonly #room: string;
+  readonly #directory: string;
   readonly #members: readonly Member[];
-  readonly #tls: Tls | null;
+  readonly #tls: EtcdTlsFiles | null;
 
   private constructor(
-    room: string,
+    directory: string,
     members: readonly Member[],
-    tls: Tls | null,
+    tls: EtcdTlsFiles | null,
     private readonly flags: readonly string[],
   ) {
-    this.#room = room;
+    this.#directory = directory;
     this.#members = members;
     this.#tls = tls;
   }
@@ -41,17 +41,17 @@ export class EtcdMembers implements AsyncDisposable {
    */
   static async start(
     count: number,
-    tls: Tls | null = null,
+    tls: EtcdTlsFiles | null = null,
     flags: readonly string[] = [],
   ): Promise<EtcdMembers> {
-    const room = await Deno.makeTempDir();
+    const directory = await Deno.makeTempDir();
     const members = Array.from({ length: count }, (_, index): Member => ({
       name: `m${index + 1}`,
       client: `${tls === null ? "http" : "https"}://127.0.0.1:${freePort()}`,
       peer: `http://127.0.0.1:${freePort()}`,
       process: null,
     }));
-    const all = new EtcdMembers(room, members, tls, flags);
+    const all = new EtcdMembers(directory, members, tls, flags);
     members.forEach((_, index) => all.revive(index));
     await eventually(() => all.isHealthy(), "etcd answers");
     return all;
@@ -73,7 +73,7 @@ export class EtcdMembers implements AsyncDisposable {
     ];
     const args = [
       `--name=${name}`,
-      `--data-dir=${this.#room}/${name}`,
+      `--data-dir=${this.#directory}/${name}`,
       `--listen-client-urls=${client}`,
       `--advertise-client-urls=${client}`,
       `--listen-peer-urls=${peer}`,
@@ -150,7 +150,7 @@ export class EtcdMembers implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all(this.#members.map((_, index) => this.kill(index)));
-    await Deno.remove(this.#room, { recursive: true });
+    await Deno.remove(this.#directory, { recursive: true });
   }
 
   async isHealthy(): Promise<boolean> {

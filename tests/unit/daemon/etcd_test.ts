@@ -4,7 +4,7 @@ import type { ArbiterAnswer, ArbiterRequest } from "../../../src/engine/arbiter/
 import { EtcdStore } from "../../../src/daemon/arbiter/etcd.ts";
 import { WriteChecker } from "../../../src/daemon/arbiter/write_check.ts";
 import { type ArbiterConfig, nodeName } from "../../../src/model/mod.ts";
-import { arbiterConfig, EtcdMembers, HAS_ETCD, type Tls } from "./etcd_members.ts";
+import { arbiterConfig, EtcdMembers, type EtcdTlsFiles, HAS_ETCD } from "./etcd_members.ts";
 import { eventually } from "../../support/eventually.ts";
 
 const n1 = nodeName("n1");
@@ -35,7 +35,10 @@ async function withStore(
 }
 
 /** Repeats the request until it succeeds, because restarted members need time to recover. */
-async function answered(store: EtcdStore, request: ArbiterRequest): Promise<ArbiterAnswer> {
+async function retryUntilSuccess(
+  store: EtcdStore,
+  request: ArbiterRequest,
+): Promise<ArbiterAnswer> {
   let answer: ArbiterAnswer = { kind: "failed", why: "" };
   await eventually(async () => {
     answer = await store.ask(request);
@@ -44,18 +47,18 @@ async function answered(store: EtcdStore, request: ArbiterRequest): Promise<Arbi
   return answer;
 }
 
-function heldOf(answer: ArbiterAnswer): { readonly lease: string; readonly revision: string } {
+function assertHeld(answer: ArbiterAnswer): { readonly lease: string; readonly revision: string } {
   assert(answer.kind === "held", JSON.stringify(answer));
   return answer;
 }
 
-function whyOf(answer: ArbiterAnswer): string {
+function failureReason(answer: ArbiterAnswer): string {
   assert(answer.kind === "failed", JSON.stringify(answer));
   return answer.why;
 }
 
 /** No request times out and no lease expires during a test. */
-const PATIENT: Partial<ArbiterConfig> = { timeout: 30_000, ttl: 600_000 };
+const LONG_TIMEOUTS: Partial<ArbiterConfig> = { timeout: 30_000, ttl: 600_000 };
 
 const ENABLE_AUTH = ["user add root:rootword", "user grant-role root root", "auth enable"];
 
@@ -78,7 +81,7 @@ etcdTest(
         kind: "found",
         record: { kind: "none", last: null, revision: "0" },
       });
-      const first = heldOf(await store.ask(acquire()));
+      const first = assertHeld(await store.ask(acquire()));
       assertEquals(await etcd.ctl(["get", "/hb/test", "--print-value-only"]), "n1\n");
       const found = await store.ask(acquire(n2));
       assertEquals(found, { kind: "found", record: { kind: "held", by: "n1", ...pick(first) } });
@@ -90,7 +93,7 @@ etcdTest(
       assert(released.kind === "found" && released.record.kind === "free");
       assertEquals(await store.ask({ id: 5, kind: "renew", ...pick(first) }), released);
       assertEquals(await store.ask({ id: 6, kind: "release", ...pick(first) }), released);
-      const second = heldOf(await store.ask(acquire(n2, released.record.revision)));
+      const second = assertHeld(await store.ask(acquire(n2, released.record.revision)));
       assert(second.revision !== first.revision);
     }),
 );
@@ -99,11 +102,11 @@ etcdTest(
   "a lease lasts while it is renewed, and its last owner is still known after it expires",
   () =>
     withStore(async (store) => {
-      const held = heldOf(await store.ask(acquire()));
+      const held = assertHeld(await store.ask(acquire()));
       const end = performance.now() + 3500;
       await eventually(async () => {
         const { lease, revision } = held;
-        heldOf(await store.ask({ id: 3, kind: "renew", lease, revision }));
+        assertHeld(await store.ask({ id: 3, kind: "renew", lease, revision }));
         return performance.now() > end;
       }, "3.5 s of renewals");
       await eventually(async () => {
@@ -121,7 +124,7 @@ etcdTest(
   "the store reports keys that were written or deleted manually",
   () =>
     withStore(async (store, etcd) => {
-      const { revision } = heldOf(await store.ask(acquire()));
+      const { revision } = assertHeld(await store.ask(acquire()));
       await etcd.ctl(["put", "/hb/test", "someone"]);
       assertEquals(await store.ask(LOOK), {
         kind: "found",
@@ -129,7 +132,10 @@ etcdTest(
       });
       await etcd.ctl(["put", "/hb/test/turn", "7"]);
       await etcd.ctl(["del", "/hb/test"]);
-      assertMatch(whyOf(await store.ask(LOOK)), /\/turn contains 7, which hb did not write/);
+      assertMatch(
+        failureReason(await store.ask(LOOK)),
+        /\/turn contains 7, which hb did not write/,
+      );
       await etcd.ctl(["del", "/hb/test/turn"]);
       assertEquals(await store.ask(LOOK), {
         kind: "found",
@@ -142,23 +148,23 @@ etcdTest(
   "requests fail within the timeout while etcd is paused or killed, and succeed after it recovers",
   () =>
     withStore(async (store, etcd) => {
-      const held = heldOf(await store.ask(acquire()));
+      const held = assertHeld(await store.ask(acquire()));
       await etcd.pause(0);
       const began = performance.now();
       assertMatch(
-        whyOf(await store.ask(LOOK)),
+        failureReason(await store.ask(LOOK)),
         /^http:\/\/127.0.0.1:\d+: no response within 300ms$/,
       );
       assert(performance.now() - began < 2000);
       etcd.resume(0);
-      await answered(store, LOOK);
+      await retryUntilSuccess(store, LOOK);
       await etcd.kill(0);
-      assertMatch(whyOf(await store.ask(LOOK)), /^http:\/\/127.0.0.1:\d+: .*refused/);
+      assertMatch(failureReason(await store.ask(LOOK)), /^http:\/\/127.0.0.1:\d+: .*refused/);
       etcd.revive(0);
       const { lease, revision } = held;
-      const record = await answered(store, LOOK);
+      const record = await retryUntilSuccess(store, LOOK);
       assert(record.kind === "found" && record.record.revision === revision);
-      heldOf(await answered(store, { id: 3, kind: "renew", lease, revision }));
+      assertHeld(await retryUntilSuccess(store, { id: 3, kind: "renew", lease, revision }));
     }, { config: { timeout: 300 } }),
 );
 
@@ -166,21 +172,21 @@ etcdTest(
   "the store keeps working if one of three members is paused or killed, but not if two are killed",
   () =>
     withStore(async (store, etcd) => {
-      const { lease, revision } = heldOf(await store.ask(acquire()));
+      const { lease, revision } = assertHeld(await store.ask(acquire()));
       const first = await etcd.leader();
       await etcd.pause(first);
-      heldOf(await answered(store, { id: 3, kind: "renew", lease, revision }));
+      assertHeld(await retryUntilSuccess(store, { id: 3, kind: "renew", lease, revision }));
       const answers = [];
       for (let nth = 0; nth < 5; nth++) answers.push(await store.ask(LOOK));
       assert(answers.every(({ kind }) => kind === "found"), JSON.stringify(answers));
       etcd.resume(first);
       const second = await etcd.leader();
       await etcd.kill(second);
-      await answered(store, LOOK);
+      await retryUntilSuccess(store, LOOK);
       await etcd.kill((second + 1) % 3);
       assertEquals((await store.ask(LOOK)).kind, "failed");
       etcd.revive(second);
-      await answered(store, LOOK);
+      await retryUntilSuccess(store, LOOK);
     }, { count: 3, config: { timeout: 1000 } }),
 );
 
@@ -188,7 +194,7 @@ etcdTest(
   "a partitioned etcd leader cannot renew the vote, although it answers lease keepalives",
   () =>
     withStore(async (store, etcd) => {
-      const { lease, revision } = heldOf(await store.ask(acquire()));
+      const { lease, revision } = assertHeld(await store.ask(acquire()));
       const leader = await etcd.leader();
       const cutOff = new EtcdStore(arbiterConfig([etcd.endpoints[leader]!], { timeout: 300 }));
       const others = [0, 1, 2].filter((index) => index !== leader);
@@ -196,7 +202,7 @@ etcdTest(
       // The partitioned member remains leader for one election timeout, which is one second.
       for (let nth = 0; nth < 5; nth++) {
         const answer = await cutOff.ask({ id: 3, kind: "renew", lease, revision });
-        assertMatch(whyOf(answer), /no response within/);
+        assertMatch(failureReason(answer), /no response within/);
       }
       await cutOff.close();
     }, { count: 3 }),
@@ -205,10 +211,10 @@ etcdTest(
 etcdTest(
   "the store authenticates with a password, and gets a new token after etcd restarts",
   async () => {
-    const room = await Deno.makeTempDir();
-    await Deno.writeTextFile(`${room}/password`, "sécret\n");
-    await Deno.writeTextFile(`${room}/wrong`, "guess\n");
-    const user = { username: "hb", passwordFile: `${room}/password` };
+    const directory = await Deno.makeTempDir();
+    await Deno.writeTextFile(`${directory}/password`, "sécret\n");
+    await Deno.writeTextFile(`${directory}/wrong`, "guess\n");
+    const user = { username: "hb", passwordFile: `${directory}/password` };
     try {
       await withStore(async (store, etcd) => {
         for (
@@ -223,22 +229,22 @@ etcdTest(
           ]
         ) await etcd.ctl(command.split(" "));
         const anonymous = new EtcdStore(arbiterConfig(etcd.endpoints));
-        assertMatch(whyOf(await anonymous.ask(LOOK)), /user name is empty/);
+        assertMatch(failureReason(await anonymous.ask(LOOK)), /user name is empty/);
         await anonymous.close();
-        const guessing = { ...user, passwordFile: `${room}/wrong` };
+        const guessing = { ...user, passwordFile: `${directory}/wrong` };
         const mistaken = new EtcdStore(arbiterConfig(etcd.endpoints, guessing));
-        assertMatch(whyOf(await mistaken.ask(LOOK)), /authentication failed/);
+        assertMatch(failureReason(await mistaken.ask(LOOK)), /authentication failed/);
         await mistaken.close();
         const elsewhere = new EtcdStore(arbiterConfig(etcd.endpoints, { ...user, key: "/other" }));
-        assertMatch(whyOf(await elsewhere.ask(LOOK)), /permission denied/);
+        assertMatch(failureReason(await elsewhere.ask(LOOK)), /permission denied/);
         await elsewhere.close();
-        const { lease, revision } = heldOf(await store.ask(acquire()));
+        const { lease, revision } = assertHeld(await store.ask(acquire()));
         await etcd.kill(0);
         etcd.revive(0);
-        heldOf(await answered(store, { id: 3, kind: "renew", lease, revision }));
+        assertHeld(await retryUntilSuccess(store, { id: 3, kind: "renew", lease, revision }));
       }, { config: user });
     } finally {
-      await Deno.remove(room, { recursive: true });
+      await Deno.remove(directory, { recursive: true });
     }
   },
 );
@@ -246,30 +252,30 @@ etcdTest(
 etcdTest(
   "the store connects with mutual TLS, and reports certificate problems",
   async () => {
-    const room = await Deno.makeTempDir();
+    const directory = await Deno.makeTempDir();
     try {
-      const server = await makeCertificates(room);
+      const server = await makeCertificates(directory);
       await using etcd = await EtcdMembers.start(1, server);
-      const own = { certFile: `${room}/client.crt`, keyFile: `${room}/client.key` };
+      const own = { certFile: `${directory}/client.crt`, keyFile: `${directory}/client.key` };
       const ask = async (config: Partial<ArbiterConfig>) => {
         const store = new EtcdStore(arbiterConfig(etcd.endpoints, config));
         const answer = await store.ask(acquire());
         await store.close();
         return answer;
       };
-      assertMatch(whyOf(await ask(own)), /certificate/);
+      assertMatch(failureReason(await ask(own)), /certificate/);
       assertEquals((await ask({ caFile: server.ca })).kind, "failed");
-      const missing = await ask({ caFile: `${room}/none.crt` });
-      assertMatch(whyOf(missing), /none\.crt: there is no such file/);
-      heldOf(await ask({ caFile: server.ca, ...own }));
-      const patient = arbiterConfig(etcd.endpoints, { ...own, ...PATIENT });
-      const bySystem = new EtcdStore(patient, [`${room}/none.crt`, server.ca]);
+      const missing = await ask({ caFile: `${directory}/none.crt` });
+      assertMatch(failureReason(missing), /none\.crt: there is no such file/);
+      assertHeld(await ask({ caFile: server.ca, ...own }));
+      const patient = arbiterConfig(etcd.endpoints, { ...own, ...LONG_TIMEOUTS });
+      const bySystem = new EtcdStore(patient, [`${directory}/none.crt`, server.ca]);
       assertEquals((await bySystem.ask(LOOK)).kind, "found");
       await administer(etcd, ...ENABLE_AUTH);
-      assertMatch(whyOf(await bySystem.ask(LOOK)), /CommonName .*certificate without a CN/);
+      assertMatch(failureReason(await bySystem.ask(LOOK)), /CommonName .*certificate without a CN/);
       await bySystem.close();
     } finally {
-      await Deno.remove(room, { recursive: true });
+      await Deno.remove(directory, { recursive: true });
     }
   },
 );
@@ -279,7 +285,7 @@ etcdTest(
   () =>
     withStore(async (store, etcd) => {
       const request = { ...acquire(), keep: 600_000 };
-      heldOf(await store.ask(request));
+      assertHeld(await store.ask(request));
       const content = async (): Promise<readonly string[]> => [
         await administer(etcd, "get --prefix / --write-out=json"),
         await administer(etcd, "lease list"),
@@ -290,7 +296,7 @@ etcdTest(
       assertEquals(await content(), before);
       assertEquals(await store.checkWrite(), { problem: null });
       assertEquals(await content(), before);
-    }, { config: PATIENT }),
+    }, { config: LONG_TIMEOUTS }),
 );
 
 etcdTest("a full etcd is reported as not writable until its alarm is cleared", async () => {
@@ -298,7 +304,7 @@ etcdTest("a full etcd is reported as not writable until its alarm is cleared", a
   const lines: string[] = [];
   const checker = new WriteChecker((level, text) => lines.push(`${level}: ${text}`), 50);
   try {
-    checker.configure(arbiterConfig(etcd.endpoints, PATIENT));
+    checker.configure(arbiterConfig(etcd.endpoints, LONG_TIMEOUTS));
     await eventually(() => checker.result?.problem === null, "the first check");
     await administer(etcd, `put /large ${"x".repeat(125_000)}`);
     await eventually(() => lines.length === 1, "the warning");
@@ -328,10 +334,10 @@ etcdTest("the write check requires permission to write both keys", async () => {
   );
   for (const key of ["/a", "/b", "/c"]) {
     const user = { username: "hb", passwordFile };
-    const store = new EtcdStore(arbiterConfig(etcd.endpoints, { ...PATIENT, ...user, key }));
+    const store = new EtcdStore(arbiterConfig(etcd.endpoints, { ...LONG_TIMEOUTS, ...user, key }));
     const problem = key === "/c" ? null : `${etcd.endpoints[0]}: etcdserver: permission denied`;
     assertEquals(await store.checkWrite(), { problem });
-    if (problem !== null) assertEquals(whyOf(await store.ask(acquire())), problem);
+    if (problem !== null) assertEquals(failureReason(await store.ask(acquire())), problem);
     await store.close();
   }
   assertEquals(await administer(etcd, "--user=root:rootword lease list"), "found 0 leases\n");
@@ -340,8 +346,8 @@ etcdTest("the write check requires permission to write both keys", async () => {
 
 etcdTest("the error names a disabled gRPC gateway as the cause", async () => {
   await using etcd = await EtcdMembers.start(1, null, ["--enable-grpc-gateway=false"]);
-  const store = new EtcdStore(arbiterConfig(etcd.endpoints, PATIENT));
-  assertMatch(whyOf(await store.ask(LOOK)), /404 page not found.*enable-grpc-gateway/);
+  const store = new EtcdStore(arbiterConfig(etcd.endpoints, LONG_TIMEOUTS));
+  assertMatch(failureReason(await store.ask(LOOK)), /404 page not found.*enable-grpc-gateway/);
   await store.close();
 });
 
@@ -349,7 +355,7 @@ Deno.test("the store rejects invalid, endless and redirected responses", async (
   let reply = (): Response => new Response("<html>It works!</html>");
   const server = Deno.serve({ hostname: "127.0.0.1", port: 0, onListen: () => {} }, () => reply());
   const store = new EtcdStore(arbiterConfig([`http://127.0.0.1:${server.addr.port}`]));
-  const why = async () => whyOf(await store.ask(LOOK));
+  const why = async () => failureReason(await store.ask(LOOK));
   assertMatch(await why(), /invalid etcd response \(HTTP status 200\)/);
   for (const body of ["null", "{}", '{"responses":[{}]}', '{"responses":[null,null]}']) {
     reply = () => new Response(body);
@@ -373,10 +379,10 @@ const pick = ({ lease, revision }: { readonly lease: string; readonly revision: 
 });
 
 /** Creates a CA, a server certificate for 127.0.0.1 and a client certificate. */
-async function makeCertificates(room: string): Promise<Tls> {
+async function makeCertificates(directory: string): Promise<EtcdTlsFiles> {
   const key = "-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes";
   await openssl(
-    room,
+    directory,
     `req -x509 ${key} -keyout ca.key -out ca.crt -days 2 -subj /CN=authority ` +
       "-addext basicConstraints=critical,CA:TRUE",
   );
@@ -386,15 +392,22 @@ async function makeCertificates(room: string): Promise<Tls> {
       "extendedKeyUsage=clientAuth",
     ]]
   ) {
-    await Deno.writeTextFile(`${room}/${name}.ext`, `${extension}\n`);
-    await openssl(room, `req -new ${key} -keyout ${name}.key -out ${name}.csr -subj /CN=${name}`);
+    await Deno.writeTextFile(`${directory}/${name}.ext`, `${extension}\n`);
     await openssl(
-      room,
+      directory,
+      `req -new ${key} -keyout ${name}.key -out ${name}.csr -subj /CN=${name}`,
+    );
+    await openssl(
+      directory,
       `x509 -req -in ${name}.csr -CA ca.crt -CAkey ca.key -CAcreateserial -out ${name}.crt ` +
         `-days 2 -extfile ${name}.ext`,
     );
   }
-  return { ca: `${room}/ca.crt`, cert: `${room}/server.crt`, key: `${room}/server.key` };
+  return {
+    ca: `${directory}/ca.crt`,
+    cert: `${directory}/server.crt`,
+    key: `${directory}/server.key`,
+  };
 }
 
 async function openssl(cwd: string, args: string): Promise<void> {

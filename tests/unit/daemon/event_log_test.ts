@@ -36,12 +36,12 @@ Deno.test(
 );
 
 Deno.test("a write failure is reported once, and the events remain in memory", async () => {
-  const said: string[] = [];
-  const log = new EventLog("/nowhere", nodeName("n1"), (text) => said.push(text));
+  const warnings: string[] = [];
+  const log = new EventLog("/nowhere", nodeName("n1"), (text) => warnings.push(text));
   log.add({ kind: "left" }, 1);
   log.add({ kind: "left" }, 2);
-  await eventually(() => said.length > 0, "the warning");
-  assertEquals([said.length, log.list().length], [1, 2]);
+  await eventually(() => warnings.length > 0, "the warning");
+  assertEquals([warnings.length, log.list().length], [1, 2]);
 });
 
 Deno.test("the tail of the history includes the events that could not be written", async () => {

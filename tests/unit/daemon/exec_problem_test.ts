@@ -3,7 +3,7 @@
  * state of the service.
  */
 import { assertEquals } from "@std/assert";
-import { invocationOf, meaningOf, type Outcome } from "../../../src/engine/executor/mod.ts";
+import { interpretOutcome, invocationOf, type Outcome } from "../../../src/engine/executor/mod.ts";
 import { wasAwaitingSystemd } from "../../../src/engine/executor/agent/systemd_scripts.ts";
 import type { AgentAction } from "../../../src/model/mod.ts";
 import { runProgram } from "../../../src/host/process/program.ts";
@@ -19,9 +19,9 @@ async function inFolder(act: (dir: string) => Promise<void>): Promise<void> {
   }
 }
 
-const words = (agent: string, action: AgentAction, outcome: Outcome): string => {
+const describeOutcome = (agent: string, action: AgentAction, outcome: Outcome): string => {
   const { resource } = operation(agent, action);
-  const { verdict, status, reason } = meaningOf(resource.agent, action, outcome);
+  const { verdict, status, reason } = interpretOutcome(resource.agent, action, outcome);
   return `${verdict} ${status} ${reason}`.trim();
 };
 
@@ -54,7 +54,7 @@ const BROKEN: readonly (readonly [fault: string, text: string, mode: number, sai
   ],
 ];
 
-for (const [fault, text, mode, said] of BROKEN) {
+for (const [fault, text, mode, expected] of BROKEN) {
   Deno.test(`an agent with ${fault} is reported as unusable, with the file and the cause`, () =>
     inFolder(async (dir) => {
       const file = `${dir}/agent`;
@@ -63,7 +63,10 @@ for (const [fault, text, mode, said] of BROKEN) {
         ...HOST,
         initDir: dir,
       });
-      assertEquals(words("lsb:agent", "probe", outcome), `stopped ${said.replaceAll("F", file)}`);
+      assertEquals(
+        describeOutcome("lsb:agent", "probe", outcome),
+        `stopped ${expected.replaceAll("F", file)}`,
+      );
     }));
 }
 
@@ -83,7 +86,8 @@ Deno.test("a failed stop of an init script counts as success only if its status 
     const stop = async (agent: string, status: string) => {
       const text = `#!/bin/sh\n[ "$1" = status ] || exit 1\n${status}\n`;
       await Deno.writeTextFile(`${dir}/agent`, text, { mode: 0o755 });
-      return words(agent, "stop", await runOperation(operation(agent, "stop"), host)).split(" ")[0];
+      return describeOutcome(agent, "stop", await runOperation(operation(agent, "stop"), host))
+        .split(" ")[0];
     };
     assertEquals(await stop("lsb:agent", "exit 1"), "done");
     assertEquals(await stop("lsb:agent", "exit 3"), "done");
@@ -94,7 +98,7 @@ Deno.test("a failed stop of an init script counts as success only if its status 
     assertEquals(await stop("heartbeat:agent", "exit 1"), "failed");
     await Deno.writeTextFile(`${dir}/agent`, "#!/bin/sh\necho no config file; exit 1\n");
     const aborted = await runOperation(operation("lsb:agent", "stop"), host);
-    assertEquals(words("lsb:agent", "stop", aborted), "failed 1 no config file");
+    assertEquals(describeOutcome("lsb:agent", "stop", aborted), "failed 1 no config file");
   }));
 
 /** A fake systemctl. It cannot reach systemd while the file `busy` exists. */
@@ -119,7 +123,7 @@ Deno.test("systemctl is retried while systemd does not respond, but a failed job
       const invocation = { programs, args: script, env: { ...env, PATH: `${dir}:/usr/bin:/bin` } };
       const outcome = await runProgram(invocation, { timeout });
       if (outcome.kind === "timedOut") assertEquals(wasAwaitingSystemd(outcome.output), true);
-      return words(unit, action, outcome);
+      return describeOutcome(unit, action, outcome);
     };
     for (const action of ["probe", "monitor", "start", "stop"] as const) {
       await Deno.writeTextFile(`${dir}/busy`, "");

@@ -1,7 +1,7 @@
 /** External health checks on two real engines, with scripted check results. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { firewallAdvice } from "../../../src/daemon/checks/external/firewall_advice.ts";
-import { Rounds } from "../../../src/daemon/checks/external/rounds.ts";
+import { ExternalCheckRounds } from "../../../src/daemon/checks/external/rounds.ts";
 import { externalTargets } from "../../../src/daemon/checks/external/targets.ts";
 import { readFirewall } from "../../../src/host/facts/firewalld.ts";
 import { ok, refuse } from "../../../src/base/mod.ts";
@@ -10,7 +10,7 @@ import type { Snapshot } from "../../../src/engine/node/mod.ts";
 import { alertOf } from "../../../src/views/status/events/alert.ts";
 import { renderMetrics } from "../../../src/views/status/metrics/metrics.ts";
 import { nagios } from "../../../src/views/status/text/nagios.ts";
-import { clusterConfig, type Shape } from "../../support/cluster_config.ts";
+import { clusterConfig, type ClusterShape } from "../../support/cluster_config.ts";
 import { Rig, WEB } from "../engine/node/rig.ts";
 import { documentOf, n1, n2, web } from "../views/status/documents.ts";
 
@@ -18,7 +18,7 @@ const PASSED: CheckResult = { verdict: "passed", cause: null, detail: "status 20
 const FAILED: CheckResult = { verdict: "failed", cause: "unreachable", detail: "no route" };
 const UNKNOWN: CheckResult = { verdict: "unknown", cause: "exhausted", detail: "stalled" };
 
-const shapeWith = (check: string): Shape => ({
+const shapeWith = (check: string): ClusterShape => ({
   nodes: 2,
   ...WEB,
   resource: {
@@ -31,10 +31,10 @@ const CONFIG = clusterConfig(shapeWith('http = "http://10.0.0.9/?key=secret"'));
 class Pair {
   readonly rig: Rig = Rig.settled({ nodes: 2, ...WEB });
   #results: readonly CheckResult[] = [];
-  readonly rounds: readonly Rounds[] = [n1, n2].map((name, index) => {
-    const rounds = new Rounds(name, {
+  readonly rounds: readonly ExternalCheckRounds[] = [n1, n2].map((name, index) => {
+    const rounds = new ExternalCheckRounds(name, {
       snapshot: () => this.snapshot(name),
-      report: (report) => this.rig.tell(name, { kind: "externalChecks", report }),
+      report: (report) => this.rig.sendInput(name, { kind: "externalChecks", report }),
     }, {
       run: () => Promise.resolve(this.#results[index]!),
       advise: ({ port }) => Promise.resolve(`Open ${port} on ${name}`),
@@ -82,8 +82,8 @@ Deno.test("a blocked port warns on every node, alerts once and moves nothing", a
     );
   }
   const reports = (): number =>
-    [n1, n2].flatMap((name) => pair.rig.effects(name, "send")).filter(({ says }) =>
-      says === "report"
+    [n1, n2].flatMap((name) => pair.rig.effects(name, "send")).filter(({ messageKind }) =>
+      messageKind === "report"
     ).length;
   const sent = reports();
   for (const rounds of pair.rounds) rounds.configure(CONFIG);
@@ -111,7 +111,7 @@ Deno.test("an outage, a stalled standby and brief failures cause no warning", as
 Deno.test("a move ends the warning and does not pass it to the new node", async () => {
   const pair = new Pair();
   await pair.run(8, PASSED, FAILED);
-  assertEquals(pair.rig.ask(n1, { kind: "move", unit: web, to: n2 }), null);
+  assertEquals(pair.rig.sendRequest(n1, { kind: "move", unit: web, to: n2 }), null);
   pair.rig.run(1000);
   assertEquals(pair.rig.runsOn(n2), ["vip", "nginx"]);
   assertStringIncludes(pair.nagios(n2), "CLUSTER OK");
@@ -124,7 +124,7 @@ Deno.test("a move ends the warning and does not pass it to the new node", async 
 Deno.test("maintenance suspends external checks", async () => {
   for (const node of [n1, null]) {
     const pair = new Pair();
-    assertEquals(pair.rig.ask(n1, { kind: "maintenance", node, on: true }), null);
+    assertEquals(pair.rig.sendRequest(n1, { kind: "maintenance", node, on: true }), null);
     await pair.run(8, PASSED, FAILED);
     assert(!pair.alerts.includes("n1 external-check 1"));
   }

@@ -3,7 +3,7 @@ import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { Alerts } from "../../../src/daemon/alert/alerts.ts";
 import { runCheck } from "../../../src/daemon/checks/probe/run_check.ts";
 import { alertOf, renderText } from "../../../src/views/status/mod.ts";
-import { dummy, ExecutorRig, OK } from "../engine/executor/executor_rig.ts";
+import { dummyResource, ExecutorRig, OK } from "../engine/executor/executor_rig.ts";
 import { clusterConfig } from "../../support/cluster_config.ts";
 import { documentOf, n1, on, resource, snapshotOf, unit } from "../views/status/documents.ts";
 import { eventually } from "../../support/eventually.ts";
@@ -17,7 +17,7 @@ async function failed(): Promise<ExecutorRig> {
     rise: 1,
     fall: 1,
   };
-  const rig = new ExecutorRig([dummy("a", { check })]).tick().end(OK).tick().clear();
+  const rig = new ExecutorRig([dummyResource("a", { check })]).tick().end(OK).tick().clear();
   const checkResult = await runCheck(check);
   return rig.end({ kind: "exited", status: 0, output: "", notes: [], checkResult });
 }
@@ -45,7 +45,7 @@ Deno.test("an alert agent receives one alert for a failed health check", async (
     await Deno.writeTextFile(agent, script, { mode: 0o755 });
     const more = [`[[alert]]\nname = "log"\ncommand = "${agent}"`];
     let hasEnded = false;
-    new Alerts(() => hasEnded = true).tell(alert, clusterConfig({ nodes: 2, more }).alerts);
+    new Alerts(() => hasEnded = true).send(alert, clusterConfig({ nodes: 2, more }).alerts);
     await eventually(() => hasEnded);
     assertEquals(
       await Deno.readTextFile(`${agent}.out`),

@@ -3,7 +3,7 @@
  * agents.
  */
 import { assertEquals } from "@std/assert";
-import { lineOf } from "../../../src/daemon/fence/call.ts";
+import { fenceReasonLine } from "../../../src/daemon/fence/call.ts";
 
 const CASES: Readonly<Record<string, { readonly output: string; readonly line: string }>> = {
   "fencing.py's error is preferred to its usage hint": {
@@ -30,10 +30,10 @@ const CASES: Readonly<Record<string, { readonly output: string; readonly line: s
 
 for (const [name, { output, line }] of Object.entries(CASES)) {
   Deno.test(`the reason in a fence agent's output: ${name}`, () => {
-    assertEquals(lineOf(output), line);
+    assertEquals(fenceReasonLine(output), line);
   });
 }
 
 Deno.test("the reason in a fence agent's output is truncated to 200 characters", () => {
-  assertEquals(lineOf("x".repeat(5000)), `${"x".repeat(199)}…`);
+  assertEquals(fenceReasonLine("x".repeat(5000)), `${"x".repeat(199)}…`);
 });

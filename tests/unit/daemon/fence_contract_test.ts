@@ -4,53 +4,55 @@ import type { FenceOutcome } from "../../../src/engine/fencing/mod.ts";
 import type { FenceHost } from "../../../src/daemon/fence/call.ts";
 import { runFence } from "../../../src/daemon/fence/run_fence.ts";
 import {
-  COMMAND,
-  FENCE_AGENT,
-  hostIn,
-  type Kind,
-  operationOf,
-  PLUGIN,
-  stateFile,
+  COMMAND_DEVICES,
+  FENCE_AGENT_DEVICES,
+  type FenceDeviceKind,
+  fenceHostIn,
+  fenceOperationFor,
+  powerStateFile,
+  STONITH_PLUGIN_DEVICES,
 } from "./fence_devices.ts";
 import { until } from "../../../src/cli/demo/lab/until.ts";
 
-type Case = (kind: Kind, host: FenceHost, dir: string) => Promise<void>;
+type Case = (kind: FenceDeviceKind, host: FenceHost, dir: string) => Promise<void>;
 
 const DONE: FenceOutcome = { kind: "done" };
 
 const CASES: Readonly<Record<string, Case>> = {
   "passes its monitor": async (kind, host, dir) => {
-    assertEquals(await runFence(operationOf(await kind.works(dir), "monitor"), host), DONE);
+    assertEquals(await runFence(fenceOperationFor(await kind.works(dir), "monitor"), host), DONE);
   },
 
   "switches a node off and on": async (kind, host, dir) => {
     const device = await kind.works(dir);
-    assertEquals(await runFence(operationOf(device, "off"), host), DONE);
+    assertEquals(await runFence(fenceOperationFor(device, "off"), host), DONE);
     assertEquals(await power(dir), "off");
-    assertEquals(await runFence(operationOf(device, "on"), host), DONE);
+    assertEquals(await runFence(fenceOperationFor(device, "on"), host), DONE);
     assertEquals(await power(dir), "on");
-    assertEquals(await runFence(operationOf(device, "reboot"), host), DONE);
+    assertEquals(await runFence(fenceOperationFor(device, "reboot"), host), DONE);
     assertEquals(await power(dir), "on");
   },
 
   "reports the power state, or that status is unsupported": async (kind, host, dir) => {
     const device = await kind.works(dir);
-    await runFence(operationOf(device, "off"), host);
-    const status = await runFence(operationOf(device, "status"), host);
-    if (!kind.tells) {
+    await runFence(fenceOperationFor(device, "off"), host);
+    const status = await runFence(fenceOperationFor(device, "status"), host);
+    if (!kind.reportsPowerState) {
       assertMatch(
-        whyOf(status),
+        failureReason(status),
         /(cannot report a node's power state|does not support the status action); set verify = false/,
       );
       return;
     }
     assertEquals(status, { kind: "isOff" });
-    await runFence(operationOf(device, "on"), host);
-    assertEquals(await runFence(operationOf(device, "status"), host), DONE);
+    await runFence(fenceOperationFor(device, "on"), host);
+    assertEquals(await runFence(fenceOperationFor(device, "status"), host), DONE);
   },
 
   "reports a failure in one line": async (kind, host, dir) => {
-    const why = whyOf(await runFence(operationOf(await kind.fails(dir), "off"), host));
+    const why = failureReason(
+      await runFence(fenceOperationFor(await kind.fails(dir), "off"), host),
+    );
     assertMatch(
       why,
       /^(the switch \*\*\*\* is stuck|Timed out waiting to power OFF); exit status 1$/,
@@ -59,7 +61,9 @@ const CASES: Readonly<Record<string, Case>> = {
 
   "is killed with its children after the timeout": async (kind, host, dir) => {
     const began = performance.now();
-    const why = whyOf(await runFence(operationOf(await kind.hangs(dir), "off", 1000), host));
+    const why = failureReason(
+      await runFence(fenceOperationFor(await kind.hangs(dir), "off", 1000), host),
+    );
     assertMatch(why, /^no response within \d+(\.\d)? s/);
     assertLess(performance.now() - began, 5000);
     const child = await Deno.readTextFile(`${dir}/child`).catch(() => null);
@@ -67,12 +71,12 @@ const CASES: Readonly<Record<string, Case>> = {
   },
 
   "fails if it is not installed": async (kind, host) => {
-    const why = whyOf(await runFence(operationOf(kind.missing, "off"), host));
+    const why = failureReason(await runFence(fenceOperationFor(kind.missing, "off"), host));
     assertMatch(why, /^\S+ (does not exist|was not found in .*); install it$/);
   },
 };
 
-for (const kind of [COMMAND, PLUGIN, FENCE_AGENT]) {
+for (const kind of [COMMAND_DEVICES, STONITH_PLUGIN_DEVICES, FENCE_AGENT_DEVICES]) {
   if (kind.lacks !== null) {
     console.log(`skipped: tests of ${kind.name}, because ${kind.lacks} is not installed`);
   }
@@ -83,7 +87,7 @@ for (const kind of [COMMAND, PLUGIN, FENCE_AGENT]) {
       fn: async () => {
         const dir = await Deno.makeTempDir();
         try {
-          await play(kind, hostIn(dir), dir);
+          await play(kind, fenceHostIn(dir), dir);
         } finally {
           await Deno.remove(dir, { recursive: true });
         }
@@ -93,9 +97,9 @@ for (const kind of [COMMAND, PLUGIN, FENCE_AGENT]) {
 }
 
 const power = async (dir: string): Promise<string> =>
-  (await Deno.readTextFile(stateFile(dir))).trim();
+  (await Deno.readTextFile(powerStateFile(dir))).trim();
 
-const whyOf = (outcome: FenceOutcome): string =>
+const failureReason = (outcome: FenceOutcome): string =>
   outcome.kind === "failed" ? outcome.why : `it was ${outcome.kind}`;
 
 /** The kernel may take a moment to deliver SIGKILL. */

@@ -16,7 +16,7 @@ export const n2: NodeName = nodeName("n2");
 const PATH = ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin", "/sbin", "/bin"];
 
 /** Returns a host that searches `dir` first for fence agents and plugins. */
-export const hostIn = (dir: string): FenceHost => ({
+export const fenceHostIn = (dir: string): FenceHost => ({
   cluster: "test",
   node: nodeName("n1"),
   path: [`${dir}/bin`, ...PATH],
@@ -24,13 +24,13 @@ export const hostIn = (dir: string): FenceHost => ({
   pluginScripts: "/usr/share/cluster-glue",
 });
 
-export const deviceOf = (
+export const fenceDeviceFor = (
   agent: FenceAgentRef,
   params: Readonly<Record<string, string>> = {},
 ): FenceDeviceConfig =>
   fenceDevice("power", [nodeName("n1")], { agent, params, targets: { [n2]: "plug-7" } });
 
-export function operationOf(
+export function fenceOperationFor(
   device: FenceDeviceConfig,
   action: FenceOperation["action"],
   timeout = 20_000,
@@ -39,12 +39,12 @@ export function operationOf(
 }
 
 /** A kind of fence agent, with devices of that kind that work, fail, hang or are missing. */
-export interface Kind {
+export interface FenceDeviceKind {
   readonly name: string;
   /** The package that this machine lacks for the tests, or null if they can run. */
   readonly lacks: string | null;
   /** True if the device can report that a node is powered off. */
-  readonly tells: boolean;
+  readonly reportsPowerState: boolean;
   /** Creates a working device. The node is on unless `powerStateFile(dir)` contains `off`. */
   readonly works: (dir: string) => Promise<FenceDeviceConfig>;
   readonly fails: (dir: string) => Promise<FenceDeviceConfig>;
@@ -53,7 +53,7 @@ export interface Kind {
   readonly missing: FenceDeviceConfig;
 }
 
-export const stateFile = (dir: string): string => `${dir}/plug-7`;
+export const powerStateFile = (dir: string): string => `${dir}/plug-7`;
 
 /** A script that switches the power. The action is in $1 and the plug in $2. */
 const SWITCH = `
@@ -76,56 +76,62 @@ async function script(path: string, body: string): Promise<void> {
 const exists = (path: string): Promise<boolean> => Deno.stat(path).then(() => true, () => false);
 
 /** Devices that run a test script as their fence command. */
-export const COMMAND: Kind = {
+export const COMMAND_DEVICES: FenceDeviceKind = {
   name: "a command",
   lacks: null,
-  tells: true,
+  reportsPowerState: true,
   works: (dir) => command(dir, SWITCH),
   fails: (dir) => command(dir, FAILS),
   hangs: (dir) => command(dir, HANGS),
-  missing: deviceOf({ kind: "command", command: ["/no/such/switch"] }),
+  missing: fenceDeviceFor({ kind: "command", command: ["/no/such/switch"] }),
 };
 
 async function command(dir: string, body: string): Promise<FenceDeviceConfig> {
   await script(`${dir}/bin/switch`, body);
-  return deviceOf({ kind: "command", command: ["switch"] }, { state: dir, password: "sesame" });
+  return fenceDeviceFor({ kind: "command", command: ["switch"] }, {
+    state: dir,
+    password: "sesame",
+  });
 }
 
 /**
  * Devices that run a test script as an external/ STONITH plugin. It logs errors with ha_log.sh,
  * like cluster-glue's plugins.
  */
-export const PLUGIN: Kind = {
+export const STONITH_PLUGIN_DEVICES: FenceDeviceKind = {
   name: "a STONITH plugin",
   lacks: await exists("/usr/share/cluster-glue/ha_log.sh") ? null : "cluster-glue",
-  tells: false,
+  reportsPowerState: false,
   works: (dir) => plugin(dir, SWITCH),
   fails: (dir) => plugin(dir, `ha_log.sh err "the switch $password is stuck"; exit 1`),
   hangs: (dir) => plugin(dir, HANGS),
-  missing: deviceOf({ kind: "stonith", name: "external/nosuch" }),
+  missing: fenceDeviceFor({ kind: "stonith", name: "external/nosuch" }),
 };
 
 async function plugin(dir: string, body: string): Promise<FenceDeviceConfig> {
   await script(`${dir}/plugins/switch`, body);
-  return deviceOf({ kind: "stonith", name: "external/switch" }, { state: dir, password: "sesame" });
+  return fenceDeviceFor({ kind: "stonith", name: "external/switch" }, {
+    state: dir,
+    password: "sesame",
+  });
 }
 
 /**
  * Devices that use fence_dummy from fence-agents. It has no plugs, so its status file is the power
  * state of a single node.
  */
-export const FENCE_AGENT: Kind = {
+export const FENCE_AGENT_DEVICES: FenceDeviceKind = {
   name: "fence_dummy of fence-agents",
   lacks: await exists("/usr/sbin/fence_dummy") ? null : "fence-agents",
-  tells: true,
+  reportsPowerState: true,
   works: async (dir) => {
-    await Deno.writeTextFile(stateFile(dir), "on");
-    return dummy({ status_file: stateFile(dir) });
+    await Deno.writeTextFile(powerStateFile(dir), "on");
+    return dummy({ status_file: powerStateFile(dir) });
   },
   fails: () => Promise.resolve(dummy({ type: "fail", plug: "7", power_timeout: "1" })),
-  hangs: (dir) => Promise.resolve(dummy({ status_file: stateFile(dir), delay: "600" })),
-  missing: deviceOf({ kind: "fence", name: "fence_nosuch" }),
+  hangs: (dir) => Promise.resolve(dummy({ status_file: powerStateFile(dir), delay: "600" })),
+  missing: fenceDeviceFor({ kind: "fence", name: "fence_nosuch" }),
 };
 
 const dummy = (params: Readonly<Record<string, string>>): FenceDeviceConfig =>
-  deviceOf({ kind: "fence", name: "fence_dummy" }, params);
+  fenceDeviceFor({ kind: "fence", name: "fence_dummy" }, params);

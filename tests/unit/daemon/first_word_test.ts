@@ -1,12 +1,12 @@
 /** Tests when a restarted daemon may send a heartbeat before it has parsed its configuration. */
 import { assert, assertEquals } from "@std/assert";
 import { bootId } from "../../../src/host/system/clock.ts";
-import { pathsOf } from "../../../src/daemon/core/paths.ts";
-import { markOf } from "../../../src/host/file/stat.ts";
-import { takeOverLastLife } from "../../../src/daemon/core/early_heartbeat.ts";
+import { daemonPathsOf } from "../../../src/daemon/core/paths.ts";
+import { fileMarkOf } from "../../../src/host/file/stat.ts";
+import { claimRestartHint } from "../../../src/daemon/core/early_heartbeat.ts";
 import { LeaseFile } from "../../../src/daemon/state/lease_file.ts";
 import { libc } from "../../../src/host/system/libc.ts";
-import { leaveNextLife } from "../../../src/daemon/state/restart_hint.ts";
+import { writeRestartHint } from "../../../src/daemon/state/restart_hint.ts";
 import { openState } from "../../../src/daemon/state/state.ts";
 import { lockDirectory } from "../../../src/daemon/state/own_directory.ts";
 import { nodeName } from "../../../src/model/mod.ts";
@@ -35,7 +35,7 @@ async function afterKill(act: (scene: Scene) => void | Promise<void>): Promise<v
   const room = await Deno.makeTempDir();
   const usual = { config: `${room}/c.toml`, node: "n1", version: "1", state: `${room}/state` };
   const optionsOf = (more = {}) => ({ ...usual, socket: `${room}/run/hb.sock`, ...more });
-  const paths = pathsOf(optionsOf());
+  const paths = daemonPathsOf(optionsOf());
   const lease: Scene["lease"] = (generation, boot = bootId()) => {
     const file = new LeaseFile(paths.runtime, boot);
     const rest = { peers: {}, arbiter: null, lent: null, heard: {} };
@@ -48,19 +48,19 @@ async function afterKill(act: (scene: Scene) => void | Promise<void>): Promise<v
     await Deno.writeTextFile(`${room}/keys`, `# keys\nk1 ${SECRET}\nk2 ${SECRET}00\n`);
     const opened = await openState(paths.state, WALL);
     assert(opened.ok);
-    const generation = await opened.value.store.keepFree();
-    const [config, keys] = [markOf(usual.config), markOf(`${room}/keys`)];
+    const generation = await opened.value.store.reserveNextGeneration();
+    const [config, keys] = [fileMarkOf(usual.config), fileMarkOf(`${room}/keys`)];
     assert(generation !== null && config !== null && keys !== null);
     const from = { version: "1", cluster: "c", self: nodeName("n1"), configDigest: "d" };
     const numbers = { generation, succeeds: WALL, encrypt: false };
-    leaveNextLife(paths.runtime, { ...from, ...numbers, links: [], config, keys });
+    writeRestartHint(paths.runtime, { ...from, ...numbers, links: [], config, keys });
     lease(WALL);
     await opened.value.store.close();
     await act({
       room,
       lease,
       speaks: (more) => {
-        const heritage = takeOverLastLife(optionsOf(more), paths);
+        const heritage = claimRestartHint(optionsOf(more), paths);
         heritage?.unlock();
         const again = lockDirectory(paths.state);
         if (again.ok) again.value();
@@ -75,11 +75,15 @@ async function afterKill(act: (scene: Scene) => void | Promise<void>): Promise<v
 Deno.test("after a kill, one early heartbeat is allowed, with the reserved generation and the first key", () =>
   afterKill(({ room, speaks }) => {
     const options = { config: `${room}/c.toml`, node: "n1", version: "1" };
-    const paths = pathsOf({ ...options, state: `${room}/state`, socket: `${room}/run/hb.sock` });
-    const heritage = takeOverLastLife(options, paths);
+    const paths = daemonPathsOf({
+      ...options,
+      state: `${room}/state`,
+      socket: `${room}/run/hb.sock`,
+    });
+    const heritage = claimRestartHint(options, paths);
     assert(heritage !== null);
-    assertEquals(heritage.left.generation, WALL + 1);
-    assertEquals(heritage.left.succeeds, WALL);
+    assertEquals(heritage.hint.generation, WALL + 1);
+    assertEquals(heritage.hint.succeeds, WALL);
     assertEquals([heritage.key.id, heritage.key.secret.length], ["k1", SECRET.length / 2]);
     assert(!lockDirectory(paths.state).ok, "the state directory is not its own");
     heritage.unlock();

@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { FLOOD_LASTS, FloodGuard } from "../../../src/daemon/link/flood_guard.ts";
+import { FLOOD_CHECK_INTERVAL, FloodGuard } from "../../../src/daemon/link/flood_guard.ts";
 import { instant } from "../../../src/model/mod.ts";
 
 /**
@@ -32,9 +32,12 @@ Deno.test("no flood is declared until at least one peer's address is known", () 
 
 Deno.test("a flood ends when the kernel drops fewer datagrams than the threshold", () => {
   const guard = new FloodGuard(["10.0.0.1"]);
-  assertEquals([0, FLOOD_LASTS - 1, FLOOD_LASTS].map((dropped) => guard.isOver(dropped)), [
-    true,
-    true,
-    false,
-  ]);
+  assertEquals(
+    [0, FLOOD_CHECK_INTERVAL - 1, FLOOD_CHECK_INTERVAL].map((dropped) => guard.isOver(dropped)),
+    [
+      true,
+      true,
+      false,
+    ],
+  );
 });

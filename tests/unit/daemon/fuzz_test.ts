@@ -5,7 +5,7 @@ import { LeaseFile } from "../../../src/daemon/state/lease_file.ts";
 import { printSavedState, readSavedState } from "../../../src/daemon/state/saved_state.ts";
 import { openState } from "../../../src/daemon/state/state.ts";
 import { MAX_GENERATION, MAX_SAVED_EPOCH, MAX_SAVED_STAMP } from "../../../src/model/mod.ts";
-import { mutated, mutatedData, runs } from "../../support/fuzz.ts";
+import { fuzzRuns, mutatedData, mutatedText } from "../../support/fuzz.ts";
 
 const WALL = 1_700_000_000_000;
 const SAVED = Deno.readTextFileSync(new URL("saved/state.json.format1", import.meta.url));
@@ -25,12 +25,12 @@ const otherNumber = fc.record({
 const texts = fc.oneof(
   otherNumber,
   ...[SAVED, NEWER].flatMap((text) => [
-    mutated(text),
+    mutatedText(text),
     mutatedData(JSON.parse(text), ["news"]).map((data) => JSON.stringify(data)),
   ]),
 );
 const generations = fc.oneof(
-  mutated(`${WALL}\n`),
+  mutatedText(`${WALL}\n`),
   fc.bigInt({ min: 0n, max: 2n ** 80n }).map((number) => `${number}\n`),
 );
 
@@ -58,7 +58,7 @@ Deno.test("any state file is either loaded, or preserved and reported", async ()
         await Deno.remove(directory, { recursive: true });
       }
     }),
-    runs(200),
+    fuzzRuns(200),
   );
   assert(used > 0);
 });
@@ -84,7 +84,7 @@ Deno.test("an accepted state has counters within their bounds, and survives a ro
       for (const counter of Object.values(cleaned)) assert(counter <= MAX_SAVED_STAMP);
       assertEquals(readSavedState(printSavedState(read.value)), read);
     }),
-    runs(500),
+    fuzzRuns(500),
   );
   assert(good > 0);
 });
@@ -104,7 +104,7 @@ Deno.test("a mutated lease file is read as null or as a valid lease that survive
   const lines = left.map((one) => `b1 ${JSON.stringify(one)}\n`);
   try {
     fc.assert(
-      fc.property(lines.chain(mutated), (text) => {
+      fc.property(lines.chain(mutatedText), (text) => {
         Deno.writeTextFileSync(`${directory}/lease`, text);
         const file = new LeaseFile(directory, "b1");
         const lease = file.read();
@@ -114,7 +114,7 @@ Deno.test("a mutated lease file is read as null or as a valid lease that survive
         assertEquals(file.read(), lease);
         file.close();
       }),
-      runs(500),
+      fuzzRuns(500),
     );
   } finally {
     Deno.removeSync(directory, { recursive: true });

@@ -1,11 +1,15 @@
 /** Tests the HTTP server's parsing, error responses and limits over real connections. */
 import { assert, assertEquals, assertLess, assertMatch } from "@std/assert";
-import { HttpServer, NOBODY, type ServerOptions } from "../../../src/daemon/http/server.ts";
+import {
+  HttpServer,
+  type HttpServerOptions,
+  UNKNOWN_CALLER,
+} from "../../../src/daemon/http/server.ts";
 import { bootNow } from "../../../src/host/system/clock.ts";
 
 const HERE = "127.0.0.1";
 
-type Options = Partial<ServerOptions<Deno.TcpConn>>;
+type Options = Partial<HttpServerOptions<Deno.TcpConn>>;
 
 /** Responds with the request's method, path and body. */
 const echo = async (request: Request): Promise<Response> => {
@@ -13,7 +17,7 @@ const echo = async (request: Request): Promise<Response> => {
   return new Response(`${request.method} ${pathname}${search} ${await request.text()}`);
 };
 
-async function serving(
+async function withServer(
   options: Options,
   act: (port: number, server: HttpServer<Deno.TcpConn>) => Promise<void>,
 ): Promise<void> {
@@ -21,8 +25,8 @@ async function serving(
   const server = new HttpServer<Deno.TcpConn>({
     listener: own ?? options.listener!,
     handler: echo,
-    bounds: { most: 100, mostOf: () => 100 },
-    clientOf: () => ({ peer: "test", asker: NOBODY }),
+    bounds: { maxTotal: 100, maxPerPeer: () => 100 },
+    clientOf: () => ({ peer: "test", asker: UNKNOWN_CALLER }),
     ...options,
   });
   try {
@@ -36,7 +40,7 @@ const connect = (port: number) => Deno.connect({ hostname: "127.0.0.1", port });
 
 const bytes = (text: string) => new TextEncoder().encode(text);
 
-async function toEnd(connection: Deno.Conn): Promise<string> {
+async function readToEnd(connection: Deno.Conn): Promise<string> {
   let text = "";
   const buffer = new Uint8Array(65536);
   for (;;) {
@@ -47,11 +51,11 @@ async function toEnd(connection: Deno.Conn): Promise<string> {
 }
 
 /** Sends `parts` in order on one connection, and returns everything that the server sends back. */
-async function say(port: number, ...parts: readonly string[]): Promise<string> {
+async function sendRaw(port: number, ...parts: readonly string[]): Promise<string> {
   const connection = await connect(port);
   for (const part of parts) await connection.write(bytes(part));
   await connection.closeWrite();
-  const said = await toEnd(connection);
+  const said = await readToEnd(connection);
   connection.close();
   return said;
 }
@@ -59,8 +63,8 @@ async function say(port: number, ...parts: readonly string[]): Promise<string> {
 const statusOf = (answer: string): string => answer.split("\r\n", 1)[0]!.split(" ")[1] ?? "";
 
 Deno.test("pipelined requests are answered in order, even if they arrive in fragments", () =>
-  serving({}, async (port) => {
-    const answers = await say(
+  withServer({}, async (port) => {
+    const answers = await sendRaw(
       port,
       "GET /one HTTP/1.1\r\nHost: a\r\n\r\nPOST /two?x=1 HTTP/1.1\r\nHost: a\r\nContent-Le",
       "ngth: 4\r\n\r\nbo",
@@ -74,7 +78,7 @@ Deno.test("pipelined requests are answered in order, even if they arrive in frag
   }));
 
 Deno.test("an invalid request is rejected with a reason, and the connection is closed", () =>
-  serving({}, async (port) => {
+  withServer({}, async (port) => {
     const cases: readonly (readonly [string, string])[] = [
       ["SSH-2.0-OpenSSH\r\n\r\n", "400"],
       ["GET / HTTP/1.1\r\n\r\n", "400"],
@@ -94,57 +98,57 @@ Deno.test("an invalid request is rejected with a reason, and the connection is c
       [`GET / HTTP/1.1\r\nHost: a\r\nX: ${"x".repeat(9000)}\r\n\r\n`, "431"],
     ];
     for (const [request, status] of cases) {
-      const answer = await say(port, request);
+      const answer = await sendRaw(port, request);
       assertEquals([request.slice(0, 80), statusOf(answer)], [request.slice(0, 80), status]);
       assertMatch(answer, /\r\nconnection: close\r\n\r\nInvalid request: .+\n$/);
     }
   }));
 
 Deno.test("the server accepts HTTP/1.0, 100-continue, absolute URLs and a 64 KiB body", () =>
-  serving({}, async (port) => {
-    assertMatch(await say(port, "GET / HTTP/1.0\r\n\r\n"), /connection: close\r\n\r\nGET \/ $/);
+  withServer({}, async (port) => {
+    assertMatch(await sendRaw(port, "GET / HTTP/1.0\r\n\r\n"), /connection: close\r\n\r\nGET \/ $/);
     const expecting =
       "POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\nExpect: 100-continue\r\n\r\n";
-    assertMatch(await say(port, expecting, "hi"), /^HTTP\/1\.1 (100|200) [^]*POST \/ hi$/);
-    const proxied = await say(port, "GET http://b/x HTTP/1.1\r\nHost: a\r\n\r\n");
+    assertMatch(await sendRaw(port, expecting, "hi"), /^HTTP\/1\.1 (100|200) [^]*POST \/ hi$/);
+    const proxied = await sendRaw(port, "GET http://b/x HTTP/1.1\r\nHost: a\r\n\r\n");
     assertMatch(proxied, /GET \/x $/);
     const largest = "x".repeat(65536);
     const post = `POST / HTTP/1.1\r\nHost: a\r\nContent-Length: 65536\r\n\r\n${largest}`;
-    assertEquals(statusOf(await say(port, post)), "200");
+    assertEquals(statusOf(await sendRaw(port, post)), "200");
   }));
 
 Deno.test("the server closes a connection if a request does not arrive in time", () =>
-  serving({ arrivesWithin: 100 }, async (port) => {
+  withServer({ arrivesWithin: 100 }, async (port) => {
     for (
       const begun of ["", "GET / HTTP/1.1\r\nHost: a\r\n", "GET / HTTP/1.1\r\nHost: a\r\n\r\n"]
     ) {
       const connection = await connect(port);
       const start = bootNow();
       if (begun !== "") await connection.write(bytes(begun));
-      await toEnd(connection);
+      await readToEnd(connection);
       connection.close();
       assertLess(bootNow() - start, 2000);
     }
   }));
 
 Deno.test("idle connections are evicted and counted, so they cannot lock out a new client", () =>
-  serving({ bounds: { most: 20, mostOf: () => 5 } }, async (port, server) => {
+  withServer({ bounds: { maxTotal: 20, maxPerPeer: () => 5 } }, async (port, server) => {
     const idle: Deno.Conn[] = [];
     for (let count = 0; count < 30; count++) {
       const connection = await connect(port);
       await connection.write(bytes("GET / HTTP/1.1\r\nHost: a\r\n"));
       idle.push(connection);
     }
-    assertEquals(statusOf(await say(port, "GET / HTTP/1.1\r\nHost: a\r\n\r\n")), "200");
+    assertEquals(statusOf(await sendRaw(port, "GET / HTTP/1.1\r\nHost: a\r\n\r\n")), "200");
     assertEquals(server.rejected, 26);
     for (const connection of idle) connection.close();
   }));
 
 Deno.test("the server closes the connection of a peer that is not allowed", () =>
-  serving(
-    { clientOf: () => ({ peer: null, asker: NOBODY }) },
+  withServer(
+    { clientOf: () => ({ peer: null, asker: UNKNOWN_CALLER }) },
     async (port, server) => {
-      assertEquals(await say(port, "GET / HTTP/1.1\r\nHost: a\r\n\r\n"), "");
+      assertEquals(await sendRaw(port, "GET / HTTP/1.1\r\nHost: a\r\n\r\n"), "");
       assertEquals(server.rejected, 1);
     },
   ));
@@ -157,15 +161,15 @@ Deno.test("the server retries accept while it is out of file descriptors", async
       refusals-- > 0 ? Promise.reject(new Error("Too many open files")) : listener.accept(),
     close: () => listener.close(),
   };
-  await serving({ listener: poor }, async () => {
-    const answer = await say(listener.addr.port, "GET / HTTP/1.1\r\nHost: a\r\n\r\n");
+  await withServer({ listener: poor }, async () => {
+    const answer = await sendRaw(listener.addr.port, "GET / HTTP/1.1\r\nHost: a\r\n\r\n");
     assertEquals(statusOf(answer), "200");
     assertLess(refusals, 0);
   });
 });
 
 Deno.test("a client that disconnects or stops reading does not block other clients", () =>
-  serving({
+  withServer({
     handler: (request) =>
       new Response(request.url.endsWith("/long") ? "x".repeat(50_000_000) : "well"),
   }, async (port) => {
@@ -174,18 +178,18 @@ Deno.test("a client that disconnects or stops reading does not block other clien
     const gone = await connect(port);
     await gone.write(bytes("GET /long HTTP/1.1\r\nHost: a\r\n\r\n"));
     gone.close();
-    assertMatch(await say(port, "GET / HTTP/1.1\r\nHost: a\r\n\r\n"), /well$/);
+    assertMatch(await sendRaw(port, "GET / HTTP/1.1\r\nHost: a\r\n\r\n"), /well$/);
     deaf.close();
   }));
 
 Deno.test("a closing server answers pending requests and closes idle connections", async () => {
   const { promise, resolve } = Promise.withResolvers<Response>();
-  await serving({ handler: () => promise }, async (port, server) => {
-    const asking = say(port, "GET / HTTP/1.1\r\nHost: a\r\n\r\n");
+  await withServer({ handler: () => promise }, async (port, server) => {
+    const asking = sendRaw(port, "GET / HTTP/1.1\r\nHost: a\r\n\r\n");
     const idle = await connect(port);
     await new Promise((asked) => setTimeout(asked, 100));
     const closing = server.close();
-    assertEquals(await toEnd(idle), "");
+    assertEquals(await readToEnd(idle), "");
     resolve(new Response("last"));
     assertMatch(await asking, /connection: [^]*last$/);
     await closing;

@@ -4,7 +4,7 @@
  */
 import { assertEquals } from "@std/assert";
 import { LeaseFile } from "../../../src/daemon/state/lease_file.ts";
-import { instant, type LeaseLeft, NEVER } from "../../../src/model/mod.ts";
+import { type InheritedLease, instant, NEVER } from "../../../src/model/mod.ts";
 
 const BOOT = "3f6c2f0e-8f1c-4c0e-9d5a-1f3f8d0a7b11";
 
@@ -21,16 +21,16 @@ function inDirectory(act: (directory: string, file: LeaseFile) => void): void {
 
 const HEARD = { n2: { generation: 5, seq: 9 } };
 
-const left = (peers: Record<string, number>, arbiter: number | null): LeaseLeft =>
+const left = (peers: Record<string, number>, arbiter: number | null): InheritedLease =>
   ({
     generation: 1_790_000_000_000,
     peers,
     arbiter,
     lent: arbiter,
     heard: HEARD,
-  }) as unknown as LeaseLeft;
+  }) as unknown as InheritedLease;
 
-const LEFT: readonly (LeaseLeft | null)[] = [
+const LEFT: readonly (InheritedLease | null)[] = [
   left({ n2: 12345.678, "n-3.x": 9 }, 98765.4321),
   left({ n2: NEVER }, null),
   null,

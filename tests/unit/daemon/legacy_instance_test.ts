@@ -1,6 +1,6 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { withLegacyDirectories } from "../../../src/daemon/core/legacy_instance.ts";
-import { type DaemonPaths, pathsOf } from "../../../src/daemon/core/paths.ts";
+import { type DaemonPaths, daemonPathsOf } from "../../../src/daemon/core/paths.ts";
 import { wallNow } from "../../../src/host/system/clock.ts";
 import { openState } from "../../../src/daemon/state/state.ts";
 // The executable of 0af3ec1 wrote these files after `hb standby n1`.
@@ -37,8 +37,11 @@ class Host {
       socket: `${this.root}/run/hb-${name}/hb.sock`,
     };
     const log = (text: string): void => void this.log.push(text);
-    const paths = pathsOf({ ...options, ...own });
-    return pathsOf({ ...own, ...await withLegacyDirectories(options, paths, isOldSystemd, log) });
+    const paths = daemonPathsOf({ ...options, ...own });
+    return daemonPathsOf({
+      ...own,
+      ...await withLegacyDirectories(options, paths, isOldSystemd, log),
+    });
   }
 
   /**

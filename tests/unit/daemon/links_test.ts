@@ -2,12 +2,12 @@ import { assert, assertEquals } from "@std/assert";
 import { type LinkConfig, linkName, type NodeName, nodeName } from "../../../src/model/mod.ts";
 import { libc } from "../../../src/host/system/libc.ts";
 import { Links } from "../../../src/daemon/link/links.ts";
-import { Child, type Said } from "./child.ts";
-import { Namespaces, namespaceTest } from "./namespaces.ts";
+import { type ChildMessage, NamespaceChild } from "./child.ts";
+import { namespaceTest, TestNamespaces } from "./namespaces.ts";
 import { eventually } from "../../support/eventually.ts";
 
 /** Two hosts that are connected by two veth links. */
-const CABLES = `
+const TWO_LINKS = `
   for i in 0 1; do
     ip link add eth$i netns one type veth peer name eth$i netns two
     ip -n one addr add 10.$i.0.1/24 dev eth$i && ip -n one link set eth$i up
@@ -39,15 +39,15 @@ const ucast = (network: number): LinkConfig => ({
   addresses: { [ONE]: `10.${network}.0.1`, [TWO]: `10.${network}.0.2` } as Record<NodeName, string>,
 });
 
-const heard = (link: string, text: string) => (said: Said) =>
-  said.link === link && said.heard === text;
-const state = (link: string, state: string) => (said: Said) =>
-  said.link === link && said.state === state;
+const isDatagram = (link: string, text: string) => (message: ChildMessage) =>
+  message.link === link && message.heard === text;
+const state = (link: string, state: string) => (message: ChildMessage) =>
+  message.link === link && message.state === state;
 
 interface Scene {
-  readonly spaces: Namespaces;
-  readonly one: Child;
-  readonly two: Child;
+  readonly spaces: TestNamespaces;
+  readonly one: NamespaceChild;
+  readonly two: NamespaceChild;
 }
 
 /** Registers a test with two hosts that both have these links configured. */
@@ -57,9 +57,9 @@ function linksTest(
   run: (scene: Scene) => Promise<void>,
 ): void {
   namespaceTest(name, async () => {
-    await using spaces = await Namespaces.open(["one", "two"], CABLES);
-    await using one = new Child(spaces, "one");
-    await using two = new Child(spaces, "two");
+    await using spaces = await TestNamespaces.open(["one", "two"], TWO_LINKS);
+    await using one = new NamespaceChild(spaces, "one");
+    await using two = new NamespaceChild(spaces, "two");
     await one.ask({ kind: "links", links, self: ONE });
     await two.ask({ kind: "links", links, self: TWO });
     await run({ spaces, one, two });
@@ -70,10 +70,15 @@ function linksTest(
  * Sends `text` repeatedly until `to` receives it on `link`, because a link may take time to come
  * up.
  */
-async function sayUntilHeard(from: Child, to: Child, link: string, text: string): Promise<void> {
+async function sendUntilReceived(
+  from: NamespaceChild,
+  to: NamespaceChild,
+  link: string,
+  text: string,
+): Promise<void> {
   await eventually(async () => {
     await from.ask({ kind: "send", text, to: null });
-    return to.said.some(heard(link, text));
+    return to.messages.some(isDatagram(link, text));
   });
 }
 
@@ -82,14 +87,14 @@ linksTest(
   [bcast("eth0"), bcast("eth1")],
   async ({ spaces, one, two }) => {
     await one.ask({ kind: "send", text: "hello", to: null });
-    await two.until(heard("bcast:eth0", "hello"));
-    await two.until(heard("bcast:eth1", "hello"));
-    assertEquals(two.said.filter((said) => said.heard === "hello").length, 2);
+    await two.until(isDatagram("bcast:eth0", "hello"));
+    await two.until(isDatagram("bcast:eth1", "hello"));
+    assertEquals(two.messages.filter((message) => message.heard === "hello").length, 2);
 
     await spaces.sh(["ip -n one link set eth0 down"]);
     await one.ask({ kind: "send", text: "one cable", to: null });
-    await two.until(heard("bcast:eth1", "one cable"));
-    assertEquals(two.said.filter((said) => said.heard === "one cable").length, 1);
+    await two.until(isDatagram("bcast:eth1", "one cable"));
+    assertEquals(two.messages.filter((message) => message.heard === "one cable").length, 1);
     const counters = await one.ask({ kind: "counters" });
     assertEquals(counters["bcast:eth0.sendErrors.ENETUNREACH"], 1);
     assertEquals(counters["bcast:eth1.sentPackets"], 2);
@@ -104,12 +109,12 @@ linksTest(
     await one.ask({ kind: "send", text: "to two", to: TWO });
     await one.ask({ kind: "send", text: "to one", to: ONE });
     await one.ask({ kind: "send", text: "to all", to: null });
-    await two.until(heard("ucast:eth0", "to all"));
-    await two.until(heard("ucast:eth1", "to all"));
-    assertEquals(two.said.filter((said) => said.heard === "to two").length, 2);
+    await two.until(isDatagram("ucast:eth0", "to all"));
+    await two.until(isDatagram("ucast:eth1", "to all"));
+    assertEquals(two.messages.filter((message) => message.heard === "to two").length, 2);
     assertEquals((await one.ask({ kind: "counters" }))["ucast:eth0.sentPackets"], 2);
-    assertEquals(one.said.some((said) => said.heard !== undefined), false);
-    assertEquals(two.said.some((said) => said.heard === "to one"), false);
+    assertEquals(one.messages.some((message) => message.heard !== undefined), false);
+    assertEquals(two.messages.some((message) => message.heard === "to one"), false);
   },
 );
 
@@ -136,10 +141,10 @@ linksTest(
   "a multicast link reaches the other group members over IPv4 and IPv6",
   GROUPS,
   async ({ one, two }) => {
-    await sayUntilHeard(one, two, "mcast:four", "to the group");
-    await sayUntilHeard(one, two, "mcast:six", "to the group");
+    await sendUntilReceived(one, two, "mcast:four", "to the group");
+    await sendUntilReceived(one, two, "mcast:six", "to the group");
     assertEquals(
-      one.said.some((said) => said.heard !== undefined),
+      one.messages.some((message) => message.heard !== undefined),
       false,
       "a node does not receive its own datagrams",
     );
@@ -158,14 +163,14 @@ linksTest(
       "ip -n two addr add fd00::2/64 dev eth0 nodad",
     ]);
     for (const { name, port, flooder, flooded } of FLOODS) {
-      await sayUntilHeard(one, two, name, "known");
+      await sendUntilReceived(one, two, name, "known");
       const flood = `ip netns exec one python3 -c '${FLOOD}' ${flooder} ${flooded} ${port}`;
       await eventually(async () => {
         await spaces.sh([flood]);
-        return two.said.some(({ flood }) => flood?.startsWith(`Packet flood on ${name}:`));
+        return two.messages.some(({ flood }) => flood?.startsWith(`Packet flood on ${name}:`));
       });
       await spaces.sh([flood]);
-      await sayUntilHeard(one, two, name, "heard all the same");
+      await sendUntilReceived(one, two, name, "heard all the same");
       assert((await two.ask({ kind: "counters" }))[`${name}.filteredPackets`] > 0);
     }
   },
@@ -185,8 +190,8 @@ linksTest(
     await spaces.sh([
       "ip -n one addr add fe80::1/64 dev eth0 nodad; ip -n two addr add fe80::2/64 dev eth0 nodad",
     ]);
-    await sayUntilHeard(one, two, "ucast:eth0", "there");
-    await sayUntilHeard(two, one, "ucast:eth0", "and back");
+    await sendUntilReceived(one, two, "ucast:eth0", "there");
+    await sendUntilReceived(two, one, "ucast:eth0", "and back");
   },
 );
 
@@ -199,10 +204,10 @@ linksTest(
     const cut = await one.until(state("bcast:eth0", "down"));
     assertEquals(cut.why, "no carrier on eth0");
     assertEquals((await two.until(state("bcast:eth0", "down"))).why, "interface eth0 is down");
-    const before = one.said.length;
+    const before = one.messages.length;
     await spaces.sh(["ip -n two link set eth0 up"]);
     await one.until(state("bcast:eth0", "up"), before);
-    await sayUntilHeard(two, one, "bcast:eth0", "again");
+    await sendUntilReceived(two, one, "bcast:eth0", "again");
   },
 );
 
@@ -210,8 +215,8 @@ linksTest(
   "a link recovers after its interface is deleted and recreated",
   [ucast(0)],
   async ({ spaces, one, two }) => {
-    await sayUntilHeard(one, two, "ucast:eth0", "before");
-    const before = one.said.length;
+    await sendUntilReceived(one, two, "ucast:eth0", "before");
+    const before = one.messages.length;
     await spaces.sh(["ip -n one link del eth0"]);
     const gone = await one.until(state("ucast:eth0", "down"), before);
     assertEquals(gone.why, "interface eth0 does not exist");
@@ -222,13 +227,13 @@ linksTest(
     await spaces.sh([`
       ip link add eth0 netns one type veth peer name eth0 netns two
       ip -n one link set eth0 up && ip -n two link set eth0 up`]);
-    const bare = await one.until((said) => said.why?.includes("IPv4"), before);
+    const bare = await one.until((message) => message.why?.includes("IPv4"), before);
     assertEquals(bare.why, "eth0 has no IPv4 address");
     await spaces.sh([
       "ip -n one addr add 10.0.0.1/24 dev eth0; ip -n two addr add 10.0.0.2/24 dev eth0",
     ]);
-    await sayUntilHeard(one, two, "ucast:eth0", "there");
-    await sayUntilHeard(two, one, "ucast:eth0", "and back");
+    await sendUntilReceived(one, two, "ucast:eth0", "there");
+    await sendUntilReceived(two, one, "ucast:eth0", "and back");
   },
 );
 
@@ -244,7 +249,7 @@ linksTest(
       ip -n \${n#*:} addr add 10.5.0.\${n%:*}/24 dev later0; ip -n \${n#*:} link set later0 up
     done`]);
     await one.until(state("bcast:later0", "up"));
-    await sayUntilHeard(one, two, "bcast:later0", "here");
+    await sendUntilReceived(one, two, "bcast:later0", "here");
   },
 );
 
@@ -256,7 +261,7 @@ linksTest("a broadcast link keeps working after its interface moves to another s
       `ip -n ${host} addr flush dev eth0; ip -n ${host} addr add 172.20.0.${i + 1}/16 dev eth0`
     ),
   );
-  await sayUntilHeard(one, two, "bcast:eth0", "from afar");
+  await sendUntilReceived(one, two, "bcast:eth0", "from afar");
 });
 
 linksTest(
@@ -266,7 +271,7 @@ linksTest(
     for (const size of [0, 1, 1473, 20_000]) {
       const text = "x".repeat(size);
       await one.ask({ kind: "send", text, to: null });
-      await two.until(heard("bcast:eth0", text));
+      await two.until(isDatagram("bcast:eth0", text));
     }
     await one.ask({ kind: "send", text: "x".repeat(70_000), to: null });
     const counters = await one.ask({ kind: "counters" });
@@ -279,26 +284,26 @@ linksTest(
   "a reconfiguration closes removed links and keeps unchanged links open",
   [bcast("eth0"), bcast("eth1")],
   async ({ one, two }) => {
-    await sayUntilHeard(one, two, "bcast:eth1", "both");
+    await sendUntilReceived(one, two, "bcast:eth1", "both");
     await two.ask({ kind: "links", links: [bcast("eth1")], self: TWO });
     const counters = await two.ask({ kind: "counters" });
     assertEquals(Object.keys(counters).some((name) => name.startsWith("bcast:eth0")), false);
     assertEquals(counters["bcast:eth1.receivedPackets"] > 0, true);
-    const before = two.said.length;
+    const before = two.messages.length;
     await one.ask({ kind: "send", text: "which", to: null });
-    await two.until(heard("bcast:eth1", "which"), before);
-    assertEquals(two.said.some(heard("bcast:eth0", "which")), false);
+    await two.until(isDatagram("bcast:eth1", "which"), before);
+    assertEquals(two.messages.some(isDatagram("bcast:eth0", "which")), false);
   },
 );
 
 Deno.test("a link state from before the first listener is reported once, to that listener", async () => {
   const links = new Links();
   links.configure([bcast("nowhere0")], ONE);
-  const told: string[] = [];
+  const states: string[] = [];
   const events = {
     onDatagram: () => true,
     onFlood: () => {},
-    onState: (...state: readonly string[]) => void told.push(state.join(" ")),
+    onState: (...state: readonly string[]) => void states.push(state.join(" ")),
   };
   links.listen(events);
   links.listen(events);
@@ -308,7 +313,7 @@ Deno.test("a link state from before the first listener is reported once, to that
   links.configure([{ ...rest, name }], ONE);
   links.configure([bcast("nowhere1")], ONE);
   links.close();
-  assertEquals(told, [
+  assertEquals(states, [
     "bcast:nowhere0 down interface nowhere0 does not exist",
     "bcast:nowhere1 down interface nowhere1 does not exist",
   ]);

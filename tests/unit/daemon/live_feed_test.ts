@@ -1,15 +1,18 @@
 /** Tests the stream of status changes over real connections. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { LiveFeed } from "../../../src/daemon/http/live_feed.ts";
-import { HttpServer, NOBODY } from "../../../src/daemon/http/server.ts";
+import { HttpServer, UNKNOWN_CALLER } from "../../../src/daemon/http/server.ts";
 import { eventually } from "../../support/eventually.ts";
 
 const UPDATE = { version: "1", time: "now", state: "ok", title: "t", icon: "i", main: "web on n1" };
 
 /** Serves the feed while `act` runs, and counts how often the status is rendered. */
-async function playing(act: (play: Play) => Promise<void>, most = 10): Promise<void> {
+async function withFeed(
+  act: (fixture: FeedFixture) => Promise<void>,
+  maxConnections = 10,
+): Promise<void> {
   const listener = Deno.listen({ hostname: "127.0.0.1", port: 0 });
-  const play: Play = {
+  const play: FeedFixture = {
     port: listener.addr.port,
     main: "web on n1",
     made: 0,
@@ -26,8 +29,8 @@ async function playing(act: (play: Play) => Promise<void>, most = 10): Promise<v
       url.endsWith("/stream")
         ? new Response(feed.open(), { headers: { "content-type": "text/event-stream" } })
         : new Response("well"),
-    bounds: { most, mostOf: () => most },
-    clientOf: () => ({ peer: "test", asker: NOBODY }),
+    bounds: { maxTotal: maxConnections, maxPerPeer: () => maxConnections },
+    clientOf: () => ({ peer: "test", asker: UNKNOWN_CALLER }),
   });
   try {
     await act(play);
@@ -36,7 +39,7 @@ async function playing(act: (play: Play) => Promise<void>, most = 10): Promise<v
   }
 }
 
-interface Play {
+interface FeedFixture {
   readonly port: number;
   main: string;
   made: number;
@@ -76,54 +79,54 @@ class Listener {
 }
 
 Deno.test("the feed sends each change once, and only alive events in between", () =>
-  playing(async (play) => {
-    const listener = await Listener.open(play.port);
+  withFeed(async (fixture) => {
+    const listener = await Listener.open(fixture.port);
     await eventually(() => listener.count("alive") >= 2, "signs of life");
     assertEquals(listener.count("status"), 1);
     assertMatch(
       listener.text,
       /^HTTP\/1\.1 200 OK\r\n[^]*connection: close\r\n\r\nevent: status\n/,
     );
-    play.main = "web on n2";
+    fixture.main = "web on n2";
     await eventually(() => listener.text.includes("web on n2"), "the change");
     assertEquals(listener.count("status"), 2);
     listener.close();
   }));
 
 Deno.test("a status in which only the ages change is delayed until the next alive interval", () =>
-  playing(async (play) => {
-    const listener = await Listener.open(play.port);
+  withFeed(async (fixture) => {
+    const listener = await Listener.open(fixture.port);
     await eventually(() => listener.count("status") === 1, "the status");
-    const growing = setInterval(() => play.main = `silent for 1m ${play.made}s`, 5);
-    await eventually(() => play.made > 60, "some looks");
+    const growing = setInterval(() => fixture.main = `silent for 1m ${fixture.made}s`, 5);
+    await eventually(() => fixture.made > 60, "some looks");
     clearInterval(growing);
-    assert(listener.count("status") < play.made / 3, listener.text);
+    assert(listener.count("status") < fixture.made / 3, listener.text);
     listener.close();
   }));
 
 Deno.test("all listeners share one rendering, and nothing is rendered without listeners", () =>
-  playing(async (play) => {
-    const listeners = await Promise.all([1, 2, 3].map(() => Listener.open(play.port)));
+  withFeed(async (fixture) => {
+    const listeners = await Promise.all([1, 2, 3].map(() => Listener.open(fixture.port)));
     await eventually(() => listeners.every(({ text }) => text.includes("event")), "all have it");
     const times = listeners.map(({ text }) => /"time":"(\d+)"/.exec(text)?.[1]);
     assertEquals(new Set(times).size, 1);
     for (const listener of listeners) listener.close();
     let before = -1;
     await eventually(async () => {
-      before = play.made;
+      before = fixture.made;
       await new Promise((resolve) => setTimeout(resolve, 200));
-      return play.made === before;
+      return fixture.made === before;
     }, "nothing is made any more");
   }));
 
 Deno.test("a stream is evicted for a new request, and ends when the server closes", () =>
-  playing(async (play) => {
-    const listeners = [await Listener.open(play.port), await Listener.open(play.port)];
+  withFeed(async (fixture) => {
+    const listeners = [await Listener.open(fixture.port), await Listener.open(fixture.port)];
     await eventually(() => listeners.every(({ text }) => text.includes("event")), "both listen");
-    assertEquals(await (await fetch(`http://127.0.0.1:${play.port}/`)).text(), "well");
+    assertEquals(await (await fetch(`http://127.0.0.1:${fixture.port}/`)).text(), "well");
     await eventually(() => listeners[0]!.isOver, "the first has gone");
     assertEquals(listeners[1]!.isOver, false);
-    await play.close();
+    await fixture.close();
     await eventually(() => listeners[1]!.isOver, "the other, too");
     for (const listener of listeners) listener.close();
   }, 2));

@@ -92,7 +92,10 @@ Deno.test("an unwritable log file is reported once, and logging continues on sta
   await using logging = new Logging({ level: "info", file: "/nowhere/hb.log" });
   await logging.feed(`"one"`);
   await logging.feed(`"two"`);
-  const said = await logging.end();
-  assertEquals(said.match(/Cannot write the log file \/nowhere\/hb.log: No such file/g)?.length, 1);
-  assertStringIncludes(said, "warning: two");
+  const output = await logging.end();
+  assertEquals(
+    output.match(/Cannot write the log file \/nowhere\/hb.log: No such file/g)?.length,
+    1,
+  );
+  assertStringIncludes(output, "warning: two");
 });

@@ -1,5 +1,5 @@
 import { assertEquals } from "@std/assert";
-import { MassEventLog, subjectOf } from "../../../src/daemon/log/mass_events.ts";
+import { logSubjectOf, MassEventLog } from "../../../src/daemon/log/mass_events.ts";
 import { nodeName, resourceId } from "../../../src/model/mod.ts";
 
 function logStarts(resources: readonly string[]): readonly string[] {
@@ -7,7 +7,7 @@ function logStarts(resources: readonly string[]): readonly string[] {
   const log = new MassEventLog((level, text) => level === "debug" || lines.push(text));
   const start = { kind: "action", action: "start", node: nodeName("n2"), because: "" } as const;
   for (const id of resources) {
-    log.log("info", id, subjectOf({ ...start, resource: resourceId(id) }));
+    log.log("info", id, logSubjectOf({ ...start, resource: resourceId(id) }));
   }
   log.flush();
   return lines;

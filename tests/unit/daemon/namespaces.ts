@@ -26,26 +26,26 @@ export function namespaceTest(name: string, run: () => Promise<void>): void {
   Deno.test({ name, ignore: whyNoNamespaces !== null, fn: run });
 }
 
-export class Namespaces implements AsyncDisposable {
-  readonly #holder: Deno.ChildProcess;
+export class TestNamespaces implements AsyncDisposable {
+  readonly #anchor: Deno.ChildProcess;
 
-  private constructor(holder: Deno.ChildProcess) {
-    this.#holder = holder;
+  private constructor(anchor: Deno.ChildProcess) {
+    this.#anchor = anchor;
   }
 
   /** Creates one namespace for each name, then runs the script `setup` in the outer namespace. */
-  static async open(names: readonly string[], setup: string): Promise<Namespaces> {
+  static async open(names: readonly string[], setup: string): Promise<TestNamespaces> {
     const script = "mount -t tmpfs tmpfs /run && mkdir /run/netns && echo ready && exec cat";
-    const holder = new Deno.Command(UNSHARE[0]!, {
+    const anchor = new Deno.Command(UNSHARE[0]!, {
       args: [...UNSHARE.slice(1), "sh", "-c", script],
       stdin: "piped",
       stdout: "piped",
     }).spawn();
-    const reader = holder.stdout.getReader();
+    const reader = anchor.stdout.getReader();
     const { value } = await reader.read();
     reader.releaseLock();
     if (value === undefined) throw new Error("the namespaces' holder did not start");
-    const made = new Namespaces(holder);
+    const made = new TestNamespaces(anchor);
     await made.sh(names.map((name) => `ip netns add ${name}; ip -n ${name} link set lo up`));
     await made.sh([setup]);
     return made;
@@ -70,13 +70,13 @@ export class Namespaces implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.#holder.stdin.close();
-    await this.#holder.stdout.cancel();
-    await this.#holder.status;
+    await this.#anchor.stdin.close();
+    await this.#anchor.stdout.cancel();
+    await this.#anchor.status;
   }
 
   #entering(argv: readonly string[]): readonly string[] {
     const user = isRoot ? [] : ["--user", "--preserve-credentials"];
-    return ["nsenter", "-t", String(this.#holder.pid), ...user, "--net", "--mount", ...argv];
+    return ["nsenter", "-t", String(this.#anchor.pid), ...user, "--net", "--mount", ...argv];
   }
 }

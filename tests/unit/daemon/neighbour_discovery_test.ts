@@ -3,7 +3,7 @@ import { internetChecksum } from "../../../src/host/net/ip.ts";
 import {
   advertiserIn,
   neighbourAnnouncement,
-  neighbourQuestion,
+  neighbourProbe,
 } from "../../../src/daemon/vip/neighbour_discovery.ts";
 import { parseIpv6 } from "../../../src/base/mod.ts";
 
@@ -20,7 +20,7 @@ const checked = (frame: Uint8Array) =>
   );
 
 Deno.test("a neighbor solicitation goes from the unspecified address to the solicited-node group", () => {
-  const { probe } = neighbourQuestion(ADDRESS, 1, MAC);
+  const { probe } = neighbourProbe(ADDRESS, 1, MAC);
   assertEquals(
     hex(probe),
     "3333ff123456" + "02fc00000001" + "86dd" + "60000000" + "0018" + "3a" + "ff" +
@@ -46,6 +46,6 @@ Deno.test("only a complete advertisement for the same address identifies its own
   const [frame] = neighbourAnnouncement(ADDRESS, MAC, false);
   assertEquals(advertiserIn(frame!, ADDRESS), "02:fc:00:00:00:01");
   assertEquals(advertiserIn(frame!, parseIpv6("fd00::1")!), null);
-  assertEquals(advertiserIn(neighbourQuestion(ADDRESS, 1, MAC).probe, ADDRESS), null);
+  assertEquals(advertiserIn(neighbourProbe(ADDRESS, 1, MAC).probe, ADDRESS), null);
   assertEquals(advertiserIn(frame!.subarray(0, 77), ADDRESS), null);
 });

@@ -1,9 +1,9 @@
 /** Tests the restart hint, which lets a restarted daemon send a heartbeat immediately. */
 import { assertEquals } from "@std/assert";
 import {
-  leaveNextLife,
   type RestartHint,
-  takeNextLife,
+  takeRestartHint,
+  writeRestartHint,
 } from "../../../src/daemon/state/restart_hint.ts";
 import { linkName, type NodeName, nodeName } from "../../../src/model/mod.ts";
 
@@ -52,27 +52,27 @@ function inDirectory(act: (directory: string) => void): void {
 
 Deno.test("a restart hint can be used only once, and only its owner may read the file", () =>
   inDirectory((directory) => {
-    assertEquals(takeNextLife(directory, VERSION), null);
-    leaveNextLife(directory, { ...LEFT, generation: 7 });
-    leaveNextLife(directory, LEFT);
+    assertEquals(takeRestartHint(directory, VERSION), null);
+    writeRestartHint(directory, { ...LEFT, generation: 7 });
+    writeRestartHint(directory, LEFT);
     assertEquals((Deno.statSync(`${directory}/next-life`).mode ?? 0) & 0o777, 0o600);
-    assertEquals(takeNextLife(directory, VERSION), LEFT);
-    assertEquals(takeNextLife(directory, VERSION), null);
+    assertEquals(takeRestartHint(directory, VERSION), LEFT);
+    assertEquals(takeRestartHint(directory, VERSION), null);
     assertEquals([...Deno.readDirSync(directory)], []);
   }));
 
 Deno.test("a restart hint from another version of hb is ignored and deleted", () =>
   inDirectory((directory) => {
-    leaveNextLife(directory, LEFT);
-    assertEquals(takeNextLife(directory, "1.2.4"), null);
-    assertEquals(takeNextLife(directory, VERSION), null);
+    writeRestartHint(directory, LEFT);
+    assertEquals(takeRestartHint(directory, "1.2.4"), null);
+    assertEquals(takeRestartHint(directory, VERSION), null);
   }));
 
 Deno.test("unknown fields in a restart hint are ignored", () =>
   inDirectory((directory) => {
     const more = { ...LEFT, more: [1], config: { ...MARK, more: 1 } };
-    leaveNextLife(directory, more);
-    assertEquals(takeNextLife(directory, VERSION), LEFT);
+    writeRestartHint(directory, more);
+    assertEquals(takeRestartHint(directory, VERSION), LEFT);
   }));
 
 Deno.test("a corrupt restart hint is ignored and deleted", () =>
@@ -95,7 +95,7 @@ Deno.test("a corrupt restart hint is ignored and deleted", () =>
     ];
     for (const text of broken) {
       Deno.writeTextFileSync(`${directory}/next-life`, text);
-      assertEquals(takeNextLife(directory, VERSION), null, text);
+      assertEquals(takeRestartHint(directory, VERSION), null, text);
       assertEquals([...Deno.readDirSync(directory)], [], text);
     }
   }));

@@ -50,9 +50,9 @@ export class NullModem {
     for (const master of this.#masters) libc().close(master);
   }
 
-  #carry(from: number, to: number, most: number): void {
-    const buffer = new Uint8Array(most);
-    const length = libc().read(from, buffer, BigInt(most));
+  #carry(from: number, to: number, maxBytes: number): void {
+    const buffer = new Uint8Array(maxBytes);
+    const length = libc().read(from, buffer, BigInt(maxBytes));
     if (length > 0n && !this.isCut) libc().write(to, buffer, length);
   }
 }

@@ -1,10 +1,10 @@
 /** Tests which self-fencing methods are tried. No test really reboots or powers off the host. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { type HostPower, panic, runPanicCommand } from "../../../src/daemon/fence/panic.ts";
-import { hostIn } from "./fence_devices.ts";
+import { fenceHostIn } from "./fence_devices.ts";
 
 /** Returns a fake host that records each attempt to reboot it or power it off. */
-function lastingHost(problem: string | null) {
+function fakeHost(problem: string | null) {
   const tried: string[] = [];
   const note = (what: string) => {
     tried.push(what);
@@ -20,7 +20,7 @@ function lastingHost(problem: string | null) {
 
 Deno.test("a self-fencing reboot tries SysRq and then reboot(2), whatever the result of SysRq", () => {
   for (const problem of [null, "Cannot"]) {
-    const { power, tried } = lastingHost(problem);
+    const { power, tried } = fakeHost(problem);
     const complaints: string[] = [];
     panic("reboot", power, (text) => complaints.push(text));
     assertEquals(tried, ["sysrq b", "reboot 1234567"]);
@@ -29,23 +29,23 @@ Deno.test("a self-fencing reboot tries SysRq and then reboot(2), whatever the re
 });
 
 Deno.test("a self-fencing power-off tries SysRq and then reboot(2)", () => {
-  const { power, tried } = lastingHost(null);
+  const { power, tried } = fakeHost(null);
   panic("off", power, () => {});
   assertEquals(tried, ["sysrq o", "reboot 4321fedc"]);
 });
 
 Deno.test("a configured panic command replaces the other methods, and its failure is reported", async () => {
-  const { power, tried } = lastingHost("Cannot");
-  const told = Promise.withResolvers<string>();
-  panic(["power", "off"], power, told.resolve);
+  const { power, tried } = fakeHost("Cannot");
+  const reported = Promise.withResolvers<string>();
+  panic(["power", "off"], power, reported.resolve);
   assertEquals(tried, ["power off"]);
-  assertEquals(await told.promise, "Cannot");
+  assertEquals(await reported.promise, "Cannot");
 });
 
 Deno.test("runPanicCommand runs the command, and returns the reason if it fails", async () => {
   const dir = await Deno.makeTempDir();
   try {
-    const host = hostIn(dir);
+    const host = fenceHostIn(dir);
     const mark = ["sh", "-c", 'echo "$HB_NODE" >"$0"', `${dir}/mark`];
     assertEquals(await runPanicCommand(mark, host), null);
     assertEquals(await Deno.readTextFile(`${dir}/mark`), "n1\n");

@@ -1,9 +1,9 @@
 /** The transfer of a peer's events, over a link that loses messages. */
 import { assert, assertEquals, assertLess } from "@std/assert";
-import { whyNoTransfer } from "../../../src/daemon/core/cluster_history.ts";
+import { eventTransferProblem } from "../../../src/daemon/core/cluster_history.ts";
 import { PeerEvents } from "../../../src/daemon/core/peer_events.ts";
 import type { ClusterConfig } from "../../../src/model/mod.ts";
-import { LEVELS } from "../../../src/engine/wire/mod.ts";
+import { PROTOCOL_LEVELS } from "../../../src/engine/wire/mod.ts";
 import { eth0, n1, n2, peerView } from "../views/status/documents.ts";
 
 const LINES = Array.from({ length: 1000 }, (_, index) => `événement ${index ** 4}`);
@@ -47,12 +47,12 @@ Deno.test("a transfer ends after a few requests if the peer does not respond", a
 Deno.test("no events are requested from an offline or older peer, or over a serial link", () => {
   const config = (kind: string) =>
     ({ links: [{ name: eth0, kind }], heartbeat: null }) as unknown as ClusterConfig;
-  const hb = { ...LEVELS, version: null, understood: true };
+  const hb = { ...PROTOCOL_LEVELS, version: null, understood: true };
   assertEquals([
-    whyNoTransfer(peerView({ hb }), config("bcast")),
-    whyNoTransfer(peerView({ hb }), config("serial")),
-    whyNoTransfer(peerView({ hb: { ...hb, featureSet: 1 } }), config("bcast")),
-    whyNoTransfer(peerView({ because: "silent" }), config("bcast")),
+    eventTransferProblem(peerView({ hb }), config("bcast")),
+    eventTransferProblem(peerView({ hb }), config("serial")),
+    eventTransferProblem(peerView({ hb: { ...hb, featureSet: 1 } }), config("bcast")),
+    eventTransferProblem(peerView({ because: "silent" }), config("bcast")),
   ], [
     null,
     "it has no direct network link to this node",

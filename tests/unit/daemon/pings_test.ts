@@ -1,8 +1,8 @@
 import { assertEquals, assertMatch } from "@std/assert";
 import { echoRequest, readEchoReply } from "../../../src/daemon/ping/icmp_echo.ts";
 import { type PingConfig, pingName } from "../../../src/model/mod.ts";
-import { Child } from "./child.ts";
-import { Namespaces, namespaceTest } from "./namespaces.ts";
+import { NamespaceChild } from "./child.ts";
+import { namespaceTest, TestNamespaces } from "./namespaces.ts";
 import { eventually } from "../../support/eventually.ts";
 
 Deno.test("an echo request has the layout of RFC 792, and only echo replies are parsed", () => {
@@ -17,7 +17,7 @@ Deno.test("an echo request has the layout of RFC 792, and only echo replies are 
 });
 
 /** Two hosts that are connected by one veth link. */
-const CABLE = `
+const ONE_LINK = `
   ip link add eth0 netns one type veth peer name eth0 netns two
   for n in 1:one 2:two; do
     ip -n \${n#*:} addr add 10.9.0.\${n%:*}/24 dev eth0
@@ -32,11 +32,11 @@ const ping = (name: string, ...addresses: readonly string[]): PingConfig => ({
   deadping: 1000,
 });
 
-const countOf = (child: Child, name: string) =>
-  child.said.filter((said) => said.ping === name).length;
+const countOf = (child: NamespaceChild, name: string) =>
+  child.messages.filter((message) => message.ping === name).length;
 
 /** Waits for `more` further replies from the ping node `name`. */
-async function answers(child: Child, name: string, more = 3): Promise<void> {
+async function answers(child: NamespaceChild, name: string, more = 3): Promise<void> {
   const before = countOf(child, name);
   await eventually(() => countOf(child, name) >= before + more);
 }
@@ -44,33 +44,33 @@ async function answers(child: Child, name: string, more = 3): Promise<void> {
 namespaceTest(
   "IPv4 and IPv6 ping nodes reply repeatedly, and an unreachable one never does",
   async () => {
-    await using spaces = await Namespaces.open(["one", "two"], CABLE);
-    await using one = new Child(spaces, "one");
+    await using spaces = await TestNamespaces.open(["one", "two"], ONE_LINK);
+    await using one = new NamespaceChild(spaces, "one");
     const pings = [ping("four", "10.9.0.2"), ping("six", "fd00::2"), ping("nobody", "10.9.0.99")];
     await one.ask({ kind: "pings", pings });
     await answers(one, "four");
     await answers(one, "six");
     assertEquals(countOf(one, "nobody"), 0);
-    assertEquals(one.said.filter(({ problem }) => problem !== undefined), []);
+    assertEquals(one.messages.filter(({ problem }) => problem !== undefined), []);
   },
 );
 
 namespaceTest(
   "an IPv6 link-local address is pinged through the interface that it names",
   async () => {
-    await using spaces = await Namespaces.open(["one", "two"], CABLE);
-    await using one = new Child(spaces, "one");
+    await using spaces = await TestNamespaces.open(["one", "two"], ONE_LINK);
+    await using one = new NamespaceChild(spaces, "one");
     const shown = await spaces.sh(["ip -n two -6 -o addr show eth0 scope link"]);
     const address = shown.match(/fe80:\S+(?=\/)/)?.[0];
     await one.ask({ kind: "pings", pings: [ping("near", `${address}%eth0`)] });
     await answers(one, "near");
-    assertEquals((await one.until((said) => said.ping !== undefined)).ping, "near");
+    assertEquals((await one.until((message) => message.ping !== undefined)).ping, "near");
   },
 );
 
 namespaceTest("a ping group is reachable if one of its addresses replies", async () => {
-  await using spaces = await Namespaces.open(["one", "two"], CABLE);
-  await using one = new Child(spaces, "one");
+  await using spaces = await TestNamespaces.open(["one", "two"], ONE_LINK);
+  await using one = new NamespaceChild(spaces, "one");
   await one.ask({ kind: "pings", pings: [ping("group", "10.9.0.99", "10.9.0.2")] });
   await answers(one, "group");
 });
@@ -78,8 +78,8 @@ namespaceTest("a ping group is reachable if one of its addresses replies", async
 namespaceTest(
   "replies are no longer reported while a ping node is down, and resume when it recovers",
   async () => {
-    await using spaces = await Namespaces.open(["one", "two"], CABLE);
-    await using one = new Child(spaces, "one");
+    await using spaces = await TestNamespaces.open(["one", "two"], ONE_LINK);
+    await using one = new NamespaceChild(spaces, "one");
     await one.ask({ kind: "pings", pings: [ping("main", "10.9.0.2"), ping("other", "fd00::2")] });
     await answers(one, "main");
     await spaces.sh(["ip netns exec two sysctl -qw net.ipv4.icmp_echo_ignore_all=1"]);
@@ -93,20 +93,20 @@ namespaceTest(
 );
 
 namespaceTest("replies to another process's pings are ignored", async () => {
-  await using spaces = await Namespaces.open(["one", "two"], CABLE);
-  await using one = new Child(spaces, "one");
-  await using other = new Child(spaces, "one");
+  await using spaces = await TestNamespaces.open(["one", "two"], ONE_LINK);
+  await using one = new NamespaceChild(spaces, "one");
+  await using other = new NamespaceChild(spaces, "one");
   await one.ask({ kind: "pings", pings: [ping("silent", "10.9.0.99")] });
   await other.ask({ kind: "pings", pings: [ping("loud", "10.9.0.2")] });
   await answers(other, "loud", 10);
-  assertEquals(one.said.filter((said) => said.ping !== undefined), []);
+  assertEquals(one.messages.filter((message) => message.ping !== undefined), []);
 });
 
 namespaceTest(
   "an address that cannot be pinged is reported once, and the others are still pinged",
   async () => {
-    await using spaces = await Namespaces.open(["one", "two"], CABLE);
-    await using one = new Child(spaces, "one");
+    await using spaces = await TestNamespaces.open(["one", "two"], ONE_LINK);
+    await using one = new NamespaceChild(spaces, "one");
     const pings = [
       ping("far", "192.0.2.1"),
       ping("near", "10.9.0.2"),
@@ -114,7 +114,7 @@ namespaceTest(
     ];
     await one.ask({ kind: "pings", pings });
     await answers(one, "near");
-    const problems = one.said.flatMap(({ problem }) => problem ?? []);
+    const problems = one.messages.flatMap(({ problem }) => problem ?? []);
     assertEquals(problems.length, 2);
     assertMatch(problems[0], /^Cannot ping 192\.0\.2\.1: Network is unreachable/);
     assertMatch(problems[1], /^Cannot ping fe80::1%eth7: /);
@@ -124,8 +124,8 @@ namespaceTest(
 namespaceTest(
   "a reconfiguration starts pinging new ping nodes and stops pinging removed ones",
   async () => {
-    await using spaces = await Namespaces.open(["one", "two"], CABLE);
-    await using one = new Child(spaces, "one");
+    await using spaces = await TestNamespaces.open(["one", "two"], ONE_LINK);
+    await using one = new NamespaceChild(spaces, "one");
     await one.ask({ kind: "pings", pings: [ping("old", "10.9.0.2")] });
     await answers(one, "old");
     await one.ask({ kind: "pings", pings: [ping("new", "fd00::2")] });
@@ -138,10 +138,10 @@ namespaceTest(
 namespaceTest(
   "without CAP_NET_RAW, pings use a ping socket, or report an error if none is allowed",
   async () => {
-    await using spaces = await Namespaces.open(["one", "two"], CABLE);
-    await using bare = new Child(spaces, "one", ["setpriv", "--bounding-set=-net_raw"]);
+    await using spaces = await TestNamespaces.open(["one", "two"], ONE_LINK);
+    await using bare = new NamespaceChild(spaces, "one", ["setpriv", "--bounding-set=-net_raw"]);
     await bare.ask({ kind: "pings", pings: [ping("main", "10.9.0.2")] });
-    const { problem } = await bare.until((said) => said.problem !== undefined);
+    const { problem } = await bare.until((message) => message.problem !== undefined);
     assertMatch(problem, /^Cannot ping 10\.9\.0\.2: cannot open an ICMP socket: .*CAP_NET_RAW$/);
     await spaces.sh(["ip netns exec one sysctl -qw net.ipv4.ping_group_range='0 0'"]);
     await answers(bare, "main");

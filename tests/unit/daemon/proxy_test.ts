@@ -3,7 +3,7 @@ import { assertEquals, assertMatch } from "@std/assert";
 import { Webhooks } from "../../../src/daemon/alert/webhook.ts";
 import { EtcdGateway } from "../../../src/daemon/arbiter/etcd_gateway.ts";
 import { bootNow } from "../../../src/host/system/clock.ts";
-import { getText } from "../../../src/host/net/client.ts";
+import { fetchText } from "../../../src/host/net/client.ts";
 import { proxyFor } from "../../../src/host/net/proxy.ts";
 import type { AlertConfig } from "../../../src/model/mod.ts";
 import { testInOwnProcess } from "../../support/own_process.ts";
@@ -32,7 +32,7 @@ testInOwnProcess(
     const gateway = new EtcdGateway(arbiterConfig([url]), []);
     assertEquals(await gateway.within((call) => call("kv/range", {})), { ok: true, value: {} });
     await gateway.close();
-    assertEquals(await getText(url, 5000), { ok: true, value: "{}" });
+    assertEquals(await fetchText(url, 5000), { ok: true, value: "{}" });
     assertEquals(proxied, []);
 
     const webhooks = new Webhooks({ pauses: [] });

@@ -5,9 +5,9 @@ import { PrivateRun } from "../../../src/daemon/checks/readiness/private_run.ts"
 import { ReadinessVerifier } from "../../../src/daemon/checks/readiness/verifier.ts";
 import { verifyInterfaces, verifyPrograms } from "../../../src/daemon/checks/readiness/verify.ts";
 import { nodeName } from "../../../src/model/mod.ts";
-import { classify } from "../../../src/engine/node/readiness/findings.ts";
+import { classifyReadinessFindings } from "../../../src/engine/node/readiness/findings.ts";
 import { clusterConfig } from "../../support/cluster_config.ts";
-import { replaced } from "./replaced.ts";
+import { stubProperty } from "./replaced.ts";
 
 const VIP = ['agent = "hb:vip"', 'params = { address = "192.0.2.10/24" }'];
 const LOADED = "LoadState=loaded";
@@ -41,7 +41,11 @@ async function verdict(properties: string, ...lines: readonly string[]): Promise
       new PrivateRun(() => {}),
       signal,
     );
-    const result = classify(findings.filter((one) => one.resource === "app"), config, new Set());
+    const result = classifyReadinessFindings(
+      findings.filter((one) => one.resource === "app"),
+      config,
+      new Set(),
+    );
     return Object.entries(result)
       .flatMap(([kind, reasons]) => Object.values(reasons).map((reason) => `${kind}: ${reason}`))
       .join() || "ready";
@@ -100,11 +104,11 @@ Deno.test("readiness of a virtual IP needs an enabled interface in its subnet", 
 
 Deno.test("readiness verification is requested at startup and every minute until shutdown", () => {
   const timers = new Map<number, () => void>();
-  using _set = replaced(globalThis, "setInterval", (callback: () => void, interval: number) => {
+  using _set = stubProperty(globalThis, "setInterval", (callback: () => void, interval: number) => {
     timers.set(interval, callback);
     return interval;
   });
-  using _clear = replaced(globalThis, "clearInterval", (id: number) => timers.delete(id));
+  using _clear = stubProperty(globalThis, "clearInterval", (id: number) => timers.delete(id));
   const inputs: string[] = [];
   const verifier = new ReadinessVerifier(
     nodeName("n1"),

@@ -1,8 +1,8 @@
 /** The daemon logs each call of a Pacemaker tool that it refuses to an agent. */
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { AgentLog } from "../../../src/engine/executor/mod.ts";
-import { type Asker, NOBODY } from "../../../src/daemon/http/server.ts";
-import { withTools } from "../../../src/daemon/http/tool_endpoint.ts";
+import { type HttpCaller, UNKNOWN_CALLER } from "../../../src/daemon/http/server.ts";
+import { withToolEndpoint } from "../../../src/daemon/http/tool_endpoint.ts";
 import type { Instant } from "../../../src/model/mod.ts";
 import { SCENE } from "../interop/tools/desk.ts";
 import { documentOf } from "../views/status/documents.ts";
@@ -11,7 +11,7 @@ import { documentOf } from "../views/status/documents.ts";
 async function warningsOf(resource: string, ...calls: readonly string[]): Promise<string[]> {
   const log = new AgentLog();
   const warnings: string[] = [];
-  const handler = withTools(
+  const handler = withToolEndpoint(
     () => Response.json({ problem: "no space" }, { status: 409 }),
     () => documentOf(SCENE),
     (call) =>
@@ -20,7 +20,8 @@ async function warningsOf(resource: string, ...calls: readonly string[]): Promis
   );
   for (const [name, ...args] of calls.map((call) => call.split(" "))) {
     const body = [name, "n1", resource, ...args].join("\0");
-    await (await handler(new Request("http://hb/tool", { method: "POST", body }), NOBODY)).text();
+    await (await handler(new Request("http://hb/tool", { method: "POST", body }), UNKNOWN_CALLER))
+      .text();
   }
   return warnings;
 }
@@ -52,14 +53,14 @@ Deno.test("a logged refusal contains no secrets", async () => {
 });
 
 Deno.test("only root can mark a control request as an agent's", async () => {
-  const askers: Asker[] = [];
-  const handler = withTools((_, asker) => {
+  const askers: HttpCaller[] = [];
+  const handler = withToolEndpoint((_, asker) => {
     askers.push(asker);
     return new Response();
   }, () => documentOf(SCENE));
-  const alice: Asker = { by: "alice (uid 1001)", uid: 1001 };
+  const alice: HttpCaller = { by: "alice (uid 1001)", uid: 1001 };
   for (const asker of [{ by: "root (uid 0)", uid: 0 }, alice]) {
     await handler(new Request("http://hb/control/attribute?agent", { method: "POST" }), asker);
   }
-  assertEquals(askers, [NOBODY, alice]);
+  assertEquals(askers, [UNKNOWN_CALLER, alice]);
 });

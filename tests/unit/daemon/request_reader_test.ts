@@ -1,6 +1,6 @@
 import { assert, assertEquals } from "@std/assert";
 import { RequestReader } from "../../../src/daemon/http/request.ts";
-import { REQUEST_BYTES } from "../../../src/model/mod.ts";
+import { MAX_REQUEST_BYTES } from "../../../src/model/mod.ts";
 
 const post = (body: string): string =>
   `POST / HTTP/1.1\r\nHost: a\r\nContent-Length: ${body.length}\r\n\r\n${body}`;
@@ -26,11 +26,13 @@ function connect(text: string, chunk = Infinity): { reader: RequestReader; sizes
 Deno.test("a small request does not allocate a buffer for the maximum body size", async () => {
   const { reader, sizes } = connect(post("{}"));
   assert((await reader.next())?.ok);
-  assert(Math.max(...sizes) < REQUEST_BYTES / 4);
+  assert(Math.max(...sizes) < MAX_REQUEST_BYTES / 4);
 });
 
 Deno.test("pipelined bodies arrive intact while the buffer grows", async () => {
-  const bodies = [2, 8196, 8197, 0, REQUEST_BYTES, 5].map((size) => "".padEnd(size, `${size},`));
+  const bodies = [2, 8196, 8197, 0, MAX_REQUEST_BYTES, 5].map((size) =>
+    "".padEnd(size, `${size},`)
+  );
   for (const chunk of [1000, Infinity]) {
     const { reader } = connect(bodies.map(post).join(""), chunk);
     for (const body of bodies) {

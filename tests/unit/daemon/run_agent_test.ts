@@ -2,7 +2,7 @@
 import { assert, assertEquals, assertLess, assertMatch, assertStringIncludes } from "@std/assert";
 import {
   type AgentHost,
-  meaningOf,
+  interpretOutcome,
   type Operation,
   type Outcome,
 } from "../../../src/engine/executor/mod.ts";
@@ -39,7 +39,7 @@ async function script(path: string, body: string): Promise<void> {
 
 async function run(operation: Operation, host: AgentHost): Promise<string> {
   const outcome = await runOperation(operation, host);
-  const { verdict, text, reason } = meaningOf(
+  const { verdict, text, reason } = interpretOutcome(
     operation.resource.agent,
     operation.action,
     outcome,
@@ -258,16 +258,16 @@ Deno.test("secrets in an agent's output are redacted, even if they are truncated
 esac`,
     );
     const ocf = { ...host, ocfRoot: `${dir}/ocf` };
-    const tells = resource("ocf:test:tells", params);
-    const monitor = operation(tells, "monitor", { secrets: ["pin"] });
+    const leaky = resource("ocf:test:tells", params);
+    const monitor = operation(leaky, "monitor", { secrets: ["pin"] });
     assertEquals(await run(monitor, ocf), "failed (error) login hb:**** pin **** failed");
-    const started = await runOperation(operation(tells, "start"), ocf);
+    const started = await runOperation(operation(leaky, "start"), ocf);
     assert(started.kind === "exited");
     assertMatch(started.output, /^\*{4} +$/);
-    const stopped = await runOperation(operation(tells, "stop", { timeout: 500 }), ocf);
+    const stopped = await runOperation(operation(leaky, "stop", { timeout: 500 }), ocf);
     assert(stopped.kind === "timedOut");
     assertEquals(stopped.output, "connecting as hb with ****");
-    const asked = await runInquiry(tells, "validate-all", ocf, 5000);
+    const asked = await runInquiry(leaky, "validate-all", ocf, 5000);
     assert(asked?.kind === "exited");
     assertEquals(asked.output, "ocf-exit-reason:login hb:**** pin 4711 failed\n");
     await script(`${dir}/old`, `echo "open $1"; exit 1`);
@@ -295,7 +295,11 @@ testInOwnProcess(
  * Returns the outcome of an operation in a process that has no free file descriptor for `ms`
  * milliseconds.
  */
-async function lacking(ms: number, asked: Operation, host: AgentHost): Promise<Outcome> {
+async function runWithoutDescriptors(
+  ms: number,
+  asked: Operation,
+  host: AgentHost,
+): Promise<Outcome> {
   const child = new URL("./scarce_child.ts", import.meta.url).pathname;
   const run = `ulimit -n 100; exec "$0" run -A ${child} "$@"`;
   const args = [
@@ -320,18 +324,18 @@ Deno.test("an agent waits for a free file descriptor, and a timeout in that wait
       resource: { ...resource(agent), params: { address: "127.0.0.1/8", interface: "lo" } },
       timeout,
     });
-    const later = await lacking(700, monitor("lsb:well", 20_000), host);
+    const later = await runWithoutDescriptors(700, monitor("lsb:well", 20_000), host);
     assertEquals([later.kind, "output" in later && later.output], ["exited", "it is well\n"]);
     for (const agent of ["lsb:well", "hb:vip"]) {
-      const never = await lacking(5000, monitor(agent, 600), host);
+      const never = await runWithoutDescriptors(5000, monitor(agent, 600), host);
       assertEquals([never.kind, "transient" in never], ["notSpawned", true], agent);
     }
-    const vip = await lacking(700, monitor("hb:vip", 20_000), host);
+    const vip = await runWithoutDescriptors(700, monitor("hb:vip", 20_000), host);
     assertEquals([vip.kind, "status" in vip && vip.status], ["exited", 0]);
   }));
 
 /** Writes an init script whose `action` starts a process in a new session and then hangs. */
-const straying = (dir: string, action: string) =>
+const writeEscapingScript = (dir: string, action: string) =>
   script(
     `${dir}/strayer`,
     `[ "$1" = ${action} ] || exit 0
@@ -349,7 +353,7 @@ const strayOf = (dir: string): number => {
 
 Deno.test("a child in another session is killed when its agent times out", () =>
   onHost(async (host, dir) => {
-    await straying(dir, "status");
+    await writeEscapingScript(dir, "status");
     const outcome = await runOperation(operation("lsb:strayer", "monitor", { timeout: 500 }), host);
     assertEquals(outcome.kind, "timedOut");
     assert(strayOf(dir) > 0, "there was no stray");
@@ -358,7 +362,7 @@ Deno.test("a child in another session is killed when its agent times out", () =>
 
 Deno.test("a process from a timed-out start is killed only after the stop, because it may be the service", () =>
   onHost(async (host, dir) => {
-    await straying(dir, "start");
+    await writeEscapingScript(dir, "start");
     const ended: Outcome[] = [];
     const runner = new AgentRunner(host, (_, outcome) => ended.push(outcome));
     runner.run(operation("lsb:strayer", "start", { id: 1, timeout: 500 }));

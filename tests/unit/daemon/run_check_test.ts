@@ -1,13 +1,13 @@
 /** Single health check attempts against real sockets and programs. */
 import { assertEquals, assertMatch } from "@std/assert";
-import { trial } from "../../../src/engine/executor/mod.ts";
+import { standaloneOperation } from "../../../src/engine/executor/mod.ts";
 import { resumeService } from "../../../src/daemon/agent/resume_service.ts";
 import { runCheck } from "../../../src/daemon/checks/probe/run_check.ts";
 import { within } from "../../../src/host/system/time_limit.ts";
 import type { CheckRequest } from "../../../src/model/mod.ts";
-import { dummy } from "../engine/executor/executor_rig.ts";
+import { dummyResource } from "../engine/executor/executor_rig.ts";
 import { withCertificate } from "./certificate.ts";
-import { Namespaces, namespaceTest } from "./namespaces.ts";
+import { namespaceTest, TestNamespaces } from "./namespaces.ts";
 import { eventually } from "../../support/eventually.ts";
 
 const timeout = 30_000;
@@ -166,7 +166,7 @@ Deno.test("SIGCONT reaches only the processes of the service", async () => {
     children.map(({ pid }) => Deno.readTextFileSync(`/proc/${pid}/stat`).includes(") T "));
   try {
     await eventually(() => stopped().every(Boolean));
-    await resumeService(trial(dummy("a"), "stop", timeout), marks[0]);
+    await resumeService(standaloneOperation(dummyResource("a"), "stop", timeout), marks[0]);
     assertEquals(stopped(), [false, true]);
   } finally {
     for (const child of children) child.kill("SIGKILL");
@@ -175,7 +175,7 @@ Deno.test("SIGCONT reaches only the processes of the service", async () => {
 });
 
 namespaceTest("a check of an absent virtual IP tests the local instance", async () => {
-  await using namespaces = await Namespaces.open(["a"], "ip -n a addr add 192.0.2.1/32 dev lo");
+  await using namespaces = await TestNamespaces.open(["a"], "ip -n a addr add 192.0.2.1/32 dev lo");
   const child = new URL("./local_check_child.ts", import.meta.url).pathname;
   const output = await namespaces.sh([
     `ip netns exec a '${Deno.execPath()}' run -A --no-check '${child}'`,

@@ -5,7 +5,7 @@ import { FenceAgents } from "../../../src/daemon/fence/agents.ts";
 import type { FenceHost } from "../../../src/daemon/fence/call.ts";
 import { FenceRunner, runFence } from "../../../src/daemon/fence/run_fence.ts";
 import type { FenceDeviceConfig } from "../../../src/model/mod.ts";
-import { deviceOf, hostIn, operationOf } from "./fence_devices.ts";
+import { fenceDeviceFor, fenceHostIn, fenceOperationFor } from "./fence_devices.ts";
 import { eventually } from "../../support/eventually.ts";
 
 const DONE: FenceOutcome = { kind: "done" };
@@ -14,7 +14,7 @@ async function inDirectory(act: (dir: string, host: FenceHost) => Promise<void>)
   const dir = await Deno.makeTempDir();
   try {
     await Deno.mkdir(`${dir}/bin`);
-    await act(dir, hostIn(dir));
+    await act(dir, fenceHostIn(dir));
   } finally {
     await Deno.remove(dir, { recursive: true });
   }
@@ -33,15 +33,18 @@ const ALL = ["on", "off", "reboot", "status", "monitor", "metadata"];
  * Installs an agent that records its standard input and answers the metadata action with
  * `metadataXml`.
  */
-async function agent(dir: string, says: string): Promise<FenceDeviceConfig> {
+async function agent(dir: string, metadataXml: string): Promise<FenceDeviceConfig> {
   const body = `#!/bin/sh
 input=$(cat)
 echo "$input" >>${dir}/calls
 case $input in *action=metadata*) cat ${dir}/metadata ;; esac
 `;
-  await Deno.writeTextFile(`${dir}/metadata`, says);
+  await Deno.writeTextFile(`${dir}/metadata`, metadataXml);
   await Deno.writeTextFile(`${dir}/bin/fence_test`, body, { mode: 0o755 });
-  return deviceOf({ kind: "fence", name: "fence_test" }, { ip: "10.0.0.9", password: "sesame" });
+  return fenceDeviceFor({ kind: "fence", name: "fence_test" }, {
+    ip: "10.0.0.9",
+    password: "sesame",
+  });
 }
 
 const calls = async (dir: string): Promise<readonly string[]> =>
@@ -57,7 +60,7 @@ Deno.test("a fence agent gets its options on standard input, with the plug under
       ] as const
     ) {
       const device = await agent(dir, metadata(parameters, ALL));
-      assertEquals(await runFence(operationOf(device, "off"), host), DONE);
+      assertEquals(await runFence(fenceOperationFor(device, "off"), host), DONE);
       assertEquals(await calls(dir), [
         "action=metadata",
         "nodename=n2",
@@ -73,16 +76,16 @@ Deno.test("a fence agent gets its options on standard input, with the plug under
 Deno.test("a fence agent with unreadable meta-data gets the plug as both plug and port", () =>
   inDirectory(async (dir, host) => {
     const device = await agent(dir, "no XML");
-    assertEquals(await runFence(operationOf(device, "off"), host), DONE);
+    assertEquals(await runFence(fenceOperationFor(device, "off"), host), DONE);
     assertEquals((await calls(dir)).slice(1, 4), ["nodename=n2", "plug=plug-7", "port=plug-7"]);
   }));
 
 Deno.test("a fence device's monitor passes no target", () =>
   inDirectory(async (dir, host) => {
     const device = await agent(dir, metadata(["action", "plug"], ALL));
-    assertEquals(await runFence(operationOf(device, "monitor"), host), DONE);
-    const told = ["action=metadata", "ip=10.0.0.9", "password=sesame", "action=monitor"];
-    assertEquals(await calls(dir), told);
+    assertEquals(await runFence(fenceOperationFor(device, "monitor"), host), DONE);
+    const expected = ["action=metadata", "ip=10.0.0.9", "password=sesame", "action=monitor"];
+    assertEquals(await calls(dir), expected);
   }));
 
 Deno.test("a fence agent's meta-data is cached once it has been read successfully", () =>
@@ -91,19 +94,19 @@ Deno.test("a fence agent's meta-data is cached once it has been read successfull
     const agents = new FenceAgents(host);
     const asked = async () =>
       (await calls(dir)).filter((line) => line === "action=metadata").length;
-    await runFence(operationOf(device, "off"), host, agents);
-    await runFence(operationOf(device, "off"), host, agents);
+    await runFence(fenceOperationFor(device, "off"), host, agents);
+    await runFence(fenceOperationFor(device, "off"), host, agents);
     assertEquals(await asked(), 2);
     await agent(dir, metadata(["plug"], ALL));
-    await runFence(operationOf(device, "off"), host, agents);
-    await runFence(operationOf(device, "off"), host, agents);
+    await runFence(fenceOperationFor(device, "off"), host, agents);
+    await runFence(fenceOperationFor(device, "off"), host, agents);
     assertEquals(await asked(), 3);
   }));
 
 Deno.test("an unsupported reboot falls back to off, and other unsupported actions fail", () =>
   inDirectory(async (dir, host) => {
     const cuts = await agent(dir, metadata(["plug"], ["on", "off", "monitor"]));
-    assertEquals(await runFence(operationOf(cuts, "reboot"), host), DONE);
+    assertEquals(await runFence(fenceOperationFor(cuts, "reboot"), host), DONE);
     assertEquals((await calls(dir)).at(-1), "action=off");
     const resets = await agent(dir, metadata(["plug"], ["reboot", "monitor"]));
     for (
@@ -113,7 +116,10 @@ Deno.test("an unsupported reboot falls back to off, and other unsupported action
         ["status", "fence_test does not support the status action; set verify = false"],
       ] as const
     ) {
-      assertEquals(await runFence(operationOf(resets, action), host), { kind: "failed", why });
+      assertEquals(await runFence(fenceOperationFor(resets, action), host), {
+        kind: "failed",
+        why,
+      });
     }
   }));
 
@@ -125,14 +131,14 @@ Deno.test("secrets are redacted from the output of fence agents and fence comman
       `#!/bin/sh\nread -r first; sed -n 's/^password=/ERROR: no login with /p'; exit 1\n`,
       { mode: 0o755 },
     );
-    assertEquals(await runFence(operationOf(device, "off"), host), {
+    assertEquals(await runFence(fenceOperationFor(device, "off"), host), {
       kind: "failed",
       why: "no login with ****; exit status 1",
     });
     const body = `#!/bin/sh\necho "cannot log in: $*"; exit 1\n`;
     await Deno.writeTextFile(`${dir}/bin/pdu`, body, { mode: 0o755 });
-    const pdu = deviceOf({ kind: "command", command: ["pdu", "--password", "tops3cret"] });
-    const outcome = await runFence(operationOf(pdu, "off"), host);
+    const pdu = fenceDeviceFor({ kind: "command", command: ["pdu", "--password", "tops3cret"] });
+    const outcome = await runFence(fenceOperationFor(pdu, "off"), host);
     assert(outcome.kind === "failed" && outcome.why.startsWith("cannot log in: --password ****"));
   }));
 
@@ -141,7 +147,7 @@ Deno.test("a parameter with a newline is rejected, because it could inject an op
     const device = await agent(dir, metadata(["plug"], ALL));
     const params = { ip: "10.0.0.9\naction=monitor" };
     const why = "the value of ip has more than one line";
-    assertEquals(await runFence(operationOf({ ...device, params }, "off"), host), {
+    assertEquals(await runFence(fenceOperationFor({ ...device, params }, "off"), host), {
       kind: "failed",
       why,
     });
@@ -155,10 +161,10 @@ Deno.test({
   ),
   fn: () =>
     inDirectory(async (_, host) => {
-      const device = deviceOf({ kind: "stonith", name: "null" }, { hostlist: "plug-7" });
-      assertEquals(await runFence(operationOf(device, "monitor"), host), DONE);
-      assertEquals(await runFence(operationOf(device, "reboot"), host), DONE);
-      const outcome = await runFence(operationOf({ ...device, params: {} }, "monitor"), host);
+      const device = fenceDeviceFor({ kind: "stonith", name: "null" }, { hostlist: "plug-7" });
+      assertEquals(await runFence(fenceOperationFor(device, "monitor"), host), DONE);
+      assertEquals(await runFence(fenceOperationFor(device, "reboot"), host), DONE);
+      const outcome = await runFence(fenceOperationFor({ ...device, params: {} }, "monitor"), host);
       const why = outcome.kind === "failed" ? outcome.why : "";
       assertMatch(why, /^Invalid config info for null device; exit status \d+$/);
     }),
@@ -167,7 +173,10 @@ Deno.test({
 Deno.test("calling a manual or watchdog fence device fails", () =>
   inDirectory(async (_, host) => {
     for (const kind of ["manual", "watchdog"] as const) {
-      assertEquals((await runFence(operationOf(deviceOf({ kind }), "off"), host)).kind, "failed");
+      assertEquals(
+        (await runFence(fenceOperationFor(fenceDeviceFor({ kind }), "off"), host)).kind,
+        "failed",
+      );
     }
   }));
 
@@ -180,12 +189,12 @@ case $1 in
 esac
 `;
     await Deno.writeTextFile(`${dir}/bin/switch`, body, { mode: 0o755 });
-    const device = deviceOf({ kind: "command", command: ["switch"] });
+    const device = fenceDeviceFor({ kind: "command", command: ["switch"] });
     const { runner, next } = watched(host);
-    runner.run({ ...operationOf(device, "monitor", 60_000), id: 1 });
+    runner.run({ ...fenceOperationFor(device, "monitor", 60_000), id: 1 });
     await eventually(() => Deno.stat(`${dir}/monitor`).then(({ size }) => size > 0, () => false));
     const began = performance.now();
-    runner.run({ ...operationOf(device, "off"), id: 2 });
+    runner.run({ ...fenceOperationFor(device, "off"), id: 2 });
     const why = "monitor cancelled because the device is needed to fence a node";
     assertEquals(await next(), { id: 1, outcome: { kind: "failed", why } });
     assertEquals(await next(), { id: 2, outcome: DONE });
@@ -195,9 +204,9 @@ esac
 Deno.test("each fence operation is reported once, with its duration", () =>
   inDirectory(async (_, host) => {
     const { runner, next, took } = watched(host);
-    const device = deviceOf({ kind: "command", command: ["true"] });
+    const device = fenceDeviceFor({ kind: "command", command: ["true"] });
     const operations: readonly FenceOperation["action"][] = ["off", "status", "monitor", "on"];
-    operations.forEach((action, id) => runner.run({ ...operationOf(device, action), id }));
+    operations.forEach((action, id) => runner.run({ ...fenceOperationFor(device, action), id }));
     const ids = [];
     for (const _ of operations) ids.push((await next()).id);
     assertEquals(ids.toSorted(), [0, 1, 2, 3]);
@@ -227,7 +236,7 @@ Deno.test("an agent's own timeouts are disabled unless the parameters set one", 
   inDirectory(async (dir, host) => {
     const device = await agent(dir, metadata(["plug", "disable_timeout"], ALL));
     for (const name of ["ip", "power_timeout", "disable_timeout"]) {
-      await runFence(operationOf({ ...device, params: { [name]: "0" } }, "off"), host);
+      await runFence(fenceOperationFor({ ...device, params: { [name]: "0" } }, "off"), host);
     }
     assertEquals((await calls(dir)).filter((line) => line.includes("timeout")), [
       "disable_timeout=true",
@@ -240,7 +249,7 @@ Deno.test("fence_scsi receives a key that stays the same across versions", () =>
   inDirectory(async (dir, host) => {
     await agent(dir, metadata(["plug", "key"], ALL));
     await Deno.rename(`${dir}/bin/fence_test`, `${dir}/bin/fence_scsi`);
-    const device = deviceOf({ kind: "fence", name: "fence_scsi" });
-    await runFence(operationOf(device, "off"), { ...host, cluster: "shop" });
+    const device = fenceDeviceFor({ kind: "fence", name: "fence_scsi" });
+    await runFence(fenceOperationFor(device, "off"), { ...host, cluster: "shop" });
     assert((await calls(dir)).includes("key=1c7dad3a58f299d9"));
   }));

@@ -3,41 +3,41 @@
  * that only one copy runs.
  */
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { pauseAfter } from "../../../src/daemon/programs/kept_program.ts";
-import { KeptPrograms } from "../../../src/daemon/programs/kept_programs.ts";
+import { restartDelayAfter } from "../../../src/daemon/programs/kept_program.ts";
+import { ProgramSupervisor } from "../../../src/daemon/programs/kept_programs.ts";
 import { startTimeOf } from "../../../src/host/process/start_time.ts";
-import type { RunConfig } from "../../../src/model/mod.ts";
+import type { SupervisedProgramConfig } from "../../../src/model/mod.ts";
 import { eventually } from "../../support/eventually.ts";
 
 const SELF = new TextDecoder().decode(new Deno.Command("id", { args: ["-un"] }).outputSync().stdout)
   .trim();
 
-const run = (name: string, script: string, user = SELF): RunConfig => ({
+const run = (name: string, script: string, user = SELF): SupervisedProgramConfig => ({
   name,
   command: ["/bin/sh", "-c", script],
   user,
 });
 
-interface Room {
+interface Fixture {
   readonly said: string[];
   /** Creates a supervisor, as a newly started daemon would. It is closed when the test ends. */
-  readonly life: () => KeptPrograms;
+  readonly life: () => ProgramSupervisor;
   readonly file: string;
   readonly read: () => readonly string[];
 }
 
-const inRoom = (name: string, act: (room: Room) => Promise<void>, ignore = false) =>
+const supervisorTest = (name: string, act: (fixture: Fixture) => Promise<void>, ignore = false) =>
   Deno.test({
     name,
     ignore,
     fn: async () => {
       const directory = await Deno.makeTempDir();
       await Deno.chmod(directory, 0o777);
-      const [said, lives]: [string[], KeptPrograms[]] = [[], []];
+      const [said, supervisors]: [string[], ProgramSupervisor[]] = [[], []];
       const file = `${directory}/said`;
       const life = () => {
-        const made = new KeptPrograms(`${directory}/run`, (_, text) => said.push(text));
-        lives.push(made);
+        const made = new ProgramSupervisor(`${directory}/run`, (_, text) => said.push(text));
+        supervisors.push(made);
         return made;
       };
       const read = () => {
@@ -50,7 +50,7 @@ const inRoom = (name: string, act: (room: Room) => Promise<void>, ignore = false
       try {
         await act({ said, life, file, read });
       } finally {
-        await Promise.all(lives.map((each) => each.close()));
+        await Promise.all(supervisors.map((each) => each.close()));
         await Deno.remove(directory, { recursive: true });
       }
     },
@@ -58,10 +58,10 @@ const inRoom = (name: string, act: (room: Room) => Promise<void>, ignore = false
 
 const isAlive = (pid: string | undefined): boolean => startTimeOf(Number(pid)) !== null;
 
-inRoom(
+supervisorTest(
   "a program's output is logged, and closing the supervisor kills the program and its children",
-  async (room) => {
-    const { said, life, file, read } = room;
+  async (fixture) => {
+    const { said, life, file, read } = fixture;
     const programs = life();
     // The program's child ignores SIGTERM.
     const script = `sh -c 'trap "" TERM; echo $$ >${file}; sleep 1000; sleep 1000' & echo up; wait`;
@@ -79,7 +79,7 @@ inRoom(
   },
 );
 
-inRoom(
+supervisorTest(
   "excessive output is truncated in the log, but the last lines are kept",
   async ({ said, life }) => {
     life().start([run("loud", "seq 20000; printf 'the end'; exit 100")]);
@@ -95,19 +95,24 @@ inRoom(
   },
 );
 
-inRoom("a program that exits is restarted, unless it exits with status 100", async (room) => {
-  const { said, life, file, read } = room;
-  const programs = life();
-  programs.start([run("watch", `echo x >>${file}; [ $(wc -l <${file}) = 1 ] && exit 3; exit 100`)]);
-  await eventually(() => programs.views[0]?.state === "over", "the second end");
-  assertEquals(read(), ["x", "x"]);
-  assertMatch(
-    said.join("\n"),
-    /^\S+ program watch exited: exit status 3; restarting in 1 s\n\S+ program watch .*will not be restarted: exit status 100$/,
-  );
-});
+supervisorTest(
+  "a program that exits is restarted, unless it exits with status 100",
+  async (fixture) => {
+    const { said, life, file, read } = fixture;
+    const programs = life();
+    programs.start([
+      run("watch", `echo x >>${file}; [ $(wc -l <${file}) = 1 ] && exit 3; exit 100`),
+    ]);
+    await eventually(() => programs.views[0]?.state === "over", "the second end");
+    assertEquals(read(), ["x", "x"]);
+    assertMatch(
+      said.join("\n"),
+      /^\S+ program watch exited: exit status 3; restarting in 1 s\n\S+ program watch .*will not be restarted: exit status 100$/,
+    );
+  },
+);
 
-inRoom("a program that exits leaves no abort listener", async ({ life }) => {
+supervisorTest("a program that exits leaves no abort listener", async ({ life }) => {
   const listeners = new Set<unknown>();
   const { prototype } = AbortSignal;
   const { addEventListener, removeEventListener } = prototype;
@@ -129,15 +134,15 @@ inRoom("a program that exits leaves no abort listener", async ({ life }) => {
   }
 });
 
-inRoom(
+supervisorTest(
   "a reconfiguration restarts changed programs, keeps unchanged ones and stops removed ones",
   async ({ life, file, read }) => {
     const programs = life();
-    const tell = (what: string) => `echo ${what} $$ >>${file}; exec sleep 1000`;
-    programs.start([run("one", tell("one")), run("two", tell("two"))]);
+    const scriptFor = (what: string) => `echo ${what} $$ >>${file}; exec sleep 1000`;
+    programs.start([run("one", scriptFor("one")), run("two", scriptFor("two"))]);
     await eventually(() => read().length === 2, "both");
     const before = new Map(read().map((line) => line.split(" ") as [string, string]));
-    programs.configure([run("one", tell("new")), run("two", tell("two"))]);
+    programs.configure([run("one", scriptFor("new")), run("two", scriptFor("two"))]);
     await eventually(() => read().length === 3, "the new one");
     assertEquals([isAlive(before.get("one")), isAlive(before.get("two"))], [false, true]);
     programs.configure([]);
@@ -145,10 +150,10 @@ inRoom(
   },
 );
 
-inRoom(
+supervisorTest(
   "a restarted daemon stops its predecessor's programs before it starts its own",
-  async (room) => {
-    const { life, file, read } = room;
+  async (fixture) => {
+    const { life, file, read } = fixture;
     const script = `trap 'echo end $$ >>${file}; exit' TERM; echo begin $$ >>${file}
     while :; do sleep 0.1; done`;
     // The first supervisor is never closed before the second starts, as after a crash.
@@ -162,7 +167,7 @@ inRoom(
   },
 );
 
-inRoom(
+supervisorTest(
   "a program runs as its configured user, with that user's groups and home",
   async ({ life, said }) => {
     const program = run("watch", 'id; echo "$HOME $USER"; exec sleep 1000', "daemon");
@@ -182,7 +187,7 @@ inRoom(
 
 Deno.test("the restart delay doubles up to five minutes", () => {
   assertEquals(
-    [1, 2, 3, 9, 10, 2000].map(pauseAfter),
+    [1, 2, 3, 9, 10, 2000].map(restartDelayAfter),
     [1, 2, 4, 256, 300, 300].map((s) => s * 1000),
   );
 });

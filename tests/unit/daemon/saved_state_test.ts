@@ -13,7 +13,7 @@ import {
   nodeName,
 } from "../../../src/model/mod.ts";
 import type { SavedState } from "../../../src/engine/node/mod.ts";
-import { withMore } from "../../support/with_more.ts";
+import { withUnknownFields } from "../../support/with_more.ts";
 
 const WALL = 1_700_000_000_000;
 /** Files that real versions of hb wrote in this format. Never regenerate them. */
@@ -69,7 +69,7 @@ Deno.test("fields that an early format 1 file lacks get their defaults", () => {
 });
 
 Deno.test("unknown fields are ignored at every level of the state file", () => {
-  const more = JSON.stringify(withMore(JSON.parse(FORMAT_1)));
+  const more = JSON.stringify(withUnknownFields(JSON.parse(FORMAT_1)));
   assert(more.split("news").length > 30);
   assertEquals(read(more), read(FORMAT_1));
 });

@@ -5,7 +5,7 @@ import { checkSbd } from "../../../src/daemon/fence/sbd_check.ts";
 import { SbdMonitor } from "../../../src/daemon/fence/sbd_monitor.ts";
 import { type FencingConfig, nodeName } from "../../../src/model/mod.ts";
 import { clusterConfig } from "../../support/cluster_config.ts";
-import { hostIn, operationOf } from "./fence_devices.ts";
+import { fenceHostIn, fenceOperationFor } from "./fence_devices.ts";
 
 const N1 = nodeName("n1");
 const DEVICE = 'agent = "fence_sbd"\nparams.devices = "/disk/a"';
@@ -88,6 +88,6 @@ Deno.test("sbd stays trusted when its disk fails, but not when it closes the wat
 Deno.test("a poison pill that is already on the disk does not end the call early", () =>
   onHost({ "bin/fence_sbd": "#!/bin/sh\necho Success: Already OFF\n" }, async (root) => {
     const start = performance.now();
-    await runFence(operationOf(fencing(DEVICE).devices[0]!, "off", 1000), hostIn(root));
+    await runFence(fenceOperationFor(fencing(DEVICE).devices[0]!, "off", 1000), fenceHostIn(root));
     assertLess(500, performance.now() - start);
   }));

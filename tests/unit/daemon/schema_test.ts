@@ -1,6 +1,6 @@
 /** Checks the schemas of the files that older and newer versions of hb must be able to read. */
-import { FORMAT } from "../../../src/daemon/state/saved_state.ts";
-import { LEASE_LEFT } from "../../../src/model/mod.ts";
+import { SAVED_STATE_FORMAT } from "../../../src/daemon/state/saved_state.ts";
+import { INHERITED_LEASE } from "../../../src/model/mod.ts";
 import { SAVED_STATE } from "../../../src/engine/node/mod.ts";
 import { assertSchema } from "../../support/schema_golden.ts";
 
@@ -8,7 +8,12 @@ import { assertSchema } from "../../support/schema_golden.ts";
 const LEASE_FORM = 1;
 
 Deno.test("the saved state's schema changes only with a new format number, or by optional fields", () =>
-  assertSchema("saved_state", "/var/lib/hb/state.json", `format ${FORMAT}`, SAVED_STATE));
+  assertSchema(
+    "saved_state",
+    "/var/lib/hb/state.json",
+    `format ${SAVED_STATE_FORMAT}`,
+    SAVED_STATE,
+  ));
 
 Deno.test("the lease file's schema changes only by optional fields", () =>
-  assertSchema("lease", "/run/hb/lease", `form ${LEASE_FORM}`, LEASE_LEFT));
+  assertSchema("lease", "/run/hb/lease", `form ${LEASE_FORM}`, INHERITED_LEASE));

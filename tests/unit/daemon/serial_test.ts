@@ -1,7 +1,7 @@
 /** Tests serial links on a slow and noisy line. */
 import { assert, assertEquals, assertLess } from "@std/assert";
 import fc from "fast-check";
-import { frame, FrameReader } from "../../../src/daemon/link/serial_frames.ts";
+import { encodeSerialFrames, FrameReader } from "../../../src/daemon/link/serial_frames.ts";
 import type { MessageKind } from "../../../src/daemon/link/medium.ts";
 import { SerialLink } from "../../../src/daemon/link/serial_link.ts";
 import { libc } from "../../../src/host/system/libc.ts";
@@ -27,7 +27,9 @@ Deno.test("framed datagrams are reassembled however the byte stream is split", (
       fc.integer({ min: 1, max: 50 }),
       (said, piece, chunk) => {
         const reader = new FrameReader();
-        const line = said.flatMap((datagram) => frame(datagram, piece)).flatMap((one) => [...one]);
+        const line = said.flatMap((datagram) => encodeSerialFrames(datagram, piece)).flatMap((
+          one,
+        ) => [...one]);
         const found: Uint8Array[] = [];
         for (let at = 0; at < line.length; at += chunk) {
           found.push(...reader.take(Uint8Array.from(line.slice(at, at + chunk))));
@@ -40,18 +42,18 @@ Deno.test("framed datagrams are reassembled however the byte stream is split", (
 
 Deno.test("whole frames may interleave with fragments, and a datagram with a lost fragment is dropped", () => {
   fc.assert(fc.property(bytes, bytes, fc.nat(), (long, short, which) => {
-    const pieces = frame(long, 20);
-    const [whole] = frame(short) as [Uint8Array];
+    const pieces = encodeSerialFrames(long, 20);
+    const [whole] = encodeSerialFrames(short) as [Uint8Array];
     const reader = new FrameReader();
-    const hear = (frames: readonly Uint8Array[]) =>
+    const receive = (frames: readonly Uint8Array[]) =>
       frames.flatMap((one) => reader.take(one)).map(text);
     const mixed = pieces.flatMap((piece, at) => at === 0 ? [piece] : [whole, piece]);
     assertEquals(
-      hear(mixed).toSorted(),
+      receive(mixed).toSorted(),
       [...pieces.slice(1).map(() => text(short)), text(long)].toSorted(),
     );
-    if (pieces.length > 1) assertEquals(hear(pieces.toSpliced(which % pieces.length, 1)), []);
-    assertEquals(hear(pieces), [text(long)]);
+    if (pieces.length > 1) assertEquals(receive(pieces.toSpliced(which % pieces.length, 1)), []);
+    assertEquals(receive(pieces), [text(long)]);
   }));
 });
 
@@ -59,7 +61,9 @@ Deno.test("the frame reader recovers from noise and loses at most one datagram",
   fc.assert(fc.property(fc.uint8Array({ maxLength: 6000 }), bytes, (noise, datagram) => {
     const reader = new FrameReader();
     reader.take(noise);
-    const after = [...frame(datagram), ...frame(datagram)].flatMap((one) => reader.take(one));
+    const after = [...encodeSerialFrames(datagram), ...encodeSerialFrames(datagram)].flatMap((
+      one,
+    ) => reader.take(one));
     assertEquals(text(after.at(-1) ?? new Uint8Array()), text(datagram));
   }));
 });
@@ -86,7 +90,7 @@ function endOf(device: string, baud: number): End {
   return { link, heard: heard!, states: states! };
 }
 
-async function onCable(
+async function withNullModem(
   baud: number,
   act: (one: End, other: End, modem: NullModem) => Promise<void>,
 ): Promise<void> {
@@ -102,7 +106,7 @@ async function onCable(
   }
 }
 
-const say = ({ link }: End, said: string, says: MessageKind = "report") =>
+const sendText = ({ link }: End, said: string, says: MessageKind = "report") =>
   link.send(new TextEncoder().encode(said), null, says);
 
 Deno.test({
@@ -110,26 +114,26 @@ Deno.test({
   sanitizeOps: false,
   sanitizeResources: false,
   fn: () =>
-    onCable(9600, async (one, other, modem) => {
+    withNullModem(9600, async (one, other, modem) => {
       assertEquals([one.states, other.states], [["up"], ["up"]]);
       // The data is random, so that it cannot be compressed.
       const random = seededRandom();
       const long = () => text(randomBytes(random, 400)).replace(/[^ -~]/g, "x");
       for (let turn = 0; turn < 20; turn += 1) {
-        say(one, long());
+        sendText(one, long());
         await Promise.resolve();
       }
-      say(one, "keepalive 1", "keepalive");
-      say(one, "keepalive 2", "keepalive");
+      sendText(one, "keepalive 1", "keepalive");
+      sendText(one, "keepalive 2", "keepalive");
       await eventually(() => Promise.resolve(other.heard.includes("keepalive 2")));
       assert(!other.heard.includes("keepalive 1"));
       assertLess(other.heard.length, 4, "only what was under way came before it");
       assert(one.link.counters.entries().some(([name]) => name === "sendErrors.ENOBUFS"));
 
-      say(one, long());
-      say(one, "keepalive 3", "keepalive");
-      say(one, "beat 1", "beat");
-      say(one, "beat 2", "beat");
+      sendText(one, long());
+      sendText(one, "keepalive 3", "keepalive");
+      sendText(one, "beat 1", "beat");
+      sendText(one, "beat 2", "beat");
       await eventually(() => Promise.resolve(other.heard.includes("beat 2")));
       assertEquals(
         other.heard.slice(-2),
@@ -139,7 +143,7 @@ Deno.test({
 
       modem.disturb(randomBytes(random, 100));
       await eventually(() => {
-        say(other, "after the noise", "keepalive");
+        sendText(other, "after the noise", "keepalive");
         return Promise.resolve(one.heard.includes("after the noise"));
       });
     }),
@@ -148,7 +152,7 @@ Deno.test({
 Deno.test("a link with a missing serial device is reported as down and counts send errors", () => {
   const { link, states } = endOf("/dev/ttyNONE", 9600);
   assertEquals(states, ["down cannot open /dev/ttyNONE: No such file or directory (ENOENT)"]);
-  say({ link, heard: [], states: [] }, "nothing");
+  sendText({ link, heard: [], states: [] }, "nothing");
   assertEquals(link.counters.entries().find(([name]) => name === "sendErrors.ENODEV")?.[1], 1);
   link.close();
 });
@@ -158,8 +162,8 @@ Deno.test({
   sanitizeOps: false,
   sanitizeResources: false,
   fn: () =>
-    onCable(9600, (one, _other, modem) => {
-      for (const bytes of frame(new TextEncoder().encode("heartbeat"))) {
+    withNullModem(9600, (one, _other, modem) => {
+      for (const bytes of encodeSerialFrames(new TextEncoder().encode("heartbeat"))) {
         modem.disturb(Uint8Array.from(bytes));
       }
       // The loop blocks the event loop, so the asynchronous reader cannot deliver the frame.
@@ -178,8 +182,8 @@ Deno.test({
   sanitizeOps: false,
   sanitizeResources: false,
   fn: () =>
-    onCable(9600, async (one, other) => {
-      for (const kind of ["getEvents", "events", "want"] as const) say(one, kind, kind);
+    withNullModem(9600, async (one, other) => {
+      for (const kind of ["getEvents", "events", "want"] as const) sendText(one, kind, kind);
       await eventually(() => Promise.resolve(other.heard.includes("want")));
       assertEquals(other.heard, ["want"]);
     }),

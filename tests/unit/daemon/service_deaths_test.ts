@@ -4,7 +4,7 @@
  */
 import { assertEquals } from "@std/assert";
 import { AgentRunner } from "../../../src/daemon/agent/run_agent.ts";
-import { ServiceDeaths } from "../../../src/daemon/agent/service_deaths.ts";
+import { ServiceExitWatcher } from "../../../src/daemon/agent/service_deaths.ts";
 import { HOST, operation } from "../engine/executor/agents.ts";
 
 /** An init script that starts `sleep` as its service. */
@@ -60,7 +60,7 @@ Deno.test("a process that exits right after its monitor is reported once", async
   ] as const;
   for (const [agent, action, mainPid, expected] of cases) {
     let reports = 0;
-    const deaths = new ServiceDeaths(() => reports += 1);
+    const deaths = new ServiceExitWatcher(() => reports += 1);
     const outcome = {
       kind: "exited",
       status: 0,
@@ -68,7 +68,7 @@ Deno.test("a process that exits right after its monitor is reported once", async
       notes: [],
     } as const;
     for (let round = 0; round < 3; round++) {
-      await deaths.learn(operation(agent, action, { pidFiles: [pidFile] }), outcome);
+      await deaths.watchMainProcess(operation(agent, action, { pidFiles: [pidFile] }), outcome);
     }
     assertEquals(reports, expected, `${action} of ${agent} with MainPID=${mainPid}`);
   }

@@ -1,21 +1,21 @@
 /** Tests the crash-loop backoff, which delays a start depending on how the previous runs ended. */
 import { assertEquals } from "@std/assert";
 import { instant } from "../../../src/model/mod.ts";
-import { type LastLife, turnAfter } from "../../../src/daemon/state/crash_loop.ts";
+import { type LastRun, startDelayAfter } from "../../../src/daemon/state/crash_loop.ts";
 
 /**
  * Returns the delay in seconds before each of `runCount` runs, which all last `duration` ms and end
  * with the reason `why`.
  */
-function waits(lives: number, lasting: number, why: string | null): readonly number[] {
+function waits(runCount: number, duration: number, why: string | null): readonly number[] {
   const waited: number[] = [];
-  let last: LastLife | null = null;
+  let last: LastRun | null = null;
   let now = 1_000_000;
-  for (let life = 0; life < lives; life++) {
-    const { count, wait } = turnAfter(last, instant(now));
+  for (let run = 0; run < runCount; run++) {
+    const { count, wait } = startDelayAfter(last, instant(now));
     waited.push(wait / 1000);
     last = { begun: instant(now + wait), count, why };
-    now += wait + lasting;
+    now += wait + duration;
   }
   return waited;
 }
@@ -35,6 +35,6 @@ Deno.test("a daemon that is killed right after each start also backs off", () =>
 
 Deno.test("a kill during the backoff counts as a failed run, and a record from another boot is ignored", () => {
   const killed = { begun: instant(20_000), count: 9, why: null };
-  assertEquals(turnAfter(killed, instant(10_000)), { count: 10, wait: 16_000 });
-  assertEquals(turnAfter({ ...killed, begun: instant(99_000) }, instant(10_000)).wait, 0);
+  assertEquals(startDelayAfter(killed, instant(10_000)), { count: 10, wait: 16_000 });
+  assertEquals(startDelayAfter({ ...killed, begun: instant(99_000) }, instant(10_000)).wait, 0);
 });

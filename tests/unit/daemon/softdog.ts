@@ -127,14 +127,14 @@ class Device {
   open(): number {
     if (this.#isOpen) return -EBUSY;
     this.#isOpen = true;
-    say("open");
+    emit("open");
     this.#wait();
     return 0;
   }
 
   write(bytes: Uint8Array): void {
     this.#mayStop = bytes.includes("V".charCodeAt(0));
-    say(this.#mayStop ? "magic" : "fed");
+    emit(this.#mayStop ? "magic" : "fed");
     this.#wait();
   }
 
@@ -150,7 +150,7 @@ class Device {
       case 0xc0045706:
         if (value < 1 || value > 65535) return -EINVAL;
         this.#timeout = value;
-        say("set");
+        emit("set");
         this.#wait();
         break;
       case 0x80045707:
@@ -165,17 +165,17 @@ class Device {
     this.#isOpen = false;
     if (this.#mayStop) clearTimeout(this.#timer);
     else this.#wait();
-    say(this.#mayStop ? "stopped" : "left");
+    emit(this.#mayStop ? "stopped" : "left");
     this.#mayStop = false;
   }
 
   #wait(): void {
     clearTimeout(this.#timer);
-    this.#timer = setTimeout(() => say("reset"), this.#timeout * 1000);
+    this.#timer = setTimeout(() => emit("reset"), this.#timeout * 1000);
   }
 }
 
-const say = (event: SoftdogEvent) => console.log(event);
+const emit = (event: SoftdogEvent) => console.log(event);
 
 /** struct fuse_attr: 1 is the directory, 2 the device. */
 function attributes(node: bigint): Uint8Array {
@@ -243,7 +243,7 @@ async function serve(dir: string): Promise<void> {
   if (c.mount(cString("softdog"), cString(dir), cString("fuse"), 0n, cString(options)) !== 0) {
     throw new Error(`cannot mount a file system on ${dir}`);
   }
-  say("serving");
+  emit("serving");
   const device = new Device();
   const buffer = new Uint8Array(16384);
   for (;;) {

@@ -2,7 +2,7 @@
  * Tests `staleBefore`: a start treats a systemd service that was running before this time as stale.
  */
 import { assertEquals } from "@std/assert";
-import type { Meaning } from "../../../src/engine/executor/mod.ts";
+import type { InterpretedResult } from "../../../src/engine/executor/mod.ts";
 import { StartSequence } from "../../../src/daemon/agent/start_sequence.ts";
 import { type AgentAction, resourceId } from "../../../src/model/mod.ts";
 import { operation, resource } from "../engine/executor/agents.ts";
@@ -11,7 +11,12 @@ import { operation, resource } from "../engine/executor/agents.ts";
 function probedSequence() {
   let now = 0;
   const sequence = new StartSequence(() => now);
-  const run = (at: number, id: string, action: AgentAction, verdict: Meaning["verdict"]) => {
+  const run = (
+    at: number,
+    id: string,
+    action: AgentAction,
+    verdict: InterpretedResult["verdict"],
+  ) => {
     now = at;
     const begun = operation({ ...resource(`systemd:${id}`), id: resourceId(id) }, action);
     const { staleBefore } = sequence.begin(begun);

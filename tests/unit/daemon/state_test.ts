@@ -5,7 +5,7 @@ import { printSavedState, readSavedState } from "../../../src/daemon/state/saved
 import { fenceDeviceName, type Instant, nodeName, resourceId } from "../../../src/model/mod.ts";
 import type { SavedState } from "../../../src/engine/node/mod.ts";
 import { resource } from "../engine/executor/agents.ts";
-import { CONTROL } from "../model/foreign_text.ts";
+import { CONTROL_CHARACTERS } from "../model/foreign_text.ts";
 import { testInOwnProcess } from "../../support/own_process.ts";
 
 const WALL = 1_700_000_000_000;
@@ -113,7 +113,7 @@ Deno.test("every start has a greater generation, even if the clock was set back"
 Deno.test("a reserved generation is saved, and a start that does not use it gets a greater one", () =>
   inDirectory(async (directory) => {
     const { store } = await open(directory);
-    assertEquals(await store.keepFree(), WALL + 1);
+    assertEquals(await store.reserveNextGeneration(), WALL + 1);
     assertEquals(await Deno.readTextFile(`${directory}/generation`), `${WALL + 1}\n`);
     assertEquals(await store.save(STATE), null);
     assertEquals(await Deno.readTextFile(`${directory}/generation`), `${WALL + 1}\n`);
@@ -126,7 +126,7 @@ Deno.test("a reserved generation is saved, and a start that does not use it gets
 Deno.test("a daemon that sent an early heartbeat keeps that generation and loads the saved state", () =>
   inDirectory(async (directory) => {
     const first = await open(directory);
-    const generation = await first.store.keepFree();
+    const generation = await first.store.reserveNextGeneration();
     assert(generation !== null);
     await first.store.save(STATE);
     await first.store.close();
@@ -135,7 +135,7 @@ Deno.test("a daemon that sent an early heartbeat keeps that generation and loads
     assert(opened.ok);
     const { store, saved, problems } = opened.value;
     assertEquals([opened.value.generation, saved, problems], [WALL + 1, STATE, []]);
-    assertEquals(await store.keepFree(), WALL + 2);
+    assertEquals(await store.reserveNextGeneration(), WALL + 2);
     await store.close();
     assertEquals(unlocked, 1);
   }));
@@ -255,7 +255,7 @@ Deno.test("a name such as prototype survives a round trip, and the file has no c
   const attributes = { prototype: "1", note: "a\n\x9b2J\u202e" };
   const state = { ...STATE, attributes, resources: { prototype: { ...vip, running } } };
   const text = printSavedState(state as SavedState);
-  for (const line of text.split("\n")) assertNotMatch(line, CONTROL);
+  for (const line of text.split("\n")) assertNotMatch(line, CONTROL_CHARACTERS);
   const read = readSavedState(text);
   assertEquals(read, { ok: true, value: state as SavedState });
 });

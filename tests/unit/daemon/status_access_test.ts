@@ -7,7 +7,7 @@ import { StatusEndpoint } from "../../../src/daemon/http/status_endpoint.ts";
 import type { StatusConfig } from "../../../src/model/mod.ts";
 import { statusApp } from "../../../src/views/status/mod.ts";
 import { documentOf } from "../views/status/documents.ts";
-import { type Certificate, withCertificate } from "./certificate.ts";
+import { type TestCertificate, withCertificate } from "./certificate.ts";
 import { freePort } from "./free_port.ts";
 import { testInOwnProcess } from "../../support/own_process.ts";
 import { eventually } from "../../support/eventually.ts";
@@ -15,7 +15,7 @@ import { eventually } from "../../support/eventually.ts";
 const TOKEN = "0123456789abcdef";
 
 interface Port {
-  readonly made: Certificate;
+  readonly made: TestCertificate;
   readonly said: readonly string[];
   readonly tokenFile: string;
   readonly url: string;

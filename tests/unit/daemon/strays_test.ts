@@ -3,7 +3,7 @@
  * systemd's units.
  */
 import { assertEquals } from "@std/assert";
-import type { Interface } from "../../../src/host/net/interfaces.ts";
+import type { NetworkInterface } from "../../../src/host/net/interfaces.ts";
 import { addressOwners, findAddresses } from "../../../src/daemon/checks/strays/addresses.ts";
 import { UnitScanner } from "../../../src/daemon/checks/strays/units.ts";
 import { singleInstanceResources } from "../../../src/model/mod.ts";
@@ -14,7 +14,7 @@ import { parseIpv4, parseIpv6 } from "../../../src/base/mod.ts";
 
 const ENTRY = { scope: 0, broadcast: null, label: null, refused: false };
 
-function link(name: string, mac: Interface["mac"]): [string, Interface] {
+function link(name: string, mac: NetworkInterface["mac"]): [string, NetworkInterface] {
   const addresses = ["10.0.0.1", "10.0.0.9"]
     .map((text) => ({ ...ENTRY, address: parseIpv4(text)!, prefix: 24 }));
   const ipv6Addresses = [{ ...ENTRY, address: parseIpv6("fd00::9")!, prefix: 64 }];

@@ -1,7 +1,7 @@
 /** Tests which user a tool call is attributed to, and which calls the daemon handles itself. */
 import { assertEquals } from "@std/assert";
-import { type Asker, NOBODY } from "../../../src/daemon/http/server.ts";
-import { withTools } from "../../../src/daemon/http/tool_endpoint.ts";
+import { type HttpCaller, UNKNOWN_CALLER } from "../../../src/daemon/http/server.ts";
+import { withToolEndpoint } from "../../../src/daemon/http/tool_endpoint.ts";
 import { SCENE } from "../interop/tools/desk.ts";
 import { documentOf } from "../views/status/documents.ts";
 
@@ -9,9 +9,12 @@ import { documentOf } from "../views/status/documents.ts";
  * Returns the callers that the control handler sees when `asker` runs attrd_updater for the
  * resource `instance`.
  */
-async function saidBy(asker: Asker, instance: string): Promise<readonly Asker[]> {
-  const askers: Asker[] = [];
-  const handler = withTools((_, by) => {
+async function attributedCallers(
+  asker: HttpCaller,
+  instance: string,
+): Promise<readonly HttpCaller[]> {
+  const askers: HttpCaller[] = [];
+  const handler = withToolEndpoint((_, by) => {
     askers.push(by);
     return Response.json({ problem: null });
   }, () => documentOf(SCENE));
@@ -24,13 +27,13 @@ async function saidBy(asker: Asker, instance: string): Promise<readonly Asker[]>
 Deno.test("an agent's tool call is not attributed to an operator, and only root counts as an agent", async () => {
   const root = { by: "root (uid 0)", uid: 0 };
   const alice = { by: "alice (uid 1001)", uid: 1001 };
-  assertEquals(await saidBy(root, "db"), [NOBODY]);
-  assertEquals(await saidBy(root, ""), [root]);
-  assertEquals(await saidBy(alice, "db"), [alice]);
+  assertEquals(await attributedCallers(root, "db"), [UNKNOWN_CALLER]);
+  assertEquals(await attributedCallers(root, ""), [root]);
+  assertEquals(await attributedCallers(alice, "db"), [alice]);
 });
 
 Deno.test("the daemon returns 404 for tool calls that need the whole configuration or an hb command", async () => {
-  const handler = withTools(() => Response.error(), () => documentOf(SCENE));
+  const handler = withToolEndpoint(() => Response.error(), () => documentOf(SCENE));
   for (
     const [typed, status] of [
       ["crm_resource -W -r vip", 200],
@@ -44,7 +47,7 @@ Deno.test("the daemon returns 404 for tool calls that need the whole configurati
     const [name = "", ...args] = typed.split(" ");
     const body = [name, "n1", "pg", ...args].join("\0");
     const request = new Request("http://hb/tool", { method: "POST", body });
-    const answer = await handler(request, NOBODY);
+    const answer = await handler(request, UNKNOWN_CALLER);
     await answer.body?.cancel();
     assertEquals(answer.status, status, typed);
   }

@@ -1,23 +1,32 @@
 /** After a daemon is killed, the next process either monitors its resources or stops them. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import { request } from "../../../src/daemon/mod.ts";
+import { sendControlRequest } from "../../../src/daemon/mod.ts";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { nagios } from "../../../src/views/status/mod.ts";
-import { CONFIG, ending, inRoom, type Room, runs } from "./daemon_room.ts";
+import {
+  type DaemonSandbox,
+  daemonTest,
+  isDummyActive,
+  SINGLE_NODE_CONFIG,
+  waitForDaemonExit,
+} from "./daemon_room.ts";
 
 const dummy = (name: string): string =>
   `[[resource]]\nname = "${name}"\nagent = "ocf:heartbeat:Dummy"\n`;
 
 /** The Dummy resources that are running, according to their state files. */
-const running = ({ dir }: Room): readonly string[] =>
+const running = ({ dir }: DaemonSandbox): readonly string[] =>
   [...Deno.readDirSync(`${dir}/run/agents`)]
     .flatMap(({ name }) => /^Dummy-(.*)\.state$/.exec(name)?.[1] ?? []).toSorted();
 
-async function startAndKill(room: Room, command?: readonly [string, unknown]): Promise<void> {
+async function startAndKill(
+  room: DaemonSandbox,
+  command?: readonly [string, unknown],
+): Promise<void> {
   const daemon = room.start();
   await room.until("all run", ({ snapshot }) => snapshot.units.every((u) => u.holder === "n1"));
   if (command !== undefined) {
-    await request(room.socket, "POST", `/control/${command[0]}`, command[1]);
+    await sendControlRequest(room.socket, "POST", `/control/${command[0]}`, command[1]);
     await until("the setting is saved", 30_000, async () => {
       const text = await Deno.readTextFile(`${room.dir}/run/kept/state.json`).catch(() => null);
       return text !== null && Object.keys(JSON.parse(text).settings).length > 0;
@@ -28,19 +37,19 @@ async function startAndKill(room: Room, command?: readonly [string, unknown]): P
 }
 
 const BAD_FILES: Readonly<Record<string, string>> = {
-  "has a typo": CONFIG.replace("deadtime", "deadtyme"),
-  "renames the cluster": CONFIG.replace('"test"', '"other"'),
+  "has a typo": SINGLE_NODE_CONFIG.replace("deadtime", "deadtyme"),
+  "renames the cluster": SINGLE_NODE_CONFIG.replace('"test"', '"other"'),
 };
 
 for (const [fault, text] of Object.entries(BAD_FILES)) {
-  inRoom(`a restart uses the saved configuration if the file ${fault}`, async (room) => {
+  daemonTest(`a restart uses the saved configuration if the file ${fault}`, async (room) => {
     await startAndKill(room);
     await room.write(text);
     const daemon = room.start();
-    const { code, line } = nagios(await room.until("the resource is adopted", runs));
+    const { code, line } = nagios(await room.until("the resource is adopted", isDummyActive));
     assertEquals(code, 1);
     assertStringIncludes(line, "Configuration file refused on n1");
-    await room.write(CONFIG);
+    await room.write(SINGLE_NODE_CONFIG);
     daemon.kill("SIGHUP");
     await room.until("the warning is gone", ({ rejected }) => rejected?.length === 0);
     await room.write(text);
@@ -50,53 +59,54 @@ for (const [fault, text] of Object.entries(BAD_FILES)) {
   });
 }
 
-inRoom("a daemon that cannot start stops the managed resources in order", async (room) => {
+daemonTest("a daemon that cannot start stops the managed resources in order", async (room) => {
   const order = '[[order]]\nfirst = "dummy"\nthen = "db"\n';
-  await room.write(CONFIG + dummy("db") + dummy("manual") + order);
+  await room.write(SINGLE_NODE_CONFIG + dummy("db") + dummy("manual") + order);
   await startAndKill(room, ["unmanage", { resource: "manual" }]);
   await Deno.remove(`${room.dir}/keys`);
   await Deno.remove(`${room.dir}/cluster.toml`);
-  const { code, said } = await ending(room.start());
+  const { code, said } = await waitForDaemonExit(room.start());
   assertEquals([code, running(room)], [78, ["manual"]], said);
   assertEquals(said.match(/\b(db|dummy)\b/g), ["db", "dummy"], said);
 });
 
-inRoom("a local stop ignores maintenance that no peer has acknowledged", async (room) => {
+daemonTest("a local stop ignores maintenance that no peer has acknowledged", async (room) => {
   await startAndKill(room, ["maintenance", { on: true }]);
   const file = `${room.dir}/run/kept/state.json`;
   const saved = JSON.parse(await Deno.readTextFile(file));
   await Deno.writeTextFile(file, JSON.stringify({ ...saved, unacknowledged: ["dummy"] }));
-  const { code, said } = await ending(room.start(room.socket, "--cleanup=local"));
+  const { code, said } = await waitForDaemonExit(room.start(room.socket, "--cleanup=local"));
   assertEquals([code, running(room)], [0, []], said);
 });
 
 for (const mode of ["handover", "local"]) {
-  const cleanUp = (room: Room) => ending(room.start(room.socket, `--cleanup=${mode}`));
+  const cleanUp = (room: DaemonSandbox) =>
+    waitForDaemonExit(room.start(room.socket, `--cleanup=${mode}`));
 
-  inRoom(`--cleanup ${mode} stops the resources of a killed daemon, once`, async (room) => {
+  daemonTest(`--cleanup ${mode} stops the resources of a killed daemon, once`, async (room) => {
     await startAndKill(room);
     const { code, said } = await cleanUp(room);
     assertEquals([code, running(room)], [0, []], said);
     assertEquals(await cleanUp(room), { code: 0, said: "" });
   });
 
-  inRoom(`--cleanup ${mode} respects maintenance mode`, async (room) => {
+  daemonTest(`--cleanup ${mode} respects maintenance mode`, async (room) => {
     await startAndKill(room, ["maintenance", { on: true }]);
     const { code, said } = await cleanUp(room);
     assertEquals([code, running(room)], [0, ["dummy"]], said);
   });
 }
 
-inRoom("a second process never stops the resources of a running daemon", async (room) => {
+daemonTest("a second process never stops the resources of a running daemon", async (room) => {
   room.start();
-  await room.until("the resource runs", runs);
+  await room.until("the resource runs", isDummyActive);
   for (const options of [[], ["--cleanup=local"]]) {
-    const { code, said } = await ending(room.start(room.socket, ...options));
+    const { code, said } = await waitForDaemonExit(room.start(room.socket, ...options));
     assertEquals([code, running(room)], [1, ["dummy"]], said);
   }
 });
 
-inRoom("SIGTERM during start-up stops the resources", async (room) => {
+daemonTest("SIGTERM during start-up stops the resources", async (room) => {
   await startAndKill(room);
   // The daemon removes this file before it loads the engine.
   const file = `${room.dir}/run/next-life`;
@@ -104,8 +114,8 @@ inRoom("SIGTERM during start-up stops the resources", async (room) => {
   const daemon = room.start();
   const isRemoved = () => Deno.stat(file).then(() => false, () => true);
   await until("start-up has begun", 30_000, isRemoved, () => "", 1);
-  assert(room.isDummyThere);
+  assert(room.hasDummyStateFile);
   daemon.kill("SIGTERM");
-  const { code, said } = await ending(daemon);
+  const { code, said } = await waitForDaemonExit(daemon);
   assertEquals([code, running(room)], [0, []], said);
 });

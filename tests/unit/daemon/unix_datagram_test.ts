@@ -27,11 +27,11 @@ testInOwnProcess(
   import.meta,
   "a systemd notification goes to NOTIFY_SOCKET as one escaped line",
   async () => {
-    const said = await received((path) => {
+    const datagram = await received((path) => {
       Deno.env.set("NOTIFY_SOCKET", path);
       notify("STATUS", "attribute x is 1\nMAINPID=1\u2028\x1b[2J");
     });
-    assertEquals(said, "STATUS=attribute x is 1 | MAINPID=1\\u2028\\u001b[2J");
+    assertEquals(datagram, "STATUS=attribute x is 1 | MAINPID=1\\u2028\\u001b[2J");
   },
 );
 
@@ -40,10 +40,10 @@ Deno.test("a socket name that begins with @ is treated as abstract, not as a fil
 });
 
 Deno.test("syslog gets facility, severity, time, program and one line", async () => {
-  const said = await received((path) =>
+  const datagram = await received((path) =>
     sendToSyslog("local0", new Date(2026, 2, 5, 7, 8, 9).getTime(), "warning", "a\nb", path)
   );
-  assertMatch(said, /^<132>Mar {2}5 07:08:09 hb\[\d+\]: a \| b$/);
+  assertMatch(datagram, /^<132>Mar {2}5 07:08:09 hb\[\d+\]: a \| b$/);
 });
 
 Deno.test("sendToSyslog returns the reason instead of throwing if the socket is missing", () => {

@@ -1,25 +1,27 @@
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
-import type { Interface } from "../../../src/host/net/interfaces.ts";
+import type { NetworkInterface } from "../../../src/host/net/interfaces.ts";
 import { formatIpv4, formatIpv6 } from "../../../src/host/net/ip.ts";
 import { vipAddress } from "../../../src/daemon/vip/address.ts";
 import {
-  findPlace,
+  findVipInterface,
   type Ipv4Vip,
-  newAddress,
+  newVipEntry,
   readVipParams,
 } from "../../../src/daemon/vip/params.ts";
 import { parseIpv4, parseIpv6 } from "../../../src/base/mod.ts";
 
-function host(...interfaces: readonly [string, ...string[]][]): Map<string, Interface> {
-  return new Map(interfaces.map(([name, ...addresses], index): [string, Interface] => [name, {
-    name,
-    index,
-    up: true,
-    carrier: true,
-    mac: null,
-    addresses: addresses.flatMap((text) => read(text, parseIpv4)),
-    ipv6Addresses: addresses.flatMap((text) => read(text, parseIpv6)),
-  }]));
+function host(...interfaces: readonly [string, ...string[]][]): Map<string, NetworkInterface> {
+  return new Map(
+    interfaces.map(([name, ...addresses], index): [string, NetworkInterface] => [name, {
+      name,
+      index,
+      up: true,
+      carrier: true,
+      mac: null,
+      addresses: addresses.flatMap((text) => read(text, parseIpv4)),
+      ipv6Addresses: addresses.flatMap((text) => read(text, parseIpv6)),
+    }]),
+  );
 }
 
 function read<Ip>(text: string, parse: (text: string) => Ip | null) {
@@ -38,20 +40,20 @@ function vip(address: string, name?: string): Ipv4Vip {
 
 Deno.test("a virtual IP uses the interface with the most specific matching subnet", () => {
   const interfaces = host(["eth0", "10.0.0.1/8"], ["eth1", "10.1.2.3/24"]);
-  assertEquals(findPlace(vip("10.1.2.99"), interfaces)?.name, "eth1");
-  assertEquals(findPlace(vip("10.7.7.7"), interfaces)?.name, "eth0");
-  assertEquals(findPlace(vip("172.16.0.1"), interfaces), undefined);
-  assertEquals(findPlace(vip("172.16.0.1", "eth1"), interfaces)?.name, "eth1");
+  assertEquals(findVipInterface(vip("10.1.2.99"), interfaces)?.name, "eth1");
+  assertEquals(findVipInterface(vip("10.7.7.7"), interfaces)?.name, "eth0");
+  assertEquals(findVipInterface(vip("172.16.0.1"), interfaces), undefined);
+  assertEquals(findVipInterface(vip("172.16.0.1", "eth1"), interfaces)?.name, "eth1");
 });
 
 Deno.test("a virtual IP is found on its interface even if the host's own address is gone", () => {
-  assertEquals(findPlace(vip("10.1.2.99"), host(["eth1", "10.1.2.99/24"]))?.name, "eth1");
+  assertEquals(findVipInterface(vip("10.1.2.99"), host(["eth1", "10.1.2.99/24"]))?.name, "eth1");
 });
 
 Deno.test("the prefix length is the configured one, else the subnet's, else 32", () => {
   const [eth0] = host(["eth0", "10.0.0.1/20"]).values();
   const added = (address: string) => {
-    const { prefix, broadcast } = newAddress(vip(address), eth0!);
+    const { prefix, broadcast } = newVipEntry(vip(address), eth0!);
     return [prefix, broadcast === null ? null : formatIpv4(broadcast)];
   };
   assertEquals(added("10.0.0.5/24"), [24, "10.0.0.255"]);
@@ -98,7 +100,7 @@ Deno.test("an IPv6 virtual IP uses the interface with the most specific matching
   const interfaces = host(["eth0", "fd00::1/48"], ["eth1", "10.0.0.1/8", "fd00:0:0:7::1/61"]);
   const at = (address: string) => {
     const read = readVipParams({ address }, "n1");
-    return read.ok ? findPlace(read.value[0]!, interfaces)?.name : read.problem;
+    return read.ok ? findVipInterface(read.value[0]!, interfaces)?.name : read.problem;
   };
   const found = ["fd00:0:0:3::99", "fd00:0:0:8::99", "fd01::99"].map(at);
   assertEquals(found, ["eth1", "eth0", undefined]);
@@ -109,7 +111,7 @@ Deno.test("the lack of gratuitous ARP is reported on InfiniBand, but not on a tu
   assert(params.ok);
   const place = host(["if0", "10.0.0.1/24"]).get("if0")!;
   const announce = (isInfiniBand: boolean) =>
-    vipAddress(params.value[0]!, { ...place, isInfiniBand }, new Map()).tellEveryone(true);
+    vipAddress(params.value[0]!, { ...place, isInfiniBand }, new Map()).advertise(true);
   assertEquals(announce(false), "nothing");
   assertStringIncludes(JSON.stringify(announce(true)), "InfiniBand");
 });

@@ -1,13 +1,13 @@
 /** The removal of a virtual IP's routes. */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { parseRoutes } from "../../../src/config/mod.ts";
-import { refusalOf } from "../../../src/host/system/libc.ts";
+import { systemErrorOf } from "../../../src/host/system/libc.ts";
 import { interfaceCache } from "../../../src/host/net/interfaces.ts";
 import { removeRoutes } from "../../../src/daemon/vip/vip_routes.ts";
 import { refuse } from "../../../src/base/mod.ts";
-import { Child } from "./child.ts";
-import { Namespaces, namespaceTest } from "./namespaces.ts";
-import { replaced } from "./replaced.ts";
+import { NamespaceChild } from "./child.ts";
+import { namespaceTest, TestNamespaces } from "./namespaces.ts";
+import { stubProperty } from "./replaced.ts";
 import { eventually } from "../../support/eventually.ts";
 
 const LAN = `
@@ -21,14 +21,17 @@ Deno.test("an unreadable interface list is reported, and a missing interface is 
   const routes = parseRoutes("10.2.0.0/16 dev hb-absent");
   assert(routes.ok);
   assertEquals(removeRoutes(routes.value), []);
-  using _read = replaced(interfaceCache, "read", () => refuse(refusalOf(EMFILE)));
+  using _read = stubProperty(interfaceCache, "read", () => refuse(systemErrorOf(EMFILE)));
   assertMatch(removeRoutes(routes.value).join(), /^Cannot remove route 10\.2.*Too many open files/);
 });
 
 namespaceTest("a reload reports a route that it cannot remove, and succeeds", async () => {
-  await using spaces = await Namespaces.open(["host"], LAN);
-  await using host = new Child(spaces, "host");
-  await using limited = new Child(spaces, "host", ["setpriv", "--bounding-set=-net_admin"]);
+  await using spaces = await TestNamespaces.open(["host"], LAN);
+  await using host = new NamespaceChild(spaces, "host");
+  await using limited = new NamespaceChild(spaces, "host", [
+    "setpriv",
+    "--bounding-set=-net_admin",
+  ]);
   await host.ask({ kind: "vip", action: "start", params: ROUTED });
   const reload = await limited.ask({
     kind: "vip",
@@ -41,8 +44,8 @@ namespaceTest("a reload reports a route that it cannot remove, and succeeds", as
 });
 
 namespaceTest("a stop removes the routes before the address", async () => {
-  await using spaces = await Namespaces.open(["host"], LAN);
-  await using host = new Child(spaces, "host");
+  await using spaces = await TestNamespaces.open(["host"], LAN);
+  await using host = new NamespaceChild(spaces, "host");
   await host.ask({ kind: "vip", action: "start", params: ROUTED });
   await using _monitor = spaces.spawn("host", ["sh", "-c", "exec ip -o monitor >/run/changes"]);
   const changes = () => spaces.sh(["touch /run/changes; cat /run/changes"]);

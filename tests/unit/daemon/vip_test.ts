@@ -1,7 +1,7 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import type { AgentAction } from "../../../src/model/mod.ts";
-import { Child } from "./child.ts";
-import { Namespaces, namespaceTest } from "./namespaces.ts";
+import { NamespaceChild } from "./child.ts";
+import { namespaceTest, TestNamespaces } from "./namespaces.ts";
 import { eventually } from "../../support/eventually.ts";
 
 /** Three hosts on one bridge, with the kernel's default locktime for neighbor entries. */
@@ -16,11 +16,11 @@ const LAN = `
 
 const HOSTS = ["host1", "host2", "host3"];
 
-const ask = (child: Child, action: AgentAction, params: Record<string, string>) =>
+const ask = (child: NamespaceChild, action: AgentAction, params: Record<string, string>) =>
   child.ask({ kind: "vip", action, params });
 
 /** Repeats the monitor until it returns notes, and returns them. */
-async function notedBy(child: Child, params: Record<string, string>) {
+async function waitForNotes(child: NamespaceChild, params: Record<string, string>) {
   let { notes } = await ask(child, "monitor", params);
   await eventually(async () => {
     if (notes.length === 0) ({ notes } = await ask(child, "monitor", params));
@@ -29,14 +29,14 @@ async function notedBy(child: Child, params: Record<string, string>) {
   return notes;
 }
 
-const addressesOf = (spaces: Namespaces, host: string) =>
+const addressesOf = (spaces: TestNamespaces, host: string) =>
   spaces.sh([`ip -n ${host} -4 -o addr show eth0 | awk '{print $4, $6, $7, $8, $9}'`]);
 
 namespaceTest(
   "start adds a virtual IP, monitor finds it and stop removes it, idempotently",
   async () => {
-    await using spaces = await Namespaces.open(HOSTS, LAN);
-    await using host = new Child(spaces, "host1");
+    await using spaces = await TestNamespaces.open(HOSTS, LAN);
+    await using host = new NamespaceChild(spaces, "host1");
     const params = { address: "10.9.0.100", interface: "eth0" };
 
     assertEquals((await ask(host, "probe", params)).status, 7);
@@ -55,8 +55,8 @@ namespaceTest(
 );
 
 namespaceTest("the monitor detects a virtual IP that was removed externally", async () => {
-  await using spaces = await Namespaces.open(HOSTS, LAN);
-  await using host = new Child(spaces, "host1");
+  await using spaces = await TestNamespaces.open(HOSTS, LAN);
+  await using host = new NamespaceChild(spaces, "host1");
   const params = { address: "10.9.0.100/24" };
   await ask(host, "start", params);
   await spaces.sh(["ip -n host1 addr del 10.9.0.100/24 dev eth0"]);
@@ -66,8 +66,8 @@ namespaceTest("the monitor detects a virtual IP that was removed externally", as
 namespaceTest(
   "the interface is chosen by subnet, and operations handle it being down or deleted",
   async () => {
-    await using spaces = await Namespaces.open(HOSTS, LAN);
-    await using host = new Child(spaces, "host1");
+    await using spaces = await TestNamespaces.open(HOSTS, LAN);
+    await using host = new NamespaceChild(spaces, "host1");
     const found = { address: "10.9.0.100" };
     const named = { address: "10.9.0.100", interface: "eth0" };
 
@@ -94,19 +94,19 @@ namespaceTest(
 namespaceTest(
   "the addresses of one resource start and stop together, with an optional label",
   async () => {
-    await using spaces = await Namespaces.open(HOSTS, LAN);
-    await using host = new Child(spaces, "host1");
+    await using spaces = await TestNamespaces.open(HOSTS, LAN);
+    await using host = new NamespaceChild(spaces, "host1");
     const params = {
       address: "10.9.0.100/24 10.9.0.101 fd00::5/64",
       interface: "eth0",
       label: "web",
     };
-    const there = async () =>
+    const assigned = async () =>
       (await spaces.sh(["ip -n host1 -o addr show eth0"])).match(/10.9.0.10[01]|fd00::5/g) ?? [];
 
     assertEquals((await ask(host, "probe", params)).status, 7);
     assertEquals((await ask(host, "start", params)).status, 0);
-    assertEquals(await there(), ["10.9.0.100", "10.9.0.101", "fd00::5"]);
+    assertEquals(await assigned(), ["10.9.0.100", "10.9.0.101", "fd00::5"]);
     assertStringIncludes(
       await spaces.sh(["ip -n host1 addr show label eth0:web"]),
       "10.9.0.101/24",
@@ -120,7 +120,7 @@ namespaceTest(
     assertEquals((await ask(host, "start", params)).status, 0);
     assertEquals((await ask(host, "monitor", params)).status, 0);
     assertEquals((await ask(host, "stop", params)).status, 0);
-    assertEquals(await there(), []);
+    assertEquals(await assigned(), []);
     assertEquals((await ask(host, "monitor", params)).status, 7);
   },
 );
@@ -128,8 +128,8 @@ namespaceTest(
 namespaceTest(
   "with source = true, outgoing traffic uses the virtual IP until it stops",
   async () => {
-    await using spaces = await Namespaces.open(HOSTS, LAN);
-    await using host = new Child(spaces, "host1");
+    await using spaces = await TestNamespaces.open(HOSTS, LAN);
+    await using host = new NamespaceChild(spaces, "host1");
     const params = { address: "10.9.0.100", interface: "eth0", source: "true" };
     const sender = async () =>
       /via (\S+) .* src (\S+)/.exec(await spaces.sh(["ip -n host1 route get 192.0.2.1"]))?.slice(1);
@@ -153,32 +153,32 @@ namespaceTest(
 namespaceTest(
   "a reload adds new addresses, removes old ones and leaves the others untouched",
   async () => {
-    await using spaces = await Namespaces.open(HOSTS, LAN);
-    await using host = new Child(spaces, "host1");
+    await using spaces = await TestNamespaces.open(HOSTS, LAN);
+    await using host = new NamespaceChild(spaces, "host1");
     const reload = (before: Record<string, string>, params: Record<string, string>) =>
       host.ask({ kind: "vip", action: "reload", params, before });
     // The kernel lists addresses in the order in which they were added.
-    const there = async () =>
+    const assigned = async () =>
       (await addressesOf(spaces, "host1")).match(/(?<=10\.9\.0\.)1\d\d(?=\/)/g);
     const first = { address: "10.9.0.100 10.9.0.101/24 10.9.0.102", interface: "eth0" };
     const second = { address: "10.9.0.103 10.9.0.102 10.9.0.100", interface: "eth0" };
 
     await ask(host, "start", first);
     assertEquals((await reload(first, second)).status, 0);
-    assertEquals(await there(), ["100", "102", "103"]);
+    assertEquals(await assigned(), ["100", "102", "103"]);
     assertEquals((await ask(host, "monitor", second)).status, 0);
 
     assertEquals((await reload(second, { ...second, label: "web" })).status, 0);
     assertStringIncludes(await spaces.sh(["ip -n host1 addr show eth0"]), "secondary eth0:web");
-    assertEquals((await there())?.toSorted(), ["100", "102", "103"]);
+    assertEquals((await assigned())?.toSorted(), ["100", "102", "103"]);
   },
 );
 
 namespaceTest(
   "stopping the primary address of a subnet keeps its secondary addresses",
   async () => {
-    await using spaces = await Namespaces.open(HOSTS, LAN);
-    await using host = new Child(spaces, "host1");
+    await using spaces = await TestNamespaces.open(HOSTS, LAN);
+    await using host = new NamespaceChild(spaces, "host1");
     await spaces.sh(["ip netns exec host1 sysctl -qw net.ipv4.conf.eth0.promote_secondaries=0"]);
     const [first, second] = ["10.8.0.1/24", "10.8.0.2/24"].map((address) => (
       { address, interface: "eth0" }
@@ -193,28 +193,28 @@ namespaceTest(
 namespaceTest(
   "the monitor reports another host that still answers for the address, and the end of the conflict",
   async () => {
-    await using spaces = await Namespaces.open(HOSTS, LAN);
-    await using one = new Child(spaces, "host1");
-    await using two = new Child(spaces, "host2");
+    await using spaces = await TestNamespaces.open(HOSTS, LAN);
+    await using one = new NamespaceChild(spaces, "host1");
+    await using two = new NamespaceChild(spaces, "host2");
     const params = { address: "10.9.0.100", interface: "eth0" };
     assertEquals((await ask(one, "start", params)).notes, []);
 
     const mac = (await spaces.sh(["ip -n host1 -o link show eth0"])).match(/ether (\S+)/)?.[1];
     assertEquals((await ask(two, "start", params)).status, 0);
-    const told = [{ kind: "addressAnswered", address: "10.9.0.100", mac }];
-    assertEquals(await notedBy(two, params), told);
+    const expectedNotes = [{ kind: "addressAnswered", address: "10.9.0.100", mac }];
+    assertEquals(await waitForNotes(two, params), expectedNotes);
     assertEquals((await ask(two, "monitor", params)).notes, [], "it is told once");
     await ask(one, "stop", params);
-    assertEquals(await notedBy(two, params), [{ ...told[0], mac: null }]);
+    assertEquals(await waitForNotes(two, params), [{ ...expectedNotes[0], mac: null }]);
   },
 );
 
 namespaceTest(
   "with conflict = refuse, a start fails if another host answers for the address",
   async () => {
-    await using spaces = await Namespaces.open(HOSTS, LAN);
-    await using one = new Child(spaces, "host1");
-    await using two = new Child(spaces, "host2");
+    await using spaces = await TestNamespaces.open(HOSTS, LAN);
+    await using one = new NamespaceChild(spaces, "host1");
+    await using two = new NamespaceChild(spaces, "host2");
     const params = { address: "10.9.0.100", interface: "eth0", conflict: "refuse" };
     assertEquals((await ask(one, "start", params)).status, 0, "nobody has it");
     assertEquals((await ask(one, "start", params)).status, 0, "this host itself has it");
@@ -237,8 +237,8 @@ namespaceTest(
 namespaceTest(
   "with conflict = refuse, a start fails if duplicate address detection is unavailable",
   async () => {
-    await using spaces = await Namespaces.open(HOSTS, LAN);
-    await using bare = new Child(spaces, "host1", ["setpriv", "--bounding-set=-net_raw"]);
+    await using spaces = await TestNamespaces.open(HOSTS, LAN);
+    await using bare = new NamespaceChild(spaces, "host1", ["setpriv", "--bounding-set=-net_raw"]);
     const params = { address: "10.9.0.100", interface: "eth0" };
     const refused = await ask(bare, "start", { ...params, conflict: "refuse" });
     assertEquals(refused.status, 4);
@@ -250,77 +250,77 @@ namespaceTest(
 /**
  * Returns the MAC address in host3's neighbor table for `address`, or undefined if there is none.
  */
-const believedHolder = async (spaces: Namespaces, address: string) =>
+const neighborMac = async (spaces: TestNamespaces, address: string) =>
   (await spaces.sh([`ip -n host3 neigh show ${address}`])).match(/lladdr (\S+)/)?.[1];
 
-const macOf = async (spaces: Namespaces, host: string) =>
+const macOf = async (spaces: TestNamespaces, host: string) =>
   (await spaces.sh([`ip -n ${host} -o link show eth0`])).match(/ether (\S+)/)?.[1];
 
 namespaceTest("a third host's ARP table follows a virtual IP to its new node", async () => {
-  await using spaces = await Namespaces.open(HOSTS, LAN);
-  await using one = new Child(spaces, "host1");
-  await using two = new Child(spaces, "host2");
+  await using spaces = await TestNamespaces.open(HOSTS, LAN);
+  await using one = new NamespaceChild(spaces, "host1");
+  await using two = new NamespaceChild(spaces, "host2");
   const params = { address: "10.9.0.100", interface: "eth0" };
   const talk = "ip netns exec host3 bash -c 'echo > /dev/udp/10.9.0.100/9'";
 
   await ask(one, "start", params);
   await spaces.sh([talk]);
   const first = await macOf(spaces, "host1");
-  await eventually(async () => await believedHolder(spaces, "10.9.0.100") === first);
+  await eventually(async () => await neighborMac(spaces, "10.9.0.100") === first);
   await ask(one, "stop", params);
   await ask(two, "start", params);
   const second = await macOf(spaces, "host2");
-  await eventually(async () => await believedHolder(spaces, "10.9.0.100") === second);
+  await eventually(async () => await neighborMac(spaces, "10.9.0.100") === second);
 });
 
 /**
  * Makes host3 create an ARP entry for every gratuitous ARP. Nothing else in these tests creates
  * one.
  */
-const listen = (spaces: Namespaces) =>
+const acceptGratuitousArp = (spaces: TestNamespaces) =>
   spaces.sh(["ip netns exec host3 sysctl -qw net.ipv4.conf.eth0.arp_accept=1"]);
 
-const forget = (spaces: Namespaces, address: string) =>
+const deleteNeighbor = (spaces: TestNamespaces, address: string) =>
   spaces.sh([`ip -n host3 neigh del ${address} dev eth0 2>/dev/null || true`]);
 
 /**
  * Starts a second address and waits for four of its gratuitous ARP packets. By then, any repeat for
  * an earlier address would have arrived.
  */
-async function hearLater(spaces: Namespaces, host: Child): Promise<void> {
+async function waitForLaterArp(spaces: TestNamespaces, host: NamespaceChild): Promise<void> {
   const address = "10.9.0.101";
   await ask(host, "start", { address });
   for (let heard = 0; heard < 4; heard++) {
-    await eventually(async () => await believedHolder(spaces, address) !== undefined);
-    await forget(spaces, address);
+    await eventually(async () => await neighborMac(spaces, address) !== undefined);
+    await deleteNeighbor(spaces, address);
   }
 }
 
 namespaceTest("a stop cancels the remaining gratuitous ARP repeats of a start", async () => {
-  await using spaces = await Namespaces.open(HOSTS, LAN);
-  await using host = new Child(spaces, "host1");
-  await listen(spaces);
+  await using spaces = await TestNamespaces.open(HOSTS, LAN);
+  await using host = new NamespaceChild(spaces, "host1");
+  await acceptGratuitousArp(spaces);
   await ask(host, "start", { address: "10.9.0.100" });
   await ask(host, "stop", { address: "10.9.0.100" });
-  await forget(spaces, "10.9.0.100");
-  await hearLater(spaces, host);
-  assertEquals(await believedHolder(spaces, "10.9.0.100"), undefined);
+  await deleteNeighbor(spaces, "10.9.0.100");
+  await waitForLaterArp(spaces, host);
+  assertEquals(await neighborMac(spaces, "10.9.0.100"), undefined);
 });
 
 namespaceTest(
   "a process that resumes after SIGSTOP does not send its overdue gratuitous ARP",
   async () => {
-    await using spaces = await Namespaces.open(HOSTS, LAN);
-    await using host = new Child(spaces, "host1");
-    await listen(spaces);
+    await using spaces = await TestNamespaces.open(HOSTS, LAN);
+    await using host = new NamespaceChild(spaces, "host1");
+    await acceptGratuitousArp(spaces);
     await ask(host, "start", { address: "10.9.0.100" });
     host.signal("SIGSTOP");
     const start = performance.now();
     await eventually(() => performance.now() - start > 1000);
-    await forget(spaces, "10.9.0.100");
+    await deleteNeighbor(spaces, "10.9.0.100");
     host.signal("SIGCONT");
-    await hearLater(spaces, host);
-    assertEquals(await believedHolder(spaces, "10.9.0.100"), undefined);
+    await waitForLaterArp(spaces, host);
+    assertEquals(await neighborMac(spaces, "10.9.0.100"), undefined);
   },
 );
 
@@ -332,14 +332,14 @@ const IPV6 = `${LAN}
 
 const FLOATING = { address: "fd00:9::100/64", interface: "eth0" };
 
-const ipv6On = (spaces: Namespaces, host: string) =>
+const ipv6On = (spaces: TestNamespaces, host: string) =>
   spaces.sh([`ip -n ${host} -6 -o addr show eth0 scope global | awk '{print $4, $7, $8}'`]);
 
 namespaceTest(
   "an IPv6 virtual IP is usable immediately after its start, and can be monitored and stopped",
   async () => {
-    await using spaces = await Namespaces.open(HOSTS, IPV6);
-    await using host = new Child(spaces, "host1");
+    await using spaces = await TestNamespaces.open(HOSTS, IPV6);
+    await using host = new NamespaceChild(spaces, "host1");
     assertEquals((await ask(host, "probe", FLOATING)).status, 7);
     assertEquals((await ask(host, "start", FLOATING)).status, 0);
     const shown = await ipv6On(spaces, "host1");
@@ -361,9 +361,9 @@ namespaceTest(
 namespaceTest(
   "a duplicate IPv6 address is detected, and is refused or reported as configured",
   async () => {
-    await using spaces = await Namespaces.open(HOSTS, IPV6);
-    await using one = new Child(spaces, "host1");
-    await using two = new Child(spaces, "host2");
+    await using spaces = await TestNamespaces.open(HOSTS, IPV6);
+    await using one = new NamespaceChild(spaces, "host1");
+    await using two = new NamespaceChild(spaces, "host2");
     const strict = { ...FLOATING, conflict: "refuse" };
     assertEquals((await ask(one, "start", strict)).status, 0, "nobody has it");
     const mac = await macOf(spaces, "host1");
@@ -378,8 +378,8 @@ namespaceTest(
 
     const taken = await ask(two, "start", FLOATING);
     assertEquals(taken.status, 0);
-    const told = [{ kind: "addressAnswered", address: "fd00:9::100", mac }];
-    assertEquals(await notedBy(two, FLOATING), told);
+    const expectedNotes = [{ kind: "addressAnswered", address: "fd00:9::100", mac }];
+    assertEquals(await waitForNotes(two, FLOATING), expectedNotes);
 
     await ask(two, "stop", FLOATING);
     await ask(one, "stop", FLOATING);
@@ -390,26 +390,26 @@ namespaceTest(
 namespaceTest(
   "a third host's neighbor table follows an IPv6 virtual IP to its new node",
   async () => {
-    await using spaces = await Namespaces.open(HOSTS, IPV6);
-    await using one = new Child(spaces, "host1");
-    await using two = new Child(spaces, "host2");
+    await using spaces = await TestNamespaces.open(HOSTS, IPV6);
+    await using one = new NamespaceChild(spaces, "host1");
+    await using two = new NamespaceChild(spaces, "host2");
     const talk = "ip netns exec host3 bash -c 'echo > /dev/udp/fd00:9::100/9'";
     await ask(one, "start", FLOATING);
     await spaces.sh([talk]);
     const first = await macOf(spaces, "host1");
-    await eventually(async () => await believedHolder(spaces, "fd00:9::100") === first);
+    await eventually(async () => await neighborMac(spaces, "fd00:9::100") === first);
     await ask(one, "stop", FLOATING);
     await ask(two, "start", FLOATING);
     const second = await macOf(spaces, "host2");
-    await eventually(async () => await believedHolder(spaces, "fd00:9::100") === second);
+    await eventually(async () => await neighborMac(spaces, "fd00:9::100") === second);
   },
 );
 
 namespaceTest(
   "the source route inherits onlink and the MTU, and regains its precedence",
   async () => {
-    await using spaces = await Namespaces.open(HOSTS, LAN);
-    await using host = new Child(spaces, "host1");
+    await using spaces = await TestNamespaces.open(HOSTS, LAN);
+    await using host = new NamespaceChild(spaces, "host1");
     const params = { address: "10.9.0.100", interface: "eth0", source: "true" };
     const route = "default via 10.8.0.1 dev eth0 onlink mtu 1300";
     for (const [action, protocol] of [["start", "boot"], ["monitor", "dhcp"]] as const) {
@@ -423,8 +423,8 @@ namespaceTest(
 );
 
 namespaceTest("preferred_lft = 0 keeps the host's own IPv6 source address", async () => {
-  await using spaces = await Namespaces.open(HOSTS, IPV6);
-  await using host = new Child(spaces, "host1");
+  await using spaces = await TestNamespaces.open(HOSTS, IPV6);
+  await using host = new NamespaceChild(spaces, "host1");
   const params = { ...FLOATING, interface: "eth7", interfaces: "n1=eth0", preferred_lft: "0" };
   assertEquals((await ask(host, "start", params)).status, 0);
   assertStringIncludes(await spaces.sh(["ip -n host1 addr show deprecated"]), FLOATING.address);
@@ -434,8 +434,8 @@ namespaceTest("preferred_lft = 0 keeps the host's own IPv6 source address", asyn
 namespaceTest(
   "a probe finds addresses whose netlink notification is lost or never sent",
   async () => {
-    await using spaces = await Namespaces.open(HOSTS, LAN);
-    await using host = new Child(spaces, "host1");
+    await using spaces = await TestNamespaces.open(HOSTS, LAN);
+    await using host = new NamespaceChild(spaces, "host1");
     await spaces.sh([
       "ip -n host1 link add idle type veth peer name off",
       "ip -n host1 link set idle up",

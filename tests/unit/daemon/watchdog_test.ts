@@ -1,5 +1,5 @@
 import { assertEquals, assertMatch } from "@std/assert";
-import { refusalOf } from "../../../src/host/system/libc.ts";
+import { systemErrorOf } from "../../../src/host/system/libc.ts";
 import { Watchdog } from "../../../src/daemon/fence/watchdog.ts";
 import type { OpenWatchdog, WatchdogDevice } from "../../../src/daemon/fence/watchdog_device.ts";
 import { ok, refuse } from "../../../src/base/mod.ts";
@@ -7,7 +7,7 @@ import { instant } from "../../../src/model/mod.ts";
 import { Softdog, whyNoSoftdog } from "./softdog.ts";
 
 /** A Watchdog on a fake device with adjustable traits. It logs every device call and event. */
-class Kennel {
+class WatchdogFixture {
   time = 0;
   problem: string | null = null;
   limit = 65535;
@@ -19,12 +19,12 @@ class Kennel {
   readonly watchdog: Watchdog;
 
   constructor() {
-    const say = (said: unknown) => void this.log.push(said);
+    const record = (said: unknown) => void this.log.push(said);
     const open: OpenWatchdog = (path) => {
       this.log.push(`open ${path}`);
       return this.problem === null ? ok(this.#device()) : refuse(this.problem);
     };
-    const events = { onState: say, onWarning: say };
+    const events = { onState: record, onWarning: record };
     this.watchdog = new Watchdog(events, open, () => instant(this.time));
   }
 
@@ -34,7 +34,7 @@ class Kennel {
   }
 
   /** Returns the log entries since the previous call. */
-  look(): unknown[] {
+  takeLog(): unknown[] {
     return this.log.splice(0);
   }
 
@@ -42,14 +42,14 @@ class Kennel {
     return {
       ...this.traits,
       setTimeout: (seconds) => {
-        if (seconds > this.limit) return refuse(refusalOf(22));
+        if (seconds > this.limit) return refuse(systemErrorOf(22));
         this.own = Math.max(seconds, this.shortest);
         return ok(this.own);
       },
       timeout: () => ok(this.own),
       feed: () => {
         this.log.push("fed");
-        return this.broken ? refusalOf(5) : null;
+        return this.broken ? systemErrorOf(5) : null;
       },
       disarm: () => void this.log.push("disarmed"),
     };
@@ -59,105 +59,108 @@ class Kennel {
 const ARMED = { armed: true, timeout: 10_000, problem: null };
 
 Deno.test("the first feed arms the watchdog, which is reported once", () => {
-  const kennel = new Kennel().configure();
-  assertEquals(kennel.look(), []);
-  kennel.watchdog.feed();
-  kennel.watchdog.feed();
-  assertEquals(kennel.look(), ["open /dev/watchdog", "fed", ARMED, "fed"]);
+  const fixture = new WatchdogFixture().configure();
+  assertEquals(fixture.takeLog(), []);
+  fixture.watchdog.feed();
+  fixture.watchdog.feed();
+  assertEquals(fixture.takeLog(), ["open /dev/watchdog", "fed", ARMED, "fed"]);
 });
 
 Deno.test("no watchdog device is opened without a configuration", () => {
-  const kennel = new Kennel();
-  kennel.watchdog.feed();
-  kennel.watchdog.disarm();
-  assertEquals(kennel.look(), []);
+  const fixture = new WatchdogFixture();
+  fixture.watchdog.feed();
+  fixture.watchdog.disarm();
+  assertEquals(fixture.takeLog(), []);
 });
 
 Deno.test("a device that cannot be opened is reported once and retried every ten seconds", () => {
-  const kennel = new Kennel().configure();
-  kennel.problem = "it is busy";
-  kennel.watchdog.feed();
+  const fixture = new WatchdogFixture().configure();
+  fixture.problem = "it is busy";
+  fixture.watchdog.feed();
   const problem = "Cannot arm watchdog /dev/watchdog: it is busy";
-  const told = { armed: false, timeout: 10_000, problem };
-  assertEquals(kennel.look(), ["open /dev/watchdog", told]);
-  kennel.time = 9999;
-  kennel.watchdog.feed();
-  assertEquals(kennel.look(), []);
-  kennel.time = 10_000;
-  kennel.watchdog.feed();
-  assertEquals(kennel.look(), ["open /dev/watchdog"]);
-  kennel.problem = null;
-  kennel.time = 20_000;
-  kennel.watchdog.feed();
-  assertEquals(kennel.look(), ["open /dev/watchdog", "fed", ARMED]);
+  const expectedState = { armed: false, timeout: 10_000, problem };
+  assertEquals(fixture.takeLog(), ["open /dev/watchdog", expectedState]);
+  fixture.time = 9999;
+  fixture.watchdog.feed();
+  assertEquals(fixture.takeLog(), []);
+  fixture.time = 10_000;
+  fixture.watchdog.feed();
+  assertEquals(fixture.takeLog(), ["open /dev/watchdog"]);
+  fixture.problem = null;
+  fixture.time = 20_000;
+  fixture.watchdog.feed();
+  assertEquals(fixture.takeLog(), ["open /dev/watchdog", "fed", ARMED]);
 });
 
 Deno.test("a device that rejects the timeout is disarmed, and its current timeout is reported", () => {
-  const kennel = new Kennel().configure();
-  kennel.limit = 5;
-  kennel.watchdog.feed();
+  const fixture = new WatchdogFixture().configure();
+  fixture.limit = 5;
+  fixture.watchdog.feed();
   const problem = "Cannot arm watchdog /dev/watchdog: Dog rejected a timeout of 10 s: " +
     "Invalid argument (EINVAL); its current timeout is 60 s";
-  const told = { armed: false, timeout: 10_000, problem };
-  assertEquals(kennel.look(), ["open /dev/watchdog", "disarmed", told]);
+  const expectedState = { armed: false, timeout: 10_000, problem };
+  assertEquals(fixture.takeLog(), ["open /dev/watchdog", "disarmed", expectedState]);
 });
 
 Deno.test("a device with a fixed timeout is used if that timeout equals the configured one", () => {
-  const kennel = new Kennel().configure(60_000);
-  kennel.limit = 0;
-  kennel.watchdog.feed();
-  const told = { armed: true, timeout: 60_000, problem: null };
-  assertEquals(kennel.look(), ["open /dev/watchdog", "fed", told]);
+  const fixture = new WatchdogFixture().configure(60_000);
+  fixture.limit = 0;
+  fixture.watchdog.feed();
+  const expectedState = { armed: true, timeout: 60_000, problem: null };
+  assertEquals(fixture.takeLog(), ["open /dev/watchdog", "fed", expectedState]);
 });
 
 Deno.test("a failed feed is reported, and feeding continues until the device recovers", () => {
-  const kennel = new Kennel().configure();
-  kennel.watchdog.feed();
-  kennel.broken = true;
-  kennel.look();
-  kennel.watchdog.feed();
+  const fixture = new WatchdogFixture().configure();
+  fixture.watchdog.feed();
+  fixture.broken = true;
+  fixture.takeLog();
+  fixture.watchdog.feed();
   const problem =
     "Cannot feed watchdog /dev/watchdog: Input/output error (errno 5); it may reset this host";
-  assertEquals(kennel.look(), ["fed", { armed: false, timeout: 10_000, problem }]);
-  kennel.broken = false;
-  kennel.watchdog.feed();
-  assertEquals(kennel.look(), ["fed", ARMED]);
+  assertEquals(fixture.takeLog(), ["fed", { armed: false, timeout: 10_000, problem }]);
+  fixture.broken = false;
+  fixture.watchdog.feed();
+  assertEquals(fixture.takeLog(), ["fed", ARMED]);
 });
 
 Deno.test("a driver with nowayout causes a warning when it is armed and when it is disarmed", () => {
-  const kennel = new Kennel().configure();
-  kennel.traits.nowayout = true;
-  kennel.watchdog.feed();
-  assertMatch(String(kennel.look()[1]), /nowayout, so it resets this host even after a clean stop/);
-  kennel.watchdog.disarm();
-  const [disarmed, warning] = kennel.look();
+  const fixture = new WatchdogFixture().configure();
+  fixture.traits.nowayout = true;
+  fixture.watchdog.feed();
+  assertMatch(
+    String(fixture.takeLog()[1]),
+    /nowayout, so it resets this host even after a clean stop/,
+  );
+  fixture.watchdog.disarm();
+  const [disarmed, warning] = fixture.takeLog();
   assertEquals(disarmed, "disarmed");
   assertMatch(String(warning), /^Cannot disarm watchdog Dog: .* within 10 s unless/);
 });
 
 Deno.test("a device that disarms itself when hb exits causes a warning", () => {
-  const kennel = new Kennel().configure();
-  kennel.traits.survivesClose = false;
-  kennel.watchdog.feed();
+  const fixture = new WatchdogFixture().configure();
+  fixture.traits.survivesClose = false;
+  fixture.watchdog.feed();
   assertEquals(
-    kennel.look()[1],
+    fixture.takeLog()[1],
     "Watchdog Dog: it is disarmed when hb exits, so it resets this host if hb hangs but not if hb crashes",
   );
 });
 
 Deno.test("a reload disarms a replaced or removed device, and leaves an unchanged one armed", () => {
-  const kennel = new Kennel().configure();
-  kennel.watchdog.feed();
-  kennel.look();
-  kennel.configure();
-  assertEquals(kennel.look(), []);
-  kennel.configure(20_000, "/dev/watchdog1");
-  kennel.watchdog.feed();
-  const told = { armed: true, timeout: 20_000, problem: null };
-  assertEquals(kennel.look(), ["disarmed", "open /dev/watchdog1", "fed", told]);
-  kennel.watchdog.configure(null);
-  kennel.watchdog.feed();
-  assertEquals(kennel.look(), ["disarmed"]);
+  const fixture = new WatchdogFixture().configure();
+  fixture.watchdog.feed();
+  fixture.takeLog();
+  fixture.configure();
+  assertEquals(fixture.takeLog(), []);
+  fixture.configure(20_000, "/dev/watchdog1");
+  fixture.watchdog.feed();
+  const expectedState = { armed: true, timeout: 20_000, problem: null };
+  assertEquals(fixture.takeLog(), ["disarmed", "open /dev/watchdog1", "fed", expectedState]);
+  fixture.watchdog.configure(null);
+  fixture.watchdog.feed();
+  assertEquals(fixture.takeLog(), ["disarmed"]);
 });
 
 /** A child process that operates a watchdog device on the test's commands. */
@@ -176,7 +179,7 @@ class Feeder implements AsyncDisposable {
   }
 
   /** Sends a command and returns the events that it causes. */
-  async tell(command: string): Promise<unknown[]> {
+  async send(command: string): Promise<unknown[]> {
     await this.#input.write(new TextEncoder().encode(`${command}\n`));
     let text = "";
     while (!text.endsWith('"done"\n')) text += (await this.#lines.read()).value ?? "";
@@ -209,18 +212,18 @@ function softdogTest(name: string, run: (softdog: Softdog) => Promise<void>): vo
 
 softdogTest("a softdog is configured and fed, and magic close disarms it", async (softdog) => {
   await using feeder = new Feeder(softdog);
-  await feeder.tell(`configure ${softdog.path} 1000`);
-  assertEquals(await feeder.tell("feed"), [{ armed: true, timeout: 1000, problem: null }]);
-  assertEquals(await feeder.tell("feed"), []);
-  assertEquals(await feeder.tell("disarm"), []);
+  await feeder.send(`configure ${softdog.path} 1000`);
+  assertEquals(await feeder.send("feed"), [{ armed: true, timeout: 1000, problem: null }]);
+  assertEquals(await feeder.send("feed"), []);
+  assertEquals(await feeder.send("disarm"), []);
   await softdog.until((events) => events.includes("stopped"));
   assertEquals(softdog.events, ["serving", "open", "set", "fed", "fed", "magic", "stopped"]);
 });
 
 softdogTest("a softdog resets the host if it is no longer fed", async (softdog) => {
   await using feeder = new Feeder(softdog);
-  await feeder.tell(`configure ${softdog.path} 1000`);
-  await feeder.tell("feed");
+  await feeder.send(`configure ${softdog.path} 1000`);
+  await feeder.send("feed");
   await softdog.until((events) => events.includes("reset"));
 });
 
@@ -228,13 +231,13 @@ softdogTest(
   "a softdog stays armed when its process dies, and the next process can take it over",
   async (softdog) => {
     await using first = new Feeder(softdog);
-    await first.tell(`configure ${softdog.path} 20000`);
-    await first.tell("feed");
+    await first.send(`configure ${softdog.path} 20000`);
+    await first.send("feed");
     await first.kill();
     await softdog.until((events) => events.includes("left"));
     await using second = new Feeder(softdog);
-    await second.tell(`configure ${softdog.path} 1000`);
-    assertEquals(await second.tell("feed"), [{ armed: true, timeout: 1000, problem: null }]);
+    await second.send(`configure ${softdog.path} 1000`);
+    assertEquals(await second.send("feed"), [{ armed: true, timeout: 1000, problem: null }]);
     await softdog.until((events) => events.includes("reset"));
   },
 );
@@ -244,17 +247,17 @@ softdogTest(
   async (softdog) => {
     await using first = new Feeder(softdog);
     await using second = new Feeder(softdog);
-    await first.tell(`configure ${softdog.path} 20000`);
-    await first.tell("feed");
+    await first.send(`configure ${softdog.path} 20000`);
+    await first.send("feed");
     const problemOf = async (device: string, timeout: number) => {
-      await second.tell(`configure ${device} ${timeout}`);
-      const [state] = await second.tell("feed") as { problem: string }[];
+      await second.send(`configure ${device} ${timeout}`);
+      const [state] = await second.send("feed") as { problem: string }[];
       return state!.problem;
     };
     assertMatch(await problemOf(softdog.path, 20_000), /in use by another program.*fuser -v/);
     assertMatch(await problemOf("/dev/null", 20_000), /^Cannot arm .*: not a watchdog device$/);
     assertMatch(await problemOf("/dev/nosuch", 20_000), /No such file or directory \(ENOENT\)$/);
-    await first.tell("disarm");
+    await first.send("disarm");
     assertMatch(
       await problemOf(softdog.path, 65_536_000),
       /Software Watchdog rejected a timeout of 65536 s: Invalid argument \(EINVAL\); its current timeout is/,
@@ -264,17 +267,17 @@ softdogTest(
 
 Deno.test("a watchdog without magic close counts as armed only with nowayout", () => {
   for (const nowayout of [false, true]) {
-    const kennel = new Kennel().configure();
-    Object.assign(kennel.traits, { survivesClose: false, nowayout });
-    kennel.watchdog.feed();
-    const [action, state] = kennel.look().slice(-2);
+    const fixture = new WatchdogFixture().configure();
+    Object.assign(fixture.traits, { survivesClose: false, nowayout });
+    fixture.watchdog.feed();
+    const [action, state] = fixture.takeLog().slice(-2);
     assertEquals([action, (state as typeof ARMED).armed], ["fed", nowayout]);
   }
 });
 
 Deno.test("a timeout that the driver lengthens is reported with the requested one", () => {
-  const kennel = new Kennel().configure();
-  kennel.shortest = 30;
-  kennel.watchdog.feed();
-  assertEquals(kennel.look().at(-1), { ...ARMED, timeout: 30_000, requested: 10_000 });
+  const fixture = new WatchdogFixture().configure();
+  fixture.shortest = 30;
+  fixture.watchdog.feed();
+  assertEquals(fixture.takeLog().at(-1), { ...ARMED, timeout: 30_000, requested: 10_000 });
 });

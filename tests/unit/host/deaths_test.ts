@@ -1,7 +1,7 @@
 /** Tests detecting the exit of processes that need not be children of this one. */
 import { assert, assertEquals } from "@std/assert";
 import { libc } from "../../../src/host/system/libc.ts";
-import { Deaths } from "../../../src/host/process/deaths.ts";
+import { ProcessExitWatcher } from "../../../src/host/process/deaths.ts";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { testInOwnProcess } from "../../support/own_process.ts";
 
@@ -22,7 +22,7 @@ testInOwnProcess(
   "an exit is reported once and closes no other file, even if a child shares the pidfd",
   async () => {
     const process = new Deno.Command("sleep", { args: ["60"] }).spawn();
-    const deaths = new Deaths();
+    const deaths = new ProcessExitWatcher();
     const others = watched();
     let ended = 0;
     deaths.watch(process.pid, () => ended += 1);
@@ -54,7 +54,7 @@ testInOwnProcess(import.meta, "an exit is detected on a kernel without pidfd_ope
   const process = new Deno.Command("sleep", { args: ["60"] }).spawn();
   const others = watched();
   let hasEnded = false;
-  new Deaths(() => -1).watch(process.pid, () => hasEnded = true);
+  new ProcessExitWatcher(() => -1).watch(process.pid, () => hasEnded = true);
   assertEquals([watched(), hasEnded], [others, false]);
   process.kill("SIGKILL");
   await process.status;

@@ -1,6 +1,6 @@
 import { assert, assertEquals } from "@std/assert";
 import {
-  readOldText,
+  readLegacyText,
   readPackedText,
   readText,
   readTextSync,
@@ -65,7 +65,7 @@ Deno.test("a legacy text file keeps its lines whatever the encoding of its comme
   const file = await Deno.makeTempFile();
   const read = async (...bytes: number[]) => {
     await Deno.writeFile(file, new Uint8Array(bytes));
-    const text = await readOldText(file);
+    const text = await readLegacyText(file);
     return text.ok ? text.value : text.problem;
   };
   try {

@@ -5,7 +5,7 @@ import fc from "fast-check";
  * The characters that must never reach a terminal, log or service manager. Written independently of
  * `printable`.
  */
-export const CONTROL =
+export const CONTROL_CHARACTERS =
   // deno-lint-ignore no-control-regex -- these are what it is there for
   /[\0-\x1f\x7f-\x9f\u061c\u200e\u200f\u2028\u2029\u202a-\u202e\u2066-\u2069]|(?<![\ud800-\udbff])[\udc00-\udfff]|[\ud800-\udbff](?![\udc00-\udfff])/;
 
@@ -20,6 +20,6 @@ const NASTY = [
 ];
 
 /** Hostile text that is never empty, so that a test can find it in the output. */
-export const foreignText: fc.Arbitrary<string> = fc
+export const hostileText: fc.Arbitrary<string> = fc
   .array(fc.oneof(fc.constantFrom(...NASTY), fc.string({ maxLength: 4 })), { maxLength: 6 })
   .map((parts) => `x${parts.join("")}x`);

@@ -1,7 +1,12 @@
 /** Tests the search for a unit's disabled dependencies. */
 import "../../support/pure.ts";
 import { assertEquals } from "@std/assert";
-import { lackingIn, NO_WISHES, unitName, unitsOf } from "../../../src/model/mod.ts";
+import {
+  disabledDependencyFinder,
+  NO_OVERRIDES,
+  unitName,
+  unitsOf,
+} from "../../../src/model/mod.ts";
 import { clusterConfig } from "../../support/cluster_config.ts";
 
 const config = clusterConfig({
@@ -17,30 +22,30 @@ const config = clusterConfig({
   ],
 });
 
-const lacks = (unit: string, ...stopped: readonly string[]): string | null =>
-  lackingIn(config, unitsOf(config), {
-    ...NO_WISHES,
+const disabledDependency = (unit: string, ...stopped: readonly string[]): string | null =>
+  disabledDependencyFinder(config, unitsOf(config), {
+    ...NO_OVERRIDES,
     targetRoles: Object.fromEntries(stopped.map((name) => [name, "stopped" as const])),
   })(unitName(unit));
 
 Deno.test("a unit depends on its colocation target, but not the reverse", () => {
-  assertEquals(lacks("web", "dbs"), "dbs");
-  assertEquals(lacks("web", "db"), "db");
-  assertEquals(lacks("dbs", "web"), null);
-  assertEquals(lacks("web"), null);
+  assertEquals(disabledDependency("web", "dbs"), "dbs");
+  assertEquals(disabledDependency("web", "db"), "db");
+  assertEquals(disabledDependency("dbs", "web"), null);
+  assertEquals(disabledDependency("web"), null);
 });
 
 Deno.test("a dependency on a group member includes the earlier members, but not the later ones", () => {
-  assertEquals(lacks("app", "vip"), "vip");
-  assertEquals(lacks("app", "web"), "web");
-  assertEquals(lacks("app", "php"), null);
+  assertEquals(disabledDependency("app", "vip"), "vip");
+  assertEquals(disabledDependency("app", "web"), "web");
+  assertEquals(disabledDependency("app", "php"), null);
 });
 
 Deno.test("a disabled dependency is found through indirect dependencies", () => {
-  assertEquals(lacks("last", "dbs"), "dbs");
-  assertEquals(lacks("front", "nginx"), "nginx");
+  assertEquals(disabledDependency("last", "dbs"), "dbs");
+  assertEquals(disabledDependency("front", "nginx"), "nginx");
 });
 
 Deno.test("an optional order constraint creates no dependency", () => {
-  assertEquals(lacks("front", "cache"), null);
+  assertEquals(disabledDependency("front", "cache"), null);
 });

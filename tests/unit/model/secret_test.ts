@@ -2,7 +2,7 @@ import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { isSecretName, redact, secretsAmong } from "../../../src/model/mod.ts";
 
-const said = (text: string, params: Readonly<Record<string, string>>, named: string[] = []) =>
+const redacted = (text: string, params: Readonly<Record<string, string>>, named: string[] = []) =>
   redact(text, secretsAmong(params, named));
 
 Deno.test("isSecretName matches passwords, keys and tokens, but not file paths or public keys", () => {
@@ -22,23 +22,23 @@ Deno.test("redact replaces the longer secret in full if it contains a shorter on
     passwd_script: "/bin/pw",
   };
   assertEquals(
-    said("snmpwalk s3cr 10.0.0.9 as s3cret by /bin/pw failed", params),
+    redacted("snmpwalk s3cr 10.0.0.9 as s3cret by /bin/pw failed", params),
     "snmpwalk **** 10.0.0.9 as **** by /bin/pw failed",
   );
 });
 
 Deno.test("a parameter that the agent's meta-data marks as private is redacted regardless of its name", () => {
-  assertEquals(said("pin 4711", { pin: "4711" }), "pin 4711");
-  assertEquals(said("pin 4711", { pin: "4711" }, ["pin"]), "pin ****");
+  assertEquals(redacted("pin 4711", { pin: "4711" }), "pin 4711");
+  assertEquals(redacted("pin 4711", { pin: "4711" }, ["pin"]), "pin ****");
 });
 
 Deno.test("secrets embedded in mount options, URLs and command lines are redacted", () => {
   const options = "username=web,password=s3cret,vers=3.0";
-  assertEquals(said("mount -o s3cret,vers=3.0", { options }), "mount -o ****,vers=3.0");
+  assertEquals(redacted("mount -o s3cret,vers=3.0", { options }), "mount -o ****,vers=3.0");
   const url = "https://hb:hush@10.0.0.1/x";
-  assertEquals(said(`GET ${url}`, { url }), "GET https://hb:****@10.0.0.1/x");
+  assertEquals(redacted(`GET ${url}`, { url }), "GET https://hb:****@10.0.0.1/x");
   const command = "/bin/off --password tops3cret --token='a b' n1";
-  assertEquals(said("login tops3cret, a b", { command }), "login ****, ****");
+  assertEquals(redacted("login tops3cret, a b", { command }), "login ****, ****");
 });
 
 Deno.test("secretsAmong stays fast on a word of 20,000 characters", () => {
@@ -50,11 +50,14 @@ Deno.test("secretsAmong stays fast on a word of 20,000 characters", () => {
 
 Deno.test("a secret is redacted if it is URL-encoded, JSON-escaped or printed line by line", () => {
   const params = { password: 'p"w d', private_key: "-----BEGIN-----\nabcdef\n" };
-  assertEquals(said('{"p":"p\\"w d"} ?p=p%22w%20d abcdef', params), '{"p":"****"} ?p=**** ****');
+  assertEquals(
+    redacted('{"p":"p\\"w d"} ?p=p%22w%20d abcdef', params),
+    '{"p":"****"} ?p=**** ****',
+  );
 });
 
 Deno.test("key file paths and very short secrets are not redacted", () => {
-  assertEquals(said("no /etc/k, ab", { ssh_key: "/etc/k", password: "ab" }), "no /etc/k, ab");
+  assertEquals(redacted("no /etc/k, ab", { ssh_key: "/etc/k", password: "ab" }), "no /etc/k, ab");
 });
 
 Deno.test("redact removes a secret from any surrounding text, even if the output is truncated", () => {

@@ -3,12 +3,12 @@ import "../../support/pure.ts";
 import { assert, assertEquals, assertMatch, assertStrictEquals } from "@std/assert";
 import fc from "fast-check";
 import {
-  explainExcess,
-  keepable,
   MAX_STAMP,
   mergeSettings,
   nodeName,
   type Settings,
+  settingsSizeError,
+  settingsWithinLimits,
   writeSetting,
 } from "../../../src/model/mod.ts";
 
@@ -59,7 +59,7 @@ const of = (value: string | null, counter = 1, by = "n1") => ({
 
 Deno.test("settingsWithinLimits drops invalid settings, and the oldest ones beyond the size limit", () => {
   const whole = { "standby/n1": of("on"), "property/x": of(null, 7) };
-  assertEquals(keepable(whole), whole);
+  assertEquals(settingsWithinLimits(whole), whole);
   const odd = {
     constructor: of("1"),
     "": of("1"),
@@ -69,14 +69,14 @@ Deno.test("settingsWithinLimits drops invalid settings, and the oldest ones beyo
     "property/by": of("1", 1, ""),
     "property/user": { ...of("1"), user: "u".repeat(256) },
   } as unknown as Settings;
-  assertEquals(keepable({ ...whole, ...odd }), whole);
+  assertEquals(settingsWithinLimits({ ...whole, ...odd }), whole);
   const many = Object.fromEntries(
     Array.from({ length: 1100 }, (_, at) => [`property/${at}`, of("v".repeat(4096), at)]),
   );
-  assertEquals(explainExcess(whole), null);
-  assertMatch(explainExcess(many) ?? "", /would use 4\d{6} bytes; the limit is 4194304/);
-  const kept = keepable(many);
-  assertEquals(explainExcess(kept), null);
+  assertEquals(settingsSizeError(whole), null);
+  assertMatch(settingsSizeError(many) ?? "", /would use 4\d{6} bytes; the limit is 4194304/);
+  const kept = settingsWithinLimits(many);
+  assertEquals(settingsSizeError(kept), null);
   assertEquals(["property/1099" in kept, "property/0" in kept], [true, false]);
 });
 
@@ -85,5 +85,5 @@ Deno.test("writeSetting caps its stamp at MAX_STAMP if an existing stamp is out 
   const { stamp } = writeSetting(forged, "standby/n1", null, nodeName("n2"), 1)["standby/n1"]!;
   assertEquals(stamp.counter, MAX_STAMP);
   const kept = { "standby/n2": of("on", MAX_STAMP) };
-  assertEquals(keepable({ ...forged, ...kept }), kept);
+  assertEquals(settingsWithinLimits({ ...forged, ...kept }), kept);
 });

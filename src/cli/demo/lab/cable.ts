@@ -1,19 +1,19 @@
 /** A veth link between a node's interface and a switch, with methods that inject link faults. */
-import { must } from "./command.ts";
+import { runOrThrow } from "./command.ts";
 import type { Namespace } from "./namespace.ts";
 
 /** A switch in the lab's own namespace. */
-export interface Network {
+export interface LabNetwork {
   /** The bridge's name: `sw0`. */
   readonly bridge: string;
   /** The first three octets of its addresses: `10.77.0`. */
   readonly prefix: string;
 }
 
-export interface CableEnds {
+export interface VethLinkEnds {
   readonly outside: Namespace;
   readonly inside: Namespace;
-  readonly network: Network;
+  readonly network: LabNetwork;
   /** The interface's name in the node: `eth0`. */
   readonly interface: string;
   /** The name of the switch port, which is unique in the lab. */
@@ -22,8 +22,8 @@ export interface CableEnds {
   readonly address: string;
 }
 
-export class Cable {
-  constructor(private readonly ends: CableEnds) {}
+export class VethLink {
+  constructor(private readonly ends: VethLinkEnds) {}
 
   get interface(): string {
     return this.ends.interface;
@@ -34,10 +34,10 @@ export class Cable {
   }
 
   /** Creates the veth pair, connects it to the switch and configures the node's address. */
-  async lay(): Promise<void> {
+  async create(): Promise<void> {
     const { port, network, inside } = this.ends;
     await this.#outside(
-      `link add name ${port} type veth peer name ${port}i address ${hardwareOf(this.address)}
+      `link add name ${port} type veth peer name ${port}i address ${macAddressOf(this.address)}
        link set ${port}i netns ${inside.pid} name ${this.interface}
        link set ${port} master ${network.bridge}
        link set ${port} up`,
@@ -69,26 +69,26 @@ export class Cable {
 
   /** Drops all packets to the node with a queue of length 0. The node can still send. */
   async deafen(): Promise<void> {
-    await must(this.ends.outside.enter(dropAll(this.ends.port)));
+    await runOrThrow(this.ends.outside.enter(dropAll(this.ends.port)));
   }
 
   async undeafen(): Promise<void> {
-    await must(this.ends.outside.enter(dropNothing(this.ends.port)));
+    await runOrThrow(this.ends.outside.enter(dropNothing(this.ends.port)));
   }
 
   /** Drops all packets from the node. The node can still receive. */
   async mute(): Promise<void> {
-    await must(this.ends.inside.enter(dropAll(this.interface)));
+    await runOrThrow(this.ends.inside.enter(dropAll(this.interface)));
   }
 
   async unmute(): Promise<void> {
-    await must(this.ends.inside.enter(dropNothing(this.interface)));
+    await runOrThrow(this.ends.inside.enter(dropNothing(this.interface)));
   }
 
   /** Adds static ARP entries. Without them a one-way fault becomes two-way when an entry expires. */
-  async pinNeighbors(peers: readonly Cable[]): Promise<void> {
+  async pinNeighbors(peers: readonly VethLink[]): Promise<void> {
     const entries = peers.map(({ address }) =>
-      `neigh replace ${address} lladdr ${hardwareOf(address)} dev ${this.interface} nud permanent`
+      `neigh replace ${address} lladdr ${macAddressOf(address)} dev ${this.interface} nud permanent`
     );
     await this.#inside(entries.join("\n"));
   }
@@ -107,11 +107,11 @@ export class Cable {
   }
 
   async #outside(lines: string): Promise<void> {
-    await must(this.ends.outside.enter(["ip", "-batch", "-"]), batch(lines));
+    await runOrThrow(this.ends.outside.enter(["ip", "-batch", "-"]), batch(lines));
   }
 
   async #inside(lines: string): Promise<void> {
-    await must(this.ends.inside.enter(["ip", "-batch", "-"]), batch(lines));
+    await runOrThrow(this.ends.inside.enter(["ip", "-batch", "-"]), batch(lines));
   }
 }
 
@@ -119,7 +119,7 @@ export class Cable {
  * Derives the MAC address from the IP address, so that the peers' ARP caches stay valid if the
  * interface is recreated.
  */
-const hardwareOf = (address: string): string =>
+const macAddressOf = (address: string): string =>
   ["02", "68", ...address.split(".").map((octet) => Number(octet).toString(16).padStart(2, "0"))]
     .join(":");
 

@@ -41,7 +41,7 @@ export interface LabCluster {
 export const networkPrefix = (index: number): string => `10.77.${index}`;
 
 /** Returns the cluster.toml for all nodes. By default, keepalive is 200 ms and deadtime is 1 s. */
-export function clusterFile(cluster: LabCluster): string {
+export function labClusterToml(cluster: LabCluster): string {
   const { nodes, room, keepalive = "200ms", deadtime = "1s", initdead = "3s" } = cluster;
   return [
     `[cluster]

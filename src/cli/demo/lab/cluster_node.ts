@@ -2,22 +2,22 @@
  * The base class of lab nodes: status queries and link faults that are the same for all kinds of
  * host.
  */
-import { request } from "../../../daemon/mod.ts";
+import { sendControlRequest } from "../../../daemon/mod.ts";
 import type { StatusDocument } from "../../../views/status/mod.ts";
-import type { Cable } from "./cable.ts";
-import type { Ended } from "./command.ts";
-import type { Ground } from "./site.ts";
+import type { VethLink } from "./cable.ts";
+import type { CommandResult } from "./command.ts";
+import type { LabHost } from "./site.ts";
 import { until } from "./until.ts";
 
 export abstract class ClusterNode {
-  constructor(protected readonly ground: Ground) {}
+  constructor(protected readonly ground: LabHost) {}
 
   get name(): string {
     return this.ground.name;
   }
 
   /** The links of eth0 (the service network), eth1 and so on. */
-  get cables(): readonly Cable[] {
+  get cables(): readonly VethLink[] {
     return this.ground.cables;
   }
 
@@ -25,7 +25,7 @@ export abstract class ClusterNode {
   abstract get socket(): string;
 
   /** Runs an hb command on this node. */
-  abstract hb(...args: readonly string[]): Promise<Ended>;
+  abstract hb(...args: readonly string[]): Promise<CommandResult>;
 
   protected abstract log(): Promise<string>;
 
@@ -44,7 +44,7 @@ export abstract class ClusterNode {
 
   /** Sends a GET request to the control socket. Returns null if the daemon does not respond. */
   async get(path: string): Promise<{ readonly status: number; readonly body: string } | null> {
-    const answer = await request(this.socket, "GET", path);
+    const answer = await sendControlRequest(this.socket, "GET", path);
     return answer.ok ? answer.value : null;
   }
 
@@ -67,12 +67,12 @@ export abstract class ClusterNode {
         const view = document?.snapshot.units.find(({ name }) => name === unit);
         return view !== undefined && view.holder === holder;
       },
-      () => this.lastWords(),
+      () => this.diagnostics(),
     );
   }
 
   /** Returns the node's view of the units and the end of its log, for failure messages. */
-  async lastWords(): Promise<string> {
+  async diagnostics(): Promise<string> {
     const log = await this.log();
     const units = (await this.status())?.snapshot.units
       .map(({ name, holder, blocked }) => `${name} on ${holder}${blocked ? ` (${blocked})` : ""}`);

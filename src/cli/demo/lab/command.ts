@@ -5,7 +5,7 @@ export class LabProblem extends Error {
   override name = "LabProblem";
 }
 
-export interface Ended {
+export interface CommandResult {
   readonly code: number;
   /** Standard output and standard error, in this order. */
   readonly output: string;
@@ -15,7 +15,7 @@ export interface Ended {
  * Runs `argv` with `input` as its standard input and waits for it. The exit code is 127 if it
  * cannot be started.
  */
-export async function run(argv: readonly string[], input = ""): Promise<Ended> {
+export async function runLabCommand(argv: readonly string[], input = ""): Promise<CommandResult> {
   const [program = "", ...args] = argv;
   let child: Deno.ChildProcess;
   try {
@@ -38,8 +38,8 @@ export async function run(argv: readonly string[], input = ""): Promise<Ended> {
 }
 
 /** Runs `argv` and returns its output. @throws {LabProblem} if the exit code is not 0. */
-export async function must(argv: readonly string[], input = ""): Promise<string> {
-  const { code, output } = await run(argv, input);
+export async function runOrThrow(argv: readonly string[], input = ""): Promise<string> {
+  const { code, output } = await runLabCommand(argv, input);
   if (code !== 0) {
     throw new LabProblem(
       `Cannot run ${argv.join(" ")}: exit status ${code}: ${input}${output.trim()}`,
@@ -53,10 +53,17 @@ export async function must(argv: readonly string[], input = ""): Promise<string>
  * installed.
  */
 export function findProgram(program: string): string | null {
-  const rooms = [...(Deno.env.get("PATH") ?? "").split(":"), "/usr/sbin", "/sbin", "/usr/bin"];
-  for (const room of rooms) {
+  const directories = [
+    ...(Deno.env.get("PATH") ?? "").split(":"),
+    "/usr/sbin",
+    "/sbin",
+    "/usr/bin",
+  ];
+  for (const directory of directories) {
     try {
-      if (room !== "" && Deno.statSync(`${room}/${program}`).isFile) return `${room}/${program}`;
+      if (directory !== "" && Deno.statSync(`${directory}/${program}`).isFile) {
+        return `${directory}/${program}`;
+      }
     } catch {
       continue;
     }

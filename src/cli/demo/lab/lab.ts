@@ -1,11 +1,11 @@
 /** A complete lab: the nodes, a client and the networks between them. */
-import { must } from "./command.ts";
+import { runOrThrow } from "./command.ts";
 import { LabNode } from "./lab_node.ts";
 import type { Namespace } from "./namespace.ts";
-import { OWN_FILES } from "./own_files.ts";
-import { type HbCommand, partCommand } from "./part.ts";
-import { Probe } from "./probe.ts";
-import { addClient, Site } from "./site.ts";
+import { PRIVATE_MOUNTS_SCRIPT } from "./own_files.ts";
+import { type HbCommand, helperCommand } from "./part.ts";
+import { HttpProbe } from "./probe.ts";
+import { addClient, LabSite } from "./site.ts";
 import { WEB_PID, webService } from "./web_service.ts";
 
 export interface LabOptions {
@@ -29,7 +29,7 @@ export class Lab {
     readonly nodes: readonly LabNode[],
     /** A host on the first network that is not in the cluster. */
     readonly client: Namespace,
-    private readonly site: Site,
+    private readonly site: LabSite,
   ) {}
 
   /**
@@ -38,13 +38,13 @@ export class Lab {
   static async open(
     { hb, nodes: count, networks = 1, realTimeService = false }: LabOptions,
   ): Promise<Lab> {
-    const site = await Site.open(networks);
+    const site = await LabSite.open(networks);
     const client = await addClient(site);
     const nodes: LabNode[] = [];
     for (let number = 1; number <= count; number += 1) {
       nodes.push(await makeNode(site, number, hb, realTimeService));
     }
-    await must([...hb, "keygen"]).then((keys) =>
+    await runOrThrow([...hb, "keygen"]).then((keys) =>
       Deno.writeTextFile(`${site.room}/keys`, keys, { mode: 0o600 })
     );
     return new Lab(hb, nodes, client, site);
@@ -77,8 +77,8 @@ export class Lab {
   }
 
   /** Starts a client that polls `address` every 10 ms until the lab is closed. */
-  probe(address: string): Probe {
-    return this.attach(new Probe(this.client, this.hb, address));
+  probe(address: string): HttpProbe {
+    return this.attach(new HttpProbe(this.client, this.hb, address));
   }
 
   /** Ends `part` when the lab is closed. */
@@ -98,14 +98,23 @@ export class Lab {
 }
 
 async function makeNode(
-  site: Site,
+  site: LabSite,
   number: number,
   hb: HbCommand,
   realTimeService: boolean,
 ): Promise<LabNode> {
-  const ground = await site.add({ name: `n${number}`, octet: number, script: OWN_FILES });
+  const ground = await site.add({
+    name: `n${number}`,
+    octet: number,
+    script: PRIVATE_MOUNTS_SCRIPT,
+  });
   const { name, room } = ground;
-  const service = webService(name, room, partCommand(hb, "web", [name, WEB_PID]), realTimeService);
+  const service = webService(
+    name,
+    room,
+    helperCommand(hb, "web", [name, WEB_PID]),
+    realTimeService,
+  );
   await Deno.writeTextFile(`${room}/init.d/${service.name}`, service.script, { mode: 0o755 });
   for (const [path, text] of Object.entries(service.files)) await Deno.writeTextFile(path, text);
   return new LabNode(ground, hb, service.name);

@@ -1,10 +1,10 @@
 /** One node of the lab, with methods that control its daemon, its power and its links. */
 import { ClusterNode } from "./cluster_node.ts";
-import { type Ended, LabProblem, must, run } from "./command.ts";
+import { type CommandResult, LabProblem, runLabCommand, runOrThrow } from "./command.ts";
 import { type Namespace, processesIn } from "./namespace.ts";
-import { POWER_LOST } from "./own_files.ts";
-import { type HbCommand, promptly } from "./part.ts";
-import type { Ground } from "./site.ts";
+import { POWER_LOSS_SCRIPT } from "./own_files.ts";
+import { type HbCommand, withRealTimePriority } from "./part.ts";
+import type { LabHost } from "./site.ts";
 import { labNow } from "./until.ts";
 import { WEB_PID } from "./web_service.ts";
 
@@ -18,7 +18,7 @@ const NOT_INHERITED = ["NOTIFY_SOCKET", "STATE_DIRECTORY", "RUNTIME_DIRECTORY", 
  * A node that fences itself must not reboot the lab's host. Without CAP_SYS_BOOT, reboot(2) fails,
  * and own_files.ts mounts a regular file over /proc/sysrq-trigger.
  */
-const POWERLESS = ["setpriv", "--bounding-set=-sys_boot", "--inh-caps=-sys_boot"];
+const WITHOUT_REBOOT = ["setpriv", "--bounding-set=-sys_boot", "--inh-caps=-sys_boot"];
 
 export class LabNode extends ClusterNode {
   /** Processes in its namespaces that belong to the lab, not to the node. */
@@ -27,7 +27,7 @@ export class LabNode extends ClusterNode {
   #crashing: Promise<number> | null = null;
 
   constructor(
-    ground: Ground,
+    ground: LabHost,
     /**
      * The hb command for the next daemon start and for CLI calls. An upgrade test replaces it with
      * another version.
@@ -85,11 +85,11 @@ export class LabNode extends ClusterNode {
   /** Starts the daemon without waiting for it to be ready. */
   start(env: Readonly<Record<string, string>> = {}): void {
     const set = Object.entries(env).map(([name, value]) => `${name}=${value}`);
-    const [program = "", ...args] = this.space.enter(promptly([
+    const [program = "", ...args] = this.space.enter(withRealTimePriority([
       "env",
       ...NOT_INHERITED,
       ...set,
-      ...POWERLESS,
+      ...WITHOUT_REBOOT,
       "sh",
       "-c",
       'exec "$@" >>"$0" 2>&1 </dev/null',
@@ -148,7 +148,7 @@ export class LabNode extends ClusterNode {
     // Remove the addresses first, because another node may take them over within deadtime.
     await Promise.all([cut, this.forgetAddresses()]);
     await this.#daemon?.status;
-    await this.shell(POWER_LOST);
+    await this.shell(POWER_LOSS_SCRIPT);
     return at;
   }
 
@@ -161,7 +161,7 @@ export class LabNode extends ClusterNode {
   /** Returns the PIDs of all processes on this node, or only of those that run `program`. */
   processes(program?: string): readonly number[] {
     return processesIn(this.space.net).filter((pid) =>
-      !this.spared.has(pid) && (program === undefined || isOf(program, pid))
+      !this.spared.has(pid) && (program === undefined || runsProgram(program, pid))
     );
   }
 
@@ -183,13 +183,15 @@ export class LabNode extends ClusterNode {
     return pids.length;
   }
 
-  override async hb(...args: readonly string[]): Promise<Ended> {
-    return await run(this.space.enter(["env", ...NOT_INHERITED, ...this.executable, ...args]));
+  override async hb(...args: readonly string[]): Promise<CommandResult> {
+    return await runLabCommand(
+      this.space.enter(["env", ...NOT_INHERITED, ...this.executable, ...args]),
+    );
   }
 
   /** Runs a shell script on this node. @throws {LabProblem} if it fails. */
   async shell(script: string): Promise<string> {
-    return await must(this.space.enter(["sh", "-c", script]));
+    return await runOrThrow(this.space.enter(["sh", "-c", script]));
   }
 
   protected override log(): Promise<string> {
@@ -200,7 +202,7 @@ export class LabNode extends ClusterNode {
 /**
  * Identifies a process by its executable, so that an init script of the same name does not match.
  */
-function isOf(program: string, pid: number): boolean {
+function runsProgram(program: string, pid: number): boolean {
   try {
     return Deno.readLinkSync(`/proc/${pid}/exe`).endsWith(`/${program}`);
   } catch {

@@ -18,13 +18,13 @@
  *
  * A failed set-up step throws `LabProblem`.
  */
-export { clusterFile, type LabCluster, type LabGroup } from "./cluster_file.ts";
-export { type Ended, findProgram, LabProblem, run } from "./command.ts";
+export { type LabCluster, labClusterToml, type LabGroup } from "./cluster_file.ts";
+export { type CommandResult, findProgram, LabProblem, runLabCommand } from "./command.ts";
 export { Lab, type LabOptions } from "./lab.ts";
 export { LabNode } from "./lab_node.ts";
-export { labProblem } from "./namespace.ts";
+export { checkLabSupport } from "./namespace.ts";
 export type { HbCommand } from "./part.ts";
-export { playPart } from "./parts.ts";
-export { type Answer, Probe } from "./probe.ts";
-export { Relay } from "./relay.ts";
+export { runLabHelper } from "./parts.ts";
+export { HttpProbe, type ProbeResponse } from "./probe.ts";
+export { PortForwarder } from "./relay.ts";
 export { labNow, pause, until } from "./until.ts";

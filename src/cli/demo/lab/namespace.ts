@@ -2,7 +2,7 @@
  * A set of network, mount and UTS namespaces, kept alive by one holder process. Root creates them
  * directly, and other users create them inside a user namespace.
  */
-import { LabProblem, run } from "./command.ts";
+import { LabProblem, runLabCommand } from "./command.ts";
 
 export class Namespace {
   /** The link target of `/proc/PID/ns/net`, which identifies the processes in this namespace. */
@@ -24,11 +24,11 @@ export class Namespace {
    * script `cleanup` with `args` as soon as this process closes the namespace or exits for any
    * reason.
    */
-  static async outermost(farewell: string, args: readonly string[]): Promise<Namespace> {
+  static async outermost(cleanup: string, args: readonly string[]): Promise<Namespace> {
     const asUser = !(await mayUnshare([]));
     return await Namespace.#open(
       ["unshare", ...(asUser ? AS_USER : []), ...FLAGS, "sh", "-c"],
-      `echo ready; read -r nothing; ${farewell}`,
+      `echo ready; read -r nothing; ${cleanup}`,
       args,
       asUser,
     );
@@ -100,20 +100,21 @@ const FLAGS = ["--net", "--mount", "--uts", "--propagation", "private"];
 const AS_USER = ["--user", "--map-root-user"];
 
 const mayUnshare = async (user: readonly string[]): Promise<boolean> =>
-  (await run(["unshare", ...user, ...FLAGS, "true"])).code === 0;
+  (await runLabCommand(["unshare", ...user, ...FLAGS, "true"])).code === 0;
 
 /** Returns the reason why this machine cannot run a lab, or null if it can. */
-export async function labProblem(): Promise<string | null> {
+export async function checkLabSupport(): Promise<string | null> {
   for (const program of ["unshare", "nsenter", "ip"]) {
     if (
-      (await run([program, "--version"])).code === 127 && (await run([program, "-V"])).code !== 0
+      (await runLabCommand([program, "--version"])).code === 127 &&
+      (await runLabCommand([program, "-V"])).code !== 0
     ) {
       return `the program ${program} is not installed (packages util-linux, iproute2)`;
     }
   }
   const user = await mayUnshare([]) ? [] : AS_USER;
   const bridge = "ip link add name sw type bridge && ip link add name a type veth peer name b";
-  const { code, output } = await run(["unshare", ...user, ...FLAGS, "sh", "-c", bridge]);
+  const { code, output } = await runLabCommand(["unshare", ...user, ...FLAGS, "sh", "-c", bridge]);
   if (code === 0) return null;
   return `network namespaces cannot be created (${output.trim().split("\n")[0]}); ` +
     "run it as root, or allow unprivileged user namespaces";

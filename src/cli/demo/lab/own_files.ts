@@ -7,7 +7,7 @@
  * Mounts an empty /run, as at boot, for PID files and agent state. It is mounted over the existing
  * directory, so no file of the host is deleted.
  */
-const MEMORY = `
+const MOUNT_EMPTY_RUN = `
 mount -t tmpfs -o mode=755 tmpfs /run
 mkdir -m 1777 /run/lock /run/resource-agents
 `;
@@ -18,7 +18,7 @@ mkdir -m 1777 /run/lock /run/resource-agents
  * entries, plus init.d. It also makes nginx's directories writable, and covers /proc/sysrq-trigger
  * with a regular file.
  */
-export const OWN_FILES = `
+export const PRIVATE_MOUNTS_SCRIPT = `
 mkdir $1/init.d $1/state
 if [ ! -d /etc/init.d ]; then
   mkdir $1/etc $1/etc.host
@@ -36,10 +36,10 @@ if [ -e /proc/sysrq-trigger ]; then
   mount --bind $1/sysrq /proc/sysrq-trigger
 fi
 mount -t sysfs sysfs /sys 2>/dev/null || true
-${MEMORY}`;
+${MOUNT_EMPTY_RUN}`;
 
 /** Replaces /run with an empty one, to simulate a power loss. */
-export const POWER_LOST = `
+export const POWER_LOSS_SCRIPT = `
 set -e
 umount -l /run
-${MEMORY}`;
+${MOUNT_EMPTY_RUN}`;

@@ -6,7 +6,7 @@ import { ReportFile } from "./report_file.ts";
 import { labNow } from "./until.ts";
 
 /** The environment variable that makes `hb demo` run the named helper instead of the demo. */
-export const PART = "HB_LAB_PART";
+export const HELPER_VARIABLE = "HB_LAB_PART";
 const ARGUMENTS = "HB_LAB_ARGUMENTS";
 
 /** The command that runs hb: the executable, or Deno with `main.ts`. */
@@ -16,7 +16,7 @@ export type HbCommand = readonly [string, ...string[]];
  * Wraps `argv` to start at real-time priority if the machine permits it, as config/hb.service does
  * for hb. This keeps other load on the machine out of the measurements.
  */
-export const promptly = (argv: readonly string[]): readonly string[] => [
+export const withRealTimePriority = (argv: readonly string[]): readonly string[] => [
   "sh",
   "-c",
   'chrt --rr --reset-on-fork --pid 1 $$ 2>/dev/null; exec "$@"',
@@ -28,37 +28,44 @@ export const promptly = (argv: readonly string[]): readonly string[] => [
  * Like `withRealTimePriority`, but threads and children inherit the priority. It is used for
  * servers that tests depend on.
  */
-export const inRealTime = (
+export const withInheritedRealTimePriority = (
   argv: readonly string[],
 ): readonly string[] => ["sh", "-c", 'chrt --rr --pid 1 $$ 2>/dev/null; exec "$@"', "sh", ...argv];
 
 /** Returns the command that runs a helper. Pass it to `Namespace.enter`. */
-export function partCommand(
+export function helperCommand(
   hb: HbCommand,
   part: string,
   args: readonly string[],
 ): readonly string[] {
-  return ["env", `${PART}=${part}`, `${ARGUMENTS}=${JSON.stringify(args)}`, ...hb, "demo"];
+  return [
+    "env",
+    `${HELPER_VARIABLE}=${part}`,
+    `${ARGUMENTS}=${JSON.stringify(args)}`,
+    ...hb,
+    "demo",
+  ];
 }
 
 /** Like `helperCommand`, but at real-time priority, for helpers that measure time. */
-export const promptPart = (...part: Parameters<typeof partCommand>): readonly string[] =>
-  promptly(partCommand(...part));
+export const realTimeHelperCommand = (
+  ...part: Parameters<typeof helperCommand>
+): readonly string[] => withRealTimePriority(helperCommand(...part));
 
 /** Returns the arguments of the current helper process. */
-export function partArguments(): readonly string[] {
+export function helperArguments(): readonly string[] {
   return JSON.parse(Deno.env.get(ARGUMENTS) ?? "[]");
 }
 
 /** Sends a timestamped report from a helper process to the lab. */
-export function tell(what: Record<string, unknown>): void {
+export function reportToLab(what: Record<string, unknown>): void {
   const line = new TextEncoder().encode(`${JSON.stringify({ at: labNow(), ...what })}\n`);
   // Write the line synchronously, so that it is not lost if the helper is killed afterwards.
   Deno.stdout.writeSync(line);
 }
 
 /** The lab's handle on a running helper process. */
-export class PartProcess<Told> {
+export class HelperProcess<Told> {
   readonly #child: Deno.ChildProcess;
   readonly #reports: ReportFile<Told> = new ReportFile();
 

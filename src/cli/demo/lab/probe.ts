@@ -1,19 +1,25 @@
 /** An HTTP client that polls an address every 10 ms, and records which node responded and when. */
 import type { Namespace } from "./namespace.ts";
-import { type HbCommand, partArguments, PartProcess, promptPart, tell } from "./part.ts";
+import {
+  type HbCommand,
+  helperArguments,
+  HelperProcess,
+  realTimeHelperCommand,
+  reportToLab,
+} from "./part.ts";
 import { labNow, pause } from "./until.ts";
 
 const INTERVAL = 10;
 /** The timeout of one request. */
-const PATIENCE = 250;
+const REQUEST_TIMEOUT = 250;
 
 /**
  * If the client wakes up more than this late, it was stalled itself, for example on a busy
  * hypervisor. It sent no requests during the stall, so that time does not count as downtime.
  */
-const STANDSTILL = 100;
+const STALL_THRESHOLD = 100;
 
-export interface Answer {
+export interface ProbeResponse {
   /** The arrival time of the response, on `labNow`'s clock. */
   readonly at: number;
   /** The name of the responding node, taken from the response body. */
@@ -23,17 +29,17 @@ export interface Answer {
 }
 
 /** The helper process that polls the address until it is killed. */
-export async function playProbe(): Promise<void> {
-  const [address = "", port = "80"] = partArguments();
+export async function runHttpProbe(): Promise<void> {
+  const [address = "", port = "80"] = helperArguments();
   let next = labNow();
   let before = 0;
   const stood = () => {
     const late = labNow() - next;
-    return before + (late > STANDSTILL ? late : 0);
+    return before + (late > STALL_THRESHOLD ? late : 0);
   };
   while (true) {
-    ask(address, Number(port)).then(
-      (from) => from !== "" && tell({ from, stood: stood() }),
+    fetchPage(address, Number(port)).then(
+      (from) => from !== "" && reportToLab({ from, stood: stood() }),
       // A failed request needs no report, because it shows as a gap between responses.
       () => {},
     );
@@ -48,8 +54,8 @@ export async function playProbe(): Promise<void> {
  * Sends one request on a new connection. Returns the body, or an empty string if the status is not
  * 200.
  */
-async function ask(hostname: string, port: number): Promise<string> {
-  const signal = AbortSignal.timeout(PATIENCE);
+async function fetchPage(hostname: string, port: number): Promise<string> {
+  const signal = AbortSignal.timeout(REQUEST_TIMEOUT);
   const connection = await Deno.connect({ hostname, port, signal });
   signal.addEventListener("abort", () => quietly(() => connection.close()));
   try {
@@ -72,21 +78,21 @@ function quietly(close: () => void): void {
 }
 
 /** The lab's handle on a running HTTP client. */
-export class Probe {
-  readonly #part: PartProcess<Answer>;
+export class HttpProbe {
+  readonly #part: HelperProcess<ProbeResponse>;
 
   constructor(client: Namespace, hb: HbCommand, address: string, port = 80) {
-    this.#part = new PartProcess(
-      client.enter(promptPart(hb, "probe", [address, String(port)])),
+    this.#part = new HelperProcess(
+      client.enter(realTimeHelperCommand(hb, "probe", [address, String(port)])),
     );
   }
 
   /** All responses, in order of arrival. */
-  get answers(): readonly Answer[] {
+  get answers(): readonly ProbeResponse[] {
     return this.#part.told;
   }
 
-  get last(): Answer | null {
+  get last(): ProbeResponse | null {
     return this.answers.at(-1) ?? null;
   }
 

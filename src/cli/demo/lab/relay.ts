@@ -3,16 +3,22 @@
  * reach it.
  */
 import type { Namespace } from "./namespace.ts";
-import { type HbCommand, partArguments, partCommand, PartProcess, tell } from "./part.ts";
+import {
+  type HbCommand,
+  helperArguments,
+  helperCommand,
+  HelperProcess,
+  reportToLab,
+} from "./part.ts";
 
 /**
  * The helper process inside the lab, which forwards connections from the Unix socket to the target
  * address.
  */
-export async function playRelay(): Promise<void> {
-  const [path = "", hostname = "", port = "80"] = partArguments();
+export async function runPortForwarder(): Promise<void> {
+  const [path = "", hostname = "", port = "80"] = helperArguments();
   const listener = Deno.listen({ transport: "unix", path });
-  tell({ listening: true });
+  reportToLab({ listening: true });
   for await (const visitor of listener) {
     join(visitor, () => Deno.connect({ hostname, port: Number(port) }));
   }
@@ -22,8 +28,8 @@ export async function playRelay(): Promise<void> {
  * A port forwarder into the lab. Its two halves communicate over a Unix socket, which works across
  * network namespaces.
  */
-export class Relay {
-  readonly #part: PartProcess<unknown>;
+export class PortForwarder {
+  readonly #part: HelperProcess<unknown>;
   readonly #listener: Deno.TcpListener;
 
   /**
@@ -36,8 +42,8 @@ export class Relay {
     to: { readonly hostname: string; readonly port: number },
     wanted: number,
   ) {
-    this.#part = new PartProcess(
-      space.enter(partCommand(hb, "relay", [path, to.hostname, String(to.port)])),
+    this.#part = new HelperProcess(
+      space.enter(helperCommand(hb, "relay", [path, to.hostname, String(to.port)])),
     );
     this.#listener = listenNear(wanted);
     this.#accept(path);

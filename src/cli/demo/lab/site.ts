@@ -1,20 +1,20 @@
 /** The network infrastructure of a lab: switches and the hosts that are connected to them. */
-import { Cable, type Network } from "./cable.ts";
+import { type LabNetwork, VethLink } from "./cable.ts";
 import { networkPrefix } from "./cluster_file.ts";
-import { must } from "./command.ts";
+import { runOrThrow } from "./command.ts";
 import { Namespace } from "./namespace.ts";
 
 /** The namespaces, links and directory of one lab host. */
-export interface Ground {
+export interface LabHost {
   readonly name: string;
   /** The host's private directory. */
   readonly room: string;
   readonly space: Namespace;
   /** The links of eth0, eth1 and so on. */
-  readonly cables: readonly Cable[];
+  readonly cables: readonly VethLink[];
 }
 
-export interface Plot {
+export interface LabHostOptions {
   readonly name: string;
   /** The last octet of the host's IP addresses. */
   readonly octet: number;
@@ -27,12 +27,12 @@ export interface Plot {
   readonly networks?: number;
 }
 
-export class Site {
+export class LabSite {
   private constructor(
     /** The site's temporary directory, which `close` removes. */
     readonly room: string,
     private readonly outside: Namespace,
-    private readonly networks: readonly Network[],
+    private readonly networks: readonly LabNetwork[],
   ) {}
 
   /** A directory that every booted host can read. */
@@ -40,31 +40,31 @@ export class Site {
     return `${this.room}/shared`;
   }
 
-  static async open(networkCount: number): Promise<Site> {
+  static async open(networkCount: number): Promise<LabSite> {
     const room = await Deno.makeTempDir({ prefix: "hb-lab-" });
-    const outside = await Namespace.outermost(FAREWELL, [room]);
-    const networks = Array.from({ length: networkCount }, (_, index): Network => ({
+    const outside = await Namespace.outermost(CLEANUP_SCRIPT, [room]);
+    const networks = Array.from({ length: networkCount }, (_, index): LabNetwork => ({
       bridge: `sw${index}`,
       prefix: networkPrefix(index),
     }));
     for (const { bridge } of networks) {
-      await must(
+      await runOrThrow(
         outside.enter(["ip", "-batch", "-"]),
         `link add name ${bridge} type bridge\nlink set ${bridge} up\n`,
       );
     }
-    const site = new Site(room, outside, networks);
+    const site = new LabSite(room, outside, networks);
     await Deno.mkdir(site.shared);
     return site;
   }
 
-  async add({ name, octet, script = "", networks: count }: Plot): Promise<Ground> {
+  async add({ name, octet, script = "", networks: count }: LabHostOptions): Promise<LabHost> {
     const room = `${this.room}/${name}`;
     await Deno.mkdir(room);
     const space = await this.outside.inner(`hostname ${name}; ${script}`, [room]);
-    await must(this.outside.enter(["sh", "-c", PIN, `${room}.net`, String(space.pid)]));
+    await runOrThrow(this.outside.enter(["sh", "-c", PIN, `${room}.net`, String(space.pid)]));
     const cables = this.networks.slice(0, count).map((network, index) =>
-      new Cable({
+      new VethLink({
         outside: this.outside,
         inside: space,
         network,
@@ -73,7 +73,7 @@ export class Site {
         address: `${network.prefix}.${octet}/24`,
       })
     );
-    for (const cable of cables) await cable.lay();
+    for (const cable of cables) await cable.create();
     return { name, room, space, cables };
   }
 
@@ -87,14 +87,14 @@ export class Site {
 }
 
 /** Adds a client host to the first network, with an address above those of all nodes. */
-export const addClient = async (site: Site): Promise<Namespace> =>
+export const addClient = async (site: LabSite): Promise<Namespace> =>
   (await site.add({ name: "client", octet: 100, networks: 1 })).space;
 
 /**
  * Runs when the site closes or its process dies. It kills the processes in the site's namespaces
  * until none remain, then removes the cgroups and files.
  */
-const FAREWELL = `
+const CLEANUP_SCRIPT = `
 killed=1
 while [ $killed = 1 ]; do
   killed=0

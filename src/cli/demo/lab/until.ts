@@ -14,13 +14,13 @@ export const pause = (millis: number): Promise<void> =>
 export async function until<Answer>(
   what: string,
   bound: number,
-  ask: () => Promise<Answer | null | false> | Answer | null | false,
+  check: () => Promise<Answer | null | false> | Answer | null | false,
   found: () => Promise<string> | string = () => "",
   every = 20,
 ): Promise<Answer> {
   const began = labNow();
   while (true) {
-    const answer = await ask();
+    const answer = await check();
     if (answer !== null && answer !== false) return answer;
     if (labNow() - began > bound) {
       throw new LabProblem(

@@ -4,7 +4,7 @@
  */
 import { shellWord } from "../../../base/mod.ts";
 import { findProgram } from "./command.ts";
-import { inRealTime, partArguments } from "./part.ts";
+import { helperArguments, withInheritedRealTimePriority } from "./part.ts";
 
 export interface WebService {
   /** The init script's name: `nginx`. */
@@ -33,7 +33,7 @@ export function webService(
 }
 
 function nginxService(nginx: string, node: string, room: string, realTime: boolean): WebService {
-  const server = realTime ? inRealTime([nginx]).map(shellWord).join(" ") : nginx;
+  const server = realTime ? withInheritedRealTimePriority([nginx]).map(shellWord).join(" ") : nginx;
   const config = `${room}/nginx.conf`;
   const pid = "/run/nginx.pid";
   return {
@@ -116,8 +116,8 @@ esac
 }
 
 /** The helper process that serves HTTP if nginx is not installed. It runs until SIGTERM. */
-export async function playWebServer(): Promise<void> {
-  const [node = "", pidFile = ""] = partArguments();
+export async function runWebServer(): Promise<void> {
+  const [node = "", pidFile = ""] = helperArguments();
   const server = Deno.serve({
     hostname: "0.0.0.0",
     port: 80,

@@ -10,14 +10,14 @@ import {
   type CheckEndpoint,
   checkName,
   type CheckResult,
-  clip,
   type ExternalFailure,
   type HealthCheck,
   type NodeName,
+  truncate,
   type UnreachableService,
 } from "../../../model/mod.ts";
 import type { NodeView } from "../../../engine/node/mod.ts";
-import type { Target } from "./targets.ts";
+import type { ExternalCheckTarget } from "./targets.ts";
 
 export interface CheckHost {
   run(check: HealthCheck): Promise<CheckResult>;
@@ -39,7 +39,7 @@ export class ExternalCheck {
   #baseline: ReadonlyMap<NodeName, number> | null = null;
 
   constructor(
-    readonly target: Target,
+    readonly target: ExternalCheckTarget,
     private readonly self: NodeName,
     private readonly host: CheckHost,
   ) {}
@@ -61,7 +61,7 @@ export class ExternalCheck {
     if (verdict === "passed") this.failure = null;
     else if (!isConfirmed && (verdict === "failed" || cause === "setup")) {
       const attempts = (this.failure?.attempts ?? 0) + 1;
-      this.failure = { resource, active, detail: clip(detail, MAX_DETAIL), attempts };
+      this.failure = { resource, active, detail: truncate(detail, MAX_DETAIL), attempts };
     }
   }
 
@@ -91,10 +91,10 @@ export class ExternalCheck {
     if (confirmed === undefined) return;
     this.unreachable = {
       resource,
-      check: clip(checkName(check), MAX_DETAIL),
+      check: truncate(checkName(check), MAX_DETAIL),
       from: confirmed.from,
       detail: confirmed.detail,
-      advice: clip(await this.host.advise(endpoint), MAX_ADVICE),
+      advice: truncate(await this.host.advise(endpoint), MAX_ADVICE),
     };
   }
 

@@ -2,8 +2,8 @@
 import {
   clientZones,
   closedScopes,
-  commandLine,
   type Firewall,
+  firewallCmdLine,
   type InterfaceFacts,
   portOptions,
 } from "../../../config/mod.ts";
@@ -40,7 +40,7 @@ export function firewallAdvice(
   }
   const closed = closedScopes(firewall.value, { zone, port });
   const commands = closed.map((scope) =>
-    commandLine(scope, ...portOptions("add", { zone, port }, "tcp")).join(" ")
+    firewallCmdLine(scope, ...portOptions("add", { zone, port }, "tcp")).join(" ")
   );
   return `Port ${port}/tcp is closed in firewalld zone ${zone}. On ${node}, run: ${
     commands.join(" && ")

@@ -7,22 +7,26 @@ import { readText } from "../../../host/file/text_file.ts";
 import { bootNow } from "../../../host/system/clock.ts";
 import { runTool } from "../../../host/process/run_tool.ts";
 import { firewallAdvice } from "./firewall_advice.ts";
-import { type RoundEngine, Rounds } from "./rounds.ts";
+import { type ExternalCheckEngine, ExternalCheckRounds } from "./rounds.ts";
 
 /** firewall-cmd is slow, so its output is reused for this long while a warning lasts. */
 const REREAD_AFTER: Millis = 60_000;
 
 type Adviser = (endpoint: CheckEndpoint) => string;
 
-export class ExternalMonitor {
-  readonly #rounds: Rounds;
+export class ExternalCheckMonitor {
+  readonly #rounds: ExternalCheckRounds;
   readonly #closed = new AbortController();
   #timer: ReturnType<typeof setTimeout> | undefined;
   #isRunning = false;
   #cached: { readonly expires: number; readonly adviser: Promise<Adviser> } | null = null;
 
-  constructor(private readonly self: NodeName, private config: ClusterConfig, engine: RoundEngine) {
-    this.#rounds = new Rounds(self, {
+  constructor(
+    private readonly self: NodeName,
+    private config: ClusterConfig,
+    engine: ExternalCheckEngine,
+  ) {
+    this.#rounds = new ExternalCheckRounds(self, {
       snapshot: () => engine.snapshot(),
       report: (report) => {
         if (report.unreachable.length === 0) this.#cached = null;

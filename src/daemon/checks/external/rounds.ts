@@ -10,19 +10,19 @@ const CONCURRENCY = 8;
 /** Every report repeats the results, so their number is limited. */
 const MAX_REPORTED = 16;
 
-export interface RoundEngine {
+export interface ExternalCheckEngine {
   snapshot(): Snapshot;
   report(report: ExternalCheckReport): void;
 }
 
-export class Rounds {
+export class ExternalCheckRounds {
   #checks: readonly ExternalCheck[] = [];
   #count = 0;
   #reported: string = JSON.stringify(this.#results());
 
   constructor(
     private readonly self: NodeName,
-    private readonly engine: RoundEngine,
+    private readonly engine: ExternalCheckEngine,
     private readonly host: CheckHost,
   ) {}
 

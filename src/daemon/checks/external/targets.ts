@@ -1,5 +1,5 @@
 /** Selects the health checks that name a virtual IP, and finds the node that serves each. */
-import { addressesOf } from "../../../config/mod.ts";
+import { resourceAddressesOf } from "../../../config/mod.ts";
 import {
   type CheckEndpoint,
   checkEndpoint,
@@ -11,7 +11,7 @@ import {
 } from "../../../model/mod.ts";
 import type { ResourceView } from "../../../engine/node/mod.ts";
 
-export interface Target {
+export interface ExternalCheckTarget {
   readonly resource: ResourceId;
   readonly vip: ResourceId;
   readonly check: HealthCheck;
@@ -25,11 +25,11 @@ export interface Target {
 export function externalTargets(
   { nodes, resources }: ClusterConfig,
   self: NodeName,
-): readonly Target[] {
+): readonly ExternalCheckTarget[] {
   if (nodes.some(({ name, witness }) => name === self && witness)) return [];
   const owners = new Map(
     resources.flatMap((one, index) =>
-      addressesOf(one, index).map(({ address }) => [address, one.id] as const)
+      resourceAddressesOf(one, index).map(({ address }) => [address, one.id] as const)
     ),
   );
   return resources.flatMap(({ id: resource, check }) => {
@@ -41,7 +41,7 @@ export function externalTargets(
 
 /** Returns null unless one node runs both the service and the virtual IP, outside maintenance. */
 export function servingNode(
-  { resource, vip }: Target,
+  { resource, vip }: ExternalCheckTarget,
   views: ReadonlyMap<ResourceId, ResourceView>,
 ): NodeName | null {
   const service = views.get(resource);

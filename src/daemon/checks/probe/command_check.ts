@@ -1,5 +1,5 @@
 /** A health check that runs a program. Wrappers use exec, so `pgrep -f` cannot match them. */
-import { type Invocation, reasonIn } from "../../../engine/executor/mod.ts";
+import { type AgentInvocation, exitReasonOf } from "../../../engine/executor/mod.ts";
 import {
   type CheckRequest,
   type CheckResult,
@@ -10,17 +10,17 @@ import { COMMAND_PATH } from "../../../host/facts/host.ts";
 import { EXEC_AS_USER, NO_USER } from "../../../host/process/as_user.ts";
 import { runProgram } from "../../../host/process/program.ts";
 
-export interface CommandOptions {
+export interface CommandCheckOptions {
   readonly signal?: AbortSignal;
   /** Additional environment variables. */
-  readonly env?: Invocation["env"];
+  readonly env?: AgentInvocation["env"];
   /** Reduces the output of a failed command to one line. The default is its last line. */
   readonly summarize?: (output: string) => string;
 }
 
 export async function runCommandCheck(
   { command = [], user, timeout }: CheckRequest,
-  { signal, env = {}, summarize = reasonIn }: CommandOptions,
+  { signal, env = {}, summarize = exitReasonOf }: CommandCheckOptions,
 ): Promise<CheckResult> {
   const secrets = secretsAmong({ ...env, words: command.join(" ") });
   const outcome = await runProgram(invocationOf(command, user, env), { timeout, signal, secrets });
@@ -45,8 +45,8 @@ export async function runCommandCheck(
 function invocationOf(
   command: readonly string[],
   user: string | undefined,
-  extra: Invocation["env"],
-): Invocation {
+  extra: AgentInvocation["env"],
+): AgentInvocation {
   const env = {
     PATH: COMMAND_PATH.join(":"),
     LC_ALL: "C",

@@ -7,9 +7,9 @@
 import { Buffer } from "node:buffer";
 import type { CheckAttempt } from "../../../engine/executor/mod.ts";
 import { checkEndpoint, type CheckResult } from "../../../model/mod.ts";
-import { AF_INET, AF_INET6, type Bytes, isScarcity } from "../../../host/system/libc.ts";
+import { AF_INET, AF_INET6, type Bytes, isResourceExhaustion } from "../../../host/system/libc.ts";
 import { ipv4Bytes } from "../../../host/net/ip.ts";
-import { query, withAttributes } from "../../../host/net/netlink.ts";
+import { netlinkQuery, withAttributes } from "../../../host/net/netlink.ts";
 import { CertificateCache, type TlsServer } from "./certificate_cache.ts";
 import { runCheck } from "./run_check.ts";
 import { parseIpv4, parseIpv6 } from "../../../base/mod.ts";
@@ -62,9 +62,9 @@ const RTM_TYPE_OFFSET = 7;
 function isLocal(address: Bytes): boolean {
   const rtmsg = new Uint8Array(12);
   rtmsg.set([address.length === 4 ? AF_INET : AF_INET6, 8 * address.length]);
-  const route = query(RTM_GETROUTE, withAttributes(rtmsg, [[RTA_DST, address]]));
+  const route = netlinkQuery(RTM_GETROUTE, withAttributes(rtmsg, [[RTA_DST, address]]));
   // If descriptors are exhausted, the connection attempt reports it.
-  if (!route.ok) return isScarcity(route.problem.name);
+  if (!route.ok) return isResourceExhaustion(route.problem.name);
   return route.value[0]?.body.getUint8(RTM_TYPE_OFFSET) === RTN_LOCAL;
 }
 
@@ -73,10 +73,10 @@ async function isListening(address: Bytes, port: number): Promise<boolean> {
   const hex = Buffer.from(address).swap32().toString("hex");
   const wanted = `${hex}:${port.toString(16).padStart(4, "0")}`.toUpperCase();
   const file = await Deno.open(address.length === 4 ? "/proc/net/tcp" : "/proc/net/tcp6");
-  let rest = "";
+  let partialLine = "";
   for await (const part of file.readable) {
-    const lines = (rest + Buffer.from(part).toString()).split("\n");
-    rest = lines.pop() ?? "";
+    const lines = (partialLine + Buffer.from(part).toString()).split("\n");
+    partialLine = lines.pop() ?? "";
     for (const [, local, , state] of lines.map((line) => line.trim().split(/ +/))) {
       // The kernel lists the header, then all listening sockets, then the connections.
       if (state !== "0A" && state !== "st") return false;

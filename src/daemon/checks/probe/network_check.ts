@@ -20,7 +20,7 @@ import { exchangeHttp } from "./http_exchange.ts";
 import { resolveHost } from "./resolve.ts";
 import { describeTlsProblem } from "./tls_problem.ts";
 
-export interface NetworkOptions {
+export interface NetworkCheckOptions {
   readonly signal?: AbortSignal;
   /** Maps a resolved address to the address to connect to. */
   readonly redirect?: (address: string) => string;
@@ -39,7 +39,7 @@ const caReads = new SharedCalls<string[]>();
 export async function runNetworkCheck(
   check: CheckRequest,
   endpoint: CheckEndpoint,
-  { signal, redirect = (address) => address, onHandshake = () => {} }: NetworkOptions,
+  { signal, redirect = (address) => address, onHandshake = () => {} }: NetworkCheckOptions,
 ): Promise<CheckResult> {
   const attempt = new Attempt(check, endpoint, redirect, onHandshake);
   const start = bootNow();

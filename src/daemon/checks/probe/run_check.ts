@@ -1,12 +1,12 @@
 /** Runs one attempt of a health check. */
 import { checkEndpoint, type CheckRequest, type CheckResult } from "../../../model/mod.ts";
-import { type CommandOptions, runCommandCheck } from "./command_check.ts";
-import { type NetworkOptions, runNetworkCheck } from "./network_check.ts";
+import { type CommandCheckOptions, runCommandCheck } from "./command_check.ts";
+import { type NetworkCheckOptions, runNetworkCheck } from "./network_check.ts";
 
 /** Never rejects. The attempt ends after `check.timeout`, or when the signal is aborted. */
 export async function runCheck(
   check: CheckRequest,
-  options: NetworkOptions & CommandOptions = {},
+  options: NetworkCheckOptions & CommandCheckOptions = {},
 ): Promise<CheckResult> {
   const endpoint = checkEndpoint(check);
   const result = endpoint === null

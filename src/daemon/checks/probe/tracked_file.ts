@@ -2,7 +2,7 @@
 import type { CheckResult } from "../../../model/mod.ts";
 import { SharedCalls } from "../../../host/system/shared_calls.ts";
 
-export interface FileResult {
+export interface TrackedFileResult {
   readonly result: CheckResult;
   /** The node's score: ten times the change that keepalived would make to the VRRP priority. */
   readonly score: number;
@@ -11,13 +11,13 @@ export interface FileResult {
 const FAULT = -254;
 const reads = new SharedCalls<number>();
 
-export const fileFault = (detail: string): FileResult => ({
+export const fileFault = (detail: string): TrackedFileResult => ({
   result: { verdict: "failed", cause: "body", detail },
   score: 10 * FAULT,
 });
 
 /** With weight 0, every number except 0 is a fault. Never rejects. */
-export async function checkFile(path: string, weight: number): Promise<FileResult> {
+export async function checkFile(path: string, weight: number): Promise<TrackedFileResult> {
   let number = 0;
   try {
     number = await reads.run(path, () => readNumber(path));

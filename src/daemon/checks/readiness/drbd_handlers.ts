@@ -1,9 +1,9 @@
 /** Reads a DRBD resource's options, and verifies that its fencing handlers would call hb's tools. */
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import type { ResourceConfig } from "../../../model/mod.ts";
-import type { ToolEnd } from "../../../host/process/run_tool.ts";
+import type { ToolResult } from "../../../host/process/run_tool.ts";
 
-type RunTool = (argv: readonly [string, ...string[]], keptBytes?: number) => Promise<ToolEnd>;
+type RunTool = (argv: readonly [string, ...string[]], keptBytes?: number) => Promise<ToolResult>;
 export type DrbdOptions = ReadonlyMap<string, string>;
 
 /** The PATH that the DRBD module gives to its handlers. */

@@ -1,7 +1,7 @@
 /** Verifies the files that a resource needs: its agent, or its systemd unit and the unit's programs. */
 import { dirname, resolve } from "node:path";
-import { agentPath, explainAgent, type HostFacts } from "../../../config/mod.ts";
-import { type AgentRef, type Millis, wholeUnit } from "../../../model/mod.ts";
+import { agentPath, explainMissingAgent, type HostFacts } from "../../../config/mod.ts";
+import { type AgentRef, fullSystemdUnitName, type Millis } from "../../../model/mod.ts";
 import type { ReadinessProblem } from "../../../engine/node/mod.ts";
 import { COMMAND_PATH } from "../../../host/facts/host.ts";
 import { execProblem } from "../../../host/process/exec_problem.ts";
@@ -17,8 +17,8 @@ const MAX_LINKS = 40;
 export async function verifyAgent(agent: AgentRef, host: Host): Promise<ReadinessProblem | null> {
   // Only systemd knows its generated and masked units.
   const systemctl = agent.class === "systemd" ? host.commandPath("systemctl") : null;
-  if (systemctl !== null) return await verifyUnit(wholeUnit(agent.type), systemctl, host);
-  const absent = explainAgent(agent, host);
+  if (systemctl !== null) return await verifyUnit(fullSystemdUnitName(agent.type), systemctl, host);
+  const absent = explainMissingAgent(agent, host);
   const path = agentPath(agent, absent === null ? host : { ...host, fileExists: () => true });
   if (path === null) return null;
   return absent === null ? await verifyProgram(path, host) : await fileProblem(path, absent);

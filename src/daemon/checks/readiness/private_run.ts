@@ -30,7 +30,7 @@ mount -n --move /tmp /run
 trap - EXIT
 exec "$@"`;
 
-export const WRAPPER: Command = [
+export const PRIVATE_RUN_WRAPPER: Command = [
   "unshare",
   "--mount",
   "--propagation=slave",
@@ -57,7 +57,7 @@ export class PrivateRun {
       if (why !== null) this.warn(`Preflight not isolated: it can leave files in /run: ${why}`);
       return why === null;
     });
-    return await this.#isAvailable ? [...WRAPPER, ...command] : command;
+    return await this.#isAvailable ? [...PRIVATE_RUN_WRAPPER, ...command] : command;
   }
 }
 
@@ -67,6 +67,6 @@ async function whyUnavailable(): Promise<string | null> {
   if (!mounts.ok || !/^(\S+ ){4}\/ \S+ shared:/m.test(mounts.value)) {
     return "/ is not a shared mount, as it is under systemd";
   }
-  const { status, output } = await runTool([...WRAPPER, "true"]);
+  const { status, output } = await runTool([...PRIVATE_RUN_WRAPPER, "true"]);
   return status === 0 ? null : output;
 }

@@ -1,8 +1,13 @@
 /** Verifies that this host could start resources, without starting them. */
-import { addressWords, explainVip, type HostFacts, shortIpv6 } from "../../../config/mod.ts";
+import {
+  addressWords,
+  explainMissingVipInterface,
+  type HostFacts,
+  shortIpv6,
+} from "../../../config/mod.ts";
 import {
   formatAgentRef,
-  isAddress,
+  isIpAddressAgent,
   type Millis,
   type NodeName,
   type ResourceConfig,
@@ -98,15 +103,16 @@ export function verifyInterfaces(
   const up = all.filter((one) => one.up);
   return resources.flatMap((resource): readonly ReadinessFinding[] => {
     const vip = asBuiltIn(resource);
-    if (explainVip(vip, node, up) === null) return [];
-    const reason = explainVip(vip, node, all)?.reason ?? "its network interface is down";
+    if (explainMissingVipInterface(vip, node, up) === null) return [];
+    const reason = explainMissingVipInterface(vip, node, all)?.reason ??
+      "its network interface is down";
     return [{ kind: "interface", resource: resource.id, reason }];
   });
 }
 
 /** The `nic` parameter of IPaddr2 may include a label, as in `eth0:1`. */
 function asBuiltIn(resource: ResourceConfig): ResourceConfig {
-  const nic = isAddress(resource.agent) ? resource.params["nic"]?.split(":")[0] : undefined;
+  const nic = isIpAddressAgent(resource.agent) ? resource.params["nic"]?.split(":")[0] : undefined;
   return nic
     ? { ...resource, agent: { class: "hb", type: "vip" }, params: { interface: nic } }
     : resource;
@@ -115,7 +121,7 @@ function asBuiltIn(resource: ResourceConfig): ResourceConfig {
 /** The addresses that the resources add, without their prefix lengths. */
 export const virtualIps = (resources: readonly ResourceConfig[]): ReadonlySet<string> =>
   new Set(
-    resources.filter(({ agent }) => isAddress(agent)).flatMap(({ agent, params }) =>
+    resources.filter(({ agent }) => isIpAddressAgent(agent)).flatMap(({ agent, params }) =>
       agent.class === "heartbeat"
         ? agent.args.slice(0, 1)
         : addressWords(params["address"] ?? params["ip"] ?? params["ipv6addr"] ?? "")

@@ -1,7 +1,7 @@
 /** Finds the virtual IPs that this host has. */
-import { addressesOf, shortIpv6 } from "../../../config/mod.ts";
+import { resourceAddressesOf, shortIpv6 } from "../../../config/mod.ts";
 import type { ResourceConfig, ResourceId, Stray } from "../../../model/mod.ts";
-import type { Interface, Interfaces } from "../../../host/net/interfaces.ts";
+import type { NetworkInterface, NetworkInterfaces } from "../../../host/net/interfaces.ts";
 import { formatIpv4, formatIpv6 } from "../../../host/net/ip.ts";
 
 interface Owner {
@@ -20,10 +20,13 @@ export const addressOwners = (resources: readonly ResourceConfig[]): AddressOwne
   new Map(resources.flatMap((config, index) => {
     const { id: resource, params } = config;
     const device = (params["interface"] ?? params["nic"])?.split(":")[0];
-    return addressesOf(config, index).map(({ address }) => [address, { resource, device }]);
+    return resourceAddressesOf(config, index).map(({ address }) => [address, { resource, device }]);
   }));
 
-export const findAddresses = (owners: AddressOwners, interfaces: Interfaces): readonly Stray[] =>
+export const findAddresses = (
+  owners: AddressOwners,
+  interfaces: NetworkInterfaces,
+): readonly Stray[] =>
   owners.size === 0
     ? []
     : [...interfaces.values()].flatMap((link) =>
@@ -43,5 +46,5 @@ export const findAddresses = (owners: AddressOwners, interfaces: Interfaces): re
     );
 
 /** The real servers of LVS keep the virtual IP on an interface that does not answer ARP. */
-const isForDirectRouting = ({ name, mac, isInfiniBand }: Interface): boolean =>
+const isForDirectRouting = ({ name, mac, isInfiniBand }: NetworkInterface): boolean =>
   name === "lo" || (mac === null && isInfiniBand !== true);

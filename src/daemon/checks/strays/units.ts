@@ -1,10 +1,15 @@
 /** Finds the active and the enabled systemd units of resources, and the units that activate them. */
-import { unitProperties } from "../../../engine/executor/mod.ts";
+import { parseUnitProperties } from "../../../engine/executor/mod.ts";
 import { ok, refuse, type Result } from "../../../base/mod.ts";
-import { type ResourceConfig, type ResourceId, type Stray, wholeUnit } from "../../../model/mod.ts";
-import type { ToolEnd } from "../../../host/process/run_tool.ts";
+import {
+  fullSystemdUnitName,
+  type ResourceConfig,
+  type ResourceId,
+  type Stray,
+} from "../../../model/mod.ts";
+import type { ToolResult } from "../../../host/process/run_tool.ts";
 
-type RunTool = (argv: readonly [string, ...string[]], keptBytes: number) => Promise<ToolEnd>;
+type RunTool = (argv: readonly [string, ...string[]], keptBytes: number) => Promise<ToolResult>;
 type Properties = ReadonlyMap<string, string>;
 
 const PROPERTIES = "--property=Id,ActiveState,UnitFileState,WantedBy,RequiredBy,TriggeredBy";
@@ -19,7 +24,7 @@ export class UnitScanner {
   /** @param resources all resources of the cluster, which may include an activation unit. */
   async scan(resources: readonly ResourceConfig[]): Promise<Result<readonly Stray[], string>> {
     const managed = resources.flatMap(({ id, agent }) =>
-      agent.class === "systemd" ? [{ id, unit: wholeUnit(agent.type) }] : []
+      agent.class === "systemd" ? [{ id, unit: fullSystemdUnitName(agent.type) }] : []
     );
     if (managed.length === 0) return ok([]);
     const names = new Set(managed.map(({ unit }) => unit));
@@ -44,7 +49,7 @@ export class UnitScanner {
       ["systemctl", "show", PROPERTIES, "--", ...units],
       MAX_OUTPUT,
     );
-    const paragraphs = output.split("\n\n").map(unitProperties);
+    const paragraphs = output.split("\n\n").map(parseUnitProperties);
     if (status !== 0 || paragraphs.length !== units.length) {
       return refuse(`systemctl show failed: ${output.split("\n").at(-1)}`);
     }

@@ -1,22 +1,22 @@
 /** Converts the output of resource agents to log messages, and limits their rate. */
-import { withoutCodes } from "../../../base/mod.ts";
+import { stripControlCodes } from "../../../base/mod.ts";
 import {
-  clip,
   type Instant,
   type Millis,
   type ResourceId,
   runsInProcess,
   since,
+  truncate,
 } from "../../../model/mod.ts";
-import { meaningOf } from "./exit_status.ts";
+import { interpretOutcome } from "./exit_status.ts";
 import type { Operation, Outcome } from "../operation.ts";
-import { EXIT_REASON } from "./output.ts";
-import { describeRefusal, type RefusedCall } from "./refused_call.ts";
+import { EXIT_REASON_PREFIX } from "./output.ts";
+import { describeRefusal, type RefusedToolCall } from "./refused_call.ts";
 import { hasRestartedStray } from "./systemd_scripts.ts";
 
 type Level = "debug" | "info" | "warning" | "error";
 
-export interface AgentMessage {
+export interface AgentLogMessage {
   readonly level: Level;
   readonly text: string;
 }
@@ -34,14 +34,18 @@ export class AgentLog {
   readonly #refusals = new RateLimit({ lines: 20, minutes: 60, dropsRepeats: true });
 
   /** Returns the log messages for a refused tool call, with the resource's `secrets` redacted. */
-  refusal(call: RefusedCall, secrets: readonly string[], now: Instant): readonly AgentMessage[] {
-    const text = clip(describeRefusal(call, secrets), MAX_LINE);
+  refusal(
+    call: RefusedToolCall,
+    secrets: readonly string[],
+    now: Instant,
+  ): readonly AgentLogMessage[] {
+    const text = truncate(describeRefusal(call, secrets), MAX_LINE);
     return this.#refusals.apply(call.resource, { level: "warning", text }, now)
       .map((line) => ({ ...line, text: `Agent call refused (${call.resource}): ${line.text}` }));
   }
 
   /** Returns the messages of a finished operation. The caller has redacted its output. */
-  messages(operation: Operation, outcome: Outcome, now: Instant): readonly AgentMessage[] {
+  messages(operation: Operation, outcome: Outcome, now: Instant): readonly AgentLogMessage[] {
     const { resource: { id, agent }, action } = operation;
     if (outcome.kind === "notSpawned") return [];
     // A systemd unit logs to the journal itself. The output here is only the list of its
@@ -51,7 +55,7 @@ export class AgentLog {
         "hb, and may have an outdated configuration";
       return hasRestartedStray(outcome.output) ? [{ level: "warning", text }] : [];
     }
-    const failed = meaningOf(agent, action, outcome).severity !== "none";
+    const failed = interpretOutcome(agent, action, outcome).severity !== "none";
     // The built-in agent prints only problems. If the operation failed, the engine already logs
     // them.
     if (runsInProcess(agent) && (failed || action === "probe")) return [];
@@ -59,7 +63,7 @@ export class AgentLog {
     const limit = isHealthyMonitor ? this.#monitors : this.#others;
     return outcome.output.split("\n")
       .map((line) =>
-        parseLine(withoutCodes(line), failed || runsInProcess(agent) ? "warning" : "info")
+        parseLine(stripControlCodes(line), failed || runsInProcess(agent) ? "warning" : "info")
       )
       .filter(({ text }) => text !== "")
       .map((line) => isHealthyMonitor && line.level === "info" ? asDebug(line) : line)
@@ -68,7 +72,7 @@ export class AgentLog {
   }
 }
 
-const asDebug = ({ text }: AgentMessage): AgentMessage => ({ level: "debug", text });
+const asDebug = ({ text }: AgentLogMessage): AgentLogMessage => ({ level: "debug", text });
 
 /** `ocf_log` prints the time and then the priority. Source: ocf-shellfuncs. */
 const PREFIX = /^(?:.{0,20}?\d\d:\d\d:\d\d\s*)?([A-Z]+):\s*/;
@@ -83,13 +87,13 @@ const LEVELS: Readonly<Record<string, Level>> = {
   DEBUG: "debug",
 };
 
-function parseLine(line: string, defaultLevel: Level): AgentMessage {
-  const [prefix = "", priority = ""] = line.startsWith(EXIT_REASON)
-    ? [EXIT_REASON, "ERROR"]
+function parseLine(line: string, defaultLevel: Level): AgentLogMessage {
+  const [prefix = "", priority = ""] = line.startsWith(EXIT_REASON_PREFIX)
+    ? [EXIT_REASON_PREFIX, "ERROR"]
     : PREFIX.exec(line) ?? [];
   const level = LEVELS[priority];
   const text = level === undefined ? line : line.slice(prefix.length);
-  return { level: level ?? defaultLevel, text: clip(text.trim(), MAX_LINE) };
+  return { level: level ?? defaultLevel, text: truncate(text.trim(), MAX_LINE) };
 }
 
 interface Quota {
@@ -111,7 +115,7 @@ class RateLimit {
 
   constructor(private readonly quota: Quota) {}
 
-  apply(id: ResourceId, line: AgentMessage, now: Instant): readonly AgentMessage[] {
+  apply(id: ResourceId, line: AgentLogMessage, now: Instant): readonly AgentLogMessage[] {
     const { lines, minutes, dropsRepeats } = this.quota;
     const period = this.#periodOf(id, now);
     const pattern = `${line.level} ${line.text.replace(/\d+/g, "0")}`;

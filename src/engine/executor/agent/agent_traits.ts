@@ -18,7 +18,7 @@ import type { ReloadAction } from "../operation.ts";
 export interface AgentTraits {
   /** The timeouts that the agent's meta-data recommends. */
   readonly timeouts: Readonly<Partial<Record<TimedAction, Millis>>>;
-  readonly reload: Reload | null;
+  readonly reload: ReloadSupport | null;
   /** The names of the agent's private parameters. Absent if it declares none. */
   readonly secrets?: readonly string[];
   /** The service's default PID files. A resource parameter can override them. */
@@ -30,14 +30,14 @@ export interface AgentTraits {
 }
 
 /** An agent's support for applying changed parameters without a restart. */
-export interface Reload {
+export interface ReloadSupport {
   readonly action: ReloadAction;
   /** The parameters that a reload can change. */
   readonly parameters: ReadonlySet<string>;
 }
 
 /** The traits of each agent, keyed by the result of `formatAgentRef`. */
-export type Agents = ReadonlyMap<string, AgentTraits>;
+export type AgentTraitsMap = ReadonlyMap<string, AgentTraits>;
 
 /**
  * Pacemaker's default-action-timeout. It applies if neither cluster.toml nor the agent sets a
@@ -49,10 +49,10 @@ const DEFAULT_TIMEOUT: Millis = 20_000;
  * Returns the timeout of `action`: the value in cluster.toml, else the agent's recommendation, else
  * 20 s.
  */
-export function timeoutOf(
+export function actionTimeoutOf(
   resource: Pick<ResourceConfig, "agent" | "timeouts">,
   action: AgentAction,
-  agents: Agents,
+  agents: AgentTraitsMap,
 ): Millis {
   const timed = action === "probe" || action === "announce" ? "monitor" : action;
   return resource.timeouts[timed] ??
@@ -72,7 +72,7 @@ export const PROVISIONAL_TRAITS: AgentTraits = {
   reload: null,
 };
 
-export const traitsOf = (metadata: AgentMetadata): AgentTraits =>
+export const agentTraitsOf = (metadata: AgentMetadata): AgentTraits =>
   metadata.unitType === undefined ? traitsOfOcfAgent(metadata) : {
     timeouts: unitTimeouts(advisedTimeouts(metadata)),
     reload: null,
@@ -99,7 +99,7 @@ const traitsOfOcfAgent = (metadata: AgentMetadata): AgentTraits => ({
   reload: reloadOf(metadata),
   secrets: metadata.parameters.filter((parameter) => parameter.secret).map(({ name }) => name),
   pidFiles: metadata.parameters.flatMap((parameter) =>
-    pidFileBy(parameter.name, parameter.default ?? "")
+    pidFileFromParameter(parameter.name, parameter.default ?? "")
   ),
 });
 
@@ -110,7 +110,7 @@ const traitsOfOcfAgent = (metadata: AgentMetadata): AgentTraits => ({
 export const traitsOfScript = (script: string): AgentTraits => ({
   timeouts: {},
   reload: null,
-  pidFiles: PID_FILE_IN.flatMap((form) =>
+  pidFiles: PID_FILE_PATTERNS.flatMap((form) =>
     [...script.matchAll(form)].flatMap(([, path]) => path ?? [])
   ),
 });
@@ -119,7 +119,7 @@ export const traitsOfScript = (script: string): AgentTraits => ({
  * Patterns that find a PID file in a script: the chkconfig(8) comment, and the usual variable
  * names.
  */
-const PID_FILE_IN = [
+const PID_FILE_PATTERNS = [
   /^#\s*pidfile:\s*(\/\S+)/gim,
   /^\s*(?:\w+_)?pid_?file=["']?(?:\$\{\w+:?-)?(\/[\w./-]+)["'}\s;]/gim,
 ];
@@ -134,10 +134,12 @@ export function pidFilesOf(
   traits: AgentTraits | undefined,
 ): readonly string[] {
   if (runsInProcess(agent) || agent.class === "systemd") return [];
-  const said = Object.entries(params).flatMap(([name, value]) => pidFileBy(name, value));
+  const configured = Object.entries(params).flatMap(([name, value]) =>
+    pidFileFromParameter(name, value)
+  );
   const { type } = agent;
   return [
-    ...said.length > 0 ? said : traits?.pidFiles ?? [],
+    ...configured.length > 0 ? configured : traits?.pidFiles ?? [],
     `/run/${type}.pid`,
     `/run/${type}/${type}.pid`,
   ];
@@ -147,7 +149,7 @@ export function pidFilesOf(
  * Returns the PID file that a parameter names, such as `pid`, `pidfile`, `named_pidfile` or
  * PostgreSQL's `pgdata`.
  */
-function pidFileBy(name: string, value: string): readonly string[] {
+function pidFileFromParameter(name: string, value: string): readonly string[] {
   if (!value.startsWith("/")) return [];
   if (name === "pgdata") return [`${value}/postmaster.pid`];
   return /^(\w+_)?pid(_?file)?$/.test(name) ? [value] : [];
@@ -172,15 +174,15 @@ function advisedTimeouts(metadata: AgentMetadata): AgentTraits["timeouts"] {
  * An OCF 1.1 agent declares its reloadable parameters. If an older agent has the action `reload`,
  * every parameter that is not `unique` is reloadable, as in Pacemaker.
  */
-function reloadOf({ actions, parameters, ocfVersion = "" }: AgentMetadata): Reload | null {
-  const knows = (name: string) => actions.some((action) => action.name === name);
+function reloadOf({ actions, parameters, ocfVersion = "" }: AgentMetadata): ReloadSupport | null {
+  const supports = (name: string) => actions.some((action) => action.name === name);
   const named = (fit: typeof parameters) => new Set(fit.map(({ name }) => name));
-  if (knows("reload-agent")) {
+  if (supports("reload-agent")) {
     const reloadable = parameters.filter((parameter) => parameter.reloadable);
     return { action: "reload-agent", parameters: named(reloadable) };
   }
   // Since OCF 1.1, `reload` reloads the service's own configuration and not the parameters.
-  if (!knows("reload") || parseFloat(ocfVersion) >= 1.1) return null;
+  if (!supports("reload") || parseFloat(ocfVersion) >= 1.1) return null;
   return {
     action: "reload",
     parameters: named(parameters.filter(({ unique }) => !unique)),
@@ -191,7 +193,11 @@ function reloadOf({ actions, parameters, ocfVersion = "" }: AgentMetadata): Relo
  * Whether a reload can change the definition `old` into `wanted`. The built-in agent can reload
  * every parameter, and does not touch the parts that are unchanged.
  */
-export function isReloadable(old: ResourceConfig, wanted: ResourceConfig, agents: Agents): boolean {
+export function isReloadable(
+  old: ResourceConfig,
+  wanted: ResourceConfig,
+  agents: AgentTraitsMap,
+): boolean {
   const agent = formatAgentRef(wanted.agent);
   if (formatAgentRef(old.agent) !== agent) return false;
   if (isVirtualIp(wanted.agent)) return true;

@@ -3,21 +3,21 @@
  * node attribute for location rules. A failed check is not a resource failure.
  */
 import { type AgentRef, isBuiltIn, type Millis, type ResourceConfig } from "../../../model/mod.ts";
-import { baseOf } from "../clone_traits.ts";
+import { baseResourceId } from "../clone_traits.ts";
 import type { Operation } from "../operation.ts";
 
 type Params = ResourceConfig["params"];
 
 export const isCheckAgent = (agent: AgentRef): boolean => agent.class === "ocf" && isBuiltIn(agent);
 
-export const checkAttribute = ({ id, params }: ResourceConfig): string =>
-  params["name"] || baseOf(id);
+export const checkAttributeName = ({ id, params }: ResourceConfig): string =>
+  params["name"] || baseResourceId(id);
 
 /**
  * Returns the weight of a tracked file. If it is not 0, the attribute holds a score instead of 1 or
  * 0.
  */
-export const fileWeight = (params: Params): number =>
+export const trackedFileWeight = (params: Params): number =>
   params["file"] ? Number(params["weight"] ?? 0) : 0;
 
 /** Returns the error in the parameters of `ocf:hb:check`, or null if they are valid. */
@@ -47,8 +47,8 @@ const FORMATS: readonly (readonly [readonly string[], RegExp, string])[] = [
  */
 export function checkTimeout({ resource: { params }, interval, timeout }: Operation): Millis {
   const wanted = params["timeout"] ? Number(params["timeout"]) * 1000 : interval;
-  const longest = Math.max(1000, timeout - 1000);
-  return wanted < 1000 ? longest : Math.min(wanted, longest);
+  const maxTimeout = Math.max(1000, timeout - 1000);
+  return wanted < 1000 ? maxTimeout : Math.min(wanted, maxTimeout);
 }
 
 export const CHECK_METADATA = `<?xml version="1.0"?>

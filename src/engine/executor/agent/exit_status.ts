@@ -1,9 +1,9 @@
 /** Interprets an agent's exit status and output as a resource state and a failure severity. */
 import { type AgentAction, type AgentRef, runsInProcess } from "../../../model/mod.ts";
 import type { Operation, Outcome } from "../operation.ts";
-import { readHeartbeatStatus, readSystemdState, reasonIn } from "./output.ts";
+import { exitReasonOf, readHeartbeatStatus, readSystemdState } from "./output.ts";
 
-export interface Meaning {
+export interface InterpretedResult {
   /**
    * A probe or monitor yields running, stopped or failed (unhealthy, and possibly still running).
    * Every other action yields done or failed.
@@ -11,7 +11,7 @@ export interface Meaning {
   readonly verdict: "running" | "stopped" | "done" | "failed";
   /** The agent reports the resource as promoted, healthy or not. */
   readonly promoted: boolean;
-  readonly severity: Severity;
+  readonly severity: FailureSeverity;
   /**
    * The agent's exit status. Null if the agent timed out, or if the host lacked the resources to
    * run it.
@@ -32,22 +32,26 @@ export interface Meaning {
  *
  * A probe that finds a stopped resource yields `none`, or `hard` if the software is not installed.
  */
-export type Severity = "none" | "soft" | "hard" | "fatal";
+export type FailureSeverity = "none" | "soft" | "hard" | "fatal";
 
 /** Whether a retry on this node cannot succeed. */
-export const isFinal = ({ severity }: Meaning): boolean =>
+export const isHardFailure = ({ severity }: InterpretedResult): boolean =>
   severity === "hard" || severity === "fatal";
 
 /**
  * Interprets the outcome of an agent run. Sources: OCF resource agent API 1.1, LSB 5 "Init Script
  * Actions".
  */
-export function meaningOf(agent: AgentRef, action: AgentAction, outcome: Outcome): Meaning {
+export function interpretOutcome(
+  agent: AgentRef,
+  action: AgentAction,
+  outcome: Outcome,
+): InterpretedResult {
   const meaning = judge(agent, action, outcome);
   return { ...meaning, promoted: agent.class === "ocf" && PROMOTED.has(meaning.status ?? OK) };
 }
 
-type Judgement = Omit<Meaning, "promoted">;
+type Judgement = Omit<InterpretedResult, "promoted">;
 
 function judge(agent: AgentRef, action: AgentAction, outcome: Outcome): Judgement {
   switch (outcome.kind) {
@@ -57,19 +61,19 @@ function judge(agent: AgentRef, action: AgentAction, outcome: Outcome): Judgemen
         severity: "soft",
         status: null,
         text: "timed out",
-        reason: reasonIn(outcome.output) ||
+        reason: exitReasonOf(outcome.output) ||
           `did not finish within ${Math.round(outcome.after) / 1000}s`,
       };
     case "notSpawned":
       return notSpawned(action, outcome);
     case "exited":
-      return isQuestion(action)
+      return isProbeOrMonitor(action)
         ? judgeCheck(agent, action, outcome.status, outcome.output)
         : judgeChange(action, outcome.status, outcome.output);
   }
 }
 
-const isQuestion = (action: AgentAction): action is "probe" | "monitor" =>
+const isProbeOrMonitor = (action: AgentAction): action is "probe" | "monitor" =>
   action === "probe" || action === "monitor";
 
 /**
@@ -87,7 +91,7 @@ function notSpawned(
   }
   const status = forbidden ? INSUFFICIENT_PRIVILEGES : NOT_INSTALLED;
   const verdict = action === "probe" ? "stopped" : "failed";
-  return { verdict, ...wordsFor(status), status, reason: why };
+  return { verdict, ...describeOcfStatus(status), status, reason: why };
 }
 
 /**
@@ -95,13 +99,19 @@ function notSpawned(
  * exit statuses for these.
  */
 function judgeChange(action: AgentAction, status: number, output: string): Judgement {
-  const { text, severity } = wordsFor(status);
+  const { text, severity } = describeOcfStatus(status);
   const alreadyStopped = action === "stop" && status === NOT_RUNNING;
   if (status === OK || alreadyStopped) {
     return { verdict: "done", severity: "none", status, text, reason: "" };
   }
   const failed = severity === "none" ? "soft" : severity;
-  return { verdict: "failed", severity: failed, status, text, reason: why(status, output) };
+  return {
+    verdict: "failed",
+    severity: failed,
+    status,
+    text,
+    reason: failureReason(status, output),
+  };
 }
 
 /** Interprets the result of a probe or monitor. */
@@ -136,13 +146,13 @@ function judgeCheck(
 /** The actual and the expected OCF exit status of a failed operation, for any class of agent. */
 export function ocfStatusesOf(
   { resource: { agent }, action }: Operation,
-  { verdict, status }: Meaning,
+  { verdict, status }: InterpretedResult,
   isPromoted: boolean,
 ): { readonly rc: number; readonly targetRc: number } {
   const isOcf = agent.class === "ocf" || runsInProcess(agent);
   const targetRc = action === "monitor" && isPromoted ? RUNNING_PROMOTED : OK;
   if (verdict === "stopped") return { rc: NOT_RUNNING, targetRc };
-  const isUsable = (isOcf || !isQuestion(action)) && status !== null && status !== targetRc;
+  const isUsable = (isOcf || !isProbeOrMonitor(action)) && status !== null && status !== targetRc;
   return { rc: isUsable ? status : GENERIC, targetRc };
 }
 
@@ -150,12 +160,12 @@ export function ocfStatusesOf(
  * Whether a failed stop must be verified with `status`. Many scripts report an error if the service
  * is already stopped.
  */
-export const isDoubtfulStop = (
+export const needsStatusAfterStop = (
   { resource: { agent }, action }: Operation,
   outcome: Outcome,
 ): boolean =>
   action === "stop" && (agent.class === "lsb" || agent.class === "heartbeat") &&
-  outcome.kind === "exited" && meaningOf(agent, action, outcome).verdict === "failed";
+  outcome.kind === "exited" && interpretOutcome(agent, action, outcome).verdict === "failed";
 
 /**
  * Turns a failed stop into "not running" if the following `status` call clearly reports a stopped
@@ -183,12 +193,12 @@ function judgeStatus(
   output: string,
   reason = "",
 ): Judgement {
-  const { text, severity } = wordsFor(like);
+  const { text, severity } = describeOcfStatus(like);
   if (like === OK) return { verdict: "running", severity: "none", status, text, reason: "" };
   if (RUNNING.has(like)) {
-    return { verdict: "running", severity: "none", status, text, reason: reasonIn(output) };
+    return { verdict: "running", severity: "none", status, text, reason: exitReasonOf(output) };
   }
-  const because = reason || why(status, output);
+  const because = reason || failureReason(status, output);
   if (like === NOT_RUNNING) {
     const expected = action === "probe";
     return {
@@ -199,7 +209,7 @@ function judgeStatus(
       reason: expected && reason === "" ? "" : because,
     };
   }
-  const verdict = action === "probe" && isUnavailable(like) ? "stopped" : "failed";
+  const verdict = action === "probe" && isAgentUnavailable(like) ? "stopped" : "failed";
   return { verdict, severity, status, text, reason: because };
 }
 
@@ -208,12 +218,12 @@ function judgeStatus(
  * service. As in Pacemaker (pcmk_is_masked_probe), such a probe counts as "stopped".
  * `stop_evidence.ts` has the exceptions.
  */
-export const isUnavailable = (status: number | null): boolean =>
+export const isAgentUnavailable = (status: number | null): boolean =>
   status === INVALID_PARAMETER || status === NOT_INSTALLED;
 
-function why(status: number, output: string): string {
-  const said = reasonIn(output);
-  if (said !== "") return said;
+function failureReason(status: number, output: string): string {
+  const agentReason = exitReasonOf(output);
+  if (agentReason !== "") return agentReason;
   if (status in OCF_STATUS) return "";
   // Shells and `host/process` return 128 + N if signal N killed the process.
   return status > 128 && status <= 192
@@ -255,7 +265,8 @@ const OCF_STATUS: Readonly<Record<number, Pick<Judgement, "text" | "severity">>>
   191: { text: "promoted (degraded)", severity: "none" },
 };
 
-const wordsFor = (status: number) => OCF_STATUS[status] ?? { text: "error", severity: "soft" };
+const describeOcfStatus = (status: number) =>
+  OCF_STATUS[status] ?? { text: "error", severity: "soft" };
 
 /**
  * The exit statuses of LSB's `status` action, which differ from those of start and stop. A dead

@@ -2,15 +2,15 @@
 import {
   type AgentAction,
   type AgentRef,
+  fullSystemdUnitName,
   type NodeName,
   type ResourceConfig,
   runsInProcess,
-  wholeUnit,
 } from "../../../model/mod.ts";
 import type { Operation } from "../operation.ts";
 import { systemdScript } from "./systemd_scripts.ts";
 
-export interface Invocation {
+export interface AgentInvocation {
   /** The first program that exists is run. If none exists, the agent is not installed here. */
   readonly programs: readonly [string, ...string[]];
   readonly args: readonly string[];
@@ -45,13 +45,13 @@ export interface AgentHost {
 }
 
 /** The read-only actions that describe an agent or validate its parameters. */
-export type Inquiry = "meta-data" | "validate-all";
+export type AgentInquiry = "meta-data" | "validate-all";
 
 /**
  * Returns the command for an operation. Null if no program runs, because the agent is built in or
  * its class lacks the action.
  */
-export function invocationOf(operation: Operation, host: AgentHost): Invocation | null {
+export function invocationOf(operation: Operation, host: AgentHost): AgentInvocation | null {
   const { resource, action } = operation;
   const { agent } = resource;
   if (action === "announce" || runsInProcess(agent)) return null;
@@ -77,7 +77,7 @@ export function invocationOf(operation: Operation, host: AgentHost): Invocation 
     case "systemd":
       return {
         programs: ["/bin/sh"],
-        args: ["-c", systemdScript(operation), wholeUnit(agent.type)],
+        args: ["-c", systemdScript(operation), fullSystemdUnitName(agent.type)],
         env: commonEnv(host),
       };
   }
@@ -87,11 +87,11 @@ export function invocationOf(operation: Operation, host: AgentHost): Invocation 
  * Returns the command for `meta-data` or `validate-all`. Null if the agent class does not support
  * it. A systemd unit's properties serve as its meta-data.
  */
-export function inquiryOf(
+export function inquiryInvocationOf(
   resource: ResourceConfig,
-  inquiry: Inquiry,
+  inquiry: AgentInquiry,
   host: AgentHost,
-): Invocation | null {
+): AgentInvocation | null {
   const { agent } = resource;
   // `meta-data` runs without parameters. With them, exportfs fails unless its disk is mounted.
   const params = inquiry === "meta-data" ? {} : resource.params;
@@ -100,7 +100,7 @@ export function inquiryOf(
   const properties = "--property=Type,TimeoutStartUSec,TimeoutStopUSec,TimeoutUSec";
   return {
     programs: ["/usr/bin/systemctl", "/bin/systemctl"],
-    args: ["show", properties, "--", wholeUnit(agent.type)],
+    args: ["show", properties, "--", fullSystemdUnitName(agent.type)],
     env: commonEnv(host),
   };
 }
@@ -150,7 +150,7 @@ function ocf(
   action: string,
   host: AgentHost,
   more: Readonly<Record<string, string>>,
-): Invocation {
+): AgentInvocation {
   const params = Object.entries(resource.params)
     .map(([name, value]) => [name === CHECK_LEVEL ? name : `OCF_RESKEY_${name}`, value] as const);
   return {

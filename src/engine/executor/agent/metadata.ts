@@ -1,5 +1,5 @@
 /** Parses an OCF agent's meta-data: its parameters and its recommended timeouts. */
-import { ok, own, refuse, type Result } from "../../../base/mod.ts";
+import { getOwn, ok, refuse, type Result } from "../../../base/mod.ts";
 import { isTrue, type Millis } from "../../../model/mod.ts";
 import { childOf, childrenOf, type Element, parseLooseXml } from "../../../base/xml/mod.ts";
 
@@ -11,7 +11,7 @@ export interface AgentMetadata {
   readonly shortdesc: string;
   readonly longdesc: string;
   readonly parameters: readonly AgentParameter[];
-  readonly actions: readonly AdvisedAction[];
+  readonly actions: readonly AgentActionMetadata[];
   /** Only for a systemd unit: its `Type=`. The timeouts of `actions` are then systemd's own. */
   readonly unitType?: string;
 }
@@ -41,7 +41,7 @@ export interface AgentParameter {
 }
 
 /** An `<action>` element of the meta-data, with the minimum values that the agent recommends. */
-export interface AdvisedAction {
+export interface AgentActionMetadata {
   readonly name: string;
   readonly timeout: Millis | null;
   readonly interval: Millis | null;
@@ -84,7 +84,7 @@ function readParameter(element: Element): AgentParameter {
     name: attribute(element, "name"),
     required: isTrue(attribute(element, "required")),
     type: attribute(content, "type") || "string",
-    default: own(content?.attributes ?? {}, "default") ?? null,
+    default: getOwn(content?.attributes ?? {}, "default") ?? null,
     unique: isTrue(attribute(element, "unique")) || attribute(element, "unique-group") !== "",
     reloadable: isTrue(attribute(element, "reloadable")),
     secret: isTrue(attribute(element, "private")),
@@ -97,7 +97,7 @@ function readParameter(element: Element): AgentParameter {
   };
 }
 
-function readAction(element: Element): AdvisedAction {
+function readAction(element: Element): AgentActionMetadata {
   const role = attribute(element, "role");
   const startDelay = readTime(attribute(element, "start-delay"));
   return {
@@ -115,17 +115,17 @@ function readAction(element: Element): AdvisedAction {
  * Parses a duration such as `20`, `20s`, `20000ms`, `1m`, `2min` or `1h`. A bare number means
  * seconds.
  */
-function readTime(words: string): Millis | null {
-  const found = /^\s*(\d+(?:\.\d+)?)\s*(ms|msec|s|sec|m|min|h|hr)?\s*$/.exec(words);
+function readTime(duration: string): Millis | null {
+  const found = /^\s*(\d+(?:\.\d+)?)\s*(ms|msec|s|sec|m|min|h|hr)?\s*$/.exec(duration);
   if (found === null) return null;
-  return Math.min(LONGEST, Number(found[1]) * MILLIS_IN[found[2] ?? "s"]!);
+  return Math.min(MAX_DURATION, Number(found[1]) * MILLIS_IN[found[2] ?? "s"]!);
 }
 
 /**
  * Durations are capped at one day, because a timer of more than 24 days overflows and fires
  * immediately.
  */
-const LONGEST: Millis = 24 * 3_600_000;
+const MAX_DURATION: Millis = 24 * 3_600_000;
 
 const MILLIS_IN: Readonly<Record<string, Millis>> = {
   ms: 1,
@@ -139,7 +139,7 @@ const MILLIS_IN: Readonly<Record<string, Millis>> = {
 };
 
 const attribute = (element: Element | null, name: string): string =>
-  own(element?.attributes ?? {}, name) ?? "";
+  getOwn(element?.attributes ?? {}, name) ?? "";
 
 /** Returns the text of a child element. If there is one child per language, the first is used. */
 const text = (element: Element, name: string): string => childOf(element, name)?.text?.trim() ?? "";

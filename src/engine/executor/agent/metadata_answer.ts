@@ -1,9 +1,9 @@
 /** Interprets the result of a `meta-data` query, for the daemon and for `hb check`. */
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import { type AgentRef, formatMillis, type Millis } from "../../../model/mod.ts";
-import { type AdvisedAction, type AgentMetadata, parseMetadata } from "./metadata.ts";
+import { type AgentActionMetadata, type AgentMetadata, parseMetadata } from "./metadata.ts";
 import type { Outcome } from "../operation.ts";
-import { unitProperties } from "./output.ts";
+import { parseUnitProperties } from "./output.ts";
 
 /** The time limit of one query. */
 export const METADATA_TIMEOUT: Millis = 30_000;
@@ -11,7 +11,10 @@ export const METADATA_TIMEOUT: Millis = 30_000;
 export const hasMetadata = (agent: AgentRef): boolean =>
   agent.class === "ocf" || agent.class === "systemd";
 
-export function metadataFrom(agent: AgentRef, outcome: Outcome): Result<AgentMetadata, string> {
+export function metadataFromOutcome(
+  agent: AgentRef,
+  outcome: Outcome,
+): Result<AgentMetadata, string> {
   if (outcome.kind === "notSpawned") return refuse(outcome.why);
   const query = agent.class === "systemd" ? "systemctl show" : "meta-data";
   if (outcome.kind === "timedOut") {
@@ -28,8 +31,8 @@ export function metadataFrom(agent: AgentRef, outcome: Outcome): Result<AgentMet
  * for both start and stop.
  */
 function unitMetadata(name: string, output: string): AgentMetadata {
-  const properties = unitProperties(output);
-  const action = (name: string, property: string): AdvisedAction => ({
+  const properties = parseUnitProperties(output);
+  const action = (name: string, property: string): AgentActionMetadata => ({
     name,
     timeout: parseTimespan(properties.get(property) ?? properties.get("TimeoutUSec") ?? ""),
     interval: null,

@@ -1,6 +1,6 @@
 /** Parses the output of agents and of `systemctl show`. */
-import { withoutCodes } from "../../../base/mod.ts";
-import { clip } from "../../../model/mod.ts";
+import { stripControlCodes } from "../../../base/mod.ts";
+import { truncate } from "../../../model/mod.ts";
 
 /** A service's state. `like` is the equivalent OCF exit status. */
 export interface ServiceState {
@@ -9,7 +9,7 @@ export interface ServiceState {
 }
 
 /** Parses the output of `systemctl show`. */
-export const unitProperties = (output: string): ReadonlyMap<string, string> =>
+export const parseUnitProperties = (output: string): ReadonlyMap<string, string> =>
   new Map(
     output.split("\n").map((line) => {
       const [name = "", ...value] = line.trim().split("=");
@@ -27,7 +27,7 @@ const SIGKILL = "9";
  * is outside the service.
  */
 export function crashedAtStart(output: string): boolean {
-  const properties = unitProperties(output);
+  const properties = parseUnitProperties(output);
   const activeFor = Number(properties.get("ActiveExitTimestampMonotonic")) -
     Number(properties.get("ActiveEnterTimestampMonotonic"));
   const wasKilled = properties.get("Result") === "signal" &&
@@ -45,7 +45,7 @@ export function crashedAtStart(output: string): boolean {
  * loop, so it counts as failed and possibly running.
  */
 export function readSystemdState(output: string): ServiceState {
-  const properties = unitProperties(output);
+  const properties = parseUnitProperties(output);
   const survivor = properties.get("Survivor");
   if (survivor !== undefined) {
     return { like: 1, reason: `the unit is not active, but its process ${survivor} still runs` };
@@ -88,19 +88,19 @@ export function readHeartbeatStatus(output: string): boolean {
  * The prefix of the line in which an agent explains its failure. Source: ocf-shellfuncs,
  * ocf_exit_reason.
  */
-export const EXIT_REASON = "ocf-exit-reason:";
+export const EXIT_REASON_PREFIX = "ocf-exit-reason:";
 
-const LONGEST = 200;
+const MAX_REASON_LENGTH = 200;
 
 /**
  * Returns the line of an agent's output to show to the user: the last exit reason, or else the last
  * line. It has at most 200 characters.
  */
-export function reasonIn(output: string): string {
-  const lines = output.split("\n").map(withoutCodes).filter((line) => line !== "");
-  const given = lines.findLast((line) => line.includes(EXIT_REASON));
+export function exitReasonOf(output: string): string {
+  const lines = output.split("\n").map(stripControlCodes).filter((line) => line !== "");
+  const given = lines.findLast((line) => line.includes(EXIT_REASON_PREFIX));
   const line = given === undefined
     ? lines.at(-1) ?? ""
-    : given.slice(given.indexOf(EXIT_REASON) + EXIT_REASON.length).trim();
-  return clip(line, LONGEST);
+    : given.slice(given.indexOf(EXIT_REASON_PREFIX) + EXIT_REASON_PREFIX.length).trim();
+  return truncate(line, MAX_REASON_LENGTH);
 }

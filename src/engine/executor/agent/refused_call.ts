@@ -1,22 +1,22 @@
 /** A tool call by a resource agent that hb refused. Agents often discard the error message. */
 import * as v from "valibot";
 import {
+  type Infer,
   isSecretName,
-  named,
-  type Read,
+  nameSchema,
   redact,
   type ResourceId,
   secretsAmong,
 } from "../../../model/mod.ts";
 
-export const REFUSED_CALL = v.object({
-  resource: named<ResourceId>(),
+export const REFUSED_TOOL_CALL = v.object({
+  resource: nameSchema<ResourceId>(),
   /** The tool's name and its arguments. */
   command: v.array(v.string()),
   status: v.number(),
   errors: v.array(v.string()),
 });
-export interface RefusedCall extends Read<typeof REFUSED_CALL> {}
+export interface RefusedToolCall extends Infer<typeof REFUSED_TOOL_CALL> {}
 
 /** Matches the tool options whose argument is a value to store. */
 const VALUE_OPTION = /^(?:-[vUB]|--(?:update(?:-both)?|attr-value|parameter-value)=?)/;
@@ -26,11 +26,13 @@ const VALUE_OPTION = /^(?:-[vUB]|--(?:update(?:-both)?|attr-value|parameter-valu
  * the resource's parameters.
  */
 export function describeRefusal(
-  { command, status, errors }: RefusedCall,
+  { command, status, errors }: RefusedToolCall,
   secrets: readonly string[],
 ): string {
-  const values = command.flatMap((word, index) =>
-    VALUE_OPTION.test(word) ? word.replace(VALUE_OPTION, "") || (command[index + 1] ?? []) : []
+  const values = command.flatMap((argument, index) =>
+    VALUE_OPTION.test(argument)
+      ? argument.replace(VALUE_OPTION, "") || (command[index + 1] ?? [])
+      : []
   );
   const name = command.some(isSecretName) ? "secret" : "value";
   const passed = values.flatMap((value) => secretsAmong({ [name]: value }));

@@ -19,7 +19,7 @@ export function systemdScript({ action, signalsReadiness, staleBefore }: Operati
       return `${FUNCTIONS}job=start\n${restart}${START}${signalsReadiness ? READY : ""}${STARTED}`;
     }
     case "stop":
-      return `${FUNCTIONS}job=stop\n${GOING_DOWN}${STOP}`;
+      return `${FUNCTIONS}job=stop\n${UNBLOCK_AT_SHUTDOWN}${STOP}`;
     case "reload":
       return `${FUNCTIONS}job=reload\nrun_job\n`;
     case "probe":
@@ -246,7 +246,7 @@ exit 7
  * (`daemon/agent/unit_overrides.ts`), and hb's stop is merged into that job. To prevent a deadlock,
  * this loop removes the job's ordering as soon as a shutdown begins.
  */
-const GOING_DOWN = `while :; do
+const UNBLOCK_AT_SHUTDOWN = `while :; do
   [ "$(systemctl is-system-running)" != stopping ] ||
     systemctl --no-block --job-mode=ignore-dependencies stop -- "$0"
   sleep 0.5

@@ -17,13 +17,13 @@ export interface Backoff {
   readonly passedElsewhere: boolean;
 }
 
-export const shortDelay = (failures: number): Millis =>
+export const shortRetryDelay = (failures: number): Millis =>
   Math.min(60_000, 2000 * 2 ** (failures - 1));
-export const longDelay = (failures: number): Millis =>
+export const longRetryDelay = (failures: number): Millis =>
   Math.min(3_600_000, 300_000 * 2 ** (failures - 1));
 
 /** Continues the series of failures, or begins a new one if the last failure was long ago. */
 export function nextBackoff(last: Backoff | null, wall: WallTime, now: Instant): Backoff {
-  const continues = last !== null && since(last.at, now) < 2 * longDelay(last.failures);
+  const continues = last !== null && since(last.at, now) < 2 * longRetryDelay(last.failures);
   return { failures: continues ? last.failures + 1 : 1, at: now, wall, passedElsewhere: false };
 }

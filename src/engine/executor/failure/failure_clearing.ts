@@ -2,22 +2,22 @@
 import {
   earliest,
   type Event,
-  type ForgottenWhy,
+  type FailureClearReason,
   type Instant,
   NEVER,
   type ResourceReport,
 } from "../../../model/mod.ts";
 import { nextBackoff } from "./backoff.ts";
-import { hasOutlastedFailure, noteStartTime } from "../monitoring/check_failures.ts";
-import { failuresExpireAt, forgetFailures, hasNewDefinition } from "./failures.ts";
-import { isFinal, meaningOf } from "../agent/exit_status.ts";
+import { hasRecoveredWithoutRestart, learnStartDuration } from "../monitoring/check_failures.ts";
+import { clearFailures, failuresExpireAt, hasNewDefinition } from "./failures.ts";
+import { interpretOutcome, isHardFailure } from "../agent/exit_status.ts";
 import type { OperationEnd } from "../operation.ts";
-import { busyWith, definitionOf, type ResourceRecord } from "../resource_record.ts";
+import { definitionForAction, pendingActionOf, type ResourceRecord } from "../resource_record.ts";
 import { mayRecoverAutomatically, retryStageEndsAt, retryStatusOf } from "./retry_schedule.ts";
 import { cleanupConfirmsStop } from "../stop_evidence.ts";
 
 /** The parts of the executor that this class uses. */
-export interface FailureOwner {
+export interface FailureClearingHooks {
   isRetryEnabled(): boolean;
   /** Reports a change of the record. A change with an event is also saved to disk. */
   changed(record: ResourceRecord, events: readonly Event[]): void;
@@ -25,14 +25,14 @@ export interface FailureOwner {
 }
 
 export class FailureClearing {
-  constructor(private readonly owner: FailureOwner) {}
+  constructor(private readonly owner: FailureClearingHooks) {}
 
   /** Clears the failures, and probes the resource again unless it is healthy or busy. */
-  cleanUp(record: ResourceRecord, why: ForgottenWhy): void {
+  cleanUp(record: ResourceRecord, why: FailureClearReason): void {
     if (cleanupConfirmsStop(record)) record.startedAt = null;
     this.#clear(record, why);
     if (!record.hasFailedCheck) record.backoff = null;
-    if (record.state === "started" || busyWith(record) !== null) return;
+    if (record.state === "started" || pendingActionOf(record) !== null) return;
     record.state = "unknown";
     this.owner.changed(record, []);
   }
@@ -56,10 +56,10 @@ export class FailureClearing {
     if (report.check?.state !== "passing") return;
     if (record.backoff?.passedElsewhere === false) {
       record.backoff = { ...record.backoff, passedElsewhere: true };
-      record.isCauseGone = record.hasFailedCheck && hasOutlastedFailure(record, report);
+      record.isCauseGone = record.hasFailedCheck && hasRecoveredWithoutRestart(record, report);
       this.owner.save();
     }
-    noteStartTime(record, report.history);
+    learnStartDuration(record, report.history);
   }
 
   /**
@@ -67,8 +67,10 @@ export class FailureClearing {
    * Any other result clears the failure, and a regular probe follows.
    */
   noteRepeatedProbe(record: ResourceRecord, { outcome, wall }: OperationEnd, now: Instant): void {
-    const meaning = meaningOf(definitionOf(record, "probe").agent, "probe", outcome);
-    if (!isFinal(meaning) && meaning.verdict !== "failed") return this.cleanUp(record, "verified");
+    const meaning = interpretOutcome(definitionForAction(record, "probe").agent, "probe", outcome);
+    if (!isHardFailure(meaning) && meaning.verdict !== "failed") {
+      return this.cleanUp(record, "verified");
+    }
     record.backoff = nextBackoff(record.backoff, wall, now);
     this.#updateRetry(record, now);
   }
@@ -78,7 +80,7 @@ export class FailureClearing {
     // A new definition clears failures only after their recovery, so that `on_fail` still applies
     // and a failed stop still blocks.
     const isSettled = record.state === "started" || record.state === "stopped";
-    if (isSettled && busyWith(record) === null && hasNewDefinition(record)) {
+    if (isSettled && pendingActionOf(record) === null && hasNewDefinition(record)) {
       record.hasFailedCheck = false;
       this.cleanUp(record, "redefined");
     }
@@ -100,9 +102,9 @@ export class FailureClearing {
     return earliest(failuresExpireAt(record), stageEndsAt);
   }
 
-  #clear(record: ResourceRecord, why: ForgottenWhy): void {
+  #clear(record: ResourceRecord, why: FailureClearReason): void {
     const known = record.failures.length > 0 || record.lastFailure !== null;
-    forgetFailures(record);
+    clearFailures(record);
     if (known) {
       this.owner.changed(record, [{ kind: "failuresForgotten", resource: record.id, why }]);
     }

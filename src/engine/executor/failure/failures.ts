@@ -20,10 +20,10 @@ export const failcountOf = ({ failures }: Pick<ResourceRecord, "failures">): num
 
 const thresholdOf = ({ config }: ResourceRecord): number => config?.migrationThreshold || INFINITY;
 
-export const hasReachedThreshold = (record: ResourceRecord): boolean =>
+export const hasReachedMigrationThreshold = (record: ResourceRecord): boolean =>
   failcountOf(record) >= thresholdOf(record);
 
-export const failuresEvent = (record: ResourceRecord): Event => ({
+export const failCountEvent = (record: ResourceRecord): Event => ({
   kind: "failures",
   resource: record.id,
   count: failcountOf(record),
@@ -45,7 +45,7 @@ export function noteFailure(
   record.failedAt = now;
   record.lastFailure = entry;
   record.failedAs = failingDefinition(record);
-  if (!(final || COUNTED.has(entry.action)) || failureAsks(record, entry) === "ignore") return;
+  if (!(final || COUNTED.has(entry.action)) || configuredOnFail(record, entry) === "ignore") return;
   record.backoff = nextBackoff(record.backoff, entry.wall, now);
   if (!mayBan && failcountOf(record) + 1 >= thresholdOf(record)) return;
   const same = (each: OperationFailures) =>
@@ -82,7 +82,7 @@ const COUNTED: ReadonlySet<string> = new Set([
   "demote",
 ]);
 
-export function forgetFailures(record: ResourceRecord): void {
+export function clearFailures(record: ResourceRecord): void {
   record.failures = [];
   record.failedAt = null;
   record.lastFailure = null;
@@ -105,12 +105,12 @@ export function failuresExpireAt(record: ResourceRecord): Instant {
   const failed = record.lastFailure === null
     ? record.failures
     : [...record.failures, record.lastFailure];
-  const blocks = failed.some((each) => failureAsks(record, each) === "block");
+  const blocks = failed.some((each) => configuredOnFail(record, each) === "block");
   return blocks ? NEVER : later(record.failedAt, after);
 }
 
 /** Returns the configured `on_fail` of an operation, or null if there is none. */
-export function failureAsks(record: ResourceRecord, failed: FailedOperation): OnFail | null {
+export function configuredOnFail(record: ResourceRecord, failed: FailedOperation): OnFail | null {
   const config = record.config ?? record.runningAs;
   if (config === null || failed.action === "announce") return null;
   if (failed.action === "probe") return config.onFail.monitor ?? null;

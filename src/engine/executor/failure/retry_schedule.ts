@@ -7,15 +7,15 @@ import {
   type RetryStatus,
   type WallTime,
 } from "../../../model/mod.ts";
-import { type Backoff, longDelay, shortDelay } from "./backoff.ts";
-import { failureAsks, hasReachedThreshold } from "./failures.ts";
+import { type Backoff, longRetryDelay, shortRetryDelay } from "./backoff.ts";
+import { configuredOnFail, hasReachedMigrationThreshold } from "./failures.ts";
 import type { ResourceRecord } from "../resource_record.ts";
 
 /** False if the administrator has chosen a recovery with `on_fail`, or must confirm a failed stop. */
 export function mayRecoverAutomatically(record: ResourceRecord): boolean {
   return record.state === "stopped" &&
     record.failures.every((failed) =>
-      failed.action !== "stop" && (failureAsks(record, failed) ?? "restart") === "restart"
+      failed.action !== "stop" && (configuredOnFail(record, failed) ?? "restart") === "restart"
     );
 }
 
@@ -30,10 +30,10 @@ interface Schedule {
 function scheduleOf(record: ResourceRecord, isEnabled: boolean): Schedule | null {
   const { backoff, hasFailedCheck, failures } = record;
   if (backoff === null) return null;
-  const short = shortDelay(backoff.failures);
+  const short = shortRetryDelay(backoff.failures);
   // Each incident allows one prompt attempt on this node, even if a running service must move.
-  const long = backoff.passedElsewhere ? short : longDelay(backoff.failures);
-  if (hasReachedThreshold(record)) {
+  const long = backoff.passedElsewhere ? short : longRetryDelay(backoff.failures);
+  if (hasReachedMigrationThreshold(record)) {
     if (!isEnabled || !mayRecoverAutomatically(record)) return null;
     // A start cannot replace the probe: an agent that cannot work here would also fail to stop.
     return failures.some(({ action }) => action === "probe")

@@ -8,20 +8,20 @@
  */
 import {
   type CheckResult,
-  clip,
   type Event,
   type HealthCheck,
   type HistoryEntry,
   type Instant,
-  MAX_REASON,
+  MAX_REASON_LENGTH,
   type Millis,
   type OnFail,
   type ResourceReport,
   type TimedAction,
+  truncate,
 } from "../../../model/mod.ts";
-import { failcountOf, failuresEvent, noteFailure } from "../failure/failures.ts";
-import { isWatched, monitorsOf, roleOf } from "./monitors.ts";
-import { remember, type ResourceRecord } from "../resource_record.ts";
+import { failCountEvent, failcountOf, noteFailure } from "../failure/failures.ts";
+import { activeMonitorsOf, expectedRoleOf, isMonitored } from "./monitors.ts";
+import { addToHistory, type ResourceRecord } from "../resource_record.ts";
 
 export interface CheckFailure extends Pick<HistoryEntry, "reason" | "interval" | "wall" | "took"> {
   readonly cause: CheckResult["cause"];
@@ -40,7 +40,7 @@ const WRONG_RESPONSES: ReadonlySet<CheckResult["cause"]> = new Set(["status", "b
  * Some services respond with errors while they start, so a response counts only after several times
  * the usual start time. A service that does not respond may be in a long crash recovery.
  */
-export function endsStartup(
+export function endsStartupWait(
   record: ResourceRecord,
   { interval }: HealthCheck,
   result: CheckResult,
@@ -61,7 +61,7 @@ const unusualStartTime = ({ usualStartTime }: ResourceRecord, interval: Millis):
  * Whether a peer that now passes the check had failed it too, and has recovered without a restart.
  * The cause was then probably outside of both nodes, such as a backend.
  */
-export function hasOutlastedFailure(
+export function hasRecoveredWithoutRestart(
   record: ResourceRecord,
   { history, lastFailure }: ResourceReport,
 ): boolean {
@@ -72,17 +72,17 @@ export function hasOutlastedFailure(
 }
 
 /** Learns the usual start duration from the history of a node on which the check passes. */
-export function noteStartTime(record: ResourceRecord, history: readonly HistoryEntry[]): void {
+export function learnStartDuration(record: ResourceRecord, history: readonly HistoryEntry[]): void {
   const starts = history.filter(({ action }) => action === "start" || action === "promote");
   if (starts.length > 0) record.usualStartTime = Math.max(...starts.map(({ took }) => took));
 }
 
 /** A health check uses the `on_fail` of the first monitor of the current role. */
 const onFailOf = (record: ResourceRecord): OnFail =>
-  monitorsOf(record)[0]?.onFail ?? record.config?.onFail.monitor ?? "restart";
+  activeMonitorsOf(record)[0]?.onFail ?? record.config?.onFail.monitor ?? "restart";
 
 /** Whether `on_fail` requires that a start or promotion fails if its check never passes. */
-export const failsOperation = (record: ResourceRecord, action: TimedAction): boolean =>
+export const checkFailureFailsOperation = (record: ResourceRecord, action: TimedAction): boolean =>
   (record.config?.onFail[action] ?? "restart") !== "restart" ||
   !["restart", "ignore", "block"].includes(onFailOf(record));
 
@@ -90,11 +90,11 @@ export const failsOperation = (record: ResourceRecord, action: TimedAction): boo
  * Whether this start only repeats an attempt that is likely to fail its check again. Dependent
  * resources do not wait for such a start, because each repetition would cost them a start timeout.
  */
-export const isRepeatedAttempt = ({ hasFailedCheck, backoff, retry }: ResourceRecord): boolean =>
+export const isRetryOfFailedCheck = ({ hasFailedCheck, backoff, retry }: ResourceRecord): boolean =>
   hasFailedCheck && backoff?.passedElsewhere === false &&
   (retry?.stage === "due" || backoff.failures > 1);
 
-export function concludeCheckFailure(
+export function applyCheckFailure(
   record: ResourceRecord,
   failure: CheckFailure,
   now: Instant,
@@ -122,24 +122,24 @@ function countFailure(
   now: Instant,
   limit: { readonly mayBan: boolean },
 ): readonly Event[] {
-  const interval = monitorsOf(record)[0]?.interval ?? check.interval;
-  const reason = clip(check.reason, MAX_REASON);
+  const interval = activeMonitorsOf(record)[0]?.interval ?? check.interval;
+  const reason = truncate(check.reason, MAX_REASON_LENGTH);
   const result = { action: "monitor", meaning: "error", reason, took: check.took } as const;
   const entry = {
     ...result,
     interval,
-    role: roleOf(record),
+    role: expectedRoleOf(record),
     status: 1,
     wall: check.wall,
     checkInterval: check.interval,
   };
   const before = failcountOf(record);
-  remember(record, entry);
+  addToHistory(record, entry);
   noteFailure(record, entry, false, now, limit);
   const failure = { rc: 1, targetRc: record.promoted ? 8 : 0, interval };
   return [
     { kind: "operation", resource: record.id, good: false, ...result, failure },
-    ...failcountOf(record) > before ? [failuresEvent(record)] : [],
+    ...failcountOf(record) > before ? [failCountEvent(record)] : [],
   ];
 }
 
@@ -147,12 +147,14 @@ function countFailure(
  * Clears `hasFailedCheck` after the check passes. As with a monitor, this ends a failure only if it
  * needs no recovery.
  */
-export function concludeCheckRecovery(record: ResourceRecord): void {
-  if (!isWatched(record)) return;
+export function applyCheckRecovery(record: ResourceRecord): void {
+  if (!isMonitored(record)) return;
   record.hasFailedCheck = false;
-  noteStartTime(record, record.history);
+  learnStartDuration(record, record.history);
   if (!record.failedByCheck) return;
   record.failedByCheck = false;
-  const monitorsPass = record.monitorSaid.values().every((key) => key.startsWith("running "));
+  const monitorsPass = record.lastMonitorResults.values().every((key) =>
+    key.startsWith("running ")
+  );
   if (monitorsPass) record.state = "started";
 }

@@ -12,7 +12,7 @@ import {
   checkName,
   type CheckResult,
   type CheckStatus,
-  countResult,
+  countCheckResult,
   earliest,
   type Event,
   type HealthCheck,
@@ -24,20 +24,20 @@ import {
   since,
 } from "../../../model/mod.ts";
 import {
-  concludeCheckFailure,
-  concludeCheckRecovery,
-  endsStartup,
-  failsOperation,
-  isRepeatedAttempt,
+  applyCheckFailure,
+  applyCheckRecovery,
+  checkFailureFailsOperation,
+  endsStartupWait,
+  isRetryOfFailedCheck,
 } from "./check_failures.ts";
 import { noteCheckStatus } from "./check_status.ts";
-import { meaningOf } from "../agent/exit_status.ts";
-import { isWatched, shallowestMonitor } from "./monitors.ts";
+import { interpretOutcome } from "../agent/exit_status.ts";
+import { isMonitored, shallowestMonitor } from "./monitors.ts";
 import type { Operation, OperationEnd, Outcome } from "../operation.ts";
-import { busyWith, definitionOf, type ResourceRecord } from "../resource_record.ts";
+import { definitionForAction, pendingActionOf, type ResourceRecord } from "../resource_record.ts";
 
 /** The parts of the executor that health checks use. */
-export interface CheckOwner {
+export interface HealthCheckHooks {
   /** Begins a check attempt, and returns its operation id. */
   run(record: ResourceRecord, check: HealthCheck): number;
   /**
@@ -89,7 +89,7 @@ export class HealthChecks {
   readonly #attempts = new Map<number, Watch>();
   #nextBatchAt = -Infinity;
 
-  constructor(private readonly owner: CheckOwner) {}
+  constructor(private readonly owner: HealthCheckHooks) {}
 
   configure(records: Iterable<ResourceRecord>): void {
     this.#records = [...records].filter((each) => each.config?.check || this.#watches.has(each));
@@ -102,7 +102,7 @@ export class HealthChecks {
   withhold(record: ResourceRecord, done: Operation, end: OperationEnd, now: Instant): boolean {
     const { action, timeout } = done;
     if (action !== "start" && action !== "migrate_from" && action !== "promote") return false;
-    const waiting = isRepeatedAttempt(record) ? null : { action, end };
+    const waiting = isRetryOfFailedCheck(record) ? null : { action, end };
     if (waiting !== null) return this.awaitStartup(record, timeout - end.took, now, waiting);
     this.owner.finish(record, end, now);
     if (record.running === null) this.awaitStartup(record, timeout - end.took, now);
@@ -134,7 +134,7 @@ export class HealthChecks {
   }
 
   /** A process of the service has exited. If an operation waits, the agent's monitor runs now. */
-  suspect(record: ResourceRecord, now: Instant): void {
+  noteProcessExit(record: ResourceRecord, now: Instant): void {
     const watch = this.#watches.get(record);
     if (!watch?.startup?.waiting) return;
     this.#cancelAttempt(watch);
@@ -186,7 +186,7 @@ export class HealthChecks {
       return true;
     }
     const result = resultOf(end.outcome);
-    watch.count = countResult(watch.count, result, watch.check);
+    watch.count = countCheckResult(watch.count, result, watch.check);
     if (watch.startup === null) this.#apply(watch, result, end, now);
     else this.#applyDuringStartup(watch, watch.startup, result, end, now);
     return true;
@@ -222,9 +222,9 @@ export class HealthChecks {
   }
 
   #isCheckable(record: ResourceRecord): boolean {
-    const busy = busyWith(record);
+    const busy = pendingActionOf(record);
     return (busy === null || busy === "notify" || busy === "announce") &&
-      (isWatched(record) || (record.state === "failed" && record.failedByCheck)) &&
+      (isMonitored(record) || (record.state === "failed" && record.failedByCheck)) &&
       !this.owner.isPaused(record);
   }
 
@@ -265,8 +265,8 @@ export class HealthChecks {
   #applyMonitor({ record, startup }: Watch, end: OperationEnd, now: Instant): void {
     if (startup === null) return;
     startup.monitorDueAt = later(now, shallowestMonitor(record)?.interval ?? Infinity);
-    const { agent } = definitionOf(record, "monitor");
-    const { verdict, reason } = meaningOf(agent, "monitor", end.outcome);
+    const { agent } = definitionForAction(record, "monitor");
+    const { verdict, reason } = interpretOutcome(agent, "monitor", end.outcome);
     if (verdict !== "stopped") return;
     this.reset(record);
     const detail = reason === "" ? "" : `: ${reason}`;
@@ -285,7 +285,7 @@ export class HealthChecks {
     const { from, until, waiting } = startup;
     const cannotRun = result.verdict === "unknown" && result.cause !== "exhausted";
     const mayStillPass = result.verdict === "passed" ||
-      (now < until && !endsStartup(record, check, result, since(from, now)));
+      (now < until && !endsStartupWait(record, check, result, since(from, now)));
     if (!watch.count.healthy && !cannotRun && mayStillPass) {
       watch.dueAt = later(now, Math.min(check.interval, 1000, Math.max(20, since(from, now) / 4)));
       return this.#report(watch, "pending", result);
@@ -294,7 +294,7 @@ export class HealthChecks {
     const failed = result.verdict === "failed";
     watch.count = { healthy: !failed, streak: 0 };
     watch.startup = null;
-    if (failed && waiting !== null && failsOperation(record, waiting.action)) {
+    if (failed && waiting !== null && checkFailureFailsOperation(record, waiting.action)) {
       this.reset(record);
       return this.#finishWaiting(record, startup, failureText(check, result), end, now);
     }
@@ -330,7 +330,7 @@ export class HealthChecks {
     if (result.verdict === "unknown") return this.#report(watch, "unknown", result);
     if (count.streak > 0) return;
     if (count.healthy) {
-      concludeCheckRecovery(record);
+      applyCheckRecovery(record);
       return this.#report(watch, "passing", result);
     }
     const reason = failureText(check, result);
@@ -342,7 +342,7 @@ export class HealthChecks {
       took,
       isStarting,
     };
-    this.#report(watch, "failing", result, concludeCheckFailure(record, failure, now));
+    this.#report(watch, "failing", result, applyCheckFailure(record, failure, now));
   }
 
   /**

@@ -7,7 +7,7 @@ import {
   type OnFail,
   type OperationRole,
 } from "../../../model/mod.ts";
-import { failureAsks } from "../failure/failures.ts";
+import { configuredOnFail } from "../failure/failures.ts";
 import { isPromotable, type ResourceRecord } from "../resource_record.ts";
 
 type MonitorKey = Pick<MonitorConfig, "interval" | "depth" | "role">;
@@ -16,18 +16,18 @@ type MonitorKey = Pick<MonitorConfig, "interval" | "depth" | "role">;
  * Returns the key that identifies a monitor. A monitor without a role has the same key as one with
  * the role `unpromoted`.
  */
-export const keyOf = ({ interval, depth, role }: MonitorKey): string =>
+export const monitorKeyOf = ({ interval, depth, role }: MonitorKey): string =>
   `${interval} ${depth} ${role ?? "unpromoted"}`;
 
 /** The role that a monitor of a promotable clone must find; null for other resources. */
-export const roleOf = (record: ResourceRecord): OperationRole =>
+export const expectedRoleOf = (record: ResourceRecord): OperationRole =>
   !isPromotable(record) ? null : record.promoted ? "promoted" : "unpromoted";
 
 /**
  * Returns the enabled monitors for the current role. Monitors without a role apply to unpromoted
  * instances.
  */
-export const monitorsOf = (record: ResourceRecord): readonly MonitorConfig[] =>
+export const activeMonitorsOf = (record: ResourceRecord): readonly MonitorConfig[] =>
   ((record.config ?? record.runningAs)?.monitors ?? []).filter(({ role, enabled }) =>
     enabled !== false && (role === "promoted") === record.promoted
   );
@@ -38,49 +38,52 @@ export const monitorsOf = (record: ResourceRecord): readonly MonitorConfig[] =>
  */
 export function scheduleMonitors(record: ResourceRecord, now: Instant): void {
   clearMonitors(record);
-  for (const monitor of monitorsOf(record)) {
+  for (const monitor of activeMonitorsOf(record)) {
     const wait = isPromotable(record) ? 0 : monitor.interval;
-    record.monitorDueAt.set(keyOf(monitor), later(now, wait + (monitor.startDelay ?? 0)));
+    record.monitorDueAt.set(monitorKeyOf(monitor), later(now, wait + (monitor.startDelay ?? 0)));
   }
 }
 
 export function clearMonitors(record: ResourceRecord): void {
   record.monitorDueAt.clear();
-  record.monitorSaid.clear();
+  record.lastMonitorResults.clear();
 }
 
 /**
  * Schedules the next run of a monitor, unless a new configuration removed the monitor while it ran.
  */
 export function rescheduleMonitor(record: ResourceRecord, key: MonitorKey, now: Instant): void {
-  const monitor = monitorsOf(record).find((each) => keyOf(each) === keyOf(key));
-  if (monitor !== undefined) record.monitorDueAt.set(keyOf(key), later(now, monitor.interval));
+  const monitor = activeMonitorsOf(record).find((each) => monitorKeyOf(each) === monitorKeyOf(key));
+  if (monitor !== undefined) {
+    record.monitorDueAt.set(monitorKeyOf(key), later(now, monitor.interval));
+  }
 }
 
 export const shallowestMonitor = (record: ResourceRecord): MonitorConfig | undefined =>
-  monitorsOf(record).toSorted((one, other) => one.depth - other.depth)[0];
+  activeMonitorsOf(record).toSorted((one, other) => one.depth - other.depth)[0];
 
 /** Makes the lowest-depth monitor of a started resource due now, or after the running operation. */
-export function hastenMonitor(record: ResourceRecord, now: Instant): void {
+export function monitorImmediately(record: ResourceRecord, now: Instant): void {
   const { running, state } = record;
   // A running start needs no recheck, because it replaces the process that has exited.
   if (running !== null) running.needsRecheck = running.operation.action !== "start";
   if (running !== null || state !== "started") return;
   const first = shallowestMonitor(record);
-  if (first !== undefined) record.monitorDueAt.set(keyOf(first), now);
+  if (first !== undefined) record.monitorDueAt.set(monitorKeyOf(first), now);
 }
 
 /** Returns a monitor that is due and may run now, or null. */
 export function dueMonitor(record: ResourceRecord, now: Instant): MonitorConfig | null {
   if (monitorsDueAt(record) > now || record.next !== null) return null;
-  const due = (monitor: MonitorConfig) => (record.monitorDueAt.get(keyOf(monitor)) ?? NEVER) <= now;
-  return monitorsOf(record).find(due) ?? null;
+  const due = (monitor: MonitorConfig) =>
+    (record.monitorDueAt.get(monitorKeyOf(monitor)) ?? NEVER) <= now;
+  return activeMonitorsOf(record).find(due) ?? null;
 }
 
 /** Returns the time at which the next monitor is due. */
 export function monitorsDueAt(record: ResourceRecord): Instant {
   let first = NEVER;
-  if (!isWatched(record) || record.running !== null) return first;
+  if (!isMonitored(record) || record.running !== null) return first;
   for (const due of record.monitorDueAt.values()) if (due < first) first = due;
   return first;
 }
@@ -89,9 +92,9 @@ export function monitorsDueAt(record: ResourceRecord): Instant {
  * Whether the resource's monitors run. A failed resource is monitored only if its failure does not
  * lead to a restart.
  */
-export function isWatched(record: ResourceRecord): boolean {
+export function isMonitored(record: ResourceRecord): boolean {
   if (record.state === "started") return true;
   if (record.state !== "failed" || record.lastFailure?.action !== "monitor") return false;
-  const asks: OnFail | null = failureAsks(record, record.lastFailure);
-  return asks === "ignore" || asks === "block";
+  const onFail: OnFail | null = configuredOnFail(record, record.lastFailure);
+  return onFail === "ignore" || onFail === "block";
 }

@@ -10,7 +10,7 @@
  * 2. If a resource is missing, plan the same loss in a cluster without faults. A resource that is
  *    missing there too is pinned by the configuration, which deserves no warning.
  */
-import { baseOf } from "../../executor/mod.ts";
+import { baseResourceId } from "../../executor/mod.ts";
 import { getOrInsertComputed } from "../../../base/mod.ts";
 import {
   type ClusterNodeState,
@@ -24,19 +24,25 @@ import {
   type UnitName,
 } from "../../../model/mod.ts";
 import {
-  instancesIn,
+  colocationClosureOf,
+  configuredInstancesOf,
   type Placement,
   projectInStages,
   type Projection,
-  tiedTo,
 } from "../../scheduler/mod.ts";
 import { excludedResources } from "../readiness/exclusions.ts";
-import { defectOf, exclusionOf, quorumLoss, refusalOf, unexplained } from "./obstacles.ts";
 import {
-  afterLoss,
+  defectObstacle,
+  exclusionObstacle,
+  fallbackObstacle,
+  quorumLossObstacle,
+  refusalObstacle,
+} from "./obstacles.ts";
+import {
   type FailoverInput,
-  healthyAfterLoss,
   healthyAttributes,
+  healthyStateAfterLoss,
+  stateAfterLoss,
 } from "./suppositions.ts";
 import type { FailoverObstacle, FailoverView, UnitFailover } from "./view.ts";
 
@@ -51,7 +57,7 @@ interface Service {
 export function* assessFailover(input: FailoverInput): Generator<void, FailoverView> {
   const services = servicesIn(input);
   const units: UnitFailover[] = [];
-  for (const node of input.picture.nodes) {
+  for (const node of input.cluster.nodes) {
     // hb does not manage the resources of a node in maintenance.
     if (node.standing === "maintenance" || !services.some((one) => provides(node, one))) continue;
     units.push(...yield* assessLoss(node.name, services, input));
@@ -60,8 +66,11 @@ export function* assessFailover(input: FailoverInput): Generator<void, FailoverV
   return { units };
 }
 
-function servicesIn({ view: { units }, picture: { config, nodes } }: FailoverInput): Service[] {
-  const instances = Map.groupBy(instancesIn(config).map(({ resource }) => resource.id), baseOf);
+function servicesIn({ view: { units }, cluster: { config, nodes } }: FailoverInput): Service[] {
+  const instances = Map.groupBy(
+    configuredInstancesOf(config).map(({ resource }) => resource.id),
+    baseResourceId,
+  );
   return units.flatMap((unit) => {
     const ids = unit.members.flatMap(({ id }) => instances.get(id) ?? []);
     const inRole = (promoted: boolean): Service[] =>
@@ -84,17 +93,17 @@ function* assessLoss(
   services: readonly Service[],
   input: FailoverInput,
 ): Generator<void, readonly UnitFailover[]> {
-  const supposed = afterLoss(lost, input);
-  const actual = yield* project(supposed, services);
+  const hypothetical = stateAfterLoss(lost, input);
+  const actual = yield* project(hypothetical, services);
   const missing = new Set(missingIn(actual.outcome, services));
   const healthy = missing.size === 0
     ? actual
-    : yield* project(healthyAfterLoss(lost, input), [...missing]);
+    : yield* project(healthyStateAfterLoss(lost, input), [...missing]);
   const pinned = new Set(missingIn(healthy.outcome, [...missing]));
   yield;
   const loss = new Loss(lost, input, actual);
   const affected = services.filter((one) =>
-    missing.has(one) || providerOf(one, supposed.nodes) === null
+    missing.has(one) || providerOf(one, hypothetical.nodes) === null
   );
   const stranded = loss.explain(new Set([...missing.difference(pinned)].map(({ unit }) => unit)));
   return [...Map.groupBy(affected, ({ unit }) => unit)].map(([unit, own]): UnitFailover => {
@@ -103,7 +112,7 @@ function* assessLoss(
     if (obstacles !== undefined) return { ...entry, to: null, state: "impossible", obstacles };
     const moved = own.find((one) => !missing.has(one));
     const to = moved &&
-      input.picture.nodes.find(({ name }) => name === providerOf(moved, actual.outcome.nodes));
+      input.cluster.nodes.find(({ name }) => name === providerOf(moved, actual.outcome.nodes));
     return to === undefined
       ? { ...entry, to: null, state: "pinned", obstacles: [] }
       : { ...entry, to: to.name, state: stateOf(unit, to), obstacles: loss.nodeObstacles(unit) };
@@ -118,10 +127,10 @@ const MAX_PLANS = 4;
 
 /** Plans until the services run or nothing is left to do. Returns the last plan. */
 function* project(
-  picture: ClusterState,
+  state: ClusterState,
   services: readonly Service[],
 ): Generator<void, Projection> {
-  let projection = yield* projectInStages(picture);
+  let projection = yield* projectInStages(state);
   for (let plans = 1; plans < MAX_PLANS; plans++) {
     const { transition, outcome } = projection;
     if (transition.actions.length === 0 || missingIn(outcome, services).length === 0) break;
@@ -132,7 +141,7 @@ function* project(
 }
 
 function stateOf(unit: Unit, node: ClusterNodeState): UnitFailover["state"] {
-  if (defectOf(unit, node) !== null) return "unready";
+  if (defectObstacle(unit, node) !== null) return "unready";
   const { readiness } = node;
   const isVerified = readiness?.state === "current" &&
     unit.members.every(({ id }) => readiness.inconclusive[id] === undefined);
@@ -162,7 +171,7 @@ class Loss {
     const dependents = new Set([...stranded].filter((unit) => this.#isOnlyConstrained(unit)));
     for (const cause of stranded.difference(dependents)) {
       if (dependents.size === 0) break;
-      const tied = tiedTo(this.input.picture.config, [cause.name]);
+      const tied = colocationClosureOf(this.input.cluster.config, [cause.name]);
       for (const unit of [...dependents].filter(({ name }) => tied.has(name))) {
         obstacles.set(unit, obstacles.get(cause) ?? []);
         dependents.delete(unit);
@@ -180,21 +189,23 @@ class Loss {
   #whyImpossible(unit: Unit): readonly FailoverObstacle[] {
     const { lost, input, plan: { outcome, transition } } = this;
     if (!outcome.quorum && outcome.config.noQuorum !== "ignore") {
-      return [quorumLoss(lost, input), ...this.nodeObstacles(unit)];
+      return [quorumLossObstacle(lost, input), ...this.nodeObstacles(unit)];
     }
     const standbys = this.#standbys(unit);
     const obstacles = standbys.flatMap((node) =>
-      this.#obstacleOn(node, unit) ?? refusalOf(unit, node, this.#objectionTo(node, unit), lost) ??
+      this.#obstacleOn(node, unit) ??
+        refusalObstacle(unit, node, this.#objectionTo(node, unit), lost) ??
         []
     );
     if (obstacles.length > 0 && obstacles.length === standbys.length) return obstacles;
     const blocked = transition.blocked.find((one) => one.unit === unit.name);
-    return [unexplained(lost, blocked?.reason), ...obstacles];
+    return [fallbackObstacle(lost, blocked?.reason), ...obstacles];
   }
 
   #obstacleOn(node: ClusterNodeState, unit: Unit): FailoverObstacle | null {
-    const { bans = [] } = this.input.picture;
-    return exclusionOf(unit, node, this.#objectionTo(node, unit), bans) ?? defectOf(unit, node);
+    const { bans = [] } = this.input.cluster;
+    return exclusionObstacle(unit, node, this.#objectionTo(node, unit), bans) ??
+      defectObstacle(unit, node);
   }
 
   #objectionTo({ name, departure }: ClusterNodeState, unit: Unit): Reason | null {
@@ -209,7 +220,7 @@ class Loss {
   /** The other nodes on which the configuration allows the unit. */
   #standbys({ members }: Unit): readonly ClusterNodeState[] {
     const { lost, input } = this;
-    const { config, nodes, now } = input.picture;
+    const { config, nodes, now } = input.cluster;
     return nodes.filter(({ name }) => {
       if (name === lost || isWitness(config, name)) return false;
       const excluded = getOrInsertComputed(this.#excluded, name, () => {

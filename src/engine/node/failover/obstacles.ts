@@ -1,5 +1,5 @@
 /** Explains why a node, or the cluster, could not take over a unit. The planner has made the decision. */
-import { votesOf } from "../../membership/mod.ts";
+import { totalVotesOf } from "../../membership/mod.ts";
 import {
   bansNode,
   clearCommand,
@@ -8,7 +8,7 @@ import {
   connectivityOf,
   describeBan,
   isMember,
-  isPair,
+  isTwoNodeCluster,
   type NodeName,
   type Reason,
   reasonText,
@@ -23,7 +23,7 @@ import type { FailoverObstacle } from "./view.ts";
  *
  * @param objection the planner's objection to the node.
  */
-export function exclusionOf(
+export function exclusionObstacle(
   unit: Unit,
   { name: node }: ClusterNodeState,
   objection: Reason | null,
@@ -69,7 +69,7 @@ function remedyFor(objection: Reason): string | null {
 }
 
 /** A known defect of a node that the planner still uses as a last resort. */
-export function defectOf(unit: Unit, node: ClusterNodeState): FailoverObstacle | null {
+export function defectObstacle(unit: Unit, node: ClusterNodeState): FailoverObstacle | null {
   const { name, attributes, readiness, resources } = node;
   for (const { id } of unit.members) {
     if (resources?.[id]?.retry?.cause === "check") {
@@ -93,7 +93,7 @@ export function defectOf(unit: Unit, node: ClusterNodeState): FailoverObstacle |
 }
 
 /** Explains a node that is not excluded, but that the planner did not use although no other remained. */
-export function refusalOf(
+export function refusalObstacle(
   unit: Unit,
   { name: node, resources }: ClusterNodeState,
   objection: Reason | null,
@@ -112,7 +112,7 @@ export function refusalOf(
 }
 
 /** @param blocked the planner's reason, if it has one. */
-export function unexplained(lost: NodeName, blocked: Reason | undefined): FailoverObstacle {
+export function fallbackObstacle(lost: NodeName, blocked: Reason | undefined): FailoverObstacle {
   if (blocked?.kind === "notConfigured") {
     const { node, resource } = blocked;
     return configMismatch(
@@ -128,9 +128,9 @@ export function unexplained(lost: NodeName, blocked: Reason | undefined): Failov
 
 const simulate = (lost: NodeName): string => `for details, run: hb simulate --node-down ${lost}`;
 
-export function quorumLoss(lost: NodeName, input: FailoverInput): FailoverObstacle {
-  const { config, nodes } = input.picture;
-  if (isPair(config)) {
+export function quorumLossObstacle(lost: NodeName, input: FailoverInput): FailoverObstacle {
+  const { config, nodes } = input.cluster;
+  if (isTwoNodeCluster(config)) {
     const reason = "the remaining node reaches no ping node, so it would have no quorum";
     return { node: null, reason, remedy: "check its network" };
   }
@@ -141,7 +141,7 @@ export function quorumLoss(lost: NodeName, input: FailoverInput): FailoverObstac
   return {
     node: null,
     reason: `the remaining nodes would have no quorum (${votesWithout(lost, input)} of ` +
-      `${votesOf(config)} votes)`,
+      `${totalVotesOf(config)} votes)`,
     remedy: missing.length === 0
       ? "add a witness or change the votes in cluster.toml"
       : `bring ${missing.join(", ")} back online`,

@@ -1,26 +1,26 @@
 /** Hypothetical cluster states for the planner: after the loss of a node, and without any fault. */
-import type { SeenNode } from "../../coordinator/mod.ts";
-import { hasQuorum, votesOf } from "../../membership/mod.ts";
+import type { ObservedNode } from "../../coordinator/mod.ts";
+import { hasQuorum, totalVotesOf } from "../../membership/mod.ts";
 import {
   type ClusterNodeState,
   type ClusterState,
   detectsIsolation,
   isMember,
-  isPair,
+  isTwoNodeCluster,
   isWitness,
   type NodeName,
   type ResourceReport,
   STOPPED_REPORT,
 } from "../../../model/mod.ts";
 import type { ClusterView } from "../../reconfiguration/mod.ts";
-import { instancesIn } from "../../scheduler/mod.ts";
-import { nodeFacts } from "../../settings/mod.ts";
+import { configuredInstancesOf } from "../../scheduler/mod.ts";
+import { permanentNodeValues } from "../../settings/mod.ts";
 
 export interface FailoverInput {
   readonly view: ClusterView;
-  readonly picture: ClusterState;
+  readonly cluster: ClusterState;
   /** The versions of the nodes' reports. */
-  readonly versions: readonly SeenNode["version"][];
+  readonly versions: readonly ObservedNode["version"][];
   /** False if there is no arbiter, or if it could not grant its vote now. */
   readonly hasArbiter: boolean;
 }
@@ -31,13 +31,13 @@ export interface FailoverInput {
  * The DC's memory is left out, because the DC may be the lost node. All nodes therefore reach the
  * same result. Retries are off, because a node that is only tried as a last resort is not ready.
  */
-export function afterLoss(lost: NodeName, input: FailoverInput): ClusterState {
-  const { picture } = input;
+export function stateAfterLoss(lost: NodeName, input: FailoverInput): ClusterState {
+  const { cluster } = input;
   return {
-    ...picture,
-    config: { ...picture.config, retryFailed: false },
-    coordinator: picture.coordinator === lost ? null : picture.coordinator,
-    nodes: picture.nodes.map((node) =>
+    ...cluster,
+    config: { ...cluster.config, retryFailed: false },
+    coordinator: cluster.coordinator === lost ? null : cluster.coordinator,
+    nodes: cluster.nodes.map((node) =>
       node.name === lost ? { ...node, standing: "offline", resources: {}, ordered: {} } : node
     ),
     quorum: keepsQuorum(lost, input),
@@ -49,17 +49,21 @@ export function afterLoss(lost: NodeName, input: FailoverInput): ClusterState {
 }
 
 function keepsQuorum(lost: NodeName, input: FailoverInput): boolean {
-  const { config, nodes } = input.picture;
+  const { config, nodes } = input.cluster;
   // A ping node that both nodes have already lost does not show that the survivor is isolated.
   const isIsolated = detectsIsolation(config) &&
     nodes.every(({ name, reach }) => name === lost ? reach !== 0 : reach === 0);
   const here = votesWithout(lost, input);
-  return hasQuorum({ here, of: votesOf(config), survivor: isPair(config) && !isIsolated });
+  return hasQuorum({
+    here,
+    of: totalVotesOf(config),
+    survivor: isTwoNodeCluster(config) && !isIsolated,
+  });
 }
 
-export function votesWithout(lost: NodeName, { picture, hasArbiter }: FailoverInput): number {
-  const members = new Set(picture.nodes.filter(isMember).map(({ name }) => name));
-  return picture.config.nodes.filter(({ name }) => name !== lost && members.has(name))
+export function votesWithout(lost: NodeName, { cluster, hasArbiter }: FailoverInput): number {
+  const members = new Set(cluster.nodes.filter(isMember).map(({ name }) => name));
+  return cluster.config.nodes.filter(({ name }) => name !== lost && members.has(name))
     .reduce((sum, { votes }) => sum + votes, hasArbiter ? 1 : 0);
 }
 
@@ -67,16 +71,16 @@ export function votesWithout(lost: NodeName, { picture, hasArbiter }: FailoverIn
  * Like `stateAfterLoss`, but all other nodes are online and as healthy as `lost` was. A resource
  * that cannot fail over in this state is held back by the configuration, not by a fault.
  */
-export function healthyAfterLoss(lost: NodeName, input: FailoverInput): ClusterState {
-  const picture = afterLoss(lost, input);
-  const { config } = picture;
-  const nodes = picture.nodes.map((node): ClusterNodeState =>
+export function healthyStateAfterLoss(lost: NodeName, input: FailoverInput): ClusterState {
+  const cluster = stateAfterLoss(lost, input);
+  const { config } = cluster;
+  const nodes = cluster.nodes.map((node): ClusterNodeState =>
     node.name === lost || isWitness(config, node.name) ? node : {
       name: node.name,
       standing: "online",
       sameConfig: true,
       resources: Object.fromEntries(
-        instancesIn(input.picture.config).map((
+        configuredInstancesOf(input.cluster.config).map((
           { resource: { id } },
         ) => [id, withoutFailures(node.resources?.[id])]),
       ),
@@ -87,7 +91,7 @@ export function healthyAfterLoss(lost: NodeName, input: FailoverInput): ClusterS
       ordered: {},
     }
   );
-  return { ...picture, nodes, quorum: true, bans: [] };
+  return { ...cluster, nodes, quorum: true, bans: [] };
 }
 
 const withoutFailures = (report: ResourceReport | undefined): ResourceReport =>
@@ -107,14 +111,14 @@ const withoutFailures = (report: ResourceReport | undefined): ResourceReport =>
 export function healthyAttributes(
   node: NodeName,
   active: NodeName,
-  { view: { config, settings }, picture }: FailoverInput,
+  { view: { config, settings }, cluster }: FailoverInput,
 ): ClusterNodeState["attributes"] {
   const permanent = (name: NodeName): ClusterNodeState["attributes"] => {
     const configured = config.nodes.find((one) => one.name === name)?.attributes ?? {};
-    return nodeFacts(settings, "attribute", name, configured);
+    return permanentNodeValues(settings, "attribute", name, configured);
   };
   const fixed = permanent(active);
-  const health = Object.entries(picture.nodes.find(({ name }) => name === active)?.attributes ?? {})
+  const health = Object.entries(cluster.nodes.find(({ name }) => name === active)?.attributes ?? {})
     .filter(([name]) => name.startsWith("master-") || !Object.hasOwn(fixed, name));
   return { ...permanent(node), ...Object.fromEntries(health) };
 }

@@ -42,7 +42,7 @@ export class FailoverTracker {
 
   /** Performs at most one stage of an assessment. Returns true if another stage is ready to run. */
   advance(input: FailoverInput, now: Instant): boolean {
-    if (input.picture.coordinator === null) {
+    if (input.cluster.coordinator === null) {
       [this.#view, this.#basis, this.#work, this.#outdatedSince] = [null, [], null, null];
       return false;
     }
@@ -54,7 +54,7 @@ export class FailoverTracker {
     this.#outdatedSince ??= now;
     if (since(this.#outdatedSince, now) < MAX_POSTPONEMENT) {
       if (this.#work !== null && !isSame(basis, this.#work.basis)) this.#work = null;
-      if (isInTransition(input.picture)) return false;
+      if (isInTransition(input.cluster)) return false;
     }
     this.#work ??= { basis, stages: assessFailover(input) };
     const { done, value } = this.#work.stages.next();
@@ -103,14 +103,14 @@ const isInTransition = ({ nodes, moves }: ClusterState): boolean =>
     Object.values(resources ?? {}).some(({ busy }) => busy !== null && busy !== "monitor")
   );
 
-const basisOf = ({ view, picture, versions, hasArbiter }: FailoverInput): Basis => [
+const basisOf = ({ view, cluster, versions, hasArbiter }: FailoverInput): Basis => [
   view.config,
   view.definitions,
   view.settings,
   hasArbiter,
-  dependsOnDate(view.config) ? Math.floor(picture.now / 60) : null,
+  dependsOnDate(view.config) ? Math.floor(cluster.now / 60) : null,
   ...versions,
-  ...picture.nodes.flatMap((node) => [
+  ...cluster.nodes.flatMap((node) => [
     node.standing,
     node.sameConfig,
     node.resources === null,

@@ -11,24 +11,29 @@ import {
   type Instant,
   type NodeName,
 } from "../../../model/mod.ts";
-import type { Action } from "../../scheduler/mod.ts";
-import type { Fence, Instruct, Order, Received } from "../../wire/mod.ts";
+import type { PlannedAction } from "../../scheduler/mod.ts";
+import type {
+  DispatchedAction,
+  FenceMessage,
+  OrdersMessage,
+  ReceivedDatagram,
+} from "../../wire/mod.ts";
 import type { Effect } from "../effect.ts";
 import type { NodeParts } from "../node_parts.ts";
 
-const NEEDS_STORAGE: readonly Order["action"][] = ["start", "promote", "migrate_from"];
+const NEEDS_STORAGE: readonly DispatchedAction["action"][] = ["start", "promote", "migrate_from"];
 
-type Sender = Pick<Received, "from" | "seq">;
+type Sender = Pick<ReceivedDatagram, "from" | "seq">;
 
 /** The DC whose orders are accepted, and the lowest sequence number that an order may have. */
-interface Superior {
+interface OrderSource {
   readonly node: NodeName;
   readonly seq: number;
 }
 
 export class ActionDispatch {
   /** Null while this node accepts no orders. */
-  #superior: Superior | null = null;
+  #orderSource: OrderSource | null = null;
 
   constructor(private readonly parts: NodeParts) {}
 
@@ -36,21 +41,26 @@ export class ActionDispatch {
    * On the DC, executes this node's own orders and sends the other members their unacknowledged
    * orders.
    */
-  give(begun: readonly Action[], now: Instant): readonly Effect[] {
+  dispatch(begun: readonly PlannedAction[], now: Instant): readonly Effect[] {
     const { self, leadership, safeguards, outbox, wall } = this.parts;
     const { coordinating } = leadership;
     if (coordinating === null) return [];
     const { epoch } = coordinating;
-    this.#carryOut(coordinating.unacknowledged(self), { epoch });
-    safeguards.order(coordinating.fencing.unacknowledged(self), epoch, wall.at(now), now);
+    this.#execute(coordinating.unacknowledged(self), { epoch });
+    safeguards.executeFenceOrders(
+      coordinating.fencing.unacknowledged(self),
+      epoch,
+      wall.at(now),
+      now,
+    );
     const isDue = outbox.isDue(now);
     return leadership.followers().flatMap((to) => {
       const orders = coordinating.unacknowledged(to);
-      const isNews = isDue || begun.some(({ node }) => node === to);
+      const shouldSend = isDue || begun.some(({ node }) => node === to);
       const fences = coordinating.fencing.toSend(to, isDue);
-      if (isNews) coordinating.noteSent(to, now);
+      if (shouldSend) coordinating.noteSent(to, now);
       return [
-        ...orders.length > 0 && isNews
+        ...orders.length > 0 && shouldSend
           ? outbox.sendOrders({ kind: "instruct", epoch, orders }, to, now)
           : [],
         ...fences.length > 0
@@ -67,9 +77,10 @@ export class ActionDispatch {
   settle(config: ClusterConfig, now: Instant): void {
     const { leadership: { coordinator }, membership, lifecycle } = this.parts;
     const peer = coordinator === null ? null : membership.peer(coordinator);
-    if (peer?.kind !== "alive" || !lifecycle.isCountedOn(config, now)) this.#superior = null;
-    else if (coordinator !== null && this.#superior?.node !== coordinator) {
-      this.#superior = { node: coordinator, seq: peer.keepaliveSeq };
+    if (peer?.kind !== "alive" || !lifecycle.hasLeaseOrNeedsNone(config, now)) {
+      this.#orderSource = null;
+    } else if (coordinator !== null && this.#orderSource?.node !== coordinator) {
+      this.#orderSource = { node: coordinator, seq: peer.keepaliveSeq };
     }
   }
 
@@ -77,24 +88,29 @@ export class ActionDispatch {
    * Executes orders if they come from the DC that this node follows, in the epoch that it has
    * accepted.
    */
-  obey({ from, seq }: Sender, order: Instruct | Fence, config: ClusterConfig, now: Instant): void {
-    if (this.#superior?.node !== from || seq < this.#superior.seq) return;
+  obey(
+    { from, seq }: Sender,
+    order: OrdersMessage | FenceMessage,
+    config: ClusterConfig,
+    now: Instant,
+  ): void {
+    if (this.#orderSource?.node !== from || seq < this.#orderSource.seq) return;
     const { leadership: { coordinator, accepted }, lifecycle, safeguards, wall } = this.parts;
     if (from !== coordinator || compareEpochs(order.epoch, accepted) !== 0) return;
     switch (order.kind) {
       case "instruct":
-        if (lifecycle.mayRun(config, now)) this.#carryOut(order.orders, order);
+        if (lifecycle.mayRun(config, now)) this.#execute(order.orders, order);
         return;
       // A node that may not run resources can still fence another node.
       case "fence":
-        return safeguards.order(order.orders, order.epoch, wall.at(now), now);
+        return safeguards.executeFenceOrders(order.orders, order.epoch, wall.at(now), now);
     }
   }
 
-  #carryOut(orders: readonly Order[], { epoch }: Pick<Instruct, "epoch">): void {
+  #execute(orders: readonly DispatchedAction[], { epoch }: Pick<OrdersMessage, "epoch">): void {
     if (orders.length === 0) return;
     const { change, executor, lifecycle, safeguards: { unfencer } } = this.parts;
-    const staysRunning = lifecycle.leftByShutdown(change.inForce.config);
+    const staysRunning = lifecycle.leftByShutdown(change.active.config);
     for (const { serial, resource, action, meta } of orders) {
       // The DC follows Pacemaker, which stops a resource even if an unmanaged one is ordered after it.
       if ((action === "stop" || action === "demote") && staysRunning(resource)) continue;

@@ -5,24 +5,24 @@
  * datagram keeps its signature, sequence number and timestamp, so a failed link needs no special
  * rules.
  */
-import { hearsItself, lastHeartbeat, type Membership } from "../../membership/mod.ts";
+import { lastHeartbeat, type Membership, receivesDirectly } from "../../membership/mod.ts";
 import type { Event, Instant, LinkName, Millis, NodeName, Release } from "../../../model/mod.ts";
 import {
-  handOn,
   type Heartbeat,
   type MessageCodec,
-  type Received,
+  type ReceivedDatagram,
   type RejectReason,
+  wrapForRelay,
 } from "../../wire/mod.ts";
 import type { Effect } from "../effect.ts";
-import { IncompatibleNodes, JunkLog } from "./limited_events.ts";
+import { IncompatibleNodes, RejectedDatagramLog } from "./limited_events.ts";
 
 /** The result of one datagram. */
 export interface InboxResult {
   /** The accepted message, or null if there is none. */
-  readonly word: Received | null;
+  readonly incoming: ReceivedDatagram | null;
   /** A message from a generation that is not verified yet. */
-  readonly unproven?: Received;
+  readonly unverified?: ReceivedDatagram;
   readonly effects: readonly Effect[];
 }
 
@@ -32,7 +32,7 @@ const RELAYS = 2;
 const MAX_HOPS = 2;
 
 export class Inbox {
-  readonly #junk = new JunkLog();
+  readonly #rejected = new RejectedDatagramLog();
   readonly #incompatible: IncompatibleNodes;
   #received = 0;
 
@@ -50,16 +50,16 @@ export class Inbox {
   }
 
   get accepted(): number {
-    return this.#received - this.#junk.total;
+    return this.#received - this.#rejected.total;
   }
 
   counters(): Readonly<Record<string, number>> {
-    return this.#junk.counters();
+    return this.#rejected.counters();
   }
 
   /** Warnings about recently rejected datagrams; see `RejectedDatagramLog`. */
-  suspicions(patience: Millis, now: Instant): readonly string[] {
-    return this.#junk.suspicions(patience, now);
+  rejectionWarnings(maxAge: Millis, now: Instant): readonly string[] {
+    return this.#rejected.rejectionWarnings(maxAge, now);
   }
 
   /** Decodes, verifies and relays one datagram. @param order all nodes, in configuration order. */
@@ -71,22 +71,25 @@ export class Inbox {
   ): InboxResult {
     this.#received += 1;
     const read = this.codec.read(bytes, link);
-    if (!read.ok) return { word: null, effects: this.#count(read.problem, link, now) };
-    const word = read.value;
-    if (word === null) return { word, effects: [] };
-    if (word.isTwin) {
-      return { word: null, effects: this.membership.noteTwins(word.from).map(reported) };
+    if (!read.ok) return { incoming: null, effects: this.#count(read.problem, link, now) };
+    const incoming = read.value;
+    if (incoming === null) return { incoming, effects: [] };
+    if (incoming.isTwin) {
+      return {
+        incoming: null,
+        effects: this.membership.noteClonedHost(incoming.from).map(reported),
+      };
     }
-    const refused = this.#noteRefused(word, link, now);
-    if (word.proven) {
-      return { word, effects: [...refused, ...this.#relay(word, bytes, order, now)] };
+    const refused = this.#noteRefused(incoming, link, now);
+    if (incoming.verified) {
+      return { incoming, effects: [...refused, ...this.#relay(incoming, bytes, order, now)] };
     }
-    if (word.refused !== null) return { word: null, effects: refused };
-    const { accepted, events } = this.membership.identify(word, now);
-    if (accepted) this.codec.admit(word.from, word.generation, word.seq);
-    const junk = accepted ? [] : this.#count("unproven", link, now);
-    const effects = [...junk, ...events.map(reported)];
-    return accepted ? { word, effects } : { word: null, unproven: word, effects };
+    if (incoming.refused !== null) return { incoming: null, effects: refused };
+    const { accepted, events } = this.membership.identify(incoming, now);
+    if (accepted) this.codec.admit(incoming.from, incoming.generation, incoming.seq);
+    const rejection = accepted ? [] : this.#count("unproven", link, now);
+    const effects = [...rejection, ...events.map(reported)];
+    return accepted ? { incoming, effects } : { incoming: null, unverified: incoming, effects };
   }
 
   /** This node's hb release, and the protocol level that it currently sends. */
@@ -99,34 +102,39 @@ export class Inbox {
    * The release of a node that sent an incompatible message within `maxAge`, or null if it sent
    * none.
    */
-  incompatibleRelease(node: NodeName, patience: Millis, now: Instant): Release | null {
-    return this.#incompatible.releaseOf(node, patience, now);
+  incompatibleRelease(node: NodeName, maxAge: Millis, now: Instant): Release | null {
+    return this.#incompatible.releaseOf(node, maxAge, now);
   }
 
-  #noteRefused({ from, refused }: Received, link: LinkName, now: Instant): readonly Effect[] {
+  #noteRefused(
+    { from, refused }: ReceivedDatagram,
+    link: LinkName,
+    now: Instant,
+  ): readonly Effect[] {
     if (refused === null) return [];
     const events = this.#incompatible.note(from, refused, now);
     return [...this.#count(refused.why, link, now), ...events.map(reported)];
   }
 
-  #count(junk: RejectReason, link: LinkName, now: Instant): readonly Effect[] {
-    const events = this.#junk.count(junk, link, now);
+  #count(rejection: RejectReason, link: LinkName, now: Instant): readonly Effect[] {
+    const events = this.#rejected.count(rejection, link, now);
     // Every new generation is unverified at first, so such datagrams are counted but not logged.
-    return junk === "unproven" ? [] : events.map(reported);
+    return rejection === "unproven" ? [] : events.map(reported);
   }
 
   #relay(
-    { from, first, hops }: Received,
+    { from, first, hops }: ReceivedDatagram,
     bytes: Uint8Array,
     order: readonly NodeName[],
     now: Instant,
   ): readonly Effect[] {
-    if (!first || hops >= MAX_HOPS || this.membership.isFresh(from, now)) return [];
+    if (!first || hops >= MAX_HOPS || this.membership.hasJustAppeared(from, now)) return [];
     return this.membership.names.filter((to) =>
-      to !== from && hearsItself(this.#lastKeepaliveOf(to), this.self) &&
-      !hearsItself(this.#lastKeepaliveOf(to), from) && !this.membership.isFresh(to, now) &&
+      to !== from && receivesDirectly(this.#lastHeartbeatOf(to), this.self) &&
+      !receivesDirectly(this.#lastHeartbeatOf(to), from) &&
+      !this.membership.hasJustAppeared(to, now) &&
       this.#isRelay(from, to, hops, order, now)
-    ).map((to): Effect => ({ kind: "send", datagram: handOn(bytes), to }));
+    ).map((to): Effect => ({ kind: "send", datagram: wrapForRelay(bytes), to }));
   }
 
   /**
@@ -141,17 +149,17 @@ export class Inbox {
     order: readonly NodeName[],
     now: Instant,
   ): boolean {
-    const able = order.filter((name) =>
-      name !== from && name !== to && hearsItself(this.#lastKeepaliveOf(to), name) &&
+    const candidates = order.filter((name) =>
+      name !== from && name !== to && receivesDirectly(this.#lastHeartbeatOf(to), name) &&
       (name === this.self
-        ? this.membership.hearsDirectly(from, now)
-        : hearsItself(this.#lastKeepaliveOf(name), from))
+        ? this.membership.receivesDirectlyFrom(from, now)
+        : receivesDirectly(this.#lastHeartbeatOf(name), from))
     );
-    const place = able.indexOf(this.self);
-    return place >= 0 ? place < RELAYS : hops > 0 && able.length === 0;
+    const place = candidates.indexOf(this.self);
+    return place >= 0 ? place < RELAYS : hops > 0 && candidates.length === 0;
   }
 
-  #lastKeepaliveOf(name: NodeName): Heartbeat | null {
+  #lastHeartbeatOf(name: NodeName): Heartbeat | null {
     return lastHeartbeat(this.membership.peer(name));
   }
 }

@@ -2,7 +2,7 @@
  * Rate-limits the events that a remote host can trigger in floods: rejected datagrams, incompatible
  * releases and oversized values. Each is logged at most once a minute.
  */
-import { own } from "../../../base/mod.ts";
+import { getOwn } from "../../../base/mod.ts";
 import {
   type Event,
   type Instant,
@@ -12,9 +12,9 @@ import {
   type Release,
   since,
 } from "../../../model/mod.ts";
-import { haveCommon, type Refused, type RejectReason } from "../../wire/mod.ts";
+import { type DecodeError, haveCommonLevel, type RejectReason } from "../../wire/mod.ts";
 
-const TOLD_EVERY: Millis = 60_000;
+const LOG_INTERVAL: Millis = 60_000;
 
 /** Advice for the rejections that a mismatched cluster.toml or keys file would explain. */
 const DIFFERENT_FILES = {
@@ -24,30 +24,30 @@ const DIFFERENT_FILES = {
 } satisfies Partial<Record<RejectReason, string>>;
 
 /** Allows one event per key in each `LOG_INTERVAL`. */
-class LastTold<Key> {
-  readonly #toldAt = new Map<Key, Instant>();
+class RateLimiter<Key> {
+  readonly #loggedAt = new Map<Key, Instant>();
 
   /** Returns true if the event may be logged now, and if so begins a new interval. */
-  mayTell(key: Key, now: Instant): boolean {
-    const toldAt = this.#toldAt.get(key);
-    if (toldAt !== undefined && since(toldAt, now) < TOLD_EVERY) return false;
-    this.#toldAt.set(key, now);
+  tryAcquire(key: Key, now: Instant): boolean {
+    const loggedAt = this.#loggedAt.get(key);
+    if (loggedAt !== undefined && since(loggedAt, now) < LOG_INTERVAL) return false;
+    this.#loggedAt.set(key, now);
     return true;
   }
 }
 
-interface Thrown {
+interface RejectionStats {
   /** The total since the daemon started. */
   readonly count: number;
-  readonly told: number;
+  readonly logged: number;
   readonly at: Instant;
   readonly link: LinkName;
 }
 
 /** Counts rejected datagrams by reason. */
-export class JunkLog {
-  readonly #thrown = new Map<string, Thrown>();
-  readonly #lastTold = new LastTold<string>();
+export class RejectedDatagramLog {
+  readonly #byReason = new Map<string, RejectionStats>();
+  readonly #rateLimiter = new RateLimiter<string>();
   #total = 0;
 
   /** The number of datagrams rejected since the daemon started. */
@@ -56,19 +56,19 @@ export class JunkLog {
   }
 
   count(junk: string, link: LinkName, now: Instant): readonly Event[] {
-    const { count: before, told } = this.#thrown.get(junk) ?? { count: 0, told: 0 };
+    const { count: before, logged } = this.#byReason.get(junk) ?? { count: 0, logged: 0 };
     const count = before + 1;
     this.#total += 1;
-    const isTold = this.#lastTold.mayTell(junk, now);
-    this.#thrown.set(junk, { count, told: isTold ? count : told, at: now, link });
-    return isTold ? [{ kind: "junk", junk, link, count: count - told }] : [];
+    const shouldLog = this.#rateLimiter.tryAcquire(junk, now);
+    this.#byReason.set(junk, { count, logged: shouldLog ? count : logged, at: now, link });
+    return shouldLog ? [{ kind: "junk", junk, link, count: count - logged }] : [];
   }
 
   /** Warnings that may explain an offline node, based on the datagrams rejected within `maxAge`. */
-  suspicions(patience: Millis, now: Instant): readonly string[] {
-    return [...this.#thrown].flatMap(([junk, { at, link }]) => {
-      const found = own<string>(DIFFERENT_FILES, junk);
-      if (found === undefined || since(at, now) >= patience) return [];
+  rejectionWarnings(maxAge: Millis, now: Instant): readonly string[] {
+    return [...this.#byReason].flatMap(([junk, { at, link }]) => {
+      const found = getOwn<string>(DIFFERENT_FILES, junk);
+      if (found === undefined || since(at, now) >= maxAge) return [];
       return [
         `Packets rejected on ${link}, possibly from a node that appears offline: they ` +
         `${found} on all nodes`,
@@ -78,36 +78,36 @@ export class JunkLog {
 
   counters(): Readonly<Record<string, number>> {
     return Object.fromEntries(
-      [...this.#thrown].map(([junk, { count }]) => [`junk.${junk}`, count]),
+      [...this.#byReason].map(([junk, { count }]) => [`junk.${junk}`, count]),
     );
   }
 }
 
 /** Tracks the nodes that share no protocol level with this node. They are alive but cannot join. */
 export class IncompatibleNodes {
-  readonly #heard = new Map<NodeName, { readonly release: Release; readonly at: Instant }>();
-  readonly #lastTold = new LastTold<NodeName>();
+  readonly #lastSeen = new Map<NodeName, { readonly release: Release; readonly at: Instant }>();
+  readonly #rateLimiter = new RateLimiter<NodeName>();
 
   constructor(private readonly own: Release) {}
 
-  note(node: NodeName, { release }: Refused, now: Instant): readonly Event[] {
-    if (release === null || haveCommon(release, this.own)) return [];
-    this.#heard.set(node, { release, at: now });
-    return this.#lastTold.mayTell(node, now)
+  note(node: NodeName, { release }: DecodeError, now: Instant): readonly Event[] {
+    if (release === null || haveCommonLevel(release, this.own)) return [];
+    this.#lastSeen.set(node, { release, at: now });
+    return this.#rateLimiter.tryAcquire(node, now)
       ? [{ kind: "notUnderstood", node, release, own: this.own }]
       : [];
   }
 
   /** The node's release if it sent an incompatible message within `maxAge`, otherwise null. */
-  releaseOf(node: NodeName, patience: Millis, now: Instant): Release | null {
-    const heard = this.#heard.get(node);
-    return heard !== undefined && since(heard.at, now) < patience ? heard.release : null;
+  releaseOf(node: NodeName, maxAge: Millis, now: Instant): Release | null {
+    const seen = this.#lastSeen.get(node);
+    return seen !== undefined && since(seen.at, now) < maxAge ? seen.release : null;
   }
 }
 
 /** Reports values that could not be stored or sent because they exceed a size limit. */
 export class OversizeLog {
-  readonly #lastTold = new LastTold<NodeName>();
+  readonly #rateLimiter = new RateLimiter<NodeName>();
 
   constructor(private readonly what: Extract<Event, { readonly kind: "excess" }>["what"]) {}
 
@@ -116,7 +116,7 @@ export class OversizeLog {
    * is none.
    */
   note(by: NodeName, why: string | null, now: Instant): readonly Event[] {
-    return why !== null && this.#lastTold.mayTell(by, now)
+    return why !== null && this.#rateLimiter.tryAcquire(by, now)
       ? [{ kind: "excess", what: this.what, by, why }]
       : [];
   }

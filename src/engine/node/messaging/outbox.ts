@@ -18,32 +18,38 @@ import {
   since,
 } from "../../../model/mod.ts";
 import type {
-  Fence,
+  FenceMessage,
   Heartbeat,
-  Instruct,
   Message,
   MessageCodec,
   NodeGeneration,
+  OrdersMessage,
   ReportMessage,
-  SentMessage,
-  Want,
+  ResendRequest,
+  WireMessage,
 } from "../../wire/mod.ts";
-import type { Attributes } from "../requests/attributes.ts";
+import type { TransientAttributes } from "../requests/attributes.ts";
 import type { Effect } from "../effect.ts";
 import { OversizeLog } from "./limited_events.ts";
 import type { NodeInit } from "../node_init.ts";
 import type { OwnState } from "./own_state.ts";
-import { changesOf, isSame, type LastReport, type Told, withoutHistories } from "./report_delta.ts";
+import {
+  areReportedFieldsSame,
+  attributeChanges,
+  type LastReport,
+  type ReportDelta,
+  withoutHistories,
+} from "./report_delta.ts";
 
 /** The minimum interval between requests for a node's report, as a fraction of `keepalive`. */
-const WANT_PART = 0.25;
+const REQUEST_INTERVAL_FRACTION = 0.25;
 
 /**
  * At a cold start each node discovers all peers within milliseconds, and each discovery changes its
  * heartbeat. Above this cluster size, changed heartbeats are batched for one millisecond per
  * additional node.
  */
-const AT_ONCE_UP_TO = 8;
+const MAX_UNBATCHED_NODES = 8;
 
 /**
  * The report that an operation has begun waits this long for the result. A fast operation, such as
@@ -58,7 +64,7 @@ const RESULT_WITHIN: Millis = 5;
 const WAIT_PER_CHANGE: Millis = 0.1;
 
 /** Requests for a report that arrive within this window share one answer. */
-const ANSWERS_TOGETHER: Millis = 20;
+const REQUEST_BATCH_WINDOW: Millis = 20;
 
 /** The number of heartbeats between unrequested broadcasts of the full report. */
 const REPEAT_AFTER = 5;
@@ -69,11 +75,11 @@ export class Outbox {
   #lastReport: LastReport | null = null;
   /** When the oldest unreported operation began, or null if there is none. */
   #begunAt: Instant | null = null;
-  #lastKeepalive: string | null = null;
-  #said: Heartbeat | null = null;
-  #keepaliveAt: Instant;
-  #lastKeepaliveAt: Instant;
-  readonly #wantedAt = new Map<NodeName, Instant>();
+  #lastHeartbeatKey: string | null = null;
+  #lastHeartbeat: Heartbeat | null = null;
+  #nextHeartbeatAt: Instant;
+  #lastHeartbeatAt: Instant;
+  readonly #requestedAt = new Map<NodeName, Instant>();
   /** When each node's report was first found missing. */
   readonly #missedAt = new Map<NodeName, Instant>();
   /** When the full report was last broadcast in response to a request. */
@@ -81,11 +87,11 @@ export class Outbox {
   /**
    * For each node, the sequence number of the last datagram of the latest full report sent to it.
    */
-  readonly #wholeReportEnd = new Map<NodeName, number>();
+  readonly #fullReportEnd = new Map<NodeName, number>();
   /** Peers discard all reports of a generation until it has echoed them or succeeds a verified one. */
   #mayBeVerified = false;
   /** The serial of the last attribute that was sent to each node. */
-  readonly #passedOn = new Map<NodeName, number>();
+  readonly #forwardedSerials = new Map<NodeName, number>();
   #sent = 0;
   /** Heartbeats since the last unrequested broadcast of the full report. */
   #beats = 0;
@@ -97,20 +103,22 @@ export class Outbox {
     private readonly codec: MessageCodec,
     private readonly membership: Membership,
     private readonly executor: Executor,
-    { now, spokenAt }: Pick<NodeInit, "now" | "spokenAt">,
+    { now, earlyHeartbeatAt }: Pick<NodeInit, "now" | "earlyHeartbeatAt">,
   ) {
-    this.#keepaliveAt = now;
-    this.#lastKeepaliveAt = now;
-    if (spokenAt !== undefined) membership.noteSent(codec.noteSpoken(), spokenAt);
+    this.#nextHeartbeatAt = now;
+    this.#lastHeartbeatAt = now;
+    if (earlyHeartbeatAt !== undefined) {
+      membership.noteSent(codec.noteEarlyHeartbeat(), earlyHeartbeatAt);
+    }
   }
 
   get lastKeepaliveAt(): Instant {
-    return this.#lastKeepaliveAt;
+    return this.#lastHeartbeatAt;
   }
 
   /** When the next heartbeat is due, even if nothing changes. */
   get deadline(): Instant {
-    return this.#keepaliveAt;
+    return this.#nextHeartbeatAt;
   }
 
   /** When a report that is waiting for an operation's result must be sent. */
@@ -126,29 +134,29 @@ export class Outbox {
 
   /** True if the heartbeat timer has expired. Orders are retransmitted on the same timer. */
   isDue(now: Instant): boolean {
-    return now >= this.#keepaliveAt;
+    return now >= this.#nextHeartbeatAt;
   }
 
   /**
    * Sends everything that is due: report changes, attributes that local agents set for peers, and a
    * heartbeat.
    */
-  speak(
+  sendDue(
     ownState: OwnState,
-    attributes: Attributes,
+    attributes: TransientAttributes,
     interval: Millis,
     now: Instant,
   ): readonly Effect[] {
-    const message = this.#keepaliveOf(ownState, now);
-    const isDue = this.#isToSay(message, now);
+    const message = this.#buildHeartbeat(ownState, now);
+    const isDue = this.#shouldSendHeartbeat(message, now);
     this.#mayBeVerified ||= ownState.succeeds !== null;
     const reports = this.#reportChanges(ownState, isDue, now);
     // The heartbeat follows the reports, so its echo counts only for later ones.
     this.#mayBeVerified ||= isDue && message.hears.length > 0;
     return [
       ...reports,
-      ...this.#passOn(attributes, now),
-      ...isDue ? this.#sayNow({ ...message, report: this.version }, interval, now) : [],
+      ...this.#forwardAttributes(attributes, now),
+      ...isDue ? this.#sendHeartbeat({ ...message, report: this.version }, interval, now) : [],
     ];
   }
 
@@ -158,19 +166,19 @@ export class Outbox {
    * @param heartbeatFollows if true, the report must not wait, because the heartbeat advertises its
    * version.
    */
-  #reportChanges(ownState: OwnState, isNamed: boolean, now: Instant): readonly Effect[] {
+  #reportChanges(ownState: OwnState, heartbeatFollows: boolean, now: Instant): readonly Effect[] {
     const { settings, reported, blocked, pending, follows } = ownState;
     const others = JSON.stringify([blocked, pending, follows]);
     const last = this.#lastReport;
     const executor = this.executor.version;
     const areOthersSame = last?.settings === settings && last.others === others &&
-      isSame(last.reported, reported);
+      areReportedFieldsSame(last.reported, reported);
     const isUnchanged = areOthersSame && last.reported.unsaved === reported.unsaved;
     if (isUnchanged && last.executor === executor) return this.#repeatReport(ownState, now);
     // A command's disk write finishes during its first operation, so both results share one report.
     const hasOnlyBegun = areOthersSame && last.executor !== executor &&
-      this.executor.hasOnlyBegun(last.executor);
-    if (hasOnlyBegun && !isNamed) {
+      this.executor.hasOnlyPendingSince(last.executor);
+    if (hasOnlyBegun && !heartbeatFollows) {
       this.#begunAt ??= now;
       if (now < this.reportDeadline) return [];
     }
@@ -178,12 +186,12 @@ export class Outbox {
     if (!isUnchanged) this.#otherChanges += 1;
     this.#lastReport = { settings, reported, others, executor, version: this.version };
     const { attributes, delays, fencing, readiness } = reported;
-    const changes: Told = {
+    const changes: ReportDelta = {
       base: last?.version ?? 0,
       executor: last?.executor ?? 0,
       // Send all settings or none, so that no node acts on a partial set.
       settings: last?.settings === settings ? {} : settings,
-      attributes: changesOf(last?.reported.attributes ?? {}, attributes),
+      attributes: attributeChanges(last?.reported.attributes ?? {}, attributes),
       delays: last?.reported.delays === delays ? undefined : delays,
       fencing: last?.reported.fencing === fencing ? null : fencing,
       readiness: last?.reported.readiness === readiness ? undefined : readiness,
@@ -200,13 +208,13 @@ export class Outbox {
     this.#beats += 1;
     if (this.#beats < REPEAT_AFTER) return [];
     this.#beats = 0;
-    return this.reportAll(ownState, null, now);
+    return this.sendFullReport(ownState, null, now);
   }
 
   /** Sends the full report to one node, or to all if `to` is null. */
-  reportAll(ownState: OwnState, to: NodeName | null, now: Instant): readonly Effect[] {
+  sendFullReport(ownState: OwnState, to: NodeName | null, now: Instant): readonly Effect[] {
     const { settings, reported: { attributes, delays, fencing } } = ownState;
-    const all: Told = { base: 0, executor: 0, settings, attributes, delays, fencing };
+    const all: ReportDelta = { base: 0, executor: 0, settings, attributes, delays, fencing };
     return this.#sendReport(ownState, all, to, now);
   }
 
@@ -216,7 +224,7 @@ export class Outbox {
 
   #sendReport(
     ownState: OwnState,
-    { base, executor, settings, ...changed }: Told,
+    { base, executor, settings, ...changed }: ReportDelta,
     to: NodeName | null,
     now: Instant,
   ): readonly Effect[] {
@@ -233,44 +241,47 @@ export class Outbox {
       : null;
     if (base === 0 && sent !== null) {
       for (const name of to === null ? this.membership.names : [to]) {
-        this.#wholeReportEnd.set(name, this.codec.lastSeq);
+        this.#fullReportEnd.set(name, this.codec.lastSeq);
       }
     }
     return sent ?? [];
   }
 
   /** Repeats the last heartbeat with fresh echoes. Only valid if nothing else has changed. */
-  beat(lent: Millis | null, interval: Millis, now: Instant): readonly Effect[] {
-    if (this.#said === null) return [];
-    const heard = { hears: this.membership.hears(now), listening: this.membership.listening(now) };
-    return this.#sayNow({ ...this.#said, ...heard, lent }, interval, now);
+  repeatHeartbeat(lent: Millis | null, interval: Millis, now: Instant): readonly Effect[] {
+    if (this.#lastHeartbeat === null) return [];
+    const echoes = {
+      hears: this.membership.echoes(now),
+      listening: this.membership.listening(now),
+    };
+    return this.#sendHeartbeat({ ...this.#lastHeartbeat, ...echoes, lent }, interval, now);
   }
 
   /**
    * True if a heartbeat must be sent now, because its timer has expired or its content has changed.
    */
-  #isToSay(message: Heartbeat, now: Instant): boolean {
+  #shouldSendHeartbeat(message: Heartbeat, now: Instant): boolean {
     const { hears: _, report: __, listening: ___, lent, ...rest } = message;
-    const news = JSON.stringify([rest, lent !== null, this.membership.hearsSummary(now)]);
+    const contentKey = JSON.stringify([rest, lent !== null, this.membership.echoSummary(now)]);
     if (!this.isDue(now)) {
-      if (news === this.#lastKeepalive) return false;
-      const pause = Math.max(0, this.membership.names.length + 1 - AT_ONCE_UP_TO);
-      const next = later(this.#lastKeepaliveAt, pause);
+      if (contentKey === this.#lastHeartbeatKey) return false;
+      const pause = Math.max(0, this.membership.names.length + 1 - MAX_UNBATCHED_NODES);
+      const next = later(this.#lastHeartbeatAt, pause);
       if (next > now) {
-        this.#keepaliveAt = earliest(this.#keepaliveAt, next);
+        this.#nextHeartbeatAt = earliest(this.#nextHeartbeatAt, next);
         return false;
       }
     }
-    this.#lastKeepalive = news;
+    this.#lastHeartbeatKey = contentKey;
     return true;
   }
 
-  #sayNow(message: Heartbeat, interval: Millis, now: Instant): readonly Effect[] {
-    this.#said = message;
-    this.#lastKeepaliveAt = now;
+  #sendHeartbeat(message: Heartbeat, interval: Millis, now: Instant): readonly Effect[] {
+    this.#lastHeartbeat = message;
+    this.#lastHeartbeatAt = now;
     // Heartbeats keep a fixed schedule, so a late one does not delay the following ones.
-    const beat = later(this.#keepaliveAt, interval);
-    this.#keepaliveAt = this.isDue(now)
+    const beat = later(this.#nextHeartbeatAt, interval);
+    this.#nextHeartbeatAt = this.isDue(now)
       ? (beat > now ? beat : later(now, interval))
       : later(now, interval);
     return this.send(message, null, now);
@@ -279,18 +290,18 @@ export class Outbox {
   /** Repeats the full report and a heartbeat, in case datagrams are lost. */
   repeat(ownState: OwnState, times: number, now: Instant): readonly Effect[] {
     return Array.from({ length: times }).flatMap(() => [
-      ...this.reportAll(ownState, null, now),
-      ...this.send(this.#keepaliveOf(ownState, now), null, now),
+      ...this.sendFullReport(ownState, null, now),
+      ...this.send(this.#buildHeartbeat(ownState, now), null, now),
     ]);
   }
 
   /** Advances the timers without sending, while this node must not send. */
   skip(interval: Millis, now: Instant): void {
     this.#begunAt = null;
-    if (this.isDue(now)) this.#keepaliveAt = later(now, interval);
+    if (this.isDue(now)) this.#nextHeartbeatAt = later(now, interval);
   }
 
-  #keepaliveOf(ownState: OwnState, now: Instant): Heartbeat {
+  #buildHeartbeat(ownState: OwnState, now: Instant): Heartbeat {
     const { phase, epoch, coordinator, highest, leads, configDigest, succeeds, lent } = ownState;
     const { proxyFor } = this.membership;
     return {
@@ -302,7 +313,7 @@ export class Outbox {
       leads,
       configDigest,
       report: this.version,
-      hears: this.membership.hears(now),
+      hears: this.membership.echoes(now),
       listening: this.membership.listening(now),
       succeeds,
       lent,
@@ -325,28 +336,30 @@ export class Outbox {
    * heartbeat causes a new request.
    */
   answer(
-    { lost, heartbeat, received }: Want,
+    { lost, heartbeat, received }: ResendRequest,
     ownState: OwnState,
     from: NodeName,
     now: Instant,
   ): readonly Effect[] {
     if (heartbeat) {
-      this.#lastKeepalive = null;
+      this.#lastHeartbeatKey = null;
       return [];
     }
-    const to = this.#straightTo(from);
-    const again = this.codec.again(lost);
+    const to = this.#directRecipient(from);
+    const again = this.codec.datagramsToResend(lost);
     if (again !== null) return again.map((datagram) => this.#sending(datagram, to, "report"));
-    if ((received?.[ownState.self] ?? Infinity) < (this.#wholeReportEnd.get(from) ?? 0)) return [];
-    if (this.membership.names.length < AT_ONCE_UP_TO) return this.reportAll(ownState, to, now);
-    if (since(this.#answeredAllAt, now) < ANSWERS_TOGETHER) return [];
+    if ((received?.[ownState.self] ?? Infinity) < (this.#fullReportEnd.get(from) ?? 0)) return [];
+    if (this.membership.names.length < MAX_UNBATCHED_NODES) {
+      return this.sendFullReport(ownState, to, now);
+    }
+    if (since(this.#answeredAllAt, now) < REQUEST_BATCH_WINDOW) return [];
     this.#answeredAllAt = now;
-    return this.reportAll(ownState, null, now);
+    return this.sendFullReport(ownState, null, now);
   }
 
   /** Requests a heartbeat from every peer, and sends one at the end of this step. */
   exchangeHeartbeats(now: Instant): readonly Effect[] {
-    this.#lastKeepalive = null;
+    this.#lastHeartbeatKey = null;
     return this.send({ kind: "want", lost: [], heartbeat: true }, null, now);
   }
 
@@ -354,26 +367,26 @@ export class Outbox {
    * Handles a heartbeat that advertises a missing report. Requests the report unless it may still
    * be in flight.
    */
-  missReport(from: NodeName, interval: Millis, now: Instant): readonly Effect[] {
+  noteMissingReport(from: NodeName, interval: Millis, now: Instant): readonly Effect[] {
     const missedAt = this.#missedAt.get(from) ?? now;
     this.#missedAt.set(from, missedAt);
     const isLost = since(missedAt, now) >= this.membership.links.delay(from);
-    return isLost ? this.askForReport(from, interval, now) : [];
+    return isLost ? this.requestReport(from, interval, now) : [];
   }
 
   /** Requests a node's full report, or the lost datagrams of it. */
-  askForReport(from: NodeName, interval: Millis, now: Instant): readonly Effect[] {
-    const before = this.#wantedAt.get(from);
-    const pause = Math.max(interval * WANT_PART, this.membership.links.delay(from));
+  requestReport(from: NodeName, interval: Millis, now: Instant): readonly Effect[] {
+    const before = this.#requestedAt.get(from);
+    const pause = Math.max(interval * REQUEST_INTERVAL_FRACTION, this.membership.links.delay(from));
     if (before !== undefined && since(before, now) < pause) return [];
     const lost = this.codec.lostFrom(from);
     if (lost === null) return [];
     // At a cold start of a large cluster all reports are missing, so the second request is
     // broadcast.
-    const isForAll = lost.length === 0 && this.membership.names.length >= AT_ONCE_UP_TO &&
-      [...this.#wantedAt.values()].some((at) => since(at, now) < ANSWERS_TOGETHER);
+    const isForAll = lost.length === 0 && this.membership.names.length >= MAX_UNBATCHED_NODES &&
+      [...this.#requestedAt.values()].some((at) => since(at, now) < REQUEST_BATCH_WINDOW);
     const asked = isForAll ? this.membership.names : [from];
-    for (const name of asked) this.#wantedAt.set(name, now);
+    for (const name of asked) this.#requestedAt.set(name, now);
     const received = this.codec.receivedFrom(asked);
     return this.send({ kind: "want", lost, received }, isForAll ? null : from, now);
   }
@@ -384,7 +397,7 @@ export class Outbox {
   }
 
   /** Requests the lost datagrams that are needed to decode the node's last message. */
-  askAgain(from: NodeName, lost: readonly number[], now: Instant): readonly Effect[] {
+  requestRetransmission(from: NodeName, lost: readonly number[], now: Instant): readonly Effect[] {
     return lost.length === 0 ? [] : this.send({ kind: "want", lost }, from, now);
   }
 
@@ -392,14 +405,14 @@ export class Outbox {
    * Sends each peer the attributes that local agents have set for it: immediately, then again with
    * each heartbeat.
    */
-  #passOn(attributes: Attributes, now: Instant): readonly Effect[] {
+  #forwardAttributes(attributes: TransientAttributes, now: Instant): readonly Effect[] {
     return this.membership.names.flatMap((name) => {
       const pending = attributes.pendingFor(name);
       const last = pending.at(-1)?.serial;
       const peer = this.membership.peer(name);
       if (last === undefined || peer.kind !== "alive") return [];
-      if (this.#passedOn.get(name) === last && !this.isDue(now)) return [];
-      this.#passedOn.set(name, last);
+      if (this.#forwardedSerials.get(name) === last && !this.isDue(now)) return [];
+      this.#forwardedSerials.set(name, last);
       return this.send({ kind: "write", attributes: pending }, name, now);
     });
   }
@@ -413,13 +426,13 @@ export class Outbox {
    * Sends orders, split over several messages if necessary. The orders are independent of each
    * other.
    */
-  sendOrders(message: Instruct | Fence, to: NodeName, now: Instant): readonly Effect[] {
+  sendOrders(message: OrdersMessage | FenceMessage, to: NodeName, now: Instant): readonly Effect[] {
     const sent = this.#trySend(message, to, now);
     const { orders } = message;
     if (sent !== null || orders.length < 2) return sent ?? [];
     const half = Math.ceil(orders.length / 2);
     return [orders.slice(0, half), orders.slice(half)].flatMap((part) =>
-      this.sendOrders({ ...message, orders: part } as Instruct | Fence, to, now)
+      this.sendOrders({ ...message, orders: part } as OrdersMessage | FenceMessage, to, now)
     );
   }
 
@@ -433,35 +446,35 @@ export class Outbox {
    * large.
    */
   #trySend(message: Message, to: NodeName | null, now: Instant): readonly Effect[] | null {
-    const life = to === null ? null : this.#lifeOf(to);
+    const recipient = to === null ? null : this.#generationOf(to);
     // A short heartbeat refers to the last full one, so every peer must have that or be able to
     // request it. A node that has shut down answers no requests, and an unverified generation, such
     // as a second host with a node's name, cannot make any.
     const mayRefer = message.kind === "keepalive" && message.phase === "ready" &&
-      this.membership.areAllMutual && this.membership.identity.answers().length === 0;
-    const datagrams = this.codec.write({ to: life, at: Math.round(now), message }, mayRefer);
-    const straight = this.#straightTo(to);
-    const says = this.codec.isBeat ? "beat" : message.kind;
+      this.membership.areAllMutual && this.membership.identity.unverifiedEchoes().length === 0;
+    const datagrams = this.codec.write({ to: recipient, at: Math.round(now), message }, mayRefer);
+    const straight = this.#directRecipient(to);
+    const messageKind = this.codec.wasShortHeartbeat ? "beat" : message.kind;
     return datagrams === null ? null : datagrams.map((datagram, index, all) => {
       this.membership.noteSent(this.codec.lastSeq - all.length + 1 + index, now);
-      return this.#sending(datagram, straight, says);
+      return this.#sending(datagram, straight, messageKind);
     });
   }
 
-  #sending(datagram: Uint8Array, to: NodeName | null, says: SentMessage["kind"]): Effect {
+  #sending(datagram: Uint8Array, to: NodeName | null, messageKind: WireMessage["kind"]): Effect {
     this.#sent += 1;
-    return { kind: "send", datagram, to, says };
+    return { kind: "send", datagram, to, messageKind };
   }
 
   /**
    * Returns `to` if that node receives directly from this one. Otherwise returns null, so that the
    * message is broadcast and relayed.
    */
-  #straightTo(to: NodeName | null): NodeName | null {
-    return to !== null && this.membership.isHeardDirectlyBy(to) ? to : null;
+  #directRecipient(to: NodeName | null): NodeName | null {
+    return to !== null && this.membership.isReceivedDirectlyBy(to) ? to : null;
   }
 
-  #lifeOf(node: NodeName): NodeGeneration {
+  #generationOf(node: NodeName): NodeGeneration {
     const peer = this.membership.peer(node);
     return { node, generation: peer.kind === "unseen" ? 0 : peer.generation };
   }

@@ -2,7 +2,7 @@
 import {
   type Event,
   type Instant,
-  isAtLink,
+  isAttachedToLink,
   type LinkConfig,
   type LinkName,
   type Millis,
@@ -28,7 +28,9 @@ export class OwnLinks {
   }
 
   configure(links: readonly LinkConfig[]): void {
-    const names = links.filter((link) => isAtLink(link, this.self)).map((link) => link.name);
+    const names = links.filter((link) => isAttachedToLink(link, this.self)).map((link) =>
+      link.name
+    );
     for (const name of this.#links.keys()) if (!names.includes(name)) this.#links.delete(name);
     for (const name of names) {
       if (!this.#links.has(name)) this.#links.set(name, { up: true, why: "" });
@@ -45,7 +47,7 @@ export class OwnLinks {
   }
 
   /** Records that this node has no quorum lease, so peers may have taken over its resources. */
-  noteUnheard(now: Instant): void {
+  noteLeaseLost(now: Instant): void {
     this.#cutOffAt = now;
   }
 

@@ -1,34 +1,34 @@
 /** The state that this node publishes in its heartbeats and reports. */
 import type { Leadership } from "../../coordinator/mod.ts";
 import {
-  clip,
   type FencePending,
-  type Following,
-  MAX_REASON,
+  type FollowedDc,
+  MAX_REASON_LENGTH,
   type Millis,
   type NodeName,
   type NodeReport,
   type Reason,
   reasonText,
   type Settings,
+  truncate,
   type UnitName,
 } from "../../../model/mod.ts";
-import type { Blocked, Heartbeat } from "../../wire/mod.ts";
+import type { BlockedUnit, Heartbeat } from "../../wire/mod.ts";
 
 export interface OwnState
   extends Omit<Heartbeat, "kind" | "report" | "hears" | "listening" | "isolated" | "release"> {
   readonly self: NodeName;
   readonly generation: number;
   readonly settings: Settings;
-  readonly blocked: readonly Blocked[];
+  readonly blocked: readonly BlockedUnit[];
   readonly pending: readonly FencePending[];
   readonly cutOffFor: Millis | null;
-  readonly reported: Reported;
-  readonly follows: Following | null;
+  readonly reported: ReportedFields;
+  readonly follows: FollowedDc | null;
 }
 
 /** The parts of a report besides the resources. Each is the same object until it changes. */
-export type Reported = Pick<
+export type ReportedFields = Pick<
   NodeReport,
   | "attributes"
   | "delays"
@@ -48,7 +48,7 @@ export type Reported = Pick<
   | "readiness"
 >;
 
-type Led =
+type LeadershipField =
   | "follows"
   | "epoch"
   | "coordinator"
@@ -66,23 +66,23 @@ const MIN_REASON = 20;
 /**
  * The length limit for each of `count` reasons. Receivers reject more than `MAX_REASON` characters.
  */
-const longestOf = (count: number): number =>
-  Math.max(MIN_REASON, Math.min(MAX_REASON, Math.floor(REASONS_LIMIT / count)));
+const maxReasonLength = (count: number): number =>
+  Math.max(MIN_REASON, Math.min(MAX_REASON_LENGTH, Math.floor(REASONS_LIMIT / count)));
 
 /** Formats the reasons of blocked units for reports and the status. */
-export const toldBlocked = (
+export const describeBlockedUnits = (
   blocked: readonly { readonly unit: UnitName; readonly reason: Reason }[],
-): readonly Blocked[] =>
+): readonly BlockedUnit[] =>
   blocked.map(({ unit, reason }) => ({
     unit,
-    why: clip(reasonText(reason), longestOf(blocked.length)),
+    why: truncate(reasonText(reason), maxReasonLength(blocked.length)),
     unsureOf: reason.kind === "unknown" ? reason.node : null,
   }));
 
 export const ownStateOf = (
   { accepted: epoch, coordinator, follows, highest, leads, coordinating, missing, lacksRevision }:
     Leadership,
-  rest: Omit<OwnState, Led>,
+  rest: Omit<OwnState, LeadershipField>,
 ): OwnState => ({
   ...rest,
   epoch,
@@ -92,10 +92,10 @@ export const ownStateOf = (
   leads,
   lacksRevision,
   missingReports: missing.overdue,
-  blocked: toldBlocked(coordinating?.blocked ?? []),
+  blocked: describeBlockedUnits(coordinating?.blocked ?? []),
   pending: coordinating?.fencing.progress.map(({ problem, because, ...rest }) => ({
     ...rest,
-    because: clip(because, MAX_REASON),
-    problem: problem === null ? null : clip(problem, MAX_REASON),
+    because: truncate(because, MAX_REASON_LENGTH),
+    problem: problem === null ? null : truncate(problem, MAX_REASON_LENGTH),
   })) ?? [],
 });

@@ -1,11 +1,11 @@
 /** Computes the difference between this node's state and its last report. */
 import type { NodeReport } from "../../../model/mod.ts";
 import type { ReportMessage, SentReport } from "../../wire/mod.ts";
-import type { OwnState, Reported } from "./own_state.ts";
+import type { OwnState, ReportedFields } from "./own_state.ts";
 
 /** The inputs of the last report, kept to detect changes. */
 export interface LastReport extends Pick<OwnState, "settings"> {
-  readonly reported: Reported;
+  readonly reported: ReportedFields;
   /** The blocked units, the pending fencings and the followed DC, as JSON. */
   readonly others: string;
   readonly executor: number;
@@ -13,7 +13,7 @@ export interface LastReport extends Pick<OwnState, "settings"> {
 }
 
 /** The delta-encoded parts of a report: the changes since version `base`. */
-export interface Told
+export interface ReportDelta
   extends
     Pick<SentReport, "attributes" | "delays" | "fencing" | "readiness">,
     Pick<ReportMessage, "settings"> {
@@ -23,7 +23,7 @@ export interface Told
 }
 
 /** Returns the attributes that changed. A removed attribute has the value null. */
-export function changesOf(
+export function attributeChanges(
   before: NodeReport["attributes"],
   now: NodeReport["attributes"],
 ): SentReport["attributes"] {
@@ -50,7 +50,7 @@ export const withoutHistories = (report: SentReport): SentReport => ({
  * Compares by identity, because each field is the same object until it changes. `unsaved` is less
  * urgent and is not compared.
  */
-export const isSame = (one: Reported, other: Reported): boolean =>
+export const areReportedFieldsSame = (one: ReportedFields, other: ReportedFields): boolean =>
   one.attributes === other.attributes && one.delays === other.delays &&
   one.written === other.written && one.readiness === other.readiness &&
   one.externalChecks === other.externalChecks && one.unreachable === other.unreachable &&

@@ -2,14 +2,14 @@
 import {
   bansNode,
   type ClusterNodeState,
+  configPartsByName,
+  effectiveMeta,
   INFINITY,
   type LocationConstraint,
-  metaOf,
-  partsOf,
   type ResourceId,
 } from "../../../model/mod.ts";
 import type { ClusterView } from "../../reconfiguration/mod.ts";
-import { holds, type RuleContext } from "../../scheduler/mod.ts";
+import { evaluateRule, type RuleContext } from "../../scheduler/mod.ts";
 import { bansIn, overridesIn } from "../../settings/mod.ts";
 
 /** @param now seconds since 1970, for rules with dates. */
@@ -18,8 +18,8 @@ export function excludedResources(
   { config, units, settings }: ClusterView,
   now: number,
 ): ReadonlySet<ResourceId> {
-  const parts = partsOf(config);
-  const unitOf = (name: string): string => parts.get(name)?.around.at(-1)?.name ?? name;
+  const parts = configPartsByName(config);
+  const unitOf = (name: string): string => parts.get(name)?.parents.at(-1)?.name ?? name;
   const builtIn = { "#uname": node, "#id": node, "#kind": "cluster", "#cluster-name": config.name };
   const context = { now, attributes: new Map(Object.entries({ ...attributes, ...builtIn })) };
   const locations = config.locations.filter((one) => appliesTo(one, context));
@@ -43,12 +43,13 @@ export function excludedResources(
   for (const name of banned) {
     for (const { resource } of dependents.get(name) ?? []) banned.add(unitOf(resource));
   }
-  const wishes = { ...overridesIn(settings), restarting: [] };
+  const overrides = { ...overridesIn(settings), restarting: [] };
   return new Set(units.flatMap(({ name, members }) => {
     // A disabled group member also stops the members after it.
     const first = banned.has(name) ? 0 : members.findIndex(({ id }) => {
       const part = parts.get(id);
-      return part !== undefined && metaOf(part, config.defaults, wishes).targetRole === "stopped";
+      return part !== undefined &&
+        effectiveMeta(part, config.defaults, overrides).targetRole === "stopped";
     });
     return first < 0 ? [] : members.slice(first).map(({ id }) => id);
   }));
@@ -58,4 +59,4 @@ const appliesTo = ({ role, where }: LocationConstraint, context: RuleContext): b
   role !== "promoted" &&
   (where.kind === "node"
     ? where.node === context.attributes?.get("#uname")
-    : holds(where.rule, context));
+    : evaluateRule(where.rule, context));

@@ -1,12 +1,12 @@
 /** Separates real readiness failures from those that are normal on a standby node. */
 import {
-  clip,
   type ClusterConfig,
   type ReadinessReport,
   type ResourceConfig,
   type ResourceId,
+  truncate,
 } from "../../../model/mod.ts";
-import { tiedTo } from "../../scheduler/mod.ts";
+import { colocationClosureOf } from "../../scheduler/mod.ts";
 
 /** A verification that did not pass. `path` has its symbolic links resolved. */
 export type ReadinessProblem =
@@ -33,7 +33,7 @@ interface Provider {
 }
 
 /** @param active the resources that ran on this node throughout the verification. */
-export function classify(
+export function classifyReadinessFindings(
   findings: readonly ReadinessFinding[],
   config: ClusterConfig,
   active: ReadonlySet<ResourceId>,
@@ -46,7 +46,7 @@ export function classify(
     const absent = providers.find((provider) => explains(provider, finding))?.resource.id;
     const prefix = absent === undefined ? "" : `${absent} is not active on that node, and `;
     const list = absent !== undefined || finding.kind === "inconclusive" ? inconclusive : failed;
-    list[finding.resource] = clip(prefix + finding.reason, limit);
+    list[finding.resource] = truncate(prefix + finding.reason, limit);
   }
   return { failed, inconclusive };
 }
@@ -58,11 +58,11 @@ const absentProviders = (
   config.resources.filter(({ id, agent }) =>
     !active.has(id) && [FILE_SYSTEM, BLOCK_DEVICE, INTERFACE].some((one) => one.test(agent.type))
   ).map((resource) => {
-    const tied = tiedTo(config, [resource.id]);
+    const tied = colocationClosureOf(config, [resource.id]);
     const ordered = config.orders.filter(({ first }) => tied.has(first)).map(({ then }) => then);
     const inSets = config.orderSets.map(({ sets }) => sets.flatMap(({ resources }) => resources))
       .filter((names) => names.some((name) => tied.has(name))).flat();
-    return { resource, related: tiedTo(config, [...tied, ...ordered, ...inSets]) };
+    return { resource, related: colocationClosureOf(config, [...tied, ...ordered, ...inSets]) };
   });
 
 function explains({ resource, related }: Provider, finding: ReadinessFinding): boolean {

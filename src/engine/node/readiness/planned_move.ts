@@ -1,7 +1,7 @@
 /** Refuses a command that would move a running resource to a node that is not ready for it. */
 import type { ClusterState, NodeName, UnitName } from "../../../model/mod.ts";
 import type { ClusterView } from "../../reconfiguration/mod.ts";
-import { activeNodesOf, firstInput, schedule } from "../../scheduler/mod.ts";
+import { activeNodesOf, initialScheduleInput, schedule } from "../../scheduler/mod.ts";
 import type { Request } from "../input.ts";
 import { viewReadiness } from "./view.ts";
 
@@ -19,7 +19,7 @@ export const needsFreshReadiness = (request: Request): boolean =>
  * Compares the plans without and with the command, so colocated resources count too. Returns the
  * reason for the refusal, or null.
  */
-export function whyTargetUnready(
+export function unreadyTargetRefusal(
   { kind }: Request,
   view: ClusterView,
   before: ClusterState,
@@ -44,5 +44,5 @@ export function whyTargetUnready(
       `changed. Fix the cause, or use hb ${kind} with --force`;
 }
 
-const targetsOf = (picture: ClusterState): ReadonlyMap<UnitName, NodeName | null> =>
-  new Map(schedule(firstInput(picture)).placements.map(({ unit, node }) => [unit, node]));
+const targetsOf = (state: ClusterState): ReadonlyMap<UnitName, NodeName | null> =>
+  new Map(schedule(initialScheduleInput(state)).placements.map(({ unit, node }) => [unit, node]));

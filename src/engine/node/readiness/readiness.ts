@@ -6,13 +6,13 @@
  * loss, so the exchange needs no retries. An unchanged result causes no traffic.
  */
 import type { Executor, ExecutorEffect } from "../../executor/mod.ts";
-import type { Reports } from "../../coordinator/mod.ts";
+import type { PeerReports } from "../../coordinator/mod.ts";
 import type { Membership } from "../../membership/mod.ts";
 import {
   type ClusterConfig,
   type Event,
   type Instant,
-  isHeld,
+  isFullyActive,
   isWitness,
   type NodeName,
   type NodeReport,
@@ -21,7 +21,7 @@ import {
   unitsOf,
 } from "../../../model/mod.ts";
 import type { Effect } from "../effect.ts";
-import { classify, type ReadinessFinding } from "./findings.ts";
+import { classifyReadinessFindings, type ReadinessFinding } from "./findings.ts";
 
 interface Verification extends Pick<ReadinessReport, "request" | "answered"> {
   readonly config: ClusterConfig;
@@ -45,7 +45,7 @@ export class Readiness {
     private readonly self: NodeName,
     private generation: number,
     private readonly membership: Membership,
-    private readonly reports: Reports,
+    private readonly reports: PeerReports,
     private readonly executor: Executor,
   ) {}
 
@@ -136,7 +136,7 @@ export class Readiness {
     const run = this.#running;
     this.#running = null;
     if (run === null || run.config !== this.#config) return [];
-    const result = classify(
+    const result = classifyReadinessFindings(
       findings,
       run.config,
       run.active.intersection(this.#active(run.config, now)),
@@ -173,7 +173,7 @@ export class Readiness {
     return new Set(
       unitsOf(config).flatMap(({ members, clone }) =>
         members.map(({ id }) => id)
-          .filter((id) => isHeld([resources[id]], clone?.meta.promotable === true))
+          .filter((id) => isFullyActive([resources[id]], clone?.meta.promotable === true))
       ),
     );
   }

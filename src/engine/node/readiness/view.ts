@@ -1,5 +1,5 @@
 /** A node's readiness in the status. */
-import type { SeenNode } from "../../coordinator/mod.ts";
+import type { ObservedNode } from "../../coordinator/mod.ts";
 import {
   CONNECTIVITY_LOSSES,
   connectivityOf,
@@ -27,7 +27,7 @@ export interface ReadinessView {
 
 /** @param now seconds since 1970. */
 export function viewReadiness(
-  node: Pick<SeenNode, "name" | "attributes" | "readiness" | "standing">,
+  node: Pick<ObservedNode, "name" | "attributes" | "readiness" | "standing">,
   view: ClusterView,
   now: number,
 ): { readonly readiness?: ReadinessView } {

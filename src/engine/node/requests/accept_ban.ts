@@ -1,30 +1,30 @@
 /** Validates the requests of `hb ban` and `hb clear`, and writes them to the runtime settings. */
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import {
+  type ConfigPart,
+  configPartsByName,
   defaultBanId,
   hasDefaultId,
   isLiftedFor,
-  MAX_NAME,
-  MAX_TEXT,
+  MAX_NAME_LENGTH,
+  MAX_TEXT_LENGTH,
   mergeSettings,
-  type Part,
-  partsOf,
   type ResourceBan,
   sameBanScope,
   type Settings,
-  stripNumber,
+  stripInstanceSuffix,
   whyBansUnsupported,
 } from "../../../model/mod.ts";
 import {
   amendBan,
   banKey,
   bansIn,
-  endMove,
+  clearMove,
   pendingMoves,
   setBan,
   setTimeLimit,
 } from "../../settings/mod.ts";
-import type { WishView } from "./accept_setting.ts";
+import type { OverrideRequestView } from "./accept_setting.ts";
 import type { BanRequest, ClearRequest } from "../input.ts";
 
 const CONSTRAINT_ID = /^[A-Za-z_][\w.-]*$/;
@@ -34,21 +34,22 @@ const CONSTRAINT_ID = /^[A-Za-z_][\w.-]*$/;
  * contains the ban's key.
  */
 const isStorable = (ban: Pick<ResourceBan, "resource" | "id">): boolean =>
-  `lifetime/${banKey(ban)}`.length <= MAX_NAME;
+  `lifetime/${banKey(ban)}`.length <= MAX_NAME_LENGTH;
 
 /**
  * Resolves a name, mapping a cloned resource or instance to its clone, because agents know only
  * their own name.
  */
-function partNamed(name: string, { config }: WishView): Part | undefined {
-  const part = partsOf(config).get(stripNumber(name));
-  return part?.around.find((outer) => config.clones.some((one) => one.name === outer.name)) ?? part;
+function partNamed(name: string, { config }: OverrideRequestView): ConfigPart | undefined {
+  const part = configPartsByName(config).get(stripInstanceSuffix(name));
+  return part?.parents.find((outer) => config.clones.some((one) => one.name === outer.name)) ??
+    part;
 }
 
 /** Validates a ban and returns the new settings. Returns null if the resource is not configured. */
 export function acceptBan(
   { name, id, nodes, except, promoted, legacyRole, lasts, replaces, validateOnly }: BanRequest,
-  view: WishView,
+  view: OverrideRequestView,
   seconds: number,
 ): Result<Settings, string> | null {
   const { config, self, settings } = view;
@@ -76,8 +77,10 @@ export function acceptBan(
   const base = existing?.lifting ? amendBan(settings, ban, null, self) : settings;
   const banned = setBan(base, ban, scope, self, seconds);
   // Peers would reject every report that contains a longer setting.
-  if ((banned[banKey(ban)]?.value ?? "").length > MAX_TEXT) {
-    return refuse(`the list of nodes is too long; a ban is limited to ${MAX_TEXT} characters`);
+  if ((banned[banKey(ban)]?.value ?? "").length > MAX_TEXT_LENGTH) {
+    return refuse(
+      `the list of nodes is too long; a ban is limited to ${MAX_TEXT_LENGTH} characters`,
+    );
   }
   if (validateOnly) return ok(settings);
   const current = existing === undefined || isLiftedFor(existing, self) ? null : existing;
@@ -95,13 +98,13 @@ export function acceptBan(
  */
 export function acceptClear(
   { name, id, node, promoted }: ClearRequest,
-  view: WishView,
+  view: OverrideRequestView,
   seconds: number,
 ): Result<Settings, string> | null {
   const { config, self, settings } = view;
   const part = partNamed(name, view);
   const resource = part?.name ?? name;
-  const names = [resource, ...part?.within ?? []];
+  const names = [resource, ...part?.memberNames ?? []];
   const bans = bansIn(settings, config).filter((ban) => names.includes(ban.resource));
   if (part === undefined && bans.length === 0) return null;
   const lifted = bans.filter((ban) =>
@@ -114,12 +117,12 @@ export function acceptClear(
     ? []
     : config.nodes.filter((one) => node === null || one.name === node)
       .map((one) => ({ resource, id: defaultBanId(resource, one.name) })).filter(isStorable);
-  const unit = part?.around.at(-1)?.name ?? resource;
+  const unit = part?.parents.at(-1)?.name ?? resource;
   const moves = pendingMoves(settings).filter((move) =>
     id === null && move.unit === unit && (node === null || move.to === node)
   );
   return ok([
     ...[...lifted, ...unseen].map((ban) => setBan(settings, ban, null, self, seconds)),
-    ...moves.map((move) => endMove(settings, move.unit, self, seconds)),
+    ...moves.map((move) => clearMove(settings, move.unit, self, seconds)),
   ].reduce(mergeSettings, settings));
 }

@@ -2,7 +2,7 @@
  * Validates a quorum override (`hb fence confirm --override-quorum`), and describes it for the
  * snapshot.
  */
-import { isPair, votesOf } from "../../membership/mod.ts";
+import { isTwoNodeCluster, totalVotesOf } from "../../membership/mod.ts";
 import type { ClusterConfig, Instant, NodeName } from "../../../model/mod.ts";
 import type { NodeParts } from "../node_parts.ts";
 import type { Snapshot } from "../snapshot/snapshot.ts";
@@ -21,7 +21,7 @@ export function overrideQuorum(
   if (problem !== null) return problem;
   // A node of a two-node cluster needs no proxy votes: it has quorum alone once it stops waiting
   // for its peer.
-  membership.overrideQuorum(isPair(config) ? [] : nodes);
+  membership.overrideQuorum(isTwoNodeCluster(config) ? [] : nodes);
   return null;
 }
 
@@ -31,12 +31,13 @@ export function overrideQuorum(
  */
 function whyRunning(nodes: readonly NodeName[], parts: Parts, now: Instant): string | null {
   const { self, membership, safeguards } = parts;
-  const delay = delayOf(parts, now);
+  const delay = remainingListenTime(parts, now);
   if (delay > 0) {
     return `${self} has not listened for heartbeats for a whole deadtime yet; repeat the command ` +
       `in ${Math.ceil(delay / 1000)} s`;
   }
-  const sender = membership.identity.answers().find(({ node }) => nodes.includes(node))?.node;
+  const sender = membership.identity.unverifiedEchoes().find(({ node }) => nodes.includes(node))
+    ?.node;
   if (sender !== undefined) {
     return `${sender} is not powered off: it sends heartbeats but does not receive them. Check ` +
       `the network and the firewall on ${sender}`;
@@ -59,26 +60,26 @@ function whyInsufficient(nodes: readonly NodeName[], parts: Parts): string | nul
     return `other nodes use a newer configuration. Copy their cluster.toml to ${self}, then run: ` +
       "systemctl reload hb";
   }
-  const missing = config.nodes.filter(({ name }) => !leadership.isHeard(name));
+  const missing = config.nodes.filter(({ name }) => !leadership.isReachable(name));
   const unconfirmed = missing.filter(({ name }) => !nodes.includes(name));
   const votes = config.nodes.filter((node) => !unconfirmed.includes(node))
     .reduce((sum, { votes }) => sum + votes, 0);
-  const needed = unconfirmed.filter(({ witness }) => !witness || votes * 2 <= votesOf(config));
+  const needed = unconfirmed.filter(({ witness }) => !witness || votes * 2 <= totalVotesOf(config));
   return needed.length === 0
     ? null
     : `the command must also name ${needed.map(({ name }) => name).join(", ")}. Make sure that ` +
       "all unreachable nodes are powered off";
 }
 
-const delayOf = ({ membership }: NodeParts, now: Instant): number =>
+const remainingListenTime = ({ membership }: NodeParts, now: Instant): number =>
   membership.deadtime - membership.listening(now);
 
-export function viewOverride(
+export function viewQuorumOverride(
   parts: NodeParts,
   now: Instant,
 ): Pick<Snapshot["quorum"], "override" | "overrideDelay"> {
   const override = parts.membership.override(now);
   if (override !== null) return { override };
-  const overrideDelay = Math.ceil(delayOf(parts, now));
+  const overrideDelay = Math.ceil(remainingListenTime(parts, now));
   return overrideDelay > 0 && !parts.leadership.quorum.held ? { overrideDelay } : {};
 }

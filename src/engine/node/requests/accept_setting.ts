@@ -2,15 +2,15 @@
  * Validates the commands that override the configuration until they are undone: start, stop,
  * manage, restart and maintenance.
  */
-import { baseOf } from "../../executor/mod.ts";
+import { baseResourceId } from "../../executor/mod.ts";
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import {
   type ClusterConfig,
+  type ConfigPart,
+  configPartsByName,
+  effectiveMeta,
   mergeSettings,
-  metaOf,
   type NodeName,
-  type Part,
-  partsOf,
   type ResourceId,
   type ResourceMeta,
   type Settings,
@@ -23,10 +23,10 @@ import {
   setOverride,
   setTimeLimit,
 } from "../../settings/mod.ts";
-import type { WishRequest } from "../input.ts";
+import type { OverrideRequest } from "../input.ts";
 import type { Snapshot } from "../snapshot/snapshot.ts";
 
-export interface WishView {
+export interface OverrideRequestView {
   readonly self: NodeName;
   readonly config: ClusterConfig;
   readonly settings: Settings;
@@ -37,9 +37,9 @@ export interface WishView {
  * Returns the new settings or a refusal, or null if no resource, group or clone has that name. The
  * caller must check that a named node is configured.
  */
-export function acceptWish(
-  request: WishRequest,
-  view: WishView,
+export function acceptOverrideRequest(
+  request: OverrideRequest,
+  view: OverrideRequestView,
   seconds: number,
 ): Result<Settings, string> | null {
   if (request.kind === "maintenance") {
@@ -51,25 +51,32 @@ export function acceptWish(
     }
     return ok(setTimeLimit(set, key, lasts, view.self, seconds));
   }
-  const part = partsOf(view.config).get(request.name);
+  const part = configPartsByName(view.config).get(request.name);
   if (part === undefined) return null;
-  const wishes = wishesFor(request, part, view);
-  return wishes.ok ? ok(write(wishes.value, view, seconds)) : wishes;
+  const overrides = overridesFor(request, part, view);
+  return overrides.ok ? ok(write(overrides.value, view, seconds)) : overrides;
 }
 
 /** The settings of one command share a stamp, so that stamps do not run ahead of the clock. */
 const write = (
-  wishes: readonly Override[],
-  { settings, self }: WishView,
+  overrides: readonly Override[],
+  { settings, self }: OverrideRequestView,
   seconds: number,
 ): Settings =>
-  wishes.map((wish) => setOverride(settings, wish, self, seconds)).reduce(mergeSettings, settings);
+  overrides.map((override) => setOverride(settings, override, self, seconds)).reduce(
+    mergeSettings,
+    settings,
+  );
 
 /**
  * The overrides for a maintenance request. Cluster maintenance also cancels all pending restarts,
  * because nothing restarts during it.
  */
-function maintenance(node: NodeName | null, on: boolean, view: WishView): readonly Override[] {
+function maintenance(
+  node: NodeName | null,
+  on: boolean,
+  view: OverrideRequestView,
+): readonly Override[] {
   if (node !== null) return [{ kind: "nodeMaintenance", node, value: on ? true : null }];
   const restarts = on ? overridesIn(view.settings).restarting : [];
   const configured = view.config.options.maintenanceMode;
@@ -79,21 +86,21 @@ function maintenance(node: NodeName | null, on: boolean, view: WishView): readon
   ];
 }
 
-function wishesFor(
-  request: Exclude<WishRequest, { readonly kind: "maintenance" }>,
-  part: Part,
-  view: WishView,
+function overridesFor(
+  request: Exclude<OverrideRequest, { readonly kind: "maintenance" }>,
+  part: ConfigPart,
+  view: OverrideRequestView,
 ): Result<readonly Override[], string> {
   const { name } = part;
   switch (request.kind) {
     case "target":
       return request.role === "stopped"
         ? ok([{ kind: "target", name, value: "stopped" }])
-        : started(part, view);
+        : startOverrides(part, view);
     case "manage":
-      return request.on ? managed(part, view) : ok([
+      return request.on ? manageOverrides(part, view) : ok([
         { kind: "managed", name, value: false },
-        ...[part, ...part.around].map((one): Override => ({
+        ...[part, ...part.parents].map((one): Override => ({
           kind: "restart",
           name: one.name,
           value: null,
@@ -108,15 +115,18 @@ function wishesFor(
  * The overrides for `hb start`. They undo the stops of the part and its members, and override a
  * stopped target role in cluster.toml.
  */
-function started(part: Part, view: WishView): Result<readonly Override[], string> {
-  const stopped = part.around.findLast((outer) => metaIn(outer, view).targetRole === "stopped");
+function startOverrides(
+  part: ConfigPart,
+  view: OverrideRequestView,
+): Result<readonly Override[], string> {
+  const stopped = part.parents.findLast((outer) => metaIn(outer, view).targetRole === "stopped");
   if (stopped !== undefined) {
     return refuse(
       `it belongs to ${stopped.name}, which is disabled; run: hb start ${stopped.name}`,
     );
   }
   return ok(
-    parts(part, view).map(({ name, configured }): Override => ({
+    partWithMembers(part, view).map(({ name, configured }): Override => ({
       kind: "target",
       name,
       value: configured.targetRole === "stopped" ? "started" : null,
@@ -124,15 +134,18 @@ function started(part: Part, view: WishView): Result<readonly Override[], string
   );
 }
 
-function managed(part: Part, view: WishView): Result<readonly Override[], string> {
-  const unmanaged = part.around.findLast((outer) => metaIn(outer, view).managed === false);
+function manageOverrides(
+  part: ConfigPart,
+  view: OverrideRequestView,
+): Result<readonly Override[], string> {
+  const unmanaged = part.parents.findLast((outer) => metaIn(outer, view).managed === false);
   if (unmanaged !== undefined) {
     return refuse(
       `it belongs to ${unmanaged.name}, which is unmanaged; run: hb manage ${unmanaged.name}`,
     );
   }
   return ok(
-    parts(part, view).map(({ name, configured }): Override => ({
+    partWithMembers(part, view).map(({ name, configured }): Override => ({
       kind: "managed",
       name,
       value: configured.managed === false ? true : null,
@@ -140,7 +153,7 @@ function managed(part: Part, view: WishView): Result<readonly Override[], string
   );
 }
 
-function restart(part: Part, view: WishView): Result<readonly Override[], string> {
+function restart(part: ConfigPart, view: OverrideRequestView): Result<readonly Override[], string> {
   const { name } = part;
   const { targetRole, managed, maintenance } = metaIn(part, view);
   if (targetRole === "stopped") return refuse(`it is disabled; run: hb start ${name}`);
@@ -148,7 +161,9 @@ function restart(part: Part, view: WishView): Result<readonly Override[], string
   const all = overridesIn(view.settings).maintenance ?? view.config.options.maintenanceMode;
   if (all) return refuse("the cluster is in maintenance; first run: hb maintenance off");
   if (maintenance === true) return refuse("cluster.toml puts it in maintenance mode");
-  const node = placesOf(part, view.snapshot()).find((one) => isInMaintenance(view.settings, one));
+  const node = nodesRunning(part, view.snapshot()).find((one) =>
+    isInMaintenance(view.settings, one)
+  );
   if (node !== undefined) {
     return refuse(
       `it runs on ${node}, which is in maintenance; first run: hb maintenance off ${node}`,
@@ -161,31 +176,32 @@ function restart(part: Part, view: WishView): Result<readonly Override[], string
 }
 
 /** The nodes on which one of the part's resources is not known to be stopped. */
-const placesOf = (part: Part, { units }: Snapshot): readonly NodeName[] =>
+const nodesRunning = (part: ConfigPart, { units }: Snapshot): readonly NodeName[] =>
   units.flatMap((unit) => unit.resources)
     .filter(({ id }) => isIn(part, id))
     .flatMap(({ on }) => on.filter(({ state }) => state !== "stopped").map(({ node }) => node));
 
-const isIn = ({ resources }: Part, id: ResourceId): boolean => resources.includes(baseOf(id));
+const isIn = ({ resources }: ConfigPart, id: ResourceId): boolean =>
+  resources.includes(baseResourceId(id));
 
-const metaIn = (part: Part, { config, settings }: WishView): ResourceMeta =>
-  metaOf(part, config.defaults, overridesIn(settings));
+const metaIn = (part: ConfigPart, { config, settings }: OverrideRequestView): ResourceMeta =>
+  effectiveMeta(part, config.defaults, overridesIn(settings));
 
 /**
  * Lists the part and its members, each with the configured meta attributes that a command may
  * override. These are the part's own, including inherited ones, and those of the resource or group
  * in a clone. Other members keep what cluster.toml sets for them.
  */
-function parts(
-  part: Part,
-  { config }: WishView,
+function partWithMembers(
+  part: ConfigPart,
+  { config }: OverrideRequestView,
 ): readonly { readonly name: string; readonly configured: ResourceMeta }[] {
-  const known = partsOf(config);
-  const own = { ...config.defaults, ...part.around.at(-1)?.meta, ...part.around[0]?.meta };
+  const known = configPartsByName(config);
+  const own = { ...config.defaults, ...part.parents.at(-1)?.meta, ...part.parents[0]?.meta };
   const cloned = config.clones.find(({ name }) => name as string === part.name)?.of as string;
   return [
     { name: part.name, configured: { ...own, ...part.meta } },
-    ...part.within.map((name) => ({
+    ...part.memberNames.map((name) => ({
       name,
       configured: name === cloned ? known.get(name)?.meta ?? {} : {},
     })),

@@ -8,31 +8,31 @@
  * another node is repeated until that node's report acknowledges it, and is visible locally at
  * once. A node never has more attributes than a report can carry.
  */
-import type { Reports } from "../../coordinator/mod.ts";
-import { own } from "../../../base/mod.ts";
+import type { PeerReports } from "../../coordinator/mod.ts";
+import { getOwn } from "../../../base/mod.ts";
 import {
-  ATTRIBUTE_BYTES,
   type Event,
   type Instant,
   isConnectivityAttribute,
   jsonBytes,
-  type LastWrite,
+  type LastAttributeWrite,
+  MAX_ATTRIBUTE_BYTES,
   MAX_ATTRIBUTES,
   MAX_INSTANCES,
   type Millis,
   type NodeName,
   type NodeReport,
 } from "../../../model/mod.ts";
-import { problemOfAttribute } from "../../settings/mod.ts";
+import { validateAttribute } from "../../settings/mod.ts";
 import type { AttributeWrite } from "../../wire/mod.ts";
-import { Dampening, type Delays } from "./dampening.ts";
+import { type AttributeDelays, Dampening } from "./dampening.ts";
 import { OversizeLog } from "../messaging/limited_events.ts";
 
 export type AttributeValues = Readonly<Record<string, string>>;
 
-export class Attributes {
+export class TransientAttributes {
   #own: AttributeValues = {};
-  #delays: Delays | undefined;
+  #delays: AttributeDelays | undefined;
   readonly #dampening = new Dampening();
   #written: NodeReport["written"] = {};
   readonly #pending = new Map<NodeName, readonly AttributeWrite[]>();
@@ -41,17 +41,17 @@ export class Attributes {
   /**
    * Warnings about saved attributes that were dropped at start-up because they exceed the limits.
    */
-  readonly leftOut: readonly Event[];
+  readonly droppedAtStart: readonly Event[];
 
   constructor(
     private readonly self: NodeName,
     private generation: number,
-    private readonly reports: Reports,
+    private readonly reports: PeerReports,
     saved: AttributeValues,
     now: Instant,
   ) {
     const writes = Object.entries(saved).map(([name, value]) => ({ serial: 0, name, value }));
-    this.leftOut = this.#oversize.note(self, this.#keep(writes), now);
+    this.droppedAtStart = this.#oversize.note(self, this.#applyWithinLimits(writes), now);
   }
 
   /** Switches to a new generation. The serial numbers continue, so peers accept its writes. */
@@ -65,7 +65,7 @@ export class Attributes {
   }
 
   /** The dampening of this node's attributes; the same object until it changes. */
-  get delays(): Delays | undefined {
+  get delays(): AttributeDelays | undefined {
     return this.#delays;
   }
 
@@ -99,7 +99,7 @@ export class Attributes {
     return this.#dampening.deadline;
   }
 
-  #delaysOf(node: NodeName): Delays {
+  #delaysOf(node: NodeName): AttributeDelays {
     const reported = node === this.self ? this.#delays : this.reports.of(node)?.delays;
     return this.pendingFor(node).reduce(changedDelays, reported) ?? {};
   }
@@ -113,26 +113,26 @@ export class Attributes {
     node: NodeName,
     name: string,
     value: string | null,
-    there: boolean,
+    isNodeUp: boolean,
     newDelay?: Millis,
   ): string | null {
-    const problem = problemOfAttribute(name, value);
+    const problem = validateAttribute(name, value);
     if (problem !== null) return problem;
-    if (!there) return null;
+    if (!isNodeUp) return null;
     const known = this.of(node);
-    const oldDelay = own(this.#delaysOf(node), name) ?? 0;
+    const oldDelay = getOwn(this.#delaysOf(node), name) ?? 0;
     const keepsDelay = value === null || (newDelay ?? oldDelay) === oldDelay;
-    if ((own(known, name) ?? null) === value && keepsDelay) return null;
+    if ((getOwn(known, name) ?? null) === value && keepsDelay) return null;
     // This write replaces a pending one, whose delay must not be lost.
     const delay = newDelay ?? this.pendingFor(node).find((one) => one.name === name)?.delay;
     const write = { serial: this.#serial + 1, name, value, delay };
-    const excess = excessOf(known, write);
+    const excess = exceededLimit(known, write);
     if (excess !== null) return `Cannot store attribute ${name} of ${node}: ${excess}`;
     const others = this.pendingFor(node).filter((pending) => pending.name !== name);
     const pending = [...others, write];
-    const isTooMuch = pending.length > 2 * MAX_ATTRIBUTES ||
-      jsonBytes(pending) > 2 * ATTRIBUTE_BYTES;
-    if (node !== this.self && isTooMuch) {
+    const hasTooManyPending = pending.length > 2 * MAX_ATTRIBUTES ||
+      jsonBytes(pending) > 2 * MAX_ATTRIBUTE_BYTES;
+    if (node !== this.self && hasTooManyPending) {
       return `Too many pending attribute updates: ${node} has not acknowledged the earlier ones; ` +
         "try again";
     }
@@ -146,28 +146,28 @@ export class Attributes {
    * Applies a peer's writes to this node's attributes, skipping duplicates and those that exceed
    * the limits.
    */
-  take(
+  receive(
     from: NodeName,
     generation: number,
     writes: readonly AttributeWrite[],
     now: Instant,
   ): readonly Event[] {
-    const last = lastOf(own(this.#written, from), generation);
-    const news = writes.filter(({ serial }) => serial > last)
+    const last = lastSerialOf(getOwn(this.#written, from), generation);
+    const newWrites = writes.filter(({ serial }) => serial > last)
       .toSorted((one, other) => one.serial - other.serial);
-    if (news.length === 0) return [];
-    const serial = news.at(-1)?.serial ?? last;
+    if (newWrites.length === 0) return [];
+    const serial = newWrites.at(-1)?.serial ?? last;
     this.#written = { ...this.#written, [from]: { generation, serial } };
-    return this.#oversize.note(from, this.#keep(news), now);
+    return this.#oversize.note(from, this.#applyWithinLimits(newWrites), now);
   }
 
   /**
    * Applies the writes that are valid and within the limits. Returns a description of the rejected
    * ones, or null.
    */
-  #keep(writes: readonly AttributeWrite[]): string | null {
+  #applyWithinLimits(writes: readonly AttributeWrite[]): string | null {
     const left = writes.flatMap((write) => {
-      const why = problemOfAttribute(write.name, write.value) ?? excessOf(this.#own, write);
+      const why = validateAttribute(write.name, write.value) ?? exceededLimit(this.#own, write);
       if (why === null) this.#apply(write);
       return why === null ? [] : [{ name: write.name, why }];
     });
@@ -186,7 +186,7 @@ export class Attributes {
   confirm({ node, written }: Pick<NodeReport, "node" | "written">): void {
     const pending = this.#pending.get(node);
     if (pending === undefined) return;
-    const last = lastOf(own(written, this.self), this.generation);
+    const last = lastSerialOf(getOwn(written, this.self), this.generation);
     const left = pending.filter(({ serial }) => serial > last);
     if (left.length === 0) this.#pending.delete(node);
     else this.#pending.set(node, left);
@@ -210,7 +210,7 @@ export class Attributes {
 }
 
 /** The serial of the last write from this generation of the writer, or 0. */
-const lastOf = (last: LastWrite | undefined, generation: number): number =>
+const lastSerialOf = (last: LastAttributeWrite | undefined, generation: number): number =>
   last?.generation === generation ? last.serial : 0;
 
 function changed(values: AttributeValues, { name, value }: AttributeWrite): AttributeValues {
@@ -220,10 +220,10 @@ function changed(values: AttributeValues, { name, value }: AttributeWrite): Attr
 }
 
 function changedDelays(
-  delays: Delays | undefined,
+  delays: AttributeDelays | undefined,
   { name, value, delay }: AttributeWrite,
-): Delays | undefined {
-  const before = own(delays ?? {}, name) ?? 0;
+): AttributeDelays | undefined {
+  const before = getOwn(delays ?? {}, name) ?? 0;
   const after = value === null ? 0 : delay ?? before;
   if (after === before) return delays;
   const { [name]: _, ...rest } = delays ?? {};
@@ -237,12 +237,12 @@ const isConnectivityMark = ([name, value]: readonly [string, string]): boolean =
  * Describes the limit that `write` would exceed, or returns null. A write that shrinks the
  * attributes is always allowed.
  */
-function excessOf(all: AttributeValues, write: AttributeWrite): string | null {
+function exceededLimit(all: AttributeValues, write: AttributeWrite): string | null {
   if (write.value === null) return null;
   // One lost carrier marks every virtual IP on the interface, so these marks have their own limit.
   if (isConnectivityMark([write.name, write.value])) {
-    const hasRoom = Object.keys(all).length < MAX_INSTANCES + MAX_ATTRIBUTES;
-    return hasRoom ? null : `a node is limited to ${MAX_INSTANCES} carrier attributes`;
+    const isWithinLimit = Object.keys(all).length < MAX_INSTANCES + MAX_ATTRIBUTES;
+    return isWithinLimit ? null : `a node is limited to ${MAX_INSTANCES} carrier attributes`;
   }
   const values = Object.fromEntries(Object.entries(all).filter((one) => !isConnectivityMark(one)));
   const after = changed(values, write);
@@ -250,8 +250,8 @@ function excessOf(all: AttributeValues, write: AttributeWrite): string | null {
     return `a node is limited to ${MAX_ATTRIBUTES} attributes`;
   }
   const [bytes, before] = [jsonBytes(after), jsonBytes(values)];
-  return bytes <= ATTRIBUTE_BYTES || bytes < before
+  return bytes <= MAX_ATTRIBUTE_BYTES || bytes < before
     ? null
-    : `the attributes of a node are limited to ${ATTRIBUTE_BYTES} bytes; this change would ` +
+    : `the attributes of a node are limited to ${MAX_ATTRIBUTE_BYTES} bytes; this change would ` +
       `need ${bytes}`;
 }

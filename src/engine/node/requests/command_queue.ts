@@ -30,10 +30,10 @@ import {
   type Settings,
 } from "../../../model/mod.ts";
 import {
-  hasReceived,
+  type ConfirmationRequirements,
+  hasReceivedSettings,
   ignoresQuorum,
-  missingParty,
-  type Needs,
+  missingConfirmation,
   saveProgress,
   warnOfAbsentNodes,
 } from "./confirmation.ts";
@@ -58,7 +58,7 @@ const PEER_DATA_WITHIN: Millis = 3000;
 
 interface Waiting {
   readonly command: Command;
-  readonly needs: Needs;
+  readonly needs: ConfirmationRequirements;
   readonly arrived: Instant;
   /** The readiness verification that the command waits for. */
   readonly verification: number | null;
@@ -70,14 +70,17 @@ interface Stored extends Waiting {
   readonly isTentative: boolean;
 }
 
-const REQUIRED: Needs = { quorum: true, save: "required" };
-const ADVISED: Needs = { quorum: true, save: "advised" };
+const REQUIRED: ConfirmationRequirements = { quorum: true, save: "required" };
+const ADVISED: ConfirmationRequirements = { quorum: true, save: "advised" };
 
 /**
  * The confirmations that a request needs. Null if it must also work on an isolated node, or has its
  * own protocol.
  */
-function needsOf(request: Request, { self, leadership }: NodeParts): Needs | null {
+function requirementsOf(
+  request: Request,
+  { self, leadership }: NodeParts,
+): ConfirmationRequirements | null {
   switch (request.kind) {
     case "ban":
       if (request.validateOnly) return null;
@@ -144,7 +147,7 @@ export class CommandQueue {
   }
 
   submit(command: Command, now: Instant): readonly Effect[] {
-    const needs = command.confirm ? needsOf(command.request, this.parts) : null;
+    const needs = command.confirm ? requirementsOf(command.request, this.parts) : null;
     const verification = command.confirm && needsFreshReadiness(command.request)
       ? this.parts.readiness.requestAll()
       : null;
@@ -167,7 +170,12 @@ export class CommandQueue {
   #admit(waiting: Waiting, now: Instant): readonly Effect[] {
     const { command, needs, arrived, verification } = waiting;
     const { self, readiness } = this.parts;
-    const missing = missingParty(this.parts, needs, (peer) => this.#hasEchoed(peer, arrived), now);
+    const missing = missingConfirmation(
+      this.parts,
+      needs,
+      (peer) => this.#hasEchoed(peer, arrived),
+      now,
+    );
     const isLate = now >= later(arrived, CONTACT_WITHIN);
     const lacksQuorum = missing !== null && this.#lacksQuorum(now);
     if (missing !== null && !isLate && !lacksQuorum) return [];
@@ -203,8 +211,8 @@ export class CommandQueue {
   #finish(stored: Stored, now: Instant): readonly Effect[] {
     const { command, needs, arrived, changes, storedAt, isTentative } = stored;
     const { self } = this.parts;
-    const hasChanges = (peer: NodeName): boolean => hasReceived(this.parts, peer, changes);
-    const missing = missingParty(this.parts, needs, hasChanges, now);
+    const hasChanges = (peer: NodeName): boolean => hasReceivedSettings(this.parts, peer, changes);
+    const missing = missingConfirmation(this.parts, needs, hasChanges, now);
     const save = needs.save && !isTentative ? saveProgress(this.parts, changes, now) : null;
     const awaitsDisks = save?.isPending &&
       (needs.save === "required" || now < later(storedAt, SAVE_WITHIN));
@@ -227,7 +235,7 @@ export class CommandQueue {
 
   #lacksReports(): boolean {
     const { membership, reports } = this.parts;
-    return membership.names.some((peer) => membership.mutual(peer) && reports.of(peer) === null);
+    return membership.names.some((peer) => membership.isMutual(peer) && reports.of(peer) === null);
   }
 
   /** A command waits for an election or for the daemon's start, but not for a partition to heal. */

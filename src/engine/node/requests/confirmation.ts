@@ -1,9 +1,9 @@
 /** Decides whether enough nodes have confirmed a command or a runtime setting. */
 import { isQuorum, meetsEveryQuorum } from "../../coordinator/mod.ts";
 import {
-  fencesNodes,
   type Instant,
-  isPair,
+  isFencingEnabled,
+  isTwoNodeCluster,
   mergeSettings,
   type NodeName,
   type Settings,
@@ -12,7 +12,7 @@ import type { Request } from "../input.ts";
 import type { NodeParts } from "../node_parts.ts";
 
 /** The parties that must confirm a command. */
-export interface Needs {
+export interface ConfirmationRequirements {
   readonly quorum?: true;
   readonly dc?: true;
   /** If no quorum saves the change, a `required` save fails the command and an `advised` one warns. */
@@ -24,28 +24,31 @@ export interface Needs {
 }
 
 export const ignoresQuorum = ({ change }: NodeParts): boolean =>
-  change.inForce.config.noQuorum === "ignore";
+  change.active.config.noQuorum === "ignore";
 
 /** Names the party that has not confirmed yet, or returns null. */
-export function missingParty(
+export function missingConfirmation(
   parts: NodeParts,
-  needs: Needs,
+  needs: ConfirmationRequirements,
   confirms: (peer: NodeName) => boolean,
   now: Instant,
 ): string | null {
   const { self, leadership: { coordinator, members }, membership } = parts;
   const alive = membership.onlinePeers;
   const peers = alive.filter(confirms);
-  if (needs.quorum && !speakForCluster([self, ...peers], parts, now)) return "a quorum of nodes";
+  if (needs.quorum && !formQuorum([self, ...peers], parts, now)) return "a quorum of nodes";
   if (needs.dc && ![self, ...peers].some((node) => node === coordinator)) return "the DC";
   if (!needs.allMembers) return null;
-  return [...members, ...alive.filter((peer) => membership.mutual(peer))]
+  return [...members, ...alive.filter((peer) => membership.isMutual(peer))]
     .find((node) => node !== self && !peers.includes(node)) ?? null;
 }
 
 /** True if the peer has reported these settings, or later ones. */
-export const hasReceived = ({ reports }: NodeParts, peer: NodeName, changes: Settings): boolean =>
-  contains(reports.settingsOf(peer), changes);
+export const hasReceivedSettings = (
+  { reports }: NodeParts,
+  peer: NodeName,
+  changes: Settings,
+): boolean => contains(reports.settingsOf(peer), changes);
 
 export interface SaveProgress {
   readonly savedBy: readonly NodeName[];
@@ -64,12 +67,14 @@ export function saveProgress(parts: NodeParts, changes: Settings, now: Instant):
       changes,
     )
   );
-  if (speakForCluster(savedBy, parts, now)) return { savedBy, problem: null, isPending: false };
+  if (formQuorum(savedBy, parts, now)) return { savedBy, problem: null, isPending: false };
   const failureOn = (node: NodeName): string | null => {
     if (node === self) {
       return persistence.unsaved(runtimeSettings.settings, entries.saved)?.problem ?? null;
     }
-    return hasReceived(parts, node, changes) ? reports.of(node)?.unsaved?.problem ?? null : null;
+    return hasReceivedSettings(parts, node, changes)
+      ? reports.of(node)?.unsaved?.problem ?? null
+      : null;
   };
   const unsaved = nodes.filter((node) => !savedBy.includes(node));
   const failures = unsaved.filter(failureOn).map((node) => `${node}: ${failureOn(node)}`);
@@ -80,7 +85,7 @@ export function saveProgress(parts: NodeParts, changes: Settings, now: Instant):
     savedBy,
     problem: "the change is in effect, but a quorum of nodes has not saved it, so a reboot can " +
       `undo it (${cause})`,
-    isPending: speakForCluster(able, parts, now),
+    isPending: formQuorum(able, parts, now),
   };
 }
 
@@ -90,13 +95,13 @@ export function warnOfAbsentNodes(
   savedBy: readonly NodeName[],
   { change, membership, self }: NodeParts,
 ): string | null {
-  const { config, order } = change.inForce;
+  const { config, order } = change.active;
   const leavesRunning = (request.kind === "maintenance" && request.on) ||
     (request.kind === "manage" && !request.on);
   const protects = leavesRunning || request.kind === "ban" || request.kind === "target";
   if (!protects || config.waitForAll || meetsEveryQuorum(savedBy, membership, config)) return null;
   const absent = order.filter((node) => !savedBy.includes(node)).join(", ");
-  const risk = leavesRunning && isPair(config) && !fencesNodes(config.fencing)
+  const risk = leavesRunning && isTwoNodeCluster(config) && !isFencingEnabled(config.fencing)
     ? "it may start the resources that still run here (split brain)"
     : "it ignores the change";
   return `${absent} is offline and does not have this change. If hb starts there while it is ` +
@@ -111,7 +116,7 @@ export function isUnconfirmed(parts: NodeParts, key: string, now: Instant): bool
 }
 
 /** With `no_quorum = "ignore"`, every partition acts on its own. */
-const speakForCluster = (nodes: readonly NodeName[], parts: NodeParts, now: Instant): boolean =>
+const formQuorum = (nodes: readonly NodeName[], parts: NodeParts, now: Instant): boolean =>
   isQuorum(nodes, parts, now) ||
   (ignoresQuorum(parts) &&
     [parts.self, ...parts.membership.onlinePeers].every((node) => nodes.includes(node)));

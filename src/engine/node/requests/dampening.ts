@@ -9,7 +9,7 @@
  * Each change restarts the timer. Unlike Pacemaker, hb withholds a change for at most twice the
  * delay, because a flapping node would otherwise hide another node's failure indefinitely.
  */
-import { own } from "../../../base/mod.ts";
+import { getOwn } from "../../../base/mod.ts";
 import {
   earliest,
   type Instant,
@@ -22,7 +22,7 @@ import {
 type Values = Readonly<Record<string, string>>;
 
 /** The delays of a node's attributes. An attribute without a value or a delay has no entry. */
-export type Delays = Readonly<Record<string, Millis>>;
+export type AttributeDelays = Readonly<Record<string, Millis>>;
 
 /** One attribute of one node. */
 interface Entry {
@@ -43,12 +43,12 @@ export class Dampening {
   }
 
   /** Records a node's current attributes. The first value of an attribute is not delayed. */
-  observe(node: NodeName, values: Values, delays: Delays, now: Instant): void {
+  observe(node: NodeName, values: Values, delays: AttributeDelays, now: Instant): void {
     for (const name of Object.keys(delays)) {
       if (!this.#entries.has(name)) this.#entries.set(name, new Map());
     }
     for (const [name, entries] of this.#entries) {
-      const [entry, value, delay] = [entries.get(node), own(values, name), own(delays, name)];
+      const [entry, value, delay] = [entries.get(node), getOwn(values, name), getOwn(delays, name)];
       if (value !== undefined && delay === undefined) entries.delete(node);
       else if (entry !== undefined) update(entry, value, delay, now);
       else if (value !== undefined && delay !== undefined) {

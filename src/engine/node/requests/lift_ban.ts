@@ -13,14 +13,14 @@
 import { ok, refuse, type Result } from "../../../base/mod.ts";
 import { bansNode, type Settings } from "../../../model/mod.ts";
 import { amendBan, banKey, bansIn } from "../../settings/mod.ts";
-import { hasReceived } from "./confirmation.ts";
+import { hasReceivedSettings } from "./confirmation.ts";
 import type { ClearRequest } from "../input.ts";
-import type { WishView } from "./accept_setting.ts";
+import type { OverrideRequestView } from "./accept_setting.ts";
 import type { NodeParts } from "../node_parts.ts";
 
 export function acceptLiftStage(
   { name, id, stage }: ClearRequest,
-  view: NodeParts & WishView,
+  view: NodeParts & OverrideRequestView,
 ): Result<Settings, string> {
   const { config, self, settings } = view;
   const ban = bansIn(settings, config).find((one) => one.resource === name && one.id === id);
@@ -31,7 +31,8 @@ export function acceptLiftStage(
   }
   if (!ban.lifting) return refuse(`another request has renewed the ban ${id}`);
   const missing = config.nodes.find(({ name: node }) =>
-    node !== self && !bansNode(ban, node) && !hasReceived(view, node, { [banKey(ban)]: setting })
+    node !== self && !bansNode(ban, node) &&
+    !hasReceivedSettings(view, node, { [banKey(ban)]: setting })
   );
   return missing === undefined
     ? ok(amendBan(settings, ban, null, self))

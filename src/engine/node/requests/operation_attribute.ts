@@ -1,12 +1,12 @@
 /** Stores the node attribute that a built-in agent returns with its result. */
 import type { OperationEnd } from "../../executor/mod.ts";
 import type { NodeName } from "../../../model/mod.ts";
-import type { Attributes } from "./attributes.ts";
+import type { TransientAttributes } from "./attributes.ts";
 
 /** Returns `end`, changed to a failure if the attribute cannot be stored. */
 export function storeAttribute(
   end: OperationEnd,
-  attributes: Attributes,
+  attributes: TransientAttributes,
   self: NodeName,
 ): OperationEnd {
   const { outcome } = end;

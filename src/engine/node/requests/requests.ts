@@ -2,38 +2,38 @@
  * Validates administrators' requests, and either refuses them with a reason or writes them to the
  * runtime settings.
  */
-import { nearest, ok, own, refuse, type Result } from "../../../base/mod.ts";
+import { closestMatch, getOwn, ok, refuse, type Result } from "../../../base/mod.ts";
 import {
+  attributeSettingsTo,
   bansAgainst,
   clearCommand,
+  configPartsByName,
   describeBan,
   type Event,
-  explainExcess,
   type FenceAction,
   INFINITY,
   type Instant,
   type NodeName,
-  partsOf,
   type ResourceId,
   type Settings,
-  signSettings,
+  settingsSizeError,
   type Unit,
   type UnitName,
   type WallTime,
 } from "../../../model/mod.ts";
-import type { ClusterView, FileRequest } from "../../reconfiguration/mod.ts";
+import type { ClusterView, ConfigFileRequest } from "../../reconfiguration/mod.ts";
 import {
   acknowledgeSplitBrains,
-  askCleanup,
-  askFence,
-  askMove,
   bansIn,
-  confirmOff,
+  clusterPropertiesIn,
+  confirmNodeOff,
   describeSetting,
-  nodeFacts,
-  properties,
-  setNodeFact,
-  setProperty,
+  permanentNodeValues,
+  requestCleanup,
+  requestFence,
+  requestMove,
+  setClusterProperty,
+  setPermanentNodeValue,
   setStandby,
   setTimeLimit,
   standbyKey,
@@ -41,7 +41,7 @@ import {
 import type { NodeGeneration } from "../../wire/mod.ts";
 import { acceptBan, acceptClear } from "./accept_ban.ts";
 import { overrideQuorum } from "./accept_override.ts";
-import { acceptWish } from "./accept_setting.ts";
+import { acceptOverrideRequest } from "./accept_setting.ts";
 import type { Request } from "../input.ts";
 import { acceptLiftStage } from "./lift_ban.ts";
 import type { NodeParts } from "../node_parts.ts";
@@ -57,9 +57,9 @@ export interface RequestView extends NodeParts, ClusterView {
 
 const HOST_NAME = /^[\w.-]{1,253}$/;
 
-type SettingRequest = Exclude<Request, FileRequest>;
+type SettingRequest = Exclude<Request, ConfigFileRequest>;
 
-export interface Accepted {
+export interface AcceptedRequest {
   /** The runtime settings after the request. */
   readonly settings: Settings;
   /** Events for changes that are not runtime settings, such as transient attributes. */
@@ -70,12 +70,12 @@ export interface Accepted {
  * Validates a request. Returns its changes, attributed to the user `by`, or the reason for the
  * refusal.
  */
-export function acceptFrom(
+export function acceptRequest(
   by: string | undefined,
   request: SettingRequest,
   view: RequestView,
   wall: WallTime,
-): Result<Accepted, string> {
+): Result<AcceptedRequest, string> {
   const before = transientValue(request, view);
   const settings = accept(request, view, wall);
   if (!settings.ok) return settings;
@@ -83,7 +83,7 @@ export function acceptFrom(
   if (by === undefined) return ok({ settings: settings.value, events: [] });
   const isSet = request.kind === "attribute" && after !== before;
   const events = isSet ? [attributeSet(request, after ?? null, view.self, by)] : [];
-  return ok({ settings: signSettings(settings.value, view.settings, by), events });
+  return ok({ settings: attributeSettingsTo(settings.value, view.settings, by), events });
 }
 
 const transientValue = (request: Request, { attributes }: RequestView): string | undefined =>
@@ -107,7 +107,7 @@ function accept(
 ): Result<Settings, string> {
   const accepted = acceptOne(request, view, wall);
   if (!accepted.ok || accepted.value === view.settings) return accepted;
-  const excess = explainExcess(accepted.value);
+  const excess = settingsSizeError(accepted.value);
   return excess === null ? accepted : refuse(`Cannot store the setting: ${excess}`);
 }
 
@@ -165,7 +165,7 @@ function acceptOne(
       const problem = node === null ? null : unknownNode(node, view);
       if (problem !== null) return problem;
       const name = request.kind === "maintenance" ? "" : request.name;
-      return acceptWish(request, view, seconds) ?? refuse(unknownName(name, view));
+      return acceptOverrideRequest(request, view, seconds) ?? refuse(unknownName(name, view));
     }
     case "fence": {
       const { node, action } = request;
@@ -174,11 +174,14 @@ function acceptOne(
     case "fenceConfirm":
       return unknownNode(request.node, view) ?? acceptConfirmation(request.node, view, seconds);
     case "overrideQuorum":
-      return acceptOverride(request.nodes, view, seconds);
+      return acceptQuorumOverride(request.nodes, view, seconds);
     case "property": {
-      const value = expanded(request.value, own(properties(view.settings), request.name));
-      if (isRepeatedByAgent(request, value, properties(settings))) return ok(settings);
-      return setProperty(settings, request.name, value, self, seconds);
+      const value = applyIncrement(
+        request.value,
+        getOwn(clusterPropertiesIn(view.settings), request.name),
+      );
+      if (isRepeatedByAgent(request, value, clusterPropertiesIn(settings))) return ok(settings);
+      return setClusterProperty(settings, request.name, value, self, seconds);
     }
   }
 }
@@ -188,7 +191,7 @@ const isRepeatedByAgent = (
   { name, fromAgent }: Request & { readonly kind: "attribute" | "property" },
   value: string | null,
   stored: Readonly<Record<string, string>>,
-): boolean => fromAgent === true && (own(stored, name) ?? null) === value;
+): boolean => fromAgent === true && (getOwn(stored, name) ?? null) === value;
 
 type AttributeRequest = Request & { readonly kind: "attribute" };
 
@@ -200,14 +203,16 @@ function acceptAttribute(
 ): Result<Settings, string> {
   const { node, name, scope } = request;
   const { self, settings, attributes } = view;
-  const value = expanded(request.value, currentOf(request, view));
+  const value = applyIncrement(request.value, currentOf(request, view));
   if (scope !== "reboot") {
     const kind = scope === "forever" ? "attribute" : "utilization";
-    if (isRepeatedByAgent(request, value, nodeFacts(settings, kind, node, {}))) return ok(settings);
-    return setNodeFact(settings, { kind, node, name, value }, self, seconds);
+    if (isRepeatedByAgent(request, value, permanentNodeValues(settings, kind, node, {}))) {
+      return ok(settings);
+    }
+    return setPermanentNodeValue(settings, { kind, node, name, value }, self, seconds);
   }
   const isUp = node === self || view.membership.peer(node).kind === "alive";
-  const isDeleted = node === self && value === null && own(attributes.own, name) !== undefined;
+  const isDeleted = node === self && value === null && getOwn(attributes.own, name) !== undefined;
   const problem = attributes.write(node, name, value, isUp, request.delay);
   if (isDeleted) noteReconnection(name, view.config, view.executor);
   return problem === null ? ok(settings) : refuse(problem);
@@ -215,17 +220,19 @@ function acceptAttribute(
 
 function currentOf({ node, name, scope }: AttributeRequest, view: RequestView): string | undefined {
   const { settings, config, attributes } = view;
-  if (scope === "reboot") return own(attributes.of(node), name);
-  if (scope === "utilization") return own(nodeFacts(settings, "utilization", node, {}), name);
+  if (scope === "reboot") return getOwn(attributes.of(node), name);
+  if (scope === "utilization") {
+    return getOwn(permanentNodeValues(settings, "utilization", node, {}), name);
+  }
   const configured = config.nodes.find((each) => each.name === node)?.attributes ?? {};
-  return own(nodeFacts(settings, "attribute", node, configured), name);
+  return getOwn(permanentNodeValues(settings, "attribute", node, configured), name);
 }
 
 /**
  * Evaluates Pacemaker's increments `NAME++` and `NAME+=5`. Source: attrd_updater(8),
  * crm_attribute(8).
  */
-function expanded(value: string | null, current: string | undefined): string | null {
+function applyIncrement(value: string | null, current: string | undefined): string | null {
   const step = value === null ? null : /(\+\+|\+=(-?\d+))$/.exec(value);
   if (step === null) return value;
   const before = Number.parseInt(current ?? "0") || 0;
@@ -242,12 +249,14 @@ function acceptMove(
     each.name === name || each.members.some(({ id }) => (id as string) === name)
   );
   if (unit === undefined) return refuse(unknownName(name, view));
-  const holder = view.snapshot().units.find((each) => each.name === unit.name)?.holder ?? null;
+  const activeNode = view.snapshot().units.find((each) => each.name === unit.name)?.holder ?? null;
   const stays = whyImmovable(unit, view);
   if (stays !== null) return refuse(`Cannot move ${unit.name}: ${stays}`);
-  const problem = to === null ? nowhereElse(unit, holder, view) : badTarget(unit, to, holder, view);
+  const problem = to === null
+    ? nowhereElse(unit, activeNode, view)
+    : badTarget(unit, to, activeNode, view);
   if (problem !== null) return refuse(`Cannot move ${unit.name}: ${problem}`);
-  return ok(askMove(view.settings, unit.name, to, view.self, seconds));
+  return ok(requestMove(view.settings, unit.name, to, view.self, seconds));
 }
 
 /** Returns the reason if the unit cannot move to any node, otherwise null. */
@@ -270,12 +279,12 @@ function whyImmovable({ name, clone }: Unit, { snapshot }: RequestView): string 
 function badTarget(
   unit: Unit,
   to: NodeName,
-  holder: NodeName | null,
+  activeNode: NodeName | null,
   view: RequestView,
 ): string | null {
   const node = view.snapshot().nodes.find(({ name }) => name === to);
   if (node === undefined) return `there is no node ${to}; the nodes are ${nodesOf(view)}`;
-  if (holder === to) return `it already runs on ${to}`;
+  if (activeNode === to) return `it already runs on ${to}`;
   if (node.standing === "standby") return `${to} is in standby; first run: hb online ${to}`;
   if (node.standing === "maintenance") {
     return `${to} is in maintenance; first run: hb maintenance off ${to}`;
@@ -329,9 +338,9 @@ function movesBackAtOnce(unit: Unit, to: NodeName, view: RequestView): string | 
     `${preferred}; set auto_failback = false, or run: hb standby ${preferred}`;
 }
 
-function nowhereElse(unit: Unit, holder: NodeName | null, view: RequestView): string | null {
+function nowhereElse(unit: Unit, activeNode: NodeName | null, view: RequestView): string | null {
   const others = view.snapshot().nodes.filter(({ name, standing }) =>
-    name !== holder && standing === "online"
+    name !== activeNode && standing === "online"
   );
   if (others.length === 0) return "no other node is online";
   const problems = others.map(({ name }) =>
@@ -349,14 +358,14 @@ function acceptCleanup(
 ): Result<Settings, string> {
   const problem = node === null ? null : unknownNode(node, view);
   if (problem !== null) return problem;
-  const members = name === null ? null : partsOf(view.config).get(name)?.resources;
+  const members = name === null ? null : configPartsByName(view.config).get(name)?.resources;
   if (members === undefined) return refuse(unknownName(name ?? "", view));
-  return ok(askCleanup(view.settings, members, node, view.self, seconds));
+  return ok(requestCleanup(view.settings, members, node, view.self, seconds));
 }
 
 function unknownNode(node: NodeName, view: RequestView): Result<never, string> | null {
   if (view.config.nodes.some(({ name }) => name === node)) return null;
-  const meant = nearest(node, view.config.nodes.map(({ name }) => name));
+  const meant = closestMatch(node, view.config.nodes.map(({ name }) => name));
   const question = meant === null ? `the nodes are ${nodesOf(view)}` : `did you mean ${meant}?`;
   return refuse(`There is no node ${node}; ${question}`);
 }
@@ -365,8 +374,8 @@ const nodesOf = ({ config }: RequestView): string =>
   config.nodes.map(({ name }) => name).join(", ");
 
 function unknownName(name: string, { config }: RequestView): string {
-  const names = [...partsOf(config).keys()];
-  const meant = nearest(name, names);
+  const names = [...configPartsByName(config).keys()];
+  const meant = closestMatch(name, names);
   const question = meant === null
     ? `the configured names are ${names.join(", ")}`
     : `did you mean ${meant}?`;
@@ -390,7 +399,7 @@ function acceptFence(
         "command on a node that has quorum",
     );
   }
-  return ok(askFence(view.settings, { node, action }, askerIn(view), seconds));
+  return ok(requestFence(view.settings, { node, action }, requesterOf(view), seconds));
 }
 
 /**
@@ -402,15 +411,15 @@ function acceptConfirmation(
   view: RequestView,
   seconds: number,
 ): Result<Settings, string> {
-  if (view.leadership.isHeard(node)) {
+  if (view.leadership.isReachable(node)) {
     return refuse(`${node} is not powered off: it is still sending heartbeats`);
   }
   const generation = view.entries.lastGenerationOf(node);
-  return ok(confirmOff(view.settings, { node, generation }, askerIn(view), seconds));
+  return ok(confirmNodeOff(view.settings, { node, generation }, requesterOf(view), seconds));
 }
 
 /** Stores either all confirmations or none. */
-function acceptOverride(
+function acceptQuorumOverride(
   nodes: readonly NodeName[],
   view: RequestView,
   seconds: number,
@@ -426,4 +435,7 @@ function acceptOverride(
   return problem === null ? ok(settings) : refuse(problem);
 }
 
-const askerIn = ({ self, generation }: RequestView): NodeGeneration => ({ node: self, generation });
+const requesterOf = ({ self, generation }: RequestView): NodeGeneration => ({
+  node: self,
+  generation,
+});

@@ -1,23 +1,23 @@
 /** Holds this node's copy of the runtime settings, and applies those that need a local action. */
-import { baseOf, type Executor } from "../../executor/mod.ts";
+import { baseResourceId, type Executor } from "../../executor/mod.ts";
 import {
   type ClusterConfig,
+  configPartsByName,
+  effectiveMeta,
   type Event,
-  explainExcess,
   type Instant,
-  keepable,
   mergeSettings,
-  metaOf,
   type NodeName,
-  partsOf,
   type ResourceId,
   type Settings,
+  settingsSizeError,
+  settingsWithinLimits,
 } from "../../../model/mod.ts";
 import { describeSetting, dueCleanups, isInMaintenance, overridesIn } from "../../settings/mod.ts";
 import { OversizeLog } from "../messaging/limited_events.ts";
 
 /** Identifies one write of a setting by its key and its stamp's counter. */
-interface Asked {
+interface SettingWrite {
   readonly key: string;
   readonly counter: number;
 }
@@ -32,7 +32,7 @@ export class RuntimeSettings {
 
   settings: Settings;
   /** Warnings about saved settings that were dropped at start-up because they exceed the limits. */
-  readonly leftOut: readonly Event[];
+  readonly droppedAtStart: readonly Event[];
   readonly #oversize = new OversizeLog("settings");
 
   constructor(
@@ -42,19 +42,19 @@ export class RuntimeSettings {
     now: Instant,
   ) {
     this.carriedOut = carriedOut;
-    this.settings = keepable(saved);
+    this.settings = settingsWithinLimits(saved);
     const left = Object.keys(saved).length - Object.keys(this.settings).length;
     const why = left === 0 ? null : `${left} of the saved settings exceed the size limits`;
-    this.leftOut = this.#oversize.note(self, why, now);
+    this.droppedAtStart = this.#oversize.note(self, why, now);
   }
 
   /**
    * Merges a peer's settings. If the result would exceed the size limit, none of them is merged.
    */
-  take(from: NodeName, theirs: Settings, now: Instant): readonly Event[] {
+  merge(from: NodeName, theirs: Settings, now: Instant): readonly Event[] {
     const merged = mergeSettings(this.settings, theirs);
     if (merged === this.settings) return [];
-    const excess = explainExcess(merged);
+    const excess = settingsSizeError(merged);
     return excess === null ? this.adopt(merged) : this.#oversize.note(from, excess, now);
   }
 
@@ -77,18 +77,18 @@ export class RuntimeSettings {
     );
   }
 
-  hasCarriedOut({ key, counter }: Asked): boolean {
+  hasCarriedOut({ key, counter }: SettingWrite): boolean {
     return (this.carriedOut[key] ?? -1) >= counter;
   }
 
-  noteCarriedOut({ key, counter }: Asked): void {
+  noteCarriedOut({ key, counter }: SettingWrite): void {
     this.carriedOut = { ...this.carriedOut, [key]: counter };
   }
 
   /** Pauses or resumes monitors for maintenance, and executes each cleanup for this node once. */
-  carryOut(self: NodeName, config: ClusterConfig, executor: Executor): void {
+  applyLocally(self: NodeName, config: ClusterConfig, executor: Executor): void {
     if (this.unmanaged.update(config, this.settings, self)) {
-      executor.pauseMonitors(this.unmanaged.unwatched);
+      executor.pauseMonitors(this.unmanaged.unmonitored);
     }
     for (const { key, resource, counter } of dueCleanups(this.settings, self, this.carriedOut)) {
       this.noteCarriedOut({ key, counter });
@@ -114,13 +114,13 @@ class Unmanaged {
     if (config === this.#config && settings === this.#settings) return false;
     this.#config = config;
     this.#settings = settings;
-    const wishes = overridesIn(settings);
-    this.#isClusterInMaintenance = wishes.maintenance ?? config.options.maintenanceMode;
+    const overrides = overridesIn(settings);
+    this.#isClusterInMaintenance = overrides.maintenance ?? config.options.maintenanceMode;
     this.#isNodeInMaintenance = isInMaintenance(settings, self);
-    const parts = partsOf(config);
+    const parts = configPartsByName(config);
     const metas = config.resources.flatMap(({ id }) => {
       const part = parts.get(id);
-      return part === undefined ? [] : [{ id, ...metaOf(part, config.defaults, wishes) }];
+      return part === undefined ? [] : [{ id, ...effectiveMeta(part, config.defaults, overrides) }];
     });
     this.#unmanaged = new Set(metas.flatMap(({ id, managed }) => managed === false ? id : []));
     this.#inMaintenance = new Set(metas.flatMap(({ id, maintenance }) => maintenance ? id : []));
@@ -133,8 +133,8 @@ class Unmanaged {
 
   /** True if no node may start or stop the resource. */
   readonly onAllNodes = (id: ResourceId): boolean =>
-    this.#isClusterInMaintenance || this.#inMaintenance.has(baseOf(id)) ||
-    this.#unmanaged.has(baseOf(id));
+    this.#isClusterInMaintenance || this.#inMaintenance.has(baseResourceId(id)) ||
+    this.#unmanaged.has(baseResourceId(id));
 
   /**
    * True if this node may not start or stop the resource. Other nodes may still take it over if
@@ -143,9 +143,9 @@ class Unmanaged {
   readonly here = (id: ResourceId): boolean => this.#isNodeInMaintenance || this.onAllNodes(id);
 
   /** A predicate for the resources whose monitors are paused. Later updates do not affect it. */
-  get unwatched(): (id: ResourceId) => boolean {
+  get unmonitored(): (id: ResourceId) => boolean {
     const all = this.#isNodeInMaintenance || this.#isClusterInMaintenance;
     const some = this.#inMaintenance;
-    return (id) => all || some.has(baseOf(id));
+    return (id) => all || some.has(baseResourceId(id));
   }
 }

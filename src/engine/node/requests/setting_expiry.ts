@@ -23,10 +23,10 @@ import {
   type WallClock,
 } from "../../../model/mod.ts";
 import { expireOverride, type TimedOverride, timedOverrides } from "../../settings/mod.ts";
-import type { LimitedView } from "../snapshot/snapshot.ts";
+import type { ExpiringSettingView } from "../snapshot/snapshot.ts";
 import type { RuntimeSettings } from "./runtime_settings.ts";
 
-interface Lifetime extends TimedOverride {
+interface Expiry extends TimedOverride {
   readonly end: Instant;
   /** The time by which the whole duration has certainly passed, whatever the wall clocks show. */
   readonly latest: Instant;
@@ -34,7 +34,7 @@ interface Lifetime extends TimedOverride {
 
 export class SettingExpiry {
   #settings: Settings | null = null;
-  #known: readonly Lifetime[] = [];
+  #known: readonly Expiry[] = [];
 
   constructor(
     private readonly self: NodeName,
@@ -45,7 +45,7 @@ export class SettingExpiry {
 
   /** Returns the settings after undoing the expired ones that this node is responsible for. */
   end(now: Instant): Settings {
-    return this.#read(now).filter((one) => this.#endOf(one) <= now)
+    return this.#read(now).filter((one) => this.#localExpiryOf(one) <= now)
       .reduce(
         (all, { key }) => expireOverride(all, key, this.self, 0),
         this.runtimeSettings.settings,
@@ -57,42 +57,47 @@ export class SettingExpiry {
    * next step, without a timer.
    */
   deadline(now: Instant): Instant {
-    return earliest(...this.#read(now).map((one) => this.#endOf(one)).filter((end) => end > now));
+    return earliest(
+      ...this.#read(now).map((one) => this.#localExpiryOf(one)).filter((expiresAt) =>
+        expiresAt > now
+      ),
+    );
   }
 
-  view(now: Instant): readonly LimitedView[] {
-    return this.#read(now).flatMap(({ wish, node, key }) =>
-      wish === "ban" ? [] : { wish, node, left: this.timeLeft(key, now) ?? 0 }
+  view(now: Instant): readonly ExpiringSettingView[] {
+    return this.#read(now).flatMap(({ wish: override, node, key }) =>
+      override === "ban" ? [] : { wish: override, node, left: this.timeLeft(key, now) ?? 0 }
     );
   }
 
   /** Returns null if the setting has no time limit. */
   timeLeft(key: string, now: Instant): Millis | null {
-    const end = this.#read(now).find((one) => one.key === key)?.end;
-    return end === undefined ? null : Math.max(0, since(now, end));
+    const expiresAt = this.#read(now).find((one) => one.key === key)?.end;
+    return expiresAt === undefined ? null : Math.max(0, since(now, expiresAt));
   }
 
   /** When this node expires the setting, or `NEVER` if another node is responsible. */
-  #endOf({ by, end, latest }: Lifetime): Instant {
-    if (by === this.self) return end;
+  #localExpiryOf({ by, end: expiresAt, latest }: Expiry): Instant {
+    if (by === this.self) return expiresAt;
     if (this.leadership.coordinating === null) return NEVER;
-    return this.leadership.members.includes(by) ? latest : end;
+    return this.leadership.members.includes(by) ? latest : expiresAt;
   }
 
-  #read(now: Instant): readonly Lifetime[] {
+  #read(now: Instant): readonly Expiry[] {
     const { settings } = this.runtimeSettings;
     if (settings === this.#settings) return this.#known;
     this.#settings = settings;
     const before = this.#known;
-    return this.#known = timedOverrides(settings).map((wish) =>
+    return this.#known = timedOverrides(settings).map((override) =>
       before.find(({ key, counter, by, until }) =>
-        key === wish.key && counter === wish.counter && by === wish.by && until === wish.until
-      ) ?? this.#learn(wish, now)
+        key === override.key && counter === override.counter && by === override.by &&
+        until === override.until
+      ) ?? this.#learn(override, now)
     );
   }
 
-  #learn(wish: TimedOverride, now: Instant): Lifetime {
-    const left = Math.min(wish.length, Math.max(0, wish.until - this.wall.at(now)));
-    return { ...wish, end: later(now, left), latest: later(now, wish.length) };
+  #learn(override: TimedOverride, now: Instant): Expiry {
+    const left = Math.min(override.length, Math.max(0, override.until - this.wall.at(now)));
+    return { ...override, end: later(now, left), latest: later(now, override.length) };
   }
 }

@@ -6,10 +6,10 @@ import type { Executor } from "../../executor/mod.ts";
 import type { Instant } from "../../../model/mod.ts";
 import type { Input } from "../input.ts";
 
-export type HostNews = Input & { readonly kind: "processEnded" | "addressInterface" };
+export type HostEvent = Input & { readonly kind: "processEnded" | "addressInterface" };
 
-export function takeHostNews(news: HostNews, executor: Executor, now: Instant): void {
-  const isGood = news.kind === "addressInterface" && news.state === "up";
-  if (isGood) executor.cleanUp(news.resource, "interfaceUp");
-  else executor.suspect(news.resource, now);
+export function handleHostEvent(event: HostEvent, executor: Executor, now: Instant): void {
+  const isGood = event.kind === "addressInterface" && event.state === "up";
+  if (isGood) executor.cleanUp(event.resource, "interfaceUp");
+  else executor.noteProcessExit(event.resource, now);
 }

@@ -1,5 +1,5 @@
 /** The resources that stay running when a node stops all others, at a shutdown or without quorum. */
-import { baseOf, type Executor, stopOrder, type StopStep } from "../../executor/mod.ts";
+import { baseResourceId, type Executor, stopOrder, type StopStep } from "../../executor/mod.ts";
 import { getOrInsertComputed } from "../../../base/mod.ts";
 import type { ClusterConfig, ResourceId } from "../../../model/mod.ts";
 
@@ -7,7 +7,7 @@ import type { ClusterConfig, ResourceId } from "../../../model/mod.ts";
  * Returns the active resources that are unmanaged or whose stop has failed, together with their
  * dependencies.
  */
-export function leftRunning(
+export function resourcesToLeaveRunning(
   config: ClusterConfig,
   executor: Executor,
   isUnmanaged: (id: ResourceId) => boolean,
@@ -15,8 +15,8 @@ export function leftRunning(
   const active = executor.active();
   const kept = new Set([...active.filter(isUnmanaged), ...executor.stuck()]);
   if (kept.size === 0) return [];
-  const needed = dependenciesOf(new Set([...kept].map(baseOf)), config);
-  return active.filter((id) => kept.has(id) || needed.has(baseOf(id)));
+  const needed = dependenciesOf(new Set([...kept].map(baseResourceId)), config);
+  return active.filter((id) => kept.has(id) || needed.has(baseResourceId(id)));
 }
 
 /** The resources that must stop after these, by groups and mandatory order constraints. */

@@ -6,8 +6,8 @@
  * miss the latest start, so every configured resource gets a stop.
  */
 import {
-  type Agents,
-  baseOf,
+  type AgentTraitsMap,
+  baseResourceId,
   Executor,
   type ExecutorEffect,
   executorRules,
@@ -19,7 +19,7 @@ import {
 import {
   type ClusterConfig,
   type Instant,
-  isAddress,
+  isIpAddressAgent,
   type NodeName,
   type ResourceId,
 } from "../../../model/mod.ts";
@@ -47,7 +47,7 @@ export class LocalStop {
     this.#executor = new Executor(executorRules(config, null, self), this.#before, () => "");
     this.#order = stopOrder(config);
     this.#virtualIps = new Set(
-      config.resources.filter(({ agent }) => isAddress(agent)).map(({ id }) => id),
+      config.resources.filter(({ agent }) => isIpAddressAgent(agent)).map(({ id }) => id),
     );
     const { unmanaged, settings } = new RuntimeSettings(self, saved?.settings ?? {}, {}, now);
     unmanaged.update(config, settings, self);
@@ -63,7 +63,7 @@ export class LocalStop {
    * Supplies the agents' meta-data, which contains the stop timeouts. Only virtual IPs stop before
    * it arrives.
    */
-  takeAgents(agents: Agents, now: Instant): void {
+  takeAgents(agents: AgentTraitsMap, now: Instant): void {
     this.#executor.configure(executorRules(this.config, agents, this.self), now);
     this.#hasMetadata = true;
   }
@@ -74,8 +74,12 @@ export class LocalStop {
 
   /** Begins the operations that are ready. */
   step(now: Instant): { readonly effects: readonly ExecutorEffect[]; readonly isDone: boolean } {
-    const mustWait = (id: ResourceId) => !this.#hasMetadata && !this.#virtualIps.has(baseOf(id));
-    const isIdle = this.#executor.release(this.#order, (id) => this.#isSpared(id) || mustWait(id));
+    const mustWait = (id: ResourceId) =>
+      !this.#hasMetadata && !this.#virtualIps.has(baseResourceId(id));
+    const isIdle = this.#executor.stopLocally(
+      this.#order,
+      (id) => this.#isSpared(id) || mustWait(id),
+    );
     return { effects: this.#executor.drain(now), isDone: isIdle && this.#hasMetadata };
   }
 

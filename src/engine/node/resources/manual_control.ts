@@ -16,7 +16,7 @@
  */
 import { createHash } from "node:crypto";
 import { type Executor, UNMONITORED } from "../../executor/mod.ts";
-import type { Reports } from "../../coordinator/mod.ts";
+import type { PeerReports } from "../../coordinator/mod.ts";
 import { getOrInsertComputed } from "../../../base/mod.ts";
 import {
   type ClusterConfig,
@@ -28,7 +28,7 @@ import {
   type ResourceReport,
   type Settings,
 } from "../../../model/mod.ts";
-import { instancesIn } from "../../scheduler/mod.ts";
+import { configuredInstancesOf } from "../../scheduler/mod.ts";
 import { currentExemptionOf, isInMaintenance } from "../../settings/mod.ts";
 import type { RuntimeSettings } from "../requests/runtime_settings.ts";
 
@@ -53,7 +53,7 @@ export class ManualControl {
   constructor(
     private readonly self: NodeName,
     private readonly executor: Executor,
-    private readonly reports: Reports,
+    private readonly reports: PeerReports,
     private readonly runtimeSettings: RuntimeSettings,
   ) {}
 
@@ -144,7 +144,7 @@ const isLastSeenRunning = (resource: ResourceReport | undefined): resource is Re
   (isKnownToRun(resource) || (resource.state === "unknown" && resource.definition !== null));
 
 const limitsIn = (config: ClusterConfig) =>
-  new Map(instancesIn(config).map(({ resource, limit }) => [resource.id, limit]));
+  new Map(configuredInstancesOf(config).map(({ resource, limit }) => [resource.id, limit]));
 
 const LIMITS = new WeakMap<ClusterConfig, ReturnType<typeof limitsIn>>();
 

@@ -2,8 +2,8 @@
  * Keeps resources off a node that has returned, while other nodes' disks still record it as shut
  * down or fenced. After a power loss, that testimony could spare the running node from fencing.
  */
-import { type ClusterConfig, fencesNodes, type NodeName } from "../../../model/mod.ts";
-import { canVouch, type EntriesParts } from "../node_entries.ts";
+import { type ClusterConfig, isFencingEnabled, type NodeName } from "../../../model/mod.ts";
+import { type EntriesParts, isTestimonySufficient } from "../node_entries.ts";
 
 export class Rejoining {
   /** The generation of each node whose return has reached enough disks. */
@@ -21,7 +21,7 @@ export class Rejoining {
    * @param unsavedReturns the nodes that have returned since this node saved their endings.
    */
   settle(config: ClusterConfig, generation: number, unsavedReturns: readonly NodeName[]): void {
-    if (!fencesNodes(config.fencing)) return void (this.#waiting = []);
+    if (!isFencingEnabled(config.fencing)) return void (this.#waiting = []);
     const { self, membership, leadership, reports } = this.parts;
     const connected = new Map([
       [self, generation],
@@ -40,7 +40,9 @@ export class Rejoining {
       if (this.#rejoined.get(node) === current) return [];
       const outdated = [...connected.keys()].filter((one) => one !== node && mayTestify(one, node));
       const absent = membership.names.filter((name) => !connected.has(name));
-      if (outdated.length > 0 && canVouch([...outdated, ...absent], config)) return node;
+      if (outdated.length > 0 && isTestimonySufficient([...outdated, ...absent], config)) {
+        return node;
+      }
       // Without quorum, the nodes that are still absent may have outdated disks.
       if (leadership.quorum.held) this.#rejoined.set(node, current);
       return [];

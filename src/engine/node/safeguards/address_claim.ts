@@ -11,7 +11,7 @@ export function mayClaimAddress(
   now: Instant,
 ): boolean {
   const { change, executor, lifecycle, outbox: { lastKeepaliveAt }, runtimeSettings } = parts;
-  const { config } = change.inForce;
+  const { config } = change.active;
   return lifecycle.phase === "ready" && lifecycle.mayRun(config, now) &&
     !hasStalled({ ...parts, config, expected, lastKeepaliveAt }, now) &&
     !runtimeSettings.unmanaged.here(id) && executor.isMeantToRun(id);

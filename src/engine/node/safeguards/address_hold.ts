@@ -11,10 +11,9 @@
 import type { Membership } from "../../membership/mod.ts";
 import {
   type ClusterConfig,
-  fencesNodes,
   type Instant,
-  isPair,
-  isQuorumBound,
+  isFencingEnabled,
+  isTwoNodeCluster,
   isVirtualIp,
   isWitness,
   later,
@@ -22,6 +21,7 @@ import {
   NEVER,
   type NodeName,
   singleInstanceResources,
+  stopsWithoutQuorum,
 } from "../../../model/mod.ts";
 import type { Effect } from "../effect.ts";
 import type { NodeEntries } from "../node_entries.ts";
@@ -76,7 +76,9 @@ export class AddressHold {
    * virtual IP to ping.
    */
   #unseenPeer(config: ClusterConfig, now: Instant): NodeName | undefined {
-    if (!isPair(config) || !isQuorumBound(config) || fencesNodes(config.fencing)) return undefined;
+    if (
+      !isTwoNodeCluster(config) || !stopsWithoutQuorum(config) || isFencingEnabled(config.fencing)
+    ) return undefined;
     return this.membership.names.find((node) =>
       this.membership.peer(node).kind === "unseen" && !isWitness(config, node) &&
       this.entries.endingOf(node, config, now) === null &&

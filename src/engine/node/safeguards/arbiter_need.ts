@@ -10,7 +10,7 @@
  * released until the peers have stopped counting it.
  */
 import type { Leadership } from "../../coordinator/mod.ts";
-import { LENT_PART, type Membership, votesOf } from "../../membership/mod.ts";
+import { ARBITER_LOAN_FRACTION, type Membership, totalVotesOf } from "../../membership/mod.ts";
 import {
   type ClusterConfig,
   type Instant,
@@ -25,7 +25,7 @@ import {
  * The vote is requested when this fraction of the lease remains, so that it arrives before it is
  * needed.
  */
-const MARGIN_PART = 1 / 3;
+const MARGIN_FRACTION = 1 / 3;
 
 export interface ArbiterNeedView {
   readonly config: ClusterConfig;
@@ -41,7 +41,7 @@ export class ArbiterNeed {
   #enoughSince: Instant | null = null;
   /** When the vote was last lent, or null if it never was. */
   #lentAt: Instant | null = null;
-  #lookAt: Instant = NEVER;
+  #nextCheckAt: Instant = NEVER;
 
   constructor(
     private readonly membership: Membership,
@@ -63,7 +63,7 @@ export class ArbiterNeed {
    * file.
    */
   inheritedUntil(now: Instant): Instant | null {
-    const { lease, leaseLeft: { arbiter } } = this.membership;
+    const { lease, inheritableLease: { arbiter } } = this.membership;
     return this.#mayLend ? Math.max(arbiter ?? now, later(now, lease)) as Instant : arbiter;
   }
 
@@ -73,14 +73,14 @@ export class ArbiterNeed {
    */
   settle(view: ArbiterNeedView, now: Instant): boolean {
     const { config } = view;
-    this.#lookAt = config.arbiter === null ? NEVER : later(now, this.#margin / 2);
-    if (!this.#areEnough(config, now)) this.#enoughSince = null;
+    this.#nextCheckAt = config.arbiter === null ? NEVER : later(now, this.#margin / 2);
+    if (!this.#hasMajorityWithoutArbiter(config, now)) this.#enoughSince = null;
     else this.#enoughSince ??= now;
     const enough = this.#enoughSince;
-    const isOver = enough !== null && since(enough, now) >= config.deadtime;
-    if (view.leaves || isOver || this.#isOthersToAsk(now) || !this.#isOfUse(now)) {
+    const isNoLongerNeeded = enough !== null && since(enough, now) >= config.deadtime;
+    if (view.leaves || isNoLongerNeeded || this.#isRequestedByDc(now) || !this.#isVoteUseful(now)) {
       this.#wanted &&= this.#isLent(config, now);
-    } else if (enough === null && this.#mayAsk(view, now)) this.#wanted = true;
+    } else if (enough === null && this.#mayRequest(view, now)) this.#wanted = true;
     return this.#wanted;
   }
 
@@ -93,7 +93,7 @@ export class ArbiterNeed {
     if (until === null || until <= now || !this.#wanted || this.#enoughSince !== null) return null;
     if (!this.#isNeededByOthers(config)) return null;
     this.#lentAt = now;
-    return since(now, until) * LENT_PART;
+    return since(now, until) * ARBITER_LOAN_FRACTION;
   }
 
   /** True if a peer may still be counting the lent vote. */
@@ -105,38 +105,38 @@ export class ArbiterNeed {
   #isNeededByOthers(config: ClusterConfig): boolean {
     const own = config.nodes.find(({ name }) => !this.membership.names.includes(name));
     return config.nodes.some(({ name, votes }) =>
-      name !== own?.name && this.membership.mutual(name) &&
-      (votes + (own?.votes ?? 0)) * 2 <= votesOf(config)
+      name !== own?.name && this.membership.isMutual(name) &&
+      (votes + (own?.votes ?? 0)) * 2 <= totalVotesOf(config)
     );
   }
 
   /** When `settle` must run again, even without an input. */
   get deadline(): Instant {
-    return this.#lookAt;
+    return this.#nextCheckAt;
   }
 
   /**
    * True if the peers' leases give this node a majority without the arbiter, with the margin to
    * spare.
    */
-  #areEnough(config: ClusterConfig, now: Instant): boolean {
-    const sure = config.nodes.filter(({ name }) =>
-      !this.membership.names.includes(name) || this.#countsOnThis(name, now)
+  #hasMajorityWithoutArbiter(config: ClusterConfig, now: Instant): boolean {
+    const voters = config.nodes.filter(({ name }) =>
+      !this.membership.names.includes(name) || this.#hasLeaseFrom(name, now)
     );
-    return sure.reduce((sum, { votes }) => sum + votes, 0) * 2 > votesOf(config);
+    return voters.reduce((sum, { votes }) => sum + votes, 0) * 2 > totalVotesOf(config);
   }
 
   /** True if the peer is not off and its lease to this node lasts beyond the margin. */
-  #countsOnThis(name: NodeName, now: Instant): boolean {
+  #hasLeaseFrom(name: NodeName, now: Instant): boolean {
     return !this.membership.off(name) &&
-      this.membership.holdsLease(name, later(now, this.#margin));
+      this.membership.hasLeaseFrom(name, later(now, this.#margin));
   }
 
   /**
    * True if the vote would give this node quorum, or if it has quorum. Otherwise another partition
    * may need the vote.
    */
-  #isOfUse(now: Instant): boolean {
+  #isVoteUseful(now: Instant): boolean {
     return this.leadership.lacksVote || this.membership.hasQuorumLease(now);
   }
 
@@ -144,9 +144,9 @@ export class ArbiterNeed {
    * True if the DC requests the vote for this node. If members requested it too, they would only
    * compete for it.
    */
-  #isOthersToAsk(now: Instant): boolean {
+  #isRequestedByDc(now: Instant): boolean {
     const { coordinator, coordinating } = this.leadership;
-    return coordinating === null && coordinator !== null && this.#countsOnThis(coordinator, now);
+    return coordinating === null && coordinator !== null && this.#hasLeaseFrom(coordinator, now);
   }
 
   /**
@@ -154,21 +154,21 @@ export class ArbiterNeed {
    * node must wait until a peer is off or has lost its lease, so that there is something to take
    * over.
    */
-  #mayAsk({ runs }: ArbiterNeedView, now: Instant): boolean {
+  #mayRequest({ runs }: ArbiterNeedView, now: Instant): boolean {
     if (runs()) return true;
     const { membership, leadership: { coordinating, lacksVote } } = this;
     return (coordinating !== null || lacksVote) &&
-      membership.names.some((name) => membership.off(name) || this.#isDeafAndAlone(name, now));
+      membership.names.some((name) => membership.off(name) || this.#hasStoppedReceiving(name, now));
   }
 
   /** True if the peer sends heartbeats, but has echoed none for a lease and follows no DC. */
-  #isDeafAndAlone(name: NodeName, now: Instant): boolean {
+  #hasStoppedReceiving(name: NodeName, now: Instant): boolean {
     const peer = this.membership.peer(name);
     return peer.kind === "alive" && !peer.hearsUs && peer.keepalive?.coordinator === null &&
-      !this.membership.holdsLease(name, now);
+      !this.membership.hasLeaseFrom(name, now);
   }
 
   get #margin(): Millis {
-    return this.membership.lease * MARGIN_PART;
+    return this.membership.lease * MARGIN_FRACTION;
   }
 }

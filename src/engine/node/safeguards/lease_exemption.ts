@@ -15,13 +15,13 @@
  *    operator's confirmation.
  */
 import type { Executor } from "../../executor/mod.ts";
-import { meetsEveryQuorum, type Reports } from "../../coordinator/mod.ts";
-import { isPair, type Membership } from "../../membership/mod.ts";
+import { meetsEveryQuorum, type PeerReports } from "../../coordinator/mod.ts";
+import { isTwoNodeCluster, type Membership } from "../../membership/mod.ts";
 import {
   type ClusterConfig,
-  isQuorumBound,
   type NodeName,
   type ResourceId,
+  stopsWithoutQuorum,
 } from "../../../model/mod.ts";
 import {
   exemptionOf,
@@ -29,7 +29,7 @@ import {
   publishExemption,
   writeExemption,
 } from "../../settings/mod.ts";
-import { leftRunning } from "../resources/left_running.ts";
+import { resourcesToLeaveRunning } from "../resources/left_running.ts";
 import type { RuntimeSettings } from "../requests/runtime_settings.ts";
 
 /** The saved state of the previous generation that affects the exemption. */
@@ -55,7 +55,7 @@ export class LeaseExemption {
   constructor(
     private readonly self: NodeName,
     private readonly membership: Membership,
-    private readonly reports: Reports,
+    private readonly reports: PeerReports,
     private readonly executor: Executor,
     private readonly runtimeSettings: RuntimeSettings,
     previous: PreviousRun,
@@ -74,7 +74,7 @@ export class LeaseExemption {
     // The exemption also lasts until the probes at the end of maintenance have finished.
     const retains = this.#granted.size > 0 && (!hasLease || executor.isProbing);
     const retained = retains ? executor.notStopped().filter(this.covers) : [];
-    const running = leftRunning(config, executor, unmanaged.onAllNodes);
+    const running = resourcesToLeaveRunning(config, executor, unmanaged.onAllNodes);
     // An administrator may start an unmanaged resource manually, so stopped ones are included.
     const ids = [...executor.ids().filter(unmanaged.onAllNodes), ...running, ...retained];
     this.#publish([...new Set(ids)], unmanaged.isClusterInMaintenance);
@@ -124,7 +124,7 @@ export class LeaseExemption {
     const isCurrent = ids.length === 0 ? stored === null : stored === this.#revision &&
       asAll === this.#isPublishedAsAll && isSameList(ids, this.#published);
     if (!isCurrent) {
-      const author = { node: self, generation: this.membership.leaseLeft.generation };
+      const author = { node: self, generation: this.membership.inheritableLease.generation };
       runtimeSettings.adopt(
         publishExemption(runtimeSettings.settings, author, asAll ? "all" : ids),
       );
@@ -148,10 +148,10 @@ export class LeaseExemption {
       exemptionRevision(reports.savedSettingsOf(peer), self) === this.#revision
     );
     // The last of two nodes cannot inform its peer. The command that enables maintenance warns of that.
-    const isLast = isPair(config) && membership.waitsFor.length === 0 &&
+    const isLast = isTwoNodeCluster(config) && membership.waitsFor.length === 0 &&
       membership.names.every((peer) => membership.off(peer));
     return meetsEveryQuorum([self, ...peers], membership, config) || isLast ||
-      !isQuorumBound(config);
+      !stopsWithoutQuorum(config);
   }
 }
 

@@ -4,10 +4,10 @@
  */
 import { ArbiterLease, type ArbiterView } from "../../arbiter/mod.ts";
 import {
-  type EndedLife,
+  type EndedGeneration,
   type Leadership,
+  type PeerReports,
   PingScores,
-  type Reports,
 } from "../../coordinator/mod.ts";
 import {
   FenceExecutor,
@@ -15,10 +15,9 @@ import {
   type Unfencer,
   type UnfencingObstacle,
 } from "../../fencing/mod.ts";
-import { isPair, type Membership, PingNodes } from "../../membership/mod.ts";
+import { isTwoNodeCluster, type Membership, PingNodes } from "../../membership/mod.ts";
 import type { Random } from "../../../base/mod.ts";
 import {
-  clip,
   type ClusterConfig,
   type Epoch,
   type Event,
@@ -26,22 +25,23 @@ import {
   type FenceOrder,
   type FencingReport,
   type Instant,
-  isQuorumBound,
   isStorageFencing,
-  latestReset,
-  MAX_REASON,
+  MAX_REASON_LENGTH,
+  maxWatchdogResetDelay,
   type Millis,
   NEVER,
   type NodeName,
   type SbdReport,
+  stopsWithoutQuorum,
+  truncate,
   type WallTime,
   type WatchdogReport,
 } from "../../../model/mod.ts";
 import { ArbiterNeed, type ArbiterNeedView } from "./arbiter_need.ts";
-import type { DeadlineOf } from "../deadlines.ts";
+import type { DeadlineSources } from "../deadlines.ts";
 import type { Effect } from "../effect.ts";
 import type { Input } from "../input.ts";
-import type { Reported } from "../messaging/own_state.ts";
+import type { ReportedFields } from "../messaging/own_state.ts";
 import type { NodeEntries } from "../node_entries.ts";
 import { WatchdogFeeding } from "./watchdog_feeding.ts";
 
@@ -58,7 +58,7 @@ export interface SafeguardsView extends ArbiterNeedView {
 interface Parts {
   readonly self: NodeName;
   readonly membership: Membership;
-  readonly reports: Reports;
+  readonly reports: PeerReports;
   readonly leadership: Leadership;
   readonly entries: NodeEntries;
 }
@@ -66,7 +66,7 @@ interface Parts {
 export class Safeguards {
   readonly #fenceExecutor: FenceExecutor;
   readonly #pings: PingNodes;
-  readonly #reach: PingScores;
+  readonly #pingScores: PingScores;
   readonly #watchdog: WatchdogFeeding;
   readonly #arbiterNeed: ArbiterNeed;
   #arbiter: ArbiterLease | null = null;
@@ -74,10 +74,10 @@ export class Safeguards {
   #seen: readonly FenceAttempt[];
   #sbd: readonly SbdReport[] = [];
   #events: Event[] = [];
-  readonly deadlines: DeadlineOf = {
+  readonly deadlines: DeadlineSources = {
     "fence executor": () => this.#fenceExecutor.deadline(),
     "ping nodes": () => this.#pings.deadline(),
-    reach: () => this.#reach.deadline(),
+    reach: () => this.#pingScores.deadline(),
     arbiter: () => this.#arbiter?.deadline() ?? NEVER,
     "need of the arbiter": () => this.#arbiterNeed.deadline,
     watchdog: () => this.#watchdog.deadline,
@@ -101,7 +101,7 @@ export class Safeguards {
     );
     this.#seen = this.#fenceExecutor.report.attempts;
     this.#pings = new PingNodes(config.pings, now);
-    this.#reach = new PingScores(config);
+    this.#pingScores = new PingScores(config);
     this.#watchdog = new WatchdogFeeding(now);
     this.#arbiterNeed = new ArbiterNeed(parts.membership, parts.leadership, now);
     this.#configureArbiter(config, now);
@@ -111,7 +111,7 @@ export class Safeguards {
     this.config = config;
     this.#fenceExecutor.configure(config.fencing, now);
     this.#pings.configure(config.pings, now);
-    this.#reach.configure(config, now);
+    this.#pingScores.configure(config, now);
     this.#configureArbiter(config, now);
   }
 
@@ -124,7 +124,7 @@ export class Safeguards {
     } else this.#emit(...this.#arbiter.configure(arbiter, now));
   }
 
-  take(input: SafeguardInput, now: Instant): void {
+  handleInput(input: SafeguardInput, now: Instant): void {
     switch (input.kind) {
       case "fenceFinished": {
         const { operation, outcome, wall, took } = input;
@@ -154,7 +154,12 @@ export class Safeguards {
   }
 
   /** Executes fence orders from the DC, which may be this node. */
-  order(orders: readonly FenceOrder[], epoch: Epoch, wall: WallTime, now: Instant): void {
+  executeFenceOrders(
+    orders: readonly FenceOrder[],
+    epoch: Epoch,
+    wall: WallTime,
+    now: Instant,
+  ): void {
     for (const fence of orders) {
       this.#fenceExecutor.order(fence, { epoch, serial: fence.serial }, wall, now);
     }
@@ -175,7 +180,7 @@ export class Safeguards {
 
   /** Gives up the arbiter's vote, which may have been lost during a long pause. */
   startOver(now: Instant): void {
-    this.#emit(...this.#arbiter?.startOver(now) ?? []);
+    this.#emit(...this.#arbiter?.resetAfterPause(now) ?? []);
     this.parts.membership.setArbiter(null);
   }
 
@@ -207,8 +212,8 @@ export class Safeguards {
    */
   settle({ config, leaves, overdue, runs }: SafeguardsView, now: Instant): void {
     const { leadership } = this.parts;
-    this.#noteOwnProofs(config, now);
-    this.#compareReach(now);
+    this.#recordOwnFencings(config, now);
+    this.#updatePingScores(now);
     const wants = this.#arbiterNeed.settle({ config, leaves, runs }, now);
     this.#emit(...this.#arbiter?.want(wants, now) ?? []);
     this.#lendVote();
@@ -220,33 +225,36 @@ export class Safeguards {
    * Records the fencings that this node has executed, because the DC that ordered them may be gone
    * by now.
    */
-  #noteOwnProofs({ fencing }: ClusterConfig, now: Instant): void {
+  #recordOwnFencings({ fencing }: ClusterConfig, now: Instant): void {
     const { attempts } = this.#fenceExecutor.report;
     if (attempts === this.#seen) return;
     for (const attempt of attempts) {
-      const isNews = this.#seen.every(({ id, state }) => id !== attempt.id || state === "underWay");
-      if (isNews && provesOff(fencing, attempt)) {
+      const isNew = this.#seen.every(({ id, state }) => id !== attempt.id || state === "underWay");
+      if (isNew && provesOff(fencing, attempt)) {
         const mayBeRunning = isStorageFencing(fencing, attempt);
-        this.note([{ node: attempt.target, generation: attempt.generation, mayBeRunning }], now);
+        this.recordFenced(
+          [{ node: attempt.target, generation: attempt.generation, mayBeRunning }],
+          now,
+        );
       }
     }
     this.#seen = attempts;
   }
 
-  #compareReach(now: Instant): void {
+  #updatePingScores(now: Instant): void {
     const { self, membership, reports } = this.parts;
-    this.#reach.note(self, this.#pings.states, now);
+    this.#pingScores.note(self, this.#pings.states, now);
     for (const name of membership.names) {
       const report = membership.peer(name).kind === "alive" ? reports.of(name) : null;
-      if (report === null) this.#reach.forget(name);
-      else this.#reach.note(name, report.pings, now);
+      if (report === null) this.#pingScores.forget(name);
+      else this.#pingScores.note(name, report.pings, now);
     }
-    this.#reach.tick(now);
+    this.#pingScores.tick(now);
   }
 
   /** Records confirmed fencings in the node entries. */
-  note(over: readonly EndedLife[], now: Instant): void {
-    for (const { node, generation, mayBeRunning } of over) {
+  recordFenced(fenced: readonly EndedGeneration[], now: Instant): void {
+    for (const { node, generation, mayBeRunning } of fenced) {
       this.parts.entries.noteFenced(node, generation, mayBeRunning ? "fenced" : "off", now);
     }
   }
@@ -258,19 +266,21 @@ export class Safeguards {
    */
   watchdogOf(node: NodeName, config: ClusterConfig): Millis | null {
     const watchdog = this.parts.reports.lastOf(node)?.watchdog;
-    const goesOn = !isQuorumBound(config) || isPair(config);
-    return goesOn || watchdog?.armed !== true ? null : latestReset(watchdog.timeout);
+    const runsWithoutLease = !stopsWithoutQuorum(config) || isTwoNodeCluster(config);
+    return runsWithoutLease || watchdog?.armed !== true
+      ? null
+      : maxWatchdogResetDelay(watchdog.timeout);
   }
 
-  reachOf(node: NodeName): number | null {
-    return this.#reach.of(node);
+  pingScoreOf(node: NodeName): number | null {
+    return this.#pingScores.of(node);
   }
 
   get fencing(): FencingReport {
     return this.#fenceExecutor.report;
   }
 
-  get reported(): Pick<Reported, "fencing" | "watchdog" | "sbd" | "pings"> {
+  get reported(): Pick<ReportedFields, "fencing" | "watchdog" | "sbd" | "pings"> {
     return {
       fencing: this.#fenceExecutor.report,
       watchdog: this.#watchdog.report,
@@ -303,4 +313,6 @@ export class Safeguards {
 
 /** Truncates the problem, because receivers reject longer texts. */
 const clipped = (report: WatchdogReport): WatchdogReport =>
-  report.problem === null ? report : { ...report, problem: clip(report.problem, MAX_REASON) };
+  report.problem === null
+    ? report
+    : { ...report, problem: truncate(report.problem, MAX_REASON_LENGTH) };

@@ -5,7 +5,7 @@
  * fencing confirmation stays true for the generation that it names. See docs/internals/safety.md, "Unfencing".
  */
 import type { UnfencingObstacle } from "../../fencing/mod.ts";
-import { isPair } from "../../membership/mod.ts";
+import { isTwoNodeCluster } from "../../membership/mod.ts";
 import type {
   ClusterConfig,
   FenceAttempt,
@@ -54,7 +54,7 @@ export class StorageAccess {
     const isBeingFenced = pendingFences.some(({ node }) => node === self) ||
       this.#attemptsOnSelf().some(({ state }) => state === "underWay");
     if (isBeingFenced) return lasting("the node is being fenced");
-    const rival = isPair(config)
+    const rival = isTwoNodeCluster(config)
       ? membership.names.find((name) => this.#mayBeSurvivor(name, config, now))
       : undefined;
     return rival === undefined ? null : lasting(
@@ -66,7 +66,7 @@ export class StorageAccess {
   /** Each of two nodes has quorum alone, so quorum does not show which one won the fence race. */
   #mayBeSurvivor(peer: NodeName, config: ClusterConfig, now: Instant): boolean {
     const { entries, leadership, membership } = this.parts;
-    const isMember = leadership.members.includes(peer) && membership.holdsLease(peer, now);
+    const isMember = leadership.members.includes(peer) && membership.hasLeaseFrom(peer, now);
     return !isMember && !entries.isFenced(peer, config, now);
   }
 

@@ -1,14 +1,14 @@
 /** Derives keepalived's states for `[[notify]]` scripts from this node's snapshot. */
 import {
   carrierAttribute,
+  type ConfigPart,
   INFINITY,
-  isHeld,
+  isFullyActive,
   type LocationConstraint,
   type NotifyState,
-  type Part,
   type Rule,
 } from "../../../model/mod.ts";
-import { holds } from "../../scheduler/mod.ts";
+import { evaluateRule } from "../../scheduler/mod.ts";
 import type { ResourceView, Snapshot } from "./snapshot.ts";
 
 export interface NotifyObservation {
@@ -27,7 +27,7 @@ export function notifyObserver(
   snapshot: Snapshot,
   locations: readonly LocationConstraint[],
   now: number,
-): (part: Part) => NotifyObservation {
+): (part: ConfigPart) => NotifyObservation {
   const self = snapshot.nodes.find(({ name }) => name === snapshot.node);
   const own = self?.attributes;
   const attributes = new Map<string, string>(
@@ -46,10 +46,10 @@ export function notifyObserver(
 
   return (part) => {
     const members = part.resources.map((id) => views.get(id));
-    const matches = [part.name, ...part.within, ...part.around.map(({ name }) => name)]
+    const matches = [part.name, ...part.memberNames, ...part.parents.map(({ name }) => name)]
       .flatMap((name) => constraints.get(name) ?? [])
       .flatMap(({ where }) => {
-        if (where.kind !== "rule" || !holds(where.rule, { now, attributes })) return [];
+        if (where.kind !== "rule" || !evaluateRule(where.rule, { now, attributes })) return [];
         const { rule, score } = where;
         // A finite score for all nodes is an offset, and not a part of any node's priority.
         if (matchesAllNodes(rule) && score !== -INFINITY) return [];
@@ -59,7 +59,7 @@ export function notifyObserver(
     const bans = matches.filter(({ score }) => score <= -INFINITY);
     const stateOf = (): NotifyObservation["state"] => {
       const reports = members.map(local);
-      if (isHeld(reports, false)) return "MASTER";
+      if (isFullyActive(reports, false)) return "MASTER";
       if (reports.some((report) => report?.state !== "stopped")) return "unsettled";
       if (snapshot.phase === "leaving") return "STOP";
       const isBanned = bans.some(({ rule }) => hasValues(rule, attributes));

@@ -16,7 +16,7 @@ function warningAbout(peer: NodeName, membership: Membership): string | null {
     return `Node isolated: this node reaches neither ${peer} nor a ping node, so it has no ` +
       `quorum and does not take over. Check the network and the firewall on this node. ${confirm}`;
   }
-  if (isolation.needsPeer && !membership.mutual(peer)) {
+  if (isolation.needsPeer && !membership.isMutual(peer)) {
     return "Takeover held back: this node was isolated and waits one deadtime for " +
       `${peer} to stop its resources`;
   }

@@ -34,7 +34,11 @@ import type {
   UnitName,
   WatchdogReport,
 } from "../../../model/mod.ts";
-import type { ConfigView, DistributedFileView, RevisionsView } from "../../reconfiguration/mod.ts";
+import type {
+  ConfigChangeStatus,
+  DistributedFileView,
+  RevisionsView,
+} from "../../reconfiguration/mod.ts";
 import type { SplitBrain } from "../../settings/mod.ts";
 import type { ReadinessView } from "../readiness/view.ts";
 
@@ -44,7 +48,7 @@ export interface Snapshot {
   readonly cluster: string;
   readonly node: NodeName;
   readonly generation: number;
-  readonly phase: Phase;
+  readonly phase: NodePhase;
   /** The DC that this node follows, or null. */
   readonly coordinator: NodeName | null;
   /** Why this node has no DC. Null if it has one, or if the reason is a lack of votes. */
@@ -67,7 +71,7 @@ export interface Snapshot {
   readonly configDigest: string;
   /** The protocol level that this node sends: the highest that all nodes are known to support. */
   readonly level: number;
-  readonly config: ConfigView;
+  readonly config: ConfigChangeStatus;
   /** The cluster.toml that `hb apply` last distributed, or null. */
   readonly given: DistributedFileView | null;
   /** Absent in Heartbeat 3 mode and from an older daemon. */
@@ -81,7 +85,7 @@ export interface Snapshot {
   /** The administrators' runtime overrides of the configuration. */
   readonly wishes: Overrides;
   /** The standby and maintenance settings that have a time limit. */
-  readonly limited: readonly LimitedView[];
+  readonly limited: readonly ExpiringSettingView[];
   /** Runtime bans. Absent if there are none. */
   readonly bans?: readonly BanView[];
   /**
@@ -92,7 +96,7 @@ export interface Snapshot {
   /** Split brains that no administrator has acknowledged. Absent if there are none. */
   readonly splitBrains?: readonly SplitBrain[];
   readonly links: readonly LinkView[];
-  readonly pace: PaceView;
+  readonly pace: LoadThrottleView;
   /** Pacemaker's cluster properties, including those that agents have set. */
   readonly properties: Readonly<Record<string, string>>;
   /**
@@ -111,7 +115,7 @@ export interface BanView extends ResourceBan {
   readonly unconfirmed?: true;
 }
 
-export interface LimitedView {
+export interface ExpiringSettingView {
   readonly wish: "standby" | "maintenance";
   /** Null if the setting applies to the whole cluster. */
   readonly node: NodeName | null;
@@ -126,9 +130,9 @@ export interface LimitedView {
  * - releasing: it stops its resources without a DC.
  * - leaving: it shuts down and hands its resources over.
  */
-export type Phase = "starting" | "joined" | "apart" | "releasing" | "leaving";
+export type NodePhase = "starting" | "joined" | "apart" | "releasing" | "leaving";
 
-export type Standing =
+export type NodeStatus =
   | "online"
   | "standby"
   /** A member on which hb starts and stops nothing. */
@@ -141,7 +145,7 @@ export type Standing =
 
 export interface NodeView {
   readonly name: NodeName;
-  readonly standing: Standing;
+  readonly standing: NodeStatus;
   /** The planner's node state, which is more detailed than `standing`. */
   readonly state: NodeState;
   /** The evidence that an offline node has stopped its resources, except for `mayRun`. */
@@ -170,7 +174,7 @@ export interface NodeView {
   /** True if its configuration has the same digest as this node's. Null if unknown. */
   readonly sameConfig: boolean | null;
   /** Its version of hb, or null if unknown. */
-  readonly hb: HbView | null;
+  readonly hb: ReleaseView | null;
   /**
    * False if its quorum configuration differs, so that neither node counts the other's vote. Null
    * if unknown.
@@ -201,7 +205,7 @@ export interface NodeView {
   }[];
 }
 
-export interface HbView extends Release {
+export interface ReleaseView extends Release {
   /** True if it shares a protocol level with this node. */
   readonly understood: boolean;
 }
@@ -242,7 +246,7 @@ export interface NodeAttributes {
 }
 
 /** This node's scheduling delays, and the resulting limit on concurrent agents. */
-export interface PaceView {
+export interface LoadThrottleView {
   /** The longest delay of the engine in the last 24 to 48 hours. */
   readonly worstLateness: Millis;
   /** The limit on concurrent agents, which is reduced while the engine runs late. */
@@ -257,7 +261,7 @@ export interface LinkView {
 }
 
 /** The desired state of a resource, group or clone, including inherited settings. */
-interface Wanted {
+interface DesiredState {
   readonly targetRole: Exclude<Role, "unknown"> | null;
   /**
    * If false, hb neither starts nor stops it. Maintenance implies that, and also pauses the
@@ -267,7 +271,7 @@ interface Wanted {
   readonly maintenance: boolean;
 }
 
-export interface UnitView extends Wanted {
+export interface UnitView extends DesiredState {
   readonly name: UnitName;
   readonly isGroup: boolean;
   /** Null if the unit is not a clone. */
@@ -308,7 +312,7 @@ export interface CloneView {
   readonly notify?: boolean;
 }
 
-export interface ResourceView extends Wanted {
+export interface ResourceView extends DesiredState {
   /** The resource ID, with the suffix `:N` for an instance of a unique clone. */
   readonly id: ResourceId;
   readonly agent: AgentRef;

@@ -1,14 +1,14 @@
 /** Builds the snapshot from this node's state and its peers' reports. */
-import { baseOf } from "../../executor/mod.ts";
-import type { SeenNode } from "../../coordinator/mod.ts";
+import { baseResourceId } from "../../executor/mod.ts";
+import type { ObservedNode } from "../../coordinator/mod.ts";
 import type { Peer } from "../../membership/mod.ts";
 import {
   addressHoldText,
   type ClusterConfig,
   type FenceAgentRef,
   fenceConflicts,
-  fencesNodes,
   type Instant,
+  isFencingEnabled,
   type NodeEnding,
   type NodeName,
   type NodeState,
@@ -24,44 +24,44 @@ import type { ClusterView } from "../../reconfiguration/mod.ts";
 import {
   banKey,
   bansIn,
-  fenceRequests,
+  clusterPropertiesIn,
+  fenceRequestsIn,
   isInMaintenance,
   isStandby,
-  nodeFacts,
   overridesIn,
-  properties,
+  permanentNodeValues,
   splitBrainsIn,
 } from "../../settings/mod.ts";
-import type { Blocked } from "../../wire/mod.ts";
-import { viewOverride } from "../requests/accept_override.ts";
+import type { BlockedUnit } from "../../wire/mod.ts";
+import { viewQuorumOverride } from "../requests/accept_override.ts";
 import { isUnconfirmed } from "../requests/confirmation.ts";
 import type { NodeParts } from "../node_parts.ts";
-import { toldBlocked } from "../messaging/own_state.ts";
+import { describeBlockedUnits } from "../messaging/own_state.ts";
 import { pairWarnings } from "./pair_warnings.ts";
 import { viewReadiness } from "../readiness/view.ts";
-import { leftOn } from "../node_states.ts";
+import { resourcesLeftRunningOn } from "../node_states.ts";
 import type {
   FencingView,
   NodeAttributes,
+  NodePhase,
+  NodeStatus,
   NodeView,
-  Phase,
   Snapshot,
-  Standing,
 } from "./snapshot.ts";
 import { viewUnits } from "./unit_view.ts";
 
 export interface SnapshotSources extends NodeParts, ClusterView {
   readonly generation: number;
   /** The derived state of each node. */
-  readonly seen: readonly SeenNode[];
+  readonly seen: readonly ObservedNode[];
 }
 
 type NodeResources = Readonly<Record<ResourceId, ResourceReport>>;
 
 export function takeSnapshot(sources: SnapshotSources, now: Instant): Snapshot {
   const { self, config, leadership } = sources;
-  const wishes = overridesIn(sources.settings);
-  const maintenance = wishes.maintenance ?? config.options.maintenanceMode;
+  const overrides = overridesIn(sources.settings);
+  const maintenance = overrides.maintenance ?? config.options.maintenanceMode;
   const resources = new Map(
     config.nodes.map(({ name }) => [name, resourcesOn(name, sources, now)]),
   );
@@ -85,39 +85,39 @@ export function takeSnapshot(sources: SnapshotSources, now: Instant): Snapshot {
     generation: sources.generation,
     phase: phaseOf(sources),
     coordinator: leadership.coordinator,
-    apart: leadership.apart && reasonText(leadership.apart),
+    apart: leadership.noCoordinatorReason && reasonText(leadership.noCoordinatorReason),
     epoch: leadership.accepted,
     quorum: {
       ...leadership.quorum,
       waitsFor: sources.membership.waitsFor,
-      ...viewOverride(sources, now),
+      ...viewQuorumOverride(sources, now),
     },
     fencing: viewFencing(sources),
     arbiter: sources.safeguards.arbiterView(now),
     configDigest: sources.configDigest,
     level: sources.inbox.own.level,
     config: sources.change.view,
-    given: sources.transactions.given(now),
+    given: sources.transactions.distributedFile(now),
     revisions: sources.transactions.view,
     nodes,
     units: viewUnits({
       config,
       units: sources.units,
-      wishes,
+      wishes: overrides,
       resources,
       left: new Map(config.nodes.map(({ name }) => [name, leftRunning(name, sources, now)])),
       blocked: blockedUnits(sources),
       placements: leadership.coordinating?.placements ?? [],
     }),
     maintenance,
-    wishes,
+    wishes: overrides,
     limited: sources.settingExpiry.view(now),
     ...bans.length === 0 ? {} : { bans },
     ...unacknowledged.length === 0 ? {} : { unacknowledged },
     ...splitBrains.length === 0 ? {} : { splitBrains },
     links: sources.links.all(),
     pace: sources.throttle.view(sources.lifecycle.phase, config, now),
-    properties: { ...optionsOf(config, maintenance), ...properties(sources.settings) },
+    properties: { ...optionsOf(config, maintenance), ...clusterPropertiesIn(sources.settings) },
     warnings: warningsOf(sources, resources, now),
     counters: {
       received: sources.inbox.received,
@@ -128,23 +128,25 @@ export function takeSnapshot(sources: SnapshotSources, now: Instant): Snapshot {
 }
 
 /** The blocked units. If no DC can give orders, all units are blocked for the same reason. */
-function blockedUnits(sources: SnapshotSources): readonly Blocked[] {
+function blockedUnits(sources: SnapshotSources): readonly BlockedUnit[] {
   const { units, config, leadership, reports } = sources;
   const { coordinator, coordinating } = leadership;
-  const reason = leadership.standstill(config);
-  if (reason !== null) return toldBlocked(units.map(({ name: unit }) => ({ unit, reason })));
-  if (coordinating !== null) return toldBlocked(coordinating.blocked);
+  const reason = leadership.blockedReason(config);
+  if (reason !== null) {
+    return describeBlockedUnits(units.map(({ name: unit }) => ({ unit, reason })));
+  }
+  if (coordinating !== null) return describeBlockedUnits(coordinating.blocked);
   return coordinator === null
     ? []
-    : [...reports.blockedBy(coordinator), ...undefinedOn(coordinator, sources)];
+    : [...reports.blockedBy(coordinator), ...unitsUnknownTo(coordinator, sources)];
 }
 
 /** A DC with an older configuration cannot report a resource that it does not know as blocked. */
-function undefinedOn(node: NodeName, { units, seen }: SnapshotSources): readonly Blocked[] {
+function unitsUnknownTo(node: NodeName, { units, seen }: SnapshotSources): readonly BlockedUnit[] {
   const dc = seen.find(({ name }) => name === node);
   if (!dc?.resources || dc.sameConfig || dc.standing === "witness") return [];
-  const known = new Set((Object.keys(dc.resources) as ResourceId[]).map(baseOf));
-  return toldBlocked(units.flatMap(({ name: unit, members }) => {
+  const known = new Set((Object.keys(dc.resources) as ResourceId[]).map(baseResourceId));
+  return describeBlockedUnits(units.flatMap(({ name: unit, members }) => {
     const resource = members.find(({ id }) => !known.has(id))?.id;
     return resource === undefined
       ? []
@@ -162,12 +164,12 @@ const optionsOf = (
   "have-watchdog": String(watchdog !== null),
   "maintenance-mode": String(maintenance),
   "no-quorum-policy": noQuorum,
-  "stonith-enabled": String(fencesNodes(fencing)),
+  "stonith-enabled": String(isFencingEnabled(fencing)),
   "stop-all-resources": String(options.stopAllResources),
   "symmetric-cluster": String(options.symmetric),
 });
 
-function phaseOf({ lifecycle: { phase }, leadership }: SnapshotSources): Phase {
+function phaseOf({ lifecycle: { phase }, leadership }: SnapshotSources): NodePhase {
   switch (phase) {
     case "starting":
     case "releasing":
@@ -194,10 +196,12 @@ function resourcesOn(name: NodeName, sources: SnapshotSources, now: Instant): No
  */
 function leftRunning(name: NodeName, sources: SnapshotSources, now: Instant): NodeResources {
   const { self, entries, config } = sources;
-  return name === self || entries.isFenced(name, config, now) ? {} : leftOn(name, sources);
+  return name === self || entries.isFenced(name, config, now)
+    ? {}
+    : resourcesLeftRunningOn(name, sources);
 }
 
-function viewSelf(seen: SeenNode, sources: SnapshotSources): NodeView {
+function viewSelf(seen: ObservedNode, sources: SnapshotSources): NodeView {
   const { self, generation } = sources;
   return {
     ...stateOf(seen, sources),
@@ -211,7 +215,7 @@ function viewSelf(seen: SeenNode, sources: SnapshotSources): NodeView {
     sameConfig: true,
     hb: { ...sources.inbox.own.release, understood: true },
     sameTerms: true,
-    ...ownWords(self, sources),
+    ...reportedFields(self, sources),
     attributes: attributesOf(self, sources),
     links: [],
   };
@@ -227,7 +231,7 @@ function contactWith(peer: Peer, ending: NodeEnding | null): NodeView["because"]
   return ending === "fenced" || ending === "off" ? "silent" : peer.kind;
 }
 
-function viewPeer(seen: SeenNode, sources: SnapshotSources, now: Instant): NodeView {
+function viewPeer(seen: ObservedNode, sources: SnapshotSources, now: Instant): NodeView {
   const { name } = seen;
   const { membership } = sources;
   const peer = membership.peer(name);
@@ -242,8 +246,8 @@ function viewPeer(seen: SeenNode, sources: SnapshotSources, now: Instant): NodeV
     ...stateOf(seen, sources),
     because: contactWith(peer, sources.entries.endingOf(name, sources.config, now)),
     generation: peer.kind === "unseen" ? null : peer.generation,
-    heardAgo: peer.kind === "unseen" ? null : since(peer.heardAt, now),
-    worstSilence: membership.worstSilence(name, now),
+    heardAgo: peer.kind === "unseen" ? null : since(peer.lastHeartbeatAt, now),
+    worstSilence: membership.longestGap(name, now),
     heardFor: peer.kind === "alive" ? since(peer.aliveSince, now) : null,
     late: peer.kind === "alive" && peer.late,
     hearsUs: peer.kind === "alive" ? peer.hearsUs : null,
@@ -251,26 +255,26 @@ function viewPeer(seen: SeenNode, sources: SnapshotSources, now: Instant): NodeV
       ? null
       : sameDigest(keepalive.configDigest, sources.configDigest),
     hb: keepalive === null
-      ? notUnderstood(name, sources, now)
+      ? incompatibleReleaseView(name, sources, now)
       : { ...keepalive.release, understood: true },
-    sameTerms: keepalive === null ? null : sources.change.likenessOf(keepalive) !== "terms",
-    ...ownWords(name, sources),
+    sameTerms: keepalive === null ? null : sources.change.compareWith(keepalive) !== "terms",
+    ...reportedFields(name, sources),
     attributes: attributesOf(name, sources),
     links,
   };
 }
 
-function notUnderstood(name: NodeName, { inbox, config }: SnapshotSources, now: Instant) {
+function incompatibleReleaseView(name: NodeName, { inbox, config }: SnapshotSources, now: Instant) {
   const release = inbox.incompatibleRelease(name, config.deadtime, now);
   return release === null ? null : { ...release, understood: false };
 }
 
 /** The node's configured votes, and the watchdog, ping and check results that it reports. */
-function ownWords(name: NodeName, sources: SnapshotSources) {
+function reportedFields(name: NodeName, sources: SnapshotSources) {
   const { self, config, safeguards, reports } = sources;
   const node = config.nodes.find((each) => each.name === name);
   const { votes = 1, witness = false } = node ?? {};
-  const told = name === self ? safeguards.reported : reports.of(name);
+  const report = name === self ? safeguards.reported : reports.of(name);
   const externalChecks = name === self ? sources.external.report : reports.of(name)?.externalChecks;
   const strays = name === self ? sources.strays.report : reports.of(name)?.strays;
   const sbdProblems = sbdDevicesFor(config.fencing, name).flatMap((device) => {
@@ -280,18 +284,21 @@ function ownWords(name: NodeName, sources: SnapshotSources) {
   return {
     votes,
     witness,
-    watchdog: told?.watchdog ?? null,
-    pings: told?.pings ?? {},
+    watchdog: report?.watchdog ?? null,
+    pings: report?.pings ?? {},
     ...externalChecks && { externalChecks },
     ...strays && { strays },
     ...sbdProblems.length > 0 && { sbdProblems },
   };
 }
 
-function stateOf({ name, standing, unclean, departure }: SeenNode, { settings }: SnapshotSources) {
+function stateOf(
+  { name, standing, unclean, departure }: ObservedNode,
+  { settings }: SnapshotSources,
+) {
   return {
     name,
-    standing: standing === "silent" && unclean !== null ? "unclean" : SHOWN[standing],
+    standing: standing === "silent" && unclean !== null ? "unclean" : DISPLAYED_STATUS[standing],
     state: standing,
     ...departure === undefined ? {} : { stopEvidence: departure.evidence },
     ...departure?.except.length ? { mayRun: departure.except } : {},
@@ -302,7 +309,7 @@ function stateOf({ name, standing, unclean, departure }: SeenNode, { settings }:
 }
 
 /** Maps the planner's node states to crm_mon's coarser ones. */
-const SHOWN: Readonly<Record<NodeState, Standing>> = {
+const DISPLAYED_STATUS: Readonly<Record<NodeState, NodeStatus>> = {
   online: "online",
   standby: "standby",
   leaving: "standby",
@@ -325,7 +332,7 @@ function viewFencing(sources: SnapshotSources): FencingView {
   const conflicts = Map.groupBy(fenceConflicts(fencing), ({ device }) => device);
   return {
     ...notUnfenced.length > 0 ? { notUnfenced } : {},
-    enabled: fencesNodes(fencing),
+    enabled: isFencingEnabled(fencing),
     devices: fencing.devices.map(({ name, agent, level, targets }) => ({
       name,
       agent: withoutArguments(agent),
@@ -342,7 +349,7 @@ function viewFencing(sources: SnapshotSources): FencingView {
     pending: [
       ...pending,
       // Requests that have not reached the DC yet.
-      ...fenceRequests(settings, () => true)
+      ...fenceRequestsIn(settings, () => true)
         .filter(({ node }) => pending.every((each) => each.node !== node))
         .map(({ node, action }) => ({
           node,
@@ -370,11 +377,13 @@ const fencingReports = ({ self, config, safeguards, reports }: SnapshotSources) 
 function attributesOf(name: NodeName, sources: SnapshotSources): NodeAttributes {
   const { config, settings } = sources;
   const node = config.nodes.find((each) => each.name === name);
-  const room = Object.entries(node?.utilization ?? {}).map(([kind, has]) => [kind, String(has)]);
+  const capacities = Object.entries(node?.utilization ?? {}).map((
+    [kind, has],
+  ) => [kind, String(has)]);
   return {
     transient: sources.attributes.of(name),
-    permanent: nodeFacts(settings, "attribute", name, node?.attributes ?? {}),
-    utilization: nodeFacts(settings, "utilization", name, Object.fromEntries(room)),
+    permanent: permanentNodeValues(settings, "attribute", name, node?.attributes ?? {}),
+    utilization: permanentNodeValues(settings, "utilization", name, Object.fromEntries(capacities)),
   };
 }
 
@@ -398,7 +407,7 @@ function warningsOf(
   return [
     ...persistence.problem === null ? [] : [`Cannot save the state: ${persistence.problem}`],
     ...saveProblems,
-    ...isMissing ? inbox.suspicions(config.deadtime, now) : [],
+    ...isMissing ? inbox.rejectionWarnings(config.deadtime, now) : [],
     ...leadership.missing.warnings(),
     ...pairWarnings(membership),
     ...addressHold.current === null ? [] : [addressHoldText(addressHold.current)],

@@ -2,25 +2,25 @@
  * Builds the snapshot's units: their active nodes, what blocks them, and their resources' states on
  * each node.
  */
-import { baseOf, type CloneTraits, instancesOf } from "../../executor/mod.ts";
+import { baseResourceId, type CloneTraits, resourceInstancesOf } from "../../executor/mod.ts";
 import { redactAgent } from "../../../config/mod.ts";
 import {
   type ClusterConfig,
-  isHeld,
-  lackingIn,
-  metaOf,
+  type ConfigPart,
+  configPartsByName,
+  disabledDependencyFinder,
+  effectiveMeta,
+  isFullyActive,
   type NodeName,
-  overlappingIn,
+  overlappingMembersOf,
   type Overrides,
-  type Part,
-  partsOf,
   type ResourceConfig,
   type ResourceId,
   type ResourceReport,
   type Unit,
 } from "../../../model/mod.ts";
 import type { Placement } from "../../scheduler/mod.ts";
-import type { Blocked } from "../../wire/mod.ts";
+import type { BlockedUnit } from "../../wire/mod.ts";
 import type { CloneView, ResourceOnNode, ResourceView, UnitView } from "./snapshot.ts";
 
 export interface UnitSources {
@@ -31,20 +31,24 @@ export interface UnitSources {
   readonly resources: ReadonlyMap<NodeName, Readonly<Record<ResourceId, ResourceReport>>>;
   /** The resources that each node left running at its shutdown. */
   readonly left: UnitSources["resources"];
-  readonly blocked: readonly Blocked[];
+  readonly blocked: readonly BlockedUnit[];
   readonly placements: readonly Placement[];
 }
 
 export function viewUnits(sources: UnitSources): readonly UnitView[] {
   const instances = new Map<ResourceId, Instances>();
-  for (const [{ id }, traits] of instancesOf(sources.config)) {
-    const base = traits?.unique ? baseOf(id) : id;
+  for (const [{ id }, traits] of resourceInstancesOf(sources.config)) {
+    const base = traits?.unique ? baseResourceId(id) : id;
     const known = instances.get(base);
     if (known === undefined) instances.set(base, { ids: [id], traits });
     else known.ids.push(id);
   }
-  const parts = partsOf(sources.config);
-  const lacking = lackingIn(sources.config, sources.units, sources.wishes);
+  const parts = configPartsByName(sources.config);
+  const disabledDependencyOf = disabledDependencyFinder(
+    sources.config,
+    sources.units,
+    sources.wishes,
+  );
   const placements = Map.groupBy(sources.placements, ({ unit }) => unit);
   const blocked = Map.groupBy(sources.blocked, ({ unit }) => unit);
   return sources.units.map((unit) => ({
@@ -56,7 +60,7 @@ export function viewUnits(sources: UnitSources): readonly UnitView[] {
       placements.get(unit.name)?.[0],
       blocked.get(unit.name)?.[0],
     ),
-    lacks: lacking(unit.name),
+    lacks: disabledDependencyOf(unit.name),
   }));
 }
 
@@ -69,30 +73,30 @@ interface Instances {
 function viewUnit(
   unit: Unit,
   instances: ReadonlyMap<ResourceId, Instances>,
-  parts: ReadonlyMap<string, Part>,
+  parts: ReadonlyMap<string, ConfigPart>,
   sources: UnitSources,
   placement: Placement | undefined,
-  obstacle: Blocked | undefined,
+  obstacle: BlockedUnit | undefined,
 ): Omit<UnitView, "lacks"> {
   const idsOf = ({ id }: ResourceConfig) => instances.get(id)?.ids ?? [id];
   const [first] = unit.members;
   const traits = first === undefined ? null : instances.get(first.id)?.traits ?? null;
-  const holders = activeNodesOf(unit, unit.members.map(idsOf), sources);
-  const overlapping = overlappingIn(unit, sources.config);
+  const activeNodes = activeNodesOf(unit, unit.members.map(idsOf), sources);
+  const overlapping = overlappingMembersOf(unit, sources.config);
   return {
     name: unit.name,
     isGroup: unit.isGroup,
     clone: viewClone(unit, traits),
-    ...wantedOf(parts.get(unit.name), sources),
-    holders,
-    holder: holders[0] ?? null,
+    ...desiredStateOf(parts.get(unit.name), sources),
+    holders: activeNodes,
+    holder: activeNodes[0] ?? null,
     blocked: obstacle?.why ?? null,
     unsureOf: obstacle?.unsureOf ?? null,
     resources: unit.members.flatMap((member) => {
-      const wanted = wantedOf(parts.get(member.id), sources);
+      const desired = desiredStateOf(parts.get(member.id), sources);
       const overlaps = overlapping.includes(member) ? { overlaps: true } as const : {};
       return idsOf(member).map((id) => ({
-        ...viewResource(id, member, wanted, sources),
+        ...viewResource(id, member, desired, sources),
         ...overlaps,
       }));
     }),
@@ -114,7 +118,9 @@ function activeNodesOf(
   const instances = ids[0]?.map((_, index) => ids.flatMap((names) => names[index] ?? [])) ?? [];
   return config.nodes.map(({ name }) => name).filter((name) => {
     const reports = resources.get(name) ?? {};
-    return instances.some((instance) => isHeld(instance.map((id) => reports[id]), promotable));
+    return instances.some((instance) =>
+      isFullyActive(instance.map((id) => reports[id]), promotable)
+    );
   });
 }
 
@@ -131,11 +137,14 @@ function viewClone({ clone }: Unit, traits: CloneTraits | null): CloneView | nul
   };
 }
 
-type Wanted = Pick<UnitView, "targetRole" | "managed" | "maintenance">;
+type DesiredState = Pick<UnitView, "targetRole" | "managed" | "maintenance">;
 
-function wantedOf(part: Part | undefined, { config, wishes }: UnitSources): Wanted {
-  const meta = part === undefined ? {} : metaOf(part, config.defaults, wishes);
-  const everywhere = wishes.maintenance ?? config.options.maintenanceMode;
+function desiredStateOf(
+  part: ConfigPart | undefined,
+  { config, wishes: overrides }: UnitSources,
+): DesiredState {
+  const meta = part === undefined ? {} : effectiveMeta(part, config.defaults, overrides);
+  const everywhere = overrides.maintenance ?? config.options.maintenanceMode;
   const maintenance = everywhere || (meta.maintenance ?? false);
   const managed = (meta.managed ?? true) && !maintenance;
   return { targetRole: meta.targetRole ?? null, managed, maintenance };
@@ -144,7 +153,7 @@ function wantedOf(part: Part | undefined, { config, wishes }: UnitSources): Want
 function viewResource(
   id: ResourceId,
   { agent, migrationThreshold, failureTimeout, monitors }: ResourceConfig,
-  wanted: Wanted,
+  desired: DesiredState,
   { resources, left }: UnitSources,
 ): ResourceView {
   const on = [...resources].flatMap(([node, reports]): readonly ResourceOnNode[] => {
@@ -167,5 +176,5 @@ function viewResource(
   });
   const limits = { migrationThreshold, failureTimeout };
   const unmonitored = monitors.length === 0 ? { unmonitored: true } as const : {};
-  return { id, agent: redactAgent(agent), ...wanted, ...limits, ...unmonitored, on };
+  return { id, agent: redactAgent(agent), ...desired, ...limits, ...unmonitored, on };
 }

@@ -53,19 +53,23 @@ export function clearPastFailures(working: WorkingSet): void {
     for (const [index, fact] of resource.facts) {
       const node = working.nodes[index] as SchedulerNode;
       const why = fact.clearFailures === undefined
-        ? isOver(working, resource, node) ? "it expired" : null
+        ? hasFailcountExpired(working, resource, node) ? "it expired" : null
         : fact.clearFailures;
       if (why !== null) clearFailcount(working, resource, node, why);
     }
   }
 }
 
-const isOver = (working: WorkingSet, resource: Primitive, node: SchedulerNode): boolean =>
+const hasFailcountExpired = (
+  working: WorkingSet,
+  resource: Primitive,
+  node: SchedulerNode,
+): boolean =>
   resource.meta.failureTimeout > 0 && failcount(working, resource, node) > 0 &&
   effectiveFailcount(working, resource, node) === 0;
 
 /** Clears the fail counts of orphaned resources, ordered before their stops. */
-export function clearFailcounts(working: WorkingSet): void {
+export function clearOrphanFailcounts(working: WorkingSet): void {
   if (!working.input.options.stopOrphanResources || working.input.failures.length === 0) return;
   for (const resource of working.resources) {
     if (!isOrphan(resource)) continue;

@@ -6,7 +6,7 @@ import {
   cloneOf,
   effectiveFailcount,
   findOperation,
-  isAvailable,
+  isNodeAvailable,
   ORDER,
   type Primitive,
   type SchedulerNode,
@@ -16,7 +16,7 @@ import { getOrInsertComputed } from "../../../base/mod.ts";
 import type { AgentName, RecurringFact, ResourceFact } from "../input.ts";
 import { clearFailcount, scheduleCleanup } from "./cleanup.ts";
 import { newAction, newOrdering, triggerUnfencing } from "../graph/mod.ts";
-import { reschedule, scheduleCancel } from "./recurring.ts";
+import { rescheduleRecurring, scheduleCancel } from "./recurring.ts";
 
 const BECAUSE = "resource definition change";
 
@@ -34,7 +34,7 @@ export function applyConfigChanges(working: WorkingSet): void {
   const facts = Map.groupBy(working.input.facts, ({ node }) => node);
   for (const node of working.nodes) {
     // Nodes in maintenance mode are included, because their recurring monitors must be cancelled.
-    if (!node.maintenance && !isAvailable(node)) continue;
+    if (!node.maintenance && !isNodeAvailable(node)) continue;
     for (const fact of facts.get(node.name) ?? []) {
       for (const primitive of named.get(fact.resource) ?? []) {
         applyFact(working, primitive, fact, node);
@@ -154,6 +154,6 @@ function applyRecurring(
     triggerUnfencing(working, resource, node, "Device parameters changed");
     return true;
   }
-  reschedule(working, recurring);
+  rescheduleRecurring(working, recurring);
   return true;
 }

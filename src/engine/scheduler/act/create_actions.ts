@@ -2,18 +2,18 @@
  * Creates all actions that resources may need, including the pseudo actions of groups and clones.
  */
 import {
-  byNumber,
+  byInstanceNumber,
   type Clone,
   type GraphAction,
   type Group,
-  type NotificationPoints,
+  type NotificationPseudoActions,
   ORDER,
   type Resource,
   type WorkingSet,
 } from "../state/mod.ts";
 import { createPrimitiveActions } from "./primitive.ts";
-import { actionsOf, orderActions, resourcePseudo } from "../graph/mod.ts";
-import { notificationPoints } from "./notifications.ts";
+import { actionsOf, orderActions, resourcePseudoAction } from "../graph/mod.ts";
+import { createNotificationPseudoActions } from "./notifications.ts";
 
 /** Creates the actions of a resource and of its children (Pacemaker's method `create_actions`). */
 export function createActions(working: WorkingSet, resource: Resource): void {
@@ -27,13 +27,13 @@ export function createActions(working: WorkingSet, resource: Resource): void {
   }
 }
 
-const POINTS = ["start", "running", "stop", "stopped"];
-const ROLE_POINTS = ["demote", "demoted", "promote", "promoted"];
+const PSEUDO_TASKS = ["start", "running", "stop", "stopped"];
+const ROLE_PSEUDO_TASKS = ["demote", "demoted", "promote", "promoted"];
 
 function createGroupActions(working: WorkingSet, group: Group): void {
   for (const member of group.children) createPrimitiveActions(working, member);
-  const points = group.meta.promotable ? [...POINTS, ...ROLE_POINTS] : POINTS;
-  for (const task of points) resourcePseudo(working, group, task, true, true);
+  const points = group.meta.promotable ? [...PSEUDO_TASKS, ...ROLE_PSEUDO_TASKS] : PSEUDO_TASKS;
+  for (const task of points) resourcePseudoAction(working, group, task, true, true);
 }
 
 /**
@@ -45,21 +45,21 @@ function createCloneActions(working: WorkingSet, clone: Clone): void {
   const states: State[] = [];
   for (const instance of clone.children) {
     createActions(working, instance);
-    forgo(working, instance);
+    skipDeferredStarts(working, instance);
     collectStates(instance, states);
   }
   const starting = states.some((state) => state.starting);
   const stopping = states.some((state) => state.stopping);
   const active = states.some((state) => state.active);
-  const start = resourcePseudo(working, clone, "start", !starting, true);
-  const running = resourcePseudo(working, clone, "running", !starting, active || starting);
+  const start = resourcePseudoAction(working, clone, "start", !starting, true);
+  const running = resourcePseudoAction(working, clone, "running", !starting, active || starting);
   const { notifications } = clone;
-  notifications.start ??= notificationPoints(working, clone, "start", start, running);
-  const stop = resourcePseudo(working, clone, "stop", !stopping, true);
-  const stopped = resourcePseudo(working, clone, "stopped", !stopping, true);
+  notifications.start ??= createNotificationPseudoActions(working, clone, "start", start, running);
+  const stop = resourcePseudoAction(working, clone, "stop", !stopping, true);
+  const stopped = resourcePseudoAction(working, clone, "stopped", !stopping, true);
   if (!states.some((one) => one.starting && one.stopping)) stop.migrateRunnable = true;
-  notifications.stop ??= notificationPoints(working, clone, "stop", stop, stopped);
-  follow(notifications.stop, notifications.start);
+  notifications.stop ??= createNotificationPseudoActions(working, clone, "stop", stop, stopped);
+  orderNotifications(notifications.stop, notifications.start);
   if (clone.ordered) orderInstances(clone);
   if (clone.promotable) createRoleActions(working, clone);
 }
@@ -68,17 +68,19 @@ function createCloneActions(working: WorkingSet, clone: Clone): void {
  * Makes the start and promote of a deferred instance optional and unrunnable, so that they do not
  * force dependent resources to restart.
  */
-function forgo(working: WorkingSet, resource: Resource): void {
-  const { forgone = [] } = working.input;
-  if (forgone.length === 0) return;
+function skipDeferredStarts(working: WorkingSet, resource: Resource): void {
+  const { deferredInstances = [] } = working.input;
+  if (deferredInstances.length === 0) return;
   if (resource.kind !== "primitive") {
-    for (const child of resource.children) forgo(working, child);
+    for (const child of resource.children) skipDeferredStarts(working, child);
     return;
   }
   for (const action of resource.actions) {
     if (action.task !== "start" && action.task !== "promote") continue;
     const { id } = resource;
-    if (!forgone.some((one) => one.resource === id && one.node === action.node?.name)) continue;
+    if (!deferredInstances.some((one) => one.resource === id && one.node === action.node?.name)) {
+      continue;
+    }
     action.optional = true;
     action.runnable = false;
   }
@@ -107,7 +109,10 @@ function collectStates(resource: Resource, states: State[]): void {
 }
 
 /** Orders the notifications of `first` before those of `then`. */
-function follow(first: NotificationPoints | null, then: NotificationPoints | null): void {
+function orderNotifications(
+  first: NotificationPseudoActions | null,
+  then: NotificationPseudoActions | null,
+): void {
   const pre = then?.pre ?? null;
   if (first === null || pre === null) return;
   orderActions(first.postDone, pre, ORDER.optional);
@@ -115,7 +120,7 @@ function follow(first: NotificationPoints | null, then: NotificationPoints | nul
 
 /** Instances start in the order of their numbers, and stop in the opposite order. */
 function orderInstances(clone: Clone): void {
-  clone.children.sort(byNumber);
+  clone.children.sort(byInstanceNumber);
   let lastStart: GraphAction | null = null;
   let lastStop: GraphAction | null = null;
   for (const instance of clone.children) {
@@ -140,18 +145,30 @@ function onlyRequired(instance: Resource, task: string): GraphAction | null {
 function createRoleActions(working: WorkingSet, clone: Clone): void {
   const promoting = anyRequired(clone, "promote");
   const demoting = anyRequired(clone, "demote");
-  const promote = resourcePseudo(working, clone, "promote", !promoting, true);
-  const promoted = resourcePseudo(working, clone, "promoted", !promoting, true);
+  const promote = resourcePseudoAction(working, clone, "promote", !promoting, true);
+  const promoted = resourcePseudoAction(working, clone, "promoted", !promoting, true);
   const { notifications } = clone;
-  notifications.promote ??= notificationPoints(working, clone, "promote", promote, promoted);
-  const demote = resourcePseudo(working, clone, "demote", !demoting, true);
-  const demoted = resourcePseudo(working, clone, "demoted", !demoting, true);
-  notifications.demote ??= notificationPoints(working, clone, "demote", demote, demoted);
-  follow(notifications.stop, notifications.promote);
-  follow(notifications.start, notifications.promote);
-  follow(notifications.demote, notifications.promote);
-  follow(notifications.demote, notifications.start);
-  follow(notifications.demote, notifications.stop);
+  notifications.promote ??= createNotificationPseudoActions(
+    working,
+    clone,
+    "promote",
+    promote,
+    promoted,
+  );
+  const demote = resourcePseudoAction(working, clone, "demote", !demoting, true);
+  const demoted = resourcePseudoAction(working, clone, "demoted", !demoting, true);
+  notifications.demote ??= createNotificationPseudoActions(
+    working,
+    clone,
+    "demote",
+    demote,
+    demoted,
+  );
+  orderNotifications(notifications.stop, notifications.promote);
+  orderNotifications(notifications.start, notifications.promote);
+  orderNotifications(notifications.demote, notifications.promote);
+  orderNotifications(notifications.demote, notifications.start);
+  orderNotifications(notifications.demote, notifications.stop);
   // During role selection, `priority` held the promotion score. Restore it.
   for (const instance of clone.children) instance.priority = clone.priority;
 }

@@ -11,7 +11,7 @@ import {
   type Primitive,
   type Resource,
   type SchedulerNode,
-  topOf,
+  topLevelOf,
   type WorkingSet,
 } from "../state/mod.ts";
 import { actionsOf, latestAction, orderActions } from "../graph/mod.ts";
@@ -72,7 +72,7 @@ function implyStops(
   const stops = actionsOn(primitive, "stop", node);
   if (stops.length === 0) return;
   const awaits = needsFencing(primitive);
-  const wholeStop = latestAction(topOf(primitive), "stop", null);
+  const wholeStop = latestAction(topLevelOf(primitive), "stop", null);
   for (const stop of stops) {
     stop.pseudo = stop.runnable = true;
     if (awaits) {

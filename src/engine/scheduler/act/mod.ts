@@ -12,7 +12,7 @@
  * Input: resources with `role`, `runningOn`, `nextRole` and `assignedTo`. Output: the graph's
  * actions.
  */
-export { clearFailcounts, clearPastFailures } from "./cleanup.ts";
+export { clearOrphanFailcounts, clearPastFailures } from "./cleanup.ts";
 export { applyConfigChanges } from "./config_change.ts";
 export { createActions } from "./create_actions.ts";
 export { scheduleFencingAndShutdowns } from "./node_down.ts";

@@ -6,7 +6,7 @@
 import {
   ABSENT,
   type GraphAction,
-  type NotificationPoints,
+  type NotificationPseudoActions,
   type Primitive,
   primitivesOf,
   type Resource,
@@ -14,22 +14,25 @@ import {
   type WorkingSet,
 } from "../state/mod.ts";
 
-interface Entry {
+interface InstanceOnNode {
   readonly instance: Primitive;
   readonly node: SchedulerNode | null;
 }
 
 export interface NotificationFacts {
   /** The instances that will be started, stopped, promoted or demoted, by operation. */
-  readonly doing: Readonly<Record<NotificationPoints["operation"], Entry[]>>;
-  readonly active: Entry[];
-  readonly inactive: Entry[];
-  readonly promoted: Entry[];
-  readonly unpromoted: Entry[];
+  readonly doing: Readonly<Record<NotificationPseudoActions["operation"], InstanceOnNode[]>>;
+  readonly active: InstanceOnNode[];
+  readonly inactive: InstanceOnNode[];
+  readonly promoted: InstanceOnNode[];
+  readonly unpromoted: InstanceOnNode[];
 }
 
 /** Collects the instances' roles, and also their planned actions if `withActions` is set. */
-export function collectFacts(resource: Resource, withActions: boolean): NotificationFacts {
+export function collectNotificationFacts(
+  resource: Resource,
+  withActions: boolean,
+): NotificationFacts {
   const facts: NotificationFacts = {
     doing: { start: [], stop: [], promote: [], demote: [] },
     active: [],
@@ -46,7 +49,7 @@ export function collectFacts(resource: Resource, withActions: boolean): Notifica
   return facts;
 }
 
-function collectState(facts: NotificationFacts, entry: Entry): void {
+function collectState(facts: NotificationFacts, entry: InstanceOnNode): void {
   switch (entry.instance.role) {
     case "stopped":
       facts.inactive.push(entry);
@@ -68,25 +71,25 @@ function collectState(facts: NotificationFacts, entry: Entry): void {
 
 function collectAction(facts: NotificationFacts, instance: Primitive, action: GraphAction): void {
   const { task, node, optional, runnable } = action;
-  if (optional || node === null || !isTold(task)) return;
+  if (optional || node === null || !isNotifiableTask(task)) return;
   // A stop on an unclean node counts even if it is unrunnable, because fencing implies it.
   if (!runnable && !(task === "stop" && node.unclean)) return;
   facts.doing[task].push({ instance, node });
 }
 
-export const isTold = (task: string): task is NotificationPoints["operation"] =>
+export const isNotifiableTask = (task: string): task is NotificationPseudoActions["operation"] =>
   task === "start" || task === "stop" || task === "promote" || task === "demote";
 
 /**
  * Formats the data as the `notify_*` meta attributes for agents. An empty list is a single space.
  */
-export function factsAsMeta(
+export function notificationMetaAttributes(
   working: WorkingSet,
   resource: Resource,
   facts: NotificationFacts,
 ): Map<string, string> {
   const meta = new Map<string, string>();
-  const lists: [string, readonly Entry[]][] = [
+  const lists: [string, readonly InstanceOnNode[]][] = [
     ["stop", facts.doing.stop],
     ["start", facts.doing.start],
     ["demote", facts.doing.demote],
@@ -99,21 +102,22 @@ export function factsAsMeta(
   ];
   for (const [name, entries] of lists) {
     const placed = distinct(entries.filter(({ node }) => node !== null));
-    meta.set(`notify_${name}_resource`, words(placed.map(({ instance }) => instance.id)));
-    meta.set(`notify_${name}_uname`, words(placed.map(({ node }) => node?.name ?? "")));
+    meta.set(`notify_${name}_resource`, spaceSeparated(placed.map(({ instance }) => instance.id)));
+    meta.set(`notify_${name}_uname`, spaceSeparated(placed.map(({ node }) => node?.name ?? "")));
   }
   const inactive = distinct(facts.inactive).map(({ instance }) => instance.id);
-  meta.set("notify_inactive_resource", words(inactive));
+  meta.set("notify_inactive_resource", spaceSeparated(inactive));
   const allowed = working.nodes.filter(({ index }) => resource.allowed.scores[index] !== ABSENT);
-  meta.set("notify_available_uname", words(allowed.map(({ name }) => name).sort()));
-  meta.set("notify_all_uname", words(working.nodes.map(({ name }) => name)));
+  meta.set("notify_available_uname", spaceSeparated(allowed.map(({ name }) => name).sort()));
+  meta.set("notify_all_uname", spaceSeparated(working.nodes.map(({ name }) => name)));
   return meta;
 }
 
-const words = (list: readonly string[]): string => list.length === 0 ? " " : list.join(" ");
+const spaceSeparated = (list: readonly string[]): string =>
+  list.length === 0 ? " " : list.join(" ");
 
 /** Sorts the entries by instance id and keeps one entry per instance. */
-function distinct(entries: readonly Entry[]): Entry[] {
+function distinct(entries: readonly InstanceOnNode[]): InstanceOnNode[] {
   const sorted = [...entries].sort((one, other) =>
     compare(one.instance.id, other.instance.id) ||
     compare(one.node?.input.id ?? "", other.node?.input.id ?? "")

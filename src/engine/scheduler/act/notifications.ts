@@ -6,43 +6,48 @@
 import {
   type Clone,
   type GraphAction,
-  type NotificationPoints,
+  type NotificationPseudoActions,
   ORDER,
   type Primitive,
   primitivesOf,
   type Resource,
   type SchedulerNode,
-  topOf,
+  topLevelOf,
   type WorkingSet,
 } from "../state/mod.ts";
 import { latestAction, newAction, orderActions } from "../graph/mod.ts";
-import { collectFacts, factsAsMeta, isTold, type NotificationFacts } from "./notification_facts.ts";
+import {
+  collectNotificationFacts,
+  isNotifiableTask,
+  type NotificationFacts,
+  notificationMetaAttributes,
+} from "./notification_facts.ts";
 
 /**
  * Creates the four notification pseudo actions around `action` and `end`. If `action` is null,
  * fencing implies the operation, so there is no pre-notification. Returns null if the resource does
  * not use notifications. Source: pe__clone_notif_pseudo_ops.
  */
-export function notificationPoints(
+export function createNotificationPseudoActions(
   working: WorkingSet,
   resource: Resource,
-  operation: NotificationPoints["operation"],
+  operation: NotificationPseudoActions["operation"],
   action: GraphAction | null,
   end: GraphAction,
-): NotificationPoints | null {
+): NotificationPseudoActions | null {
   if (!resource.notify) return null;
   let pre: GraphAction | null = null;
   let preDone: GraphAction | null = null;
   if (action !== null) {
-    pre = newPoint(working, resource, operation, action, "pre");
-    preDone = newPoint(working, resource, operation, action, "confirmed-pre");
+    pre = newNotificationPseudoAction(working, resource, operation, action, "pre");
+    preDone = newNotificationPseudoAction(working, resource, operation, action, "confirmed-pre");
     pre.runnable = true;
     preDone.runnable = true;
     orderActions(pre, preDone, ORDER.optional);
     orderActions(preDone, action, ORDER.optional);
   }
-  const post = newPoint(working, resource, operation, end, "post");
-  const postDone = newPoint(working, resource, operation, end, "confirmed-post");
+  const post = newNotificationPseudoAction(working, resource, operation, end, "post");
+  const postDone = newNotificationPseudoAction(working, resource, operation, end, "confirmed-post");
   post.runnable = end.runnable;
   postDone.runnable = end.runnable;
   orderActions(end, post, ORDER.impliesThen);
@@ -51,7 +56,7 @@ export function notificationPoints(
   return { operation, pre, preDone, post, postDone };
 }
 
-function newPoint(
+function newNotificationPseudoAction(
   working: WorkingSet,
   resource: Resource,
   operation: string,
@@ -77,9 +82,13 @@ export function createNotifications(working: WorkingSet, clone: Clone): void {
   const { start, stop, promote, demote } = clone.notifications;
   for (const points of [start, stop, promote, demote]) {
     if (points === null) continue;
-    const facts = collectFacts(clone, true);
+    const facts = collectNotificationFacts(clone, true);
     if (facts.doing[points.operation].length > 0) require(points);
-    notifyAll({ working, points, meta: factsAsMeta(working, clone, facts) }, clone, facts);
+    notifyAll(
+      { working, points, meta: notificationMetaAttributes(working, clone, facts) },
+      clone,
+      facts,
+    );
   }
 }
 
@@ -90,23 +99,27 @@ export function notifyAfterFencing(
   instance: Primitive,
   fencing: GraphAction,
 ): void {
-  const points = notificationPoints(working, instance, "stop", null, fencing);
+  const points = createNotificationPseudoActions(working, instance, "stop", null, fencing);
   if (points === null) return;
   const meta = new Map([
     ["notify_stop_resource", instance.id],
     ["notify_stop_uname", stop.node?.name ?? ""],
   ]);
-  notifyAll({ working, points, meta }, topOf(instance), collectFacts(instance, false));
+  notifyAll(
+    { working, points, meta },
+    topLevelOf(instance),
+    collectNotificationFacts(instance, false),
+  );
 }
 
-function require({ pre, preDone, post, postDone }: NotificationPoints): void {
+function require({ pre, preDone, post, postDone }: NotificationPseudoActions): void {
   for (const point of [pre, preDone, post, postDone]) if (point !== null) point.optional = false;
 }
 
 /** The meta attributes of a notification, and the pseudo actions that order it. */
 interface Notice {
   readonly working: WorkingSet;
-  readonly points: NotificationPoints;
+  readonly points: NotificationPseudoActions;
   readonly meta: ReadonlyMap<string, string>;
 }
 
@@ -116,12 +129,12 @@ function notifyAll(notice: Notice, resource: Resource, facts: NotificationFacts)
   const needless = operation !== "stop" && facts.doing[operation].length === 0;
   for (const instance of primitivesOf(resource)) {
     for (const action of instance.actions) {
-      if (action.optional || action.node === null || !isTold(action.task)) continue;
+      if (action.optional || action.node === null || !isNotifiableTask(action.task)) continue;
       for (const [name, value] of notice.meta) action.meta.set(name, value);
     }
     if (needless) continue;
-    if (operation === "stop" || operation === "demote") notifyOfEnd(notice, instance);
-    else notifyOfBeginning(notice, instance);
+    if (operation === "stop" || operation === "demote") notifyStopOrDemote(notice, instance);
+    else notifyStartOrPromote(notice, instance);
   }
 }
 
@@ -129,7 +142,7 @@ function notifyAll(notice: Notice, resource: Resource, facts: NotificationFacts)
  * Sends stop or demote notifications to the instance's current nodes. An instance that itself stops
  * gets no post-notification.
  */
-function notifyOfEnd(notice: Notice, instance: Primitive): void {
+function notifyStopOrDemote(notice: Notice, instance: Primitive): void {
   if (instance.role === "stopped") return;
   const stop = latestAction(instance, "stop", null);
   for (const node of instance.runningOn) {
@@ -145,7 +158,7 @@ function notifyOfEnd(notice: Notice, instance: Primitive): void {
  * Sends start or promote notifications to the instance's assigned node. An instance that itself
  * starts gets no pre-start notification.
  */
-function notifyOfBeginning(notice: Notice, instance: Primitive): void {
+function notifyStartOrPromote(notice: Notice, instance: Primitive): void {
   const node = instance.assignedTo;
   if (instance.nextRole === "stopped" || node === null) return;
   const start = latestAction(instance, "start", null);

@@ -5,13 +5,13 @@ import {
   activeNode,
   needsFencing,
   type Primitive,
-  rank,
+  roleRank,
   type SchedulerNode,
   type WorkingSet,
 } from "../state/mod.ts";
 import { abortDanglingMigrations, canMigrate, scheduleMigration } from "./migration.ts";
 import { newAction } from "../graph/mod.ts";
-import { nextOnTheWay, type Steps, takeStep } from "./role_step.ts";
+import { nextRoleTowards, type RoleChangeContext, scheduleRoleChange } from "./role_step.ts";
 import { scheduleRecurring } from "./recurring.ts";
 
 /**
@@ -27,11 +27,12 @@ export function createPrimitiveActions(working: WorkingSet, primitive: Primitive
   const { current } = activity;
   abortDanglingMigrations(working, primitive);
   const moving = current !== null && primitive.assignedTo !== null &&
-    current !== primitive.assignedTo && rank(primitive.nextRole) >= rank("started");
+    current !== primitive.assignedTo && roleRank(primitive.nextRole) >= roleRank("started");
   const migrating = moving && canMigrate(primitive, current) &&
     keepsMigration(primitive, current, activity.nodes);
-  const severed = severMigration(primitive, migrating);
-  const several = !severed && primitive.partialMigration === null && isSeveral(primitive, activity);
+  const severed = abortPartialMigration(primitive, migrating);
+  const several = !severed && primitive.partialMigration === null &&
+    isMultiplyActive(primitive, activity);
   const { multipleActive } = primitive.meta;
   const stopUnexpected = several && multipleActive === "stop_unexpected";
   const recover = several && (stopUnexpected || multipleActive === "stop_start");
@@ -42,8 +43,8 @@ export function createPrimitiveActions(working: WorkingSet, primitive: Primitive
   }
   const { needStop, needPromote } = moving
     ? { needStop: true, needPromote: false }
-    : whatStayingNeeds(working, primitive, current);
-  const steps: Steps = { working, primitive, stopUnexpected };
+    : recoveryInPlace(working, primitive, current);
+  const steps: RoleChangeContext = { working, primitive, stopUnexpected };
   restart(steps, current, needStop || severed || recover, needPromote);
   changeRole(steps);
   scheduleRecurring(working, primitive);
@@ -79,21 +80,21 @@ function keepsMigration(primitive: Primitive, current: SchedulerNode, nodes: num
  * Aborts a partial migration that cannot continue. Returns true if it did; the resource must then
  * stop on both nodes.
  */
-function severMigration(primitive: Primitive, migrating: boolean): boolean {
+function abortPartialMigration(primitive: Primitive, migrating: boolean): boolean {
   if (primitive.partialMigration === null || migrating) return false;
   primitive.partialMigration = null;
   return true;
 }
 
 /** Whether the resource is multiply active. Unclean nodes count only if it requires fencing. */
-const isSeveral = (primitive: Primitive, { nodes, clean }: Activity): boolean =>
+const isMultiplyActive = (primitive: Primitive, { nodes, clean }: Activity): boolean =>
   (needsFencing(primitive) ? nodes : clean) > 1;
 
 /**
  * Whether a resource that stays on its node needs a restart or a repeated promote, for example
  * after a failure.
  */
-function whatStayingNeeds(
+function recoveryInPlace(
   working: WorkingSet,
   primitive: Primitive,
   current: SchedulerNode | null,
@@ -104,7 +105,7 @@ function whatStayingNeeds(
   }
   if (primitive.blocked) return { needStop: true, needPromote: false };
   const { assignedTo: node } = primitive;
-  if (rank(primitive.role) > rank("started") && current !== null && node !== null) {
+  if (roleRank(primitive.role) > roleRank("started") && current !== null && node !== null) {
     const start = newAction(working, { resource: primitive, node, task: "start", optional: true });
     return { needStop: !start.optional, needPromote: false };
   }
@@ -116,7 +117,7 @@ function whatStayingNeeds(
  * assigned node. They are optional unless a restart is needed. Source: schedule_restart_actions.
  */
 function restart(
-  steps: Steps,
+  steps: RoleChangeContext,
   current: SchedulerNode | null,
   stop: boolean,
   promote: boolean,
@@ -125,28 +126,28 @@ function restart(
   let role = primitive.role;
   primitive.restarting = true;
   while (role !== "stopped") {
-    const next = nextOnTheWay(role, "stopped");
-    if (!takeStep(steps, role, next, current, !stop)) break;
+    const next = nextRoleTowards(role, "stopped");
+    if (!scheduleRoleChange(steps, role, next, current, !stop)) break;
     role = next;
   }
   while (
-    rank(primitive.role) <= rank(primitive.nextRole) && role !== primitive.role &&
+    roleRank(primitive.role) <= roleRank(primitive.nextRole) && role !== primitive.role &&
     !primitive.blocked
   ) {
-    const next = nextOnTheWay(role, primitive.role);
+    const next = nextRoleTowards(role, primitive.role);
     const required = stop || next === "promoted" && promote;
-    if (!takeStep(steps, role, next, primitive.assignedTo, !required)) break;
+    if (!scheduleRoleChange(steps, role, next, primitive.assignedTo, !required)) break;
     role = next;
   }
   primitive.restarting = false;
 }
 
-function changeRole(steps: Steps): void {
+function changeRole(steps: RoleChangeContext): void {
   const { primitive } = steps;
   let role = primitive.role;
   while (role !== primitive.nextRole) {
-    const next = nextOnTheWay(role, primitive.nextRole);
-    if (!takeStep(steps, role, next, primitive.assignedTo, false)) break;
+    const next = nextRoleTowards(role, primitive.nextRole);
+    if (!scheduleRoleChange(steps, role, next, primitive.assignedTo, false)) break;
     role = next;
   }
 }

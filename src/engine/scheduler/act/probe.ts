@@ -1,17 +1,17 @@
 /** Probes: before a resource starts, each node checks whether it is already running there. */
 import {
   ABSENT,
-  byNumber,
+  byInstanceNumber,
+  type ChildResource,
   type Clone,
-  discoveryOf,
-  type Instance,
   OCF,
   ORDER,
-  placeOf,
   type Primitive,
   type Resource,
+  resourceDiscoveryOf,
   type SchedulerNode,
-  topOf,
+  singleNodeOf,
+  topLevelOf,
   type WorkingSet,
 } from "../state/mod.ts";
 import { newAction, newOrdering, orderAfterUnfencing } from "../graph/mod.ts";
@@ -24,7 +24,9 @@ export function scheduleProbes(working: WorkingSet): void {
   );
   if (nodes.length === 0) return;
   // From here on, instances are visited by instance number instead of in assignment order.
-  for (const one of working.resources) if (one.kind === "clone") one.children.sort(byNumber);
+  for (const one of working.resources) {
+    if (one.kind === "clone") one.children.sort(byInstanceNumber);
+  }
   for (const node of nodes) {
     for (const resource of working.resources) probeResource(working, resource, node);
   }
@@ -46,7 +48,7 @@ function probeResource(working: WorkingSet, resource: Resource, node: SchedulerN
  * Instances of an anonymous clone are interchangeable, so one probe per node covers all of them.
  */
 function probeClone(working: WorkingSet, clone: Clone, node: SchedulerNode): void {
-  const discovery = discoveryOf(clone);
+  const discovery = resourceDiscoveryOf(clone);
   if (discovery?.exclusive === true && clone.allowed.scores[node.index] !== ABSENT) {
     if (discovery.modes.get(node.index) !== "exclusive") {
       // Exclude the node, so that notifications list only nodes on which the clone could ever run.
@@ -59,11 +61,11 @@ function probeClone(working: WorkingSet, clone: Clone, node: SchedulerNode): voi
     return;
   }
   const instance = clone.children.find((one) => isKnown(one, node)) ??
-    clone.children.find((one) => placeOf(one, "next") === node) ?? clone.children[0];
+    clone.children.find((one) => singleNodeOf(one, "next") === node) ?? clone.children[0];
   if (instance !== undefined) probeResource(working, instance, node);
 }
 
-const isKnown = (instance: Instance, node: SchedulerNode): boolean =>
+const isKnown = (instance: ChildResource, node: SchedulerNode): boolean =>
   instance.kind === "primitive"
     ? instance.known[node.index] === 1
     : instance.children.some((member) => member.known[node.index] === 1);
@@ -79,7 +81,7 @@ function probePrimitive(working: WorkingSet, primitive: Primitive, node: Schedul
   orderAfterUnfencing(working, primitive, node, probe, ORDER.optional);
   if (!primitive.runningOn.includes(node)) probe.expects = OCF.notRunning;
   else if (primitive.role === "promoted") probe.expects = OCF.promoted;
-  const top = topOf(primitive);
+  const top = topLevelOf(primitive);
   const whole = top.kind === "clone" ? top : primitive;
   // An unrunnable probe blocks the start of an inactive resource, but does not stop an active one.
   const blocks = !probe.runnable && primitive.runningOn.length === 0;
@@ -99,9 +101,9 @@ function probePrimitive(working: WorkingSet, primitive: Primitive, node: Schedul
  * probes to the named nodes.
  */
 function isToBeDiscovered(primitive: Primitive, node: SchedulerNode): boolean {
-  const own = discoveryOf(primitive);
-  const top = topOf(primitive);
-  const exclusive = own?.exclusive === true || discoveryOf(top)?.exclusive === true;
+  const own = resourceDiscoveryOf(primitive);
+  const top = topLevelOf(primitive);
+  const exclusive = own?.exclusive === true || resourceDiscoveryOf(top)?.exclusive === true;
   const allowed = primitive.allowed.scores[node.index] !== ABSENT;
   const mode = own?.modes.get(node.index) ?? "always";
   if (exclusive && (!allowed || mode !== "exclusive")) return false;

@@ -11,8 +11,8 @@ import {
   type WorkingSet,
 } from "../state/mod.ts";
 import {
-  actionsAt,
   actionsOf,
+  actionsOnNode,
   newAction,
   newOrdering,
   orderActions,
@@ -21,7 +21,7 @@ import {
 import type { Millis, OperationOptions, Role } from "../../../model/mod.ts";
 
 /** A recurring operation on one node. */
-export interface Recurring {
+export interface RecurringOperation {
   readonly resource: Primitive;
   readonly node: SchedulerNode;
   readonly task: string;
@@ -72,7 +72,7 @@ function isRecurring({ input }: Primitive, operation: OperationOptions): boolean
 
 function monitorActive(
   working: WorkingSet,
-  recurring: Recurring,
+  recurring: RecurringOperation,
   role: Role | null,
   start: GraphAction,
 ): void {
@@ -97,7 +97,7 @@ function monitorActive(
 }
 
 /** Cancels a monitor that belongs to another role, before the role changes. */
-function cancelForRole(working: WorkingSet, recurring: Recurring): void {
+function cancelForRole(working: WorkingSet, recurring: RecurringOperation): void {
   const { resource } = recurring;
   const action = newCancel(working, recurring);
   const task = changeOfRole(resource);
@@ -141,7 +141,7 @@ function monitorStopped(
     const monitor = newAction(working, { ...recurring, optional: known !== undefined });
     monitor.expects = OCF.notRunning;
     if (resource.managed) {
-      for (const probe of actionsAt(resource, "monitor", node)) {
+      for (const probe of actionsOnNode(resource, "monitor", node)) {
         orderActions(probe, monitor, ORDER.needsFirst);
       }
     }
@@ -150,7 +150,7 @@ function monitorStopped(
   }
 }
 
-function cancelBeforeStart(working: WorkingSet, recurring: Recurring): void {
+function cancelBeforeStart(working: WorkingSet, recurring: RecurringOperation): void {
   const { resource } = recurring;
   const action = newCancel(working, recurring);
   if (resource.nextRole !== "started" && resource.nextRole !== "unpromoted") return;
@@ -159,10 +159,10 @@ function cancelBeforeStart(working: WorkingSet, recurring: Recurring): void {
 
 function orderAfterStops(
   working: WorkingSet,
-  { resource, node }: Recurring,
+  { resource, node }: RecurringOperation,
   monitor: GraphAction,
 ): void {
-  for (const stop of actionsAt(resource, "stop", node)) {
+  for (const stop of actionsOnNode(resource, "stop", node)) {
     if (!stop.optional && !monitor.optional && !resource.managed) monitor.optional = true;
     if (!stop.runnable) monitor.runnable = false;
     if (resource.managed) {
@@ -172,11 +172,12 @@ function orderAfterStops(
   }
 }
 
-const findRecurring = ({ resource, node, task, interval }: Recurring): GraphAction | undefined =>
-  actionsOf(resource, task, interval).find((one) => one.node === node);
+const findRecurring = (
+  { resource, node, task, interval }: RecurringOperation,
+): GraphAction | undefined => actionsOf(resource, task, interval).find((one) => one.node === node);
 
 /** Creates an action that cancels a recurring operation on a node. */
-function newCancel(working: WorkingSet, recurring: Recurring): GraphAction {
+function newCancel(working: WorkingSet, recurring: RecurringOperation): GraphAction {
   const action = newAction(working, { ...recurring, optional: false });
   action.turnIntoCancel();
   return action;
@@ -185,14 +186,14 @@ function newCancel(working: WorkingSet, recurring: Recurring): GraphAction {
 /**
  * Cancels a recurring operation that is no longer wanted, ordered after any stop of the resource.
  */
-export function scheduleCancel(working: WorkingSet, recurring: Recurring): void {
+export function scheduleCancel(working: WorkingSet, recurring: RecurringOperation): void {
   const action = newCancel(working, recurring);
   const { resource } = recurring;
   newOrdering(working, { resource, task: "stop" }, { action }, ORDER.optional);
 }
 
 /** Reschedules a recurring operation whose definition has changed (pcmk__reschedule_recurring). */
-export function reschedule(working: WorkingSet, recurring: Recurring): void {
+export function rescheduleRecurring(working: WorkingSet, recurring: RecurringOperation): void {
   const { resource, node } = recurring;
   triggerUnfencing(working, resource, node, "Device parameters changed (reschedule)");
   newAction(working, { ...recurring, optional: true }).reschedule = true;

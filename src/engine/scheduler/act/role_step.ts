@@ -8,7 +8,7 @@ import {
   type WorkingSet,
 } from "../state/mod.ts";
 import {
-  actionsAt,
+  actionsOnNode,
   fenceAction,
   newAction,
   orderActions,
@@ -20,7 +20,7 @@ import { scheduleCleanup } from "./cleanup.ts";
  * The next role on the path from `from` to `to`. Going up is start, then promote; going down is
  * demote, then stop.
  */
-export function nextOnTheWay(from: Role, to: Role): Role {
+export function nextRoleTowards(from: Role, to: Role): Role {
   if (from === to) return from;
   switch (from) {
     case "unknown":
@@ -38,7 +38,7 @@ export function nextOnTheWay(from: Role, to: Role): Role {
 }
 
 /** The context shared by all role changes of one primitive. */
-export interface Steps {
+export interface RoleChangeContext {
   readonly working: WorkingSet;
   readonly primitive: Primitive;
   /**
@@ -52,8 +52,8 @@ export interface Steps {
  * Creates the actions for a change between adjacent roles. Returns false if the change is
  * impossible.
  */
-export function takeStep(
-  steps: Steps,
+export function scheduleRoleChange(
+  steps: RoleChangeContext,
   from: Role,
   to: Role,
   node: SchedulerNode | null,
@@ -89,11 +89,14 @@ export function takeStep(
 }
 
 /** Whether a multiply active resource keeps running on this node under stop_unexpected. */
-const isExpected = ({ primitive, stopUnexpected }: Steps, node: SchedulerNode): boolean =>
+const isExpected = (
+  { primitive, stopUnexpected }: RoleChangeContext,
+  node: SchedulerNode,
+): boolean =>
   stopUnexpected && primitive.restarting && primitive.nextRole !== "stopped" &&
   primitive.nextRole !== "unknown" && primitive.assignedTo === node;
 
-function stopEverywhere(steps: Steps, optional: boolean): void {
+function stopEverywhere(steps: RoleChangeContext, optional: boolean): void {
   const { working, primitive } = steps;
   for (const node of primitive.runningOn) {
     if (isExpected(steps, node)) continue;
@@ -117,7 +120,7 @@ function stopEverywhere(steps: Steps, optional: boolean): void {
   }
 }
 
-function start(steps: Steps, node: SchedulerNode, optional: boolean): void {
+function start(steps: RoleChangeContext, node: SchedulerNode, optional: boolean): void {
   const { working, primitive } = steps;
   const action = newAction(working, { resource: primitive, node, task: "start", optional: true });
   orderAfterUnfencing(working, primitive, node, action, ORDER.impliesThen);
@@ -126,9 +129,9 @@ function start(steps: Steps, node: SchedulerNode, optional: boolean): void {
 }
 
 /** A resource that cannot start cannot be promoted. */
-function promote(steps: Steps, node: SchedulerNode, optional: boolean): void {
+function promote(steps: RoleChangeContext, node: SchedulerNode, optional: boolean): void {
   const { working, primitive } = steps;
-  const at = (task: string) => actionsAt(primitive, task, node);
+  const at = (task: string) => actionsOnNode(primitive, task, node);
   if (at("start").every((one) => one.runnable)) {
     const action = newAction(working, { resource: primitive, node, task: "promote", optional });
     if (isExpected(steps, node)) action.pseudo = true;
@@ -137,7 +140,7 @@ function promote(steps: Steps, node: SchedulerNode, optional: boolean): void {
   }
 }
 
-function demoteEverywhere(steps: Steps, optional: boolean): void {
+function demoteEverywhere(steps: RoleChangeContext, optional: boolean): void {
   const { working, primitive } = steps;
   for (const node of primitive.runningOn) {
     if (isExpected(steps, node)) continue;

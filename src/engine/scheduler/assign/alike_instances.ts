@@ -5,7 +5,7 @@
  */
 import { type Clone, type Primitive, primitivesOf, type WorkingSet } from "../state/mod.ts";
 
-export function keepAlikeInPlace(working: WorkingSet): void {
+export function avoidInstanceSwaps(working: WorkingSet): void {
   for (const resource of working.resources) {
     if (resource.kind === "clone") keepInPlace(resource);
   }

@@ -3,29 +3,29 @@
  * scores or its promotion score. Source: Pacemaker's method `apply_coloc_score`.
  */
 import {
-  type Assignment,
+  type AssignmentState,
   copyScores,
-  isAnyFit,
-  isSamePlace,
-  noteParts,
+  hasEligibleNode,
+  haveSameAttributeValue,
+  recordColocationScores,
   replaceScores,
 } from "./assignment.ts";
 import {
   ABSENT,
+  type ChildResource,
   type Clone,
   type Colocation,
   type Group,
-  type Instance,
+  highestRoleOf,
   isBlocked,
-  placeOf,
   type Primitive,
   primitivesOf,
   type Resource,
-  roleOf,
   type SchedulerNode,
+  singleNodeOf,
 } from "../state/mod.ts";
 import { addScores, INFINITY } from "../../../model/mod.ts";
-import { effectOf } from "./new_colocation.ts";
+import { colocationEffectOf } from "./new_colocation.ts";
 import { compatibleInstance } from "./compatible_instance.ts";
 import { finishAssignment } from "./finish_assignment.ts";
 
@@ -34,8 +34,8 @@ import { finishAssignment } from "./finish_assignment.ts";
  * colocation names.
  */
 export function applyColocation(
-  a: Assignment,
-  dependent: Instance,
+  a: AssignmentState,
+  dependent: ChildResource,
   primary: Resource,
   colocation: Colocation,
 ): void {
@@ -43,14 +43,14 @@ export function applyColocation(
   const before = dependent.allowed.scores;
   const copy = dependent.parts === null ? before : before.slice();
   applyToPrimitive(a, dependent, primary, colocation);
-  noteParts(a, dependent, copy, colocation);
+  recordColocationScores(a, dependent, copy, colocation);
 }
 
 /**
  * In a colocated group only the first member gets the scores, because the other members follow it.
  */
 function applyToGroup(
-  a: Assignment,
+  a: AssignmentState,
   group: Group,
   primary: Resource,
   colocation: Colocation,
@@ -63,7 +63,7 @@ function applyToGroup(
 }
 
 function applyToPrimitive(
-  a: Assignment,
+  a: AssignmentState,
   dependent: Primitive,
   primary: Resource,
   colocation: Colocation,
@@ -79,12 +79,12 @@ function applyToPrimitive(
 }
 
 function applyWithPrimitive(
-  a: Assignment,
+  a: AssignmentState,
   dependent: Primitive,
   primary: Primitive,
   colocation: Colocation,
 ): void {
-  switch (effectOf(dependent, primary, colocation, false)) {
+  switch (colocationEffectOf(dependent, primary, colocation, false)) {
     case "nothing":
       return;
     case "location":
@@ -96,7 +96,7 @@ function applyWithPrimitive(
 
 /** A mandatory colocation with a group needs the whole group, so it applies to the last member. */
 function applyWithGroup(
-  a: Assignment,
+  a: AssignmentState,
   dependent: Primitive,
   group: Group,
   colocation: Colocation,
@@ -112,7 +112,7 @@ function applyWithGroup(
 }
 
 function applyToScores(
-  a: Assignment,
+  a: AssignmentState,
   dependent: Primitive,
   place: SchedulerNode | null,
   { score, nodeAttribute }: Colocation,
@@ -124,7 +124,7 @@ function applyToScores(
     if (old === ABSENT) continue;
     if (place === null) {
       scores[node.index] = addScores(-score, old);
-    } else if (isSamePlace(a, nodeAttribute, place, node)) {
+    } else if (haveSameAttributeValue(a, nodeAttribute, place, node)) {
       // With a mandatory colocation all other nodes are banned, so this one needs no higher score.
       if (score < INFINITY) scores[node.index] = addScores(score, old);
     } else if (score >= INFINITY) {
@@ -133,7 +133,7 @@ function applyToScores(
   }
   // An optional colocation never keeps a resource from running.
   const mandatory = Math.abs(score) >= INFINITY;
-  if (mandatory || isAnyFit(a, scores)) replaceScores(dependent, scores);
+  if (mandatory || hasEligibleNode(a, scores)) replaceScores(dependent, scores);
 }
 
 /**
@@ -141,13 +141,13 @@ function applyToScores(
  * selection.
  */
 function applyToPriority(
-  a: Assignment,
+  a: AssignmentState,
   dependent: Primitive,
   primary: Primitive,
   { score, nodeAttribute, dependentRole, primaryRole }: Colocation,
 ): void {
   if (primary.assignedTo === null || dependent.assignedTo === null) return;
-  if (!isSamePlace(a, nodeAttribute, dependent.assignedTo, primary.assignedTo)) {
+  if (!haveSameAttributeValue(a, nodeAttribute, dependent.assignedTo, primary.assignedTo)) {
     if (score >= INFINITY && dependentRole === "promoted") dependent.priority = -INFINITY;
     return;
   }
@@ -157,7 +157,7 @@ function applyToPriority(
 }
 
 function applyWithClone(
-  a: Assignment,
+  a: AssignmentState,
   dependent: Primitive,
   clone: Clone,
   colocation: Colocation,
@@ -169,13 +169,13 @@ function applyWithClone(
       return applyPromotablePriority(a, dependent, clone, colocation);
     }
   }
-  const isApart = colocation.score < 0 && a.working.input.comesToRest === true;
+  const isApart = colocation.score < 0 && a.working.input.ensureConvergence === true;
   if (isInterleaved(colocation) && !isApart) {
     return applyInterleaved(a, dependent, clone, colocation);
   }
   if (colocation.score >= INFINITY) {
     const usable = clone.children.filter((child) => !isBlocked(child));
-    return keepTo(a, dependent, usable, false);
+    return restrictToNodesOf(a, dependent, usable, false);
   }
   for (const child of clone.children) applyToPrimitive(a, dependent, child, colocation);
 }
@@ -193,7 +193,7 @@ const copiesPerNode = (resource: Resource): number =>
   resource.kind === "clone" ? resource.meta.cloneNodeMax : 1;
 
 function applyInterleaved(
-  a: Assignment,
+  a: AssignmentState,
   dependent: Primitive,
   clone: Clone,
   colocation: Colocation,
@@ -207,17 +207,17 @@ function applyInterleaved(
  * Restricts the dependent to the nodes of these instances. If `merged` is set, their scores are
  * added to the dependent's.
  */
-function keepTo(
-  a: Assignment,
+function restrictToNodesOf(
+  a: AssignmentState,
   dependent: Primitive,
-  instances: readonly Instance[],
+  instances: readonly ChildResource[],
   merged: boolean,
 ): void {
   const found = new Map<number, number>();
   for (const instance of [...instances].reverse()) {
-    const place = placeOf(instance, "next");
+    const place = singleNodeOf(instance, "next");
     if (place === null || found.has(place.index)) continue;
-    found.set(place.index, scoreAtPlace(a, instance));
+    found.set(place.index, assignedScoreOf(a, instance));
   }
   const { scores } = dependent.allowed;
   for (let node = 0; node < scores.length; node += 1) {
@@ -234,38 +234,38 @@ function keepTo(
 }
 
 /** The instance's score on its assigned node. A group uses its first assigned member. */
-function scoreAtPlace(a: Assignment, instance: Instance): number {
+function assignedScoreOf(a: AssignmentState, instance: ChildResource): number {
   const placed = primitivesOf(instance).find(({ assignedTo }) => assignedTo !== null);
   return placed === undefined ? 0 : a.assignedScore[placed.index] as number;
 }
 
 /** Colocates the dependent with the instances that will have the colocation's primary role. */
 function applyWithPromotable(
-  a: Assignment,
+  a: AssignmentState,
   dependent: Primitive,
   clone: Clone,
   { score, nodeAttribute, dependentRole, primaryRole }: Colocation,
 ): void {
   const { scores } = dependent.allowed;
-  const meant: Instance[] = [];
+  const meant: ChildResource[] = [];
   for (const instance of clone.children) {
-    const place = placeOf(instance, "next");
-    if (place === null || roleOf(instance, "next") !== primaryRole) continue;
+    const place = singleNodeOf(instance, "next");
+    if (place === null || highestRoleOf(instance, "next") !== primaryRole) continue;
     meant.push(instance);
     if (score >= INFINITY) continue;
     for (const node of a.working.nodes) {
       const old = scores[node.index] as number;
-      if (old === ABSENT || !isSamePlace(a, nodeAttribute, place, node)) continue;
+      if (old === ABSENT || !haveSameAttributeValue(a, nodeAttribute, place, node)) continue;
       scores[node.index] = addScores(old, score);
     }
   }
   // If both roles are promoted, the dependent's unpromoted instances may still run on other nodes.
   if (dependentRole === "promoted" && primaryRole === "promoted") return;
-  if (score >= INFINITY) keepTo(a, dependent, meant, true);
+  if (score >= INFINITY) restrictToNodesOf(a, dependent, meant, true);
 }
 
 function applyPromotablePriority(
-  a: Assignment,
+  a: AssignmentState,
   dependent: Primitive,
   clone: Clone,
   { score, primaryRole }: Colocation,

@@ -1,6 +1,6 @@
 /** Assigns resources to nodes. */
 import type { Resource, SchedulerNode, WorkingSet } from "../state/mod.ts";
-import { type Assignment, newAssignment } from "./assignment.ts";
+import { type AssignmentState, newAssignmentState } from "./assignment.ts";
 import { sortForAssignment } from "./resource_order.ts";
 import { assignPrimitive } from "./primitive.ts";
 import { assignGroup } from "./group.ts";
@@ -10,7 +10,7 @@ import { assignClone } from "./clone.ts";
  * Assigns a node to every resource and a role to every promotable instance (allocate_resources).
  */
 export function assignAll(working: WorkingSet): void {
-  const a = newAssignment(working);
+  const a = newAssignmentState(working);
   if (working.input.options.placementStrategy !== "default") sortForAssignment(a);
   for (const resource of working.resources) assign(a, resource, null);
 }
@@ -20,7 +20,7 @@ export function assignAll(working: WorkingSet): void {
  * method `assign`.
  */
 export function assign(
-  a: Assignment,
+  a: AssignmentState,
   resource: Resource,
   preferred: SchedulerNode | null,
 ): SchedulerNode | null {

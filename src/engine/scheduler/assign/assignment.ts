@@ -6,16 +6,16 @@ import {
   ABSENT,
   type Clone,
   type Colocation,
-  isAvailable,
+  isNodeAvailable,
+  type NodeScores,
   type Resource,
   type SchedulerNode,
-  type Weights,
   type WorkingSet,
 } from "../state/mod.ts";
-import { noteCopy } from "./glib_order.ts";
+import { recordTableCopy } from "./glib_order.ts";
 import { INFINITY } from "../../../model/mod.ts";
 
-export interface Assignment {
+export interface AssignmentState {
   readonly working: WorkingSet;
   /** By node index: 1 if the node is available to run resources. */
   readonly usable: Uint8Array;
@@ -31,32 +31,35 @@ export interface Assignment {
   /** Promotable clones whose instances are sorted by promotion score. */
   readonly ranked: Set<Clone>;
   /** Cache for `nodeClassesByAttribute`, by attribute name. */
-  readonly places: Map<string, Int32Array>;
+  readonly nodeClasses: Map<string, Int32Array>;
   /** The number of score merges so far, which `MAX_MERGES` limits. */
   merges: number;
 }
 
-export function newAssignment(working: WorkingSet): Assignment {
+export function newAssignmentState(working: WorkingSet): AssignmentState {
   let size = 0;
   for (const { index } of working.byId.values()) size = Math.max(size, index + 1);
   return {
     working,
-    usable: Uint8Array.from(working.nodes, (node) => isAvailable(node) ? 1 : 0),
+    usable: Uint8Array.from(working.nodes, (node) => isNodeAvailable(node) ? 1 : 0),
     merging: new Uint8Array(size),
     assignedScore: new Int32Array(size),
     scored: new Set(),
     ranked: new Set(),
-    places: new Map(),
+    nodeClasses: new Map(),
     merges: 0,
   };
 }
 
 /** Whether the node is available and the resource's score on it is not negative. */
-export const isFit = (a: Assignment, { scores }: Weights, node: SchedulerNode): boolean =>
-  a.usable[node.index] === 1 && (scores[node.index] as number) >= 0;
+export const isEligibleNode = (
+  a: AssignmentState,
+  { scores }: NodeScores,
+  node: SchedulerNode,
+): boolean => a.usable[node.index] === 1 && (scores[node.index] as number) >= 0;
 
 /** Whether any available node has a non-negative score (pcmk__any_node_available). */
-export function isAnyFit(a: Assignment, scores: Int32Array): boolean {
+export function hasEligibleNode(a: AssignmentState, scores: Int32Array): boolean {
   for (let node = 0; node < scores.length; node += 1) {
     if (a.usable[node] === 1 && (scores[node] as number) >= 0) return true;
   }
@@ -67,9 +70,9 @@ export function isAnyFit(a: Assignment, scores: Int32Array): boolean {
  * Returns a mutable copy of the scores. With a utilization strategy the copy is recorded, because
  * copying a hash table can change Pacemaker's node order; see `recordTableCopy`.
  */
-export function copyScores({ working }: Assignment, scores: Int32Array): Int32Array {
+export function copyScores({ working }: AssignmentState, scores: Int32Array): Int32Array {
   const copy = scores.slice();
-  if (working.input.options.placementStrategy !== "default") noteCopy(scores, copy);
+  if (working.input.options.placementStrategy !== "default") recordTableCopy(scores, copy);
   return copy;
 }
 
@@ -82,9 +85,9 @@ export function replaceScores(resource: Resource, scores: Int32Array): void {
  * location in a colocation. Values are case-insensitive, and all nodes without the attribute share
  * a number. Returns null if the attribute is unique to each node.
  */
-export function placesBy(a: Assignment, attribute: string): Int32Array | null {
+export function nodeClassesByAttribute(a: AssignmentState, attribute: string): Int32Array | null {
   if (attribute === "#uname" || attribute === "#id") return null;
-  const known = a.places.get(attribute);
+  const known = a.nodeClasses.get(attribute);
   if (known !== undefined) return known;
   const numbers = new Map<string | undefined, number>();
   const places = Int32Array.from(a.working.nodes, ({ attributes }) => {
@@ -93,24 +96,24 @@ export function placesBy(a: Assignment, attribute: string): Int32Array | null {
     numbers.set(value, number);
     return number;
   });
-  a.places.set(attribute, places);
+  a.nodeClasses.set(attribute, places);
   return places;
 }
 
 /** Whether two nodes count as one location for a colocation on this node attribute. */
-export function isSamePlace(
-  a: Assignment,
+export function haveSameAttributeValue(
+  a: AssignmentState,
   attribute: string,
   one: SchedulerNode,
   other: SchedulerNode,
 ): boolean {
-  const places = placesBy(a, attribute);
+  const places = nodeClassesByAttribute(a, attribute);
   return places === null ? one === other : places[one.index] === places[other.index];
 }
 
 /** Records a colocation's changes to a resource's scores, for `hb explain`. */
-export function noteParts(
-  a: Assignment,
+export function recordColocationScores(
+  a: AssignmentState,
   resource: Resource,
   before: Int32Array,
   { id, inGroup }: Colocation,

@@ -1,41 +1,49 @@
 /** Distributes a clone's instances over the nodes. Source: pcmk__clone_allocate. */
-import { type Assignment, copyScores, replaceScores } from "./assignment.ts";
+import { type AssignmentState, copyScores, replaceScores } from "./assignment.ts";
 import {
   ABSENT,
   activeNode,
   addScoreEverywhere,
   childrenOf,
+  type ChildResource,
   type Clone,
   type Group,
-  type Instance,
-  placeOf,
   type Primitive,
   type SchedulerNode,
+  singleNodeOf,
 } from "../state/mod.ts";
 import { addPromotionScores } from "./promotion_score.ts";
 import { assign } from "./assign.ts";
 import { addDependentScores } from "./colocated_scores.ts";
-import { showScores } from "./score_lines.ts";
+import { recordScoreLines } from "./score_lines.ts";
 import { sortInstances } from "./instance_order.ts";
-import { chooseRoles } from "./promotion.ts";
+import { chooseInstanceRoles } from "./promotion.ts";
 import { INFINITY } from "../../../model/mod.ts";
-import { withdraw } from "./finish_assignment.ts";
-import { addThisWith, addWithThis, hasInfluence } from "./new_colocation.ts";
+import { undoAssignment } from "./finish_assignment.ts";
+import {
+  hasInfluence,
+  insertThisWithColocation,
+  insertWithThisColocation,
+} from "./new_colocation.ts";
 
-export function assignClone(a: Assignment, clone: Clone, preferred: SchedulerNode | null): void {
+export function assignClone(
+  a: AssignmentState,
+  clone: Clone,
+  preferred: SchedulerNode | null,
+): void {
   if (!clone.unassigned || clone.assigning) return;
   if (clone.promotable) addPromotionScores(a, clone);
   clone.assigning = true;
   for (const { primary } of [...clone.thisWith]) assign(a, primary, preferred);
   for (const colocation of [...clone.withThis]) addDependentScores(a, clone, colocation, true);
-  showScores(a, clone, "pcmk__clone_allocate");
+  recordScoreLines(a, clone, "pcmk__clone_allocate");
   sortInstances(a, clone.children);
-  spread(a, clone);
-  if (clone.promotable) chooseRoles(a, clone);
+  distributeInstances(a, clone);
+  if (clone.promotable) chooseInstanceRoles(a, clone);
   clone.unassigned = clone.assigning = false;
 }
 
-function spread(a: Assignment, clone: Clone): void {
+function distributeInstances(a: AssignmentState, clone: Clone): void {
   const { scores } = clone.allowed;
   clone.allowed.counts = new Int32Array(scores.length);
   let usable = 0;
@@ -53,7 +61,7 @@ function spread(a: Assignment, clone: Clone): void {
   let assigned = 0;
   for (const instance of clone.children) {
     if (assigned >= clone.cloneMax) break;
-    if (staysWhereItIs(distribution, instance, optimal)) assigned += 1;
+    if (keepOnCurrentNode(distribution, instance, optimal)) assigned += 1;
   }
   for (const instance of clone.children) {
     if (!instance.unassigned) continue;
@@ -66,7 +74,7 @@ function spread(a: Assignment, clone: Clone): void {
 }
 
 interface Distribution {
-  readonly a: Assignment;
+  readonly a: AssignmentState;
   readonly clone: Clone;
   /** By node index: the number of instances assigned to the node. */
   readonly counts: Int32Array;
@@ -78,7 +86,7 @@ interface Distribution {
  * Tries to keep an instance on its current node, up to `optimal` instances per node, to avoid
  * needless moves. Returns true on success.
  */
-function staysWhereItIs(d: Distribution, instance: Instance, optimal: number): boolean {
+function keepOnCurrentNode(d: Distribution, instance: ChildResource, optimal: number): boolean {
   if (instance.runningOn.length === 0 || !instance.unassigned || instance.failed) return false;
   const current = activeNode(instance);
   if (current === null || d.a.usable[current.index] === 0) return false;
@@ -93,13 +101,13 @@ function staysWhereItIs(d: Distribution, instance: Instance, optimal: number): b
  */
 function assignInstance(
   d: Distribution,
-  instance: Instance,
+  instance: ChildResource,
   preferred: SchedulerNode | null,
 ): SchedulerNode | null {
   const { a, clone, counts } = d;
-  if (!instance.unassigned) return placeOf(instance, "next");
+  if (!instance.unassigned) return singleNodeOf(instance, "next");
   if (instance.assigning) return null;
-  handDown(d, instance);
+  inheritColocations(d, instance);
   if (preferred !== null && (instance.allowed.scores[preferred.index] as number) < 0) return null;
   banFull(d, instance);
   const before = preferred === null ? null : copyScores(a, instance.allowed.scores);
@@ -111,8 +119,8 @@ function assignInstance(
   if (chosen === null) return null;
   if (before !== null && chosen !== preferred) {
     replaceScores(instance, before);
-    if (instance.kind === "primitive") withdraw(instance);
-    else if (a.working.input.comesToRest) takeBack(instance, members);
+    if (instance.kind === "primitive") undoAssignment(instance);
+    else if (a.working.input.ensureConvergence) unassignGroupInstance(instance, members);
     return null;
   }
   if (clone.allowed.scores[chosen.index] !== ABSENT) {
@@ -125,33 +133,35 @@ function assignInstance(
  * Unassigns a cloned group that should have kept its node but was assigned another. Pacemaker 2.1.5
  * does not, so a node can get two instances, and a running cluster would never converge.
  */
-function takeBack(
+function unassignGroupInstance(
   group: Group,
   members: readonly { readonly member: Primitive; readonly scores: Int32Array }[],
 ): void {
   if (members.some(({ member }) => member.assignedTo === null)) return;
   for (const { member, scores } of members) {
     replaceScores(member, scores);
-    withdraw(member);
+    undoAssignment(member);
   }
   group.unassigned = true;
   group.assignedTo = null;
 }
 
 /** Copies the clone's colocations to an instance. */
-function handDown({ clone, all }: Distribution, instance: Instance): void {
+function inheritColocations({ clone, all }: Distribution, instance: ChildResource): void {
   for (const colocation of clone.thisWith) {
     const { score } = colocation;
-    if (all || score < 0 || score >= INFINITY) addThisWith(instance.thisWith, colocation);
+    if (all || score < 0 || score >= INFINITY) {
+      insertThisWithColocation(instance.thisWith, colocation);
+    }
   }
   for (const colocation of clone.withThis) {
     if (!hasInfluence(colocation, instance)) continue;
-    if (all || colocation.score < 0) addWithThis(instance.withThis, colocation);
+    if (all || colocation.score < 0) insertWithThisColocation(instance.withThis, colocation);
   }
 }
 
 /** Bans nodes that cannot run the instance or have reached clone-node-max. */
-function banFull({ a, clone, counts }: Distribution, instance: Instance): void {
+function banFull({ a, clone, counts }: Distribution, instance: ChildResource): void {
   const { scores } = clone.allowed;
   for (const node of a.working.nodes) {
     if (instance.allowed.scores[node.index] === ABSENT) continue;
@@ -167,7 +177,7 @@ function banFull({ a, clone, counts }: Distribution, instance: Instance): void {
 }
 
 /** Bans a node for the instance and its members. */
-function ban(resource: Instance, node: SchedulerNode, because: string): void {
+function ban(resource: ChildResource, node: SchedulerNode, because: string): void {
   const { scores } = resource.allowed;
   if (scores[node.index] !== ABSENT) {
     scores[node.index] = -INFINITY;

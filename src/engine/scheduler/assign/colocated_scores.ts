@@ -6,16 +6,16 @@
 import { addScores, INFINITY } from "../../../model/mod.ts";
 import { ABSENT, type Colocation, type Group, type Resource } from "../state/mod.ts";
 import {
-  type Assignment,
+  type AssignmentState,
   copyScores,
-  isAnyFit,
-  noteParts,
-  placesBy,
+  hasEligibleNode,
+  nodeClassesByAttribute,
+  recordColocationScores,
   replaceScores,
 } from "./assignment.ts";
 import { hasInfluence } from "./new_colocation.ts";
 
-interface Merging {
+interface MergeOptions {
   /** The node attribute of the colocation being followed. */
   readonly attribute: string;
   /** The factor applied to each merged score. It is negative for an anti-colocation. */
@@ -45,10 +45,10 @@ const { fround } = Math;
  * Returns a copy of `scores` plus the scores of `resource` and of the resources colocated with it.
  */
 function addColocatedScores(
-  a: Assignment,
+  a: AssignmentState,
   resource: Resource,
   scores: Int32Array,
-  merging: Merging,
+  merging: MergeOptions,
 ): Int32Array {
   if (a.merging[resource.index] === 1) return scores;
   a.merging[resource.index] = 1;
@@ -64,8 +64,8 @@ function addColocatedScores(
  * A resource's scores merged with those of its colocation primaries. They determine the assignment
  * order.
  */
-export function ownColocatedScores(a: Assignment, resource: Resource): Int32Array {
-  const merging: Merging = {
+export function scoresWithPrimaries(a: AssignmentState, resource: Resource): Int32Array {
+  const merging: MergeOptions = {
     attribute: "#uname",
     factor: 1,
     onward: true,
@@ -74,7 +74,7 @@ export function ownColocatedScores(a: Assignment, resource: Resource): Int32Arra
   };
   a.merging[resource.index] = 1;
   const own = isNonemptyGroup(resource)
-    ? ownColocatedScores(a, lastOf(resource))
+    ? scoresWithPrimaries(a, lastOf(resource))
     : copyScores(a, resource.allowed.scores);
   return followOthers(a, resource, null, own, merging);
 }
@@ -87,14 +87,14 @@ const firstOf = (group: Group) => group.children[0] as Group["children"][number]
 const lastOf = (group: Group) => group.children.at(-1) as Group["children"][number];
 
 function followOthers(
-  a: Assignment,
+  a: AssignmentState,
   resource: Resource,
   before: Int32Array | null,
   own: Int32Array,
-  merging: Merging,
+  merging: MergeOptions,
 ): Int32Array {
   let scores = own;
-  if (isAnyFit(a, scores)) {
+  if (hasEligibleNode(a, scores)) {
     const sign = merging.factor < 0 ? -1 : 1;
     const others = a.merges > MAX_MERGES ? [] : followed(resource, merging.onward);
     for (const colocation of others) {
@@ -126,14 +126,14 @@ function withUnusable(scores: Int32Array): Int32Array {
 }
 
 function addOwnScores(
-  a: Assignment,
+  a: AssignmentState,
   { allowed }: Resource,
   scores: Int32Array,
-  { attribute, factor, positive }: Merging,
+  { attribute, factor, positive }: MergeOptions,
 ): Int32Array {
   const merged = copyScores(a, scores);
-  const places = placesBy(a, attribute);
-  const best = places === null ? null : bestByPlace(a, allowed.scores, places);
+  const places = nodeClassesByAttribute(a, attribute);
+  const best = places === null ? null : bestScoreByNodeClass(a, allowed.scores, places);
   for (let node = 0; node < merged.length; node += 1) {
     const old = merged[node] as number;
     if (old === ABSENT || old === UNUSABLE) continue;
@@ -142,7 +142,7 @@ function addOwnScores(
       : best[places[node] as number] as number;
     // In an anti-colocation, the other resource's negative score does not become a bonus.
     if (factor < 0 && theirs < 0) continue;
-    const now = addScores(weakened(theirs, factor), old);
+    const now = addScores(scaledScore(theirs, factor), old);
     if (positive && now < 0 && old >= 0) {
       if (old > 0) merged[node] = UNUSABLE;
       continue;
@@ -153,7 +153,11 @@ function addOwnScores(
 }
 
 /** The highest score among the available nodes of each attribute value. */
-function bestByPlace(a: Assignment, scores: Int32Array, places: Int32Array): Int32Array {
+function bestScoreByNodeClass(
+  a: AssignmentState,
+  scores: Int32Array,
+  places: Int32Array,
+): Int32Array {
   const best = new Int32Array(places.length).fill(-INFINITY);
   for (let node = 0; node < places.length; node += 1) {
     const place = places[node] as number;
@@ -167,7 +171,7 @@ function bestByPlace(a: Assignment, scores: Int32Array, places: Int32Array): Int
  * Scales and rounds a score. A non-zero score never rounds to 0, so a small preference still
  * counts.
  */
-function weakened(score: number, factor: number): number {
+function scaledScore(score: number, factor: number): number {
   const exact = fround(factor * score);
   const rounded = Math.trunc(exact < 0 ? exact - 0.5 : exact + 0.5);
   return rounded === 0 && score !== 0 ? Math.sign(factor) : rounded;
@@ -177,8 +181,8 @@ function weakened(score: number, factor: number): number {
  * Returns `scores` plus those of the colocation's dependent or primary, and of the resources
  * colocated with that one. By default, a dependent cannot make a non-negative score negative.
  */
-export const addScoresOf = (
-  a: Assignment,
+export const mergeColocationScores = (
+  a: AssignmentState,
   side: "dependent" | "primary",
   colocation: Colocation,
   scores: Int32Array,
@@ -197,15 +201,18 @@ export const addScoresOf = (
 
 /** Adds the preferences of a dependent to the scores of its primary, `resource`. */
 export function addDependentScores(
-  a: Assignment,
+  a: AssignmentState,
   resource: Resource,
   colocation: Colocation,
   positive: boolean,
 ): void {
   if (!hasInfluence(colocation)) return;
   const before = resource.allowed.scores;
-  const scores = addScoresOf(a, "dependent", colocation, before, { positive, revertible: true });
+  const scores = mergeColocationScores(a, "dependent", colocation, before, {
+    positive,
+    revertible: true,
+  });
   if (scores === before) return;
   replaceScores(resource, scores);
-  noteParts(a, resource, before, colocation);
+  recordColocationScores(a, resource, before, colocation);
 }

@@ -86,7 +86,7 @@ function relateSets(
 }
 
 /** Colocates each group member with the previous member. */
-export function colocateMembers(working: WorkingSet): void {
+export function colocateGroupMembers(working: WorkingSet): void {
   for (const group of working.byId.values()) {
     if (group.kind !== "group" || !group.colocated) continue;
     group.children.forEach((dependent, index) => {

@@ -1,12 +1,12 @@
 /** Finds the clone instance that pairs with another resource, as interleaving requires. */
 import {
+  type ChildResource,
   type Clone,
-  type Instance,
+  highestRoleOf,
   isBlocked,
-  placeOf,
   type Resource,
-  roleOf,
   type SchedulerNode,
+  singleNodeOf,
   type WorkingSet,
 } from "../state/mod.ts";
 import type { Role } from "../../../model/mod.ts";
@@ -23,8 +23,8 @@ export function compatibleInstance(
   clone: Clone,
   role: Role | null,
   when: "now" | "next",
-): Instance | null {
-  const place = placeOf(resource, when);
+): ChildResource | null {
+  const place = singleNodeOf(resource, when);
   if (place !== null) return instanceOn(clone, place, role, when);
   for (const node of sortedNodes(working, resource.allowed.scores, null)) {
     const instance = instanceOn(clone, node, role, when);
@@ -39,9 +39,10 @@ function instanceOn(
   node: SchedulerNode,
   role: Role | null,
   when: "now" | "next",
-): Instance | null {
+): ChildResource | null {
   return clone.children.find((child) =>
-    placeOf(child, when) === node &&
-    (role === null || role === "unknown" || roleOf(child, when) === role) && !isBlocked(child)
+    singleNodeOf(child, when) === node &&
+    (role === null || role === "unknown" || highestRoleOf(child, when) === role) &&
+    !isBlocked(child)
   ) ?? null;
 }

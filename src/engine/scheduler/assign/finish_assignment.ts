@@ -1,30 +1,30 @@
 /** Assigns a primitive to its chosen node, or unassigns it (pcmk__finalize_assignment). */
-import { clearFlag, type Touch } from "../graph/mod.ts";
-import { type Assignment, isFit } from "./assignment.ts";
+import { clearFlag, type FlagChangeListener } from "../graph/mod.ts";
+import { type AssignmentState, isEligibleNode } from "./assignment.ts";
 import { OCF, type Primitive, type Resource, type SchedulerNode } from "../state/mod.ts";
 import type { Score } from "../../../model/mod.ts";
-import { consume, release } from "./utilization.ts";
+import { addCapacity, consumeCapacity } from "./utilization.ts";
 
 /** Flag changes need no tracking during assignment, because propagation has not begun. */
-const untracked: Touch = () => {};
+const untracked: FlagChangeListener = () => {};
 
 /**
  * Assigns the primitive to `node`, on which it has `score`. The primitive is stopped instead if
  * `node` is null, or if the node is ineligible and `forced` is false.
  */
 export function finishAssignment(
-  a: Assignment,
+  a: AssignmentState,
   resource: Primitive,
   node: SchedulerNode | null,
   forced: boolean,
   score: Score = 0,
 ): void {
   let chosen = node;
-  if (!forced && chosen !== null && !isFit(a, resource.allowed, chosen)) {
+  if (!forced && chosen !== null && !isEligibleNode(a, resource.allowed, chosen)) {
     stop(resource, "no node is available for it");
     chosen = null;
   }
-  withdraw(resource);
+  undoAssignment(resource);
   resource.unassigned = false;
   if (chosen === null) {
     stop(
@@ -38,11 +38,11 @@ export function finishAssignment(
   a.assignedScore[resource.index] = score;
   chosen.assigned.unshift(resource);
   chosen.count += 1;
-  consume(chosen.capacity, resource.input.utilization);
+  consumeCapacity(chosen.capacity, resource.input.utilization);
 }
 
 /** Undoes a primitive's assignment, so that it can be assigned again (pcmk__unassign_resource). */
-export function withdraw(resource: Primitive): void {
+export function undoAssignment(resource: Primitive): void {
   const { assignedTo: old } = resource;
   if (old === null) return;
   resource.unassigned = true;
@@ -50,7 +50,7 @@ export function withdraw(resource: Primitive): void {
   const at = old.assigned.indexOf(resource);
   if (at !== -1) old.assigned.splice(at, 1);
   old.count -= 1;
-  release(old.capacity, resource.input.utilization);
+  addCapacity(old.capacity, resource.input.utilization);
 }
 
 function stop(resource: Primitive, because: string | null): void {
@@ -62,7 +62,7 @@ function stop(resource: Primitive, because: string | null): void {
  * Makes the primitive's stop required, and makes its start and monitors unrunnable. Monitors for
  * the role `stopped` are exempt.
  */
-function stopInstead({ actions }: Primitive, touch: Touch): void {
+function stopInstead({ actions }: Primitive, touch: FlagChangeListener): void {
   for (const action of actions) {
     const watches = action.interval !== 0 && action.expects !== OCF.notRunning;
     if (action.task === "stop") clearFlag(action, "optional", touch);
@@ -74,14 +74,14 @@ function stopInstead({ actions }: Primitive, touch: Touch): void {
  * Unassigns and stops a resource whose dependency is missing on its node. Returns false if it had
  * no node.
  */
-export function unassign(resource: Resource, touch: Touch): boolean {
+export function unassignAndStop(resource: Resource, touch: FlagChangeListener): boolean {
   if (resource.kind !== "primitive") {
     let changed = false;
-    for (const child of resource.children) if (unassign(child, touch)) changed = true;
+    for (const child of resource.children) if (unassignAndStop(child, touch)) changed = true;
     return changed;
   }
   const changed = resource.assignedTo !== null;
-  withdraw(resource);
+  undoAssignment(resource);
   resource.unassigned = false;
   resource.nextRole = "stopped";
   resource.nextRoleBecause = "unable to assign";

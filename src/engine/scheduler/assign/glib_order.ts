@@ -54,7 +54,7 @@ const orders = new WeakMap<readonly SchedulerNode[], (readonly SchedulerNode[])[
  * Records that Pacemaker would copy its hash table here. A copy can have a different iteration
  * order.
  */
-export function noteCopy(scores: Int32Array, copy: Int32Array): void {
+export function recordTableCopy(scores: Int32Array, copy: Int32Array): void {
   copies.set(copy, (copies.get(scores) ?? 0) + 1);
 }
 
@@ -62,12 +62,12 @@ export function noteCopy(scores: Int32Array, copy: Int32Array): void {
  * Returns the nodes in the iteration order of the GLib hash table that would hold these scores.
  * Pacemaker uses this order wherever it does not sort nodes.
  */
-export function inTableOrder(
+export function nodesInHashTableOrder(
   nodes: readonly SchedulerNode[],
   scores: Int32Array,
 ): readonly SchedulerNode[] {
   let known = orders.get(nodes);
-  if (known === undefined) orders.set(nodes, known = [fillTable([...nodes].sort(byName))]);
+  if (known === undefined) orders.set(nodes, known = [fillTable([...nodes].sort(byNodeName))]);
   const age = copies.get(scores) ?? 0;
   while (known.length <= age) known.push(fillTable(known.at(-1) as readonly SchedulerNode[]));
   return known[age] as readonly SchedulerNode[];
@@ -129,5 +129,5 @@ function grow(table: Table): void {
  * Compares node names, with embedded numbers compared numerically. Hash tables are filled in this
  * order.
  */
-export const byName = (one: SchedulerNode, other: SchedulerNode): number =>
+export const byNodeName = (one: SchedulerNode, other: SchedulerNode): number =>
   compareNames(one.name, other.name);

@@ -2,11 +2,11 @@
  * Assigns a group: the first member chooses a node, and the other members follow it. Source:
  * pcmk__group_assign.
  */
-import type { Assignment } from "./assignment.ts";
+import type { AssignmentState } from "./assignment.ts";
 import type { Group, SchedulerNode } from "../state/mod.ts";
-import { showScores } from "./score_lines.ts";
+import { recordScoreLines } from "./score_lines.ts";
 import { assignPrimitive } from "./primitive.ts";
-import { addThisWith, addWithThis } from "./new_colocation.ts";
+import { insertThisWithColocation, insertWithThisColocation } from "./new_colocation.ts";
 import { INFINITY } from "../../../model/mod.ts";
 
 /**
@@ -14,7 +14,7 @@ import { INFINITY } from "../../../model/mod.ts";
  * colocated.
  */
 export function assignGroup(
-  a: Assignment,
+  a: AssignmentState,
   group: Group,
   preferred: SchedulerNode | null,
 ): SchedulerNode | null {
@@ -26,8 +26,8 @@ export function assignGroup(
   }
   group.assigning = true;
   group.role = first.role;
-  handDown(group);
-  showScores(a, group, "pcmk__group_assign");
+  moveColocationsToMembers(group);
+  recordScoreLines(a, group, "pcmk__group_assign");
   let node: SchedulerNode | null = null;
   for (const member of group.children) {
     const its = assignPrimitive(a, member, preferred);
@@ -45,24 +45,24 @@ export function assignGroup(
  * the dependent, because the other members follow it. The last member gets those in which the group
  * is the primary.
  */
-function handDown(group: Group): void {
+function moveColocationsToMembers(group: Group): void {
   const [first, ...others] = group.children;
   const last = group.children.at(-1);
   if (first === undefined || last === undefined) return;
-  for (const colocation of group.thisWith) addThisWith(first.thisWith, colocation);
+  for (const colocation of group.thisWith) insertThisWithColocation(first.thisWith, colocation);
   // An unmanaged member cannot move, and later members would follow it. They therefore get the
   // group's mandatory colocations directly.
   let broken = !first.managed;
   for (const member of others) {
     if (broken) {
       for (const colocation of group.thisWith) {
-        if (colocation.score >= INFINITY) addThisWith(member.thisWith, colocation);
+        if (colocation.score >= INFINITY) insertThisWithColocation(member.thisWith, colocation);
       }
     } else if (!member.managed) {
       broken = true;
     }
   }
   group.thisWith.length = 0;
-  for (const colocation of group.withThis) addWithThis(last.withThis, colocation);
+  for (const colocation of group.withThis) insertWithThisColocation(last.withThis, colocation);
   group.withThis.length = 0;
 }

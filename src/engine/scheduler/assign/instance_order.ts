@@ -1,40 +1,40 @@
 /** The order in which clone instances are assigned (pcmk__cmp_instance). */
-import type { Assignment } from "./assignment.ts";
+import type { AssignmentState } from "./assignment.ts";
 import {
   ABSENT,
   activeNode,
-  byNumber,
+  byInstanceNumber,
   childrenOf,
-  type Instance,
+  type ChildResource,
   type Resource,
   type SchedulerNode,
 } from "../state/mod.ts";
 import { mergeSorted } from "./glib_order.ts";
-import { initialScore } from "./node_order.ts";
-import { addScoresOf } from "./colocated_scores.ts";
+import { initialNodeScore } from "./node_order.ts";
+import { mergeColocationScores } from "./colocated_scores.ts";
 import { hasInfluence } from "./new_colocation.ts";
 
 /**
  * Sorts the instances in place. The comparison `before` takes precedence over the usual criteria.
  */
 export function sortInstances(
-  a: Assignment,
-  instances: Instance[],
-  before: (one: Instance, other: Instance) => number = () => 0,
+  a: AssignmentState,
+  instances: ChildResource[],
+  before: (one: ChildResource, other: ChildResource) => number = () => 0,
 ): void {
-  const standings = instances.map((one) => standingOf(a, one));
+  const sortKeys = instances.map((one) => sortKeyOf(a, one));
   const sorted = mergeSorted(
-    standings,
+    sortKeys,
     (one, other) => before(one.instance, other.instance) || compare(one, other),
   );
   sorted.forEach(({ instance }, index) => instances[index] = instance);
 }
 
-interface Standing {
-  readonly a: Assignment;
-  readonly instance: Instance;
+interface InstanceSortKey {
+  readonly a: AssignmentState;
+  readonly instance: ChildResource;
   /** The number of nodes on which the instance is active. */
-  readonly places: number;
+  readonly activeNodeCount: number;
   /** The instance's current node, or null if it is inactive or must leave that node. */
   readonly node: SchedulerNode | null;
   /** The instance is active on a node on which its score is negative. */
@@ -50,7 +50,7 @@ interface Standing {
   attraction: number | null;
 }
 
-function standingOf(a: Assignment, instance: Instance): Standing {
+function sortKeyOf(a: AssignmentState, instance: ChildResource): InstanceSortKey {
   const active = activeNode(instance);
   const misplaced = active !== null && (instance.allowed.scores[active.index] as number) < 0;
   const node = misplaced ? null : active;
@@ -58,7 +58,7 @@ function standingOf(a: Assignment, instance: Instance): Standing {
   return {
     a,
     instance,
-    places: instance.runningOn.length,
+    activeNodeCount: instance.runningOn.length,
     node,
     misplaced,
     usable: node !== null && a.usable[node.index] === 1,
@@ -77,9 +77,12 @@ const isFailed = (resource: Resource): boolean =>
  * priority, is active, is on an available node, is on an allowed node, is on a node with fewer
  * instances, has not failed, has the higher colocation score, and has the lower number.
  */
-function compare(one: Standing, other: Standing): number {
-  if (one.places > 0 && other.places > 0 && one.places !== other.places) {
-    return one.places - other.places;
+function compare(one: InstanceSortKey, other: InstanceSortKey): number {
+  if (
+    one.activeNodeCount > 0 && other.activeNodeCount > 0 &&
+    one.activeNodeCount !== other.activeNodeCount
+  ) {
+    return one.activeNodeCount - other.activeNodeCount;
   }
   if (one.misplaced !== other.misplaced) return Number(one.misplaced) - Number(other.misplaced);
   const priorities = other.instance.priority - one.instance.priority;
@@ -92,29 +95,29 @@ function compare(one: Standing, other: Standing): number {
   if (one.others !== other.others) return one.others - other.others;
   if (one.failed !== other.failed) return Number(one.failed) - Number(other.failed);
   const attractions = attractionOf(other) - attractionOf(one);
-  return attractions !== 0 ? attractions : byNumber(one.instance, other.instance);
+  return attractions !== 0 ? attractions : byInstanceNumber(one.instance, other.instance);
 }
 
 /**
  * The score that the clone's colocations give the instance's current node
  * (cmp_instance_by_colocation).
  */
-function attractionOf(standing: Standing): number {
-  standing.attraction ??= attraction(standing);
-  return standing.attraction;
+function attractionOf(sortKey: InstanceSortKey): number {
+  sortKey.attraction ??= attraction(sortKey);
+  return sortKey.attraction;
 }
 
-function attraction({ a, instance, node }: Standing): number {
+function attraction({ a, instance, node }: InstanceSortKey): number {
   const { parent } = instance;
   if (node === null || parent === null) return 0;
   let scores: Int32Array = new Int32Array(a.working.nodes.length).fill(ABSENT);
-  scores[node.index] = initialScore(node);
+  scores[node.index] = initialNodeScore(node);
   for (const colocation of parent.thisWith) {
-    scores = addScoresOf(a, "primary", colocation, scores, { revertible: false });
+    scores = mergeColocationScores(a, "primary", colocation, scores, { revertible: false });
   }
   for (const colocation of parent.withThis) {
     if (!hasInfluence(colocation, instance)) continue;
-    scores = addScoresOf(a, "dependent", colocation, scores, { revertible: false });
+    scores = mergeColocationScores(a, "dependent", colocation, scores, { revertible: false });
   }
   return scores[node.index] as number;
 }

@@ -2,17 +2,17 @@
  * Keeps a resource on the target that an earlier plan chose, even if another node now scores
  * higher. Only a running hb cluster has targets; Pacemaker has no equivalent.
  */
-import { type Assignment, isFit } from "./assignment.ts";
+import { type AssignmentState, isEligibleNode } from "./assignment.ts";
 import {
-  type Instance,
-  placeOf,
+  type ChildResource,
   type Primitive,
   primitivesOf,
   type SchedulerNode,
-  topOf,
+  singleNodeOf,
+  topLevelOf,
   type WorkingSet,
 } from "../state/mod.ts";
-import type { Intended } from "../input.ts";
+import type { IntendedNodes } from "../input.ts";
 
 /**
  * Returns the first node in `preferences` that is an eligible target, or else the best eligible
@@ -20,15 +20,17 @@ import type { Intended } from "../input.ts";
  * resources need. Returns undefined if normal assignment applies.
  */
 export function intendedNode(
-  a: Assignment,
+  a: AssignmentState,
   resource: Primitive,
-  rather: readonly (SchedulerNode | null)[],
+  preferences: readonly (SchedulerNode | null)[],
 ): SchedulerNode | null | undefined {
   const wanted = intendedOf(a.working, resource)?.nodes;
   if (wanted === undefined) return undefined;
   const { allowed } = resource;
-  const fit = a.working.nodes.filter((node) => wanted.has(node.name) && isFit(a, allowed, node));
-  const first = rather.find((node) => node !== null && fit.includes(node));
+  const fit = a.working.nodes.filter((node) =>
+    wanted.has(node.name) && isEligibleNode(a, allowed, node)
+  );
+  const first = preferences.find((node) => node !== null && fit.includes(node));
   if (first !== undefined) return first;
   const scoreOf = ({ index }: SchedulerNode) => allowed.scores[index] as number;
   const best = fit.reduce<SchedulerNode | null>(
@@ -40,13 +42,13 @@ export function intendedNode(
 }
 
 /** Whether the instance is eligible for promotion and its assigned node is a promotion target. */
-export function isIntendedPromotion(working: WorkingSet, instance: Instance): boolean {
-  const place = placeOf(instance, "next");
+export function isIntendedPromotion(working: WorkingSet, instance: ChildResource): boolean {
+  const place = singleNodeOf(instance, "next");
   return place !== null && instance.sortIndex >= 0 &&
     intendedOf(working, instance)?.promoted.has(place.name) === true;
 }
 
-function intendedOf({ input }: WorkingSet, resource: Instance): Intended | undefined {
+function intendedOf({ input }: WorkingSet, resource: ChildResource): IntendedNodes | undefined {
   const [first] = primitivesOf(resource);
-  return input.intended?.get(first?.id ?? "") ?? input.intended?.get(topOf(resource).id);
+  return input.intended?.get(first?.id ?? "") ?? input.intended?.get(topLevelOf(resource).id);
 }

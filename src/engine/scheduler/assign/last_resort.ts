@@ -8,27 +8,27 @@
 import { INFINITY } from "../../../model/mod.ts";
 import {
   childrenOf,
+  type ChildResource,
   cloneOf,
   type Colocation,
-  type Instance,
-  placeOf,
   type Primitive,
   type Resource,
   type SchedulerNode,
+  singleNodeOf,
   type WorkingSet,
 } from "../state/mod.ts";
-import { type Assignment, copyScores, isFit } from "./assignment.ts";
+import { type AssignmentState, copyScores, isEligibleNode } from "./assignment.ts";
 import { hasInfluence } from "./new_colocation.ts";
 
 /** The resource's scores, with a ban for each node that ranks behind the best usable node. */
-export function scoresOfBestRank(a: Assignment, resource: Primitive): Int32Array {
+export function scoresOfBestRank(a: AssignmentState, resource: Primitive): Int32Array {
   const { working } = a;
   const { scores } = resource.allowed;
   // Clone instances are exempt: one that fails its check may still be useful, and has no better
   // node.
   if (!working.input.lastResorts?.size || cloneOf(resource) !== null) return scores;
   const rankOn = rankingOf(working, resource);
-  const fit = working.nodes.filter((node) => isFit(a, resource.allowed, node));
+  const fit = working.nodes.filter((node) => isEligibleNode(a, resource.allowed, node));
   const best = Math.min(...fit.map(rankOn));
   const limited = copyScores(a, scores);
   for (const node of fit) if (rankOn(node) > best) limited[node.index] = -INFINITY;
@@ -47,8 +47,8 @@ export function isOutranked(
 }
 
 /** The rank of the instance's node for the promoted role. */
-export function promotionRank(working: WorkingSet, instance: Instance): number {
-  const node = placeOf(instance, "next");
+export function promotionRank(working: WorkingSet, instance: ChildResource): number {
+  const node = singleNodeOf(instance, "next");
   if (!working.input.lastResorts?.size || node === null) return 0;
   const followers = instance.parent?.withThis.filter(({ primaryRole }) =>
     primaryRole === "promoted"

@@ -6,15 +6,15 @@ import {
   ABSENT,
   childrenOf,
   constraintResource,
-  type Location,
+  type LocationScores,
   type Primitive,
   type Resource,
   type SchedulerNode,
   type WorkingSet,
 } from "../state/mod.ts";
 import { addScores, type LocationConstraint, type Role, type Score } from "../../../model/mod.ts";
-import { holds } from "../rule.ts";
-import { initialScore } from "./node_order.ts";
+import { evaluateRule } from "../rule.ts";
+import { initialNodeScore } from "./node_order.ts";
 import { healthScores, readScore } from "../score_text.ts";
 
 export function unpackLocations(working: WorkingSet): void {
@@ -47,12 +47,15 @@ function scoresOf(
   const params = resource.kind === "primitive" ? resource.input.params : undefined;
   for (const node of working.nodes) {
     const context = { now: working.input.now, attributes: node.attributes };
-    const isMeant = holds(where.rule, params === undefined ? context : { ...context, params });
+    const isMeant = evaluateRule(
+      where.rule,
+      params === undefined ? context : { ...context, params },
+    );
     if (!isMeant) continue;
     const score = ruleScore(working, where.score, node);
     // For an `or` rule, Pacemaker adds the node's initial score, so an offline node stays at
     // -INFINITY.
-    const own = where.rule.kind === "any" ? initialScore(node) : 0;
+    const own = where.rule.kind === "any" ? initialNodeScore(node) : 0;
     scores.set(node.index, addScores(own, score));
   }
   return scores;
@@ -81,7 +84,7 @@ function filterOf({ role, where }: LocationConstraint): Role | null {
 }
 
 /** Adds each node's health score as a location constraint on every top-level resource. */
-export function addHealth(working: WorkingSet): void {
+export function addNodeHealthLocations(working: WorkingSet): void {
   const { strategy, base } = working.input.options.nodeHealth;
   if (strategy === "none") return;
   for (const node of working.nodes) {
@@ -112,7 +115,7 @@ export function applyLocations(working: WorkingSet): void {
   for (const resource of working.byId.values()) {
     const { locations } = resource;
     for (let index = locations.length - 1; index >= 0; index -= 1) {
-      applyLocation(working, resource, locations[index] as Location, true);
+      applyLocation(working, resource, locations[index] as LocationScores, true);
     }
   }
 }
@@ -124,7 +127,7 @@ export function applyLocations(working: WorkingSet): void {
 function applyLocation(
   working: WorkingSet,
   resource: Resource,
-  location: Location,
+  location: LocationScores,
   scored: boolean,
 ): void {
   if (location.role === null || location.role === resource.nextRole) {
@@ -143,7 +146,7 @@ function applyLocation(
 function addLocation(
   working: WorkingSet,
   resource: Resource,
-  location: Location,
+  location: LocationScores,
   scored: boolean,
 ): void {
   const { scores } = resource.allowed;

@@ -20,10 +20,10 @@
  * `assign` and `assignPrimitive` are mutually recursive, because the primary of a colocation is
  * assigned first and can be any kind of resource. The `assigning` flag breaks colocation cycles.
  */
-export { keepAlikeInPlace } from "./alike_instances.ts";
+export { avoidInstanceSwaps } from "./alike_instances.ts";
 export { assignAll } from "./assign.ts";
 export { compatibleInstance } from "./compatible_instance.ts";
-export { unassign } from "./finish_assignment.ts";
+export { unassignAndStop } from "./finish_assignment.ts";
 export { mergeSorted } from "./glib_order.ts";
 export { isOutranked } from "./last_resort.ts";
 export { newColocation } from "./new_colocation.ts";

@@ -1,5 +1,5 @@
 /** Creates colocations, keeps them sorted, and determines what they can still affect. */
-import { type Colocation, ORDER, rank, type Resource, type WorkingSet } from "../state/mod.ts";
+import { type Colocation, ORDER, type Resource, roleRank, type WorkingSet } from "../state/mod.ts";
 import { INFINITY, type Role } from "../../../model/mod.ts";
 import { orderTasks } from "../graph/mod.ts";
 
@@ -7,7 +7,7 @@ import { orderTasks } from "../graph/mod.ts";
  * The arguments of `newColocation`. By default a colocation applies to all roles, compares node
  * names, and takes its influence from the dependent's `critical`.
  */
-interface WantedColocation extends Pick<Colocation, "id" | "dependent" | "primary" | "score"> {
+interface ColocationSpec extends Pick<Colocation, "id" | "dependent" | "primary" | "score"> {
   readonly dependentRole?: Role | null;
   readonly primaryRole?: Role | null;
   readonly nodeAttribute?: string;
@@ -16,7 +16,7 @@ interface WantedColocation extends Pick<Colocation, "id" | "dependent" | "primar
 }
 
 /** Adds a colocation to both of its resources, unless its score is 0 (pcmk__new_colocation). */
-export function newColocation(working: WorkingSet, wanted: WantedColocation): void {
+export function newColocation(working: WorkingSet, wanted: ColocationSpec): void {
   if (wanted.score === 0) return;
   const colocation: Colocation = {
     ...wanted,
@@ -25,8 +25,8 @@ export function newColocation(working: WorkingSet, wanted: WantedColocation): vo
     nodeAttribute: wanted.nodeAttribute ?? "#uname",
     influence: wanted.influence ?? wanted.dependent.meta.critical,
   };
-  addThisWith(colocation.dependent.thisWith, colocation);
-  addWithThis(colocation.primary.withThis, colocation);
+  insertThisWithColocation(colocation.dependent.thisWith, colocation);
+  insertWithThisColocation(colocation.primary.withThis, colocation);
   if (colocation.score <= -INFINITY) keepApart(working, colocation);
 }
 
@@ -38,14 +38,14 @@ const roleOf = (role: Role | null): Role | null =>
  * Inserts a "this with" colocation. The list is sorted in the order in which the primaries are
  * assigned.
  */
-export const addThisWith = (list: Colocation[], colocation: Colocation): void =>
+export const insertThisWithColocation = (list: Colocation[], colocation: Colocation): void =>
   insert(list, colocation, ({ primary }) => primary);
 
 /**
  * Inserts a "with this" colocation. The list is sorted in the order in which the dependents' scores
  * are merged.
  */
-export const addWithThis = (list: Colocation[], colocation: Colocation): void =>
+export const insertWithThisColocation = (list: Colocation[], colocation: Colocation): void =>
   insert(list, colocation, ({ dependent }) => dependent);
 
 /** Inserts into a sorted list. Among equal colocations, the newest comes first. */
@@ -130,7 +130,7 @@ type ColocationEffect = "nothing" | "location" | "role";
  * role of an assigned promotable instance. With `preview`, both resources may still be unassigned.
  * Source: pcmk__colocation_affects.
  */
-export function effectOf(
+export function colocationEffectOf(
   dependent: Resource,
   primary: Resource,
   colocation: Colocation,
@@ -139,7 +139,7 @@ export function effectOf(
   if (!preview && primary.unassigned) return "nothing";
   const { dependentRole, primaryRole, score } = colocation;
   if (
-    dependentRole !== null && rank(dependentRole) >= rank("unpromoted") &&
+    dependentRole !== null && roleRank(dependentRole) >= roleRank("unpromoted") &&
     dependent.parent?.kind === "clone" && dependent.parent.promotable && !dependent.unassigned
   ) return "role";
   if (!preview && !dependent.unassigned) return "nothing";

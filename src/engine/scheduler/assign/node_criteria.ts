@@ -4,27 +4,27 @@ import {
   addScore,
   childrenOf,
   cloneOf,
-  discoveryOf,
   effectiveFailcount,
   type Primitive,
   type Resource,
+  resourceDiscoveryOf,
   type SchedulerNode,
-  topOf,
+  topLevelOf,
   type WorkingSet,
 } from "../state/mod.ts";
-import { addHealth, applyLocations, unpackLocations } from "./locations.ts";
-import { colocateMembers, unpackColocations } from "./colocations.ts";
+import { addNodeHealthLocations, applyLocations, unpackLocations } from "./locations.ts";
+import { colocateGroupMembers, unpackColocations } from "./colocations.ts";
 import { unpackTickets } from "./tickets.ts";
 import { addScores, formatScore, INFINITY } from "../../../model/mod.ts";
 import { newAction } from "../graph/mod.ts";
 
 /** Attaches node health, location, colocation and ticket constraints to the resources. */
 export function unpackPlacement(working: WorkingSet): void {
-  addHealth(working);
+  addNodeHealthLocations(working);
   unpackLocations(working);
   unpackColocations(working);
   unpackTickets(working);
-  colocateMembers(working);
+  colocateGroupMembers(working);
 }
 
 /** Applies locations, stickiness, failures, shutdown locks, and resource-discovery. */
@@ -36,7 +36,7 @@ export function applyNodeCriteria(working: WorkingSet): void {
   }
   if (working.input.failures.length > 0) banAfterFailures(working);
   for (const resource of working.byId.values()) {
-    if (discoveryOf(resource)?.exclusive && resource.parent === null) {
+    if (resourceDiscoveryOf(resource)?.exclusive && resource.parent === null) {
       banUndiscovered(working, resource);
     }
   }
@@ -63,11 +63,11 @@ function banAfterFailures(working: WorkingSet): void {
     const threshold = resource.meta.migrationThreshold;
     if (threshold === 0) continue;
     for (const node of working.nodes) {
-      if (isToBeForgotten(resource, node)) continue;
+      if (willClearFailcount(resource, node)) continue;
       const failures = [resource, ...inside.get(resource.id) ?? []]
         .reduce((sum, one) => addScores(sum, effectiveFailcount(working, one, node)), 0);
       if (failures <= 0 || failures < threshold) continue;
-      const banned = resource.unique ? resource : topOf(resource);
+      const banned = resource.unique ? resource : topLevelOf(resource);
       const name = `fail count ${formatScore(failures)}, migration threshold ${
         formatScore(threshold)
       }`;
@@ -76,13 +76,13 @@ function banAfterFailures(working: WorkingSet): void {
   }
 }
 
-const isToBeForgotten = ({ actions }: Primitive, node: SchedulerNode): boolean =>
+const willClearFailcount = ({ actions }: Primitive, node: SchedulerNode): boolean =>
   actions.some((action) => action.task === "clear_failcount" && action.node === node);
 
 /** With resource-discovery = exclusive, bans all nodes that no exclusive constraint names. */
 function banUndiscovered(working: WorkingSet, resource: Resource): void {
   for (const child of childrenOf(resource)) banUndiscovered(working, child);
-  const modes = discoveryOf(resource)?.modes;
+  const modes = resourceDiscoveryOf(resource)?.modes;
   const { scores } = resource.allowed;
   for (const { index, name } of working.nodes) {
     if (scores[index] === ABSENT || modes?.get(index) === "exclusive") continue;
@@ -100,7 +100,7 @@ function applyShutdownLocks(working: WorkingSet): void {
   for (const resource of working.byId.values()) {
     if (resource.kind !== "primitive" || cloneOf(resource) !== null) continue;
     if (resource.input.agent.class === "stonith") continue;
-    settleLock(working, resource);
+    updateShutdownLock(working, resource);
     if (resource.lockedTo === null) continue;
     for (const node of working.nodes) {
       if (node !== resource.lockedTo) addScore(resource, node, -INFINITY, "shutdown-lock");
@@ -112,7 +112,7 @@ function applyShutdownLocks(working: WorkingSet): void {
  * Clears the shutdown lock of a resource that is active anyway. Sets a new lock if the resource's
  * only node is shutting down.
  */
-function settleLock(working: WorkingSet, resource: Primitive): void {
+function updateShutdownLock(working: WorkingSet, resource: Primitive): void {
   const { lockedTo, runningOn } = resource;
   const [node] = runningOn;
   if (node === undefined) return;

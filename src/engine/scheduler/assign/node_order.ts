@@ -1,6 +1,6 @@
 /** Sorts nodes by preference for a resource, best first. */
-import { ABSENT, isAvailable, type SchedulerNode, type WorkingSet } from "../state/mod.ts";
-import { byName, inTableOrder, mergeSorted } from "./glib_order.ts";
+import { ABSENT, isNodeAvailable, type SchedulerNode, type WorkingSet } from "../state/mod.ts";
+import { byNodeName, mergeSorted, nodesInHashTableOrder } from "./glib_order.ts";
 import { INFINITY, type Score } from "../../../model/mod.ts";
 
 /**
@@ -16,16 +16,18 @@ export function sortedNodes(
   // With several kinds of capacity the comparison is not transitive, so the result depends on the
   // initial order, which must match Pacemaker's.
   const isBalanced = working.input.options.placementStrategy === "balanced";
-  const listed = isBalanced ? [...inTableOrder(working.nodes, scores)].reverse() : working.nodes;
+  const listed = isBalanced
+    ? [...nodesInHashTableOrder(working.nodes, scores)].reverse()
+    : working.nodes;
   return sorted(working, listed, scores, active);
 }
 
 /** All nodes, the best first, before anything is assigned. */
-export const initialOrder = (working: WorkingSet): SchedulerNode[] =>
+export const initialNodeOrder = (working: WorkingSet): SchedulerNode[] =>
   sorted(
     working,
-    [...working.nodes].sort(byName),
-    Int32Array.from(working.nodes, initialScore),
+    [...working.nodes].sort(byNodeName),
+    Int32Array.from(working.nodes, initialNodeScore),
     null,
   );
 
@@ -36,12 +38,12 @@ function sorted(
   active: SchedulerNode | null,
 ): SchedulerNode[] {
   const effective = (node: SchedulerNode): Score =>
-    isAvailable(node) ? scores[node.index] as number : -INFINITY;
+    isNodeAvailable(node) ? scores[node.index] as number : -INFINITY;
   const allowed = nodes.filter(({ index }) => scores[index] !== ABSENT);
   return mergeSorted(
     allowed,
     (one, other) =>
-      effective(other) - effective(one) || compareRoom(placementStrategy, one, other, active) ||
+      effective(other) - effective(one) || compareLoad(placementStrategy, one, other, active) ||
       compareNames(one, other),
   );
 }
@@ -63,7 +65,7 @@ export function bestNode(
     const effective = usable[node.index] === 1 ? score : -INFINITY;
     if (effective < highest) continue;
     const wins = best === null || effective > highest ||
-      (compareRoom(placementStrategy, node, best, active) || compareNames(node, best)) < 0;
+      (compareLoad(placementStrategy, node, best, active) || compareNames(node, best)) < 0;
     if (!wins) continue;
     best = node;
     highest = effective;
@@ -72,10 +74,10 @@ export function bestNode(
 }
 
 /** The score of a node for a resource without any constraint. */
-export const initialScore = (node: SchedulerNode): Score =>
+export const initialNodeScore = (node: SchedulerNode): Score =>
   node.online && !node.shutdown ? node.input.score : -INFINITY;
 
-function compareRoom(
+function compareLoad(
   strategy: WorkingSet["input"]["options"]["placementStrategy"],
   one: SchedulerNode,
   other: SchedulerNode,

@@ -2,7 +2,13 @@
  * Assigns a primitive: applies its colocations and bans, then picks the best remaining node
  * (pcmk__primitive_assign).
  */
-import { type Assignment, copyScores, isAnyFit, isFit, replaceScores } from "./assignment.ts";
+import {
+  type AssignmentState,
+  copyScores,
+  hasEligibleNode,
+  isEligibleNode,
+  replaceScores,
+} from "./assignment.ts";
 import {
   ABSENT,
   activeNode,
@@ -10,23 +16,23 @@ import {
   cloneOf,
   type Colocation,
   type Primitive,
-  rank,
+  roleRank,
   type SchedulerNode,
 } from "../state/mod.ts";
 import { assign } from "./assign.ts";
 import { addDependentScores } from "./colocated_scores.ts";
-import { showScores } from "./score_lines.ts";
+import { recordScoreLines } from "./score_lines.ts";
 import { INFINITY } from "../../../model/mod.ts";
 import { applyColocation } from "./apply_colocation.ts";
 import { finishAssignment } from "./finish_assignment.ts";
-import { bestNode, initialScore } from "./node_order.ts";
-import { banWithoutRoom } from "./utilization.ts";
+import { bestNode, initialNodeScore } from "./node_order.ts";
+import { banInsufficientCapacity } from "./utilization.ts";
 import { intendedNode } from "./intended.ts";
 import { scoresOfBestRank } from "./last_resort.ts";
 
 /** Returns the assigned node, or null. `preferred` is chosen unless another node scores higher. */
 export function assignPrimitive(
-  a: Assignment,
+  a: AssignmentState,
   resource: Primitive,
   preferred: SchedulerNode | null,
 ): SchedulerNode | null {
@@ -40,7 +46,7 @@ export function assignPrimitive(
     addDependentScores(a, resource, colocation, false);
   }
   limitRole(a, resource);
-  showScores(a, resource, "pcmk__primitive_assign");
+  recordScoreLines(a, resource, "pcmk__primitive_assign");
   place(a, resource, preferred);
   resource.assigning = false;
   return resource.assignedTo;
@@ -50,16 +56,18 @@ export function assignPrimitive(
  * Assigns the primary, then applies the colocation. An optional colocation is undone if it would
  * leave no eligible node.
  */
-function applyThisWith(a: Assignment, resource: Primitive, colocation: Colocation): void {
+function applyThisWith(a: AssignmentState, resource: Primitive, colocation: Colocation): void {
   const { score, dependentRole, primary } = colocation;
   const revertible = dependentRole === "promoted" || (score < 0 && score > -INFINITY);
   const before = revertible ? copyScores(a, resource.allowed.scores) : null;
   assign(a, primary, null);
   applyColocation(a, resource, primary, colocation);
-  if (before !== null && !isAnyFit(a, resource.allowed.scores)) replaceScores(resource, before);
+  if (before !== null && !hasEligibleNode(a, resource.allowed.scores)) {
+    replaceScores(resource, before);
+  }
 }
 
-function limitRole({ working }: Assignment, resource: Primitive): void {
+function limitRole({ working }: AssignmentState, resource: Primitive): void {
   if (resource.nextRole === "stopped") {
     addScoreEverywhere(
       resource,
@@ -70,13 +78,13 @@ function limitRole({ working }: Assignment, resource: Primitive): void {
     return;
   }
   const frozen = !working.quorum && working.input.options.noQuorumPolicy === "freeze";
-  if (frozen && rank(resource.nextRole) > rank(resource.role)) {
+  if (frozen && roleRank(resource.nextRole) > roleRank(resource.role)) {
     resource.nextRole = resource.role;
     resource.nextRoleBecause = "no-quorum-policy = freeze";
   }
 }
 
-function place(a: Assignment, resource: Primitive, preferred: SchedulerNode | null): void {
+function place(a: AssignmentState, resource: Primitive, preferred: SchedulerNode | null): void {
   const { working } = a;
   const { fencingEnabled, stopAllResources } = working.input.options;
   if (fencingEnabled && !working.fencingPossible) resource.managed = false;
@@ -84,18 +92,18 @@ function place(a: Assignment, resource: Primitive, preferred: SchedulerNode | nu
     resource.nextRole = resource.role;
     resource.nextRoleBecause = "is not managed";
     const node = activeNode(resource);
-    return finishAssignment(a, resource, node, true, node === null ? 0 : initialScore(node));
+    return finishAssignment(a, resource, node, true, node === null ? 0 : initialNodeScore(node));
   }
   if (stopAllResources) return finishAssignment(a, resource, null, true);
-  const roomiest = banWithoutRoom(a, resource);
+  const mostFreeNode = banInsufficientCapacity(a, resource);
   if (!resource.unassigned) return;
-  const node = chooseNode(a, resource, preferred ?? roomiest);
+  const node = chooseNode(a, resource, preferred ?? mostFreeNode);
   const score = node === null ? 0 : resource.allowed.scores[node.index] as number;
   finishAssignment(a, resource, node, false, score);
 }
 
 function chooseNode(
-  a: Assignment,
+  a: AssignmentState,
   resource: Primitive,
   preferred: SchedulerNode | null,
 ): SchedulerNode | null {
@@ -108,7 +116,7 @@ function chooseNode(
   const highest = scores[best.index] as number;
   if (preferred !== null && scores[preferred.index] !== ABSENT) {
     const score = scores[preferred.index] as number;
-    if (score >= highest && isFit(a, resource.allowed, preferred)) return preferred;
+    if (score >= highest && isEligibleNode(a, resource.allowed, preferred)) return preferred;
   }
   // Unique instances need no tie-breaker here, because those that can stay are already assigned.
   const unique = resource.parent?.kind === "clone" && cloneOf(resource)?.unique === true;

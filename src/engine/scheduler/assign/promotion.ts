@@ -2,40 +2,40 @@
  * Chooses which instances of a promotable clone to promote, after all instances are assigned.
  * Source: pcmk__set_instance_roles.
  */
-import { type Assignment, replaceScores } from "./assignment.ts";
+import { type AssignmentState, replaceScores } from "./assignment.ts";
 import {
   ABSENT,
   addScoreEverywhere,
   childrenOf,
+  type ChildResource,
   type Clone,
-  type Instance,
-  type Location,
-  placeOf,
-  rank,
+  highestRoleOf,
+  type LocationScores,
   type Resource,
-  roleOf,
+  roleRank,
   type SchedulerNode,
+  singleNodeOf,
 } from "../state/mod.ts";
-import { showPromotion } from "./score_lines.ts";
+import { recordPromotionScoreLine } from "./score_lines.ts";
 import { promotionScore } from "./promotion_score.ts";
 import { addScores, INFINITY, type Role } from "../../../model/mod.ts";
 import { applyColocation } from "./apply_colocation.ts";
-import { isGranted } from "./tickets.ts";
+import { isTicketGranted } from "./tickets.ts";
 import { sortInstances } from "./instance_order.ts";
 import { isIntendedPromotion } from "./intended.ts";
 import { promotionRank } from "./last_resort.ts";
-import { addScoresOf } from "./colocated_scores.ts";
+import { mergeColocationScores } from "./colocated_scores.ts";
 import { hasInfluence } from "./new_colocation.ts";
 
-export function chooseRoles(a: Assignment, clone: Clone): void {
+export function chooseInstanceRoles(a: AssignmentState, clone: Clone): void {
   const promoted = new Int32Array(a.working.nodes.length);
   clone.allowed.counts = null;
-  for (const instance of clone.children) setWillingness(a, clone, instance);
-  sortByWillingness(a, clone);
+  for (const instance of clone.children) setPromotionPriority(a, clone, instance);
+  sortByPromotionPriority(a, clone);
   let count = 0;
   for (const instance of clone.children) {
-    showPromotion(a, instance, placeOf(instance, "next"), instance.sortIndex);
-    const node = promotionPlace(a, clone, instance, promoted, count);
+    recordPromotionScoreLine(a, instance, singleNodeOf(instance, "next"), instance.sortIndex);
+    const node = promotionNode(a, clone, instance, promoted, count);
     if (node === null) {
       leaveUnpromoted(instance, whyUnpromoted(a, instance));
       continue;
@@ -50,11 +50,11 @@ export function chooseRoles(a: Assignment, clone: Clone): void {
  * Computes an instance's promotion priority from its promotion score and the constraints on the
  * promoted role, and stores it in `priority`.
  */
-function setWillingness(a: Assignment, clone: Clone, instance: Instance): void {
-  if (roleOf(instance, "now") === "started") startUnpromoted(instance);
-  const place = placeOf(instance, "next");
+function setPromotionPriority(a: AssignmentState, clone: Clone, instance: ChildResource): void {
+  if (highestRoleOf(instance, "now") === "started") startUnpromoted(instance);
+  const place = singleNodeOf(instance, "next");
   if (place === null) return;
-  const wanted = roleOf(instance, "next");
+  const wanted = highestRoleOf(instance, "next");
   switch (wanted) {
     case "started":
     case "unknown":
@@ -85,12 +85,12 @@ function startUnpromoted(resource: Resource): void {
 }
 
 function addPromotedLocations(
-  instance: Instance,
-  locations: readonly Location[],
+  instance: ChildResource,
+  locations: readonly LocationScores[],
   place: SchedulerNode,
 ): void {
   for (let index = locations.length - 1; index >= 0; index -= 1) {
-    const { role, scores } = locations[index] as Location;
+    const { role, scores } = locations[index] as LocationScores;
     const score = role === "promoted" ? scores.get(place.index) : undefined;
     if (score !== undefined) instance.priority = addScores(instance.priority, score);
   }
@@ -100,54 +100,58 @@ function addPromotedLocations(
  * Sorts the instances by promotion priority, highest first, after applying the colocations of the
  * promoted role. Source: sort_promotable_instances.
  */
-function sortByWillingness(a: Assignment, clone: Clone): void {
+function sortByPromotionPriority(a: AssignmentState, clone: Clone): void {
   if (a.ranked.has(clone)) return;
   a.ranked.add(clone);
   a.merging[clone.index] = 1;
-  addWillingness(clone);
-  drawToOthers(a, clone);
+  addPrioritiesToNodeScores(clone);
+  applyPromotedColocations(a, clone);
   for (const { constraint, state } of clone.tickets) {
-    if (constraint.role === "promoted" && !isGranted(state)) {
+    if (constraint.role === "promoted" && !isTicketGranted(state)) {
       addScoreEverywhere(clone, a.working.nodes, -INFINITY, `ticket ${constraint.ticket}`);
     }
   }
-  for (const instance of clone.children) settleWillingness(clone, instance);
+  for (const instance of clone.children) setSortIndexFromNodeScore(clone, instance);
   sortInstances(
     a,
     clone.children,
     (one, other) =>
       Number(isIntendedPromotion(a.working, other)) - Number(isIntendedPromotion(a.working, one)) ||
       promotionRank(a.working, one) - promotionRank(a.working, other) ||
-      other.sortIndex - one.sortIndex || rank(roleOf(other, "now")) - rank(roleOf(one, "now")),
+      other.sortIndex - one.sortIndex ||
+      roleRank(highestRoleOf(other, "now")) - roleRank(highestRoleOf(one, "now")),
   );
   a.merging[clone.index] = 0;
 }
 
-function addWillingness({ children, allowed: { scores } }: Clone): void {
+function addPrioritiesToNodeScores({ children, allowed: { scores } }: Clone): void {
   for (const instance of children) {
-    const place = placeOf(instance, "next");
+    const place = singleNodeOf(instance, "next");
     if (instance.sortIndex < 0 || place === null) continue;
     const old = scores[place.index] as number;
     if (old !== ABSENT) scores[place.index] = addScores(instance.sortIndex, old);
   }
 }
 
-function drawToOthers(a: Assignment, clone: Clone): void {
+function applyPromotedColocations(a: AssignmentState, clone: Clone): void {
   for (const colocation of [...clone.thisWith]) {
     if (colocation.dependentRole !== "promoted") continue;
     const revertible = colocation.score < INFINITY;
     const { scores } = clone.allowed;
-    replaceScores(clone, addScoresOf(a, "primary", colocation, scores, { revertible }));
+    replaceScores(clone, mergeColocationScores(a, "primary", colocation, scores, { revertible }));
   }
   for (const colocation of [...clone.withThis]) {
     if (colocation.primaryRole !== "promoted" || !hasInfluence(colocation)) continue;
     const { scores } = clone.allowed;
-    replaceScores(clone, addScoresOf(a, "dependent", colocation, scores, { revertible: true }));
+    replaceScores(
+      clone,
+      mergeColocationScores(a, "dependent", colocation, scores, { revertible: true }),
+    );
   }
 }
 
-function settleWillingness(clone: Clone, instance: Instance): void {
-  const place = placeOf(instance, "next");
+function setSortIndexFromNodeScore(clone: Clone, instance: ChildResource): void {
+  const place = singleNodeOf(instance, "next");
   if (!instance.managed && instance.nextRole === "promoted") {
     instance.sortIndex = INFINITY;
   } else if (place !== null && instance.sortIndex >= 0) {
@@ -160,37 +164,37 @@ function settleWillingness(clone: Clone, instance: Instance): void {
  * Returns the node on which to promote the instance, or null if it stays unpromoted. Source:
  * node_to_be_promoted_on.
  */
-function promotionPlace(
-  { working, usable }: Assignment,
+function promotionNode(
+  { working, usable }: AssignmentState,
   clone: Clone,
-  instance: Instance,
+  instance: ChildResource,
   promoted: Int32Array,
   count: number,
 ): SchedulerNode | null {
   if (instance.sortIndex < 0) return null;
   if (count >= clone.meta.promotedMax && clone.managed) return null;
-  const place = eligiblePlace(usable, clone, instance, promoted);
+  const place = eligiblePromotionNode(usable, clone, instance, promoted);
   const frozen = !working.quorum && working.input.options.noQuorumPolicy === "freeze";
-  return frozen && rank(instance.role) < rank("promoted") ? null : place;
+  return frozen && roleRank(instance.role) < roleRank("promoted") ? null : place;
 }
 
 /**
  * Returns the instance's assigned node if it may be promoted there, or null. For a group, all
  * members must be eligible.
  */
-function eligiblePlace(
+function eligiblePromotionNode(
   usable: Uint8Array,
   clone: Clone,
-  resource: Instance,
+  resource: ChildResource,
   promoted: Int32Array,
 ): SchedulerNode | null {
   for (const child of childrenOf(resource)) {
-    if (eligiblePlace(usable, clone, child, promoted) === null) return null;
+    if (eligiblePromotionNode(usable, clone, child, promoted) === null) return null;
   }
-  const place = placeOf(resource, "next");
+  const place = singleNodeOf(resource, "next");
   if (place === null) return null;
   if (!resource.managed) {
-    if (roleOf(resource, "now") !== "promoted") return null;
+    if (highestRoleOf(resource, "now") !== "promoted") return null;
   } else if (resource.priority < 0 || usable[place.index] === 0) {
     return null;
   }
@@ -199,22 +203,24 @@ function eligiblePlace(
   return full && resource.managed ? null : place;
 }
 
-function whyUnpromoted({ working }: Assignment, instance: Instance): string {
-  const place = placeOf(instance, "next");
+function whyUnpromoted({ working }: AssignmentState, instance: ChildResource): string {
+  const place = singleNodeOf(instance, "next");
   return place !== null && promotionScore(working, instance, place) === null
     ? `no promotion score has been set on ${place.name}; check the agent's messages in the log`
     : "is not chosen for promotion";
 }
 
 function leaveUnpromoted(resource: Resource, reason: string): void {
-  const active = hasPlace(resource);
+  const active = hasAssignedNode(resource);
   resource.nextRole = active ? "unpromoted" : "stopped";
   resource.nextRoleBecause ??= active ? reason : "no node can run it";
   for (const child of childrenOf(resource)) leaveUnpromoted(child, reason);
 }
 
-const hasPlace = (resource: Resource): boolean =>
-  resource.kind === "primitive" ? resource.assignedTo !== null : resource.children.some(hasPlace);
+const hasAssignedNode = (resource: Resource): boolean =>
+  resource.kind === "primitive"
+    ? resource.assignedTo !== null
+    : resource.children.some(hasAssignedNode);
 
 function promote(resource: Resource): void {
   if (resource.nextRole === "unknown") {

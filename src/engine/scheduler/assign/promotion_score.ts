@@ -2,12 +2,12 @@
  * Promotion scores: node attributes (`master-RESOURCE`) that agents set to rank the instances for
  * promotion.
  */
-import type { Assignment } from "./assignment.ts";
+import type { AssignmentState } from "./assignment.ts";
 import {
   ABSENT,
+  type ChildResource,
   type Clone,
   cloneOf,
-  type Instance,
   type Primitive,
   primitivesOf,
   recordedName,
@@ -21,7 +21,7 @@ import { healthScores, readScore } from "../score_text.ts";
  * Adds promotion scores to the instances' scores for nodes, and raises their priorities
  * (pcmk__add_promotion_scores).
  */
-export function addPromotionScores(a: Assignment, clone: Clone): void {
+export function addPromotionScores(a: AssignmentState, clone: Clone): void {
   if (a.scored.has(clone)) return;
   a.scored.add(clone);
   for (const instance of clone.children) {
@@ -45,7 +45,7 @@ export function addPromotionScores(a: Assignment, clone: Clone): void {
  */
 export function promotionScore(
   working: WorkingSet,
-  instance: Instance,
+  instance: ChildResource,
   node: SchedulerNode,
 ): number | null {
   if (instance.kind === "primitive") return scoreOfPrimitive(working, instance, node);
@@ -62,7 +62,7 @@ function scoreOfPrimitive(
   instance: Primitive,
   node: SchedulerNode,
 ): number | null {
-  if (!counts(instance, node)) return null;
+  if (!promotionScoreApplies(instance, node)) return null;
   const { attributes } = node;
   let text = attributes.get(`master-${recordedName(instance) ?? instance.id}`);
   if (text === undefined && !instance.unique) text = attributes.get(`master-${instance.baseId}`);
@@ -76,7 +76,7 @@ function scoreOfPrimitive(
  * active on the node or, if none is, to every instance that could run there. Source:
  * promotion_score_applies.
  */
-function counts(instance: Primitive, node: SchedulerNode): boolean {
+function promotionScoreApplies(instance: Primitive, node: SchedulerNode): boolean {
   const isAllowed = (instance.allowed.scores[node.index] as number) >= 0;
   if (!instance.unique) {
     const clone = cloneOf(instance);

@@ -9,12 +9,12 @@ import {
   type SchedulerNode,
   type WorkingSet,
 } from "../state/mod.ts";
-import type { Assignment } from "./assignment.ts";
-import { initialOrder } from "./node_order.ts";
-import { ownColocatedScores } from "./colocated_scores.ts";
+import type { AssignmentState } from "./assignment.ts";
+import { initialNodeOrder } from "./node_order.ts";
+import { scoresWithPrimaries } from "./colocated_scores.ts";
 import { INFINITY } from "../../../model/mod.ts";
 
-interface Turn {
+interface ResourceSortKey {
   readonly resource: Resource;
   readonly current: number;
   readonly scores: Int32Array;
@@ -24,21 +24,21 @@ interface Turn {
  * Sorts resources by priority, then by their score on their current node, then by their scores on
  * each node, best node first.
  */
-export function sortForAssignment(a: Assignment): void {
+export function sortForAssignment(a: AssignmentState): void {
   const { working } = a;
-  const nodes = initialOrder(working);
-  const turns = working.resources.map((resource): Turn => {
-    const scores = ownColocatedScores(a, resource);
+  const nodes = initialNodeOrder(working);
+  const sortKeys = working.resources.map((resource): ResourceSortKey => {
+    const scores = scoresWithPrimaries(a, resource);
     const active = resource.runningOn.length === 0
       ? lastNode(working, resource)
       : activeNode(resource);
     return { resource, scores, current: active === null ? -INFINITY : scoreOf(scores, active) };
   });
-  turns.sort((one, other) =>
+  sortKeys.sort((one, other) =>
     other.resource.priority - one.resource.priority || other.current - one.current ||
     compareScores(one, other, nodes)
   );
-  turns.forEach(({ resource }, index) => working.resources[index] = resource);
+  sortKeys.forEach(({ resource }, index) => working.resources[index] = resource);
 }
 
 function lastNode({ nodes, input: { ranOn } }: WorkingSet, { id }: Resource): SchedulerNode | null {
@@ -51,7 +51,11 @@ const scoreOf = (scores: Int32Array, node: SchedulerNode): number => {
   return score === ABSENT ? -INFINITY : score;
 };
 
-function compareScores(one: Turn, other: Turn, nodes: readonly SchedulerNode[]): number {
+function compareScores(
+  one: ResourceSortKey,
+  other: ResourceSortKey,
+  nodes: readonly SchedulerNode[],
+): number {
   for (const node of nodes) {
     const difference = scoreOf(other.scores, node) - scoreOf(one.scores, node);
     if (difference !== 0) return difference;

@@ -6,30 +6,30 @@ import {
   type SchedulerNode,
   type WorkingSet,
 } from "../state/mod.ts";
-import type { Assignment } from "./assignment.ts";
-import { byName } from "./glib_order.ts";
+import type { AssignmentState } from "./assignment.ts";
+import { byNodeName } from "./glib_order.ts";
 import { formatScore, type Score } from "../../../model/mod.ts";
 
 /** The score lines collected during assignment. Empty unless `collectScores` is set. */
 export const allocationScores = (working: WorkingSet): readonly string[] => working.scoreLines;
 
 /** Records the current node scores of a resource and of its children. */
-export function showScores(a: Assignment, resource: Resource, when: string): void {
+export function recordScoreLines(a: AssignmentState, resource: Resource, when: string): void {
   if (!a.working.collectScores || resource.orphan) return;
   const { scores } = resource.allowed;
-  for (const node of [...a.working.nodes].sort(byName)) {
+  for (const node of [...a.working.nodes].sort(byNodeName)) {
     const score = scores[node.index] as number;
     if (score === ABSENT) continue;
     a.working.scoreLines.push(
       `${when}: ${resource.id} allocation score on ${node.name}: ${formatScore(score)}`,
     );
   }
-  for (const child of childrenOf(resource)) showScores(a, child, when);
+  for (const child of childrenOf(resource)) recordScoreLines(a, child, when);
 }
 
 /** Records the promotion score of an instance. */
-export function showPromotion(
-  { working }: Assignment,
+export function recordPromotionScoreLine(
+  { working }: AssignmentState,
   resource: Resource,
   node: SchedulerNode | null,
   score: Score,

@@ -4,11 +4,11 @@
  */
 import {
   addScoreEverywhere,
-  block,
+  blockResource,
   childrenOf,
   constraintResource,
   type Resource,
-  type Ticket,
+  type TicketDependency,
   type WorkingSet,
 } from "../state/mod.ts";
 import type { TicketInput } from "../input.ts";
@@ -25,20 +25,20 @@ export function unpackTickets(working: WorkingSet): void {
       ? "stop"
       : constraint.lossPolicy;
     const role = constraint.role === "started" ? null : constraint.role;
-    const ticket: Ticket = {
+    const ticket: TicketDependency = {
       constraint: { ...constraint, lossPolicy, role },
       state: states.get(constraint.ticket) ?? null,
     };
     resource.tickets.push(ticket);
-    if (!isGranted(ticket.state)) applyMissing(working, resource, ticket);
+    if (!isTicketGranted(ticket.state)) applyMissing(working, resource, ticket);
   }
 }
 
 /** Whether the ticket is granted and not on standby. */
-export const isGranted = (state: TicketInput | null): boolean =>
+export const isTicketGranted = (state: TicketInput | null): boolean =>
   state !== null && state.granted && !state.standby;
 
-function applyMissing(working: WorkingSet, resource: Resource, ticket: Ticket): void {
+function applyMissing(working: WorkingSet, resource: Resource, ticket: TicketDependency): void {
   if (resource.kind !== "primitive") {
     for (const child of childrenOf(resource)) applyMissing(working, child, ticket);
     return;
@@ -49,7 +49,7 @@ function applyMissing(working: WorkingSet, resource: Resource, ticket: Ticket): 
   if (role !== "promoted" || lossPolicy === "stop") ban(working, resource, ticket);
 }
 
-function applyLoss(working: WorkingSet, resource: Resource, ticket: Ticket): void {
+function applyLoss(working: WorkingSet, resource: Resource, ticket: TicketDependency): void {
   const { role, lossPolicy } = ticket.constraint;
   switch (lossPolicy) {
     case "stop":
@@ -65,10 +65,10 @@ function applyLoss(working: WorkingSet, resource: Resource, ticket: Ticket): voi
       return;
     case "freeze":
       if (role !== null && role !== resource.role) return;
-      block(resource);
+      blockResource(resource);
   }
 }
 
-function ban(working: WorkingSet, resource: Resource, { constraint }: Ticket): void {
+function ban(working: WorkingSet, resource: Resource, { constraint }: TicketDependency): void {
   addScoreEverywhere(resource, working.nodes, -INFINITY, `ticket ${constraint.ticket}`);
 }

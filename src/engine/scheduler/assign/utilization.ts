@@ -1,5 +1,5 @@
 /** Utilization: tracks the free capacity of nodes, and bans nodes that have too little. */
-import { type Assignment, isFit } from "./assignment.ts";
+import { type AssignmentState, isEligibleNode } from "./assignment.ts";
 import {
   addScore,
   type Clone,
@@ -8,10 +8,10 @@ import {
   type Resource,
   type SchedulerNode,
 } from "../state/mod.ts";
-import { inTableOrder } from "./glib_order.ts";
+import { nodesInHashTableOrder } from "./glib_order.ts";
 import { INFINITY } from "../../../model/mod.ts";
 import { compareCapacities } from "./node_order.ts";
-import { effectOf } from "./new_colocation.ts";
+import { colocationEffectOf } from "./new_colocation.ts";
 
 type Amounts = ReadonlyMap<string, number>;
 
@@ -19,14 +19,14 @@ type Amounts = ReadonlyMap<string, number>;
  * Subtracts a resource's utilization from a node's capacity. As in Pacemaker, an attribute that the
  * node lacks is set to 0 instead of becoming negative (pcmk__consume_node_capacity).
  */
-export function consume(capacity: Map<string, number>, used: Amounts): void {
+export function consumeCapacity(capacity: Map<string, number>, used: Amounts): void {
   for (const [name, amount] of used) {
     const left = capacity.get(name);
     capacity.set(name, left === undefined ? 0 : left - amount);
   }
 }
 
-export function release(capacity: Map<string, number>, used: Amounts): void {
+export function addCapacity(capacity: Map<string, number>, used: Amounts): void {
   for (const [name, amount] of used) capacity.set(name, (capacity.get(name) ?? 0) + amount);
 }
 
@@ -36,36 +36,39 @@ export function release(capacity: Map<string, number>, used: Amounts): void {
  * node with the most free capacity. Otherwise it returns null. Source:
  * pcmk__ban_insufficient_capacity.
  */
-export function banWithoutRoom(a: Assignment, resource: Primitive): SchedulerNode | null {
+export function banInsufficientCapacity(
+  a: AssignmentState,
+  resource: Primitive,
+): SchedulerNode | null {
   if (a.working.input.options.placementStrategy === "default") return null;
   const together = colocatedResources(resource);
   const needed = sumOf(together);
-  const able = (node: SchedulerNode) => isFit(a, resource.allowed, node);
+  const able = (node: SchedulerNode) => isEligibleNode(a, resource.allowed, node);
   const fit = a.working.nodes.filter(able);
-  const any = fit.some((node) => hasRoom(node, needed));
-  const roomiest = any
-    ? null
-    : roomiestOf(inTableOrder(a.working.nodes, resource.allowed.scores).filter(able));
+  const any = fit.some((node) => hasCapacity(node, needed));
+  const mostFree = any ? null : nodeWithMostCapacity(
+    nodesInHashTableOrder(a.working.nodes, resource.allowed.scores).filter(able),
+  );
   const least = any ? needed : resource.input.utilization;
   for (const node of fit) {
-    if (!hasRoom(node, least)) addScore(resource, node, -INFINITY, "insufficient capacity");
+    if (!hasCapacity(node, least)) addScore(resource, node, -INFINITY, "insufficient capacity");
   }
-  return roomiest;
+  return mostFree;
 }
 
-const hasRoom = ({ capacity }: SchedulerNode, needed: Amounts): boolean => {
+const hasCapacity = ({ capacity }: SchedulerNode, needed: Amounts): boolean => {
   for (const [name, amount] of needed) if (amount > (capacity.get(name) ?? 0)) return false;
   return true;
 };
 
-function roomiestOf(nodes: readonly SchedulerNode[]): SchedulerNode | null {
-  let roomiest: SchedulerNode | null = null;
+function nodeWithMostCapacity(nodes: readonly SchedulerNode[]): SchedulerNode | null {
+  let mostFree: SchedulerNode | null = null;
   for (const node of nodes) {
-    if (roomiest === null || compareCapacities(node.capacity, roomiest.capacity) < 0) {
-      roomiest = node;
+    if (mostFree === null || compareCapacities(node.capacity, mostFree.capacity) < 0) {
+      mostFree = node;
     }
   }
-  return roomiest;
+  return mostFree;
 }
 
 /** The total utilization of those resources that are still unassigned. */
@@ -83,7 +86,7 @@ function addNeed(
   if (!resource.unassigned) return;
   switch (resource.kind) {
     case "primitive":
-      return release(sum, resource.input.utilization);
+      return addCapacity(sum, resource.input.utilization);
     case "group":
       return addGroupNeed(resource, all, sum);
     case "clone":
@@ -132,7 +135,7 @@ function collect(resource: Resource, origin: Resource, found: Set<Resource>): vo
   for (const colocation of resource.thisWith) {
     const { primary, score } = colocation;
     if (primary === origin || score < INFINITY) continue;
-    if (effectOf(resource, primary, colocation, true) === "location") {
+    if (colocationEffectOf(resource, primary, colocation, true) === "location") {
       collect(primary, origin, found);
     }
   }
@@ -141,7 +144,7 @@ function collect(resource: Resource, origin: Resource, found: Set<Resource>): vo
     if (dependent === origin || score < INFINITY) continue;
     // It is not yet known which instance of the clone the dependent will be colocated with.
     if (resource.kind === "clone" && dependent.kind !== "clone") continue;
-    if (effectOf(dependent, resource, colocation, true) === "location") {
+    if (colocationEffectOf(dependent, resource, colocation, true) === "location") {
       collect(dependent, origin, found);
     }
   }

@@ -3,17 +3,21 @@
  * `runnable` blocks it.
  */
 import type { Clone, GraphAction, Group, SchedulerNode } from "../state/mod.ts";
-import { instanceTask, latestAction, partOf } from "./find_action.ts";
+import { instanceTask, latestAction, memberTaskOf } from "./find_action.ts";
 
 /**
  * Called after a flag of the action has changed, so that `FlagPropagation` can track the change.
  */
-export type Touch = (action: GraphAction) => void;
+export type FlagChangeListener = (action: GraphAction) => void;
 
-export type Flag = "optional" | "runnable" | "migrateRunnable";
+export type ActionFlag = "optional" | "runnable" | "migrateRunnable";
 
 /** Clears a flag. Returns true if it was set. */
-export function clearFlag(action: GraphAction, flag: Flag, touch: Touch): boolean {
+export function clearFlag(
+  action: GraphAction,
+  flag: ActionFlag,
+  touch: FlagChangeListener,
+): boolean {
   if (!action[flag]) return false;
   action[flag] = false;
   touch(action);
@@ -23,11 +27,11 @@ export function clearFlag(action: GraphAction, flag: Flag, touch: Touch): boolea
 /**
  * Clears a flag, and records the action `because` as the reason if it belongs to another resource.
  */
-export function clearBecause(
+export function clearFlagWithReason(
   action: GraphAction,
-  flag: Flag,
+  flag: ActionFlag,
   because: GraphAction,
-  touch: Touch,
+  touch: FlagChangeListener,
 ): void {
   if (!clearFlag(action, flag, touch) || action.resource === because.resource) return;
   if (action.reason === null && flag !== "optional") action.awaits = because;
@@ -40,7 +44,7 @@ export function clearBecause(
 /** Flags as bits, so that several can be tested at once. */
 export const FLAG = { optional: 1, runnable: 2, migrateRunnable: 4 } as const;
 
-export const ownFlags = (action: GraphAction): number =>
+export const ownActionFlags = (action: GraphAction): number =>
   (action.optional ? FLAG.optional : 0) | (action.runnable ? FLAG.runnable : 0) |
   (action.migrateRunnable ? FLAG.migrateRunnable : 0);
 
@@ -49,7 +53,11 @@ export const ownFlags = (action: GraphAction): number =>
  * clone's action derives its flags from its children's actions. Source: Pacemaker's method
  * `action_flags`.
  */
-export function actionFlags(action: GraphAction, node: SchedulerNode | null, touch: Touch): number {
+export function actionFlags(
+  action: GraphAction,
+  node: SchedulerNode | null,
+  touch: FlagChangeListener,
+): number {
   const { resource } = action;
   switch (resource?.kind) {
     case "group":
@@ -57,7 +65,7 @@ export function actionFlags(action: GraphAction, node: SchedulerNode | null, tou
     case "clone":
       return cloneFlags(action, resource, node, touch);
     default:
-      return ownFlags(action);
+      return ownActionFlags(action);
   }
 }
 
@@ -66,11 +74,11 @@ function groupFlags(
   action: GraphAction,
   group: Group,
   node: SchedulerNode | null,
-  touch: Touch,
+  touch: FlagChangeListener,
 ): number {
   let optional = true;
   let runnable = true;
-  const task = partOf(action.task);
+  const task = memberTaskOf(action.task);
   for (const member of group.children) {
     const part = latestAction(member, task, node);
     if (part === null) {
@@ -94,7 +102,7 @@ function cloneFlags(
   action: GraphAction,
   clone: Clone,
   node: SchedulerNode | null,
-  touch: Touch,
+  touch: FlagChangeListener,
 ): number {
   let optional = true;
   let runnable = false;

@@ -1,11 +1,11 @@
 /** Edges of the graph: one action comes before another. */
-import { type Follower, type GraphAction, ORDER } from "../state/mod.ts";
+import { type GraphAction, ORDER, type OutgoingEdge } from "../state/mod.ts";
 
 /**
  * If both actions have more edges than this, duplicate edges are found through an index instead of
  * a linear search.
  */
-const FEW = 16;
+const MAX_UNINDEXED_EDGES = 16;
 
 /**
  * Adds an edge from `first` to `then`. Returns false and adds nothing if an existing edge between
@@ -30,8 +30,8 @@ export function orderActions(first: GraphAction, then: GraphAction, flags: numbe
 
 /** The union of the original flags of all edges between two actions. */
 function kindsBetween(first: GraphAction, then: GraphAction): number {
-  if (first.after.length <= FEW) return kindsAmong(first.after, then);
-  if (then.before.length <= FEW) return kindsAmong(then.before, first);
+  if (first.after.length <= MAX_UNINDEXED_EDGES) return kindsAmong(first.after, then);
+  if (then.before.length <= MAX_UNINDEXED_EDGES) return kindsAmong(then.before, first);
   let index = first.kindsAfter;
   if (index === null) {
     index = new Map();
@@ -43,7 +43,7 @@ function kindsBetween(first: GraphAction, then: GraphAction): number {
   return index.get(then.id) ?? 0;
 }
 
-function kindsAmong(edges: readonly Follower[], other: GraphAction): number {
+function kindsAmong(edges: readonly OutgoingEdge[], other: GraphAction): number {
   let kinds = 0;
   for (const edge of edges) if (edge.action === other) kinds |= edge.given;
   return kinds;

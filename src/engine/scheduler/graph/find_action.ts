@@ -3,12 +3,15 @@
  * `running`.
  */
 import type { GraphAction, Resource, SchedulerNode } from "../state/mod.ts";
-import { own } from "../../../base/mod.ts";
+import { getOwn } from "../../../base/mod.ts";
 
 /**
  * Visits the items in reverse. Pacemaker prepends to its lists, so it visits the newest item first.
  */
-export function latestFirst<Item>(items: readonly Item[], visit: (item: Item) => void): void {
+export function forEachNewestFirst<Item>(
+  items: readonly Item[],
+  visit: (item: Item) => void,
+): void {
   for (let index = items.length - 1; index >= 0; index -= 1) visit(items[index] as Item);
 }
 
@@ -36,20 +39,23 @@ export function actionsOf(resource: Resource, task: string, interval = 0): Graph
 }
 
 /** A resource's actions for a task on one node, without recurring ones. */
-export const actionsAt = (resource: Resource, task: string, node: SchedulerNode): GraphAction[] =>
-  actionsOf(resource, task).filter((one) => one.node === node);
+export const actionsOnNode = (
+  resource: Resource,
+  task: string,
+  node: SchedulerNode,
+): GraphAction[] => actionsOf(resource, task).filter((one) => one.node === node);
 
 /** The probes of a resource, which are monitors with interval 0. */
 export const probesOf = (resource: Resource): GraphAction[] => actionsOf(resource, "monitor");
 
-const WHOLES: Readonly<Record<string, string>> = {
+const COMPLETION_TASKS: Readonly<Record<string, string>> = {
   start: "running",
   stop: "stopped",
   promote: "promoted",
   demote: "demoted",
 };
 
-const PARTS: Readonly<Record<string, string>> = {
+const MEMBER_TASKS: Readonly<Record<string, string>> = {
   running: "start",
   stopped: "stop",
   promoted: "promote",
@@ -60,24 +66,24 @@ const PARTS: Readonly<Record<string, string>> = {
  * The completion task of a group's or clone's task, such as `running` for `start`. Null if there is
  * none.
  */
-export const endOf = (task: string): string | null =>
-  own(WHOLES, task) ?? (Object.hasOwn(PARTS, task) ? task : null);
+export const completionTaskOf = (task: string): string | null =>
+  getOwn(COMPLETION_TASKS, task) ?? (Object.hasOwn(MEMBER_TASKS, task) ? task : null);
 
 /** The member task that corresponds to a group's or clone's task, such as `start` for `running`. */
-export const partOf = (task: string): string => own(PARTS, task) ?? task;
+export const memberTaskOf = (task: string): string => getOwn(MEMBER_TASKS, task) ?? task;
 
 /**
  * For a notification pseudo action, the task that it announces. For any other action, its own task.
  */
-export const pointOf = (action: GraphAction): string =>
+export const underlyingTaskOf = (action: GraphAction): string =>
   action.task === "notify" || action.task === "notified"
     ? action.meta.get("notify_key_operation") ?? action.task
     : action.task;
 
 /** The instance task that corresponds to an action of the clone. */
 export function instanceTask(action: GraphAction): string {
-  const point = pointOf(action);
+  const point = underlyingTaskOf(action);
   const resource = action.resource;
   const child = resource !== null && resource.kind === "clone" ? resource.children[0] : undefined;
-  return child?.kind === "group" ? point : partOf(point);
+  return child?.kind === "group" ? point : memberTaskOf(point);
 }

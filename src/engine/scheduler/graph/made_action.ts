@@ -3,7 +3,7 @@ import { GraphAction, type Resource, type SchedulerNode, type WorkingSet } from 
 import type { Millis } from "../../../model/mod.ts";
 
 /** The fields that identify an action. */
-export interface ActionName {
+export interface ActionIdentity {
   readonly resource: Resource | null;
   readonly node: SchedulerNode | null;
   readonly task: string;
@@ -17,10 +17,10 @@ export interface ActionName {
  * Finds or creates the action for this task, interval and node. A matching action that has no node
  * yet is bound to the requested node.
  */
-export function findOrMake(working: WorkingSet, name: ActionName): GraphAction {
+export function findOrCreateAction(working: WorkingSet, name: ActionIdentity): GraphAction {
   const { resource, node, task, interval = 0 } = name;
   const key = name.key ?? (resource === null ? task : null);
-  const among = resource?.actions ?? working.singles.get(key ?? task) ?? [];
+  const among = resource?.actions ?? working.nonResourceActions.get(key ?? task) ?? [];
   for (const one of among) {
     if (node !== null && one.node !== null && one.node !== node) continue;
     if (resource !== null && (one.interval !== interval || !one.isNamed(task, key))) continue;
@@ -29,7 +29,7 @@ export function findOrMake(working: WorkingSet, name: ActionName): GraphAction {
   }
   const action = new GraphAction(working.actions.length, resource, node, task, interval, key);
   working.actions.push(action);
-  if (resource === null) working.singles.set(action.key, [...among, action]);
+  if (resource === null) working.nonResourceActions.set(action.key, [...among, action]);
   else resource.actions.push(action);
   // Only starts and promotes need quorum or fencing.
   if (resource?.kind === "primitive" && (task === "start" || task === "promote")) {
@@ -44,14 +44,14 @@ export const nodeAction = (
   node: SchedulerNode,
   task: string,
   key: string,
-): GraphAction => findOrMake(working, { resource: null, node, task, key });
+): GraphAction => findOrCreateAction(working, { resource: null, node, task, key });
 
 /**
  * Finds or creates a pseudo action that belongs to no resource. A new action is optional. Source:
  * get_pseudo_op.
  */
 export function pseudoAction(working: WorkingSet, name: string): GraphAction {
-  const action = findOrMake(working, { resource: null, node: null, task: name });
+  const action = findOrCreateAction(working, { resource: null, node: null, task: name });
   action.pseudo = true;
   return action;
 }

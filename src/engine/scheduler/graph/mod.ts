@@ -16,13 +16,13 @@
  * - Creation order breaks ties, and matches Pacemaker's.
  */
 export {
+  type ActionFlag,
   actionFlags,
-  clearBecause,
   clearFlag,
+  clearFlagWithReason,
   FLAG,
-  type Flag,
-  ownFlags,
-  type Touch,
+  type FlagChangeListener,
+  ownActionFlags,
 } from "./action_flags.ts";
 export { orderActions } from "./edge.ts";
 export {
@@ -33,15 +33,15 @@ export {
   triggerUnfencing,
 } from "./fence_action.ts";
 export {
-  actionsAt,
   actionsOf,
-  endOf,
+  actionsOnNode,
+  completionTaskOf,
+  forEachNewestFirst,
   instanceTask,
   latestAction,
-  latestFirst,
-  pointOf,
   probesOf,
+  underlyingTaskOf,
 } from "./find_action.ts";
 export { nodeAction, pseudoAction } from "./made_action.ts";
-export { newAction, resourcePseudo } from "./new_action.ts";
+export { newAction, resourcePseudoAction } from "./new_action.ts";
 export { newOrdering, orderTasks } from "./new_ordering.ts";

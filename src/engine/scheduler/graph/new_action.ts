@@ -1,9 +1,9 @@
 /** Creates resource actions and sets their initial optional and runnable flags (custom_action). */
-import { type GraphAction, rank, type Resource, type WorkingSet } from "../state/mod.ts";
-import { type ActionName, findOrMake } from "./made_action.ts";
+import { type GraphAction, type Resource, roleRank, type WorkingSet } from "../state/mod.ts";
+import { type ActionIdentity, findOrCreateAction } from "./made_action.ts";
 import { fenceNode } from "./fence_action.ts";
 
-interface ActionSpec extends ActionName {
+interface ActionSpec extends ActionIdentity {
   readonly resource: Resource;
   readonly optional: boolean;
 }
@@ -14,7 +14,7 @@ interface ActionSpec extends ActionName {
  */
 export function newAction(working: WorkingSet, spec: ActionSpec): GraphAction {
   const { resource, optional } = spec;
-  const action = findOrMake(working, spec);
+  const action = findOrCreateAction(working, spec);
   if (!action.pseudo && action.node !== null && !resource.managed && action.interval === 0) {
     action.optional = true;
   } else if (!optional) {
@@ -25,7 +25,7 @@ export function newAction(working: WorkingSet, spec: ActionSpec): GraphAction {
 }
 
 /** Finds or creates a pseudo action of a group or clone, which brackets its children's actions. */
-export function resourcePseudo(
+export function resourcePseudoAction(
   working: WorkingSet,
   resource: Resource,
   task: string,
@@ -68,7 +68,7 @@ function judgeQuorum(working: WorkingSet, resource: Resource, action: GraphActio
       action.reason = "no quorum";
       return;
     case "freeze":
-      if (!isActive(resource) || rank(resource.nextRole) > rank(resource.role)) {
+      if (!isActive(resource) || roleRank(resource.nextRole) > roleRank(resource.role)) {
         action.runnable = false;
         action.reason = "quorum freeze";
       }

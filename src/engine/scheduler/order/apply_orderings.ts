@@ -1,15 +1,15 @@
 /** Turns orderings into edges between actions, and propagates flags along the edges. */
 import {
   type GraphAction,
+  highestRoleOf,
   ORDER,
   type Ordering,
   type Resource,
-  roleOf,
   type WorkingSet,
 } from "../state/mod.ts";
-import { Settling } from "./settling.ts";
-import { scan } from "./update_action.ts";
-import { actionsOf, latestFirst, newAction, orderActions } from "../graph/mod.ts";
+import { FlagPropagation } from "./settling.ts";
+import { updateActionForOrderings } from "./update_action.ts";
+import { actionsOf, forEachNewestFirst, newAction, orderActions } from "../graph/mod.ts";
 import { blockDependents } from "./block_dependents.ts";
 import { orderProbes } from "./probe_order.ts";
 import { breakLoadLoops } from "./plan.ts";
@@ -22,10 +22,10 @@ export function applyOrderings(working: WorkingSet): void {
   // Creation order matters: an ordering may create a missing action, which later orderings then
   // find.
   for (const ordering of working.orderings) resolve(working, ordering);
-  const settling = new Settling(working, scan);
-  latestFirst(working.actions, (action) => blockDependents(settling, action));
+  const settling = new FlagPropagation(working, updateActionForOrderings);
+  forEachNewestFirst(working.actions, (action) => blockDependents(settling, action));
   orderProbes(working);
-  latestFirst(working.actions, (action) => settling.update(action));
+  forEachNewestFirst(working.actions, (action) => settling.update(action));
   breakLoadLoops(working);
 }
 
@@ -56,8 +56,8 @@ function firstActions(
  * Whether the resource is already stopped or demoted, so that no action needs to wait for the task.
  */
 function isDone(resource: Resource, task: string): boolean {
-  if (task === "stop") return roleOf(resource, "now") === "stopped";
-  return task === "demote" && roleOf(resource, "now") === "unpromoted";
+  if (task === "stop") return highestRoleOf(resource, "now") === "stopped";
+  return task === "demote" && highestRoleOf(resource, "now") === "unpromoted";
 }
 
 function orderThen(first: GraphAction, ordering: Ordering): void {

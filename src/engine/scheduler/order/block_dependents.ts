@@ -1,17 +1,17 @@
 /** Mandatory colocations: if the primary cannot start, the dependent cannot. */
-import type { Settling } from "./settling.ts";
-import { type GraphAction, type Resource, topOf } from "../state/mod.ts";
-import { clearFlag, latestAction, latestFirst } from "../graph/mod.ts";
+import type { FlagPropagation } from "./settling.ts";
+import { type GraphAction, type Resource, topLevelOf } from "../state/mod.ts";
+import { clearFlag, forEachNewestFirst, latestAction } from "../graph/mod.ts";
 import { INFINITY } from "../../../model/mod.ts";
 
 /**
  * Blocks the colocation dependents of an unrunnable start or promote, unless another instance can
  * still run that task.
  */
-export function blockDependents(s: Settling, action: GraphAction): void {
+export function blockDependents(s: FlagPropagation, action: GraphAction): void {
   const { resource, task, runnable } = action;
   if (runnable || resource === null || (task !== "start" && task !== "promote")) return;
-  const top = topOf(resource);
+  const top = topLevelOf(resource);
   if (top.kind !== "primitive") {
     for (const child of top.children) {
       const other = latestAction(child, task, null);
@@ -26,8 +26,8 @@ export function blockDependents(s: Settling, action: GraphAction): void {
   }
 }
 
-function block(s: Settling, resource: Resource, task: string, because: string): void {
-  latestFirst(resource.actions, (action) => {
+function block(s: FlagPropagation, resource: Resource, task: string, because: string): void {
+  forEachNewestFirst(resource.actions, (action) => {
     if (action.task !== task || !clearFlag(action, "runnable", s.touch)) return;
     action.reason ??= because;
     blockDependents(s, action);

@@ -4,21 +4,21 @@
  */
 import {
   ABSENT,
-  byNumber,
+  byInstanceNumber,
+  type ChildResource,
   type Clone,
   cloneOf,
   type Group,
-  type Instance,
   isFenceDevice,
   isUnfencingUsed,
   ORDER,
   type Primitive,
-  rank,
   type Resource,
+  roleRank,
   type WorkingSet,
 } from "../state/mod.ts";
 import { fenceAction, newOrdering, orderTasks } from "../graph/mod.ts";
-import { orderLoad } from "./load_ordering.ts";
+import { addUtilizationOrderings } from "./load_ordering.ts";
 import { newColocation } from "../assign/mod.ts";
 import { INFINITY } from "../../../model/mod.ts";
 
@@ -26,7 +26,7 @@ const { optional, impliesFirst, impliesThen, needsFirst, restart, sameNode } = O
 const { showsFirst, showsThen, cancelsFirst } = ORDER;
 
 /** Adds the implicit constraints of all resources. */
-export function internalConstraints(working: WorkingSet): void {
+export function addInternalConstraints(working: WorkingSet): void {
   for (const resource of working.resources) orderInside(working, resource);
 }
 
@@ -48,7 +48,7 @@ function orderInside(working: WorkingSet, resource: Resource): void {
 function orderPrimitive(working: WorkingSet, resource: Primitive): void {
   if (!resource.managed) return;
   orderTasks(working, resource, "stop", resource, "start", optional | impliesThen | restart);
-  if (isInPromotable(resource) || rank(resource.role) > rank("unpromoted")) {
+  if (isInPromotable(resource) || roleRank(resource.role) > roleRank("unpromoted")) {
     orderTasks(working, resource, "demote", resource, "stop", ORDER.impliesFirstIfPromoted);
     orderTasks(working, resource, "start", resource, "promote", needsFirst);
   }
@@ -60,7 +60,7 @@ function orderPrimitive(working: WorkingSet, resource: Primitive): void {
   if (resource.requires === "unfencing" && isUnfencingUsed(working) && !isFenceDevice(resource)) {
     orderUnfencing(working, resource);
   }
-  orderLoad(working, resource);
+  addUtilizationOrderings(working, resource);
   tieToContainer(working, resource);
 }
 
@@ -175,8 +175,8 @@ function orderClone(working: WorkingSet, clone: Clone): void {
     orderTasks(working, clone, "demoted", clone, "stop", optional);
     orderTasks(working, clone, "running", clone, "promote", needsFirst);
   }
-  if (clone.ordered) clone.children.sort(byNumber);
-  let previous: Instance | null = null;
+  if (clone.ordered) clone.children.sort(byInstanceNumber);
+  let previous: ChildResource | null = null;
   for (const instance of clone.children) {
     orderInside(working, instance);
     orderInstance(working, clone, instance, previous);
@@ -188,8 +188,8 @@ function orderClone(working: WorkingSet, clone: Clone): void {
 function orderInstance(
   working: WorkingSet,
   clone: Clone,
-  instance: Instance,
-  previous: Instance | null,
+  instance: ChildResource,
+  previous: ChildResource | null,
 ) {
   const chained = clone.ordered ? previous : null;
   orderTasks(working, clone, "start", instance, "start", needsFirst | showsFirst);
@@ -209,7 +209,7 @@ function orderRoles(working: WorkingSet, clone: Clone): void {
   orderTasks(working, clone, "demoted", clone, "promote", optional);
   orderTasks(working, clone, "running", clone, "promote", optional);
   orderTasks(working, clone, "demote", clone, "demoted", optional);
-  let previous: Instance | null = null;
+  let previous: ChildResource | null = null;
   for (const instance of clone.children) {
     const chained = clone.ordered ? previous : null;
     orderTasks(working, instance, "demote", instance, "promote", optional);

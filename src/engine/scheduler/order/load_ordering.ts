@@ -13,7 +13,7 @@ import { newOrdering, pseudoAction } from "../graph/mod.ts";
  * Orders a resource's stops and starts around the `load_stopped` pseudo actions, if the placement
  * strategy uses utilization.
  */
-export function orderLoad(working: WorkingSet, resource: Primitive): void {
+export function addUtilizationOrderings(working: WorkingSet, resource: Primitive): void {
   if (working.input.options.placementStrategy === "default") return;
   if (resource.input.utilization.size === 0) return;
   for (const node of resource.runningOn) {

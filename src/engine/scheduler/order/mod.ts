@@ -15,6 +15,6 @@
  * - An action in the plan waits only for actions in the plan.
  */
 export { applyOrderings } from "./apply_orderings.ts";
-export { internalConstraints } from "./internal_constraints.ts";
+export { addInternalConstraints } from "./internal_constraints.ts";
 export { markPlan } from "./plan.ts";
 export { unpackOrders } from "./unpack_orders.ts";

@@ -1,34 +1,34 @@
 /** Selects the actions that enter the plan, and their prerequisites (pcmk__create_graph). */
 import {
   type Clone,
-  type Edge,
   type GraphAction,
+  type IncomingEdge,
   ORDER,
   type Resource,
   type WorkingSet,
 } from "../state/mod.ts";
-import { actionFlags, latestFirst } from "../graph/mod.ts";
+import { actionFlags, forEachNewestFirst } from "../graph/mod.ts";
 import { createNotifications } from "../act/mod.ts";
 
 /** Marks as `inPlan` the actions of the plan and the incoming edges that they wait for. */
 export function markPlan(working: WorkingSet): void {
   for (const resource of working.resources) addResource(working, resource);
-  latestFirst(working.actions, add);
+  forEachNewestFirst(working.actions, add);
 }
 
 function addResource(working: WorkingSet, resource: Resource): void {
   if (resource.kind === "clone") return addClone(working, resource);
-  latestFirst(resource.actions, add);
+  forEachNewestFirst(resource.actions, add);
   if (resource.kind === "group") {
     for (const member of resource.children) addResource(working, member);
   }
 }
 
 function addClone(working: WorkingSet, clone: Clone): void {
-  latestFirst(clone.actions, (action) => actionFlags(action, null, () => {}));
+  forEachNewestFirst(clone.actions, (action) => actionFlags(action, null, () => {}));
   createNotifications(working, clone);
   for (const instance of clone.children) addResource(working, instance);
-  latestFirst(clone.actions, add);
+  forEachNewestFirst(clone.actions, add);
 }
 
 function add(action: GraphAction): void {
@@ -41,18 +41,20 @@ function add(action: GraphAction): void {
 /**
  * Fast path: edges that are strictly ascending by action id, as most are, contain no duplicates.
  */
-function isAscending(edges: readonly Edge[]): boolean {
+function isAscending(edges: readonly IncomingEdge[]): boolean {
   for (let index = 1; index < edges.length; index += 1) {
-    if ((edges[index - 1] as Edge).action.id >= (edges[index] as Edge).action.id) return false;
+    if ((edges[index - 1] as IncomingEdge).action.id >= (edges[index] as IncomingEdge).action.id) {
+      return false;
+    }
   }
   return true;
 }
 
 /** Merges edges from the same action into one edge that has all their flags. */
-function mergeDuplicates(edges: Edge[]): void {
+function mergeDuplicates(edges: IncomingEdge[]): void {
   if (isAscending(edges)) return;
   edges.sort((one, other) => one.action.id - other.action.id);
-  let kept = edges[0] as Edge;
+  let kept = edges[0] as IncomingEdge;
   for (const edge of edges.slice(1)) {
     if (edge.action !== kept.action) {
       kept = edge;
@@ -83,7 +85,7 @@ const PASSIVE = ORDER.optional | ORDER.showsFirst | ORDER.showsThen;
  * Whether `action` waits for the action at the start of `edge`. Permanently disables a utilization
  * or anti-colocation ordering that does not apply.
  */
-function isAwaited(action: GraphAction, edge: Edge): boolean {
+function isAwaited(action: GraphAction, edge: IncomingEdge): boolean {
   const { action: input, type } = edge;
   if (edge.state === "inPlan") return true;
   if (type === ORDER.none || edge.state === "duplicate") return false;
@@ -95,7 +97,9 @@ function isAwaited(action: GraphAction, edge: Edge): boolean {
   const isStop = input.task === "stop" && input.interval === 0;
   if (type === ORDER.optional && input.migrateRunnable && isStop) return false;
   if (type === ORDER.load || type === ORDER.apart) {
-    const applies = type === ORDER.load ? isRoomNeeded(action, input) : isInTheWay(action, input);
+    const applies = type === ORDER.load
+      ? loadOrderingApplies(action, input)
+      : antiColocationOrderingApplies(action, input);
     if (!applies) edge.type = ORDER.none;
     return applies;
   }
@@ -107,7 +111,7 @@ function isAwaited(action: GraphAction, edge: Edge): boolean {
  * Whether a utilization ordering applies. For a migration, the capacity is needed on the target
  * node.
  */
-function isRoomNeeded(action: GraphAction, { node, optional }: GraphAction): boolean {
+function loadOrderingApplies(action: GraphAction, { node, optional }: GraphAction): boolean {
   if (action.resource !== null && action.task === "migrate_to") {
     const { assignedTo } = action.resource;
     return node !== null && node === assignedTo;
@@ -115,7 +119,10 @@ function isRoomNeeded(action: GraphAction, { node, optional }: GraphAction): boo
   return node !== null && node === action.node && !optional;
 }
 
-function isInTheWay(action: GraphAction, { node, optional }: GraphAction): boolean {
+function antiColocationOrderingApplies(
+  action: GraphAction,
+  { node, optional }: GraphAction,
+): boolean {
   return !optional && (node === null || action.node === null || node === action.node);
 }
 

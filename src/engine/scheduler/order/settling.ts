@@ -1,6 +1,12 @@
 /** Propagates action flags along the edges until they reach a fixed point. */
-import type { Follower, GraphAction, Resource, SchedulerNode, WorkingSet } from "../state/mod.ts";
-import { actionFlags, FLAG, ownFlags } from "../graph/mod.ts";
+import type {
+  GraphAction,
+  OutgoingEdge,
+  Resource,
+  SchedulerNode,
+  WorkingSet,
+} from "../state/mod.ts";
+import { actionFlags, FLAG, ownActionFlags } from "../graph/mod.ts";
 
 /** Bit flags for which of an ordering's two actions changed. */
 export const CHANGED = { nothing: 0, first: 1, then: 2 } as const;
@@ -8,13 +14,13 @@ export const CHANGED = { nothing: 0, first: 1, then: 2 } as const;
 /**
  * The maximum recursion depth of `update`. Deeper updates are queued until the outermost call ends.
  */
-const DEEPEST = 150;
+const MAX_UPDATE_DEPTH = 150;
 
 /**
  * Cached flags of a group's or clone's action on a node, valid while `stateOf` still returns
  * `state`.
  */
-interface KnownFlags {
+interface CachedFlags {
   readonly node: SchedulerNode | null;
   readonly state: number;
   readonly flags: number;
@@ -24,7 +30,7 @@ interface KnownFlags {
  * Drives flag propagation. It counts the flag changes of each action, so that an ordering is
  * evaluated again only if one of its actions has changed.
  */
-export class Settling {
+export class FlagPropagation {
   /** A logical clock: the total number of flag changes. */
   clock = 0;
   /** The number of flag changes of each action, by action id. */
@@ -33,15 +39,15 @@ export class Settling {
   readonly #resources: Uint32Array;
   /** By action id: the value of `clock` when the action's orderings were last found consistent. */
   readonly #settled: Float64Array;
-  readonly #wholeFlags = new Map<GraphAction, KnownFlags>();
-  readonly #nodeFlags = new Map<GraphAction, KnownFlags>();
+  readonly #wholeFlags = new Map<GraphAction, CachedFlags>();
+  readonly #nodeFlags = new Map<GraphAction, CachedFlags>();
   readonly #later: GraphAction[] = [];
   #depth = 0;
-  readonly #scan: (settling: Settling, action: GraphAction) => void;
+  readonly #scan: (settling: FlagPropagation, action: GraphAction) => void;
 
   constructor(
     readonly working: WorkingSet,
-    scan: (settling: Settling, action: GraphAction) => void,
+    scan: (settling: FlagPropagation, action: GraphAction) => void,
   ) {
     this.#scan = scan;
     this.#actions = new Uint32Array(working.actions.length);
@@ -70,7 +76,9 @@ export class Settling {
 
   /** Returns `actionFlags`, cached for groups and clones. */
   flagsOf(action: GraphAction, node: SchedulerNode | null): number {
-    if (action.resource === null || action.resource.kind === "primitive") return ownFlags(action);
+    if (action.resource === null || action.resource.kind === "primitive") {
+      return ownActionFlags(action);
+    }
     const known = node === null ? this.#wholeFlags : this.#nodeFlags;
     const last = known.get(action);
     if (last !== undefined && last.node === node && last.state === this.stateOf(action)) {
@@ -94,7 +102,7 @@ export class Settling {
   /** Evaluates all orderings that end at this action, and propagates the resulting changes. */
   update(action: GraphAction): void {
     if (this.#settled[action.id] === this.clock) return;
-    if (this.#depth >= DEEPEST) {
+    if (this.#depth >= MAX_UPDATE_DEPTH) {
       this.#later.push(action);
       return;
     }
@@ -112,7 +120,7 @@ export class Settling {
   /** Updates every action that is ordered directly after this one. */
   updateAfter(action: GraphAction): void {
     for (let index = action.after.length - 1; index >= 0; index -= 1) {
-      this.update((action.after[index] as Follower).action);
+      this.update((action.after[index] as OutgoingEdge).action);
     }
   }
 }

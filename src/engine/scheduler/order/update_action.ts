@@ -2,29 +2,29 @@
  * Updates an action and its predecessors according to their orderings, which can make either one
  * required or unrunnable. Source: pcmk__update_action_for_orderings.
  */
-import { CHANGED, type Settling } from "./settling.ts";
+import { CHANGED, type FlagPropagation } from "./settling.ts";
 import {
-  type Edge,
   type GraphAction,
+  type IncomingEdge,
   isInside,
   ORDER,
-  placeOf,
   type Resource,
   type SchedulerNode,
+  singleNodeOf,
 } from "../state/mod.ts";
 import { blockDependents } from "./block_dependents.ts";
-import { endOf, latestAction, orderActions, ownFlags } from "../graph/mod.ts";
+import { completionTaskOf, latestAction, orderActions, ownActionFlags } from "../graph/mod.ts";
 import { updateEdge } from "./update_edge.ts";
 
 /** Evaluates each ordering that ends at `then` once, and propagates changes immediately. */
-export function scan(s: Settling, then: GraphAction): void {
+export function updateActionForOrderings(s: FlagPropagation, then: GraphAction): void {
   const wasRunnable = then.runnable;
   const before = allFlags(then);
   if (then.requiresAny) beginCount(then);
   let changed: number = CHANGED.nothing;
   // Newest edge first. Edges that are added during the loop are not visited here.
   for (let index = then.before.length - 1; index >= 0; index -= 1) {
-    const edge = then.before[index] as Edge;
+    const edge = then.before[index] as IncomingEdge;
     if (edge.type === ORDER.none) continue;
     const first = edge.action;
     const counts = then.requiresAny && (edge.type & ORDER.oneOrMore) !== 0;
@@ -51,7 +51,7 @@ export function scan(s: Settling, then: GraphAction): void {
   s.updateAfter(then);
 }
 
-const allFlags = (action: GraphAction): number => ownFlags(action) | (action.shown ? 8 : 0);
+const allFlags = (action: GraphAction): number => ownActionFlags(action) | (action.shown ? 8 : 0);
 
 /** Resets the count of runnable predecessors of an action that needs only some of them. */
 function beginCount(then: GraphAction): void {
@@ -60,7 +60,7 @@ function beginCount(then: GraphAction): void {
   then.runnable = false;
 }
 
-function updateOne(s: Settling, edge: Edge, then: GraphAction): number {
+function updateOne(s: FlagPropagation, edge: IncomingEdge, then: GraphAction): number {
   const first = edge.action;
   const firstNode = nodeOf(first);
   const thenNode = nodeOf(then);
@@ -72,7 +72,7 @@ function updateOne(s: Settling, edge: Edge, then: GraphAction): number {
   if ((edge.type & ORDER.cancelsFirst) !== 0 && first.resource !== null && !then.optional) {
     cancel(s, first);
   }
-  const end = endOfCollective(first, then);
+  const end = completionActionFor(first, then);
   if (end !== first) {
     if (!orderActions(end, then, edge.type)) return CHANGED.nothing;
     edge.type = ORDER.none;
@@ -89,11 +89,11 @@ function updateOne(s: Settling, edge: Edge, then: GraphAction): number {
 function nodeOf(action: GraphAction): SchedulerNode | null {
   const { resource } = action;
   return resource?.kind === "group" && action.task === "start"
-    ? placeOf(resource, "next")
+    ? singleNodeOf(resource, "next")
     : action.node;
 }
 
-function cancel(s: Settling, action: GraphAction): void {
+function cancel(s: FlagPropagation, action: GraphAction): void {
   if (!action.optional) {
     action.optional = true;
     s.touch(action);
@@ -106,12 +106,12 @@ function cancel(s: Settling, action: GraphAction): void {
  * post-notifications if it has any. Returns that completion action, or else `first`. Source:
  * action_for_ordering.
  */
-function endOfCollective(first: GraphAction, then: GraphAction): GraphAction {
+function completionActionFor(first: GraphAction, then: GraphAction): GraphAction {
   const { resource } = first;
   if (resource === null || resource.kind === "primitive" || then.resource === null) return first;
   if (resource === then.resource || isInside(resource, then.resource)) return first;
   if (first.interval > 0 || first.task === "notify" || first.task === "notified") return first;
-  const end = endOf(first.task);
+  const end = completionTaskOf(first.task);
   if (end === null) return first;
   if (resource.notify && resource.parent === null) {
     return (resource.kind === "clone" ? notifiedOf(resource.notifications, end) : null) ?? first;

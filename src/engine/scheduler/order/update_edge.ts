@@ -1,8 +1,8 @@
 /** Applies each `ORDER` flag of one edge to its two actions. */
-import { clearFlag, FLAG, type Flag } from "../graph/mod.ts";
-import { CHANGED, type Settling } from "./settling.ts";
-import { type Edge, type GraphAction, ORDER, type Resource } from "../state/mod.ts";
-import { isInterleaved, type Relation, updateRelated } from "./update_related.ts";
+import { type ActionFlag, clearFlag, FLAG } from "../graph/mod.ts";
+import { CHANGED, type FlagPropagation } from "./settling.ts";
+import { type GraphAction, type IncomingEdge, ORDER, type Resource } from "../state/mod.ts";
+import { isInterleaved, type OrderingUpdate, updateOrderedActions } from "./update_related.ts";
 
 const BOTH = FLAG.optional | FLAG.runnable;
 
@@ -11,8 +11,8 @@ const BOTH = FLAG.optional | FLAG.runnable;
  * include those of members and instances.
  */
 export function updateEdge(
-  s: Settling,
-  edge: Edge,
+  s: FlagPropagation,
+  edge: IncomingEdge,
   then: GraphAction,
   firstFlags: number,
   thenFlags: number,
@@ -27,8 +27,8 @@ export function updateEdge(
   }
   const apply = (whose: Resource | null, type: number, filter: number, flags = firstFlags) => {
     if (whose === null) return;
-    const relation: Relation = { first, then, node, flags, filter, type };
-    changed |= updateRelated(s, whose, relation);
+    const relation: OrderingUpdate = { first, then, node, flags, filter, type };
+    changed |= updateOrderedActions(s, whose, relation);
   };
   const { resource } = then;
   if (has(edge, ORDER.impliesThen)) {
@@ -71,10 +71,10 @@ export function updateEdge(
   return changed;
 }
 
-const has = ({ type }: Edge, flag: number): boolean => (type & flag) !== 0;
+const has = ({ type }: IncomingEdge, flag: number): boolean => (type & flag) !== 0;
 
 /** Clears a flag. Returns the `CHANGED` bit `whose` if the flag was set. */
-const clear = (s: Settling, action: GraphAction, flag: Flag, whose: number): number =>
+const clear = (s: FlagPropagation, action: GraphAction, flag: ActionFlag, whose: number): number =>
   clearFlag(action, flag, s.touch) ? whose : CHANGED.nothing;
 
 function countRunnable(then: GraphAction): number {
@@ -95,7 +95,12 @@ function tiesInstances(first: GraphAction, then: GraphAction): boolean {
 }
 
 /** Marks pseudo actions that enter the plan, even if optional, to bracket required actions. */
-function showPoints(edge: Edge, then: GraphAction, firstFlags: number, thenFlags: number): void {
+function showPoints(
+  edge: IncomingEdge,
+  then: GraphAction,
+  firstFlags: number,
+  thenFlags: number,
+): void {
   const first = edge.action;
   if (has(edge, ORDER.showsThen) && first.runnable && (firstFlags & FLAG.optional) === 0) {
     then.shown = true;
@@ -111,7 +116,7 @@ const CONSEQUENCES = ORDER.impliesThen | ORDER.impliesFirst | ORDER.restart;
  * Whether the edge begins at the unrunnable stop of a blocked resource, which makes the next action
  * unrunnable.
  */
-function isStuckStop(edge: Edge): boolean {
+function isStuckStop(edge: IncomingEdge): boolean {
   if (!has(edge, CONSEQUENCES)) return false;
   const { resource, task, runnable } = edge.action;
   return resource !== null && !resource.managed && resource.blocked && !runnable && task === "stop";

@@ -4,26 +4,26 @@
  */
 import {
   type GraphAction,
+  highestRoleOf,
   ORDER,
-  placeOf,
-  rank,
   type Resource,
-  roleOf,
+  roleRank,
   type SchedulerNode,
+  singleNodeOf,
 } from "../state/mod.ts";
-import { CHANGED, type Settling } from "./settling.ts";
+import { CHANGED, type FlagPropagation } from "./settling.ts";
 import {
-  clearBecause,
+  clearFlagWithReason,
   FLAG,
   instanceTask,
   latestAction,
   orderActions,
-  ownFlags,
-  pointOf,
+  ownActionFlags,
+  underlyingTaskOf,
 } from "../graph/mod.ts";
-import { compatibleInstance, unassign } from "../assign/mod.ts";
+import { compatibleInstance, unassignAndStop } from "../assign/mod.ts";
 
-export interface Relation {
+export interface OrderingUpdate {
   readonly first: GraphAction;
   readonly then: GraphAction;
   /** Limits the update to instances on this node. Null for all nodes. */
@@ -40,7 +40,11 @@ export interface Relation {
  * Applies the ordering according to the kind of the affected resource, `whose`. Returns the
  * `CHANGED` bits.
  */
-export function updateRelated(s: Settling, whose: Resource, relation: Relation): number {
+export function updateOrderedActions(
+  s: FlagPropagation,
+  whose: Resource,
+  relation: OrderingUpdate,
+): number {
   switch (whose.kind) {
     case "primitive":
       return updatePair(s, relation);
@@ -51,19 +55,19 @@ export function updateRelated(s: Settling, whose: Resource, relation: Relation):
   }
 }
 
-function updateGroup(s: Settling, relation: Relation): number {
+function updateGroup(s: FlagPropagation, relation: OrderingUpdate): number {
   let changed = updatePair(s, relation);
   const { then, node } = relation;
   const { resource } = then;
   if (resource === null || resource.kind === "primitive") return changed;
   for (const member of resource.children) {
     const part = latestAction(member, then.task, node);
-    if (part !== null) changed |= updateRelated(s, member, { ...relation, then: part });
+    if (part !== null) changed |= updateOrderedActions(s, member, { ...relation, then: part });
   }
   return changed;
 }
 
-function updateClone(s: Settling, relation: Relation): number {
+function updateClone(s: FlagPropagation, relation: OrderingUpdate): number {
   const { first, then, node } = relation;
   if (then.resource === null) return CHANGED.nothing;
   if (isInterleaved(first, then)) return updateInterleaved(s, relation);
@@ -73,7 +77,7 @@ function updateClone(s: Settling, relation: Relation): number {
     const part = latestAction(instance, then.task, node);
     if (part === null) continue;
     if ((s.flagsOf(part, node) & FLAG.runnable) === 0) continue;
-    const now = updateRelated(s, instance, { ...relation, then: part });
+    const now = updateOrderedActions(s, instance, { ...relation, then: part });
     changed |= now;
     if ((now & CHANGED.then) !== 0) s.updateAfter(part);
   }
@@ -87,23 +91,23 @@ function updateClone(s: Settling, relation: Relation): number {
 export function isInterleaved(first: GraphAction, then: GraphAction): boolean {
   if (first.resource?.kind !== "clone" || then.resource?.kind !== "clone") return false;
   if (first.resource === then.resource) return false;
-  const point = pointOf(then);
+  const point = underlyingTaskOf(then);
   const goesDown = point === "stop" || point === "demote";
   return (goesDown ? first.resource : then.resource).meta.interleave;
 }
 
-function updateInterleaved(s: Settling, relation: Relation): number {
+function updateInterleaved(s: FlagPropagation, relation: OrderingUpdate): number {
   const { first, then, node, type } = relation;
   if (first.resource?.kind !== "clone" || then.resource?.kind !== "clone") return CHANGED.nothing;
   let changed: number = CHANGED.nothing;
   const task = instanceTask(first);
-  const point = pointOf(first);
+  const point = underlyingTaskOf(first);
   const when = point === "stopped" || point === "demoted" ? "now" : "next";
   for (const instance of then.resource.children) {
     const beside = compatibleInstance(s.working, instance, first.resource, null, when);
     if (beside === null) {
       const needed = (type & (ORDER.needsFirst | ORDER.impliesThen)) !== 0;
-      if (when === "next" && needed && unassign(instance, s.touch)) changed |= CHANGED.then;
+      if (when === "next" && needed && unassignAndStop(instance, s.touch)) changed |= CHANGED.then;
       continue;
     }
     const firstPart = latestAction(beside, task, node);
@@ -114,13 +118,21 @@ function updateInterleaved(s: Settling, relation: Relation): number {
       changed |= CHANGED.first | CHANGED.then;
     }
     const flags = s.flagsOf(firstPart, node);
-    changed |= updateRelated(s, instance, { ...relation, first: firstPart, then: thenPart, flags });
+    changed |= updateOrderedActions(s, instance, {
+      ...relation,
+      first: firstPart,
+      then: thenPart,
+      flags,
+    });
   }
   return changed;
 }
 
 /** Updates the two actions themselves, without their members or instances. */
-function updatePair(s: Settling, { first, then, flags, filter, type }: Relation): number {
+function updatePair(
+  s: FlagPropagation,
+  { first, then, flags, filter, type }: OrderingUpdate,
+): number {
   const firstBefore = stateOf(first);
   const thenBefore = stateOf(then);
   const optional = (flags & FLAG.optional) !== 0;
@@ -131,23 +143,25 @@ function updatePair(s: Settling, { first, then, flags, filter, type }: Relation)
       break;
     case ORDER.impliesFirst:
       if (then.optional) break;
-      if (!optional) clearBecause(first, "optional", then, s.touch);
+      if (!optional) clearFlagWithReason(first, "optional", then, s.touch);
       if ((flags & FLAG.migrateRunnable) !== 0 && !then.migrateRunnable) {
-        clearBecause(first, "migrateRunnable", then, s.touch);
+        clearFlagWithReason(first, "migrateRunnable", then, s.touch);
       }
       break;
     case ORDER.impliesFirstIfPromoted:
       if (then.optional || then.resource?.role !== "promoted") break;
-      clearBecause(first, "optional", then, s.touch);
-      if (!then.migrateRunnable) clearBecause(first, "migrateRunnable", then, s.touch);
+      clearFlagWithReason(first, "optional", then, s.touch);
+      if (!then.migrateRunnable) clearFlagWithReason(first, "migrateRunnable", then, s.touch);
       break;
     case ORDER.migration:
-      if (!then.migrateRunnable || !then.runnable) clearBecause(first, "runnable", then, s.touch);
-      if (!then.optional) clearBecause(first, "optional", then, s.touch);
+      if (!then.migrateRunnable || !then.runnable) {
+        clearFlagWithReason(first, "runnable", then, s.touch);
+      }
+      if (!then.optional) clearFlagWithReason(first, "optional", then, s.touch);
       break;
     case ORDER.insteadOfThen:
       if (first.runnable) break;
-      clearBecause(then, "migrateRunnable", first, s.touch);
+      clearFlagWithReason(then, "migrateRunnable", first, s.touch);
       if (then.pseudo) {
         then.pseudo = false;
         s.touch(then);
@@ -155,11 +169,13 @@ function updatePair(s: Settling, { first, then, flags, filter, type }: Relation)
       break;
     case ORDER.needsFirst:
       if (!then.runnable || runnable) break;
-      clearBecause(then, "runnable", first, s.touch);
-      clearBecause(then, "migrateRunnable", first, s.touch);
+      clearFlagWithReason(then, "runnable", first, s.touch);
+      clearFlagWithReason(then, "migrateRunnable", first, s.touch);
       break;
     case ORDER.impliesThen:
-      if (!optional && !first.migrateRunnable) clearBecause(then, "optional", first, s.touch);
+      if (!optional && !first.migrateRunnable) {
+        clearFlagWithReason(then, "optional", first, s.touch);
+      }
       break;
     case ORDER.restart:
       restart(s, first, then, filter);
@@ -174,37 +190,37 @@ function updatePair(s: Settling, { first, then, flags, filter, type }: Relation)
   return changed;
 }
 
-const stateOf = (action: GraphAction): number => ownFlags(action) | (action.pseudo ? 8 : 0);
+const stateOf = (action: GraphAction): number => ownActionFlags(action) | (action.pseudo ? 8 : 0);
 
 /**
  * Applies an asymmetrical ordering: if `first` is unrunnable, so is `then`, unless its resource is
  * already in the wanted state.
  */
-function blockAfterUnrunnable(s: Settling, first: GraphAction, then: GraphAction): void {
+function blockAfterUnrunnable(s: FlagPropagation, first: GraphAction, then: GraphAction): void {
   const { resource, task } = then;
   if (resource === null || first.runnable) return;
   if (then.optional) {
-    const role = roleOf(resource, "now");
+    const role = highestRoleOf(resource, "now");
     if (role === "stopped" && task === "stop") return;
-    const started = rank(role) >= rank("started") && task === "start";
-    if (started && then.node !== null && placeOf(resource, "now") === then.node) return;
+    const started = roleRank(role) >= roleRank("started") && task === "start";
+    if (started && then.node !== null && singleNodeOf(resource, "now") === then.node) return;
   }
-  clearBecause(then, "optional", first, s.touch);
-  clearBecause(then, "runnable", first, s.touch);
+  clearFlagWithReason(then, "optional", first, s.touch);
+  clearFlagWithReason(then, "runnable", first, s.touch);
 }
 
 /**
  * Applies a restart ordering: a required start makes the preceding stop required. In a group this
  * also stops the later members.
  */
-function restart(s: Settling, first: GraphAction, then: GraphAction, filter: number): void {
+function restart(s: FlagPropagation, first: GraphAction, then: GraphAction, filter: number): void {
   const wanted = (filter & FLAG.optional) !== 0 && !then.optional;
   // A resource that cannot start again must still stop.
   const stuck = (filter & FLAG.runnable) !== 0 && !then.runnable &&
     then.resource?.managed === true && first.resource === then.resource;
   if (!wanted && !stuck) return;
-  if (first.runnable) clearBecause(first, "optional", then, s.touch);
-  if (!then.optional) clearBecause(first, "optional", then, s.touch);
-  if (!then.migrateRunnable) clearBecause(first, "migrateRunnable", then, s.touch);
-  if (!first.optional && !first.runnable) clearBecause(then, "runnable", first, s.touch);
+  if (first.runnable) clearFlagWithReason(first, "optional", then, s.touch);
+  if (!then.optional) clearFlagWithReason(first, "optional", then, s.touch);
+  if (!then.migrateRunnable) clearFlagWithReason(first, "migrateRunnable", then, s.touch);
+  if (!first.optional && !first.runnable) clearFlagWithReason(then, "runnable", first, s.touch);
 }

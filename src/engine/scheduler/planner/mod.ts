@@ -50,16 +50,20 @@
  * runs all stages for `hb simulate` and `hb explain`, and `output/plan_graph` builds the graph that
  * they print. `prediction/projection` runs the stages to assess failover readiness.
  */
-export { type Instance, instancesIn, tiedTo } from "./input/configured_input.ts";
-export { isPaused, retried, retryDelay } from "./rules/cycles.ts";
-export { describedState, forecast } from "./prediction/forecast.ts";
-export { lastHolderOf } from "./input/last_active.ts";
+export {
+  colocationClosureOf,
+  type ConfiguredInstance,
+  configuredInstancesOf,
+} from "./input/configured_input.ts";
+export { cycleRetryDelay, inputForCycleRetry, isPausedByCycle } from "./rules/cycles.ts";
+export { currentSchedulerInput, forecast } from "./prediction/forecast.ts";
+export { onlyPossibleNodeOf } from "./input/last_active.ts";
 export { isMultipleActive } from "./rules/multiple_active.ts";
-export { hasChangedOutside, type MadePlan, nextInput } from "./input/next_input.ts";
+export { hasExternalChange, nextScheduleInput, type PreviousPlan } from "./input/next_input.ts";
 export { projectInStages, type Projection } from "./prediction/projection.ts";
-export { relatedTo } from "./input/related_resources.ts";
-export { activeNodesOf, isActive, statusOn } from "./input/resource_status.ts";
+export { constraintClosureOf } from "./input/related_resources.ts";
+export { activeNodesOf, isActiveStatus, resourceStatusOn } from "./input/resource_status.ts";
 export { schedule, scheduleInStages } from "./schedule.ts";
-export { firstInput, type ScheduleInput } from "./input/schedule_input.ts";
-export { suppose } from "./prediction/scenario.ts";
+export { initialScheduleInput, type ScheduleInput } from "./input/schedule_input.ts";
+export { withSimulatedEvents } from "./prediction/scenario.ts";
 export { readinessKey } from "./rules/unready_nodes.ts";

@@ -46,9 +46,9 @@ export class GraphAction {
   /** The action that made this one unrunnable, if any. */
   awaits: GraphAction | null = null;
   /** The incoming edges, from actions that run earlier. */
-  readonly before: Edge[] = [];
+  readonly before: IncomingEdge[] = [];
   /** The outgoing edges, to actions that run later. */
-  readonly after: Follower[] = [];
+  readonly after: OutgoingEdge[] = [];
   /**
    * An index of `after`, built only if that list is long: the original `ORDER` flags by successor
    * id.
@@ -118,14 +118,14 @@ export const OCF = {
 } as const;
 
 /** An outgoing edge of the action graph. */
-export interface Follower {
+export interface OutgoingEdge {
   readonly action: GraphAction;
   /** The `ORDER` flags with which the edge was created. */
   readonly given: number;
 }
 
 /** An incoming edge of the action graph, with its propagation state. */
-export interface Edge extends Follower {
+export interface IncomingEdge extends OutgoingEdge {
   /** The current `ORDER` flags: `given`, without those that turned out not to apply. */
   type: number;
   /**

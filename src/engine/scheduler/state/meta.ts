@@ -5,13 +5,13 @@
 import { INFINITY, type ResourceMeta } from "../../../model/mod.ts";
 
 /** Attributes that have no fixed default, because it depends on the context. */
-type Open = "targetRole" | "requires" | "stickiness" | "cloneMax" | "ordered";
+type ContextDependent = "targetRole" | "requires" | "stickiness" | "cloneMax" | "ordered";
 
-export type Meta =
-  & Readonly<Required<Omit<ResourceMeta, Open>>>
-  & Readonly<Pick<ResourceMeta, Open>>;
+export type ResolvedMeta =
+  & Readonly<Required<Omit<ResourceMeta, ContextDependent>>>
+  & Readonly<Pick<ResourceMeta, ContextDependent>>;
 
-const DEFAULTS: Meta = {
+const DEFAULTS: ResolvedMeta = {
   priority: 0,
   critical: true,
   colocated: true,
@@ -38,4 +38,4 @@ export const resolveMeta = (
   own: ResourceMeta,
   inherited: ResourceMeta | null,
   defaults: ResourceMeta,
-): Meta => ({ ...DEFAULTS, ...defaults, ...inherited, ...own });
+): ResolvedMeta => ({ ...DEFAULTS, ...defaults, ...inherited, ...own });

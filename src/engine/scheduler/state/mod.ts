@@ -9,13 +9,19 @@
  * `unpack/` builds the working set from a `SchedulerInput`. After the last stage it contains the
  * plan. This directory creates no actions and makes no decisions.
  */
-export { type Edge, type Follower, GraphAction, OCF } from "./action.ts";
+export { GraphAction, type IncomingEdge, OCF, type OutgoingEdge } from "./action.ts";
 export { effectiveFailcount, failcount, findOperation } from "./failures.ts";
-export { type Meta, resolveMeta } from "./meta.ts";
+export { type ResolvedMeta, resolveMeta } from "./meta.ts";
 export { constraintResource, HistoryNames, recordedName } from "./names.ts";
-export { isAvailable, type SchedulerNode } from "./node.ts";
+export { isNodeAvailable, type SchedulerNode } from "./node.ts";
 export { ORDER, type Ordering } from "./ordering.ts";
-export { activeNode, discoveryOf, isBlocked, placeOf, roleOf } from "./place.ts";
+export {
+  activeNode,
+  highestRoleOf,
+  isBlocked,
+  resourceDiscoveryOf,
+  singleNodeOf,
+} from "./place.ts";
 export {
   isFenceDevice,
   isUnfenced,
@@ -24,25 +30,25 @@ export {
   needsUnfencing,
 } from "./requirement.ts";
 export {
-  block,
-  byNumber,
+  blockResource,
+  byInstanceNumber,
   childrenOf,
+  type ChildResource,
   type Clone,
   cloneOf,
   type Colocation,
   type Group,
-  type Instance,
   isInside,
-  type Location,
-  type NotificationPoints,
+  type LocationScores,
+  type NodeScores,
+  type NotificationPseudoActions,
   type Primitive,
   primitivesOf,
-  rank,
   type Resource,
+  roleRank,
   type ScorePart,
-  type Ticket,
-  topOf,
-  type Weights,
+  type TicketDependency,
+  topLevelOf,
 } from "./resource.ts";
-export { ABSENT, addScore, addScoreEverywhere, newWeights } from "./scores.ts";
+export { ABSENT, addScore, addScoreEverywhere, newNodeScores } from "./scores.ts";
 export type { WorkingSet } from "./working_set.ts";

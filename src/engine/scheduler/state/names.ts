@@ -5,7 +5,7 @@
  * histories add an instance number.
  */
 import type { WorkingSet } from "./working_set.ts";
-import { childrenOf, type Primitive, type Resource, topOf } from "./resource.ts";
+import { childrenOf, type Primitive, type Resource, topLevelOf } from "./resource.ts";
 
 export class HistoryNames {
   /** All resource ids and all names that occur in histories. */
@@ -56,7 +56,7 @@ export function constraintResource(working: WorkingSet, id: string): Resource | 
   if (named !== undefined) return named;
   const instance = working.byId.get(`${id}:0`);
   if (instance === undefined) return null;
-  const top = topOf(instance);
+  const top = topLevelOf(instance);
   return anyRecordedAs(top, id) ? top : null;
 }
 

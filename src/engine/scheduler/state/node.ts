@@ -36,7 +36,7 @@ export interface SchedulerNode {
 }
 
 /** Whether resources may be assigned to the node (pcmk__node_available). */
-export function isAvailable(node: SchedulerNode): boolean {
+export function isNodeAvailable(node: SchedulerNode): boolean {
   return node.online && !node.unclean && !node.shutdown && !node.standby && !node.maintenance &&
     !node.pending;
 }

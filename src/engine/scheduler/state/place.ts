@@ -1,7 +1,12 @@
 /**
  * Queries for the current and next node and role of any resource, and for its resource-discovery.
  */
-import { type Discovery, type Location, rank, type Resource } from "./resource.ts";
+import {
+  type LocationScores,
+  type Resource,
+  type ResourceDiscovery,
+  roleRank,
+} from "./resource.ts";
 import type { SchedulerNode } from "./node.ts";
 import type { Role } from "../../../model/mod.ts";
 import { needsFencing } from "./requirement.ts";
@@ -10,19 +15,22 @@ import { needsFencing } from "./requirement.ts";
  * The node on which the whole resource runs (`now`) or will run (`next`). Null if there is none or
  * there are several.
  */
-export function placeOf(resource: Resource, when: "now" | "next"): SchedulerNode | null {
-  const found = onlyPlace(resource, when);
+export function singleNodeOf(resource: Resource, when: "now" | "next"): SchedulerNode | null {
+  const found = singleNodeOrSeveral(resource, when);
   return found === "several" ? null : found;
 }
 
-function onlyPlace(resource: Resource, when: "now" | "next"): SchedulerNode | "several" | null {
+function singleNodeOrSeveral(
+  resource: Resource,
+  when: "now" | "next",
+): SchedulerNode | "several" | null {
   if (resource.kind === "primitive") {
     if (when === "next") return resource.assignedTo;
     return resource.runningOn.length > 1 ? "several" : resource.runningOn[0] ?? null;
   }
   let only: SchedulerNode | null = null;
   for (const child of resource.children) {
-    const place = onlyPlace(child, when);
+    const place = singleNodeOrSeveral(child, when);
     if (place === "several") return "several";
     if (place === null || place === only) continue;
     if (only !== null) return "several";
@@ -32,12 +40,12 @@ function onlyPlace(resource: Resource, when: "now" | "next"): SchedulerNode | "s
 }
 
 /** The highest current (`now`) or assigned (`next`) role of any primitive in the resource. */
-export function roleOf(resource: Resource, when: "now" | "next"): Role {
+export function highestRoleOf(resource: Resource, when: "now" | "next"): Role {
   if (resource.kind === "primitive") return when === "now" ? resource.role : resource.nextRole;
   let highest: Role = "unknown";
   for (const child of resource.children) {
-    const role = roleOf(child, when);
-    if (rank(role) > rank(highest)) highest = role;
+    const role = highestRoleOf(child, when);
+    if (roleRank(role) > roleRank(highest)) highest = role;
   }
   return highest;
 }
@@ -73,21 +81,21 @@ function waitsForFencing(resource: Resource): boolean {
   return child !== undefined && waitsForFencing(child);
 }
 
-type Mode = Location["discovery"];
+type Mode = LocationScores["discovery"];
 
 /**
  * The resource-discovery settings from the location constraints of the resource and its parents, or
  * null if there are none. The result is cached on first use, right after locations are applied, so
  * role-specific constraints use the next role at that time.
  */
-export function discoveryOf(resource: Resource): Discovery | null {
+export function resourceDiscoveryOf(resource: Resource): ResourceDiscovery | null {
   if (resource.discovery === undefined) resource.discovery = collect(resource);
   return resource.discovery;
 }
 
 const STRENGTH: Readonly<Record<Mode, number>> = { always: 0, never: 1, exclusive: 2 };
 
-function collect(resource: Resource): Discovery | null {
+function collect(resource: Resource): ResourceDiscovery | null {
   const modes = new Map<number, Mode>();
   let exclusive = false;
   for (let one: Resource | null = resource; one !== null; one = one.parent) {

@@ -1,12 +1,12 @@
 /** A primitive, group, clone or clone instance during one scheduler run (pe_resource_t). */
-import type { Meta } from "./meta.ts";
+import type { ResolvedMeta } from "./meta.ts";
 import type { Role, Score, TicketConstraint } from "../../../model/mod.ts";
 import type { SchedulerNode } from "./node.ts";
 import type { GraphAction } from "./action.ts";
 import type {
-  AimedLocation,
   CloneInput,
   GroupInput,
+  PlannerLocation,
   PrimitiveInput,
   ResourceFact,
   TicketInput,
@@ -15,7 +15,7 @@ import type {
 export type Resource = Primitive | Group | Clone;
 
 /** A child of a clone or group. */
-export type Instance = Primitive | Group;
+export type ChildResource = Primitive | Group;
 
 interface ResourceBase {
   /** The resource id, such as `rsc`, or `rsc:N` for a clone instance. */
@@ -26,7 +26,7 @@ interface ResourceBase {
   readonly index: number;
   parent: Group | Clone | null;
   /** The meta attributes, with inherited values and defaults filled in. */
-  readonly meta: Meta;
+  readonly meta: ResolvedMeta;
   /**
    * The resource's priority. During role selection it temporarily holds an instance's promotion
    * score.
@@ -67,23 +67,23 @@ interface ResourceBase {
   readonly runningOn: SchedulerNode[];
   /** By node index: 1 if the resource has been probed on the node. */
   known: Uint8Array;
-  allowed: Weights;
+  allowed: NodeScores;
   /** The assigned node. A group has that of its first assigned member. */
   assignedTo: SchedulerNode | null;
   /** The resource's location constraints, including those for node health. */
-  readonly locations: Location[];
+  readonly locations: LocationScores[];
   /** The colocations in which this resource is the dependent. */
   readonly thisWith: Colocation[];
   /** The colocations in which this resource is the primary. */
   readonly withThis: Colocation[];
   /** The resource's own actions, in creation order. */
   readonly actions: GraphAction[];
-  readonly tickets: Ticket[];
+  readonly tickets: TicketDependency[];
   /**
    * Cache for `resourceDiscoveryOf`. Null if probes are unrestricted, and undefined until first
    * used.
    */
-  discovery: Discovery | null | undefined;
+  discovery: ResourceDiscovery | null | undefined;
   /**
    * The named components of the resource's scores, for `hb explain`. Null unless scores are
    * collected.
@@ -91,7 +91,7 @@ interface ResourceBase {
   parts: ScorePart[] | null;
 }
 
-export interface Weights {
+export interface NodeScores {
   /** By node index: ABSENT, or a score between −INFINITY and INFINITY. */
   readonly scores: Int32Array;
   /**
@@ -151,22 +151,22 @@ export interface Group extends ResourceBase {
 export interface Clone extends ResourceBase {
   readonly kind: "clone";
   readonly input: CloneInput;
-  readonly children: Instance[];
+  readonly children: ChildResource[];
   readonly promotable: boolean;
   readonly ordered: boolean;
   readonly cloneMax: number;
   readonly cloneNodeMax: number;
   /** The notification pseudo actions of each operation. Null until they are created. */
   notifications: {
-    start: NotificationPoints | null;
-    stop: NotificationPoints | null;
-    promote: NotificationPoints | null;
-    demote: NotificationPoints | null;
+    start: NotificationPseudoActions | null;
+    stop: NotificationPseudoActions | null;
+    promote: NotificationPseudoActions | null;
+    demote: NotificationPseudoActions | null;
   };
 }
 
 /** The pseudo actions that order a clone's pre- and post-notifications for one operation. */
-export interface NotificationPoints {
+export interface NotificationPseudoActions {
   readonly operation: "start" | "stop" | "promote" | "demote";
   readonly pre: GraphAction | null;
   readonly preDone: GraphAction | null;
@@ -175,11 +175,11 @@ export interface NotificationPoints {
 }
 
 /** A location constraint, resolved to node scores. */
-export interface Location {
+export interface LocationScores {
   /** The name of the score component: `location ID`, or `health`. */
   readonly name: string;
-  readonly aim?: AimedLocation["aim"];
-  readonly onlyIfEligible?: AimedLocation["onlyIfEligible"];
+  readonly aim?: PlannerLocation["aim"];
+  readonly onlyIfEligible?: PlannerLocation["onlyIfEligible"];
   /** The role to which the constraint is limited, or null for all roles. */
   readonly role: Role | null;
   /** The scores by node index, only for the nodes that the constraint matches. */
@@ -188,11 +188,11 @@ export interface Location {
 }
 
 /** The nodes on which a resource may be probed (resource-discovery). */
-export interface Discovery {
+export interface ResourceDiscovery {
   /** The resource is probed only on nodes that an exclusive constraint names. */
   readonly exclusive: boolean;
   /** The discovery mode by node index. The default is `always`. */
-  readonly modes: ReadonlyMap<number, Location["discovery"]>;
+  readonly modes: ReadonlyMap<number, LocationScores["discovery"]>;
 }
 
 /**
@@ -214,7 +214,7 @@ export interface Colocation {
 }
 
 /** A ticket constraint and the state of its ticket, which is null if unknown. */
-export interface Ticket {
+export interface TicketDependency {
   readonly constraint: TicketConstraint;
   readonly state: TicketInput | null;
 }
@@ -228,13 +228,13 @@ export function cloneOf(resource: Resource): Clone | null {
 }
 
 /** The outermost group or clone that contains the resource, or else the resource itself. */
-export function topOf(resource: Resource): Resource {
+export function topLevelOf(resource: Resource): Resource {
   let one = resource;
   while (one.parent !== null) one = one.parent;
   return one;
 }
 
-export const childrenOf = (resource: Resource): readonly Instance[] =>
+export const childrenOf = (resource: Resource): readonly ChildResource[] =>
   resource.kind === "primitive" ? [] : resource.children;
 
 /** All primitives in the resource, in order. A primitive returns itself. */
@@ -248,10 +248,10 @@ export function isInside(outer: Resource, inner: Resource): boolean {
 }
 
 /** Sorts instances by number (`rsc:2` before `rsc:10`), which is their creation order. */
-export const byNumber = (one: Resource, other: Resource): number => one.index - other.index;
+export const byInstanceNumber = (one: Resource, other: Resource): number => one.index - other.index;
 
 /** Blocks all actions on the resource until an administrator intervenes. */
-export function block(resource: Resource): void {
+export function blockResource(resource: Resource): void {
   resource.managed = false;
   resource.blocked = true;
 }
@@ -265,4 +265,4 @@ const RANKS: Readonly<Record<Role, number>> = {
 };
 
 /** Ranks roles from `unknown` (lowest) to `promoted`, so that they can be compared. */
-export const rank = (role: Role): number => RANKS[role];
+export const roleRank = (role: Role): number => RANKS[role];

@@ -1,6 +1,6 @@
 /** Creates and updates a resource's node scores. */
 import { addScores, INFINITY, type Score } from "../../../model/mod.ts";
-import { childrenOf, type Resource, type Weights } from "./resource.ts";
+import { childrenOf, type NodeScores, type Resource } from "./resource.ts";
 import type { SchedulerNode } from "./node.ts";
 
 /**
@@ -9,7 +9,7 @@ import type { SchedulerNode } from "./node.ts";
  */
 export const ABSENT = -0x8000_0000;
 
-export const newWeights = (nodes: number, score: Score): Weights => ({
+export const newNodeScores = (nodes: number, score: Score): NodeScores => ({
   scores: new Int32Array(nodes).fill(score),
   counts: null,
 });

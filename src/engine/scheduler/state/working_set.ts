@@ -21,7 +21,7 @@ export interface WorkingSet {
   /** All actions, indexed by their `id`. */
   readonly actions: GraphAction[];
   /** The actions that belong to no resource, by key: fencing, shutdowns and pseudo actions. */
-  readonly singles: Map<string, GraphAction[]>;
+  readonly nonResourceActions: Map<string, GraphAction[]>;
   /** Fencing is enabled, and there is a device or a watchdog. */
   readonly fencingPossible: boolean;
   /** Whether this partition has quorum. Without it, no-quorum-policy applies. */

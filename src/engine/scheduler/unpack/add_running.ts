@@ -4,7 +4,7 @@
  */
 import {
   addScore,
-  block,
+  blockResource,
   needsFencing,
   type Primitive,
   type Resource,
@@ -13,7 +13,7 @@ import {
 } from "../state/mod.ts";
 import { INFINITY } from "../../../model/mod.ts";
 
-export function addRunning(working: WorkingSet, resource: Resource, node: SchedulerNode): void {
+export function addActiveNode(working: WorkingSet, resource: Resource, node: SchedulerNode): void {
   if (resource.runningOn.includes(node)) return;
   resource.runningOn.push(node);
   if (resource.kind === "primitive") {
@@ -28,8 +28,10 @@ export function addRunning(working: WorkingSet, resource: Resource, node: Schedu
     }
     return;
   }
-  if (resource.kind === "primitive" && isMultiplyActive(resource)) settleSeveral(working, resource);
-  if (resource.parent !== null) addRunning(working, resource.parent, node);
+  if (resource.kind === "primitive" && isMultiplyActive(resource)) {
+    applyMultipleActive(working, resource);
+  }
+  if (resource.parent !== null) addActiveNode(working, resource.parent, node);
 }
 
 /**
@@ -41,16 +43,16 @@ function isMultiplyActive(resource: Primitive): boolean {
   return counted.length > 1;
 }
 
-function settleSeveral(working: WorkingSet, resource: Primitive): void {
+function applyMultipleActive(working: WorkingSet, resource: Primitive): void {
   switch (resource.meta.multipleActive) {
     case "stop_only":
       for (const node of working.nodes) resource.allowed.scores[node.index] = -INFINITY;
       return;
     case "block": {
-      block(resource);
+      blockResource(resource);
       const { parent } = resource;
       if (parent?.kind !== "group" || parent.meta.multipleActive !== "block") return;
-      for (const member of parent.children) block(member);
+      for (const member of parent.children) blockResource(member);
       return;
     }
     case "stop_start":

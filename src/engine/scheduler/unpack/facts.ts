@@ -5,20 +5,20 @@
 import {
   addScore,
   addScoreEverywhere,
-  block,
+  blockResource,
   type Primitive,
-  rank,
   type Resource,
+  roleRank,
   type SchedulerNode,
-  topOf,
+  topLevelOf,
   type WorkingSet,
 } from "../state/mod.ts";
-import type { MigrationFact, Reaction, ResourceFact } from "../input.ts";
-import { findRecorded } from "./find_instance.ts";
+import type { FailureReaction, MigrationFact, ResourceFact } from "../input.ts";
+import { findResourceByHistoryName } from "./find_instance.ts";
 import { fenceNode, newAction } from "../graph/mod.ts";
-import { unpackPrimitive, wantedRole } from "./resources.ts";
-import { INFINITY, stripNumber } from "../../../model/mod.ts";
-import { addRunning } from "./add_running.ts";
+import { targetRoleLimitOf, unpackPrimitive } from "./resources.ts";
+import { INFINITY, stripInstanceSuffix } from "../../../model/mod.ts";
+import { addActiveNode } from "./add_running.ts";
 
 /**
  * Unpacks the facts of online nodes first, so that their clone instances get the lowest numbers.
@@ -40,7 +40,8 @@ export function unpackFacts(working: WorkingSet): void {
 }
 
 function unpackFact(working: WorkingSet, fact: ResourceFact, node: SchedulerNode): void {
-  const resource = findRecorded(working, fact.resource, node) ?? addOrphan(working, fact);
+  const resource = findResourceByHistoryName(working, fact.resource, node) ??
+    addOrphan(working, fact);
   if (fact.resource !== resource.id && fact.resource !== resource.baseId) {
     resource.recordedAs = fact.resource;
   }
@@ -48,27 +49,27 @@ function unpackFact(working: WorkingSet, fact: ResourceFact, node: SchedulerNode
   const before = resource.role;
   resource.role = fact.role;
   noteNextRole(resource, fact);
-  if (fact.blocked) block(resource);
+  if (fact.blocked) blockResource(resource);
   if (fact.shutdownLock === "held") resource.lockedTo = node;
   else if (fact.shutdownLock === "expired") {
     newAction(working, { resource, node, task: "lrm_delete", optional: false });
   }
   if (fact.pending !== null) notePending(resource, fact.pending, node);
   for (const { node: banned, why, instance = false, whole = false } of fact.bans) {
-    if (whole) banWhole(working, wholeOf(resource), why);
-    else ban(working, instance ? resource : wholeOf(resource), banned, why);
+    if (whole) banWhole(working, banTargetOf(resource), why);
+    else ban(working, instance ? resource : banTargetOf(resource), banned, why);
   }
   if (fact.migrating !== undefined) noteMigration(working, resource, fact.migrating, node);
   noteRecurring(working, resource, fact, node);
-  settle(working, resource, fact, node);
-  const wanted = wantedRole(resource.meta, resource.parent);
+  applyResourceState(working, resource, fact, node);
+  const wanted = targetRoleLimitOf(resource.meta, resource.parent);
   if (wanted !== null) {
-    if (resource.nextRole === "unknown" || rank(wanted) < rank(resource.nextRole)) {
+    if (resource.nextRole === "unknown" || roleRank(wanted) < roleRank(resource.nextRole)) {
       resource.nextRole = wanted;
       resource.nextRoleBecause = "target-role";
     }
   }
-  if (rank(before) > rank(resource.role)) resource.role = before;
+  if (roleRank(before) > roleRank(resource.role)) resource.role = before;
 }
 
 /** Creates an optional action for each recurring operation that is already active. */
@@ -149,7 +150,7 @@ function noteNextRole(resource: Primitive, fact: ResourceFact): void {
     resource.nextRole = "unknown";
     resource.nextRoleBecause = null;
   }
-  if (fact.nextRole === null || rank(fact.nextRole) <= rank(resource.nextRole)) return;
+  if (fact.nextRole === null || roleRank(fact.nextRole) <= roleRank(resource.nextRole)) return;
   resource.nextRole = fact.nextRole;
   resource.nextRoleBecause = "failure";
 }
@@ -165,7 +166,7 @@ function noteMigration(
     name === undefined ? undefined : working.nodeByName.get(name);
   if (dangling) resource.danglingMigrations.unshift(node);
   const other = named(alsoOn);
-  if (other !== undefined) addRunning(working, resource, other);
+  if (other !== undefined) addActiveNode(working, resource, other);
   const source = named(partial?.source);
   const target = named(partial?.target);
   if (source !== undefined && target !== undefined) resource.partialMigration = { source, target };
@@ -195,13 +196,13 @@ function banWhole({ nodes }: WorkingSet, { allowed, parts }: Resource, why: stri
  * The resource to which a ban applies: the whole clone for an anonymous instance, and otherwise the
  * primitive.
  */
-function wholeOf(resource: Primitive) {
-  const top = topOf(resource);
+function banTargetOf(resource: Primitive) {
+  const top = topLevelOf(resource);
   return top.kind === "clone" && !top.unique ? top : resource;
 }
 
 /** Records the resource's state on the node, and applies the reaction to any failure. */
-function settle(
+function applyResourceState(
   working: WorkingSet,
   resource: Primitive,
   fact: ResourceFact,
@@ -211,9 +212,9 @@ function settle(
   noteUnreachable(working, resource, node);
   // Fencing an unclean node resolves all its failures, so the resource may start again afterwards.
   const reaction = node.unclean ? "ignore" : fact.reaction ?? "ignore";
-  react(working, resource, reaction, node);
-  if (rank(resource.role) > rank("stopped")) {
-    addRunning(working, resource, node);
+  applyOnFail(working, resource, reaction, node);
+  if (roleRank(resource.role) > roleRank("stopped")) {
+    addActiveNode(working, resource, node);
     if (reaction === "demote" || reaction === "block") resource.failed = true;
     else if (reaction !== "ignore") resource.failed = resource.stopping = true;
   } else if (resource.recordedAs !== null && resource.recordedAs.includes(":")) {
@@ -236,19 +237,19 @@ function settle(
  * that it has stopped.
  */
 function noteUnreachable(working: WorkingSet, resource: Primitive, node: SchedulerNode): void {
-  if (rank(resource.role) <= rank("stopped") || node.online || node.maintenance) return;
+  if (roleRank(resource.role) <= roleRank("stopped") || node.online || node.maintenance) return;
   if (!resource.managed || !working.input.options.fencingEnabled) return;
   fenceNode(working, node, `${resource.id} is thought to be active there`);
 }
 
 /** Applies the on-fail policy. */
-function react(
+function applyOnFail(
   working: WorkingSet,
   resource: Primitive,
-  reaction: Reaction,
+  reaction: FailureReaction,
   node: SchedulerNode,
 ): void {
-  const active = rank(resource.role) > rank("stopped");
+  const active = roleRank(resource.role) > roleRank("stopped");
   switch (reaction) {
     case "ignore":
       return;
@@ -262,9 +263,14 @@ function react(
       node.standby = node.standbyOnFail = true;
       return;
     case "block":
-      return block(resource);
+      return blockResource(resource);
     case "ban":
-      return addScore(resource, node, -INFINITY, `${stripNumber(resource.id)} failed there`);
+      return addScore(
+        resource,
+        node,
+        -INFINITY,
+        `${stripInstanceSuffix(resource.id)} failed there`,
+      );
     case "stop":
       resource.nextRole = "stopped";
       resource.nextRoleBecause = "on-fail = stop";

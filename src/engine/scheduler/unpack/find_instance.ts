@@ -1,20 +1,20 @@
 /** Maps a name in an operation history to a resource or clone instance. */
 import {
   addScore,
+  type ChildResource,
   type Clone,
   cloneOf,
-  type Instance,
   needsFencing,
   type Primitive,
   primitivesOf,
   type SchedulerNode,
   type WorkingSet,
 } from "../state/mod.ts";
-import { INFINITY, stripNumber } from "../../../model/mod.ts";
-import { addInstance } from "./resources.ts";
+import { INFINITY, stripInstanceSuffix } from "../../../model/mod.ts";
+import { addCloneInstance } from "./resources.ts";
 
 /** Returns null if no such resource is configured. */
-export function findRecorded(
+export function findResourceByHistoryName(
   working: WorkingSet,
   recorded: string,
   node: SchedulerNode,
@@ -31,7 +31,7 @@ export function findRecorded(
  * add a number.
  */
 function zeroth(working: WorkingSet, recorded: string) {
-  const instance = working.byId.get(`${stripNumber(recorded)}:0`);
+  const instance = working.byId.get(`${stripInstanceSuffix(recorded)}:0`);
   return instance?.unique ? undefined : instance;
 }
 
@@ -50,7 +50,7 @@ function instanceOn(
   let mayBeFree = true;
   let found: Primitive | null = null;
   for (const child of clone.children) {
-    const places = placesOf(child);
+    const places = activeOrPendingNodesOf(child);
     const member = memberOf(child, baseId);
     if (places.length > 0) {
       if (places[0] !== node) continue;
@@ -67,7 +67,7 @@ function instanceOn(
   }
   const chosen = found ?? (mayBeFree ? free : null);
   if (chosen !== null && !isWasted(working, clone, chosen, node)) return chosen;
-  return memberOf(addLate(working, clone), baseId);
+  return memberOf(addOrphanInstance(working, clone), baseId);
 }
 
 /**
@@ -88,8 +88,8 @@ function isWasted(
  * Adds an orphan instance beyond clone-max. It is banned from nodes that are offline or shutting
  * down.
  */
-function addLate(working: WorkingSet, clone: Clone): Instance {
-  const instance = addInstance(working, clone);
+function addOrphanInstance(working: WorkingSet, clone: Clone): ChildResource {
+  const instance = addCloneInstance(working, clone);
   if (!working.input.options.symmetric) return instance;
   for (const node of working.nodes) {
     if (!node.online || node.shutdown) addScore(instance, node, -INFINITY, "node is offline");
@@ -97,13 +97,13 @@ function addLate(working: WorkingSet, clone: Clone): Instance {
   return instance;
 }
 
-function placesOf(child: Instance): readonly SchedulerNode[] {
+function activeOrPendingNodesOf(child: ChildResource): readonly SchedulerNode[] {
   return primitivesOf(child).flatMap(({ runningOn, pendingNode }) =>
     runningOn.length > 0 ? runningOn : pendingNode === null ? [] : [pendingNode]
   );
 }
 
-const memberOf = (child: Instance, baseId: string): Primitive =>
+const memberOf = (child: ChildResource, baseId: string): Primitive =>
   child.kind === "primitive"
     ? child
     : child.children.find((member) => member.baseId === baseId) as Primitive;

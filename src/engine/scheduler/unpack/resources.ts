@@ -4,13 +4,13 @@
  */
 import {
   ABSENT,
+  type ChildResource,
   type Clone,
   cloneOf,
   type Group,
-  type Instance,
-  type Meta,
-  newWeights,
+  newNodeScores,
   type Primitive,
+  type ResolvedMeta,
   resolveMeta,
   type Resource,
   type WorkingSet,
@@ -98,13 +98,15 @@ function unpackClone(w: WorkingSet, input: CloneInput): Clone {
     notifications: { start: null, stop: null, promote: null, demote: null },
   });
   // Even with clone-max = 0 there is one instance, to represent a copy that is found running.
-  for (let number = 0; number < Math.max(1, clone.cloneMax); number += 1) addInstance(w, clone);
+  for (let number = 0; number < Math.max(1, clone.cloneMax); number += 1) {
+    addCloneInstance(w, clone);
+  }
   return clone;
 }
 
 /** Adds an instance to a clone. An instance beyond `clone-max` is an orphan, and is stopped. */
-export function addInstance(w: WorkingSet, clone: Clone): Instance {
-  const instance = unpackResource(w, clone.input.child, clone) as Instance;
+export function addCloneInstance(w: WorkingSet, clone: Clone): ChildResource {
+  const instance = unpackResource(w, clone.input.child, clone) as ChildResource;
   clone.children.push(instance);
   if (clone.children.length > clone.cloneMax) {
     instance.orphan = true;
@@ -138,11 +140,11 @@ const numberIn = (parent: Parent): string =>
     ? `:${parent.children.length}`
     : parent?.id.slice(parent.baseId.length) ?? "";
 
-function baseOf(w: WorkingSet, input: ResourceInput, meta: Meta, parent: Parent) {
+function baseOf(w: WorkingSet, input: ResourceInput, meta: ResolvedMeta, parent: Parent) {
   const { options } = w.input;
   const maintenance = options.maintenanceMode || meta.maintenance;
   const size = w.nodes.length;
-  const allowed = newWeights(size, ABSENT);
+  const allowed = newNodeScores(size, ABSENT);
   if (options.symmetric) {
     for (const node of w.nodes) allowed.scores[node.index] = node.input.score;
   }
@@ -172,7 +174,7 @@ function baseOf(w: WorkingSet, input: ResourceInput, meta: Meta, parent: Parent)
     restarting: false,
     reload: false,
     role: "stopped" as Role,
-    nextRole: wantedRole(meta, parent) ?? "unknown" as Role,
+    nextRole: targetRoleLimitOf(meta, parent) ?? "unknown" as Role,
     nextRoleBecause: null,
     runningOn: [],
     known: new Uint8Array(size),
@@ -189,7 +191,7 @@ function baseOf(w: WorkingSet, input: ResourceInput, meta: Meta, parent: Parent)
 }
 
 /** The role to which `target-role` limits the resource, or null if there is no limit. */
-export function wantedRole(meta: ResourceMeta, parent: Parent): Role | null {
+export function targetRoleLimitOf(meta: ResourceMeta, parent: Parent): Role | null {
   switch (meta.targetRole) {
     case undefined:
     case "started":
@@ -210,7 +212,7 @@ function isPromotable(meta: ResourceMeta, parent: Parent): boolean {
 /** The effective `requires` of a resource. Source: Pacemaker Explained, `requires`. */
 function requirementOf(
   input: PrimitiveInput,
-  { requires }: Meta,
+  { requires }: ResolvedMeta,
   { options }: SchedulerInput,
 ): Primitive["requires"] {
   const device = input.agent.class === "stonith";

@@ -17,7 +17,7 @@ export function unpack(input: SchedulerInput, collectScores = false): WorkingSet
     byId: new Map(),
     orderings: [],
     actions: [],
-    singles: new Map(),
+    nonResourceActions: new Map(),
     fencingPossible: fencingEnabled &&
       (watchdogFencing || input.hasFenceDevices === true || hasFenceDevice(input.resources)),
     quorum: input.quorum,

@@ -8,33 +8,43 @@ import {
   type Score,
 } from "../../../model/mod.ts";
 import type { Element } from "../element.ts";
-import type { Reading } from "../reading.ts";
+import type { CibReadContext } from "../reading.ts";
 import { readScore } from "../value.ts";
-import type { Names } from "./names.ts";
-import { asSet, readMeant, readSets, roleFilter, type SetReading } from "./resource_set.ts";
+import type { ConstraintReferences } from "./names.ts";
+import {
+  type ParsedResourceSet,
+  readResourceSets,
+  readRoleFilter,
+  resolveReference,
+  toResourceSet,
+} from "./resource_set.ts";
 
 /** The settings shared by all pairs that one constraint expands to. */
-interface Tie {
+interface ColocationSettings {
   readonly id: string;
   readonly score: Score;
   readonly influence: boolean | null;
 }
 
 export function readColocation(
-  reading: Reading,
-  names: Names,
+  reading: CibReadContext,
+  names: ConstraintReferences,
   element: Element,
 ): readonly ColocationConstraint[] {
   const { id = "", score, influence, rsc } = element.attributes;
-  const tie: Tie = { id, score: readScore(score), influence: readBoolean(influence) };
-  const sets = readSets(reading, names, element);
+  const tie: ColocationSettings = {
+    id,
+    score: readScore(score),
+    influence: readBoolean(influence),
+  };
+  const sets = readResourceSets(reading, names, element);
   if (sets === null) return [];
-  if (sets.length > 0) return tieSets(tie, sets);
+  if (sets.length > 0) return colocateSets(tie, sets);
   const withRsc = element.attributes["with-rsc"];
-  const role = roleFilter(element.attributes["rsc-role"]);
-  const withRole = roleFilter(element.attributes["with-rsc-role"]);
-  const dependent = readMeant(names, rsc, { role });
-  const primary = readMeant(names, withRsc, { role: withRole });
+  const role = readRoleFilter(element.attributes["rsc-role"]);
+  const withRole = readRoleFilter(element.attributes["with-rsc-role"]);
+  const dependent = resolveReference(names, rsc, { role });
+  const primary = resolveReference(names, withRsc, { role: withRole });
   if (dependent === null || primary === null) {
     const missing = dependent === null ? rsc : withRsc;
     reading.warn(
@@ -49,16 +59,25 @@ export function readColocation(
     return [];
   }
   if (dependent.kind === "several" || primary.kind === "several") {
-    return tieSets(tie, [asSet(dependent, { role }), asSet(primary, { role: withRole })]);
+    return colocateSets(tie, [
+      toResourceSet(dependent, { role }),
+      toResourceSet(primary, { role: withRole }),
+    ]);
   }
   const nodeAttribute = element.attributes["node-attribute"] ?? "#uname";
   return pair(tie, dependent.resource, role, primary.resource, withRole, nodeAttribute);
 }
 
-function tieSets(tie: Tie, sets: readonly SetReading[]): readonly ColocationConstraint[] {
+function colocateSets(
+  tie: ColocationSettings,
+  sets: readonly ParsedResourceSet[],
+): readonly ColocationConstraint[] {
   return sets.flatMap((set, index) => {
     const before = sets[index - 1];
-    return [...within(tie, set), ...(before === undefined ? [] : between(tie, before, set))];
+    return [
+      ...colocateWithinSet(tie, set),
+      ...(before === undefined ? [] : colocateBetweenSets(tie, before, set)),
+    ];
   });
 }
 
@@ -66,7 +85,10 @@ function tieSets(tie: Tie, sets: readonly SetReading[]): readonly ColocationCons
  * Colocates the members of a sequential set: each with its predecessor or, if the score is
  * negative, each with all earlier members.
  */
-function within(tie: Tie, set: SetReading): readonly ColocationConstraint[] {
+function colocateWithinSet(
+  tie: ColocationSettings,
+  set: ParsedResourceSet,
+): readonly ColocationConstraint[] {
   if (!set.sequential) return [];
   const own = { ...tie, id: set.id, score: set.score ?? tie.score };
   const { resources, role } = set;
@@ -88,10 +110,10 @@ function within(tie: Tie, set: SetReading): readonly ColocationConstraint[] {
  * Colocates two adjacent sets. A sequential `first` contributes only its first member, and a
  * sequential `second` only its last. A non-sequential set contributes all members.
  */
-function between(
-  tie: Tie,
-  first: SetReading,
-  second: SetReading,
+function colocateBetweenSets(
+  tie: ColocationSettings,
+  first: ParsedResourceSet,
+  second: ParsedResourceSet,
 ): readonly ColocationConstraint[] {
   const dependents = first.sequential ? first.resources.slice(0, 1) : first.resources;
   const primaries = second.sequential ? lastOf(second) : second.resources;
@@ -100,10 +122,10 @@ function between(
   );
 }
 
-const lastOf = ({ last }: SetReading): readonly string[] => last === null ? [] : [last];
+const lastOf = ({ last }: ParsedResourceSet): readonly string[] => last === null ? [] : [last];
 
 function pair(
-  { id, score, influence }: Tie,
+  { id, score, influence }: ColocationSettings,
   resource: string,
   resourceRole: Role | null,
   withResource: string,

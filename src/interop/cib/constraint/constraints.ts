@@ -6,15 +6,15 @@ import type {
   OrderSets,
   TicketConstraint,
 } from "../../../model/mod.ts";
-import { type Constraints, holds } from "../../../engine/scheduler/mod.ts";
+import { type Constraints, evaluateRule } from "../../../engine/scheduler/mod.ts";
 import { childOf, type Element } from "../element.ts";
 import { readRules } from "../rule_element.ts";
 import { readColocation } from "./colocation.ts";
-import { type LocationSpec, readLocation } from "./location.ts";
+import { type LocationContext, readLocation } from "./location.ts";
 import { readOrder } from "./order.ts";
 import { readTicketConstraint } from "./ticket.ts";
 
-export function readConstraints(spec: LocationSpec): Constraints {
+export function readConstraints(spec: LocationContext): Constraints {
   const locations: LocationConstraint[] = [];
   const colocations: ColocationConstraint[] = [];
   const orders: OrderConstraint[] = [];
@@ -22,7 +22,7 @@ export function readConstraints(spec: LocationSpec): Constraints {
   const tickets: TicketConstraint[] = [];
   const { reading, names } = spec;
   for (const element of childOf(reading.configuration, "constraints")?.children ?? []) {
-    if (!isInForce(spec, element)) continue;
+    if (!isActiveConstraint(spec, element)) continue;
     switch (element.name) {
       case "rsc_location":
         locations.push(...readLocation(spec, element));
@@ -46,12 +46,12 @@ export function readConstraints(spec: LocationSpec): Constraints {
   return { locations, colocations, colocationSets: [], orders, orderSets, tickets };
 }
 
-function isInForce({ reading }: LocationSpec, element: Element): boolean {
+function isActiveConstraint({ reading }: LocationContext, element: Element): boolean {
   if (element.attributes["id"] === undefined) {
     reading.warn(element, "has no id and is ignored");
     return false;
   }
   const lifetime = childOf(element, "lifetime");
   const rule = lifetime === null ? null : readRules(reading, lifetime);
-  return rule === null || holds(rule, { attributes: null, now: reading.now });
+  return rule === null || evaluateRule(rule, { attributes: null, now: reading.now });
 }

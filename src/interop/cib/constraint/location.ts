@@ -1,28 +1,31 @@
 /** Reads `rsc_location` elements. Each yields one constraint per resource and rule. */
-import { own } from "../../../base/mod.ts";
+import { getOwn } from "../../../base/mod.ts";
 import type { LocationConstraint, Role } from "../../../model/mod.ts";
 import type { HealthScores } from "../../../engine/scheduler/mod.ts";
 import { childrenOf, type Element } from "../element.ts";
-import type { Reading } from "../reading.ts";
-import { expandMatches, type Matches, readRule } from "../rule_element.ts";
-import { readRole, readScore, readWord } from "../value.ts";
-import type { Names } from "./names.ts";
-import { readMeant, readSets, untilGap } from "./resource_set.ts";
+import type { CibReadContext } from "../reading.ts";
+import { expandSubmatches, type PatternSubmatches, readRule } from "../rule_element.ts";
+import { readKeyword, readRole, readScore } from "../value.ts";
+import type { ConstraintReferences } from "./names.ts";
+import { readResourceSets, resolveReference, setsThroughFirstIncomplete } from "./resource_set.ts";
 
-export interface LocationSpec {
-  readonly reading: Reading;
-  readonly names: Names;
+export interface LocationContext {
+  readonly reading: CibReadContext;
+  readonly names: ConstraintReferences;
   readonly health: HealthScores;
   /** The names of the configured nodes. */
   readonly nodes: ReadonlySet<string>;
 }
 
-export function readLocation(spec: LocationSpec, element: Element): readonly LocationConstraint[] {
+export function readLocation(
+  spec: LocationContext,
+  element: Element,
+): readonly LocationConstraint[] {
   const { rsc, role } = element.attributes;
   const pattern = element.attributes["rsc-pattern"];
-  const sets = readSets(spec.reading, spec.names, element);
+  const sets = readResourceSets(spec.reading, spec.names, element);
   if (sets === null) return [];
-  const read: LocationConstraint[] = untilGap(sets).flatMap((set) =>
+  const read: LocationConstraint[] = setsThroughFirstIncomplete(sets).flatMap((set) =>
     set.resources.flatMap((resource) =>
       forResource(spec, element, resource, {
         role: set.role === null ? role : set.role,
@@ -37,12 +40,12 @@ export function readLocation(spec: LocationSpec, element: Element): readonly Loc
 }
 
 function forName(
-  spec: LocationSpec,
+  spec: LocationContext,
   element: Element,
   name: string,
 ): readonly LocationConstraint[] {
   const { role } = element.attributes;
-  const meant = readMeant(spec.names, name, {});
+  const meant = resolveReference(spec.names, name, {});
   if (meant === null) {
     spec.reading.warn(
       element,
@@ -62,12 +65,12 @@ function forName(
  * inverts the match.
  */
 function forPattern(
-  spec: LocationSpec,
+  spec: LocationContext,
   element: Element,
   pattern: string,
 ): readonly LocationConstraint[] {
   const { role } = element.attributes;
-  const matching = matchesOf(pattern, spec.names.topLevel);
+  const matching = matchResourcePattern(pattern, spec.names.topLevel);
   if (matching === null) {
     spec.reading.warn(element, `is ignored: invalid rsc-pattern ${pattern}`);
     return [];
@@ -81,10 +84,10 @@ function forPattern(
  * Returns the names that an `rsc-pattern` selects, each with its submatches. Null if the pattern is
  * not a valid regular expression.
  */
-export function matchesOf(
+export function matchResourcePattern(
   pattern: string,
   names: readonly string[],
-): ReadonlyMap<string, Matches | null> | null {
+): ReadonlyMap<string, PatternSubmatches | null> | null {
   const inverted = pattern.startsWith("!");
   const expression = compile(inverted ? pattern.slice(1) : pattern);
   if (expression === null) return null;
@@ -96,7 +99,7 @@ export function matchesOf(
 
 function compile(pattern: string): RegExp | null {
   try {
-    return new RegExp(pattern.replace(/\[:(\w+):\]/g, (_, name) => own(CLASSES, name) ?? ""));
+    return new RegExp(pattern.replace(/\[:(\w+):\]/g, (_, name) => getOwn(CLASSES, name) ?? ""));
   } catch {
     return null;
   }
@@ -118,11 +121,11 @@ interface Details {
   readonly role: string | undefined;
   /** The score of the resource set, which overrides the score of the constraint. */
   readonly score: string | undefined;
-  readonly matches: Matches | null;
+  readonly matches: PatternSubmatches | null;
 }
 
 function forResource(
-  { reading, health, nodes, names }: LocationSpec,
+  { reading, health, nodes, names }: LocationContext,
   element: Element,
   name: string,
   { role, score: ofSet, matches }: Details,
@@ -131,7 +134,7 @@ function forResource(
   if (resource === null) return [];
   const { id = "", node } = element.attributes;
   const score = ofSet ?? element.attributes["score"];
-  const discovery = readWord(element.attributes["resource-discovery"], ["never", "exclusive"]) ??
+  const discovery = readKeyword(element.attributes["resource-discovery"], ["never", "exclusive"]) ??
     "always";
   if (node !== undefined && score !== undefined) {
     const known = [...nodes].find((one) => one.toLowerCase() === node.toLowerCase());
@@ -168,11 +171,11 @@ function forResource(
   });
 }
 
-function scoreOf(rule: Element, health: HealthScores, matches: Matches | null) {
+function scoreOf(rule: Element, health: HealthScores, matches: PatternSubmatches | null) {
   const { score } = rule.attributes;
   const attribute = rule.attributes["score-attribute"];
   if (score !== undefined || attribute === undefined) return readScore(score, health);
-  return { attribute: expandMatches(attribute, matches) };
+  return { attribute: expandSubmatches(attribute, matches) };
 }
 
 /**

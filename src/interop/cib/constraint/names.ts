@@ -2,21 +2,21 @@
  * Resolves the ids that constraints refer to: resources, and templates and tags, which expand to
  * several resources.
  */
-import { stripNumber } from "../../../model/mod.ts";
+import { stripInstanceSuffix } from "../../../model/mod.ts";
 import { childOf, childrenOf, type Element } from "../element.ts";
 import type { ResourceInput } from "../../../engine/scheduler/mod.ts";
-import type { ResourcesReading } from "../resource.ts";
+import type { CibResources } from "../resource.ts";
 
-export class Names {
+export class ConstraintReferences {
   readonly #known = new Map<string, string>();
   readonly #cloned = new Set<string>();
-  readonly #several = new Map<string, readonly string[]>();
+  readonly #expansions = new Map<string, readonly string[]>();
   readonly topLevel: readonly string[];
 
   /** @param recorded the resource ids that appear in the operation history. */
   constructor(
     configuration: Element,
-    { inputs, primitives, derived }: ResourcesReading,
+    { inputs, primitives, derived }: CibResources,
     recorded: ReadonlySet<string>,
   ) {
     this.topLevel = inputs.map(({ id }) => id);
@@ -29,7 +29,7 @@ export class Names {
       if (!clone.unique && recorded.has(id)) this.#known.set(id, clone.id);
     }
     for (const id of recorded) {
-      if (!this.#known.has(id) && !this.#cloned.has(stripNumber(id))) {
+      if (!this.#known.has(id) && !this.#cloned.has(stripInstanceSuffix(id))) {
         this.#known.set(id, id);
       }
     }
@@ -37,12 +37,12 @@ export class Names {
       const ids = childrenOf(tag, "obj_ref").flatMap(({ attributes }) => attributes["id"] ?? []);
       const { id } = tag.attributes;
       if (id !== undefined && ids.length > 0) {
-        this.#several.set(id, [...new Set([...this.#several.get(id) ?? [], ...ids])]);
+        this.#expansions.set(id, [...new Set([...this.#expansions.get(id) ?? [], ...ids])]);
       }
     }
     for (const [id, ids] of derived) {
-      if (ids.length > 0) this.#several.set(id, ids);
-      else this.#several.delete(id);
+      if (ids.length > 0) this.#expansions.set(id, ids);
+      else this.#expansions.delete(id);
     }
   }
 
@@ -65,12 +65,12 @@ export class Names {
     if (name === undefined) return null;
     const known = this.#known.get(name);
     if (known !== undefined) return known;
-    const base = stripNumber(name);
+    const base = stripInstanceSuffix(name);
     return base !== name && this.#cloned.has(base) ? name : null;
   }
 
   /** Returns the ids that a template or tag expands to, or null if `name` is neither. */
-  several(name: string | undefined): readonly string[] | null {
-    return name === undefined ? null : this.#several.get(name) ?? null;
+  expand(name: string | undefined): readonly string[] | null {
+    return name === undefined ? null : this.#expansions.get(name) ?? null;
   }
 }

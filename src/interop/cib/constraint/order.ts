@@ -1,30 +1,40 @@
 /** Reads `rsc_order` constraints, between two resources or between resource sets. */
 import { isTrue, type OrderConstraint, type OrderSets } from "../../../model/mod.ts";
 import type { Element } from "../element.ts";
-import type { Reading } from "../reading.ts";
-import { readScore, readWord } from "../value.ts";
-import type { Names } from "./names.ts";
-import { asSet, readAction, readMeant, readSets, untilGap } from "./resource_set.ts";
+import type { CibReadContext } from "../reading.ts";
+import { readKeyword, readScore } from "../value.ts";
+import type { ConstraintReferences } from "./names.ts";
+import {
+  readOrderAction,
+  readResourceSets,
+  resolveReference,
+  setsThroughFirstIncomplete,
+  toResourceSet,
+} from "./resource_set.ts";
 
-export type OrderReading =
+export type ParsedOrder =
   | { readonly kind: "simple"; readonly order: OrderConstraint }
   | { readonly kind: "sets"; readonly sets: OrderSets };
 
 /** Returns null, after recording a warning, if the constraint is ignored. */
-export function readOrder(reading: Reading, names: Names, element: Element): OrderReading | null {
+export function readOrder(
+  reading: CibReadContext,
+  names: ConstraintReferences,
+  element: Element,
+): ParsedOrder | null {
   const { id = "", first, then } = element.attributes;
   const kind = readKind(reading, element);
   const symmetrical = readSymmetry(element, kind);
-  const sets = readSets(reading, names, element);
+  const sets = readResourceSets(reading, names, element);
   if (sets === null) return null;
   if (sets.length > 0) {
-    const known = untilGap(sets).filter(({ complete }) => complete);
+    const known = setsThroughFirstIncomplete(sets).filter(({ complete }) => complete);
     return { kind: "sets", sets: { id, sets: known, kind, symmetrical } };
   }
-  const firstAction = readAction(element.attributes["first-action"]);
-  const thenAction = readAction(element.attributes["then-action"]);
-  const former = readMeant(names, first, { action: firstAction });
-  const latter = readMeant(names, then, { action: thenAction });
+  const firstAction = readOrderAction(element.attributes["first-action"]);
+  const thenAction = readOrderAction(element.attributes["then-action"]);
+  const former = resolveReference(names, first, { action: firstAction });
+  const latter = resolveReference(names, then, { action: thenAction });
   if (former === null || latter === null) {
     const missing = former === null ? first : then;
     reading.warn(
@@ -36,8 +46,8 @@ export function readOrder(reading: Reading, names: Names, element: Element): Ord
   }
   if (former.kind === "several" || latter.kind === "several") {
     const both = [
-      asSet(former, { action: firstAction }),
-      asSet(latter, { action: thenAction }),
+      toResourceSet(former, { action: firstAction }),
+      toResourceSet(latter, { action: thenAction }),
     ];
     return { kind: "sets", sets: { id, sets: both, kind, symmetrical } };
   }
@@ -58,12 +68,12 @@ export function readOrder(reading: Reading, names: Names, element: Element): Ord
 }
 
 /** Legacy configurations mark an order as optional with a score of 0. */
-function readKind(reading: Reading, element: Element): OrderConstraint["kind"] {
+function readKind(reading: CibReadContext, element: Element): OrderConstraint["kind"] {
   const { kind, score } = element.attributes;
   if (kind === undefined) {
     return score !== undefined && readScore(score) === 0 ? "optional" : "mandatory";
   }
-  const known = readWord(kind, ["mandatory", "optional", "serialize"]);
+  const known = readKeyword(kind, ["mandatory", "optional", "serialize"]);
   if (known !== null) return known;
   reading.warn(element, `has unknown kind ${kind}; assuming Mandatory`);
   return "mandatory";

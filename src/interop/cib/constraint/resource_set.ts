@@ -1,11 +1,11 @@
 /** Reads the resource sets of constraints, and expands templates and tags to their resources. */
 import { isTrue, type OrderedAction, type ResourceSet } from "../../../model/mod.ts";
 import { childrenOf, type Element } from "../element.ts";
-import type { Reading } from "../reading.ts";
-import { readRole, readScore, readWord } from "../value.ts";
-import type { Names } from "./names.ts";
+import type { CibReadContext } from "../reading.ts";
+import { readKeyword, readRole, readScore } from "../value.ts";
+import type { ConstraintReferences } from "./names.ts";
 
-export interface SetReading extends ResourceSet {
+export interface ParsedResourceSet extends ResourceSet {
   /** The `ordering` attribute. With `group`, each member is colocated with its predecessor. */
   readonly ordering: string;
   /** False if a member does not exist. `resources` then ends before that member. */
@@ -22,11 +22,11 @@ type Members = readonly (string | null)[];
  * As in Pacemaker, one unknown id prevents the expansion of all templates and tags in the
  * constraint.
  */
-export function readSets(
-  reading: Reading,
-  names: Names,
+export function readResourceSets(
+  reading: CibReadContext,
+  names: ConstraintReferences,
   constraint: Element,
-): readonly SetReading[] | null {
+): readonly ParsedResourceSet[] | null {
   const elements: Element[] = [];
   for (const reference of childrenOf(constraint, "resource_set")) {
     const element = reading.resolve(reference);
@@ -35,7 +35,7 @@ export function readSets(
   }
   const named = elements.map(namesIn);
   const wrong = named.flat().find((name) =>
-    names.resource(name) === null && names.several(name) === null
+    names.resource(name) === null && names.expand(name) === null
   );
   if (wrong !== undefined) {
     reading.warn(
@@ -57,12 +57,12 @@ export function readSets(
 const namesIn = (set: Element): readonly string[] =>
   childrenOf(set, "resource_ref").map(({ attributes }) => attributes["id"] ?? "");
 
-function membersOf(names: Names, name: string): Members {
+function membersOf(names: ConstraintReferences, name: string): Members {
   const one = names.resource(name);
-  return one !== null ? [one] : (names.several(name) ?? []).map((id) => names.resource(id));
+  return one !== null ? [one] : (names.expand(name) ?? []).map((id) => names.resource(id));
 }
 
-function readSet(element: Element, members: Members): SetReading {
+function readSet(element: Element, members: Members): ParsedResourceSet {
   const { id = "", sequential, score, action, role, ordering } = element.attributes;
   const requireAll = element.attributes["require-all"];
   const gap = members.indexOf(null);
@@ -74,35 +74,37 @@ function readSet(element: Element, members: Members): SetReading {
     sequential: sequential === undefined || isTrue(sequential),
     orderedByEnds: sequential !== undefined && isTrue(sequential),
     requireAll: requireAll === undefined || isTrue(requireAll),
-    action: readAction(action),
-    role: roleFilter(role),
+    action: readOrderAction(action),
+    role: readRoleFilter(role),
     score: score === undefined ? null : readScore(score),
     ordering: ordering?.toLowerCase() ?? "group",
   };
 }
 
 /** Returns the sets up to and including the first one that has an unknown member. */
-export function untilGap(sets: readonly SetReading[]): readonly SetReading[] {
+export function setsThroughFirstIncomplete(
+  sets: readonly ParsedResourceSet[],
+): readonly ParsedResourceSet[] {
   const gap = sets.findIndex(({ complete }) => !complete);
   return gap < 0 ? sets : sets.slice(0, gap + 1);
 }
 
-export type Meant =
+export type ResolvedReference =
   | { readonly kind: "one"; readonly resource: string }
-  | { readonly kind: "several"; readonly set: SetReading };
+  | { readonly kind: "several"; readonly set: ParsedResourceSet };
 
 /**
  * Resolves an attribute such as `rsc` to a resource, or to a set for a template or tag. Null if the
  * id is unknown.
  */
-export function readMeant(
-  names: Names,
+export function resolveReference(
+  names: ConstraintReferences,
   name: string | undefined,
   { role = null, action = null }: Partial<Pick<ResourceSet, "role" | "action">>,
-): Meant | null {
+): ResolvedReference | null {
   const one = names.resource(name);
   if (one !== null) return { kind: "one", resource: one };
-  const several = names.several(name);
+  const several = names.expand(name);
   if (several === null) return null;
   const resources = several.flatMap((id) => names.resource(id) ?? []);
   return {
@@ -112,17 +114,17 @@ export function readMeant(
 }
 
 /** Wraps a single resource in a set, for a constraint whose other side is a template or tag. */
-export const asSet = (
-  meant: Meant,
+export const toResourceSet = (
+  meant: ResolvedReference,
   settings: Partial<Pick<ResourceSet, "role" | "action">>,
-): SetReading =>
+): ParsedResourceSet =>
   meant.kind === "several" ? meant.set : newSet(meant.resource, [meant.resource], settings);
 
 const newSet = (
   id: string,
   resources: readonly string[],
   settings: Partial<Pick<ResourceSet, "role" | "action" | "sequential">>,
-): SetReading => ({
+): ParsedResourceSet => ({
   id,
   resources,
   sequential: true,
@@ -136,14 +138,14 @@ const newSet = (
   ...settings,
 });
 
-export const readAction = (text: string | undefined): OrderedAction | null =>
-  readWord(text, ["start", "stop", "promote", "demote"]);
+export const readOrderAction = (text: string | undefined): OrderedAction | null =>
+  readKeyword(text, ["start", "stop", "promote", "demote"]);
 
 /**
  * Parses the role of a colocation or ticket constraint. Null means any role, which `Started` also
  * selects.
  */
-export function roleFilter(text: string | undefined) {
+export function readRoleFilter(text: string | undefined) {
   const role = readRole(text);
   return role === "started" || role === "unknown" ? null : role;
 }

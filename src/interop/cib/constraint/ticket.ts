@@ -3,15 +3,20 @@
  */
 import { isTrue, type Role, type TicketConstraint } from "../../../model/mod.ts";
 import type { TicketInput } from "../../../engine/scheduler/mod.ts";
-import { childrenOf, descend, type Element } from "../element.ts";
-import type { Reading } from "../reading.ts";
-import { readWord } from "../value.ts";
-import type { Names } from "./names.ts";
-import { readMeant, readSets, roleFilter, untilGap } from "./resource_set.ts";
+import { childrenOf, type Element, elementAtPath } from "../element.ts";
+import type { CibReadContext } from "../reading.ts";
+import { readKeyword } from "../value.ts";
+import type { ConstraintReferences } from "./names.ts";
+import {
+  readResourceSets,
+  readRoleFilter,
+  resolveReference,
+  setsThroughFirstIncomplete,
+} from "./resource_set.ts";
 
 export function readTicketConstraint(
-  reading: Reading,
-  names: Names,
+  reading: CibReadContext,
+  names: ConstraintReferences,
   element: Element,
 ): readonly TicketConstraint[] {
   const { ticket, rsc } = element.attributes;
@@ -19,15 +24,15 @@ export function readTicketConstraint(
     reading.warn(element, "is ignored: it does not specify a ticket");
     return [];
   }
-  const sets = readSets(reading, names, element);
+  const sets = readResourceSets(reading, names, element);
   if (sets === null) return [];
   if (sets.length > 0) {
-    return untilGap(sets).flatMap((set) =>
+    return setsThroughFirstIncomplete(sets).flatMap((set) =>
       set.resources.map((resource) => constraintOf(element, set.id, ticket, resource, set.role))
     );
   }
-  const role = roleFilter(element.attributes["rsc-role"]);
-  const meant = readMeant(names, rsc, { role });
+  const role = readRoleFilter(element.attributes["rsc-role"]);
+  const meant = resolveReference(names, rsc, { role });
   if (meant === null) {
     reading.warn(
       element,
@@ -49,13 +54,18 @@ function constraintOf(
   resource: string,
   role: Role | null,
 ): TicketConstraint {
-  const policy = readWord(element.attributes["loss-policy"], ["fence", "freeze", "demote", "stop"]);
+  const policy = readKeyword(element.attributes["loss-policy"], [
+    "fence",
+    "freeze",
+    "demote",
+    "stop",
+  ]);
   const lossPolicy = policy ?? (role === "promoted" ? "demote" : "stop");
   return { id, resource, role, ticket, lossPolicy };
 }
 
 export const readTickets = (cib: Element): readonly TicketInput[] =>
-  childrenOf(descend(cib, "status", "tickets"), "ticket_state").flatMap(({ attributes }) => {
+  childrenOf(elementAtPath(cib, "status", "tickets"), "ticket_state").flatMap(({ attributes }) => {
     const { id, granted, standby } = attributes;
     if (id === undefined) return [];
     return [{ id, granted: isTrue(granted), standby: isTrue(standby) }];

@@ -6,78 +6,82 @@
 import { createHash } from "node:crypto";
 import { getOrInsertComputed } from "../../../base/mod.ts";
 import type { Millis } from "../../../model/mod.ts";
-import { descend } from "../element.ts";
-import type { NodeReading } from "../node.ts";
-import { addPairs, type Pairs } from "../nvpairs.ts";
-import { readTimeout, settingsOf } from "../operation.ts";
-import type { Reading } from "../reading.ts";
-import { paramsOf, type PrimitiveReading } from "../primitive.ts";
+import { elementAtPath } from "../element.ts";
+import type { CibNode } from "../node.ts";
+import { mergeNvSets, type NvPairs } from "../nvpairs.ts";
+import { effectiveOperationSettings, readTimeout } from "../operation.ts";
+import type { CibReadContext } from "../reading.ts";
+import { type CibPrimitive, effectiveResourceParams } from "../primitive.ts";
 import type { LrmOperation } from "./entry.ts";
 
 /**
  * The result of comparing digests. `other` means that the change is reloadable, or that the entry
  * has no digest.
  */
-export type Definition = "same" | "other" | "restart";
+export type DigestComparison = "same" | "other" | "restart";
 
 /** The parameters that an agent receives for an operation, and their digest. */
 interface DigestedParams {
-  readonly params: Pairs;
+  readonly params: NvPairs;
   readonly sum: string;
 }
 
 /** The cached digests of one operation that appears in the history. */
-interface Recorded {
+interface CachedOperation {
   readonly task: string;
   readonly interval: Millis;
   /**
    * The parameters by node name if rules can make them differ between nodes. Otherwise the only key
    * is "".
    */
-  readonly given: Map<string, DigestedParams>;
+  readonly paramsByNode: Map<string, DigestedParams>;
   /** For each node, whether the first entry that was compared has a restart digest. */
-  readonly fixed: Map<string, boolean>;
+  readonly hasRestartDigest: Map<string, boolean>;
 }
 
-export class Digests {
+export class OperationDigests {
   /** Caches the digests, so that each is computed once per operation. */
-  readonly #recorded = new Map<PrimitiveReading, Recorded[]>();
-  readonly #ruled = new Map<PrimitiveReading, boolean>();
+  readonly #recorded = new Map<CibPrimitive, CachedOperation[]>();
+  readonly #ruled = new Map<CibPrimitive, boolean>();
 
-  constructor(readonly reading: Reading) {}
+  constructor(readonly reading: CibReadContext) {}
 
   /**
    * @param expired the entry's failure has expired. This counts as a changed restart digest, so
    * that the operation is scheduled again.
    */
   compare(
-    primitive: PrimitiveReading,
+    primitive: CibPrimitive,
     entry: LrmOperation,
-    node: NodeReading,
+    node: CibNode,
     expired = false,
-  ): Definition {
+  ): DigestComparison {
     if (entry.current) return "same";
     const { attributes } = entry.element;
     const all = attributes["op-digest"];
     const restart = expired ? "expired" : attributes["op-restart-digest"];
     if (all === undefined && restart === undefined) return "other";
     const operation = this.#operationOf(primitive, entry);
-    const { params, sum } = this.#givenFor(primitive, operation, node);
+    const { params, sum } = this.#paramsFor(primitive, operation, node);
     // Pacemaker caches an operation's digests, so it never compares a restart digest if the first
     // entry has none.
-    const isKept = getOrInsertComputed(operation.fixed, node.name, () => restart !== undefined);
+    const isKept = getOrInsertComputed(
+      operation.hasRestartDigest,
+      node.name,
+      () => restart !== undefined,
+    );
     if (isKept && restart !== undefined) {
       const fixed = attributes["op-force-restart"];
-      if ((fixed === undefined ? sum : sumOf(only(params, fixed))) !== restart) return "restart";
+      if ((fixed === undefined ? sum : digestOf(only(params, fixed))) !== restart) return "restart";
     }
     return sum === all ? "same" : "other";
   }
 
-  #operationOf(primitive: PrimitiveReading, { task, interval }: LrmOperation): Recorded {
+  #operationOf(primitive: CibPrimitive, { task, interval }: LrmOperation): CachedOperation {
     const all = getOrInsertComputed(this.#recorded, primitive, () => []);
     const known = all.find((one) => one.task === task && one.interval === interval);
     if (known !== undefined) return known;
-    const operation = { task, interval, given: new Map(), fixed: new Map() };
+    const operation = { task, interval, paramsByNode: new Map(), hasRestartDigest: new Map() };
     all.push(operation);
     return operation;
   }
@@ -86,24 +90,24 @@ export class Digests {
    * True if the digest of the non-secret parameters matches. Pacemaker records that digest because
    * crm_report masks secrets.
    */
-  onlySecretsDiffer(primitive: PrimitiveReading, entry: LrmOperation, node: NodeReading): boolean {
+  onlySecretsDiffer(primitive: CibPrimitive, entry: LrmOperation, node: CibNode): boolean {
     const { attributes } = entry.element;
     const digest = attributes["op-secure-digest"];
     if (digest === undefined) return false;
     const { element, parents, input } = primitive;
-    const params = paramsOf(this.reading, [element, ...parents], node.attributes);
+    const params = effectiveResourceParams(this.reading, [element, ...parents], node.attributes);
     const secrets = attributes["op-secure-params"] ?? "";
     const fencing = input.agent.class === "stonith";
     const open = [...params].filter(([name]) =>
-      !secrets.includes(` ${name} `) && !(fencing && OF_FENCING.test(name)) && counts(name)
+      !secrets.includes(` ${name} `) && !(fencing && FENCER_PARAMS.test(name)) && counts(name)
     );
-    return sumOf(new Map(open)) === digest;
+    return digestOf(new Map(open)) === digest;
   }
 
   /** True if the resource's parameters have rules, so that they may differ between nodes. */
-  #isRuled(primitive: PrimitiveReading): boolean {
+  #hasRules(primitive: CibPrimitive): boolean {
     return getOrInsertComputed(this.#ruled, primitive, ({ element, parents, operations }) => {
-      const defaults = descend(this.reading.configuration, "rsc_defaults");
+      const defaults = elementAtPath(this.reading.configuration, "rsc_defaults");
       const holders = [element, ...parents, ...operations.map((one) => one.element)];
       return [...holders, ...defaults === null ? [] : [defaults]].some(({ children }) =>
         children.some((set) =>
@@ -114,11 +118,11 @@ export class Digests {
     });
   }
 
-  #givenFor(primitive: PrimitiveReading, operation: Recorded, node: NodeReading): DigestedParams {
-    const where = this.#isRuled(primitive) ? node.name : "";
-    return getOrInsertComputed(operation.given, where, () => {
+  #paramsFor(primitive: CibPrimitive, operation: CachedOperation, node: CibNode): DigestedParams {
+    const where = this.#hasRules(primitive) ? node.name : "";
+    return getOrInsertComputed(operation.paramsByNode, where, () => {
       const params = this.#collect(primitive, operation, node);
-      return { params, sum: sumOf(params) };
+      return { params, sum: digestOf(params) };
     });
   }
 
@@ -127,23 +131,23 @@ export class Digests {
    * ones, plus the timeout of a recurring operation.
    */
   #collect(
-    { element, parents, operations, input }: PrimitiveReading,
-    { task, interval }: Recorded,
-    { attributes }: NodeReading,
-  ): Pairs {
+    { element, parents, operations, input }: CibPrimitive,
+    { task, interval }: CachedOperation,
+    { attributes }: CibNode,
+  ): NvPairs {
     const { reading } = this;
-    const params = paramsOf(reading, [element, ...parents], attributes);
+    const params = effectiveResourceParams(reading, [element, ...parents], attributes);
     const operation = operations.find((one) => one.name === task && one.interval === interval) ??
       null;
-    const own: Pairs = new Map();
+    const own: NvPairs = new Map();
     const spec = { sets: "instance_attributes" };
-    addPairs(reading, operation?.element ?? null, spec, own, { attributes });
+    mergeNvSets(reading, operation?.element ?? null, spec, own, { attributes });
     for (const [name, value] of own) if (!params.has(name)) params.set(name, value);
     for (const name of params.keys()) {
       if (!counts(name)) params.delete(name);
     }
     if (interval > 0) {
-      const settings = settingsOf(reading, input.agent, operation, task, interval);
+      const settings = effectiveOperationSettings(reading, input.agent, operation, task, interval);
       params.set("CRM_meta_timeout", String(readTimeout(settings.get("timeout"))));
     }
     return params;
@@ -163,17 +167,17 @@ const UNCOUNTED: ReadonlySet<string> = new Set([
 const counts = (name: string): boolean => !name.startsWith("CRM_meta_") && !UNCOUNTED.has(name);
 
 /** Parameters of a fence device that Pacemaker interprets and the fence agent does not. */
-const OF_FENCING = /^(provides|stonith-timeout|pcmk_.*)$/;
+const FENCER_PARAMS = /^(provides|stonith-timeout|pcmk_.*)$/;
 
 /** Keeps the parameters listed in `names`, in which each name has a space on both sides. */
-const only = (params: Pairs, names: string): Pairs =>
+const only = (params: NvPairs, names: string): NvPairs =>
   new Map([...params].filter(([name]) => names.includes(` ${name} `)));
 
 /**
  * Computes Pacemaker's digest: the MD5 of a `<parameters>` element with the parameters as
  * attributes, sorted by name.
  */
-function sumOf(params: Pairs): string {
+function digestOf(params: NvPairs): string {
   const attributes = [...params]
     .filter(([, value]) => value !== "")
     .sort(([one], [other]) => one < other ? -1 : one > other ? 1 : 0)

@@ -8,7 +8,7 @@ import type { Element } from "../element.ts";
 import { readInteger } from "../value.ts";
 
 /** Pacemaker's execution status codes (`op-status`). */
-export const EXECUTION = {
+export const EXECUTION_STATUS = {
   pending: -1,
   done: 0,
   cancelled: 1,
@@ -63,7 +63,7 @@ export interface LrmOperation {
   readonly current?: boolean;
 }
 
-export function readEntry(element: Element): LrmOperation {
+export function readHistoryEntry(element: Element): LrmOperation {
   const { attributes } = element;
   return {
     element,
@@ -94,14 +94,18 @@ export const isProbe = ({ task, interval }: LrmOperation): boolean =>
 export const isMaskedProbe = (entry: LrmOperation): boolean =>
   isProbe(entry) &&
   (entry.exit === EXIT.notInstalled || entry.exit === EXIT.invalidParameter ||
-    entry.execution === EXECUTION.notInstalled);
+    entry.execution === EXECUTION_STATUS.notInstalled);
 
 /**
  * Returns a negative number if `one` ran before `other`. Entries are compared by call id on the
  * same node, and by time across nodes. A pending operation has no call id, so its transition number
  * decides.
  */
-export function compareEntries(one: LrmOperation, other: LrmOperation, sameNode = true): number {
+export function compareHistoryEntries(
+  one: LrmOperation,
+  other: LrmOperation,
+  sameNode = true,
+): number {
   const together = one.onNode === null || other.onNode === null
     ? sameNode
     : one.onNode === other.onNode;
@@ -140,22 +144,22 @@ function transitionOf({ element }: LrmOperation): { number: number; uuid: string
  * Sorts entries chronologically with Pacemaker's merge sort. The comparison is not a total order,
  * so another algorithm could give another result.
  */
-export const sortEntries = (entries: readonly LrmOperation[]): readonly LrmOperation[] =>
-  mergeSorted(entries, compareEntries);
+export const sortHistoryEntries = (entries: readonly LrmOperation[]): readonly LrmOperation[] =>
+  mergeSorted(entries, compareHistoryEntries);
 
 /** The indexes of the last start and the last stop in a sorted history, or −1 if there is none. */
-export interface Span {
+export interface StartStopIndexes {
   readonly start: number;
   readonly stop: number;
 }
 
-export function activeSpan(entries: readonly LrmOperation[]): Span {
+export function findLastStartAndStop(entries: readonly LrmOperation[]): StartStopIndexes {
   let start = -1;
   let stop = -1;
   let monitored = -1;
   let promoted = -1;
   entries.forEach(({ task, execution, exit }, index) => {
-    if (task === "stop" && execution === EXECUTION.done) stop = index;
+    if (task === "stop" && execution === EXECUTION_STATUS.done) stop = index;
     else if (task === "start" || task === "migrate_from") start = index;
     else if (monitored <= stop && task === "monitor") {
       if (exit === EXIT.ok || exit === EXIT.promoted) monitored = index;

@@ -2,24 +2,24 @@
  * Decides whether a failure is cleared, either by `failure-timeout` or because the resource's
  * parameters changed.
  */
-import { stripNumber } from "../../../model/mod.ts";
-import type { PrimitiveReading } from "../primitive.ts";
-import { EXECUTION, EXIT, isProbe, type LrmOperation } from "./entry.ts";
-import type { Failures } from "./failcount.ts";
-import type { ResourceRecord } from "./records.ts";
+import { stripInstanceSuffix } from "../../../model/mod.ts";
+import type { CibPrimitive } from "../primitive.ts";
+import { EXECUTION_STATUS, EXIT, isProbe, type LrmOperation } from "./entry.ts";
+import type { FailcountTotal } from "./failcount.ts";
+import type { LrmResource } from "./records.ts";
 
-export interface Expiry {
+export interface FailureExpiry {
   readonly expired: boolean;
   /** The reason to clear the fail counts, or null to keep them. */
   readonly clear: string | null;
 }
 
-const VALID: Expiry = { expired: false, clear: null };
+const VALID: FailureExpiry = { expired: false, clear: null };
 
-export interface ExpirySpec {
+export interface FailureExpiryInput {
   readonly entry: LrmOperation;
   /** The total fail count of the resource on the entry's node. */
-  readonly failures: Failures;
+  readonly failures: FailcountTotal;
   /** The current time, in seconds since 1970. */
   readonly now: number;
   /** The `failure-timeout` in seconds. With 0, failures never expire. */
@@ -28,11 +28,13 @@ export interface ExpirySpec {
   readonly redefined: () => boolean;
 }
 
-export function expiryOf({ entry, failures, now, timeout, redefined }: ExpirySpec): Expiry {
-  if (entry.execution === EXECUTION.notInstalled) return VALID;
+export function checkFailureExpiry(
+  { entry, failures, now, timeout, redefined }: FailureExpiryInput,
+): FailureExpiry {
+  if (entry.execution === EXECUTION_STATUS.notInstalled) return VALID;
   const { count, last } = failures;
   const timed = timeout > 0 && entry.changed !== null;
-  const current = timed && !isOver(count, last, timeout, now) ? count : 0;
+  const current = timed && !hasFailcountExpired(count, last, timeout, now) ? count : 0;
   let expired = timed && now >= (entry.changed as number) + timeout;
   let clear: string | null = null;
   if (expired && count > 0) {
@@ -43,14 +45,14 @@ export function expiryOf({ entry, failures, now, timeout, redefined }: ExpirySpe
   if (!expired && lastFailure && ["start", "monitor"].includes(entry.task) && redefined()) {
     clear = "resource parameters have changed";
   }
-  return { expired: expired && !isFinding(entry), clear };
+  return { expired: expired && !isProbeResult(entry), clear };
 }
 
 /** The whole fail count expires together, once the latest failure is older than the timeout. */
-const isOver = (count: number, last: number, timeout: number, now: number): boolean =>
+const hasFailcountExpired = (count: number, last: number, timeout: number, now: number): boolean =>
   count > 0 && last > 0 && now > last + timeout;
 
-const FINDINGS: readonly number[] = [
+const PROBE_RESULTS: readonly number[] = [
   EXIT.ok,
   EXIT.notRunning,
   EXIT.promoted,
@@ -59,20 +61,21 @@ const FINDINGS: readonly number[] = [
 ];
 
 /** True if a probe determined the resource's state. Such a result never expires. */
-const isFinding = (entry: LrmOperation): boolean => isProbe(entry) && FINDINGS.includes(entry.exit);
+const isProbeResult = (entry: LrmOperation): boolean =>
+  isProbe(entry) && PROBE_RESULTS.includes(entry.exit);
 
 /**
  * True if the history has a failure of an operation with `on-fail=block`, which must never expire.
  *
  * @param entry the only entry to check, or null to check the whole history.
  */
-export function isBlocking(
-  { blocking }: PrimitiveReading,
-  record: ResourceRecord,
+export function hasBlockingFailure(
+  { blocking }: CibPrimitive,
+  record: LrmResource,
   entry: LrmOperation | null,
 ): boolean {
   if (blocking.length === 0) return false;
-  const name = stripNumber(record.id);
+  const name = stripInstanceSuffix(record.id);
   const entries = entry === null ? record.entries : [entry];
   return blocking.some((operation) =>
     entries.some((one) =>

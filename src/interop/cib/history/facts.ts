@@ -2,34 +2,40 @@
  * Reduces the operation histories to one `ResourceFact` per resource and node, in Pacemaker's
  * order.
  */
-import { instanceNumber, isTrue, stripNumber } from "../../../model/mod.ts";
+import { instanceNumber, isTrue, stripInstanceSuffix } from "../../../model/mod.ts";
 import {
   type ClusterOptions,
-  rank,
   type RecurringFact,
   type ResourceFact,
+  roleRank,
 } from "../../../engine/scheduler/mod.ts";
 import type { Element } from "../element.ts";
-import { condemn, nodeOf, type NodeReading } from "../node.ts";
-import { orphanReading, type PrimitiveReading } from "../primitive.ts";
+import { type CibNode, findNodeForState, markUnclean } from "../node.ts";
+import { type CibPrimitive, readOrphanPrimitive } from "../primitive.ts";
 import { readInteger } from "../value.ts";
-import { activeSpan, EXECUTION, type LrmOperation, sortEntries, type Span } from "./entry.ts";
-import type { Definition } from "./digest.ts";
-import { interpretEntry } from "./interpret.ts";
-import type { ResourceRecord } from "./records.ts";
-import { HistoryState, type Interpreter } from "./state.ts";
+import {
+  EXECUTION_STATUS,
+  findLastStartAndStop,
+  type LrmOperation,
+  sortHistoryEntries,
+  type StartStopIndexes,
+} from "./entry.ts";
+import type { DigestComparison } from "./digest.ts";
+import { applyHistoryEntry } from "./interpret.ts";
+import type { LrmResource } from "./records.ts";
+import { type HistoryContext, HistoryState } from "./state.ts";
 
-export function readFacts(
-  interpreter: Interpreter,
+export function readResourceFacts(
+  interpreter: HistoryContext,
   states: readonly Element[],
-  primitives: ReadonlyMap<string, PrimitiveReading>,
+  primitives: ReadonlyMap<string, CibPrimitive>,
 ): readonly ResourceFact[] {
   const { nodes, options, records } = interpreter;
   const managed = new Map<string, boolean>();
   const facts: ResourceFact[] = [];
-  const done = new Set<NodeReading>();
+  const done = new Set<CibNode>();
   for (const element of states) {
-    const node = nodeOf(nodes, element);
+    const node = findNodeForState(nodes, element);
     if (node === null || done.has(node)) continue;
     // The history of an offline node matters only for fencing and shutdown locks.
     if (!node.online && !options.fencingEnabled && options.shutdownLock === null) continue;
@@ -43,10 +49,10 @@ export function readFacts(
 }
 
 function readFact(
-  interpreter: Interpreter,
-  record: ResourceRecord,
-  node: NodeReading,
-  primitives: ReadonlyMap<string, PrimitiveReading>,
+  interpreter: HistoryContext,
+  record: LrmResource,
+  node: CibNode,
+  primitives: ReadonlyMap<string, CibPrimitive>,
   managed: Map<string, boolean>,
 ): ResourceFact | null {
   const { options } = interpreter;
@@ -55,16 +61,16 @@ function readFact(
   const known = primitiveOf(primitives, record.id, interpreter.nodes.length);
   if (isEmpty && known === null) return null;
   const primitive = known ??
-    orphanReading(interpreter.reading, options.nodeHealth, record.element);
+    readOrphanPrimitive(interpreter.reading, options.nodeHealth, record.element);
   const wasManaged = managed.get(record.id) ?? isManaged(primitive, options);
   const state = new HistoryState(interpreter, record, primitive, node, wasManaged);
-  const entries = sortEntries(record.entries.toReversed());
-  for (const entry of entries) interpretEntry(state, entry);
+  const entries = sortHistoryEntries(record.entries.toReversed());
+  for (const entry of entries) applyHistoryEntry(state, entry);
   noteUnreachable(state);
-  if (state.reaction === "fence") condemn(node, `${record.id} failed there`);
+  if (state.reaction === "fence") markUnclean(node, `${record.id} failed there`);
   if (state.reaction === "block" && node.unclean === null) state.managed = false;
   // A resource that is active on a node in maintenance mode is unmanaged on all nodes.
-  if (node.maintenance && rank(state.role) > rank("stopped")) state.managed = false;
+  if (node.maintenance && roleRank(state.role) > roleRank("stopped")) state.managed = false;
   const isOne = primitive.clone === null || primitive.clone.unique;
   if (isOne) managed.set(record.id, state.managed);
   return toFact(state, entries);
@@ -75,20 +81,20 @@ function readFact(
  * unique clone needs a number below `clone-max`; an anonymous instance may have any number.
  */
 function primitiveOf(
-  primitives: ReadonlyMap<string, PrimitiveReading>,
+  primitives: ReadonlyMap<string, CibPrimitive>,
   recorded: string,
   nodes: number,
-): PrimitiveReading | null {
+): CibPrimitive | null {
   const exact = primitives.get(recorded);
   if (exact !== undefined) return exact.clone?.unique ? null : exact;
   const number = instanceNumber(recorded);
-  const cloned = primitives.get(stripNumber(recorded));
+  const cloned = primitives.get(stripInstanceSuffix(recorded));
   const clone = cloned?.clone ?? null;
   if (cloned === undefined || clone === null) return null;
   return clone.unique && Number(number) >= Math.max(1, clone.max ?? nodes) ? null : cloned;
 }
 
-function isManaged(primitive: PrimitiveReading, options: ClusterOptions): boolean {
+function isManaged(primitive: CibPrimitive, options: ClusterOptions): boolean {
   if (primitive.orphan && !options.stopOrphanResources) return false;
   const { meta } = primitive;
   const managed = meta.get("is-managed");
@@ -101,16 +107,16 @@ function isManaged(primitive: PrimitiveReading, options: ClusterOptions): boolea
  * that it has stopped.
  */
 function noteUnreachable({ role, node, managed, record, interpreter }: HistoryState) {
-  if (rank(role) <= rank("stopped") || node.online || node.maintenance) return;
+  if (roleRank(role) <= roleRank("stopped") || node.online || node.maintenance) return;
   if (managed && interpreter.options.fencingEnabled) {
-    condemn(node, `${record.id} is thought to be active there`);
+    markUnclean(node, `${record.id} is thought to be active there`);
   }
 }
 
 function toFact(state: HistoryState, entries: readonly LrmOperation[]): ResourceFact {
   const { record, role, reaction } = state;
   const { type = "", class: standard = "", provider } = record.element.attributes;
-  const span = activeSpan(entries);
+  const span = findLastStartAndStop(entries);
   return {
     resource: record.id,
     node: state.node.name,
@@ -149,13 +155,13 @@ function shutdownLockOf(
 function recurringOf(
   state: HistoryState,
   entries: readonly LrmOperation[],
-  { start, stop }: Span,
+  { start, stop }: StartStopIndexes,
 ): readonly RecurringFact[] {
   const from = start < stop ? stop + 1 : Math.max(0, start);
   return entries.slice(from).flatMap((entry): readonly RecurringFact[] => {
     const { task: name, interval, expected, execution } = entry;
     if (interval === 0) return [];
-    const underWay = execution === EXECUTION.pending;
+    const underWay = execution === EXECUTION_STATUS.pending;
     const found = compareWith(state, entry);
     const fact = { name, interval, same: found === "same", expects: Math.max(0, expected) };
     const again = found === "restart" ? { again: true } : {};
@@ -164,7 +170,7 @@ function recurringOf(
   });
 }
 
-function compareWith(state: HistoryState, entry: LrmOperation): Definition {
+function compareWith(state: HistoryState, entry: LrmOperation): DigestComparison {
   const { primitive, node, stale, interpreter: { digests } } = state;
   if (primitive.orphan) return "same";
   const found = digests.compare(primitive, entry, node, stale.includes(entry));
@@ -180,7 +186,7 @@ const DEFINING: ReadonlySet<string> = new Set(["monitor", "start", "promote", "m
 function definitionOf(
   { primitive, node, interpreter: { digests } }: HistoryState,
   entries: readonly LrmOperation[],
-  { start, stop }: Span,
+  { start, stop }: StartStopIndexes,
 ): ResourceFact["definition"] {
   if (primitive.orphan || start < stop) return "same";
   let definition: ResourceFact["definition"] = "same";

@@ -1,32 +1,32 @@
 /** Reads fail counts from node attributes such as `fail-count-web#monitor_10000`. */
 import { getOrInsertComputed } from "../../../base/mod.ts";
-import { addScores, type Millis, stripNumber } from "../../../model/mod.ts";
+import { addScores, type Millis, stripInstanceSuffix } from "../../../model/mod.ts";
 import type { FailureInput } from "../../../engine/scheduler/mod.ts";
-import type { NodeReading } from "../node.ts";
-import type { PrimitiveReading } from "../primitive.ts";
+import type { CibNode } from "../node.ts";
+import type { CibPrimitive } from "../primitive.ts";
 import { readInteger, readScore } from "../value.ts";
 
 /** The total fail count of a resource on a node. */
-export interface Failures {
+export interface FailcountTotal {
   readonly count: number;
   /** The time of the latest failure in seconds since 1970, or 0 if it is unknown. */
   readonly last: number;
 }
 
-const NONE: Failures = { count: 0, last: 0 };
+const NONE: FailcountTotal = { count: 0, last: 0 };
 
 export class Failcounts {
   readonly #counted: readonly FailureInput[];
   /** The total fail counts by node, then by resource. */
-  readonly #sums = new Map<string, Map<string, Failures>>();
+  readonly #sums = new Map<string, Map<string, FailcountTotal>>();
 
   /**
    * @param byResource true for an old cluster, which has one fail count per resource instead of one
    * per operation.
    */
   constructor(
-    nodes: readonly NodeReading[],
-    primitives: ReadonlyMap<string, PrimitiveReading>,
+    nodes: readonly CibNode[],
+    primitives: ReadonlyMap<string, CibPrimitive>,
     byResource: boolean,
   ) {
     this.#counted = nodes.flatMap((node) =>
@@ -54,7 +54,7 @@ export class Failcounts {
    * Returns the total fail count on a node. For an anonymous clone, pass `resource` without the
    * `:N` suffix.
    */
-  of(resource: string, node: NodeReading): Failures {
+  of(resource: string, node: CibNode): FailcountTotal {
     return this.#sums.get(node.name)?.get(resource) ?? NONE;
   }
 }
@@ -62,10 +62,10 @@ export class Failcounts {
 /** Strips the instance number for an anonymous clone, whose instances share one fail count. */
 function countedName(
   resource: string,
-  primitives: ReadonlyMap<string, PrimitiveReading>,
+  primitives: ReadonlyMap<string, CibPrimitive>,
 ): string {
   if (primitives.has(resource)) return resource;
-  const base = stripNumber(resource);
+  const base = stripInstanceSuffix(resource);
   const clone = primitives.get(base)?.clone ?? null;
   return clone !== null && !clone.unique ? base : resource;
 }
@@ -77,7 +77,7 @@ interface Counting {
   last: number | null;
 }
 
-function countsOf(node: NodeReading, byResource: boolean): readonly Counting[] {
+function countsOf(node: CibNode, byResource: boolean): readonly Counting[] {
   const countings = new Map<string, Counting>();
   for (const [name, value] of node.attributes) {
     const found = /^(fail-count|last-failure)-(.+)$/.exec(name);

@@ -3,24 +3,28 @@
  * resource state is then derived again.
  */
 import { INFINITY } from "../../../model/mod.ts";
-import type { Histories, HistoryStep, ResourceFact } from "../../../engine/scheduler/mod.ts";
+import type {
+  HistoryStep,
+  OperationHistories,
+  ResourceFact,
+} from "../../../engine/scheduler/mod.ts";
 import type { Element } from "../element.ts";
-import type { NodeReading } from "../node.ts";
-import type { PrimitiveReading } from "../primitive.ts";
-import { EXECUTION, type LrmOperation } from "./entry.ts";
-import { readFacts } from "./facts.ts";
-import type { Interpreter } from "./state.ts";
+import type { CibNode } from "../node.ts";
+import type { CibPrimitive } from "../primitive.ts";
+import { EXECUTION_STATUS, type LrmOperation } from "./entry.ts";
+import { readResourceFacts } from "./facts.ts";
+import type { HistoryContext } from "./state.ts";
 
 /**
  * The input for interpreting the histories. Its nodes reflect only their `node_state`, and no
  * history yet.
  */
-export interface HistorySource extends Interpreter {
+export interface HistorySource extends HistoryContext {
   readonly states: readonly Element[];
-  readonly primitives: ReadonlyMap<string, PrimitiveReading>;
+  readonly primitives: ReadonlyMap<string, CibPrimitive>;
 }
 
-export class CibHistories implements Histories {
+export class CibHistories implements OperationHistories {
   #facts: readonly ResourceFact[] | null = null;
 
   constructor(private readonly source: HistorySource) {}
@@ -33,7 +37,7 @@ export class CibHistories implements Histories {
     const { source } = this;
     // Interpreting a history can mark a node as unclean, so work on copies.
     const nodes = source.nodes.map((node) => ({ ...node }));
-    return readFacts({ ...source, nodes }, source.states, source.primitives);
+    return readResourceFacts({ ...source, nodes }, source.states, source.primitives);
   }
 
   after(steps: readonly HistoryStep[]): CibHistories {
@@ -55,7 +59,7 @@ export class CibHistories implements Histories {
   }
 }
 
-const switchedOff = (node: NodeReading): NodeReading => ({
+const switchedOff = (node: CibNode): CibNode => ({
   ...node,
   seen: true,
   online: false,
@@ -87,7 +91,7 @@ function entryOf(
     task,
     interval,
     callId,
-    execution: EXECUTION.done,
+    execution: EXECUTION_STATUS.done,
     exit: expects,
     expected: expects,
     changed: LATER,

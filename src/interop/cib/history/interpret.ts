@@ -1,30 +1,33 @@
 /** Replays the operation history of a resource on a node to derive its current state. */
-import { type Millis, stripNumber } from "../../../model/mod.ts";
-import { rank, type Reaction } from "../../../engine/scheduler/mod.ts";
-import type { NodeReading } from "../node.ts";
-import { EXECUTION, EXIT, isMaskedProbe, isProbe, type LrmOperation } from "./entry.ts";
-import { expiryOf, isBlocking } from "./expiry.ts";
+import { type Millis, stripInstanceSuffix } from "../../../model/mod.ts";
+import { type FailureReaction, roleRank } from "../../../engine/scheduler/mod.ts";
+import type { CibNode } from "../node.ts";
+import { EXECUTION_STATUS, EXIT, isMaskedProbe, isProbe, type LrmOperation } from "./entry.ts";
+import { checkFailureExpiry, hasBlockingFailure } from "./expiry.ts";
 import { applyFailedMigrateFrom, applyFailedMigrateTo, applyMigrateTo } from "./migration.ts";
-import { judgeOutcome, type Outcome } from "./outcome.ts";
-import { isWorse, reactionTo } from "./reaction.ts";
+import { type OperationOutcome, remapOutcome } from "./outcome.ts";
+import { isMoreSevereReaction, reactionToFailure } from "./reaction.ts";
 import type { HistoryState } from "./state.ts";
 
 /** Actions whose results do not show whether the resource is running. */
-const SILENT: ReadonlySet<string> = new Set(["notify", "meta-data"]);
+const IGNORED_ACTIONS: ReadonlySet<string> = new Set(["notify", "meta-data"]);
 
-export function interpretEntry(state: HistoryState, entry: LrmOperation): void {
-  if (entry.task === "" || SILENT.has(entry.task)) return;
+export function applyHistoryEntry(state: HistoryState, entry: LrmOperation): void {
+  if (entry.task === "" || IGNORED_ACTIONS.has(entry.task)) return;
   const { execution } = entry;
-  if (execution === null || execution < EXECUTION.pending || execution > EXECUTION.noSecrets) {
+  if (
+    execution === null || execution < EXECUTION_STATUS.pending ||
+    execution > EXECUTION_STATUS.noSecrets
+  ) {
     return;
   }
-  if (execution === EXECUTION.cancelled) return;
+  if (execution === EXECUTION_STATUS.cancelled) return;
   const expired = isExpired(state, entry);
-  const outcome = judgeOutcome(state, entry);
+  const outcome = remapOutcome(state, entry);
   if (expired && dropExpired(state, entry, outcome)) return;
   if (isMaskedProbe(entry)) {
     const invalid = entry.exit === EXIT.invalidParameter;
-    if (state.node.online && isOf(entry, state.node)) {
+    if (state.node.online && ranOnNode(entry, state.node)) {
       state.probeFailure ??= invalid ? "invalid parameter" : "not installed";
     }
     succeed(state, entry, entry.expected);
@@ -32,12 +35,12 @@ export function interpretEntry(state: HistoryState, entry: LrmOperation): void {
     return;
   }
   switch (outcome.execution) {
-    case EXECUTION.pending:
+    case EXECUTION_STATUS.pending:
       return applyPending(state, entry);
-    case EXECUTION.done:
+    case EXECUTION_STATUS.done:
       return succeed(state, entry, outcome.exit);
-    case EXECUTION.notInstalled:
-      if (reactionTo(state, entry) === "ignore") state.reaction = "ban";
+    case EXECUTION_STATUS.notInstalled:
+      if (reactionToFailure(state, entry) === "ignore") state.reaction = "ban";
       state.ban(state.node.name, "hard-error");
       return fail(state, entry, outcome);
     default:
@@ -49,26 +52,26 @@ export function interpretEntry(state: HistoryState, entry: LrmOperation): void {
  * True if the entry's `on_node` names this node. Entries from old Pacemaker versions lack that
  * attribute.
  */
-const isOf = ({ onNode }: LrmOperation, { name }: NodeReading): boolean =>
+const ranOnNode = ({ onNode }: LrmOperation, { name }: CibNode): boolean =>
   onNode === name.toLowerCase();
 
-function applyFailure(state: HistoryState, entry: LrmOperation, outcome: Outcome): void {
-  if (reactionTo(state, entry) === "ignore") {
+function applyFailure(state: HistoryState, entry: LrmOperation, outcome: OperationOutcome): void {
+  if (reactionToFailure(state, entry) === "ignore") {
     succeed(state, entry, entry.expected);
     state.failureIgnored = true;
     return;
   }
   fail(state, entry, outcome);
-  if (outcome.execution === EXECUTION.hardError) state.ban(state.node.name, "hard-error");
-  if (outcome.execution === EXECUTION.fatalError) state.ban(null, "fatal-error");
+  if (outcome.execution === EXECUTION_STATUS.hardError) state.ban(state.node.name, "hard-error");
+  if (outcome.execution === EXECUTION_STATUS.fatalError) state.ban(null, "fatal-error");
 }
 
 function isExpired(state: HistoryState, entry: LrmOperation): boolean {
   const { primitive, node, record, interpreter: { reading, failcounts, digests } } = state;
   const unique = primitive.clone === null || primitive.clone.unique;
-  const name = unique ? record.id : stripNumber(record.id);
+  const name = unique ? record.id : stripInstanceSuffix(record.id);
   const failures = failcounts.of(name, node);
-  const { expired, clear } = expiryOf({
+  const { expired, clear } = checkFailureExpiry({
     entry,
     failures,
     now: reading.now,
@@ -88,15 +91,15 @@ function timeoutOf(
 ): Millis {
   const timeout = primitive.input.meta.failureTimeout ?? primitive.input.defaults.failureTimeout ??
     0;
-  return timeout > 0 && failed && isBlocking(primitive, record, entry) ? 0 : timeout;
+  return timeout > 0 && failed && hasBlockingFailure(primitive, record, entry) ? 0 : timeout;
 }
 
 /**
  * Handles an expired entry, and returns true if the entry must be skipped. Only failures expire.
  */
-function dropExpired(state: HistoryState, entry: LrmOperation, outcome: Outcome): boolean {
+function dropExpired(state: HistoryState, entry: LrmOperation, outcome: OperationOutcome): boolean {
   if (isMaskedProbe(entry) && entry.exit !== entry.expected) {
-    if (rank(state.role) <= rank("stopped")) state.role = "unknown";
+    if (roleRank(state.role) <= roleRank("stopped")) state.role = "unknown";
     return true;
   }
   if (outcome.exit === entry.expected) return false;
@@ -124,7 +127,7 @@ function applyPending(state: HistoryState, entry: LrmOperation): void {
 
 /** Applies an operation that succeeded or is treated as successful. */
 function succeed(state: HistoryState, entry: LrmOperation, exit: number): void {
-  if (applySuccess(state, entry, exit)) forgive(state);
+  if (applySuccess(state, entry, exit)) cancelRecovery(state);
 }
 
 /** Updates the role after a success. Returns true if the success also clears earlier failures. */
@@ -164,17 +167,17 @@ function applySuccess(state: HistoryState, entry: LrmOperation, exit: number): b
  * Cancels the pending recovery after a later success. The reactions stop, fence, ban and standby
  * remain.
  */
-function forgive(state: HistoryState): void {
+function cancelRecovery(state: HistoryState): void {
   if (["stop", "fence", "ban", "standby"].includes(state.reaction)) return;
   state.reaction = "ignore";
   state.clearNextRole();
 }
 
-function fail(state: HistoryState, entry: LrmOperation, { exit }: Outcome): void {
+function fail(state: HistoryState, entry: LrmOperation, { exit }: OperationOutcome): void {
   const { task } = entry;
-  const reaction = reactionTo(state, entry);
+  const reaction = reactionToFailure(state, entry);
   state.lastFailure = entry;
-  if (isWorse(reaction, state.reaction)) state.reaction = reaction;
+  if (isMoreSevereReaction(reaction, state.reaction)) state.reaction = reaction;
   switch (task) {
     case "stop":
       state.ban(state.node.name, "__stop_fail__", true);
@@ -202,7 +205,7 @@ function fail(state: HistoryState, entry: LrmOperation, { exit }: Outcome): void
  * Sets the role after a failed demote. Unless it is blocked, the resource must not stay promoted,
  * or every plan would repeat the demote.
  */
-function failDemotion(state: HistoryState, exit: number, reaction: Reaction): void {
+function failDemotion(state: HistoryState, exit: number, reaction: FailureReaction): void {
   if (reaction === "block") {
     state.role = "promoted";
     state.clearNextRole();

@@ -3,11 +3,11 @@
  * the source, migrate_from on the target, and stop on the source. Each step may have failed or may
  * not have run yet.
  */
-import type { NodeReading } from "../node.ts";
-import { EXECUTION, EXIT, type LrmOperation } from "./entry.ts";
+import type { CibNode } from "../node.ts";
+import { EXECUTION_STATUS, EXIT, type LrmOperation } from "./entry.ts";
 import type { HistoryState } from "./state.ts";
 
-interface Ends {
+interface MigrationNodes {
   readonly source: string;
   readonly target: string;
 }
@@ -15,16 +15,16 @@ interface Ends {
 /** Applies a successful migrate_to. The migration may be complete, dangling, partial or failed. */
 export function applyMigrateTo(state: HistoryState, entry: LrmOperation): void {
   const { records } = state.interpreter;
-  const ends = endsOf(entry, state.node, null);
+  const ends = migrationNodesOf(entry, state.node, null);
   if (ends === null) return;
   const { source, target } = ends;
   const id = nameOf(state);
   const arrival = records.find(id, "migrate_from", target, source);
   const sourceMovedOn = records.hasActionAfter(id, source, entry, true);
   if (arrival !== null && sourceMovedOn) return;
-  const targetMovedOn = hasMovedOn(state, target, ends, entry, arrival);
+  const targetMovedOn = hasNewerState(state, target, ends, entry, arrival);
   if (sourceMovedOn && targetMovedOn) return;
-  if (arrival !== null && isGood(arrival)) {
+  if (arrival !== null && isSuccessful(arrival)) {
     state.role = "stopped";
     state.noteMigration({ dangling: true });
     return;
@@ -34,7 +34,7 @@ export function applyMigrateTo(state: HistoryState, entry: LrmOperation): void {
   // If the state on the target is unknown, a probe will determine it.
   if (there !== null && records.isUnknown(id, target)) return;
   const onTarget = !targetMovedOn && there !== null;
-  if (arrival !== null && arrival.execution !== EXECUTION.pending) {
+  if (arrival !== null && arrival.execution !== EXECUTION_STATUS.pending) {
     state.noteMigration(onTarget ? { alsoOn: there.name } : { failed: true });
     return;
   }
@@ -49,11 +49,11 @@ export function applyMigrateTo(state: HistoryState, entry: LrmOperation): void {
 
 /** Applies a failed migrate_to, after which the resource may be active on both nodes. */
 export function applyFailedMigrateTo(state: HistoryState, entry: LrmOperation): void {
-  const ends = endsOf(entry, state.node, null);
+  const ends = migrationNodesOf(entry, state.node, null);
   if (ends === null) return;
   const { source, target } = ends;
   state.role = "started";
-  const arrival = findGood(state, "migrate_from", target, source);
+  const arrival = findSuccessful(state, "migrate_from", target, source);
   if (mayBeAt(state, target, ends, entry, arrival)) noteAlsoOn(state, target);
   else if (!state.interpreter.records.hasActionAfter(nameOf(state), source, entry, true)) {
     state.noteMigration({ dangling: true });
@@ -62,11 +62,11 @@ export function applyFailedMigrateTo(state: HistoryState, entry: LrmOperation): 
 
 /** Applies a failed migrate_from, after which the resource may still be active on the source. */
 export function applyFailedMigrateFrom(state: HistoryState, entry: LrmOperation): void {
-  const ends = endsOf(entry, null, state.node);
+  const ends = migrationNodesOf(entry, null, state.node);
   if (ends === null) return;
   const { source, target } = ends;
   state.role = "started";
-  const departure = findGood(state, "migrate_to", source, target);
+  const departure = findSuccessful(state, "migrate_to", source, target);
   if (mayBeAt(state, source, ends, departure, entry)) noteAlsoOn(state, source);
 }
 
@@ -76,26 +76,26 @@ export function applyFailedMigrateFrom(state: HistoryState, entry: LrmOperation)
 const mayBeAt = (
   state: HistoryState,
   end: string,
-  ends: Ends,
+  ends: MigrationNodes,
   departure: LrmOperation | null,
   arrival: LrmOperation | null,
 ): boolean =>
   !state.interpreter.records.isUnknown(nameOf(state), end) &&
-  !hasMovedOn(state, end, ends, departure, arrival);
+  !hasNewerState(state, end, ends, departure, arrival);
 
 function noteAlsoOn(state: HistoryState, end: string): void {
   const node = onlineNode(state, end);
   if (node !== null) state.noteMigration({ alsoOn: node.name });
 }
 
-function findGood(
+function findSuccessful(
   state: HistoryState,
   task: "migrate_to" | "migrate_from",
   node: string,
   other: string,
 ): LrmOperation | null {
   const found = state.interpreter.records.find(nameOf(state), task, node, other);
-  return found !== null && isGood(found) ? found : null;
+  return found !== null && isSuccessful(found) ? found : null;
 }
 
 /**
@@ -104,22 +104,22 @@ function findGood(
  * an id that matches nothing.
  */
 const nameOf = ({ record, primitive }: HistoryState): string =>
-  primitive.clone === null || primitive.clone.unique ? record.id : NOBODY;
+  primitive.clone === null || primitive.clone.unique ? record.id : UNMATCHED_ID;
 
-const NOBODY = "";
+const UNMATCHED_ID = "";
 
-const isGood = ({ exit, execution }: LrmOperation): boolean =>
-  exit === EXIT.ok && execution === EXECUTION.done;
+const isSuccessful = ({ exit, execution }: LrmOperation): boolean =>
+  exit === EXIT.ok && execution === EXECUTION_STATUS.done;
 
 /**
  * Returns the source and target of a migration. Null if the entry lacks them or they differ from
  * the given nodes.
  */
-function endsOf(
+function migrationNodesOf(
   { element }: LrmOperation,
-  isSource: NodeReading | null,
-  isTarget: NodeReading | null,
-): Ends | null {
+  isSource: CibNode | null,
+  isTarget: CibNode | null,
+): MigrationNodes | null {
   const source = element.attributes["migrate_source"];
   const target = element.attributes["migrate_target"];
   if (source === undefined || target === undefined) return null;
@@ -128,17 +128,17 @@ function endsOf(
   return { source, target };
 }
 
-const isNamed = (node: NodeReading, name: string): boolean =>
+const isNamed = (node: CibNode, name: string): boolean =>
   node.name.toLowerCase() === name.toLowerCase();
 
-const onlineNode = ({ interpreter }: HistoryState, name: string): NodeReading | null =>
+const onlineNode = ({ interpreter }: HistoryState, name: string): CibNode | null =>
   interpreter.nodes.find((node) => node.online && isNamed(node, name)) ?? null;
 
 /** True if the resource's history on `node` has a state that is newer than the migration. */
-function hasMovedOn(
+function hasNewerState(
   state: HistoryState,
   node: string,
-  { source, target }: Ends,
+  { source, target }: MigrationNodes,
   departure: LrmOperation | null,
   arrival: LrmOperation | null,
 ): boolean {

@@ -2,16 +2,16 @@
  * Determines the recovery for a failed operation (`on-fail`). Source: Pacemaker Explained,
  * "Operation Properties".
  */
-import { stripNumber } from "../../../model/mod.ts";
-import type { Reaction } from "../../../engine/scheduler/mod.ts";
-import { type Operation, readOnFail, settingsOf } from "../operation.ts";
-import type { Reading } from "../reading.ts";
-import type { PrimitiveReading } from "../primitive.ts";
+import { stripInstanceSuffix } from "../../../model/mod.ts";
+import type { FailureReaction } from "../../../engine/scheduler/mod.ts";
+import { type CibOperation, effectiveOperationSettings, readOnFail } from "../operation.ts";
+import type { CibReadContext } from "../reading.ts";
+import type { CibPrimitive } from "../primitive.ts";
 import type { LrmOperation } from "./entry.ts";
 import type { HistoryState } from "./state.ts";
 import { readRole } from "../value.ts";
 
-const SEVERITY: readonly Reaction[] = [
+const SEVERITY: readonly FailureReaction[] = [
   "ignore",
   "demote",
   "restart",
@@ -23,15 +23,20 @@ const SEVERITY: readonly Reaction[] = [
   "fence",
 ];
 
-export const isWorse = (one: Reaction, other: Reaction): boolean =>
+export const isMoreSevereReaction = (one: FailureReaction, other: FailureReaction): boolean =>
   SEVERITY.indexOf(one) > SEVERITY.indexOf(other);
 
-export function reactionTo(
+export function reactionToFailure(
   { interpreter: { reading, options: { fencingEnabled } }, primitive, record }: HistoryState,
   entry: LrmOperation,
-): Reaction {
+): FailureReaction {
   const { task } = entry;
-  const asked = askedFor(reading, primitive, findOperation(primitive, record.id, entry.key), entry);
+  const asked = configuredReaction(
+    reading,
+    primitive,
+    findOperation(primitive, record.id, entry.key),
+    entry,
+  );
   if (asked === "fence" && !fencingEnabled) return "stop";
   if (asked !== null) return asked;
   if (primitive.input.container !== undefined) return "restart-container";
@@ -46,13 +51,13 @@ export function reactionTo(
  * @param recorded the resource's id in the history.
  */
 function findOperation(
-  { operations }: PrimitiveReading,
+  { operations }: CibPrimitive,
   recorded: string,
   key: string,
-): Operation | null {
+): CibOperation | null {
   const found = /^(.+?)_(migrate_to|migrate_from|[^_]+)_(\d+)$/.exec(key);
   const [, resource = "", task = "", interval] = found ?? [];
-  if (stripNumber(resource) !== stripNumber(recorded)) return null;
+  if (stripInstanceSuffix(resource) !== stripInstanceSuffix(recorded)) return null;
   const named = (name: string, enabled: boolean) =>
     operations.find((one) =>
       one.name === name && one.interval === Number(interval) && one.enabled === enabled
@@ -62,15 +67,17 @@ function findOperation(
   return named("migrate", true) ?? named("migrate", false) ?? null;
 }
 
-function askedFor(
-  reading: Reading,
-  primitive: PrimitiveReading,
-  operation: Operation | null,
+function configuredReaction(
+  reading: CibReadContext,
+  primitive: CibPrimitive,
+  operation: CibOperation | null,
   { task, interval }: LrmOperation,
-): Reaction | null {
+): FailureReaction | null {
   if (task === "delete") return "ignore";
   const agent = primitive.input.agent;
-  const value = settingsOf(reading, agent, operation, task, interval).get("on-fail");
+  const value = effectiveOperationSettings(reading, agent, operation, task, interval).get(
+    "on-fail",
+  );
   const asked = readOnFail(value);
   if (task === "stop" && asked !== null && ["standby", "demote", "stop"].includes(asked)) {
     return null;
@@ -82,7 +89,7 @@ function askedFor(
 }
 
 /** A failed demote uses the `on-fail` of a monitor for the promoted role. */
-function promotedReaction(primitive: PrimitiveReading): Reaction | null {
+function promotedReaction(primitive: CibPrimitive): FailureReaction | null {
   for (const operation of primitive.operations) {
     const asked = readOnFail(operation.element.attributes["on-fail"]);
     if (asked === null || asked === "demote" || !operation.enabled) continue;
@@ -91,8 +98,8 @@ function promotedReaction(primitive: PrimitiveReading): Reaction | null {
   return null;
 }
 
-const isPromotedMonitor = ({ name, interval, element }: Operation): boolean =>
+const isPromotedMonitor = ({ name, interval, element }: CibOperation): boolean =>
   name === "monitor" && interval > 0 && readRole(element.attributes["role"]) === "promoted";
 
-const isOfPromoted = (operation: Operation | null): boolean =>
+const isOfPromoted = (operation: CibOperation | null): boolean =>
   operation !== null && (operation.name === "promote" || isPromotedMonitor(operation));

@@ -4,11 +4,17 @@
  */
 import { getOrInsertComputed } from "../../../base/mod.ts";
 import type { AgentName } from "../../../engine/scheduler/mod.ts";
-import { childrenOf, descend, type Element } from "../element.ts";
-import { compareEntries, EXECUTION, EXIT, type LrmOperation, readEntry } from "./entry.ts";
+import { childrenOf, type Element, elementAtPath } from "../element.ts";
+import {
+  compareHistoryEntries,
+  EXECUTION_STATUS,
+  EXIT,
+  type LrmOperation,
+  readHistoryEntry,
+} from "./entry.ts";
 
 /** The operation history of one resource on one node (`lrm_resource`). */
-export interface ResourceRecord {
+export interface LrmResource {
   readonly id: string;
   readonly element: Element;
   /** The history entries, in document order. */
@@ -20,32 +26,32 @@ export interface ResourceRecord {
  * first.
  */
 class NodeRecords {
-  readonly all: ResourceRecord[] = [];
+  readonly all: LrmResource[] = [];
   readonly #places = new Map<string, number>();
 
-  constructor(records: readonly ResourceRecord[] = []) {
+  constructor(records: readonly LrmResource[] = []) {
     for (const record of records) this.append(record);
   }
 
-  get(id: string): ResourceRecord | undefined {
+  get(id: string): LrmResource | undefined {
     const place = this.#places.get(id);
     return place === undefined ? undefined : this.all[place];
   }
 
-  append(record: ResourceRecord): void {
+  append(record: LrmResource): void {
     if (!this.#places.has(record.id)) this.#places.set(record.id, this.all.length);
     this.all.push(record);
   }
 
   /** Replaces the history that has the same id, or appends a new one. */
-  put(record: ResourceRecord): void {
+  put(record: LrmResource): void {
     const place = this.#places.get(record.id);
     if (place === undefined) this.append(record);
     else this.all[place] = record;
   }
 }
 
-export class Records {
+export class HistoryRecords {
   /** The histories of each node, by node name. */
   readonly #byNode: Map<string, NodeRecords>;
 
@@ -53,27 +59,27 @@ export class Records {
     this.#byNode = byNode;
   }
 
-  static read(states: readonly Element[]): Records {
+  static read(states: readonly Element[]): HistoryRecords {
     const byNode = new Map<string, NodeRecords>();
     for (const state of states) {
       const records = getOrInsertComputed(byNode, nameOf(state), () => new NodeRecords());
-      const resources = descend(state, "lrm", "lrm_resources");
+      const resources = elementAtPath(state, "lrm", "lrm_resources");
       for (const element of childrenOf(resources, "lrm_resource")) {
         const { id } = element.attributes;
         if (id === undefined) continue;
-        const entries = childrenOf(element, "lrm_rsc_op").map(readEntry);
+        const entries = childrenOf(element, "lrm_rsc_op").map(readHistoryEntry);
         records.append({ id, element, entries });
       }
     }
-    return new Records(byNode);
+    return new HistoryRecords(byNode);
   }
 
-  of(state: Element): readonly ResourceRecord[] {
+  of(state: Element): readonly LrmResource[] {
     return this.#byNode.get(nameOf(state))?.all ?? [];
   }
 
-  copy(): Records {
-    return new Records(
+  copy(): HistoryRecords {
+    return new HistoryRecords(
       new Map([...this.#byNode].map(([node, { all }]) => [node, new NodeRecords(all)])),
     );
   }
@@ -96,7 +102,7 @@ export class Records {
     const known = names.find((name) => records.get(name) !== undefined);
     const record = known === undefined
       ? newRecord(names.at(-1) ?? "", agent)
-      : records.get(known) as ResourceRecord;
+      : records.get(known) as LrmResource;
     const entry = make(record.entries);
     const place = record.entries.findIndex(({ id }) => id === entry.id);
     const entries = place < 0 ? [...record.entries, entry] : record.entries.with(place, entry);
@@ -131,7 +137,8 @@ export class Records {
   ): boolean {
     return event !== null &&
       this.#on(node, resource).some((entry) =>
-        entry !== event && ACTIONS.has(entry.task) && compareEntries(entry, event, sameNode) > 0
+        entry !== event && ACTIONS.has(entry.task) &&
+        compareHistoryEntries(entry, event, sameNode) > 0
       );
   }
 
@@ -144,7 +151,8 @@ export class Records {
   ): boolean {
     const monitor = this.find(resource, "monitor", node, null);
     return monitor !== null && event !== null && monitor.exit === EXIT.notRunning &&
-      monitor.execution === EXECUTION.done && compareEntries(monitor, event, sameNode) > 0;
+      monitor.execution === EXECUTION_STATUS.done &&
+      compareHistoryEntries(monitor, event, sameNode) > 0;
   }
 }
 
@@ -155,7 +163,7 @@ const ACTIONS: ReadonlySet<string> = new Set(["start", "stop", "migrate_to", "mi
 
 const nameOf = ({ attributes }: Element): string => attributes["uname"] ?? "";
 
-function newRecord(id: string, { class: standard, provider, type }: AgentName): ResourceRecord {
+function newRecord(id: string, { class: standard, provider, type }: AgentName): LrmResource {
   const attributes = { id, type, class: standard, ...(provider === null ? {} : { provider }) };
   return { id, element: { name: "lrm_resource", attributes, children: [] }, entries: [] };
 }

@@ -3,33 +3,33 @@ import type { Role } from "../../../model/mod.ts";
 import {
   type Ban,
   type ClusterOptions,
+  type FailureReaction,
   type MigrationFact,
-  rank,
-  type Reaction,
+  roleRank,
 } from "../../../engine/scheduler/mod.ts";
-import type { NodeReading } from "../node.ts";
-import type { PrimitiveReading } from "../primitive.ts";
-import type { Reading } from "../reading.ts";
-import type { Digests } from "./digest.ts";
+import type { CibNode } from "../node.ts";
+import type { CibPrimitive } from "../primitive.ts";
+import type { CibReadContext } from "../reading.ts";
+import type { OperationDigests } from "./digest.ts";
 import type { LrmOperation } from "./entry.ts";
 import type { Failcounts } from "./failcount.ts";
-import type { Records, ResourceRecord } from "./records.ts";
+import type { HistoryRecords, LrmResource } from "./records.ts";
 
 /** The cluster-wide data needed to interpret an operation history. */
-export interface Interpreter {
-  readonly reading: Reading;
+export interface HistoryContext {
+  readonly reading: CibReadContext;
   readonly options: ClusterOptions;
-  readonly nodes: readonly NodeReading[];
-  readonly records: Records;
+  readonly nodes: readonly CibNode[];
+  readonly records: HistoryRecords;
   readonly failcounts: Failcounts;
-  readonly digests: Digests;
+  readonly digests: OperationDigests;
   /** Returns true if this partition can fence the node. */
-  readonly canFence: (node: NodeReading) => boolean;
+  readonly canFence: (node: CibNode) => boolean;
 }
 
 export class HistoryState {
   role: Role = "unknown";
-  reaction: Reaction = "ignore";
+  reaction: FailureReaction = "ignore";
   lastFailure: LrmOperation | null = null;
   failureIgnored = false;
   /** The reason why a probe could not check the resource, or null. */
@@ -46,10 +46,10 @@ export class HistoryState {
   readonly stale: LrmOperation[] = [];
 
   constructor(
-    readonly interpreter: Interpreter,
-    readonly record: ResourceRecord,
-    readonly primitive: PrimitiveReading,
-    readonly node: NodeReading,
+    readonly interpreter: HistoryContext,
+    readonly record: LrmResource,
+    readonly primitive: CibPrimitive,
+    readonly node: CibNode,
     public managed: boolean,
   ) {}
 
@@ -58,7 +58,7 @@ export class HistoryState {
   }
 
   get active(): boolean {
-    return rank(this.role) >= rank("started");
+    return roleRank(this.role) >= roleRank("started");
   }
 
   /** Discards the next role that earlier failures have set. */
@@ -69,7 +69,7 @@ export class HistoryState {
 
   /** Sets the next role to `role`, unless it is already higher. */
   raiseNextRole(role: Role): void {
-    if (this.nextRole === null || rank(this.nextRole) < rank(role)) this.nextRole = role;
+    if (this.nextRole === null || roleRank(this.nextRole) < roleRank(role)) this.nextRole = role;
   }
 
   block(): void {

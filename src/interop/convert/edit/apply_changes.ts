@@ -9,28 +9,28 @@ import type { Element } from "../../cib/mod.ts";
 import {
   addToGroup,
   type ConfigEdit,
-  dissolve,
+  dissolveContainer,
   removeFromGroup,
   removeObject,
   type TomlTable,
 } from "../../../config/mod.ts";
-import { ok, own, refuse, type Result } from "../../../base/mod.ts";
-import { MEMBER } from "../pacemaker/crm_commands.ts";
-import { isFence } from "../pacemaker/resources.ts";
+import { getOwn, ok, refuse, type Result } from "../../../base/mod.ts";
+import { CRM_MEMBER_REF } from "../pacemaker/crm_commands.ts";
+import { isFenceDevice } from "../pacemaker/resources.ts";
 import type { CibChange } from "./cib_change.ts";
 import { putConstraint } from "./constraints.ts";
-import { adaptToClone, containerKeys, redirectConstraints, unclone } from "./containers.ts";
+import { adaptToClone, groupOrCloneKeys, redirectConstraints, unclone } from "./containers.ts";
 import { removeDeviceBan } from "./device_bans.ts";
-import { EditedFile, namesIn } from "./edited_file.ts";
-import { putDevice, updateDevice } from "./fence_devices.ts";
-import { addLevel, removeLevels } from "./fence_topology.ts";
-import { addPlaceholders, removeOrphanedPlaceholders } from "./manual_fencing.ts";
+import { asNameList, EditedFile } from "./edited_file.ts";
+import { putFenceDevice, updateFenceDevice } from "./fence_devices.ts";
+import { addFencingLevel, removeFencingLevels } from "./fence_topology.ts";
+import { addFencePlaceholders, removeOrphanedPlaceholders } from "./manual_fencing.ts";
 import { removeOperations, setOperation } from "./operations.ts";
-import { primitiveKeys, updateValues } from "./primitives.ts";
-import { Refusal } from "./refusal.ts";
+import { primitiveKeys, updateParamsOrUtilization } from "./primitives.ts";
+import { CibChangeError } from "./refusal.ts";
 import { updateDefaults, updateMeta, updateProperties } from "./settings.ts";
 
-export interface Applied {
+export interface AppliedCibChanges {
   readonly text: string;
   readonly notes: readonly string[];
 }
@@ -40,14 +40,14 @@ export function applyCibChanges(
   text: string,
   changes: readonly CibChange[],
   isLive = false,
-): Result<Applied, string> {
+): Result<AppliedCibChanges, string> {
   const file = new EditedFile(text);
   try {
     for (const change of changes) applyChange(file, change);
-    const addsDevice = changes.some((one) => one.kind === "add" && isFence(one.element));
-    if (isLive && addsDevice) addPlaceholders(file);
+    const addsDevice = changes.some((one) => one.kind === "add" && isFenceDevice(one.element));
+    if (isLive && addsDevice) addFencePlaceholders(file);
   } catch (error) {
-    if (error instanceof Refusal) return refuse(error.message);
+    if (error instanceof CibChangeError) return refuse(error.message);
     throw error;
   }
   return ok({ text: file.text, notes: [...file.notes] });
@@ -74,14 +74,14 @@ function applyChange(file: EditedFile, change: CibChange): void {
     case "params":
     case "utilization":
       return kind === "fence" && change.kind === "params"
-        ? updateDevice(file, change.id, change.values)
-        : updateValues(file, change.id, change.kind, change.values);
+        ? updateFenceDevice(file, change.id, change.values)
+        : updateParamsOrUtilization(file, change.id, change.kind, change.values);
     case "meta":
       return updateMeta(file, change.id, change.values);
     case "op-add":
     case "op-set":
       return kind === "fence"
-        ? updateDevice(file, change.id, new Map(), [change.op])
+        ? updateFenceDevice(file, change.id, new Map(), [change.op])
         : setOperation(file, change.id, change.op, change.kind === "op-set");
     case "op-remove":
       return removeOperations(file, change.id, change.op);
@@ -91,13 +91,13 @@ function applyChange(file: EditedFile, change: CibChange): void {
     case "group-remove":
       return file.apply(
         kind === "group" && change.members.length === 0
-          ? dissolve(change.id)
+          ? dissolveContainer(change.id)
           : removeFromGroup(change.id, change.members),
       );
     case "unclone":
       return unclone(file, change.id);
     case "level-remove":
-      return removeLevels(file, change);
+      return removeFencingLevels(file, change);
     case "rsc_defaults":
     case "op_defaults":
       return updateDefaults(file, change.kind, change.values);
@@ -125,9 +125,9 @@ function removeOnly(file: EditedFile, ids: readonly string[]): void {
     const { kind, table = {} } = file.find(id) ?? {};
     if (kind !== "clone" && kind !== "group") remove(file, id);
     else {
-      redirectConstraints(file, [id], String(table["of"] ?? namesIn(table["members"])[0]));
+      redirectConstraints(file, [id], String(table["of"] ?? asNameList(table["members"])[0]));
       if (kind === "clone") unclone(file, id);
-      else file.apply(dissolve(id));
+      else file.apply(dissolveContainer(id));
     }
   }
 }
@@ -143,20 +143,22 @@ const KINDS = {
 } as const;
 
 function add(file: EditedFile, element: Element, replace: boolean): void {
-  if (element.name === "fencing-level") return addLevel(file, element);
+  if (element.name === "fencing-level") return addFencingLevel(file, element);
   const { id, description } = element.attributes;
-  const kind = isFence(element) ? "fence" : own(KINDS, element.name);
-  if (kind === undefined) throw new Refusal(`hb does not support ${element.name} in commands`);
-  if (id === undefined) throw new Refusal(`the ${element.name} has no id`);
+  const kind = isFenceDevice(element) ? "fence" : getOwn(KINDS, element.name);
+  if (kind === undefined) {
+    throw new CibChangeError(`hb does not support ${element.name} in commands`);
+  }
+  if (id === undefined) throw new CibChangeError(`the ${element.name} has no id`);
   const current = file.find(id);
   if (current !== undefined && (!replace || current.kind !== kind)) {
-    throw new Refusal(`${current.kind} ${id} already exists`);
+    throw new CibChangeError(`${current.kind} ${id} already exists`);
   }
-  if (kind === "fence") putDevice(file, element);
+  if (kind === "fence") putFenceDevice(file, element);
   else if (kind === "resource" || kind === "group" || kind === "clone") {
     const keys = kind === "resource"
       ? primitiveKeys(file, element)
-      : containerKeys(file, element, addMembers(file, element, replace));
+      : groupOrCloneKeys(file, element, addMembers(file, element, replace));
     file.put(kind, { ...keys, ...nativeKeys(current?.table ?? {}) });
     adaptToClone(file, String(keys["of"] ?? id));
   } else putConstraint(file, kind, element);
@@ -179,9 +181,9 @@ function addMembers(file: EditedFile, parent: Element, replace: boolean): readon
   return parent.children.flatMap((child) => {
     const { name, attributes: { id = "" }, children } = child;
     if (name === "primitive" || name === "group") add(file, child, replace);
-    else if (name !== "resource_ref" && name !== MEMBER) {
+    else if (name !== "resource_ref" && name !== CRM_MEMBER_REF) {
       if (name === "meta_attributes" || children.length === 0) return [];
-      throw new Refusal(
+      throw new CibChangeError(
         `hb does not support the parameter ${children[0]?.attributes["name"]} on a group or ` +
           'clone; set it on each resource, or write "meta" before a meta attribute',
       );

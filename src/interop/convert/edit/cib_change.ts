@@ -5,7 +5,7 @@
 import type { Element } from "../../cib/mod.ts";
 
 /** Values by their Pacemaker names. Null removes a value. */
-export type Assignments = ReadonlyMap<string, string | null>;
+export type NvPairUpdates = ReadonlyMap<string, string | null>;
 
 export type CibChange =
   /**
@@ -31,7 +31,7 @@ export type CibChange =
   | {
     readonly kind: "params" | "meta" | "utilization";
     readonly id: string;
-    readonly values: Assignments;
+    readonly values: NvPairUpdates;
   }
   /** Adds an `<op>`. `op-set` replaces the operation with the same name, role and depth. */
   | { readonly kind: "op-add" | "op-set"; readonly id: string; readonly op: Element }
@@ -59,4 +59,4 @@ export type CibChange =
     readonly target?: string;
     readonly devices?: readonly string[];
   }
-  | { readonly kind: "rsc_defaults" | "op_defaults" | "property"; readonly values: Assignments };
+  | { readonly kind: "rsc_defaults" | "op_defaults" | "property"; readonly values: NvPairUpdates };

@@ -5,10 +5,10 @@
  * and redacted secrets, and these must not reach cluster.toml.
  */
 import { childOf, childrenOf, descendantsOf, type Element } from "../../cib/mod.ts";
-import type { Assignments, CibChange } from "./cib_change.ts";
-import { identityOf } from "./operations.ts";
-import { Refusal } from "./refusal.ts";
-import { xml } from "./translate.ts";
+import type { CibChange, NvPairUpdates } from "./cib_change.ts";
+import { operationIdentity } from "./operations.ts";
+import { CibChangeError } from "./refusal.ts";
+import { xmlElement } from "./translate.ts";
 
 type Changes = readonly CibChange[];
 type Objects = ReadonlyMap<string, Element>;
@@ -80,12 +80,14 @@ function refuseOtherChanges(before: Element, after: Element, supported: readonly
   );
   const [changed] = [...onlyIn(now, old), ...onlyIn(old, now)];
   if (changed === undefined) return;
-  throw new Refusal(`hb cannot convert a change of ${labelOf(changed)} in ${labelOf(after)}`);
+  throw new CibChangeError(
+    `hb cannot convert a change of ${labelOf(changed)} in ${labelOf(after)}`,
+  );
 }
 
 function byId(elements: readonly Element[]): Objects {
   const repeated = [...Map.groupBy(elements, idOf)].find(([, same]) => same.length > 1);
-  if (repeated !== undefined) throw new Refusal(`the id '${repeated[0]}' is used twice`);
+  if (repeated !== undefined) throw new CibChangeError(`the id '${repeated[0]}' is used twice`);
   return new Map(elements.map((one) => [idOf(one), one]));
 }
 
@@ -129,13 +131,13 @@ function changesOfResource(before: Element | undefined, after: Element): Changes
   const isNew = before === undefined || definition(before) !== definition(after);
   if (isNew || (hasNewMembers && after.name !== "group")) {
     const children = after.children.map((one) =>
-      RESOURCES.includes(one.name) ? xml("resource_ref", { id: idOf(one) }) : one
+      RESOURCES.includes(one.name) ? xmlElement("resource_ref", { id: idOf(one) }) : one
     );
     return [put({ ...after, children })];
   }
   refuseOtherChanges(before, after, [...Object.keys(SETS), ...RESOURCES, "operations"]);
   const key = Object.keys(after.attributes).find((key) => !(key in before.attributes));
-  if (key !== undefined) throw new Refusal(`hb cannot convert ${key} of ${labelOf(after)}`);
+  if (key !== undefined) throw new CibChangeError(`hb cannot convert ${key} of ${labelOf(after)}`);
   return [
     ...hasNewMembers ? [{ kind: "group-add", id, members } as const] : [],
     ...Object.entries(SETS).flatMap(([set, kind]) => {
@@ -149,7 +151,9 @@ function changesOfResource(before: Element | undefined, after: Element): Changes
 /** Returns the `op` elements of a resource without their ids, which have no meaning in hb. */
 const operationsOf = (resource: Element): readonly Element[] =>
   childrenOf(childOf(resource, "operations"), "op")
-    .map(({ attributes: { id: _, ...attributes }, children }) => xml("op", attributes, children));
+    .map(({ attributes: { id: _, ...attributes }, children }) =>
+      xmlElement("op", attributes, children)
+    );
 
 function operationChanges(
   id: string,
@@ -157,13 +161,13 @@ function operationChanges(
   after: readonly Element[],
 ): Changes {
   const [removed, added] = [onlyIn(before, after), onlyIn(after, before)];
-  const hasTwin = (op: Element, others: readonly Element[]): boolean =>
-    others.some((other) => identityOf(other) === identityOf(op));
+  const hasCounterpart = (op: Element, others: readonly Element[]): boolean =>
+    others.some((other) => operationIdentity(other) === operationIdentity(op));
   return [
-    ...removed.filter((op) => !hasTwin(op, added))
+    ...removed.filter((op) => !hasCounterpart(op, added))
       .map((op) => ({ kind: "op-remove", id, op } as const)),
     ...added.map((op, at) => {
-      const replaces = hasTwin(op, removed) && !hasTwin(op, added.slice(0, at));
+      const replaces = hasCounterpart(op, removed) && !hasCounterpart(op, added.slice(0, at));
       return { kind: replaces ? "op-set" : "op-add", id, op } as const;
     }),
   ];
@@ -176,18 +180,20 @@ function pairsIn(sets: readonly Element[]): ReadonlyMap<string, string> {
     [...descendantsOf(set)].some(({ name }) => name === "rule")
   );
   if (conditional !== undefined) {
-    throw new Refusal(`hb cannot convert the rule, score or id-ref of ${labelOf(conditional)}`);
+    throw new CibChangeError(
+      `hb cannot convert the rule, score or id-ref of ${labelOf(conditional)}`,
+    );
   }
   return new Map(
     sets.flatMap(({ children }) => children).toReversed().map((pair) => {
       const { name, value } = pair.attributes;
       if (name !== undefined && value !== undefined) return [name, value];
-      throw new Refusal(`${labelOf(pair)} needs a name and a value`);
+      throw new CibChangeError(`${labelOf(pair)} needs a name and a value`);
     }),
   );
 }
 
-function changedPairs(before: readonly Element[], after: readonly Element[]): Assignments {
+function changedPairs(before: readonly Element[], after: readonly Element[]): NvPairUpdates {
   const [old, now] = [pairsIn(before), pairsIn(after)];
   const names = [...old.keys(), ...now.keys()].filter((name) => old.get(name) !== now.get(name));
   return new Map(names.map((name) => [name, now.get(name) ?? null]));

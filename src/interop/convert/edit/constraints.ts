@@ -1,14 +1,14 @@
 /** Adds location, colocation and order constraints. */
-import { descendantsOf, type Element, matchesOf, readScore } from "../../cib/mod.ts";
+import { descendantsOf, type Element, matchResourcePattern, readScore } from "../../cib/mod.ts";
 import type { TomlTable } from "../../../config/mod.ts";
 import { INFINITY } from "../../../model/mod.ts";
 import { convertConstraint } from "../pacemaker/constraints.ts";
-import { Names } from "../pacemaker/names.ts";
-import { type EditedFile, namesIn, tablesIn } from "./edited_file.ts";
+import { ConvertedNames } from "../pacemaker/names.ts";
+import { asNameList, asTomlTables, type EditedFile } from "./edited_file.ts";
 import { banDevice } from "./device_bans.ts";
-import { Refusal } from "./refusal.ts";
+import { CibChangeError } from "./refusal.ts";
 import { noteFailback } from "./settings.ts";
-import { translate } from "./translate.ts";
+import { convertCibFragment } from "./translate.ts";
 
 export function putConstraint(
   file: EditedFile,
@@ -21,17 +21,17 @@ export function putConstraint(
     return banDevice(file, rsc, file.node(node), id);
   }
   const elements = pattern === undefined ? [element] : expandPattern(file, pattern, element);
-  const tables = elements.flatMap((one) => tablesIn(convertOne(file, one)[kind]));
+  const tables = elements.flatMap((one) => asTomlTables(convertOne(file, one)[kind]));
   file.putParts(kind, id, tables);
   if (kind === "location" && tables.some(({ score }) => score !== "-INFINITY")) noteFailback(file);
 }
 
 function convertOne(file: EditedFile, element: Element): TomlTable {
   const names = namesOf(file, element);
-  return translate(file, "constraints", element, (configuration, copy) => {
+  return convertCibFragment(file, "constraints", element, (configuration, copy) => {
     const none = new Set<string>();
     const tying = { configuration, names, nodes: file.nodes, ids: none, fences: none };
-    convertConstraint({ ...tying, constraintNames: new Names() }, copy);
+    convertConstraint({ ...tying, constraintNames: new ConvertedNames() }, copy);
   }, true);
 }
 
@@ -42,16 +42,18 @@ function convertOne(file: EditedFile, element: Element): TomlTable {
 function expandPattern(file: EditedFile, pattern: string, element: Element): readonly Element[] {
   const values = [...descendantsOf(element)].flatMap(({ attributes }) => Object.values(attributes));
   if (values.some((value) => /%\d/.test(value))) {
-    throw new Refusal(
+    throw new CibChangeError(
       `hb does not support submatches of the pattern ${pattern}; name the resources`,
     );
   }
   const all = file.entries("resource", "group", "clone");
-  const inner = all.flatMap(({ table }) => [table["of"], ...namesIn(table["members"])]);
+  const inner = all.flatMap(({ table }) => [table["of"], ...asNameList(table["members"])]);
   const units = all.map(({ name }) => name).filter((name) => !inner.includes(name));
-  const matches = [...matchesOf(pattern, units)?.keys() ?? []];
+  const matches = [...matchResourcePattern(pattern, units)?.keys() ?? []];
   if (matches.length === 0) {
-    throw new Refusal(`the pattern ${pattern} matches no resource; create the resources first`);
+    throw new CibChangeError(
+      `the pattern ${pattern} matches no resource; create the resources first`,
+    );
   }
   file.note(
     `The pattern ${pattern} applies to ${
@@ -70,8 +72,8 @@ const REFERENCES = [
 ] as const;
 
 /** Resolves the resources of a constraint. A cloned resource stands for its clone. */
-function namesOf(file: EditedFile, element: Element): Names {
-  const names = new Names();
+function namesOf(file: EditedFile, element: Element): ConvertedNames {
+  const names = new ConvertedNames();
   const parts = [element, ...descendantsOf(element)];
   const add = (id: string | undefined, qualifiers: readonly (string | undefined)[]): void => {
     if (id === undefined) return;
@@ -83,7 +85,7 @@ function namesOf(file: EditedFile, element: Element): Names {
     const promotable = table["promotable"] === true;
     const role = qualifiers.find((word) => /promote|demote|master|slave/i.test(word ?? ""));
     if (role !== undefined && !promotable) {
-      throw new Refusal(`${role} requires a promotable clone, but ${id} is not promotable`);
+      throw new CibChangeError(`${role} requires a promotable clone, but ${id} is not promotable`);
     }
     names.add(id, { name, kind, promotable });
   };

@@ -7,20 +7,20 @@ import {
   removeClone,
   type TomlTable,
 } from "../../../config/mod.ts";
-import { type EditedFile, namesIn, tablesIn } from "./edited_file.ts";
+import { asNameList, asTomlTables, type EditedFile } from "./edited_file.ts";
 import { makeCloneable } from "./primitives.ts";
-import { Refusal } from "./refusal.ts";
+import { CibChangeError } from "./refusal.ts";
 import { metaKeys } from "./settings.ts";
 
 /** Returns the TOML keys of a group or clone. `members` must already exist in the file. */
-export function containerKeys(
+export function groupOrCloneKeys(
   file: EditedFile,
   element: Element,
   members: readonly string[],
 ): TomlTable {
   const { id: name = "" } = element.attributes;
   const [first] = members;
-  if (first === undefined) throw new Refusal(`${name} contains no resource`);
+  if (first === undefined) throw new CibChangeError(`${name} contains no resource`);
   for (const member of members) file.resourceLike(member);
   if (element.name === "group") return { name, members, ...metaKeys(file, "group", element) };
   const implied: TomlTable = element.name === "master" ? { promotable: true } : {};
@@ -29,7 +29,7 @@ export function containerKeys(
 
 function primitivesOf(file: EditedFile, id: string): readonly string[] {
   const { kind, table } = file.resourceLike(id);
-  return kind === "group" ? namesIn(table["members"]) : [id];
+  return kind === "group" ? asNameList(table["members"]) : [id];
 }
 
 /** If `id` is cloned, its constraints and preferred nodes move to the clone, as hb requires. */
@@ -60,9 +60,9 @@ function applyRedirection(file: EditedFile, edit: ConfigEdit, target: string): v
 
 export function unclone(file: EditedFile, id: string): void {
   const clone = file.cloneAround(id) ?? file.resourceLike(id);
-  if (clone.kind !== "clone") throw new Refusal(`${id} is not cloned`);
+  if (clone.kind !== "clone") throw new CibChangeError(`${id} is not cloned`);
   const countOperations = (name: string) =>
-    tablesIn(file.primitive(name).table["operation"]).length;
+    asTomlTables(file.primitive(name).table["operation"]).length;
   const before = primitivesOf(file, String(clone.table["of"]))
     .map((name) => [name, countOperations(name)] as const);
   file.apply(removeClone(clone.name, "remove"));

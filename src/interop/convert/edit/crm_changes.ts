@@ -1,9 +1,9 @@
 /** Parses `crm configure` commands into changes, with the reader of `hb convert`. */
 import type { Element } from "../../cib/mod.ts";
-import { ok, own, refuse, type Result } from "../../../base/mod.ts";
-import { readCommand } from "../pacemaker/crm_commands.ts";
-import { commandsIn, type CrmCommand, CrmFault } from "../pacemaker/crm_tokens.ts";
-import type { Assignments, CibChange } from "./cib_change.ts";
+import { getOwn, ok, refuse, type Result } from "../../../base/mod.ts";
+import { parseCrmCommand } from "../pacemaker/crm_commands.ts";
+import { type CrmCommand, CrmSyntaxError, splitCrmCommands } from "../pacemaker/crm_tokens.ts";
+import type { CibChange, NvPairUpdates } from "./cib_change.ts";
 
 /**
  * The commands that define objects, in the order in which `load update` applies them. The order
@@ -57,8 +57,8 @@ interface Script {
 }
 
 export function readCrmScript({ file, text, replace, nodeLines }: Script): Parsed {
-  const nodes = commandsIn(nodeLines).map(withoutNodeId);
-  const all = commandsIn(text);
+  const nodes = splitCrmCommands(nodeLines).map(withoutNodeId);
+  const all = splitCrmCommands(text);
   const end = all.findIndex((command) => ["quit", "exit", "bye"].includes(nameOf(command)));
   const commands = (end < 0 ? all : all.slice(0, end)).filter((command) =>
     !SESSION.includes(wordsOf(command).join(" ")) && !nodes.includes(withoutNodeId(command))
@@ -89,25 +89,25 @@ function attempt(command: CrmCommand, replace: boolean): Parsed {
   try {
     return ok(changesOf(command, replace));
   } catch (fault) {
-    if (fault instanceof CrmFault) return refuse(fault.message);
+    if (fault instanceof CrmSyntaxError) return refuse(fault.message);
     throw fault;
   }
 }
 
 function changesOf(command: CrmCommand, replace: boolean): readonly CibChange[] {
   const [name = "", ...rest] = wordsOf(command);
-  if (command.words.at(-1)?.isUnclosed) throw new CrmFault("syntax error: no closing quote");
+  if (command.words.at(-1)?.isUnclosed) throw new CrmSyntaxError("syntax error: no closing quote");
   if (["delete", "del", "rm"].includes(name)) {
     const ids = rest.filter((word) => word !== "--force");
-    if (ids.length === 0) throw new CrmFault("incomplete command: expected a name");
+    if (ids.length === 0) throw new CrmSyntaxError("incomplete command: expected a name");
     return [{ kind: "delete-only", ids, force: ids.length < rest.length }];
   }
   if (!CRM_DEFINITIONS.includes(name)) {
-    const instead = own(EQUIVALENTS, name) ?? "hb config edit";
-    throw new CrmFault(`hb does not support crm configure ${name}; use ${instead}`);
+    const instead = getOwn(EQUIVALENTS, name) ?? "hb config edit";
+    throw new CrmSyntaxError(`hb does not support crm configure ${name}; use ${instead}`);
   }
-  if (rest.length === 0) throw new CrmFault(`incomplete command: ${name} needs arguments`);
-  const changes = (readCommand(command) ?? []).map((element): CibChange => {
+  if (rest.length === 0) throw new CrmSyntaxError(`incomplete command: ${name} needs arguments`);
+  const changes = (parseCrmCommand(command) ?? []).map((element): CibChange => {
     const [child = element] = element.children;
     switch (name) {
       case "property":
@@ -125,14 +125,16 @@ function changesOf(command: CrmCommand, replace: boolean): readonly CibChange[] 
   return name === "fencing_topology" ? [{ kind: "level-remove" }, ...changes] : changes;
 }
 
-function assignmentsIn(set: Element): Assignments {
-  if (set.children.length === 0) throw new CrmFault("incomplete command: expected NAME=VALUE");
+function assignmentsIn(set: Element): NvPairUpdates {
+  if (set.children.length === 0) {
+    throw new CrmSyntaxError("incomplete command: expected NAME=VALUE");
+  }
   return new Map(set.children.map(({ name: kind, attributes: { name, value } }) => {
     if (kind === "rule") {
-      throw new CrmFault("hb does not support rule-based values; set a fixed value");
+      throw new CrmSyntaxError("hb does not support rule-based values; set a fixed value");
     }
     if (name === undefined || !value) {
-      throw new CrmFault(`${name ?? "a setting"} has no value; write NAME=VALUE`);
+      throw new CrmSyntaxError(`${name ?? "a setting"} has no value; write NAME=VALUE`);
     }
     return [name, value === "#default" ? null : value];
   }));

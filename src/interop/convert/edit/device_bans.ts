@@ -1,13 +1,13 @@
 /** Location constraints that forbid a node to run a fence device. hb stores them in `from`. */
 import { deviceBanId } from "../../../model/mod.ts";
-import { type EditedFile, isTable, namesIn, without } from "./edited_file.ts";
-import { readDevice, writeDevice } from "./fence_devices.ts";
+import { asNameList, type EditedFile, isTable, omitKeys } from "./edited_file.ts";
+import { readFenceDevice, writeFenceDevice } from "./fence_devices.ts";
 
 const usersOf = (file: EditedFile, id: string): readonly string[] =>
-  namesIn(readDevice(file, id).keys["from"] ?? file.nodes.map(({ name }) => name));
+  asNameList(readFenceDevice(file, id).keys["from"] ?? file.nodes.map(({ name }) => name));
 
 export function banDevice(file: EditedFile, id: string, node: string, constraint: string): void {
-  const device = readDevice(file, id);
+  const device = readFenceDevice(file, id);
   const from = usersOf(file, id).filter((name) => name !== node);
   // A node never fences itself. If only one node may still use the device, that node is no longer a
   // target.
@@ -15,12 +15,12 @@ export function banDevice(file: EditedFile, id: string, node: string, constraint
   const plugs = new Map(device.plugs);
   const isNarrowed = others.length === 0 && plugs.size > 1 && plugs.delete(user);
   const { delay } = device.keys;
-  writeDevice(file, {
+  writeFenceDevice(file, {
     ...device,
     keys: {
       ...device.keys,
       from,
-      ...isNarrowed && isTable(delay) ? { delay: without(delay, [user]) } : {},
+      ...isNarrowed && isTable(delay) ? { delay: omitKeys(delay, [user]) } : {},
     },
     plugs,
     fencesAll: device.fencesAll && !isNarrowed,
@@ -43,11 +43,11 @@ export function removeDeviceBan(file: EditedFile, constraint: string): boolean {
       users.includes(node) || deviceBanId(id, node) === constraint
     );
     if (from.length <= users.length) continue;
-    const device = readDevice(file, id);
+    const device = readFenceDevice(file, id);
     const keys = from.length < nodes.length
       ? { ...device.keys, from }
-      : without(device.keys, ["from"]);
-    writeDevice(file, { ...device, keys });
+      : omitKeys(device.keys, ["from"]);
+    writeFenceDevice(file, { ...device, keys });
     return true;
   }
   return false;

@@ -7,11 +7,11 @@ import {
   parseXml,
   type XmlBatch,
 } from "../../cib/mod.ts";
-import { listObjects } from "../../../config/mod.ts";
+import { listConfigObjects } from "../../../config/mod.ts";
 import { ok, refuse, type Result } from "../../../base/mod.ts";
-import { type Applied, applyCibChanges } from "./apply_changes.ts";
+import { type AppliedCibChanges, applyCibChanges } from "./apply_changes.ts";
 import { canonicalXml, cibDifference } from "./cib_difference.ts";
-import { Refusal } from "./refusal.ts";
+import { CibChangeError } from "./refusal.ts";
 
 function configurationIn(xml: string): Result<Element, string> {
   const root = parseXml(xml);
@@ -19,7 +19,7 @@ function configurationIn(xml: string): Result<Element, string> {
 }
 
 /** Returns the digest of a CIB's `<configuration>`, or null if the XML is malformed. */
-export function viewDigest(xml: string): string | null {
+export function cibConfigurationDigest(xml: string): string | null {
   const configuration = configurationIn(xml);
   return configuration.ok ? batchDigest(canonicalXml(configuration.value)) : null;
 }
@@ -29,7 +29,7 @@ export function viewDigest(xml: string): string | null {
  * both the XML and the TOML. It must have the same result as in hb 0.2.0, whose files had no XML,
  * so an edit of the TOML takes precedence.
  */
-export function applyBatchEdits(batch: XmlBatch<BatchStamp>): Result<Applied, string> {
+export function applyBatchEdits(batch: XmlBatch<BatchStamp>): Result<AppliedCibChanges, string> {
   const { stamp, xml, source, appended } = batch;
   const isXmlEdited = xml.trimEnd() !== stamp.written;
   const applied = isXmlEdited && batchDigest(source) === stamp.source
@@ -42,17 +42,21 @@ export function applyBatchEdits(batch: XmlBatch<BatchStamp>): Result<Applied, st
   return ok({ ...applied.value, text: applied.value.text.replace(/\n?$/, "\n") + appended });
 }
 
-function applyXmlEdits(text: string, written: string, edited: string): Result<Applied, string> {
+function applyXmlEdits(
+  text: string,
+  written: string,
+  edited: string,
+): Result<AppliedCibChanges, string> {
   const [before, after] = [configurationIn(written), configurationIn(edited)];
   if (!before.ok) return before;
   if (!after.ok) return after;
   try {
-    const stored = listObjects(text).map(({ name }) => name);
+    const stored = listConfigObjects(text).map(({ name }) => name);
     const applied = applyCibChanges(text, cibDifference(before.value, after.value, stored));
-    if (!applied.ok) throw new Refusal(applied.problem);
+    if (!applied.ok) throw new CibChangeError(applied.problem);
     return applied;
   } catch (error) {
-    if (!(error instanceof Refusal)) throw error;
+    if (!(error instanceof CibChangeError)) throw error;
     return refuse(`cannot apply the edit of the XML: ${error.message}`);
   }
 }

@@ -5,7 +5,7 @@
 import {
   addObject,
   type ConfigEdit,
-  listObjects,
+  listConfigObjects,
   readValue,
   removeObject,
   setValue,
@@ -14,29 +14,29 @@ import {
   type TomlValue,
   unsetValue,
 } from "../../../config/mod.ts";
-import { suggestion } from "../../../base/mod.ts";
-import { comment } from "../draft.ts";
-import type { OldNode } from "../pacemaker/nodes.ts";
-import { Refusal } from "./refusal.ts";
+import { didYouMean } from "../../../base/mod.ts";
+import { tomlCommentLines } from "../draft.ts";
+import type { PacemakerNode } from "../pacemaker/nodes.ts";
+import { CibChangeError } from "./refusal.ts";
 
-export type Entry = ReturnType<typeof listObjects>[number];
-type Kind = Entry["kind"];
-type ResourceLike = Entry & { readonly kind: "resource" | "group" | "clone" };
+export type ConfigObjectEntry = ReturnType<typeof listConfigObjects>[number];
+type Kind = ConfigObjectEntry["kind"];
+type ResourceLike = ConfigObjectEntry & { readonly kind: "resource" | "group" | "clone" };
 type Value = TomlValue | undefined;
 
 export const isTable = (value: Value): value is TomlTable =>
   typeof value === "object" && !Array.isArray(value);
-export const tableIn = (value: Value): TomlTable => isTable(value) ? value : {};
-export const tablesIn = (value: Value): readonly TomlTable[] =>
+export const asTomlTable = (value: Value): TomlTable => isTable(value) ? value : {};
+export const asTomlTables = (value: Value): readonly TomlTable[] =>
   Array.isArray(value) ? value.filter(isTable) : [];
-export const namesIn = (value: Value): readonly string[] =>
+export const asNameList = (value: Value): readonly string[] =>
   Array.isArray(value) ? value.map(String) : [];
-export const without = (table: TomlTable, keys: readonly string[]): TomlTable =>
+export const omitKeys = (table: TomlTable, keys: readonly string[]): TomlTable =>
   Object.fromEntries(Object.entries(table).filter(([key]) => !keys.includes(key)));
 
-export function valuesOf(text: string): TomlTable {
+export function parseTomlRoot(text: string): TomlTable {
   const root = readValue(text, []);
-  if (!isTable(root)) throw new Refusal("the configuration is not valid TOML");
+  if (!isTable(root)) throw new CibChangeError("the configuration is not valid TOML");
   return root;
 }
 
@@ -44,12 +44,12 @@ export function valuesOf(text: string): TomlTable {
  * Strips the `.partN` suffix. An object that needs several tables is stored as ID, ID.part2,
  * ID.part3 and so on.
  */
-const idOf = ({ name }: Entry): string => name.replace(/\.part\d+$/, "");
+const idOf = ({ name }: ConfigObjectEntry): string => name.replace(/\.part\d+$/, "");
 
 export class EditedFile {
   readonly notes: Set<string> = new Set();
   #text: string;
-  #entries: readonly Entry[] | undefined;
+  #entries: readonly ConfigObjectEntry[] | undefined;
   #root: TomlTable | undefined;
 
   constructor(text: string) {
@@ -61,7 +61,7 @@ export class EditedFile {
   }
 
   get root(): TomlTable {
-    return this.#root ??= valuesOf(this.#text);
+    return this.#root ??= parseTomlRoot(this.#text);
   }
 
   /** Records a difference from Pacemaker that the administrator should see. */
@@ -71,7 +71,7 @@ export class EditedFile {
 
   apply(edit: ConfigEdit): void {
     const edited = edit(this.#text);
-    if (!edited.ok) throw new Refusal(edited.problem);
+    if (!edited.ok) throw new CibChangeError(edited.problem);
     this.#replaceText(edited.value);
   }
 
@@ -88,7 +88,7 @@ export class EditedFile {
     this.apply(unsetValue(path));
   }
 
-  update({ path }: Entry, table: TomlTable): void {
+  update({ path }: ConfigObjectEntry, table: TomlTable): void {
     this.apply(setValue(path, table));
   }
 
@@ -113,14 +113,14 @@ export class EditedFile {
     const span = spansOf(this.#text)?.find(({ path }) => path?.join() === wanted);
     const before = this.#text.slice(0, this.#text.lastIndexOf("\n", span?.range[0] ?? 0) + 1);
     const ending = before.endsWith("\r\n") ? "\r\n" : "\n";
-    const lines = comment(description).map((line) => line + ending).join("");
+    const lines = tomlCommentLines(description).map((line) => line + ending).join("");
     if (!before.endsWith(lines)) {
       this.#replaceText(before + lines + this.#text.slice(before.length));
     }
   }
 
-  entries(...kinds: readonly Kind[]): readonly Entry[] {
-    this.#entries ??= listObjects(this.#text);
+  entries(...kinds: readonly Kind[]): readonly ConfigObjectEntry[] {
+    this.#entries ??= listConfigObjects(this.#text);
     return this.#entries.filter(({ kind }) => kinds.length === 0 || kinds.includes(kind));
   }
 
@@ -128,11 +128,11 @@ export class EditedFile {
     return [...new Set(this.entries(kind).map(idOf))];
   }
 
-  parts(kind: Kind, id: string): readonly Entry[] {
+  parts(kind: Kind, id: string): readonly ConfigObjectEntry[] {
     return this.entries(kind).filter((entry) => entry.name === id || idOf(entry) === id);
   }
 
-  find(id: string): Entry | undefined {
+  find(id: string): ConfigObjectEntry | undefined {
     return this.entries().find(({ name }) => name === id);
   }
 
@@ -140,33 +140,37 @@ export class EditedFile {
     const all = this.entries("resource", "group", "clone") as readonly ResourceLike[];
     const found = all.find(({ name }) => name === id);
     if (found !== undefined) return found;
-    throw new Refusal(
+    throw new CibChangeError(
       this.find(id)?.kind === "fence"
         ? `${id} is a fence device, which is not a resource in hb`
         : `there is no resource, group or clone ${id}${
-          suggestion(id, all.map(({ name }) => name))
+          didYouMean(id, all.map(({ name }) => name))
         }`,
     );
   }
 
-  primitive(id: string): Entry {
+  primitive(id: string): ConfigObjectEntry {
     const found = this.resourceLike(id);
     if (found.kind === "resource") return found;
-    throw new Refusal(`${id} is a ${found.kind}; name one of its resources`);
+    throw new CibChangeError(`${id} is a ${found.kind}; name one of its resources`);
   }
 
   /** The clone that contains a resource or group, directly or through a group. */
-  cloneAround(id: string): Entry | undefined {
-    const group = this.entries("group").find(({ table }) => namesIn(table["members"]).includes(id));
+  cloneAround(id: string): ConfigObjectEntry | undefined {
+    const group = this.entries("group").find(({ table }) =>
+      asNameList(table["members"]).includes(id)
+    );
     return this.entries("clone").find(({ table }) => table["of"] === (group?.name ?? id));
   }
 
-  get nodes(): readonly OldNode[] {
-    return tablesIn(this.root["node"]).map(({ name, attributes }, index) => ({
+  get nodes(): readonly PacemakerNode[] {
+    return asTomlTables(this.root["node"]).map(({ name, attributes }, index) => ({
       id: String(index + 1),
       name: String(name),
       element: { name: "node", attributes: {}, children: [] },
-      attributes: new Map(Object.entries(tableIn(attributes)).map(([key, one]) => [key, `${one}`])),
+      attributes: new Map(
+        Object.entries(asTomlTable(attributes)).map(([key, one]) => [key, `${one}`]),
+      ),
     }));
   }
 
@@ -174,6 +178,6 @@ export class EditedFile {
   node(name: string): string {
     const names = this.nodes.map((node) => node.name);
     if (names.includes(name)) return name;
-    throw new Refusal(`there is no node ${name}; the nodes are ${names.join(", ")}`);
+    throw new CibChangeError(`there is no node ${name}; the nodes are ${names.join(", ")}`);
   }
 }

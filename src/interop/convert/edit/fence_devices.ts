@@ -13,13 +13,20 @@ import {
   listedNodes,
   plugParams,
 } from "../pacemaker/fences.ts";
-import type { Assignments } from "./cib_change.ts";
-import { type EditedFile, isTable, namesIn, tableIn, tablesIn, without } from "./edited_file.ts";
-import { removePlaceholders } from "./manual_fencing.ts";
-import { Refusal } from "./refusal.ts";
-import { attributeSet, translate, xml } from "./translate.ts";
+import type { NvPairUpdates } from "./cib_change.ts";
+import {
+  asNameList,
+  asTomlTable,
+  asTomlTables,
+  type EditedFile,
+  isTable,
+  omitKeys,
+} from "./edited_file.ts";
+import { removeFencePlaceholders } from "./manual_fencing.ts";
+import { CibChangeError } from "./refusal.ts";
+import { attributeSet, convertCibFragment, xmlElement } from "./translate.ts";
 
-export interface Device {
+export interface FenceDeviceEntry {
   readonly id: string;
   /** All keys except `nodes` and `level`. */
   readonly keys: TomlTable;
@@ -30,16 +37,20 @@ export interface Device {
   readonly fencesAll: boolean;
 }
 
-function deviceOf(file: EditedFile, id: string, tables: readonly TomlTable[]): Device {
+function deviceOf(file: EditedFile, id: string, tables: readonly TomlTable[]): FenceDeviceEntry {
   const targets = tables.flatMap(({ nodes = file.nodes.map(({ name }) => name), level = 1 }) =>
-    (isTable(nodes) ? Object.keys(nodes) : namesIn(nodes))
-      .map((node) => ({ node, plug: String(tableIn(nodes)[node] ?? node), level: Number(level) }))
+    (isTable(nodes) ? Object.keys(nodes) : asNameList(nodes))
+      .map((node) => ({
+        node,
+        plug: String(asTomlTable(nodes)[node] ?? node),
+        level: Number(level),
+      }))
   );
-  const delays = tables.flatMap(({ delay }) => Object.entries(tableIn(delay)));
+  const delays = tables.flatMap(({ delay }) => Object.entries(asTomlTable(delay)));
   return {
     id,
     keys: {
-      ...without(tables[0] ?? {}, ["nodes", "level"]),
+      ...omitKeys(tables[0] ?? {}, ["nodes", "level"]),
       ...delays.length > 0 ? { delay: Object.fromEntries(delays) } : {},
     },
     plugs: new Map(targets.map(({ node, plug }) => [node, plug])),
@@ -48,16 +59,16 @@ function deviceOf(file: EditedFile, id: string, tables: readonly TomlTable[]): D
   };
 }
 
-export function readDevice(file: EditedFile, id: string): Device {
+export function readFenceDevice(file: EditedFile, id: string): FenceDeviceEntry {
   const parts = file.parts("fence", id);
-  if (parts.length === 0) throw new Refusal(`there is no fence device ${id}`);
+  if (parts.length === 0) throw new CibChangeError(`there is no fence device ${id}`);
   return deviceOf(file, id, parts.map(({ table }) => table));
 }
 
-export const readDevices = (file: EditedFile): readonly Device[] =>
-  file.ids("fence").map((id) => readDevice(file, id));
+export const readFenceDevices = (file: EditedFile): readonly FenceDeviceEntry[] =>
+  file.ids("fence").map((id) => readFenceDevice(file, id));
 
-export function writeDevice(file: EditedFile, device: Device): void {
+export function writeFenceDevice(file: EditedFile, device: FenceDeviceEntry): void {
   const { id, keys, plugs, levels, fencesAll } = device;
   const byLevel = Map.groupBy(plugs, ([node]) => levels.get(node) ?? 1);
   const tables = [...byLevel].map(([level, targets]): TomlTable => {
@@ -66,7 +77,7 @@ export function writeDevice(file: EditedFile, device: Device): void {
     const elsewhere = [...plugs.keys()].filter((node) => !names.includes(node));
     return {
       ...keys,
-      ...isTable(keys["delay"]) ? { delay: without(keys["delay"], elsewhere) } : {},
+      ...isTable(keys["delay"]) ? { delay: omitKeys(keys["delay"], elsewhere) } : {},
       ...fencesAll && byLevel.size === 1
         ? {}
         : { nodes: isByName ? names : Object.fromEntries(targets) },
@@ -81,20 +92,20 @@ export function writeDevice(file: EditedFile, device: Device): void {
  * succeed, whereas Pacemaker without a topology needs only one. A new target therefore gets a level
  * after those of the other devices. Existing targets keep their levels.
  */
-function writeWithLevels(file: EditedFile, device: Device): void {
-  const current = readDevices(file).find(({ id }) => id === device.id)?.levels;
+function writeWithLevels(file: EditedFile, device: FenceDeviceEntry): void {
+  const current = readFenceDevices(file).find(({ id }) => id === device.id)?.levels;
   const targets = [...device.plugs.keys()];
   const added = targets.filter((node) => !current?.has(node));
-  removePlaceholders(file, added);
-  const used = readDevices(file).flatMap(({ levels }) =>
+  removeFencePlaceholders(file, added);
+  const used = readFenceDevices(file).flatMap(({ levels }) =>
     added.flatMap((node) => levels.get(node) ?? [])
   );
   const next = Math.max(0, ...used) + 1;
   const levels = new Map(targets.map((node) => [node, current?.get(node) ?? next]));
-  writeDevice(file, { ...device, levels });
+  writeFenceDevice(file, { ...device, levels });
 }
 
-function convertDevice(file: EditedFile, element: Element): Device {
+function convertDevice(file: EditedFile, element: Element): FenceDeviceEntry {
   const pairs = childrenOf(element, "instance_attributes").flatMap(({ children }) => children);
   const lists = hostListParams(element.attributes["type"] ?? "");
   // Validate node names first: the converter skips unknown nodes, and a device without any known
@@ -105,54 +116,59 @@ function convertDevice(file: EditedFile, element: Element): Device {
     if (!isMap) continue;
     for (const word of value.split(/[\s;]+/).filter(Boolean)) {
       const [node = "", plug, ...more] = word.split(/[:=]/);
-      if (!plug || more.length > 0) throw new Refusal(`${word} in ${name} must be NODE:VALUE`);
+      if (!plug || more.length > 0) {
+        throw new CibChangeError(`${word} in ${name} must be NODE:VALUE`);
+      }
       file.node(node);
     }
   }
-  const tables = translate(file, "resources", element, (configuration, copy) => {
-    for (const set of childrenOf(copy, "operations")) configuration.usual(set, "name");
-    const { action = "reboot" } = tableIn(file.root["fencing"]);
+  const tables = convertCibFragment(file, "resources", element, (configuration, copy) => {
+    for (const set of childrenOf(copy, "operations")) configuration.markImplied(set, "name");
+    const { action = "reboot" } = asTomlTable(file.root["fencing"]);
     convertFences(configuration, file.nodes, [], String(action));
   });
-  return deviceOf(file, element.attributes["id"] ?? "", tablesIn(tables["fence"]));
+  return deviceOf(file, element.attributes["id"] ?? "", asTomlTables(tables["fence"]));
 }
 
-export function putDevice(file: EditedFile, element: Element): void {
+export function putFenceDevice(file: EditedFile, element: Element): void {
   const device = convertDevice(file, element);
   const kept = Object.entries(file.find(device.id)?.table ?? {})
     .filter(([key]) => ["from", "verify", "allow_shared_plug"].includes(key));
   writeWithLevels(file, { ...device, keys: { ...device.keys, ...Object.fromEntries(kept) } });
 }
 
-export function updateDevice(
+export function updateFenceDevice(
   file: EditedFile,
   id: string,
-  values: Assignments,
+  values: NvPairUpdates,
   operations: readonly Element[] = [],
 ): void {
-  const current = readDevice(file, id);
+  const current = readFenceDevice(file, id);
   const { params } = current.keys;
   const agent = String(current.keys["agent"] ?? "");
   const changed = convertDevice(
     file,
-    xml("primitive", { id, class: "stonith", type: agent }, [
+    xmlElement("primitive", { id, class: "stonith", type: agent }, [
       attributeSet(
         "instance_attributes",
         new Map([...targetParams(file, current, values), ...values]),
       ),
-      xml("operations", {}, operations),
+      xmlElement("operations", {}, operations),
     ]),
   );
   const names = [...values.keys()];
-  const merged = { ...without(tableIn(params), names), ...tableIn(changed.keys["params"]) };
+  const merged = {
+    ...omitKeys(asTomlTable(params), names),
+    ...asTomlTable(changed.keys["params"]),
+  };
   const keys = {
-    ...without(current.keys, ["params", ...names.flatMap((name) => fenceKeyOf(name) ?? [])]),
-    ...without(changed.keys, ["agent"]),
+    ...omitKeys(current.keys, ["params", ...names.flatMap((name) => fenceKeyOf(name) ?? [])]),
+    ...omitKeys(changed.keys, ["agent"]),
     ...Object.keys(merged).length > 0 ? { params: merged } : {},
   };
   const keepsPlugs = ![...plugParams(agent), "pcmk_host_map"].some((name) => values.has(name));
   if (keepsPlugs && !hostListParams(agent).some((name) => values.has(name))) {
-    return writeDevice(file, { ...current, keys });
+    return writeFenceDevice(file, { ...current, keys });
   }
   const plugs = new Map(
     [...changed.plugs].map(([node, plug]) => [node, keepsPlugs && current.plugs.get(node) || plug]),
@@ -166,9 +182,9 @@ export function updateDevice(
  */
 function targetParams(
   file: EditedFile,
-  { keys, plugs, fencesAll }: Device,
-  values: Assignments,
-): Assignments {
+  { keys, plugs, fencesAll }: FenceDeviceEntry,
+  values: NvPairUpdates,
+): NvPairUpdates {
   const agent = String(keys["agent"]);
   const owner = nodeNamedBy(fixedPlug(agent, values) ?? "", file.nodes.map(({ name }) => name));
   const isListed = [...hostListParams(agent), "pcmk_host_map"].some((name) => values.get(name));

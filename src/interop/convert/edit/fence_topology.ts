@@ -1,14 +1,14 @@
 /** Changes fencing levels. Unlike Pacemaker, hb gives every device of a node exactly one level. */
 import type { Element } from "../../cib/mod.ts";
-import { placesOf } from "../pacemaker/fence_levels.ts";
+import { expandFencingLevel } from "../pacemaker/fence_levels.ts";
 import type { CibChange } from "./cib_change.ts";
 import type { EditedFile } from "./edited_file.ts";
-import { readDevice, readDevices, writeDevice } from "./fence_devices.ts";
-import { Refusal } from "./refusal.ts";
+import { readFenceDevice, readFenceDevices, writeFenceDevice } from "./fence_devices.ts";
+import { CibChangeError } from "./refusal.ts";
 
 /** The devices of a node by level, in ascending order. */
 function topologyOf(file: EditedFile, node: string): ReadonlyMap<number, readonly string[]> {
-  const devices = readDevices(file).filter(({ levels }) => levels.has(node));
+  const devices = readFenceDevices(file).filter(({ levels }) => levels.has(node));
   return new Map(
     [...Map.groupBy(devices, ({ levels }) => levels.get(node) ?? 1)]
       .toSorted(([one], [other]) => one - other)
@@ -17,11 +17,11 @@ function topologyOf(file: EditedFile, node: string): ReadonlyMap<number, readonl
 }
 
 function setLevel(file: EditedFile, id: string, node: string, level: number): void {
-  const device = readDevice(file, id);
+  const device = readFenceDevice(file, id);
   if (!device.plugs.has(node)) {
-    throw new Refusal(`${id} cannot fence ${node}; add the node to its pcmk_host_list`);
+    throw new CibChangeError(`${id} cannot fence ${node}; add the node to its pcmk_host_list`);
   }
-  writeDevice(file, { ...device, levels: new Map(device.levels).set(node, level) });
+  writeFenceDevice(file, { ...device, levels: new Map(device.levels).set(node, level) });
 }
 
 function noteTopology(file: EditedFile, node: string): void {
@@ -29,12 +29,16 @@ function noteTopology(file: EditedFile, node: string): void {
   file.note(`Fencing levels of ${node}: ${levels.join("; ")}`);
 }
 
-export function addLevel(file: EditedFile, element: Element): void {
+export function addFencingLevel(file: EditedFile, element: Element): void {
   const { index = "", target } = element.attributes;
-  if (!/^[1-9]$/.test(index)) throw new Refusal(`invalid fencing level ${index}: expected 1 to 9`);
+  if (!/^[1-9]$/.test(index)) {
+    throw new CibChangeError(`invalid fencing level ${index}: expected 1 to 9`);
+  }
   if (target !== undefined) file.node(target);
-  const places = placesOf(element, file.nodes);
-  if (places.length === 0) throw new Refusal("the fencing level matches no node or has no device");
+  const places = expandFencingLevel(element, file.nodes);
+  if (places.length === 0) {
+    throw new CibChangeError("the fencing level matches no node or has no device");
+  }
   const level = Number(index);
   for (const [node, members] of Map.groupBy(places, ({ node }) => node)) {
     const ids = members.map(({ device }) => device);
@@ -44,7 +48,7 @@ export function addLevel(file: EditedFile, element: Element): void {
       // If a level were split, its remaining devices would report successful fencing with one power
       // supply still on.
       if (moved.length > 0 && moved.length < devices.length) {
-        throw new Refusal(
+        throw new CibChangeError(
           `${moved[0]} is already part of level ${other} of ${node} (${devices.join(",")}); hb ` +
             "supports one level per device and node, so create a second device",
         );
@@ -63,7 +67,7 @@ export function addLevel(file: EditedFile, element: Element): void {
  * Removes the matching fencing levels. Without a topology any one device suffices, so each device
  * then gets its own level.
  */
-export function removeLevels(
+export function removeFencingLevels(
   file: EditedFile,
   { index, target, devices }: Extract<CibChange, { kind: "level-remove" }>,
 ): void {
@@ -72,12 +76,12 @@ export function removeLevels(
     (index ?? level) === level && (devices ?? ids).toSorted().join() === ids.toSorted().join();
   const affected = nodes.filter((node) => [...topologyOf(file, node)].some(matches));
   if (affected.length === 0 && (index ?? devices) !== undefined) {
-    throw new Refusal("no fencing level matches");
+    throw new CibChangeError("no fencing level matches");
   }
   for (const node of affected) {
     const levels = [...topologyOf(file, node)];
     if (!levels.every(matches)) {
-      throw new Refusal(
+      throw new CibChangeError(
         `hb uses every device that can fence ${node}, so it cannot remove only some levels; ` +
           "delete the device, or remove the node from its pcmk_host_list",
       );

@@ -5,7 +5,7 @@
  * node waits for an administrator.
  */
 import { addManualFencing, missingFenceDevice } from "../../../config/mod.ts";
-import { type EditedFile, isTable, namesIn, tableIn, tablesIn } from "./edited_file.ts";
+import { asNameList, asTomlTable, asTomlTables, type EditedFile, isTable } from "./edited_file.ts";
 
 /**
  * Returns the placeholder device of each node. It recognizes the tables of `addManualFencing`,
@@ -14,20 +14,22 @@ import { type EditedFile, isTable, namesIn, tableIn, tablesIn } from "./edited_f
 const placeholdersIn = (file: EditedFile): ReadonlyMap<string, string> =>
   new Map(
     file.entries("fence").flatMap(({ name, table: { agent, nodes, level } }) => {
-      const node = namesIn(nodes).join();
+      const node = asNameList(nodes).join();
       return agent === "manual" && level === 9 && name === `manual-${node}` ? [[node, name]] : [];
     }),
   );
 
 function uncoveredNodes(file: EditedFile): readonly string[] {
   const lists = file.entries("fence").map(({ table }) => table["nodes"]);
-  if (tableIn(file.root["fencing"])["enabled"] === false || lists.includes(undefined)) return [];
-  const covered = lists.flatMap((nodes) => isTable(nodes) ? Object.keys(nodes) : namesIn(nodes));
-  return tablesIn(file.root["node"]).filter(({ witness }) => !witness)
+  if (asTomlTable(file.root["fencing"])["enabled"] === false || lists.includes(undefined)) {
+    return [];
+  }
+  const covered = lists.flatMap((nodes) => isTable(nodes) ? Object.keys(nodes) : asNameList(nodes));
+  return asTomlTables(file.root["node"]).filter(({ witness }) => !witness)
     .map(({ name }) => String(name)).filter((name) => !covered.includes(name));
 }
 
-export function addPlaceholders(file: EditedFile): void {
+export function addFencePlaceholders(file: EditedFile): void {
   for (const node of uncoveredNodes(file)) {
     const name = missingFenceDevice(node, file.text);
     if (name === null) continue;
@@ -39,7 +41,7 @@ export function addPlaceholders(file: EditedFile): void {
   }
 }
 
-export function removePlaceholders(file: EditedFile, nodes: readonly string[]): void {
+export function removeFencePlaceholders(file: EditedFile, nodes: readonly string[]): void {
   for (const [node, name] of placeholdersIn(file)) {
     if (!nodes.includes(node)) continue;
     file.putParts("fence", name, []);
@@ -51,6 +53,6 @@ export function removePlaceholders(file: EditedFile, nodes: readonly string[]): 
 export function removeOrphanedPlaceholders(file: EditedFile): void {
   const placeholders = placeholdersIn(file);
   if (placeholders.size === file.entries("fence").length && uncoveredNodes(file).length > 0) {
-    removePlaceholders(file, [...placeholders.keys()]);
+    removeFencePlaceholders(file, [...placeholders.keys()]);
   }
 }

@@ -2,10 +2,10 @@
 import { descendantsOf, type Element, readMillis, readRole } from "../../cib/mod.ts";
 import { parseTime, type TomlTable } from "../../../config/mod.ts";
 import { TIMED_ACTIONS } from "../../../model/mod.ts";
-import { Operations } from "../pacemaker/operations.ts";
-import { type EditedFile, tableIn, tablesIn, without } from "./edited_file.ts";
-import { Refusal } from "./refusal.ts";
-import { translate, xml } from "./translate.ts";
+import { OperationConverter } from "../pacemaker/operations.ts";
+import { asTomlTable, asTomlTables, type EditedFile, omitKeys } from "./edited_file.ts";
+import { CibChangeError } from "./refusal.ts";
+import { convertCibFragment, xmlElement } from "./translate.ts";
 
 /** Agents advertise these actions, but no cluster schedules them from an `<op>`. */
 const UNSCHEDULED = ["status", "meta-data", "validate-all", "reload-agent", "methods"];
@@ -28,22 +28,26 @@ const optionsOf = (op: Element): ReadonlyMap<string, string> =>
 function checkNames(op: Element): void {
   const { name = "" } = op.attributes;
   if (![...TIMED_ACTIONS, ...UNSCHEDULED].includes(name)) {
-    throw new Refusal(`hb does not support the operation ${name}; use ${TIMED_ACTIONS.join(", ")}`);
+    throw new CibChangeError(
+      `hb does not support the operation ${name}; use ${TIMED_ACTIONS.join(", ")}`,
+    );
   }
   const unknown = [...optionsOf(op).keys()].find((option) => !OPTIONS.includes(option));
-  if (unknown !== undefined) throw new Refusal(`hb does not support ${unknown} in op ${name}`);
+  if (unknown !== undefined) {
+    throw new CibChangeError(`hb does not support ${unknown} in op ${name}`);
+  }
 }
 
 /** Converts `<op>` elements to the keys `monitor` and `operation`. */
 export function operationKeys(file: EditedFile, operations: readonly Element[]): TomlTable {
   operations.forEach(checkNames);
-  const all = xml("operations", {}, operations);
-  const tables = translate(file, "resources", all, (configuration, copy) => {
+  const all = xmlElement("operations", {}, operations);
+  const tables = convertCibFragment(file, "resources", all, (configuration, copy) => {
     // A later change may add the promotable clone, so roles are kept for the final validation.
     const table = configuration.task.draft.table("[[resource]]");
-    new Operations(configuration, table, true).convert([copy]);
+    new OperationConverter(configuration, table, true).convert([copy]);
   });
-  return tablesIn(tables["resource"])[0] ?? {};
+  return asTomlTables(tables["resource"])[0] ?? {};
 }
 
 const replacesDefaultMonitor = ({ interval, depth, role }: TomlTable): boolean =>
@@ -58,21 +62,21 @@ export function withoutImplicitMonitor(file: EditedFile, resource: TomlTable): T
   if (operationsIn(resource).every(({ interval }) => interval === undefined)) {
     file.note(`${resource["name"]} has no monitor operation, so hb will not detect its failures`);
   }
-  const isOff = tableIn(file.root["defaults"])["monitor"] === "off";
+  const isOff = asTomlTable(file.root["defaults"])["monitor"] === "off";
   return isOff ? resource : { ...resource, monitor: "off" };
 }
 
 const identity = ({ name, depth = 0, role = "" }: TomlTable): string => `${name} ${depth} ${role}`;
 const BASIC_MONITOR = identity({ name: "monitor" });
 
-export function identityOf(op: Element): string {
+export function operationIdentity(op: Element): string {
   const { name = "", role, OCF_CHECK_LEVEL: depth = 0 } = Object.fromEntries(optionsOf(op));
   const word = readRole(role) ?? "started";
   return identity({ name, depth, role: word === "started" ? "" : word });
 }
 
 function operationsIn({ monitor, operation }: TomlTable): readonly TomlTable[] {
-  const tables = tablesIn(operation);
+  const tables = asTomlTables(operation);
   if (monitor === undefined || monitor === "off") return tables;
   const basic = tables.find((table) => identity(table) === BASIC_MONITOR);
   const merged = { name: "monitor", ...basic, interval: monitor };
@@ -80,33 +84,33 @@ function operationsIn({ monitor, operation }: TomlTable): readonly TomlTable[] {
 }
 
 function withOperations(resource: TomlTable, operation: readonly TomlTable[]): TomlTable {
-  const rest = without(resource, ["operation"]);
+  const rest = omitKeys(resource, ["operation"]);
   return operation.length === 0 ? rest : { ...rest, operation };
 }
 
 function withoutOperation(resource: TomlTable, removed: string): TomlTable {
   return withOperations(
-    without(resource, removed === BASIC_MONITOR ? ["monitor"] : []),
-    tablesIn(resource["operation"]).filter((table) => identity(table) !== removed),
+    omitKeys(resource, removed === BASIC_MONITOR ? ["monitor"] : []),
+    asTomlTables(resource["operation"]).filter((table) => identity(table) !== removed),
   );
 }
 
 export function setOperation(file: EditedFile, id: string, op: Element, replace: boolean): void {
   const entry = file.primitive(id);
   const keys = operationKeys(file, [op]);
-  const wanted = identityOf(op);
+  const wanted = operationIdentity(op);
   const isSame = (table: TomlTable): boolean => identity(table) === wanted;
   if (!replace && operationsIn(entry.table).some(isSame)) {
-    throw new Refusal(
+    throw new CibChangeError(
       `${id} already has a ${op.attributes["name"]} operation for this role and depth; ` +
         "update or remove that operation",
     );
   }
-  const tables = tablesIn(entry.table["operation"]);
+  const tables = asTomlTables(entry.table["operation"]);
   const at = tables.findIndex(isSame);
   const updated = withOperations(
     { ...withoutOperation(entry.table, wanted), ...keys },
-    tables.toSpliced(at < 0 ? tables.length : at, 1, ...tablesIn(keys["operation"])),
+    tables.toSpliced(at < 0 ? tables.length : at, 1, ...asTomlTables(keys["operation"])),
   );
   file.update(entry, wanted === BASIC_MONITOR ? withoutImplicitMonitor(file, updated) : updated);
 }
@@ -115,7 +119,7 @@ export function removeOperations(file: EditedFile, id: string, op: Element): voi
   const entry = file.primitive(id);
   const found = operationsIn(entry.table).filter((table) => matches(table, op));
   if (found.length === 0) {
-    throw new Refusal(`${id} has no matching ${op.attributes["name"]} operation`);
+    throw new CibChangeError(`${id} has no matching ${op.attributes["name"]} operation`);
   }
   const updated = found.map(identity).reduce(withoutOperation, entry.table);
   const wasBasic = found.some(replacesDefaultMonitor);

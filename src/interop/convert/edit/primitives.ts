@@ -1,15 +1,21 @@
 /** Adds primitives and changes their parameters. */
 import { childrenOf, type Element } from "../../cib/mod.ts";
 import { type TomlTable, VIP_PARAMS } from "../../../config/mod.ts";
-import { own } from "../../../base/mod.ts";
+import { getOwn } from "../../../base/mod.ts";
 import { ipaddrParams, setAgent, setParams } from "../pacemaker/agent.ts";
-import { hasDepth, setUtilization, whyUnsupported } from "../pacemaker/resources.ts";
-import type { Assignments } from "./cib_change.ts";
-import { type EditedFile, type Entry, tableIn, tablesIn, without } from "./edited_file.ts";
+import { hasCheckLevel, setUtilization, unsupportedAgentReason } from "../pacemaker/resources.ts";
+import type { NvPairUpdates } from "./cib_change.ts";
+import {
+  asTomlTable,
+  asTomlTables,
+  type ConfigObjectEntry,
+  type EditedFile,
+  omitKeys,
+} from "./edited_file.ts";
 import { operationKeys, withoutImplicitMonitor } from "./operations.ts";
-import { Refusal } from "./refusal.ts";
+import { CibChangeError } from "./refusal.ts";
 import { metaKeys } from "./settings.ts";
-import { attributeSet, removedIn, translate, xml } from "./translate.ts";
+import { attributeSet, convertCibFragment, removedNames, xmlElement } from "./translate.ts";
 
 const VIP = "hb:vip";
 const IPADDR = { class: "ocf", provider: "heartbeat", type: "IPaddr2" };
@@ -17,7 +23,7 @@ const IPADDR = { class: "ocf", provider: "heartbeat", type: "IPaddr2" };
 export function primitiveKeys(file: EditedFile, element: Element): TomlTable {
   const { id = "", template, description: _, ...agent } = element.attributes;
   if (template !== undefined) {
-    throw new Refusal(`hb does not support @${template} in commands; use hb config edit`);
+    throw new CibChangeError(`hb does not support @${template} in commands; use hb config edit`);
   }
   // Keep an existing resource's agent instead of converting it to hb:vip, because a new agent would
   // restart the resource.
@@ -25,15 +31,17 @@ export function primitiveKeys(file: EditedFile, element: Element): TomlTable {
   const sets = element.children.filter(({ name }) =>
     name !== "meta_attributes" && name !== "operations"
   );
-  const mayBeVip = current === VIP && !hasDepth(element);
+  const mayBeVip = current === VIP && !hasCheckLevel(element);
   return withoutImplicitMonitor(file, {
     name: id,
-    ...agentKeys(file, xml("primitive", { id, ...agent }, sets), mayBeVip),
+    ...agentKeys(file, xmlElement("primitive", { id, ...agent }, sets), mayBeVip),
     ...metaKeys(file, "resource", element),
     ...operationKeys(
       file,
       childrenOf(element, "operations").flatMap(({ children, attributes }) => {
-        if ("id-ref" in attributes) throw new Refusal("hb does not support operations $id-ref");
+        if ("id-ref" in attributes) {
+          throw new CibChangeError("hb does not support operations $id-ref");
+        }
         return children;
       }),
     ),
@@ -42,7 +50,7 @@ export function primitiveKeys(file: EditedFile, element: Element): TomlTable {
 
 /** Converts the agent, if the element has one, the parameters and the utilization. */
 function agentKeys(file: EditedFile, element: Element, mayBeVip: boolean): TomlTable {
-  const tables = translate(file, "resources", element, (configuration, copy) => {
+  const tables = convertCibFragment(file, "resources", element, (configuration, copy) => {
     const table = configuration.task.draft.table("[[resource]]");
     const params = configuration.pairsIn(copy, "instance_attributes");
     const { class: standard, type } = copy.attributes;
@@ -50,33 +58,33 @@ function agentKeys(file: EditedFile, element: Element, mayBeVip: boolean): TomlT
     if (standard === "hb") configuration.set(table, "agent", `hb:${type}`, copy, "class", "type");
     if (standard === "hb" || standard === undefined) setParams(configuration, table, params);
     else {
-      const problem = whyUnsupported(copy);
-      if (problem !== null) throw new Refusal(problem);
+      const problem = unsupportedAgentReason(copy);
+      if (problem !== null) throw new CibChangeError(problem);
       setAgent(configuration, table, copy, params, mayBeVip);
     }
     setUtilization(configuration, table, copy);
   });
-  return tablesIn(tables["resource"])[0] ?? {};
+  return asTomlTables(tables["resource"])[0] ?? {};
 }
 
-export function updateValues(
+export function updateParamsOrUtilization(
   file: EditedFile,
   id: string,
   key: "params" | "utilization",
-  values: Assignments,
+  values: NvPairUpdates,
 ): void {
   const entry = file.primitive(id);
-  const hasIpaddrName = [...values.keys()].some((name) => own(VIP_PARAMS, name) === undefined);
+  const hasIpaddrName = [...values.keys()].some((name) => getOwn(VIP_PARAMS, name) === undefined);
   if (key === "params" && entry.table["agent"] === VIP && hasIpaddrName) {
     return updateVip(file, entry, values, true);
   }
   const set = attributeSet(key === "params" ? "instance_attributes" : key, values);
   const merged = {
-    ...without(tableIn(entry.table[key]), removedIn(values)),
-    ...tableIn(agentKeys(file, xml("primitive", {}, [set]), false)[key]),
+    ...omitKeys(asTomlTable(entry.table[key]), removedNames(values)),
+    ...asTomlTable(agentKeys(file, xmlElement("primitive", {}, [set]), false)[key]),
   };
   const isEmpty = Object.keys(merged).length === 0;
-  file.update(entry, isEmpty ? without(entry.table, [key]) : { ...entry.table, [key]: merged });
+  file.update(entry, isEmpty ? omitKeys(entry.table, [key]) : { ...entry.table, [key]: merged });
 }
 
 /** Converts an hb:vip resource to IPaddr2, because hb:vip cannot be cloned. */
@@ -89,26 +97,31 @@ export function makeCloneable(file: EditedFile, id: string): void {
  * Applies IPaddr2 parameters to an hb:vip resource. Its agent changes to IPaddr2 if hb:vip lacks
  * one of the parameters.
  */
-function updateVip(file: EditedFile, entry: Entry, values: Assignments, mayBeVip: boolean): void {
-  const current = tableIn(entry.table["params"]);
+function updateVip(
+  file: EditedFile,
+  entry: ConfigObjectEntry,
+  values: NvPairUpdates,
+  mayBeVip: boolean,
+): void {
+  const current = asTomlTable(entry.table["params"]);
   const known = ipaddrParams(current);
-  const native = without(current, ["address", "interface", "label"]);
+  const native = omitKeys(current, ["address", "interface", "label"]);
   const set = attributeSet("instance_attributes", new Map([...known ?? [], ...values]));
-  const keys = agentKeys(file, xml("primitive", IPADDR, [set]), mayBeVip);
+  const keys = agentKeys(file, xmlElement("primitive", IPADDR, [set]), mayBeVip);
   const isVip = keys["agent"] === VIP;
-  const isMixed = [...values.keys()].some((name) => own(VIP_PARAMS, name) !== undefined);
+  const isMixed = [...values.keys()].some((name) => getOwn(VIP_PARAMS, name) !== undefined);
   if (known === null || isMixed || (!isVip && Object.keys(native).length > 0)) {
-    throw new Refusal(
+    throw new CibChangeError(
       `${entry.name} uses parameters of hb:vip that IPaddr2 lacks; see hb agent meta hb:vip`,
     );
   }
-  if (!isVip && !/^[\d.]+$|:/.test(String(tableIn(keys["params"])["ip"] ?? ""))) {
-    throw new Refusal(`the ip parameter of ${entry.name} must be an IP address`);
+  if (!isVip && !/^[\d.]+$|:/.test(String(asTomlTable(keys["params"])["ip"] ?? ""))) {
+    throw new CibChangeError(`the ip parameter of ${entry.name} must be an IP address`);
   }
   if (!isVip) file.note(`The agent of ${entry.name} changes from hb:vip to ${keys["agent"]}`);
   file.update(entry, {
     ...entry.table,
     ...keys,
-    params: { ...tableIn(keys["params"]), ...native },
+    params: { ...asTomlTable(keys["params"]), ...native },
   });
 }

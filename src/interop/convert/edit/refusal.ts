@@ -1,2 +1,2 @@
 /** Aborts a list of changes. `applyCibChanges` returns the message as the problem. */
-export class Refusal extends Error {}
+export class CibChangeError extends Error {}

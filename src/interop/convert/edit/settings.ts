@@ -2,19 +2,19 @@
 import { isTrue } from "../../../model/mod.ts";
 import { childrenOf, type Element } from "../../cib/mod.ts";
 import type { TomlTable } from "../../../config/mod.ts";
-import { own } from "../../../base/mod.ts";
+import { getOwn } from "../../../base/mod.ts";
 import { convertDefaults, isMetaAttribute, metaKeyOf, setMeta } from "../pacemaker/meta.ts";
 import { convertProperties, propertyPath } from "../pacemaker/properties.ts";
-import { fittingPairs } from "../pacemaker/resources.ts";
-import type { Assignments } from "./cib_change.ts";
-import { type EditedFile, tableIn, tablesIn, without } from "./edited_file.ts";
-import { Refusal } from "./refusal.ts";
-import { attributeSet, removedIn, translate, xml } from "./translate.ts";
+import { dropInapplicableCloneLimits } from "../pacemaker/resources.ts";
+import type { NvPairUpdates } from "./cib_change.ts";
+import { asTomlTable, asTomlTables, type EditedFile, omitKeys } from "./edited_file.ts";
+import { CibChangeError } from "./refusal.ts";
+import { attributeSet, convertCibFragment, removedNames, xmlElement } from "./translate.ts";
 
 function checkMetaNames(names: Iterable<string>): void {
   for (const name of names) {
     if (isMetaAttribute(name)) continue;
-    throw new Refusal(
+    throw new CibChangeError(
       `hb does not support the meta attribute ${name}; see hb help config resource`,
     );
   }
@@ -30,27 +30,32 @@ export function metaKeys(
   const sets = childrenOf(element, "meta_attributes");
   const given = sets.flatMap((set) => childrenOf(set, "nvpair"));
   checkMetaNames(given.flatMap(({ attributes }) => attributes["name"] ?? []));
-  const tables = translate(file, "resources", xml(kind, {}, sets), (configuration, copy) => {
-    const pairs = configuration.pairsIn(copy, "meta_attributes");
-    const promotable = current["promotable"] === true ||
-      pairs.some(({ name, value }) => name === "promotable" && isTrue(value));
-    const fitting = kind === "clone" && current["unique"] !== true
-      ? fittingPairs(configuration, pairs, promotable)
-      : pairs;
-    // A later change may add the promotable clone, so roles are kept for the final validation.
-    const table = configuration.task.draft.table(`[[${kind}]]`);
-    setMeta(configuration, table, fitting, { kind, promotable: true });
-  });
-  const keys = tablesIn(tables[kind])[0] ?? {};
+  const tables = convertCibFragment(
+    file,
+    "resources",
+    xmlElement(kind, {}, sets),
+    (configuration, copy) => {
+      const pairs = configuration.pairsIn(copy, "meta_attributes");
+      const promotable = current["promotable"] === true ||
+        pairs.some(({ name, value }) => name === "promotable" && isTrue(value));
+      const fitting = kind === "clone" && current["unique"] !== true
+        ? dropInapplicableCloneLimits(configuration, pairs, promotable)
+        : pairs;
+      // A later change may add the promotable clone, so roles are kept for the final validation.
+      const table = configuration.task.draft.table(`[[${kind}]]`);
+      setMeta(configuration, table, fitting, { kind, promotable: true });
+    },
+  );
+  const keys = asTomlTables(tables[kind])[0] ?? {};
   if ("stickiness" in keys) noteFailback(file);
   return keys;
 }
 
-export function updateMeta(file: EditedFile, id: string, values: Assignments): void {
+export function updateMeta(file: EditedFile, id: string, values: NvPairUpdates): void {
   const entry = file.resourceLike(id);
   checkMetaNames(values.keys());
-  const kept = without(entry.table, [...values.keys()].flatMap((name) => metaKeyOf(name) ?? []));
-  const element = xml(entry.kind, {}, [attributeSet("meta_attributes", values)]);
+  const kept = omitKeys(entry.table, [...values.keys()].flatMap((name) => metaKeyOf(name) ?? []));
+  const element = xmlElement(entry.kind, {}, [attributeSet("meta_attributes", values)]);
   file.update(entry, { ...kept, ...metaKeys(file, entry.kind, element, kept) });
 }
 
@@ -59,7 +64,7 @@ export function updateMeta(file: EditedFile, id: string, values: Assignments): v
  * whereas Pacemaker's is 0.
  */
 export function noteFailback(file: EditedFile): void {
-  if (tableIn(file.root["cluster"])["auto_failback"] === true) return;
+  if (asTomlTable(file.root["cluster"])["auto_failback"] === true) return;
   file.note(
     "Stickiness is infinite because auto_failback is false, so preferences do not move a running " +
       "resource. For Pacemaker's behaviour, run: hb set cluster.auto_failback true",
@@ -74,37 +79,42 @@ const OPERATION_DEFAULTS: Readonly<Record<string, string>> = {
 export function updateDefaults(
   file: EditedFile,
   section: "rsc_defaults" | "op_defaults",
-  values: Assignments,
+  values: NvPairUpdates,
 ): void {
   const isMeta = section === "rsc_defaults";
   if (isMeta) checkMetaNames(values.keys());
-  for (const name of removedIn(values)) {
-    const key = isMeta ? metaKeyOf(name) : own(OPERATION_DEFAULTS, name);
-    if (key === undefined) throw new Refusal(`hb does not support ${name} in ${section}`);
+  for (const name of removedNames(values)) {
+    const key = isMeta ? metaKeyOf(name) : getOwn(OPERATION_DEFAULTS, name);
+    if (key === undefined) throw new CibChangeError(`hb does not support ${name} in ${section}`);
     file.unset(isMeta ? ["defaults", key] : ["defaults", "operation", key]);
   }
-  merge(file, translate(file, section, attributeSet("meta_attributes", values), convertDefaults));
+  merge(
+    file,
+    convertCibFragment(file, section, attributeSet("meta_attributes", values), convertDefaults),
+  );
 }
 
-export function updateProperties(file: EditedFile, values: Assignments): void {
-  for (const name of removedIn(values)) {
+export function updateProperties(file: EditedFile, values: NvPairUpdates): void {
+  for (const name of removedNames(values)) {
     const path = propertyPath(name);
-    if (path === null) throw new Refusal(`hb has no setting to remove for the property ${name}`);
+    if (path === null) {
+      throw new CibChangeError(`hb has no setting to remove for the property ${name}`);
+    }
     file.unset(path);
   }
   const set = attributeSet("cluster_property_set", values);
-  const tables = translate(file, "crm_config", set, (configuration) => {
+  const tables = convertCibFragment(file, "crm_config", set, (configuration) => {
     for (const { element } of convertProperties(configuration)) {
-      configuration.tell("left", element, "add a [watchdog] table with hb config edit");
+      configuration.report("left", element, "add a [watchdog] table with hb config edit");
     }
     // Some legacy properties convert to resource or operation defaults.
     convertDefaults(configuration);
   });
   merge(file, tables);
-  if (tableIn(tables["fencing"])["enabled"] === true && file.entries("fence").length === 0) {
+  if (asTomlTable(tables["fencing"])["enabled"] === true && file.entries("fence").length === 0) {
     file.note("Fencing stays inactive until you add a fence device");
   }
-  if ("timeout" in tableIn(tables["fencing"])) {
+  if ("timeout" in asTomlTable(tables["fencing"])) {
     for (const { name } of file.entries("fence").filter(({ table }) => "timeout" in table)) {
       file.note(`${name} keeps its own timeout; change it with pcmk_reboot_timeout`);
     }
@@ -113,7 +123,7 @@ export function updateProperties(file: EditedFile, values: Assignments): void {
 
 function merge(file: EditedFile, tables: TomlTable, path: readonly string[] = []): void {
   for (const [key, value] of Object.entries(tables)) {
-    if (typeof value === "object") merge(file, tableIn(value), [...path, key]);
+    if (typeof value === "object") merge(file, asTomlTable(value), [...path, key]);
     else file.set([...path, key], value);
     if (key === "stickiness") noteFailback(file);
   }

@@ -2,9 +2,9 @@
  * Rejects mistyped values. The CIB readers are as lenient as Pacemaker's scheduler, which reads
  * `is-managed=ture` as false; a command must fail instead.
  */
-import { type Element, readAction, readOnFail, readRole, readTime } from "../../cib/mod.ts";
+import { type Element, readIsoTime, readOnFail, readOrderAction, readRole } from "../../cib/mod.ts";
 import { readBoolean, REDACTED } from "../../../model/mod.ts";
-import { Refusal } from "./refusal.ts";
+import { CibChangeError } from "./refusal.ts";
 
 type Format = readonly [names: string, expected: string, accepts: (value: string) => boolean];
 
@@ -61,9 +61,9 @@ const FORMATS: readonly Format[] = [
   [
     "action first-action then-action",
     "start, stop, promote or demote",
-    (value) => readAction(value) !== null,
+    (value) => readOrderAction(value) !== null,
   ],
-  ["start end", "an ISO 8601 date", (value) => readTime(value) !== null],
+  ["start end", "an ISO 8601 date", (value) => readIsoTime(value) !== null],
   ["on-fail", "a recovery such as restart", (value) => readOnFail(value) !== null],
   ["resource-discovery", "always, never or exclusive", matching(/^(always|never|exclusive)$/)],
   oneOf("kind", "mandatory", "optional", "serialize"),
@@ -75,7 +75,7 @@ const FORMATS: readonly Format[] = [
 function checkValue(name: string, value: string): void {
   const format = FORMATS.find(([names]) => names.split(" ").includes(name.replaceAll("_", "-")));
   if (format === undefined || format[2](value)) return;
-  throw new Refusal(`invalid value in ${name}=${value}: expected ${format[1]}`);
+  throw new CibChangeError(`invalid value in ${name}=${value}: expected ${format[1]}`);
 }
 
 export function checkValues(element: Element): void {
@@ -86,15 +86,16 @@ export function checkValues(element: Element): void {
     if (
       /^(id=.*|(year|month|week|day|hour|minute|second)s=\d+)$/.test(`${name}=${value}`)
     ) continue;
-    throw new Refusal(`invalid duration ${name}=${value}: expected a count such as days=2`);
+    throw new CibChangeError(`invalid duration ${name}=${value}: expected a count such as days=2`);
   }
   const isUserDefined = ["instance_attributes", "utilization"].includes(element.name);
   for (const child of element.children) {
     const { name = child.attributes["id-ref"] ?? "", value } = child.attributes;
     if (child.name !== "nvpair") checkValues(child);
-    else if (value === undefined) throw new Refusal(`${name} has no value; write NAME=VALUE`);
-    else if (value.includes(REDACTED)) {
-      throw new Refusal(
+    else if (value === undefined) {
+      throw new CibChangeError(`${name} has no value; write NAME=VALUE`);
+    } else if (value.includes(REDACTED)) {
+      throw new CibChangeError(
         `${name} contains a redacted secret (${REDACTED}); supply the real value, or export it with --show-secrets`,
       );
     } else if (!isUserDefined || name.startsWith("pcmk_")) checkValue(name, value);

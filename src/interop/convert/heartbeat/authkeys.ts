@@ -3,17 +3,17 @@
  * Sources: authkeys(5) and the behaviour of Heartbeat 3.0.6.
  */
 import { parseKeys, printKey } from "../../../config/mod.ts";
-import type { Statement } from "../statement.ts";
-import { fileNamed, type Task } from "../task.ts";
+import type { SourceStatement } from "../statement.ts";
+import { type ConversionTask, findInputFile } from "../task.ts";
 
-interface Line {
+interface AuthkeysLine {
   /** The first word of the line: `auth` or a key number. */
   readonly first: string;
   /** The second word: the selected key number after `auth`, otherwise the key's method. */
   readonly second: string;
   /** The secret. Heartbeat reads only its first word. */
   readonly secret: string;
-  readonly statement: Statement;
+  readonly statement: SourceStatement;
 }
 
 /**
@@ -21,7 +21,7 @@ interface Line {
  * run Heartbeat. hb uses a new key, so that knowing an old secret does not give control of the
  * cluster.
  */
-export function keepOldSecrets(task: Task): string {
+export function formatOldSecrets(task: ConversionTask): string {
   const { account } = task;
   const lines = readLines(task);
   const keys = lines.filter(({ first }) => first !== "auth");
@@ -51,8 +51,8 @@ const HEADER = `
 # The old secret from authkeys, for nodes that still run Heartbeat. hb does not need it here.
 # If you uncomment it, hb accepts messages from anyone who knows it.`;
 
-function readLines(task: Task): readonly Line[] {
-  const file = fileNamed(task, "authkeys");
+function readLines(task: ConversionTask): readonly AuthkeysLine[] {
+  const file = findInputFile(task, "authkeys");
   return (file?.text ?? "").replace(/^\uFEFF/, "").split(/\r?\n/).flatMap((content, index) => {
     const [first = "", second = "", secret = ""] = content.trim().split(/\s+/);
     if (first === "" || first.startsWith("#")) return [];
@@ -71,7 +71,7 @@ function readLines(task: Task): readonly Line[] {
 }
 
 /** Returns the reason why Heartbeat would reject the key, or null if it is valid. */
-function explainKey({ first, second: method, secret }: Line): string | null {
+function explainKey({ first, second: method, secret }: AuthkeysLine): string | null {
   if (!/^\d+$/.test(first)) return "expected auth NUMBER or NUMBER METHOD KEY";
   if (Number(first) > 15) return "Heartbeat would not start: key numbers must be between 1 and 15";
   if (!/^(crc|md5|sha1)$/.test(method)) return "Heartbeat supports only crc, md5 and sha1";
@@ -87,7 +87,7 @@ function explainKey({ first, second: method, secret }: Line): string | null {
  * Formats a key for hb's keys file. Null if hb would reject it: a crc key, or a secret that is too
  * short or too long.
  */
-function printOld({ first, secret }: Line): string | null {
+function printOld({ first, secret }: AuthkeysLine): string | null {
   const line = printKey({ id: `heartbeat-${first}`, secret: new TextEncoder().encode(secret) });
   return parseKeys(line, "keys").keys === null ? null : line;
 }

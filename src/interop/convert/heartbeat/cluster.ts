@@ -1,16 +1,16 @@
 /** Converts the ha.cf directives for nodes, the cluster name, auto_failback and logging. */
 import { readBoolean } from "../../../model/mod.ts";
 import { LOG_FACILITIES } from "../../../config/mod.ts";
-import type { Draft } from "../draft.ts";
-import { isCalled, readNumber, type Settings } from "./ha_cf.ts";
+import type { ConfigDraft } from "../draft.ts";
+import { type HaCfSettings, isSameNodeName, readUnsignedInteger } from "./ha_cf.ts";
 
 /** @returns the node names, each spelled as in its first occurrence in ha.cf. */
-export function convertNodes(settings: Settings, draft: Draft): readonly string[] {
+export function convertNodes(settings: HaCfSettings, draft: ConfigDraft): readonly string[] {
   const { account } = settings;
   const names: string[] = [];
   for (const { values, statement } of settings.all("node")) {
     for (const name of values) {
-      if (names.some((each) => isCalled(each, name))) {
+      if (names.some((each) => isSameNodeName(each, name))) {
         account.needless(statement, `${name} is already listed`);
         continue;
       }
@@ -21,40 +21,49 @@ export function convertNodes(settings: Settings, draft: Draft): readonly string[
   return names;
 }
 
-export function convertName(settings: Settings, draft: Draft): void {
-  const said = settings.last("cluster");
-  if (said === null) return;
-  const name = said.values.join(" ");
-  draft.table("[cluster]").set("name", name, said.statement);
+export function convertClusterName(settings: HaCfSettings, draft: ConfigDraft): void {
+  const directive = settings.last("cluster");
+  if (directive === null) return;
+  const name = directive.values.join(" ");
+  draft.table("[cluster]").set("name", name, directive.statement);
 }
 
 /** The file that defines the resources of a Heartbeat cluster. */
-export type Decider = "haresources" | "CIB" | "CIB that is not there";
+export type ResourceSource = "haresources" | "CIB" | "CIB that is not there";
 
 /**
  * Converts `auto_failback`. With haresources, Heartbeat fails back by default. With Pacemaker,
  * stickiness controls failback instead.
  */
-export function convertFailback(settings: Settings, draft: Draft, decider: Decider): void {
+export function convertFailback(
+  settings: HaCfSettings,
+  draft: ConfigDraft,
+  decider: ResourceSource,
+): void {
   const { account } = settings;
   const cluster = draft.table("[cluster]");
   const read = (word: string) => /^legacy$/i.test(word) ? "legacy" : readBoolean(word);
-  const said = settings.value("auto_failback", read, "on, off or legacy");
+  const directive = settings.value("auto_failback", read, "on, off or legacy");
   const nice = settings.value("nice_failback", readBoolean, "on or off");
   if (nice !== null) {
-    if (said === null) cluster.setUnless(false, "auto_failback", !nice.value, nice.statement);
+    if (directive === null) cluster.setUnless(false, "auto_failback", !nice.value, nice.statement);
     else account.needless(nice.statement, "auto_failback overrides this setting");
   }
-  if (said !== null) {
+  if (directive !== null) {
     if (decider === "CIB") {
-      account.needless(said.statement, "with Pacemaker, stickiness controls failback");
-    } else cluster.setUnless(false, "auto_failback", said.value !== false, said.statement);
+      account.needless(directive.statement, "with Pacemaker, stickiness controls failback");
+    } else {cluster.setUnless(
+        false,
+        "auto_failback",
+        directive.value !== false,
+        directive.statement,
+      );}
   } else if (nice === null && decider === "haresources") {
     cluster.set("auto_failback", true, "not set in ha.cf; Heartbeat's default is legacy");
   }
 }
 
-export function convertLogs(settings: Settings, draft: Draft): void {
+export function convertLogs(settings: HaCfSettings, draft: ConfigDraft): void {
   const { account } = settings;
   const log = draft.table("[log]");
   const path = (word: string) => word.startsWith("/") ? word : null;
@@ -73,7 +82,7 @@ export function convertLogs(settings: Settings, draft: Draft): void {
     if (facility.value !== "none") log.set("facility", facility.value, facility.statement);
     else account.needless(facility.statement, "hb does not log to syslog by default");
   }
-  const level = settings.value("debug", readNumber, "a number from 0 to 255");
+  const level = settings.value("debug", readUnsignedInteger, "a number from 0 to 255");
   if (level !== null) {
     log.setUnless("info", "level", level.value === 0 ? "info" : "debug", level.statement);
   }

@@ -1,7 +1,7 @@
 /** Converts `stonith`, `stonith_host` and `watchdog` to [[fence]] and [watchdog]. */
-import { own } from "../../../base/mod.ts";
-import type { Draft } from "../draft.ts";
-import { type Directive, isCalled, type Settings } from "./ha_cf.ts";
+import { getOwn } from "../../../base/mod.ts";
+import type { ConfigDraft } from "../draft.ts";
+import { type HaCfDirective, type HaCfSettings, isSameNodeName } from "./ha_cf.ts";
 
 /**
  * The parameter names of cluster-glue's external plugins, in the order of their values in ha.cf.
@@ -27,7 +27,11 @@ const PLUGINS: Readonly<Record<string, string>> = {
 /** The parameters that name the nodes to fence. */
 const TARGETS = ["hostname", "hostlist", "nodename"];
 
-export function convertFencing(settings: Settings, nodes: readonly string[], draft: Draft): void {
+export function convertFencing(
+  settings: HaCfSettings,
+  nodes: readonly string[],
+  draft: ConfigDraft,
+): void {
   const { account } = settings;
   const fenced = settings.all("stonith_host").flatMap((each) =>
     convertHost(each, settings, nodes, draft)
@@ -63,12 +67,12 @@ const agentName = (type: string): string =>
 
 /** Converts `stonith_host FROM TYPE PARAMETERS…`. Returns the nodes that the device fences. */
 function convertHost(
-  { values: [from = "", type = "", ...written], statement }: Directive,
-  { account }: Settings,
+  { values: [from = "", type = "", ...written], statement }: HaCfDirective,
+  { account }: HaCfSettings,
   nodes: readonly string[],
-  draft: Draft,
+  draft: ConfigDraft,
 ): readonly string[] {
-  const names = type === "meatware" ? ["hostlist"] : own(PLUGINS, type)?.split(" ");
+  const names = type === "meatware" ? ["hostlist"] : getOwn(PLUGINS, type)?.split(" ");
   if (names === undefined) {
     account.left(
       statement,
@@ -82,8 +86,8 @@ function convertHost(
   const params = Object.fromEntries(
     names.flatMap((name, at) => values[at] ? [[name, values[at]]] : []),
   );
-  const said = TARGETS.flatMap((name) => own(params, name)?.split(/[\s,]+/) ?? []);
-  const targets = nodes.filter((node) => said.some((each) => isCalled(node, each)));
+  const listed = TARGETS.flatMap((name) => getOwn(params, name)?.split(/[\s,]+/) ?? []);
+  const targets = nodes.filter((node) => listed.some((each) => isSameNodeName(node, each)));
   if (targets.length === 0) {
     account.refused(
       statement,
@@ -91,7 +95,7 @@ function convertHost(
     );
     return [];
   }
-  const by = nodes.find((node) => isCalled(node, from));
+  const by = nodes.find((node) => isSameNodeName(node, from));
   if (by === undefined && from !== "*") {
     account.refused(
       statement,

@@ -2,19 +2,19 @@
  * Parses ha.cf as Heartbeat does: each line has a directive followed by its values. Sources:
  * ha.cf(5) of Heartbeat 3.0.6, and the daemon's messages for slightly malformed files.
  */
-import { suggestion } from "../../../base/mod.ts";
-import type { Account, Statement } from "../statement.ts";
-import type { OldFile } from "../task.ts";
+import { didYouMean } from "../../../base/mod.ts";
+import type { OutcomeLedger, SourceStatement } from "../statement.ts";
+import type { InputFile } from "../task.ts";
 
-export interface Directive {
-  readonly statement: Statement;
+export interface HaCfDirective {
+  readonly statement: SourceStatement;
   readonly name: DirectiveName;
   /** The words after the directive's name. Never empty. */
   readonly values: readonly string[];
 }
 
 /** All directives that Heartbeat accepts. */
-export const DIRECTIVES = [
+export const HA_CF_DIRECTIVES = [
   ...["apiauth", "auto_failback", "autojoin", "baud", "bcast", "cluster", "compression"],
   ...["compression_threshold", "conn_logd_time", "coredumps", "coreroot", "crm"],
   ...["crm_daemon_dir", "crmd_spawns_pengine", "deadping", "deadtime", "debug"],
@@ -28,13 +28,16 @@ export const DIRECTIVES = [
   ...["warntime", "watchdog"],
 ] as const;
 
-export type DirectiveName = typeof DIRECTIVES[number];
+export type DirectiveName = typeof HA_CF_DIRECTIVES[number];
 
 /**
  * Returns all known directives that have a value, including those that Heartbeat would reject for
  * their case or an `=`.
  */
-export function readHaCf({ name: file, text }: OldFile, account: Account): readonly Directive[] {
+export function readHaCf(
+  { name: file, text }: InputFile,
+  account: OutcomeLedger,
+): readonly HaCfDirective[] {
   return text.replace(/^\uFEFF/, "").split(/\r?\n/).flatMap((whole, index) => {
     const content = whole.replace(/#.*/, "");
     const [written = "", ...values] = content.trim().split(/\s+/);
@@ -57,16 +60,16 @@ export function readHaCf({ name: file, text }: OldFile, account: Account): reado
 function nameOf(
   written: string,
   values: readonly string[],
-  statement: Statement,
-  account: Account,
-): Pick<Directive, "name" | "values"> | null {
+  statement: SourceStatement,
+  account: OutcomeLedger,
+): Pick<HaCfDirective, "name" | "values"> | null {
   const [before = "", ...after] = written.split("=");
   const isAssigned = after.length > 0 || values[0]?.startsWith("=") === true;
-  const name = DIRECTIVES.find((each) => each === before.toLowerCase());
+  const name = HA_CF_DIRECTIVES.find((each) => each === before.toLowerCase());
   if (name === undefined) {
     account.refused(
       statement,
-      `Heartbeat has no directive ${before || written}${suggestion(before, DIRECTIVES)}`,
+      `Heartbeat has no directive ${before || written}${didYouMean(before, HA_CF_DIRECTIVES)}`,
     );
     return null;
   }
@@ -89,14 +92,14 @@ const withoutSecrets = (name: string, values: readonly string[]): string =>
  * Looks up ha.cf directives. As in Heartbeat, the last line wins if a single-valued directive is
  * repeated.
  */
-export class Settings {
-  constructor(readonly directives: readonly Directive[], readonly account: Account) {}
+export class HaCfSettings {
+  constructor(readonly directives: readonly HaCfDirective[], readonly account: OutcomeLedger) {}
 
-  all(...names: readonly DirectiveName[]): readonly Directive[] {
+  all(...names: readonly DirectiveName[]): readonly HaCfDirective[] {
     return this.directives.filter(({ name }) => names.includes(name));
   }
 
-  last(...names: readonly DirectiveName[]): Directive | null {
+  last(...names: readonly DirectiveName[]): HaCfDirective | null {
     const all = this.all(...names);
     const last = all.at(-1) ?? null;
     for (const { statement } of all.slice(0, -1)) {
@@ -118,7 +121,7 @@ export class Settings {
     name: DirectiveName,
     read: (word: string) => Value | null,
     kind: string,
-  ): { readonly value: Value; readonly statement: Statement } | null {
+  ): { readonly value: Value; readonly statement: SourceStatement } | null {
     const directive = this.last(name);
     if (directive === null) return null;
     const { statement, values: [first = "", ...others] } = directive;
@@ -147,7 +150,8 @@ export class Settings {
 }
 
 /** Compares node names case-insensitively, as Heartbeat does. */
-export const isCalled = (node: string, name: string): boolean =>
+export const isSameNodeName = (node: string, name: string): boolean =>
   node.toLowerCase() === name.toLowerCase();
 
-export const readNumber = (word: string): number | null => /^\d+$/.test(word) ? Number(word) : null;
+export const readUnsignedInteger = (word: string): number | null =>
+  /^\d+$/.test(word) ? Number(word) : null;

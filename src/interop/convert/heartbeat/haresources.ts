@@ -2,16 +2,16 @@
  * Parses haresources as Heartbeat does: each line is a resource group, and starts with the
  * preferred node. Source: the ResourceManager shell script of Heartbeat 3.0.6.
  */
-import type { Account, Statement } from "../statement.ts";
-import type { OldFile } from "../task.ts";
+import type { OutcomeLedger, SourceStatement } from "../statement.ts";
+import type { InputFile } from "../task.ts";
 
-export interface ResourceLine {
+export interface HaresourcesLine {
   /** The preferred node. Heartbeat ignores its case. */
   readonly node: string;
   /** The statement for the whole line. */
-  readonly statement: Statement;
+  readonly statement: SourceStatement;
   /** One statement for each resource on the line, such as `IPaddr::10.0.0.1/24`. */
-  readonly resources: readonly Statement[];
+  readonly resources: readonly SourceStatement[];
 }
 
 interface Word {
@@ -20,8 +20,11 @@ interface Word {
   readonly column: number;
 }
 
-export function readHaresources(file: OldFile, account: Account): readonly ResourceLine[] {
-  const enter = (word: Word, text = word.text): Statement => {
+export function readHaresources(
+  file: InputFile,
+  account: OutcomeLedger,
+): readonly HaresourcesLine[] {
+  const enter = (word: Word, text = word.text): SourceStatement => {
     const statement = { file: file.name, line: word.line, column: word.column, text };
     account.enter(statement);
     return statement;
@@ -41,12 +44,12 @@ function wholeLines(
   refuse: (word: Word, why: string) => void,
 ): readonly (readonly Word[])[] {
   const lines: Word[][] = [];
-  let goesOn = false;
+  let isContinued = false;
   text.replace(/^\uFEFF/, "").split(/\r?\n/).forEach((raw, index) => {
     const line = index + 1;
     const from = raw.indexOf("#");
     const content = from === -1 ? raw : raw.slice(0, from);
-    if (goesOn && from !== -1) {
+    if (isContinued && from !== -1) {
       refuse(
         { text: raw.slice(from), line, column: from + 1 },
         "Heartbeat reads a comment on a continued line as resource names; " +
@@ -55,10 +58,10 @@ function wholeLines(
     }
     const words = [...content.replace(/\\\s*$/, "").matchAll(/\S+/g)]
       .map(({ 0: text, index: at }) => ({ text, line, column: at + 1 }));
-    if (goesOn) lines.at(-1)?.push(...words);
+    if (isContinued) lines.at(-1)?.push(...words);
     else lines.push(words);
     const backslash = /\\\s*$/.exec(content);
-    const isLast = (goesOn ? raw : content).endsWith("\\");
+    const isLast = (isContinued ? raw : content).endsWith("\\");
     if (backslash !== null && !isLast) {
       refuse(
         { text: "\\", line, column: backslash.index + 1 },
@@ -66,7 +69,7 @@ function wholeLines(
           "backslash as a resource and the next line as a new group",
       );
     }
-    goesOn = isLast || backslash !== null;
+    isContinued = isLast || backslash !== null;
   });
   return lines;
 }

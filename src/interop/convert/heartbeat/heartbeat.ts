@@ -6,70 +6,75 @@
  *     ha.cf ─ readHaCf ─► HaCfSettings ─► nodes, times, links ◄──────────┘ pings, fencing, logs
  */
 import { readBoolean } from "../../../model/mod.ts";
-import type { Account } from "../statement.ts";
-import { fileNamed, type Host, type Task } from "../task.ts";
+import type { OutcomeLedger } from "../statement.ts";
+import { type ConversionTask, findInputFile, type LocalHostFacts } from "../task.ts";
 import {
+  convertClusterName,
   convertFailback,
   convertLogs,
-  convertName,
   convertNodes,
-  type Decider,
+  type ResourceSource,
 } from "./cluster.ts";
 import { convertFencing } from "./fencing.ts";
-import { isCalled, readHaCf, Settings } from "./ha_cf.ts";
-import { readHaresources, type ResourceLine } from "./haresources.ts";
+import { HaCfSettings, isSameNodeName, readHaCf } from "./ha_cf.ts";
+import { type HaresourcesLine, readHaresources } from "./haresources.ts";
 import { convertLinks } from "./links.ts";
-import type { MovingAddress } from "./moving_address.ts";
-import { convertTheRest } from "./no_need.ts";
+import type { IpaddrArgument } from "./moving_address.ts";
+import { convertRemainingDirectives } from "./no_need.ts";
 import { convertPings } from "./pings.ts";
-import { convertResources, type Place } from "./resources.ts";
+import { convertHaresources, type HaresourcesContext } from "./resources.ts";
 import { convertTimes } from "./times.ts";
 
 /** The path from which Heartbeat on this host reads its configuration. */
-const IN_FORCE = "/etc/ha.d/ha.cf";
+const ACTIVE_HA_CF = "/etc/ha.d/ha.cf";
 
 /** @param host facts about the local host, or null if they are unavailable. */
-export function convertHeartbeat(task: Task, host: Host | null): void {
+export function convertHeartbeat(task: ConversionTask, host: LocalHostFacts | null): void {
   const { draft, account } = task;
-  const [config, resources] = [fileNamed(task, "ha.cf"), fileNamed(task, "haresources")];
+  const [config, resources] = [findInputFile(task, "ha.cf"), findInputFile(task, "haresources")];
   const lines = resources === null ? [] : readHaresources(resources, account);
   if (config === null) return void convertAlone(lines, task);
-  const settings = new Settings(readHaCf(config, account), account);
-  const decider = deciderOf(settings, task);
+  const settings = new HaCfSettings(readHaCf(config, account), account);
+  const decider = resourceSourceOf(settings, task);
   const nodes = convertNodes(settings, draft);
-  const here = nodes.some((node) => isCalled(node, host?.hostname ?? "")) ? host : null;
-  const [said] = settings.all("node");
-  if (here === null && host !== null && said !== undefined && config.name === IN_FORCE) {
+  const here = nodes.some((node) => isSameNodeName(node, host?.hostname ?? "")) ? host : null;
+  const [nodeDirective] = settings.all("node");
+  if (
+    here === null && host !== null && nodeDirective !== undefined && config.name === ACTIVE_HA_CF
+  ) {
     account.refused(
-      said.statement,
+      nodeDirective.statement,
       `Heartbeat would not start on this host, whose name is ${host.hostname} (uname -n)`,
     );
   }
-  convertName(settings, draft);
+  convertClusterName(settings, draft);
   const times = convertTimes(settings, draft.table("[cluster]"));
   convertFailback(settings, draft, decider);
-  const moving = convertLines(lines, decider, { nodes, host: here, draft, account });
-  convertLinks(settings, draft, { nodes, moving, host: here });
+  const virtualIps = convertLines(lines, decider, { nodes, host: here, draft, account });
+  convertLinks(settings, draft, { nodes, virtualIps, host: here });
   convertPings(settings, draft, times);
   convertFencing(settings, nodes, draft);
   convertLogs(settings, draft);
-  convertTheRest(settings, draft);
+  convertRemainingDirectives(settings, draft);
 }
 
 /** Converts haresources without ha.cf, taking the nodes from its lines. */
-function convertAlone(lines: readonly ResourceLine[], { draft, account }: Task): void {
+function convertAlone(lines: readonly HaresourcesLine[], { draft, account }: ConversionTask): void {
   const nodes = new Map(lines.map((line) => [line.node.toLowerCase(), line]));
   for (const { node, statement } of nodes.values()) {
     draft.table("[[node]]").set("name", node, statement);
   }
   const names = [...nodes.values()].map(({ node }) => node);
-  convertResources(lines, { nodes: names, host: null, draft, account });
+  convertHaresources(lines, { nodes: names, host: null, draft, account });
 }
 
-function deciderOf(settings: Settings, { files, account }: Task): Decider {
-  const said = settings.last("crm", "pacemaker");
-  if (said === null) return "haresources";
-  const { statement, values } = said;
+function resourceSourceOf(
+  settings: HaCfSettings,
+  { files, account }: ConversionTask,
+): ResourceSource {
+  const nodeDirective = settings.last("crm", "pacemaker");
+  if (nodeDirective === null) return "haresources";
+  const { statement, values } = nodeDirective;
   if (readBoolean(values.at(-1) ?? "") === false) {
     account.needless(statement, "hb has a built-in resource manager");
     return "haresources";
@@ -95,13 +100,13 @@ function deciderOf(settings: Settings, { files, account }: Task): Decider {
  * be the only source of resources.
  */
 function convertLines(
-  lines: readonly ResourceLine[],
-  decider: Decider,
-  place: Place,
-): readonly MovingAddress[] {
+  lines: readonly HaresourcesLine[],
+  decider: ResourceSource,
+  place: HaresourcesContext,
+): readonly IpaddrArgument[] {
   const { account } = place;
   if (decider === "CIB") {
-    passOver(lines, account);
+    reportIgnoredLines(lines, account);
     return [];
   }
   if (decider === "CIB that is not there") {
@@ -112,10 +117,10 @@ function convertLines(
       );
     }
   }
-  return convertResources(lines, place);
+  return convertHaresources(lines, place);
 }
 
-function passOver(lines: readonly ResourceLine[], account: Account): void {
+function reportIgnoredLines(lines: readonly HaresourcesLine[], account: OutcomeLedger): void {
   for (const { statement, resources } of lines) {
     for (const each of [statement, ...resources]) {
       account.needless(each, "with crm on, Heartbeat ignores haresources and uses the CIB");

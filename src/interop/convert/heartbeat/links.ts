@@ -3,47 +3,53 @@
  * line.
  */
 import { isInNetwork, parseNetwork, tomlValue } from "../../../config/mod.ts";
-import type { Draft, Table } from "../draft.ts";
-import type { Statement } from "../statement.ts";
-import type { Host } from "../task.ts";
-import { isCalled, readNumber, type Settings } from "./ha_cf.ts";
-import { type Media, type Medium, PORT, readMedia } from "./media.ts";
-import type { MovingAddress } from "./moving_address.ts";
+import type { ConfigDraft, DraftTable } from "../draft.ts";
+import type { SourceStatement } from "../statement.ts";
+import type { LocalHostFacts } from "../task.ts";
+import { type HaCfSettings, isSameNodeName, readUnsignedInteger } from "./ha_cf.ts";
+import { DEFAULT_UDP_PORT, type HeartbeatMedia, type HeartbeatMedium, readMedia } from "./media.ts";
+import type { IpaddrArgument } from "./moving_address.ts";
 
-export interface DaemonServices {
+export interface LinkContext {
   readonly nodes: readonly string[];
   /** The virtual IPs defined in haresources. */
-  readonly moving: readonly MovingAddress[];
+  readonly virtualIps: readonly IpaddrArgument[];
   /** Facts about the local host, or null if it is not a cluster node. */
-  readonly host: Host | null;
+  readonly host: LocalHostFacts | null;
 }
 
 /** The address of each node on one link, by node name. */
 type Addresses = Readonly<Record<string, string>>;
 
-export function convertLinks(settings: Settings, draft: Draft, around: DaemonServices): void {
+export function convertLinks(
+  settings: HaCfSettings,
+  draft: ConfigDraft,
+  around: LinkContext,
+): void {
   const { account } = settings;
   const { media, ports } = readMedia(settings);
   // Skip mcast lines, which specify their own port.
   const first = media.find(({ kind }) => kind !== "mcast");
-  const port = (first ?? ports.at(-1))?.port ?? PORT;
+  const port = (first ?? ports.at(-1))?.port ?? DEFAULT_UDP_PORT;
   convertPort(draft.table("[cluster]"), port, ports, first?.statement.line ?? Infinity);
-  const cards = Map.groupBy(media, (medium) => medium.interface);
-  const isSure = [...cards.values()].some((each) => each.some(({ kind }) => kind === "bcast"));
-  for (const [card, each] of cards) {
+  const mediaByInterface = Map.groupBy(media, (medium) => medium.interface);
+  const isSure = [...mediaByInterface.values()].some((each) =>
+    each.some(({ kind }) => kind === "bcast")
+  );
+  for (const [interfaceName, each] of mediaByInterface) {
     const broadcast = each.find(({ kind }) => kind === "bcast") ??
       each.find(({ kind }) => kind === "mcast");
     const table = draft.table("[[link]]");
-    if (broadcast === undefined) speakTo(table, each, around, isSure);
+    if (broadcast === undefined) writeUnicastLink(table, each, around, isSure);
     else {
-      write(table, broadcast.kind, card, broadcast.statement);
+      write(table, broadcast.kind, interfaceName, broadcast.statement);
       const { group, ttl = 1 } = broadcast;
       if (group !== undefined) table.set("group", group, broadcast.statement);
       if (ttl !== 1) table.set("ttl", ttl, broadcast.statement);
       for (const { kind, statement } of each) {
         if (statement === broadcast.statement) continue;
         const why = kind === broadcast.kind ? "is already defined" : "reaches the same hosts";
-        account.needless(statement, `the ${broadcast.kind} link on ${card} ${why}`);
+        account.needless(statement, `the ${broadcast.kind} link on ${interfaceName} ${why}`);
       }
     }
     const own = each[0]?.port ?? port;
@@ -53,10 +59,10 @@ export function convertLinks(settings: Settings, draft: Draft, around: DaemonSer
 }
 
 /** Converts `serial DEVICE…` and `baud RATE`. Source: ha.cf(5). */
-function convertSerial(settings: Settings, draft: Draft): void {
+function convertSerial(settings: HaCfSettings, draft: ConfigDraft): void {
   const lines = settings.all("serial");
   const baud = settings.last("baud");
-  const speed = readNumber(baud?.values[0] ?? "");
+  const speed = readUnsignedInteger(baud?.values[0] ?? "");
   if (baud !== null && lines.length === 0) {
     settings.account.needless(
       baud.statement,
@@ -77,14 +83,19 @@ function convertSerial(settings: Settings, draft: Draft): void {
  *
  * @param first the line number of the first link.
  */
-function convertPort(cluster: Table, port: number, ports: Media["ports"], first: number): void {
+function convertPort(
+  cluster: DraftTable,
+  port: number,
+  ports: HeartbeatMedia["ports"],
+  first: number,
+): void {
   const { account } = cluster;
   const last = ports.findLast(({ statement }) => statement.line < first);
-  for (const said of ports) {
-    const { statement } = said;
-    if (said === last || said.port === PORT && port === PORT) {
-      cluster.setUnless(PORT, "udpport", port, statement);
-    } else if (said.port === port) {
+  for (const udpport of ports) {
+    const { statement } = udpport;
+    if (udpport === last || udpport.port === DEFAULT_UDP_PORT && port === DEFAULT_UDP_PORT) {
+      cluster.setUnless(DEFAULT_UDP_PORT, "udpport", port, statement);
+    } else if (udpport.port === port) {
       account.needless(statement, `the links already use port ${port}`);
     } else if (statement.line < first) {
       account.needless(
@@ -95,14 +106,19 @@ function convertPort(cluster: Table, port: number, ports: Media["ports"], first:
       account.refused(
         statement,
         `udpport comes after the links, so Heartbeat and the new file use port ${port}; ` +
-          `to change it, set udpport = ${said.port} in [cluster]`,
+          `to change it, set udpport = ${udpport.port} in [cluster]`,
       );
     }
   }
 }
 
-function write(table: Table, kind: Medium["kind"], card: string, ...from: Statement[]): void {
-  table.set("kind", kind, from).set("interface", card, from);
+function write(
+  table: DraftTable,
+  kind: HeartbeatMedium["kind"],
+  interfaceName: string,
+  ...from: SourceStatement[]
+): void {
+  table.set("kind", kind, from).set("interface", interfaceName, from);
 }
 
 /** The link that replaces the ucast lines of one interface. */
@@ -114,10 +130,10 @@ interface Choice {
   readonly text?: string;
 }
 
-function speakTo(
-  table: Table,
-  media: readonly Medium[],
-  around: DaemonServices,
+function writeUnicastLink(
+  table: DraftTable,
+  media: readonly HeartbeatMedium[],
+  around: LinkContext,
   isSure: boolean,
 ): void {
   const { account } = table;
@@ -125,9 +141,9 @@ function speakTo(
   if (first === undefined) return;
   const peers = [...new Set(media.flatMap(({ peer }) => peer ?? []))];
   const statements = media.map(({ statement }) => statement);
-  const card = first.interface;
-  const { kind, addresses, fate, text = "" } = choose(card, peers, around, isSure);
-  write(table, kind, card, ...statements);
+  const interfaceName = first.interface;
+  const { kind, addresses, fate, text = "" } = choose(interfaceName, peers, around, isSure);
+  write(table, kind, interfaceName, ...statements);
   if (addresses !== undefined) table.set("addresses", addresses, statements);
   else if (kind === "ucast") table.note(`Fill in: ${wanted(around.nodes)}`);
   if (fate !== undefined) account[fate](first.statement, text);
@@ -138,15 +154,15 @@ function speakTo(
  * whereas hb needs the address of each node. Every guess is marked with a remark.
  */
 function choose(
-  card: string,
+  interfaceName: string,
   peers: readonly string[],
-  around: DaemonServices,
+  around: LinkContext,
   isSure: boolean,
 ): Choice {
-  const { nodes, moving } = around;
-  const known = addressesHere(card, peers, around);
+  const { nodes, virtualIps } = around;
+  const known = addressesHere(interfaceName, peers, around);
   if (known !== null) return { kind: "ucast", addresses: known };
-  if (moving.some((address) => isBeside(address, card, peers))) {
+  if (virtualIps.some((address) => isOnSameNetwork(address, interfaceName, peers))) {
     const text = "converted to bcast because ha.cf does not list both nodes' addresses; this " +
       "network has a virtual IP, so broadcasts reach both nodes";
     return { kind: "bcast", fate: "changed", text };
@@ -157,7 +173,7 @@ function choose(
       "order; run hb check on each node to verify them";
     return { kind: "ucast", addresses, fate: "left", text };
   }
-  const unknown = `ha.cf does not list every node's address on ${card}`;
+  const unknown = `ha.cf does not list every node's address on ${interfaceName}`;
   if (isSure) {
     const text = `${unknown}, so the link was converted to bcast; if broadcasts do not reach ` +
       `the peer, set kind = "ucast" and ${wanted(nodes)}`;
@@ -181,15 +197,15 @@ const isAddress = (text: string): boolean => /^\d+\.\d+\.\d+\.\d+$/.test(text);
  * and ha.cf has the other.
  */
 function addressesHere(
-  card: string,
+  interfaceName: string,
   peers: readonly string[],
-  { nodes, host, moving }: DaemonServices,
+  { nodes, host, virtualIps }: LinkContext,
 ): Addresses | null {
-  const self = nodes.find((node) => host !== null && isCalled(node, host.hostname));
+  const self = nodes.find((node) => host !== null && isSameNodeName(node, host.hostname));
   const other = nodes.find((node) => node !== self);
   if (host === null || self === undefined || other === undefined || nodes.length !== 2) return null;
-  const held = (host.interfaces.find(({ name }) => name === card)?.addresses ?? [])
-    .filter((each) => moving.every(({ address }) => !each.startsWith(`${address}/`)));
+  const held = (host.interfaces.find(({ name }) => name === interfaceName)?.addresses ?? [])
+    .filter((each) => virtualIps.every(({ address }) => !each.startsWith(`${address}/`)));
   const own = held.map((address) => address.split("/")[0] ?? "");
   const [peer, ...more] = peers.filter((address) => !own.includes(address));
   if (peer === undefined || more.length > 0 || !isAddress(peer)) return null;
@@ -200,19 +216,19 @@ function addressesHere(
 }
 
 /** The prefix length assumed for a virtual IP without a netmask. */
-const USUAL_PREFIX = 24;
+const DEFAULT_PREFIX = 24;
 
 /**
  * True if the virtual IP is on this link's network. A virtual IP relies on gratuitous ARP, so
  * broadcasts must reach both nodes there.
  */
-function isBeside(
-  { address, prefix, interface: at }: MovingAddress,
-  card: string,
+function isOnSameNetwork(
+  { address, prefix, interface: at }: IpaddrArgument,
+  interfaceName: string,
   peers: readonly string[],
 ): boolean {
-  if (at !== null) return at === card;
-  return peers.some((peer) => isWithin(peer, `${address}/${prefix ?? USUAL_PREFIX}`));
+  if (at !== null) return at === interfaceName;
+  return peers.some((peer) => isWithin(peer, `${address}/${prefix ?? DEFAULT_PREFIX}`));
 }
 
 function isWithin(address: string, network: string): boolean {

@@ -1,8 +1,8 @@
 /** Parses the network media of ha.cf: ucast, bcast and mcast. */
-import type { Account, Statement } from "../statement.ts";
-import { type Directive, readNumber, type Settings } from "./ha_cf.ts";
+import type { OutcomeLedger, SourceStatement } from "../statement.ts";
+import { type HaCfDirective, type HaCfSettings, readUnsignedInteger } from "./ha_cf.ts";
 
-export interface Medium {
+export interface HeartbeatMedium {
   readonly kind: "bcast" | "ucast" | "mcast";
   readonly interface: string;
   /** The peer's name or address for ucast, otherwise null. */
@@ -11,42 +11,52 @@ export interface Medium {
   /** The multicast group, for mcast only. */
   readonly group?: string;
   readonly ttl?: number;
-  readonly statement: Statement;
+  readonly statement: SourceStatement;
 }
 
-export interface Media {
-  readonly media: readonly Medium[];
+export interface HeartbeatMedia {
+  readonly media: readonly HeartbeatMedium[];
   /** The ports of all `udpport` lines, in file order. */
-  readonly ports: readonly { readonly port: number; readonly statement: Statement }[];
+  readonly ports: readonly { readonly port: number; readonly statement: SourceStatement }[];
 }
 
 /** The default UDP port of both Heartbeat (see ha.cf(5)) and hb. */
-export const PORT = 694;
+export const DEFAULT_UDP_PORT = 694;
 
 /** Reads the media in file order, because `udpport` applies only to the lines after it. */
-export function readMedia(settings: Settings): Media {
+export function readMedia(settings: HaCfSettings): HeartbeatMedia {
   const { account } = settings;
-  const ports: Media["ports"][number][] = [];
-  let port = PORT;
-  const media = settings.all("bcast", "udp", "ucast", "mcast", "mcast6", "udpport", ...NONE_HERE)
-    .flatMap((directive): readonly Medium[] => {
+  const ports: HeartbeatMedia["ports"][number][] = [];
+  let port = DEFAULT_UDP_PORT;
+  const media = settings.all(
+    "bcast",
+    "udp",
+    "ucast",
+    "mcast",
+    "mcast6",
+    "udpport",
+    ...UNSUPPORTED_MEDIA,
+  )
+    .flatMap((directive): readonly HeartbeatMedium[] => {
       const { name, values, statement } = directive;
       switch (name) {
         case "udpport": {
-          const said = readPort(directive, account);
-          if (said === null) return [];
-          port = said;
+          const parsed = readPort(directive, account);
+          if (parsed === null) return [];
+          port = parsed;
           ports.push({ port, statement });
           return [];
         }
         case "bcast":
         case "udp":
-          if (values.some((card) => card.includes(","))) {
+          if (values.some((interfaceName) => interfaceName.includes(","))) {
             account.refused(statement, "Heartbeat requires spaces between interfaces, not commas");
           }
-          return values.flatMap((card) => card.split(",")).filter(Boolean).map((card) => ({
+          return values.flatMap((interfaceName) => interfaceName.split(",")).filter(Boolean).map((
+            interfaceName,
+          ) => ({
             kind: "bcast",
-            interface: cardOf(card),
+            interface: stripInterfaceAlias(interfaceName),
             peer: null,
             port,
             statement,
@@ -68,22 +78,22 @@ export function readMedia(settings: Settings): Media {
   return { media, ports };
 }
 
-const NONE_HERE = ["ucast6", "tipc", "rds"] as const;
+const UNSUPPORTED_MEDIA = ["ucast6", "tipc", "rds"] as const;
 
 /**
  * Strips the suffix of an alias such as `eth0:0`, which labels an address and is not an interface.
  */
-export const cardOf = (name: string): string => name.replace(/:.*/, "");
+export const stripInterfaceAlias = (name: string): string => name.replace(/:.*/, "");
 
 /** Parses `udpport`. Heartbeat truncates a larger number to 16 bits. */
-function readPort({ values, statement }: Directive, account: Account): number | null {
-  const said = readNumber(values.at(-1) ?? "");
-  if (said === null || said === 0) {
+function readPort({ values, statement }: HaCfDirective, account: OutcomeLedger): number | null {
+  const parsed = readUnsignedInteger(values.at(-1) ?? "");
+  if (parsed === null || parsed === 0) {
     account.refused(statement, "Heartbeat would not start: the port must be between 1 and 65535");
     return null;
   }
-  if (said <= 65535) return said;
-  const port = said % 65536 || PORT;
+  if (parsed <= 65535) return parsed;
+  const port = parsed % 65536 || DEFAULT_UDP_PORT;
   account.refused(
     statement,
     `the port exceeds 65535; Heartbeat actually uses port ${port}, and so does the new file`,
@@ -92,10 +102,10 @@ function readPort({ values, statement }: Directive, account: Account): number | 
 }
 
 function readUcast(
-  { values: [card = "", peer, ...more], statement }: Directive,
+  { values: [interfaceName = "", peer, ...more], statement }: HaCfDirective,
   port: number,
-  account: Account,
-): readonly Medium[] {
+  account: OutcomeLedger,
+): readonly HeartbeatMedium[] {
   if (peer === undefined) {
     account.refused(statement, "the peer address is missing; expected ucast INTERFACE ADDRESS");
     return [];
@@ -103,7 +113,7 @@ function readUcast(
   if (more.length > 0) {
     account.refused(statement, `unexpected "${more.join(" ")}" after ucast INTERFACE ADDRESS`);
   }
-  return [{ kind: "ucast", interface: cardOf(card), peer, port, statement }];
+  return [{ kind: "ucast", interface: stripInterfaceAlias(interfaceName), peer, port, statement }];
 }
 
 /**
@@ -111,17 +121,17 @@ function readUcast(
  * would not leave the host.
  */
 function readMcast(
-  { values: [card = "", group = "", port, ttl = "1"], statement }: Directive,
+  { values: [interfaceName = "", group = "", port, ttl = "1"], statement }: HaCfDirective,
   usual: number,
-): readonly Medium[] {
-  const said = readNumber(port ?? "") ?? 0;
+): readonly HeartbeatMedium[] {
+  const parsed = readUnsignedInteger(port ?? "") ?? 0;
   return [{
     kind: "mcast",
-    interface: cardOf(card),
+    interface: stripInterfaceAlias(interfaceName),
     peer: null,
     group,
-    ttl: Math.max(1, readNumber(ttl) ?? 1),
-    port: said >= 1 && said <= 65535 ? said : usual,
+    ttl: Math.max(1, readUnsignedInteger(ttl) ?? 1),
+    port: parsed >= 1 && parsed <= 65535 ? parsed : usual,
     statement,
   }];
 }

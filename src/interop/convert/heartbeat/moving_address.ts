@@ -5,10 +5,10 @@
  */
 import { parseNetwork } from "../../../config/mod.ts";
 import { broadcastOf, ok, refuse, type Result } from "../../../base/mod.ts";
-import { widthOf } from "../draft.ts";
-import { cardOf } from "./media.ts";
+import { prefixLengthOfNetmask } from "../draft.ts";
+import { stripInterfaceAlias } from "./media.ts";
 
-export interface MovingAddress {
+export interface IpaddrArgument {
   readonly address: string;
   /** The prefix length. If null, that of the address's subnet applies. */
   readonly prefix: number | null;
@@ -23,21 +23,25 @@ export interface MovingAddress {
 }
 
 /** Parses the argument of IPaddr, or returns the reason why it is invalid. */
-export function readMovingAddress(word: string): Result<MovingAddress, string> {
+export function parseIpaddrArgument(word: string): Result<IpaddrArgument, string> {
   const [address = "", ...fields] = word.split("/").filter((part) => part !== "");
   if (typeof parseNetwork(address)?.address !== "number") {
     return refuse(`${address || word} is not an IPv4 address`);
   }
   const [mask, ...behind] = fields;
-  const isCard = mask !== undefined && !/^\d/.test(mask);
-  const prefix = mask === undefined || isCard ? null : prefixOf(mask);
+  const isInterface = mask !== undefined && !/^\d/.test(mask);
+  const prefix = mask === undefined || isInterface ? null : prefixOf(mask);
   if (prefix === undefined) return refuse(`${mask} is not a valid netmask`);
-  const [card, broadcast] = isCard ? fields : /^\d/.test(behind[0] ?? "") ? [, ...behind] : behind;
+  const [interfaceName, broadcast] = isInterface
+    ? fields
+    : /^\d/.test(behind[0] ?? "")
+    ? [, ...behind]
+    : behind;
   return ok({
     address,
     prefix,
-    interface: card === undefined ? null : cardOf(card),
-    mistake: isCard
+    interface: interfaceName === undefined ? null : stripInterfaceAlias(interfaceName),
+    mistake: isInterface
       ? `Heartbeat reads ${mask} as the netmask, which must come before ` +
         `the interface: ${address}/24/${mask}`
       : null,
@@ -48,7 +52,7 @@ export function readMovingAddress(word: string): Result<MovingAddress, string> {
 /** Parses a netmask such as `24` or `255.255.255.0`. Undefined if it is invalid. */
 function prefixOf(mask: string): number | undefined {
   if (/^\d+$/.test(mask)) return Number(mask) >= 1 && Number(mask) <= 32 ? Number(mask) : undefined;
-  return widthOf(mask);
+  return prefixLengthOfNetmask(mask);
 }
 
 function explainBroadcast(

@@ -1,12 +1,12 @@
 /** Converts `respawn`, and explains each directive that has no key in cluster.toml. */
-import { type Draft, plainName } from "../draft.ts";
-import { reasonsFor } from "../reason.ts";
-import type { Directive, Settings } from "./ha_cf.ts";
+import { type ConfigDraft, sanitizeName } from "../draft.ts";
+import { omissionReasonsByKeyword } from "../reason.ts";
+import type { HaCfDirective, HaCfSettings } from "./ha_cf.ts";
 
 const OWN_PROTOCOL = "hb uses its own protocol, which does not need this setting";
 const ONE_PROGRAM = "hb does not use Pacemaker's daemons";
 
-const WITHOUT_KEY = reasonsFor({
+const WITHOUT_KEY = omissionReasonsByKeyword({
   apiauth: "only root and members of the haclient group can control hb",
   "compression compression_threshold max_rexmit_delay msgfmt traditional_compression": OWN_PROTOCOL,
   conn_logd_time: "hb does not use a logging daemon",
@@ -30,7 +30,7 @@ const WITHOUT_KEY = reasonsFor({
     "[[node]] with witness = true, or an [arbiter]",
 });
 
-export function convertTheRest(settings: Settings, draft: Draft): void {
+export function convertRemainingDirectives(settings: HaCfSettings, draft: ConfigDraft): void {
   const { account } = settings;
   for (const { name, statement } of settings.directives) {
     const reason = WITHOUT_KEY.get(name);
@@ -61,9 +61,9 @@ const PROGRAMS: Readonly<Record<string, string>> = {
 };
 
 function convertRespawn(
-  { values, statement }: Directive,
-  settings: Settings,
-  draft: Draft,
+  { values, statement }: HaCfDirective,
+  settings: HaCfSettings,
+  draft: ConfigDraft,
 ): void {
   const { account } = settings;
   const [user = "", path, ...args] = values;
@@ -98,6 +98,6 @@ function convertRespawn(
   const run = draft.table("[[run]]").set("user", user, statement)
     .set("command", [path, ...args], statement);
   if (number > 1) {
-    run.set("name", `${plainName(program, 50)}-${number}`, "names must be unique");
+    run.set("name", `${sanitizeName(program, 50)}-${number}`, "names must be unique");
   }
 }

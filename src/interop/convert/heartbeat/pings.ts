@@ -1,14 +1,14 @@
 /** Converts `ping`, `ping_group` and `deadping` to [[ping]] tables. */
 import { parseNetwork, pingTimes } from "../../../config/mod.ts";
 import { formatMillis, type Millis } from "../../../model/mod.ts";
-import type { Draft, Table } from "../draft.ts";
-import type { Settings } from "./ha_cf.ts";
-import { readTime } from "./times.ts";
+import type { ConfigDraft, DraftTable } from "../draft.ts";
+import type { HaCfSettings } from "./ha_cf.ts";
+import { readHaCfDuration } from "./times.ts";
 
 /** @param times the keepalive and deadtime of the converted cluster. */
 export function convertPings(
-  settings: Settings,
-  draft: Draft,
+  settings: HaCfSettings,
+  draft: ConfigDraft,
   times: { readonly keepalive: Millis; readonly deadtime: Millis },
 ): void {
   const { account } = settings;
@@ -40,7 +40,7 @@ export function convertPings(
   const isUsed = settings.all("respawn")
     .some(({ values }) => /\/(ipfail|pingd)$/.test(values[1] ?? ""));
   for (const { statement } of isUsed ? [] : settings.all("ping", "ping6", "ping_group")) {
-    if (!account.fatesOf(statement).has("carried")) continue;
+    if (!account.outcomesOf(statement).has("carried")) continue;
     account.changed(
       statement,
       "without ipfail, Heartbeat only monitored this ping node; hb moves " +
@@ -51,18 +51,18 @@ export function convertPings(
 }
 
 function setDeadping(
-  settings: Settings,
-  tables: readonly Table[],
+  settings: HaCfSettings,
+  tables: readonly DraftTable[],
   times: { readonly keepalive: Millis; readonly deadtime: Millis },
 ): void {
-  const said = readTime(settings, "deadping");
-  if (said === null) return;
+  const configured = readHaCfDuration(settings, "deadping");
+  if (configured === null) return;
   const { account } = settings;
-  const { statement } = said;
+  const { statement } = configured;
   if (tables.length === 0) return account.needless(statement, "no ping node is configured");
-  const usual = pingTimes({ interval: null, deadping: null }, { ...times, ...UNSAID });
-  const isEnough = said.value > 2 * usual.interval;
-  const deadping = isEnough ? Math.round(said.value) : 3 * usual.interval;
+  const usual = pingTimes({ interval: null, deadping: null }, { ...times, ...UNSET_TIMES });
+  const isEnough = configured.value > 2 * usual.interval;
+  const deadping = isEnough ? Math.round(configured.value) : 3 * usual.interval;
   if (!isEnough) {
     account.changed(
       statement,
@@ -76,4 +76,4 @@ function setDeadping(
   );
 }
 
-const UNSAID = { warntime: undefined, initdead: undefined };
+const UNSET_TIMES = { warntime: undefined, initdead: undefined };

@@ -1,34 +1,34 @@
 /** Converts the lines of haresources to [[group]] and [[resource]] tables. */
-import type { Draft, Table } from "../draft.ts";
-import type { Account, Statement } from "../statement.ts";
-import type { Host } from "../task.ts";
-import { isCalled } from "./ha_cf.ts";
-import type { ResourceLine } from "./haresources.ts";
-import { type MovingAddress, readMovingAddress } from "./moving_address.ts";
-import { readScript, type Script } from "./scripts.ts";
+import type { ConfigDraft, DraftTable } from "../draft.ts";
+import type { OutcomeLedger, SourceStatement } from "../statement.ts";
+import type { LocalHostFacts } from "../task.ts";
+import { isSameNodeName } from "./ha_cf.ts";
+import type { HaresourcesLine } from "./haresources.ts";
+import { type IpaddrArgument, parseIpaddrArgument } from "./moving_address.ts";
+import { type HaresourcesScript, readResourceScript } from "./scripts.ts";
 
 interface Resource {
-  readonly table: Table;
+  readonly table: DraftTable;
   readonly name: string;
-  readonly address: MovingAddress | null;
+  readonly address: IpaddrArgument | null;
   /** The resource script, or null for a virtual IP. */
-  readonly script: Script | null;
+  readonly script: HaresourcesScript | null;
 }
 
 /** The nodes, host facts and output that the conversion of haresources needs. */
-export interface Place {
+export interface HaresourcesContext {
   readonly nodes: readonly string[];
   /** Facts about the local host, or null if it is not a cluster node. */
-  readonly host: Host | null;
-  readonly draft: Draft;
-  readonly account: Account;
+  readonly host: LocalHostFacts | null;
+  readonly draft: ConfigDraft;
+  readonly account: OutcomeLedger;
 }
 
 /** @returns the virtual IPs among the converted resources. */
-export function convertResources(
-  lines: readonly ResourceLine[],
-  place: Place,
-): readonly MovingAddress[] {
+export function convertHaresources(
+  lines: readonly HaresourcesLine[],
+  place: HaresourcesContext,
+): readonly IpaddrArgument[] {
   const seen: Seen = new Map();
   const all = lines.flatMap((line) => {
     const made = line.resources.flatMap((each) => convertResource(each, seen, place) ?? []);
@@ -40,10 +40,10 @@ export function convertResources(
 }
 
 /** The first statement that used each address or script. */
-type Seen = Map<string, Statement>;
+type Seen = Map<string, SourceStatement>;
 
 /** Records a use of an address or script, and returns the statement that used it first, if any. */
-function noteIn(seen: Seen, what: string, statement: Statement): Statement | undefined {
+function noteIn(seen: Seen, what: string, statement: SourceStatement): SourceStatement | undefined {
   const before = seen.get(what);
   seen.set(what, before ?? statement);
   return before;
@@ -58,9 +58,9 @@ const ON_HOST =
  * needs no group.
  */
 function group(
-  { node, statement }: ResourceLine,
+  { node, statement }: HaresourcesLine,
   members: readonly Resource[],
-  { nodes, draft, account }: Place,
+  { nodes, draft, account }: HaresourcesContext,
 ): void {
   const [first, ...others] = members;
   if (first === undefined) {
@@ -69,7 +69,7 @@ function group(
   const main = members.find(({ script }) => script?.isService) ?? members.at(-1) ?? first;
   const table = others.length === 0 ? first.table : draft.table("[[group]]");
   if (others.length > 0) table.set("name", draft.freeName(`${main.name}-group`), statement);
-  const preferred = nodes.find((each) => isCalled(each, node));
+  const preferred = nodes.find((each) => isSameNodeName(each, node));
   if (preferred === undefined) {
     const known = nodes.length === 0 ? "" : `; the nodes are ${nodes.join(", ")}`;
     account.refused(
@@ -82,16 +82,16 @@ function group(
 }
 
 function convertResource(
-  statement: Statement,
+  statement: SourceStatement,
   seen: Seen,
-  place: Place,
+  place: HaresourcesContext,
 ): Resource | null {
   const { draft, account } = place;
   const [script = "", argument] = statement.text.split("::").filter((part) => part !== "");
   const isBare = /^\d.*\..*\..*\./.test(script);
   const isAddress = isBare || (/^IPaddr2?$/i.test(script) && argument !== undefined);
   if (!isAddress) return convertScript(statement, seen, place);
-  const address = readMovingAddress(isBare ? script : argument ?? "");
+  const address = parseIpaddrArgument(isBare ? script : argument ?? "");
   if (!address.ok) {
     account.refused(statement, address.problem);
     return null;
@@ -104,7 +104,7 @@ function convertResource(
     );
     return null;
   }
-  const { address: ip, prefix, interface: card, mistake, change } = address.value;
+  const { address: ip, prefix, interface: interfaceName, mistake, change } = address.value;
   if (!isBare && !script.startsWith("IPaddr")) {
     account.refused(statement, `unknown script ${script}; Heartbeat's script is named IPaddr`);
   }
@@ -113,7 +113,7 @@ function convertResource(
   const name = draft.freeName("vip");
   const params = {
     address: prefix === null ? ip : `${ip}/${prefix}`,
-    ...card === null ? {} : { interface: card },
+    ...interfaceName === null ? {} : { interface: interfaceName },
   };
   const table = draft.table("[[resource]]")
     .set("name", name, statement).set("agent", "hb:vip", statement)
@@ -122,12 +122,12 @@ function convertResource(
 }
 
 function convertScript(
-  statement: Statement,
+  statement: SourceStatement,
   seen: Seen,
-  place: Place,
+  place: HaresourcesContext,
 ): Resource | null {
   const { draft, account } = place;
-  const script = readScript(statement.text, place.host);
+  const script = readResourceScript(statement.text, place.host);
   if (!script.ok) {
     account.left(statement, `hb cannot run this resource: ${script.problem}`);
     return null;

@@ -2,10 +2,10 @@
  * Maps the scripts in /etc/ha.d/resource.d that only wrap an OCF agent to that agent and its
  * parameters. All other scripts run unchanged. Source: the scripts of Heartbeat 3.0.6.
  */
-import { explainAgent } from "../../../config/mod.ts";
-import { ok, own, refuse, type Result } from "../../../base/mod.ts";
+import { explainMissingAgent } from "../../../config/mod.ts";
+import { getOwn, ok, refuse, type Result } from "../../../base/mod.ts";
 import { formatAgentRef, parseAgentRef } from "../../../model/mod.ts";
-import type { Host } from "../task.ts";
+import type { LocalHostFacts } from "../task.ts";
 
 /**
  * The OCF parameter names for each wrapper's positional arguments. Those after `?` are optional.
@@ -23,7 +23,7 @@ const WRAPPERS: Readonly<Record<string, string>> = {
   portblock: "protocol portno action",
 };
 
-export interface Script {
+export interface HaresourcesScript {
   readonly agent: string;
   readonly params: Readonly<Record<string, string>>;
   /** True if the agent is a script on the host, which may be missing on a new host. */
@@ -35,7 +35,7 @@ export interface Script {
   readonly isService: boolean;
 }
 
-const IN_SERVICE =
+const HELPER_SCRIPTS =
   /^(Delay|Filesystem|IPsrcaddr|LVM|MailTo|Raid1|SendArp|Xinetd|drbd.*|portblock)$/;
 
 /**
@@ -45,12 +45,15 @@ const IN_SERVICE =
  * @param host facts about a cluster node. If the script is missing there, a systemd unit of the
  * same name is used.
  */
-export function readScript(word: string, host: Host | null): Result<Script, string> {
+export function readResourceScript(
+  word: string,
+  host: LocalHostFacts | null,
+): Result<HaresourcesScript, string> {
   const [name = "", ...written] = word.split("::");
   // Heartbeat's shell code drops empty arguments.
   const args = written.filter((each) => each !== "");
-  const isService = !IN_SERVICE.test(name);
-  const [needed = [], more = []] = (own(WRAPPERS, name) ?? "").split("?")
+  const isService = !HELPER_SCRIPTS.test(name);
+  const [needed = [], more = []] = (getOwn(WRAPPERS, name) ?? "").split("?")
     .map((names) => names.split(" ").filter((each) => each !== ""));
   const names = [...needed, ...more];
   if (
@@ -64,7 +67,8 @@ export function readScript(word: string, host: Host | null): Result<Script, stri
   );
   if (!script?.ok) return refuse(script?.problem ?? "");
   const isUnit = host !== null && unit?.ok && args.length === 0 &&
-    explainAgent(script.value, host) !== null && explainAgent(unit.value, host) === null;
+    explainMissingAgent(script.value, host) !== null &&
+    explainMissingAgent(unit.value, host) === null;
   const agent = formatAgentRef(isUnit ? unit.value : script.value);
   return ok({ agent, params: {}, isOnHost: !isUnit, isService });
 }

@@ -2,18 +2,23 @@
  * Converts `keepalive`, `deadtime`, `warntime` and `initdead`, and checks them against the limits
  * of Heartbeat and hb.
  */
-import { CLUSTER_TIMES, KEEPALIVES, parseTime, timesOf } from "../../../config/mod.ts";
+import {
+  CLUSTER_TIME_RANGES,
+  heartbeatTimesOf,
+  MIN_KEEPALIVES_PER_DEADTIME,
+  parseTime,
+} from "../../../config/mod.ts";
 import { formatMillis, type Millis } from "../../../model/mod.ts";
-import type { Table } from "../draft.ts";
-import type { Account, Statement } from "../statement.ts";
-import type { DirectiveName, Settings } from "./ha_cf.ts";
+import type { DraftTable } from "../draft.ts";
+import type { OutcomeLedger, SourceStatement } from "../statement.ts";
+import type { DirectiveName, HaCfSettings } from "./ha_cf.ts";
 
-type TimeName = keyof typeof CLUSTER_TIMES;
+type TimeName = keyof typeof CLUSTER_TIME_RANGES;
 
 interface Time {
   readonly value: Millis;
   /** Null if ha.cf does not set the value, so that Heartbeat's default applies. */
-  readonly statement: Statement | null;
+  readonly statement: SourceStatement | null;
 }
 
 /** Heartbeat's defaults, as printed by `heartbeat -D` in version 3.0.6. */
@@ -24,16 +29,16 @@ const KEEPALIVE: Millis = 1000;
 const DEADTIME: Millis = 10_000;
 
 /** @returns the keepalive and deadtime of the converted cluster. */
-export function convertTimes(settings: Settings, cluster: Table) {
+export function convertTimes(settings: HaCfSettings, cluster: DraftTable) {
   const { account } = settings;
   const read = (name: TimeName) => {
-    const time = readTime(settings, name);
+    const time = readHaCfDuration(settings, name);
     return time && { ...time, value: withinRange(name, time, account) };
   };
   const deadtime = read("deadtime") ?? HEARTBEAT_DEADTIME;
-  const keepalive = shortEnough(read("keepalive") ?? HEARTBEAT_KEEPALIVE, deadtime, account);
+  const keepalive = limitKeepalive(read("keepalive") ?? HEARTBEAT_KEEPALIVE, deadtime, account);
   const [warntime, initdead] = [read("warntime"), read("initdead")];
-  const usual = timesOf({
+  const usual = heartbeatTimesOf({
     keepalive: keepalive.value,
     deadtime: deadtime.value,
     warntime: null,
@@ -66,7 +71,7 @@ export function convertTimes(settings: Settings, cluster: Table) {
 }
 
 function setTime(
-  cluster: Table,
+  cluster: DraftTable,
   name: TimeName,
   { value, statement }: Time,
   usual: Millis | undefined,
@@ -82,10 +87,10 @@ function setTime(
  * Reads a duration directive. A plain number is in seconds, and Heartbeat supports only the units
  * `ms` and `us`.
  */
-export function readTime(
-  settings: Settings,
+export function readHaCfDuration(
+  settings: HaCfSettings,
   name: DirectiveName,
-): { readonly value: Millis; readonly statement: Statement } | null {
+): { readonly value: Millis; readonly statement: SourceStatement } | null {
   const found = settings.value(name, readMillis, "a duration such as 10 or 1500ms");
   if (found === null) return null;
   const { value: { millis, unit }, statement } = found;
@@ -111,15 +116,15 @@ function readMillis(word: string): { readonly millis: Millis; unit: string | nul
 
 function withinRange(
   name: TimeName,
-  { value, statement }: { readonly value: Millis; readonly statement: Statement },
-  account: Account,
+  { value, statement }: { readonly value: Millis; readonly statement: SourceStatement },
+  account: OutcomeLedger,
 ): Millis {
-  const [low = 0, high = 0] = CLUSTER_TIMES[name].map((limit) => parseTime(limit) ?? 0);
+  const [low = 0, high = 0] = CLUSTER_TIME_RANGES[name].map((limit) => parseTime(limit) ?? 0);
   const nearest = Math.min(Math.max(Math.round(value), low), high);
   if (nearest !== Math.round(value)) {
     account.changed(
       statement,
-      `adjusted to the range that hb accepts, ${CLUSTER_TIMES[name].join(" to ")}`,
+      `adjusted to the range that hb accepts, ${CLUSTER_TIME_RANGES[name].join(" to ")}`,
     );
   }
   return nearest;
@@ -129,11 +134,11 @@ function withinRange(
  * Shortens keepalive if it is too long for deadtime. Deadtime stays unchanged because it determines
  * the failover time.
  */
-function shortEnough(keepalive: Time, deadtime: Time, account: Account): Time {
-  const longest = deadtime.value / KEEPALIVES;
-  if (keepalive.value <= longest) return keepalive;
-  const step = longest >= 1000 ? 100 : longest >= 100 ? 10 : 1;
-  const value = Math.max(10, Math.floor(longest / step) * step);
+function limitKeepalive(keepalive: Time, deadtime: Time, account: OutcomeLedger): Time {
+  const maxKeepalive = deadtime.value / MIN_KEEPALIVES_PER_DEADTIME;
+  if (keepalive.value <= maxKeepalive) return keepalive;
+  const step = maxKeepalive >= 1000 ? 100 : maxKeepalive >= 100 ? 10 : 1;
+  const value = Math.max(10, Math.floor(maxKeepalive / step) * step);
   if (deadtime.statement !== null && deadtime.value <= 2 * keepalive.value) {
     account.refused(
       deadtime.statement,

@@ -1,13 +1,13 @@
 /** Merges the hosts' definitions of one virtual IP into the parameters of `hb:vip`. */
 import { parseRoutes, type TomlValue, VIP_PARAMS } from "../../../config/mod.ts";
-import { gap } from "./host.ts";
-import type { Instance } from "./instance.ts";
-import type { Judge } from "./judge.ts";
-import { numberOf } from "./tracked.ts";
+import { placeholderFor } from "./host.ts";
+import type { VrrpInstance } from "./instance.ts";
+import type { KeepalivedReporter } from "./judge.ts";
+import { readNumberDirective } from "./tracked.ts";
 import type { VirtualAddress } from "./virtual_address.ts";
 
 export interface HostAddress {
-  readonly instance: Instance;
+  readonly instance: VrrpInstance;
   readonly address: VirtualAddress;
 }
 
@@ -16,18 +16,18 @@ export interface HostAddress {
  * supports only for IPv4.
  */
 export const interfaceOf = ({ address, instance }: HostAddress): string | null =>
-  address.interface ?? instance.said.get("interface")?.args[0] ??
-    (address.address.includes(":") ? gap("its interface") : null);
+  address.interface ?? instance.directives.get("interface")?.args[0] ??
+    (address.address.includes(":") ? placeholderFor("its interface") : null);
 
 export function addressParams(
   definitions: readonly HostAddress[],
-  judge: Judge,
+  reporter: KeepalivedReporter,
 ): Readonly<Record<string, TomlValue>> {
   const common = <Value>(what: string, read: (each: HostAddress) => Value): Value | null => {
     const values = definitions.map(read);
     for (const [index, { address }] of definitions.entries()) {
       if (values[index] === values[0]) continue;
-      judge.left(address.entry, `the ${what} differs between definitions; hb uses the first`);
+      reporter.left(address.entry, `the ${what} differs between definitions; hb uses the first`);
     }
     return values[0] ?? null;
   };
@@ -39,13 +39,13 @@ export function addressParams(
   const fits = label === null ||
     names.every((name) => VIP_PARAMS.label.explain(label, { interface: name ?? "" }) === null);
   for (const { address } of fits ? [] : definitions) {
-    judge.left(
+    reporter.left(
       address.entry,
       `the label ${label} is too long when combined with the interface name`,
     );
   }
   const garp = (keyword: string) =>
-    common(keyword, ({ instance }) => garpTime(instance, keyword, judge));
+    common(keyword, ({ instance }) => garpTime(instance, keyword, reporter));
   // The last address of an instance gets the routes, so that they are added after all addresses.
   const isLast = definitions[0]?.address === definitions[0]?.instance.addresses.at(-1);
   const params = {
@@ -55,30 +55,36 @@ export function addressParams(
     preferred_lft: common("preferred_lft", ({ address }) => address.preferredLifetime),
     garp_refresh: garp("garp_master_refresh"),
     garp_delay: garp("garp_master_delay"),
-    routes: isLast ? common("list of routes", ({ instance }) => routesOf(instance, judge)) : null,
+    routes: isLast
+      ? common("list of routes", ({ instance }) => routesOf(instance, reporter))
+      : null,
   };
   return Object.fromEntries(
     Object.entries(params).flatMap(([key, value]) => value === null ? [] : [[key, value]]),
   );
 }
 
-function routesOf({ routes }: Instance, judge: Judge): string | null {
+function routesOf({ routes }: VrrpInstance, reporter: KeepalivedReporter): string | null {
   const texts = routes.flatMap((entry) => {
     const text = [entry.keyword, ...entry.args].map((word) => word === "gw" ? "via" : word).join(
       " ",
     );
     const parsed = parseRoutes(text);
-    if (parsed.ok) judge.cite([entry]);
-    else judge.left(entry, `cannot convert this route: ${parsed.problem}`);
+    if (parsed.ok) reporter.cite([entry]);
+    else reporter.left(entry, `cannot convert this route: ${parsed.problem}`);
     return parsed.ok ? text : [];
   });
   return texts.join(", ") || null;
 }
 
-function garpTime({ said }: Instance, keyword: string, judge: Judge): string | null {
-  const entry = said.get(keyword);
-  const seconds = numberOf(said, keyword, [0, 86_400], judge);
+function garpTime(
+  { directives }: VrrpInstance,
+  keyword: string,
+  reporter: KeepalivedReporter,
+): string | null {
+  const entry = directives.get(keyword);
+  const seconds = readNumberDirective(directives, keyword, [0, 86_400], reporter);
   if (entry === undefined || seconds === null) return null;
-  judge.cite([entry]);
+  reporter.cite([entry]);
   return seconds === 0 ? "off" : `${seconds}s`;
 }

@@ -2,11 +2,11 @@
  * Converts keepalived's tracking to clones of `ocf:hb:check` and location rules. A failure without
  * a weight bans the node, and a weight changes its score. A missing result counts against the node.
  */
-import { type Definition, definitionOf } from "./definition.ts";
-import type { Entry } from "./entry.ts";
-import type { Host } from "./host.ts";
-import type { Judge } from "./judge.ts";
-import { type Place, scaled } from "./place.ts";
+import { type CheckDefinition, readCheckDefinition } from "./definition.ts";
+import type { KeepalivedEntry } from "./entry.ts";
+import type { KeepalivedHost } from "./host.ts";
+import type { KeepalivedReporter } from "./judge.ts";
+import { priorityToScore, type VrrpPlacement } from "./place.ts";
 import {
   type CheckEffect,
   hostRule,
@@ -14,23 +14,23 @@ import {
   namedLocation,
   reportUselessWeights,
 } from "./priorities.ts";
-import type { Tracked, Weight } from "./tracked.ts";
+import type { CheckWeight, TrackedCheck } from "./tracked.ts";
 
 /** One reference to a check, with the weight that keepalived applies. */
 interface Use {
-  readonly tracked: Tracked;
-  readonly definition: Definition;
-  readonly weight: Weight;
-  readonly params: Definition["params"];
+  readonly tracked: TrackedCheck;
+  readonly definition: CheckDefinition;
+  readonly weight: CheckWeight;
+  readonly params: CheckDefinition["params"];
 }
 
 type Uses = readonly [Use, ...Use[]];
 
-export class Checks {
+export class TrackingChecks {
   /** The names of the check resources already written, keyed by definition and hosts. */
   readonly #names = new Map<string, string>();
 
-  constructor(readonly judge: Judge) {}
+  constructor(readonly reporter: KeepalivedReporter) {}
 
   /**
    * Writes the check resources, and returns their effects on the placement of one unit.
@@ -39,8 +39,11 @@ export class Checks {
    *
    * @param hosts the hosts that define those instances.
    */
-  effectsOf(tracked: readonly Tracked[], hosts: ReadonlySet<Host>): readonly CheckEffect[] {
-    const onlyOn = (uses: Uses): readonly Host[] | null => {
+  effectsOf(
+    tracked: readonly TrackedCheck[],
+    hosts: ReadonlySet<KeepalivedHost>,
+  ): readonly CheckEffect[] {
+    const onlyOn = (uses: Uses): readonly KeepalivedHost[] | null => {
       const own = [...hosts].filter((host) => uses.some(({ tracked }) => tracked.host === host));
       return own.length < hosts.size ? own : null;
     };
@@ -60,23 +63,23 @@ export class Checks {
     });
   }
 
-  writeEffects(resource: string, effects: readonly CheckEffect[], place: Place): void {
-    const { judge } = this;
+  writeEffects(resource: string, effects: readonly CheckEffect[], place: VrrpPlacement): void {
+    const { reporter } = this;
     for (const { check, rule, score, hosts, tracked, weighedBy } of effects) {
       const lines = [...tracked.map(({ entry }) => entry), ...weighedBy];
       const verb = score === null ? "requires" : "tracks";
-      const table = namedLocation(judge.draft, `${resource}-${verb}-${check}`)
-        .set("resource", resource, judge.cite(lines))
+      const table = namedLocation(reporter.draft, `${resource}-${verb}-${check}`)
+        .set("resource", resource, reporter.cite(lines))
         .set("rule", hosts === null ? rule : `${hostRule(hosts)} and (${rule})`, "");
       if (score === "attribute") table.set("score_attribute", check, "");
       else table.set("score", score ?? "-INFINITY", score === null ? "" : "ten times the weight");
     }
-    limitPriorities(resource, effects, place, judge);
-    reportUselessWeights(effects, place, judge);
+    limitPriorities(resource, effects, place, reporter);
+    reportUselessWeights(effects, place, reporter);
   }
 
-  #useOf(tracked: Tracked): Use | null {
-    const definition = definitionOf(tracked, this.judge);
+  #useOf(tracked: TrackedCheck): Use | null {
+    const definition = readCheckDefinition(tracked, this.reporter);
     if (definition === null) return null;
     const { kind, weightsDisabledBy, entry } = tracked;
     let weight = tracked.weight ?? definition.weight;
@@ -87,7 +90,7 @@ export class Checks {
         (kind === "track_file" && weight.value !== 1) ||
         (kind === "track_interface" && weightsDisabledBy === "priority 255")
       ) {
-        this.judge.refused(
+        this.reporter.refused(
           entry,
           `keepalived ignores a weighted check of an instance with ${weightsDisabledBy}; to ` +
             "fail over when the check fails, set weight 0 and convert again",
@@ -103,16 +106,18 @@ export class Checks {
     return { tracked, definition, weight, params };
   }
 
-  #resourceFor(uses: Uses, hosts: readonly Host[] | null): string {
-    const { draft } = this.judge;
+  #resourceFor(uses: Uses, hosts: readonly KeepalivedHost[] | null): string {
+    const { draft } = this.reporter;
     const [{ tracked, params, definition: { interval } }] = uses;
     const key = JSON.stringify([identityOf(uses[0]), hosts && hostRule(hosts)]);
     const known = this.#names.get(key);
     if (known !== undefined) return known;
     const name = draft.freeName(tracked.name + (tracked.kind === "track_interface" ? "-up" : ""));
-    const origin = (part: keyof Definition["lines"]) => {
-      const entries: readonly Entry[] = uses.flatMap(({ definition }) => definition.lines[part]);
-      return entries.length > 0 ? this.judge.cite(entries) : "";
+    const origin = (part: keyof CheckDefinition["lines"]) => {
+      const entries: readonly KeepalivedEntry[] = uses.flatMap(({ definition }) =>
+        definition.lines[part]
+      );
+      return entries.length > 0 ? this.reporter.cite(entries) : "";
     };
     const value = "weight" in params ? "10 * value * weight" : "1 (passed) or 0 (failed)";
     const table = draft.table("[[resource]]");
@@ -123,12 +128,12 @@ export class Checks {
       .set("params", params, origin("params"))
       .set("monitor", `${interval}s`, origin("interval"));
     // The agent's default timeout of 20 s would end the command too early.
-    const longest = Number(params["timeout"] ?? interval);
-    for (const action of longest > 15 ? ["start", "monitor"] : []) {
+    const commandTimeout = Number(params["timeout"] ?? interval);
+    for (const action of commandTimeout > 15 ? ["start", "monitor"] : []) {
       table.inner("operation").set("name", action, "")
         .set(
           "timeout",
-          `${Math.min(longest + 5, 86_400)}s`,
+          `${Math.min(commandTimeout + 5, 86_400)}s`,
           "longer than the time allowed for the command",
         );
     }
@@ -137,8 +142,8 @@ export class Checks {
     return name;
   }
 
-  #writeClone(check: string, hosts: readonly Host[] | null): void {
-    const { draft } = this.judge;
+  #writeClone(check: string, hosts: readonly KeepalivedHost[] | null): void {
+    const { draft } = this.reporter;
     const name = draft.freeName(`${check}-${hosts === null ? "everywhere" : "clone"}`);
     const clone = draft.table("[[clone]]").set("name", name, "").set("of", check, "");
     if (hosts === null) return;
@@ -171,12 +176,12 @@ function conditionsOf(
   if ("weight" in params) {
     return [
       { check, rule: `defined ${check}`, score: "attribute" },
-      { check, rule: `not_defined ${check} or ${check} lt ${scaled(-253)}`, score: null },
+      { check, rule: `not_defined ${check} or ${check} lt ${priorityToScore(-253)}`, score: null },
     ];
   }
   const wanted = isReversed ? 0 : 1;
   const [good, bad] = [`${check} eq ${wanted}`, `${check} ne ${wanted}`];
-  const score = scaled(isReversed ? -value : value);
+  const score = priorityToScore(isReversed ? -value : value);
   if (value === 0) return [{ check, rule: bad, score: null }];
   return [{
     check,

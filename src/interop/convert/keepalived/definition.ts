@@ -1,21 +1,23 @@
 /** Converts `vrrp_script`, `vrrp_track_process` and `track_file` to parameters of `ocf:hb:check`. */
 import { shellWord } from "../../../base/mod.ts";
-import type { Entry } from "./entry.ts";
-import { blocksOf, globalOf } from "./host.ts";
-import type { Judge } from "./judge.ts";
+import type { KeepalivedEntry } from "./entry.ts";
+import { findGlobalDef, topLevelBlocksOf } from "./host.ts";
+import type { KeepalivedReporter } from "./judge.ts";
 import { processCommand } from "./process_check.ts";
-import { numberOf, readWeight, type Tracked, type Weight } from "./tracked.ts";
+import { type CheckWeight, readNumberDirective, readWeight, type TrackedCheck } from "./tracked.ts";
 
 type Params = Readonly<Record<string, string | number>>;
-type Directives = ReadonlyMap<string, Entry>;
+type Directives = ReadonlyMap<string, KeepalivedEntry>;
 
-export interface Definition {
+export interface CheckDefinition {
   readonly params: Params;
   /** The check interval, in seconds. */
   readonly interval: number;
-  readonly weight: Weight;
+  readonly weight: CheckWeight;
   /** The lines of keepalived.conf that define the check. An interface check has none. */
-  readonly lines: Readonly<Record<"block" | "params" | "interval" | "weight", readonly Entry[]>>;
+  readonly lines: Readonly<
+    Record<"block" | "params" | "interval" | "weight", readonly KeepalivedEntry[]>
+  >;
 }
 
 interface Kind {
@@ -23,14 +25,14 @@ interface Kind {
   readonly words: readonly string[];
   readonly defaultWeight: number;
   /** Returns null if the block does not specify what to check. */
-  readonly paramsOf: (directives: Directives, judge: Judge) => Params | null;
+  readonly paramsOf: (directives: Directives, reporter: KeepalivedReporter) => Params | null;
 }
 
 /**
  * The block names, keywords and defaults of each kind of check. Sources: keepalived.conf(5), "VRRP
  * script(s)", "VRRP track processes", "Track files".
  */
-const KINDS: Readonly<Record<Exclude<Tracked["kind"], "track_interface">, Kind>> = {
+const KINDS: Readonly<Record<Exclude<TrackedCheck["kind"], "track_interface">, Kind>> = {
   track_script: {
     blocks: ["vrrp_script"],
     words: ["script", "interval", "timeout", "weight", "rise", "fall", "user", "init_fail"],
@@ -66,36 +68,44 @@ const KINDS: Readonly<Record<Exclude<Tracked["kind"], "track_interface">, Kind>>
  * Reads the definition of a tracked check from its host's file. Reports an error and returns null
  * if it is missing or unusable.
  */
-export function definitionOf(
-  { host, kind, name, entry }: Tracked,
-  judge: Judge,
-): Definition | null {
+export function readCheckDefinition(
+  { host, kind, name, entry }: TrackedCheck,
+  reporter: KeepalivedReporter,
+): CheckDefinition | null {
   if (kind === "track_interface") return interfaceUp(name);
   const { blocks, words, defaultWeight, paramsOf } = KINDS[kind];
-  const block = blocks.flatMap((one) => blocksOf(host, one)).find(({ args }) => args[0] === name);
+  const block = blocks.flatMap((one) => topLevelBlocksOf(host, one)).find(({ args }) =>
+    args[0] === name
+  );
   if (block === undefined) {
-    judge.refused(entry, `${blocks[0]} ${name} is not defined; keepalived ignored this reference`);
+    reporter.refused(
+      entry,
+      `${blocks[0]} ${name} is not defined; keepalived ignored this reference`,
+    );
     return null;
   }
-  const directives = new Map<string, Entry>();
+  const directives = new Map<string, KeepalivedEntry>();
   for (const line of block.block ?? []) {
     if (words.includes(line.keyword)) directives.set(line.keyword, line);
-    else judge.byTable(line, new Map(), words);
+    else reporter.reportFromTable(line, new Map(), words);
   }
   const user = kind === "track_script"
-    ? directives.get("user") ?? globalOf(host, "script_user")
+    ? directives.get("user") ?? findGlobalDef(host, "script_user")
     : undefined;
   if (user !== undefined) directives.set("user", user);
-  const params = paramsOf(directives, judge);
+  const params = paramsOf(directives, reporter);
   if (params === null) {
-    judge.refused(block, `this block does not specify what to check; keepalived ignored ${name}`);
+    reporter.refused(
+      block,
+      `this block does not specify what to check; keepalived ignored ${name}`,
+    );
     return null;
   }
   const weight = directives.get("weight");
   return {
     params,
-    interval: numberOf(directives, "interval", [1, 86_400], judge) ?? 1,
-    weight: (weight && readWeight(weight, weight.args, judge)) ??
+    interval: readNumberDirective(directives, "interval", [1, 86_400], reporter) ?? 1,
+    weight: (weight && readWeight(weight, weight.args, reporter)) ??
       { value: defaultWeight, isReversed: false },
     lines: {
       block: [block],
@@ -108,7 +118,7 @@ export function definitionOf(
   };
 }
 
-function scriptParams(directives: Directives, judge: Judge): Params | null {
+function scriptParams(directives: Directives, reporter: KeepalivedReporter): Params | null {
   const script = directives.get("script");
   const command = script?.args.join(" ");
   if (!script || !command) return null;
@@ -117,9 +127,9 @@ function scriptParams(directives: Directives, judge: Judge): Params | null {
       command,
     )
   ) {
-    judge.left(script, "this check stops keepalived, which does not affect hb; make it exit 1");
+    reporter.left(script, "this check stops keepalived, which does not affect hb; make it exit 1");
   } else if (/[|&;]/.test(command.replaceAll(/\\.|"[^"]*"|'[^']*'|>&\d/g, ""))) {
-    judge.left(
+    reporter.left(
       script,
       "hb runs this command in a shell, but keepalived 2 passes |, & and ; to the program as " +
         "arguments; quote them unless you want shell operators",
@@ -128,13 +138,13 @@ function scriptParams(directives: Directives, judge: Judge): Params | null {
   const account = directives.get("user");
   const [user, group = user] = account?.args ?? [];
   if (account !== undefined && group !== user) {
-    judge.left(
+    reporter.left(
       account,
       `hb runs checks with the groups of ${user}; verify that they include ${group}`,
     );
   }
-  const integer = (word: string, most: number): Params => {
-    const value = numberOf(directives, word, [1, most], judge);
+  const integer = (word: string, max: number): Params => {
+    const value = readNumberDirective(directives, word, [1, max], reporter);
     return value === null ? {} : { [word]: Math.ceil(value) };
   };
   return {
@@ -148,10 +158,13 @@ function scriptParams(directives: Directives, judge: Judge): Params | null {
 }
 
 /** Converts a process check. hb polls every second, so a delay of N seconds spans N + 1 results. */
-function processParams(directives: Directives, judge: Judge): Params | null {
-  const command = processCommand(directives, judge);
+function processParams(directives: Directives, reporter: KeepalivedReporter): Params | null {
+  const command = processCommand(directives, reporter);
   const delay = (param: string, word: string): Params => {
-    const seconds = numberOf(directives, directives.has(word) ? word : "delay", [0, 3600], judge);
+    const seconds = readNumberDirective(directives, directives.has(word) ? word : "delay", [
+      0,
+      3600,
+    ], reporter);
     return seconds ? { [param]: Math.ceil(seconds) + 1 } : {};
   };
   return command === null
@@ -159,14 +172,14 @@ function processParams(directives: Directives, judge: Judge): Params | null {
     : { command, ...delay("fall", "terminate_delay"), ...delay("rise", "fork_delay") };
 }
 
-function fileParams(directives: Directives, judge: Judge): Params | null {
+function fileParams(directives: Directives, reporter: KeepalivedReporter): Params | null {
   const file = directives.get("file")?.args[0];
   if (!file) return null;
   const init = directives.get("init_file");
   if (init === undefined) return { file };
   const value = init.args.find((word) => word !== "overwrite") ?? "0";
   const isInteger = /^[+-]?\d{1,10}$/.test(value);
-  if (!isInteger) judge.refused(init, `${value} is not an integer; using 0`);
+  if (!isInteger) reporter.refused(init, `${value} is not an integer; using 0`);
   return {
     file,
     init_file: isInteger ? Number(value) : 0,
@@ -174,7 +187,7 @@ function fileParams(directives: Directives, judge: Judge): Params | null {
   };
 }
 
-const interfaceUp = (name: string): Definition => ({
+const interfaceUp = (name: string): CheckDefinition => ({
   params: { command: `grep -qx 1 /sys/class/net/${shellWord(name)}/carrier` },
   interval: 1,
   weight: { value: 0, isReversed: false },

@@ -1,15 +1,15 @@
 /**
  * Parses keepalived.conf into a tree. Each entry has a keyword, arguments and an optional block.
  */
-import type { Account, Statement } from "../statement.ts";
-import type { OldFile } from "../task.ts";
-import { readSource, type SourceLine } from "./source_lines.ts";
+import type { OutcomeLedger, SourceStatement } from "../statement.ts";
+import type { InputFile } from "../task.ts";
+import { preprocessKeepalivedConf, type SourceLine } from "./source_lines.ts";
 
-export interface Entry {
+export interface KeepalivedEntry {
   readonly keyword: string;
   /** The arguments, without quotes. */
   readonly args: readonly string[];
-  readonly statement: Statement;
+  readonly statement: SourceStatement;
   /**
    * The entry's text including its block, without comments and with definitions expanded. It may
    * contain secrets.
@@ -19,7 +19,7 @@ export interface Entry {
    * The entries in the block. Null if there is no block, or if the block is treated as one
    * statement.
    */
-  readonly block: readonly Entry[] | null;
+  readonly block: readonly KeepalivedEntry[] | null;
 }
 
 /** Blocks in which each line is a separate statement. Any other block is one statement. */
@@ -63,17 +63,17 @@ const SECRET: ReadonlySet<string> = new Set(["auth_pass", "password"]);
  * Parses a file once for each host, and registers its statements in the account. A line that
  * applies to several hosts is still one statement.
  */
-export class EntryReader {
-  readonly #statements = new Map<string, Statement>();
+export class KeepalivedParser {
+  readonly #statements = new Map<string, SourceStatement>();
   /** The lines whose `@host` condition excluded a host, by line number. */
   readonly #elsewhere = new Map<number, SourceLine>();
   readonly #read = new Set<number>();
   #words: readonly Word[] = [];
 
-  constructor(readonly file: OldFile, readonly account: Account) {}
+  constructor(readonly file: InputFile, readonly account: OutcomeLedger) {}
 
-  read(host: string | null): readonly Entry[] {
-    const { lines, elsewhere } = readSource(this.file.text, host);
+  read(host: string | null): readonly KeepalivedEntry[] {
+    const { lines, elsewhere } = preprocessKeepalivedConf(this.file.text, host);
     for (const { line } of lines) this.#read.add(line);
     for (const each of elsewhere) this.#elsewhere.set(each.line, each);
     const words = lines.flatMap(wordsOf);
@@ -163,12 +163,12 @@ export class EntryReader {
     { first, start, words }: Header,
     end: number,
     text: string,
-    block: readonly Entry[] | null,
-  ): Entry {
+    block: readonly KeepalivedEntry[] | null,
+  ): KeepalivedEntry {
     // A block header without arguments is not registered as a statement, because only the block's
     // lines carry settings.
-    const isSilent = block !== null && block.length > 0 && words.length === 1;
-    const statement = isSilent
+    const isBareHeader = block !== null && block.length > 0 && words.length === 1;
+    const statement = isBareHeader
       ? { file: this.file.name, ...placeOf(first), text }
       : this.#statement(first.at, first.index, text);
     return {
@@ -187,7 +187,7 @@ export class EntryReader {
     if (this.#statements.size > known) this.account.refused(statement, why);
   }
 
-  #statement(at: SourceLine, index: number, text: string): Statement {
+  #statement(at: SourceLine, index: number, text: string): SourceStatement {
     const column = at.columnOf(index);
     const key = `${at.line}:${column}:${text}`;
     const known = this.#statements.get(key);
@@ -209,7 +209,7 @@ interface Header {
 interface Open {
   /** The header of the block, or null for the top level of the file. */
   readonly header: Header | null;
-  readonly entries: Entry[];
+  readonly entries: KeepalivedEntry[];
   readonly isWhole: boolean;
 }
 

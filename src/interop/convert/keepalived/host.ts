@@ -3,19 +3,19 @@
  * `@host` lines.
  */
 import { isPrototypeKey } from "../../../base/mod.ts";
-import { plainName } from "../draft.ts";
-import type { Account } from "../statement.ts";
-import type { Host as HostFacts, OldFile } from "../task.ts";
-import { type Entry, EntryReader } from "./entry.ts";
+import { sanitizeName } from "../draft.ts";
+import type { OutcomeLedger } from "../statement.ts";
+import type { InputFile, LocalHostFacts as HostFacts } from "../task.ts";
+import { type KeepalivedEntry, KeepalivedParser } from "./entry.ts";
 import { hostsNamedIn } from "./source_lines.ts";
 
-export interface Host {
+export interface KeepalivedHost {
   /** The node name for cluster.toml, or a placeholder if it is unknown. */
   readonly name: string;
   /** A comment that explains where the name comes from. */
   readonly nameFrom: string;
   /** The host's parsed configuration, or null if its file was not given. */
-  readonly entries: readonly Entry[] | null;
+  readonly entries: readonly KeepalivedEntry[] | null;
 }
 
 const AS_UNAME = "must match uname -n";
@@ -27,26 +27,26 @@ const UNKNOWN =
  *
  * @param here facts about the local host, or null if they are unavailable.
  */
-export function hostsOf(
-  files: readonly OldFile[],
-  account: Account,
+export function readKeepalivedHosts(
+  files: readonly InputFile[],
+  account: OutcomeLedger,
   here: HostFacts | null,
-): readonly Host[] {
+): readonly KeepalivedHost[] {
   const names = namesByPath(files.map(({ name }) => name));
   return files.flatMap((file, index) => {
-    const reader = new EntryReader(file, account);
+    const reader = new KeepalivedParser(file, account);
     const named = files.length > 1 ? [] : hostsNamedIn(file.text);
     const isHere = here !== null && isFileOf(file, here);
-    const name = isHere ? nameOrNull(here.hostname) : names[index] ?? null;
+    const name = isHere ? toNodeName(here.hostname) : names[index] ?? null;
     const own = named.length > 0
-      ? named.map((id, position): Host => ({
-        name: nameOrNull(id) ?? gap(`host ${position + 1}`),
+      ? named.map((id, position): KeepalivedHost => ({
+        name: toNodeName(id) ?? placeholderFor(`host ${position + 1}`),
         nameFrom: `(*) from the @${id} lines; ${AS_UNAME}, which can differ ` +
           "if keepalived was started with -i",
         entries: reader.read(id),
       }))
       : [{
-        name: name ?? gap(files.length > 1 ? `host ${index + 1}` : "this host"),
+        name: name ?? placeholderFor(files.length > 1 ? `host ${index + 1}` : "this host"),
         nameFrom: isHere
           ? "the local host name, because the input is this host's keepalived.conf"
           : name === null
@@ -63,15 +63,15 @@ export function hostsOf(
  * True if the file belongs to the local host: its source address is a local one or, if it has none,
  * it is in /etc/keepalived.
  */
-function isFileOf({ name, text }: OldFile, { interfaces }: HostFacts): boolean {
+function isFileOf({ name, text }: InputFile, { interfaces }: HostFacts): boolean {
   const source = /^\s*(?:unicast|mcast)_src_ip\s+([\w.:]+)/m.exec(text)?.[1];
   const held = interfaces.flatMap(({ addresses }) => addresses.map((each) => each.split("/")[0]));
   return source === undefined ? name.startsWith("/etc/keepalived/") : held.includes(source);
 }
 
 /** Creates a placeholder for a peer whose own file was not given. */
-export const unseenHost = (number: number, isOnly: boolean): Host => ({
-  name: gap(isOnly ? "other host" : `other host ${number}`),
+export const placeholderHost = (number: number, isOnly: boolean): KeepalivedHost => ({
+  name: placeholderFor(isOnly ? "other host" : `other host ${number}`),
   nameFrom: UNKNOWN,
   entries: null,
 });
@@ -93,31 +93,33 @@ function namesByPath(paths: readonly string[]): readonly (string | null)[] {
 }
 
 const nameWithin = (part: string): string | null =>
-  nameOrNull(
+  toNodeName(
     part.replaceAll(/\.(conf|cfg|txt|orig|bak)(?=\.|$)/gi, "").replace(/keepalived/i, "")
       .replaceAll(/^[-_.\s]+|[-_.\s]+$/g, ""),
   );
 
 /** Returns the top-level blocks with this keyword in the host's file. */
-export const blocksOf = ({ entries }: Host, keyword: string): readonly Entry[] =>
-  (entries ?? []).filter((entry) => entry.keyword === keyword);
+export const topLevelBlocksOf = (
+  { entries }: KeepalivedHost,
+  keyword: string,
+): readonly KeepalivedEntry[] => (entries ?? []).filter((entry) => entry.keyword === keyword);
 
 /** The last line with this keyword in the host's `global_defs`. */
-export const globalOf = (host: Host, keyword: string): Entry | undefined =>
-  blocksOf(host, "global_defs").flatMap(({ block }) => block ?? [])
+export const findGlobalDef = (host: KeepalivedHost, keyword: string): KeepalivedEntry | undefined =>
+  topLevelBlocksOf(host, "global_defs").flatMap(({ block }) => block ?? [])
     .findLast((entry) => entry.keyword === keyword);
 
 /**
  * Formats a placeholder for a value that the input lacks. It is not a valid name or address, so `hb
  * check` rejects it.
  */
-export const gap = (what: string): string => `<${what}>`;
+export const placeholderFor = (what: string): string => `<${what}>`;
 
 /**
  * Converts text to a valid node name, or returns null if nothing usable remains. The rules for
  * names are in `config/schema/cluster_values.ts`.
  */
-export function nameOrNull(text: string): string | null {
-  const plain = plainName(text, 64);
+export function toNodeName(text: string): string | null {
+  const plain = sanitizeName(text, 64);
   return plain === "" || isPrototypeKey(plain) ? null : plain;
 }

@@ -1,23 +1,23 @@
 /** Reads one host's `vrrp_instance`, keeping the source line of each setting. */
-import type { Statement } from "../statement.ts";
-import type { Entry } from "./entry.ts";
-import { globalOf, type Host } from "./host.ts";
-import type { Judge } from "./judge.ts";
-import { type Tracked, trackedIn } from "./tracked.ts";
-import { INSTANCE } from "./omissions.ts";
-import { readAddress, type VirtualAddress } from "./virtual_address.ts";
+import type { SourceStatement } from "../statement.ts";
+import type { KeepalivedEntry } from "./entry.ts";
+import { findGlobalDef, type KeepalivedHost } from "./host.ts";
+import type { KeepalivedReporter } from "./judge.ts";
+import { readTrackedChecks, type TrackedCheck } from "./tracked.ts";
+import { INSTANCE_OMISSIONS } from "./omissions.ts";
+import { readVirtualAddress, type VirtualAddress } from "./virtual_address.ts";
 
-export interface Instance {
-  readonly host: Host;
+export interface VrrpInstance {
+  readonly host: KeepalivedHost;
   readonly name: string;
-  readonly statement: Statement;
+  readonly statement: SourceStatement;
   /** The single-valued directives by keyword. As in keepalived, the last occurrence wins. */
-  readonly said: ReadonlyMap<string, Entry>;
+  readonly directives: ReadonlyMap<string, KeepalivedEntry>;
   readonly addresses: readonly VirtualAddress[];
-  readonly routes: readonly Entry[];
-  readonly peers: readonly Entry[];
-  readonly tracked: readonly Tracked[];
-  readonly notices: readonly Entry[];
+  readonly routes: readonly KeepalivedEntry[];
+  readonly peers: readonly KeepalivedEntry[];
+  readonly tracked: readonly TrackedCheck[];
+  readonly notifyLines: readonly KeepalivedEntry[];
   /** The VRRP version. Version 2 supports only whole seconds. */
   readonly version: 2 | 3;
 }
@@ -69,70 +69,82 @@ const RULES =
   "hb does not move routing rules; add the rule to the network configuration of every " +
   "node, because it has no effect while the table that it selects is empty";
 
-export function readInstance(host: Host, entry: Entry, judge: Judge): Instance {
-  const said = new Map<string, Entry>();
-  const blocks = new Map<string, readonly Entry[]>();
-  const notices: Entry[] = [];
+export function readVrrpInstance(
+  host: KeepalivedHost,
+  entry: KeepalivedEntry,
+  reporter: KeepalivedReporter,
+): VrrpInstance {
+  const directives = new Map<string, KeepalivedEntry>();
+  const blocks = new Map<string, readonly KeepalivedEntry[]>();
+  const notices: KeepalivedEntry[] = [];
   for (const each of entry.block ?? []) {
     const keyword = each.keyword === "mcast_src_ip" ? "unicast_src_ip" : each.keyword;
     if (BLOCKS.includes(keyword)) {
       blocks.set(keyword, [...blocks.get(keyword) ?? [], ...each.block ?? []]);
-      judge.nameless(each);
+      reporter.checkUnnamedBlock(each);
     } else if (VALUES.some((known) => known === keyword)) {
-      const earlier = said.get(keyword);
+      const earlier = directives.get(keyword);
       if (earlier !== undefined) {
-        judge.refused(
+        reporter.refused(
           earlier,
           `overridden by line ${each.statement.line}`,
         );
       }
       if (each.args.length === 0 && keyword !== "nopreempt") {
-        judge.refused(each, `${each.keyword} needs a value`);
+        reporter.refused(each, `${each.keyword} needs a value`);
       }
       const extra = each.args.slice(keyword === "nopreempt" ? 0 : 1);
       if (extra.length > 0) {
-        judge.refused(each, `unexpected words after ${each.keyword}: ${extra.join(" ")}`);
+        reporter.refused(each, `unexpected words after ${each.keyword}: ${extra.join(" ")}`);
       }
-      said.set(keyword, each);
+      directives.set(keyword, each);
     } else if (keyword === "preempt") {
-      const earlier = said.get("nopreempt");
+      const earlier = directives.get("nopreempt");
       if (earlier !== undefined) {
-        judge.refused(earlier, `overridden by line ${each.statement.line}`);
+        reporter.refused(earlier, `overridden by line ${each.statement.line}`);
       }
-      said.delete("nopreempt");
-      judge.byTable(each, INSTANCE);
+      directives.delete("nopreempt");
+      reporter.reportFromTable(each, INSTANCE_OMISSIONS);
     } else if (NOTIFY_KEYWORDS.includes(keyword)) notices.push(each);
-    else judge.byTable(each, INSTANCE, [...VALUES, ...BLOCKS, ...NOTIFY_KEYWORDS]);
+    else {reporter.reportFromTable(each, INSTANCE_OMISSIONS, [
+        ...VALUES,
+        ...BLOCKS,
+        ...NOTIFY_KEYWORDS,
+      ]);}
   }
   for (const keyword of INHERITED) {
-    const fallback = globalOf(host, `vrrp_${keyword}`);
-    if (fallback !== undefined && !said.has(keyword)) said.set(keyword, fallback);
+    const fallback = findGlobalDef(host, `vrrp_${keyword}`);
+    if (fallback !== undefined && !directives.has(keyword)) directives.set(keyword, fallback);
   }
-  for (const each of blocks.get("virtual_rules") ?? []) judge.left(each, RULES);
+  for (const each of blocks.get("virtual_rules") ?? []) reporter.left(each, RULES);
   for (const each of blocks.get("track_bfd") ?? []) {
-    judge.byTable({ ...each, keyword: "track_bfd" }, INSTANCE);
+    reporter.reportFromTable({ ...each, keyword: "track_bfd" }, INSTANCE_OMISSIONS);
   }
   const addresses = [
     ...blocks.get("virtual_ipaddress") ?? [],
     ...blocks.get("virtual_ipaddress_excluded") ?? [],
-  ].flatMap((each) => readAddress(each, judge) ?? []);
+  ].flatMap((each) => readVirtualAddress(each, reporter) ?? []);
   return {
     host,
     name: entry.args[0] ?? "",
     statement: entry.statement,
-    said,
+    directives,
     addresses,
     routes: blocks.get("virtual_routes") ?? [],
     peers: blocks.get("unicast_peer") ?? [],
-    tracked: trackedIn(host, blocks, judge),
-    notices,
+    tracked: readTrackedChecks(host, blocks, reporter),
+    notifyLines: notices,
     version: versionOf(host, entry, addresses),
   };
 }
 
-function versionOf(host: Host, entry: Entry, addresses: readonly VirtualAddress[]): 2 | 3 {
+function versionOf(
+  host: KeepalivedHost,
+  entry: KeepalivedEntry,
+  addresses: readonly VirtualAddress[],
+): 2 | 3 {
   if (addresses[0]?.address.includes(":")) return 3;
   const version = entry.block?.findLast(({ keyword }) => keyword === "version") ??
-    globalOf(host, "vrrp_version");
+    findGlobalDef(host, "vrrp_version");
   return version?.args[0] === "3" ? 3 : 2;
 }

@@ -1,26 +1,26 @@
 /** Records the outcome of each line of keepalived.conf: a key in the draft, or a remark. */
-import { nearest } from "../../../base/mod.ts";
-import type { Draft } from "../draft.ts";
-import type { Statement } from "../statement.ts";
-import type { Entry } from "./entry.ts";
-import type { Reason } from "../reason.ts";
-import { isDisabled } from "./omissions.ts";
+import { closestMatch } from "../../../base/mod.ts";
+import type { ConfigDraft } from "../draft.ts";
+import type { SourceStatement } from "../statement.ts";
+import type { KeepalivedEntry } from "./entry.ts";
+import type { OmissionReason } from "../reason.ts";
+import { isTurnedOff } from "./omissions.ts";
 
 /** Reports each remark on a line only once, even if the line was read for several hosts. */
-export class Judge {
-  readonly #told = new Set<string>();
+export class KeepalivedReporter {
+  readonly #reported = new Set<string>();
 
-  constructor(readonly draft: Draft) {}
+  constructor(readonly draft: ConfigDraft) {}
 
-  needless({ statement }: Pick<Entry, "statement">, text: string): void {
+  needless({ statement }: Pick<KeepalivedEntry, "statement">, text: string): void {
     if (this.#isNew(statement, text)) this.draft.account.needless(statement, text);
   }
 
-  left({ statement }: Pick<Entry, "statement">, text: string): void {
+  left({ statement }: Pick<KeepalivedEntry, "statement">, text: string): void {
     if (this.#isNew(statement, text)) this.draft.account.left(statement, text);
   }
 
-  refused({ statement }: Pick<Entry, "statement">, text: string): void {
+  refused({ statement }: Pick<KeepalivedEntry, "statement">, text: string): void {
     if (this.#isNew(statement, text)) this.draft.account.refused(statement, text);
   }
 
@@ -28,7 +28,7 @@ export class Judge {
    * Marks the entries as converted, and returns their statements as the origin of a key. Lines that
    * are identical on several hosts are returned once.
    */
-  cite(entries: readonly Pick<Entry, "statement">[]): readonly Statement[] {
+  cite(entries: readonly Pick<KeepalivedEntry, "statement">[]): readonly SourceStatement[] {
     const statements = entries.map(({ statement }) => statement);
     for (const statement of statements) this.draft.account.carried(statement);
     const texts = statements.map(({ text }) => text);
@@ -36,7 +36,7 @@ export class Judge {
   }
 
   /** Validates a block that takes no arguments and must not be empty. */
-  nameless(entry: Entry): void {
+  checkUnnamedBlock(entry: KeepalivedEntry): void {
     const { keyword, args, block } = entry;
     if (args.length > 0) this.refused(entry, `${keyword} does not accept arguments before {`);
     else if (!block?.length) this.refused(entry, `the ${keyword} block is empty and has no effect`);
@@ -45,13 +45,17 @@ export class Judge {
   /**
    * Reports the remark that `table` has for the entry's keyword. An unlisted keyword is an error.
    */
-  byTable(entry: Entry, table: ReadonlyMap<string, Reason>, known: Iterable<string> = []): void {
+  reportFromTable(
+    entry: KeepalivedEntry,
+    table: ReadonlyMap<string, OmissionReason>,
+    known: Iterable<string> = [],
+  ): void {
     const verdict = table.get(entry.keyword);
-    if (verdict !== undefined && isDisabled(entry)) {
+    if (verdict !== undefined && isTurnedOff(entry)) {
       return this.needless(entry, "this setting is turned off");
     }
     if (verdict !== undefined) return this[verdict.fate](entry, verdict.text);
-    const near = nearest(entry.keyword, [...table.keys(), ...known]);
+    const near = closestMatch(entry.keyword, [...table.keys(), ...known]);
     const meant = near === null ? "" : `; did you mean ${near}?`;
     this.refused(
       entry,
@@ -59,10 +63,10 @@ export class Judge {
     );
   }
 
-  #isNew(statement: Entry["statement"], text: string): boolean {
+  #isNew(statement: KeepalivedEntry["statement"], text: string): boolean {
     const key = `${statement.file}:${statement.line}:${statement.column}:${text}`;
-    if (this.#told.has(key)) return false;
-    this.#told.add(key);
+    if (this.#reported.has(key)) return false;
+    this.#reported.add(key);
     return true;
   }
 }

@@ -8,19 +8,19 @@
  * Every line becomes either a key or a remark. `omissions.ts` has the reasons for directives
  * without a key.
  */
-import type { Account } from "../statement.ts";
-import type { Host as HostFacts, OldFile, Task } from "../task.ts";
-import { Checks } from "./checks.ts";
+import type { OutcomeLedger } from "../statement.ts";
+import type { ConversionTask, InputFile, LocalHostFacts as HostFacts } from "../task.ts";
+import { TrackingChecks } from "./checks.ts";
 import { writeCluster } from "./cluster.ts";
-import type { Entry } from "./entry.ts";
-import { type Host, hostsOf } from "./host.ts";
-import { Judge } from "./judge.ts";
+import type { KeepalivedEntry } from "./entry.ts";
+import { type KeepalivedHost, readKeepalivedHosts } from "./host.ts";
+import { KeepalivedReporter } from "./judge.ts";
 import { writeNodes } from "./links.ts";
-import { placeOf, writeFailback } from "./place.ts";
+import { readVrrpPlacement, writeFailback } from "./place.ts";
 import { writeFailbackDelay } from "./preempt_delay.ts";
 import { writeUnit } from "./services.ts";
-import { unitsOf } from "./unit.ts";
-import { GLOBAL, OUTSIDE } from "./omissions.ts";
+import { readVrrpUnits } from "./unit.ts";
+import { GLOBAL_DEFS_OMISSIONS, TOP_LEVEL_OMISSIONS } from "./omissions.ts";
 import { writeVirtualServers } from "./virtual_servers.ts";
 
 /**
@@ -29,41 +29,41 @@ import { writeVirtualServers } from "./virtual_servers.ts";
  * @param here facts about the local host, or null if they are unavailable.
  */
 export function convertKeepalived(
-  { files, draft, account }: Task,
+  { files, draft, account }: ConversionTask,
   here: HostFacts | null = null,
 ): void {
   const own = files.filter(isKeepalived);
   if (own.length === 0) return;
-  const judge = new Judge(draft);
-  const hosts = hostsOf(own, account, here);
-  const units = unitsOf(hosts, judge);
+  const reporter = new KeepalivedReporter(draft);
+  const hosts = readKeepalivedHosts(own, account, here);
+  const units = readVrrpUnits(hosts, reporter);
   const routers = units.flatMap((unit) => unit.routers);
   if (routers.length > 0) {
-    writeCluster(routers.flat(), judge);
-    const all = writeNodes(hosts, routers, judge);
-    const scene = {
+    writeCluster(routers.flat(), reporter);
+    const all = writeNodes(hosts, routers, reporter);
+    const context = {
       hosts: all,
-      checks: new Checks(judge),
-      judge,
-      taken: new Map<string, Entry>(),
+      checks: new TrackingChecks(reporter),
+      reporter,
+      taken: new Map<string, KeepalivedEntry>(),
     };
-    const placed = units.map((unit) => ({ unit, place: placeOf(unit, judge) }));
-    const cards = new Set(
-      routers.flat().flatMap(({ said, addresses }) => [
-        ...said.get("interface")?.args.slice(0, 1) ?? [],
+    const placed = units.map((unit) => ({ unit, place: readVrrpPlacement(unit, reporter) }));
+    const interfaceNames = new Set(
+      routers.flat().flatMap(({ directives, addresses }) => [
+        ...directives.get("interface")?.args.slice(0, 1) ?? [],
         ...addresses.flatMap((address) => address.interface ?? []),
       ]),
     );
-    const tables = placed.map(({ unit, place }) => writeUnit(unit, place, cards, scene));
-    writeFailback(placed.map(({ place }) => place), tables, judge);
-    writeFailbackDelay(placed, judge);
+    const tables = placed.map(({ unit, place }) => writeUnit(unit, place, interfaceNames, context));
+    writeFailback(placed.map(({ place }) => place), tables, reporter);
+    writeFailbackDelay(placed, reporter);
     const names = tables.flatMap((table) => table === null ? [] : [String(table.get("name"))]);
-    writeVirtualServers(hosts, names, judge);
+    writeVirtualServers(hosts, names, reporter);
   }
-  for (const host of hosts) judgeOthers(host, account, judge);
+  for (const host of hosts) reportRemainingEntries(host, account, reporter);
 }
 
-const isKeepalived = ({ name, text }: OldFile): boolean =>
+const isKeepalived = ({ name, text }: InputFile): boolean =>
   /keepalived[^/]*$/i.test(name) ||
   /^\s*(@\S+\s+)?(global_defs|vrrp_instance|vrrp_script|vrrp_sync_group|virtual_server)\b/m.test(
     text,
@@ -75,31 +75,40 @@ const NAMED = ["vrrp_instance", "vrrp_sync_group"];
  * Reports all entries of a host that the conversion has not handled, such as `global_defs` and
  * unused checks.
  */
-function judgeOthers({ entries }: Host, account: Account, judge: Judge): void {
-  const isOpen = ({ statement }: Entry) => account.fatesOf(statement).size === 0;
+function reportRemainingEntries(
+  { entries }: KeepalivedHost,
+  account: OutcomeLedger,
+  reporter: KeepalivedReporter,
+): void {
+  const isOpen = ({ statement }: KeepalivedEntry) => account.outcomesOf(statement).size === 0;
   for (const entry of entries ?? []) {
     const { keyword, args, block } = entry;
     const lines = block ?? [];
     if (keyword === "global_defs") {
-      judge.nameless(entry);
-      for (const each of lines.filter(isOpen)) judge.byTable(each, GLOBAL);
+      reporter.checkUnnamedBlock(entry);
+      for (const each of lines.filter(isOpen)) {
+        reporter.reportFromTable(each, GLOBAL_DEFS_OMISSIONS);
+      }
     } else if (isOpen(entry) && (lines.length === 0 || args.length > 0)) {
-      if (NAMED.includes(keyword)) judge.refused(entry, "the { … } block is missing");
-      else judge.byTable(entry, OUTSIDE, [...NAMED, ...GLOBAL.keys()]);
+      if (NAMED.includes(keyword)) reporter.refused(entry, "the { … } block is missing");
+      else {reporter.reportFromTable(entry, TOP_LEVEL_OMISSIONS, [
+          ...NAMED,
+          ...GLOBAL_DEFS_OMISSIONS.keys(),
+        ]);}
     }
     // A line is harmless to drop only if its block has no effect, such as a check that nothing
     // tracks.
-    const isUnused = OUTSIDE.get(keyword)?.fate === "needless";
+    const isUnused = TOP_LEVEL_OMISSIONS.get(keyword)?.fate === "needless";
     const title = [keyword, ...args].join(" ");
     for (const each of lines.flatMap(linesWithin).filter(isOpen)) {
-      if (isUnused) judge.needless(each, `not used by ${title}`);
-      else judge.left(each, `hb convert cannot use this line in ${title}`);
+      if (isUnused) reporter.needless(each, `not used by ${title}`);
+      else reporter.left(each, `hb convert cannot use this line in ${title}`);
     }
   }
 }
 
 /** Flattens an entry to its statements. A block header without arguments is not a statement. */
-const linesWithin = (entry: Entry): readonly Entry[] => {
+const linesWithin = (entry: KeepalivedEntry): readonly KeepalivedEntry[] => {
   const lines = entry.block ?? [];
   return [
     ...lines.length === 0 || entry.args.length > 0 ? [entry] : [],

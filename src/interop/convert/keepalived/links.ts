@@ -1,32 +1,34 @@
 /** Writes the [[node]] and [[link]] tables. */
-import type { Entry } from "./entry.ts";
-import { gap, type Host, unseenHost } from "./host.ts";
-import type { Judge } from "./judge.ts";
-import type { Router } from "./unit.ts";
+import type { KeepalivedEntry } from "./entry.ts";
+import { type KeepalivedHost, placeholderFor, placeholderHost } from "./host.ts";
+import type { KeepalivedReporter } from "./judge.ts";
+import type { VirtualRouter } from "./unit.ts";
 
 /**
  * Writes the nodes and their links. Returns all hosts, including peers whose files were not given.
  */
 export function writeNodes(
-  hosts: readonly Host[],
-  routers: readonly Router[],
-  judge: Judge,
-): readonly Host[] {
+  hosts: readonly KeepalivedHost[],
+  routers: readonly VirtualRouter[],
+  reporter: KeepalivedReporter,
+): readonly KeepalivedHost[] {
   const unicasts = routers.map(unicastOf);
   const strangers = Math.max(...unicasts.map((unicast) => unicast?.strangers.length ?? 0));
   // A cluster needs two nodes, so a single host gets a placeholder peer.
   const unseen = Math.max(strangers, hosts.length === 1 ? 1 : 0);
   const all = [
     ...hosts,
-    ...Array.from({ length: unseen }, (_, index) => unseenHost(index + 1, unseen === 1)),
+    ...Array.from({ length: unseen }, (_, index) => placeholderHost(index + 1, unseen === 1)),
   ];
-  for (const { name, nameFrom } of all) judge.draft.table("[[node]]").set("name", name, nameFrom);
+  for (const { name, nameFrom } of all) {
+    reporter.draft.table("[[node]]").set("name", name, nameFrom);
+  }
   if (all.length > 2) {
-    judge.draft.table("[cluster]").set("no_quorum", "ignore", NO_QUORUM);
+    reporter.draft.table("[cluster]").set("no_quorum", "ignore", NO_QUORUM);
   }
   const linked = new Set<string>();
   for (const [index, router] of routers.entries()) {
-    writeLink(router, unicasts[index] ?? null, all, linked, judge);
+    writeLink(router, unicasts[index] ?? null, all, linked, reporter);
   }
   return all;
 }
@@ -36,21 +38,21 @@ const NO_QUORUM = "(*) As in VRRP, the last surviving node runs the virtual IPs,
 
 /** The unicast address of each host in one virtual router. */
 interface Unicast {
-  readonly addresses: ReadonlyMap<Host, string>;
+  readonly addresses: ReadonlyMap<KeepalivedHost, string>;
   /** The addresses of peers whose own files were not given. */
   readonly strangers: readonly string[];
-  readonly entries: readonly Entry[];
+  readonly entries: readonly KeepalivedEntry[];
 }
 
 /** Returns a virtual router's unicast addresses, or null if it uses multicast. */
-function unicastOf(router: Router): Unicast | null {
+function unicastOf(router: VirtualRouter): Unicast | null {
   const peers = router.flatMap((instance) => instance.peers);
   if (peers.length === 0) return null;
-  const sources = router.flatMap(({ said }) => said.get("unicast_src_ip") ?? []);
+  const sources = router.flatMap(({ directives }) => directives.get("unicast_src_ip") ?? []);
   const all = new Set([...sources, ...peers].map(addressIn));
-  const addresses = new Map<Host, string>();
-  for (const { host, said } of router) {
-    const source = said.get("unicast_src_ip");
+  const addresses = new Map<KeepalivedHost, string>();
+  for (const { host, directives } of router) {
+    const source = directives.get("unicast_src_ip");
     if (source !== undefined) addresses.set(host, addressIn(source));
   }
   // A host without `unicast_src_ip` has the one address that the others list as a peer and it does
@@ -67,35 +69,35 @@ function unicastOf(router: Router): Unicast | null {
 }
 
 function writeLink(
-  router: Router,
+  router: VirtualRouter,
   unicast: Unicast | null,
-  hosts: readonly Host[],
+  hosts: readonly KeepalivedHost[],
   linked: Set<string>,
-  judge: Judge,
+  reporter: KeepalivedReporter,
 ): void {
-  const places = router.flatMap(({ said }) => said.get("interface") ?? []);
-  const fallback = places[0]?.args[0] ?? gap("its interface");
+  const places = router.flatMap(({ directives }) => directives.get("interface") ?? []);
+  const fallback = places[0]?.args[0] ?? placeholderFor("its interface");
   const names = hosts.map((host) =>
-    router.find((each) => each.host === host)?.said.get("interface")?.args[0] ?? fallback
+    router.find((each) => each.host === host)?.directives.get("interface")?.args[0] ?? fallback
   );
-  const cited = judge.cite(places);
-  for (const { said, peers } of router) {
-    const source = said.get("unicast_src_ip");
+  const cited = reporter.cite(places);
+  for (const { directives, peers } of router) {
+    const source = directives.get("unicast_src_ip");
     if (source && unicast === null) {
-      judge.needless(source, "a broadcast link needs no source address");
+      reporter.needless(source, "a broadcast link needs no source address");
     }
     for (const peer of peers.filter(({ args }) => !PEER_OPTIONS.test(args.join(" ")))) {
-      judge.refused(peer, "expected one address, optionally with min_ttl and max_ttl");
+      reporter.refused(peer, "expected one address, optionally with min_ttl and max_ttl");
     }
   }
   if (linked.has(names.join())) {
     for (const entry of unicast?.entries ?? []) {
-      judge.needless(entry, `a link on ${fallback} is already defined`);
+      reporter.needless(entry, `a link on ${fallback} is already defined`);
     }
     return;
   }
   linked.add(names.join());
-  const table = judge.draft.table("[[link]]");
+  const table = reporter.draft.table("[[link]]");
   table.set("kind", unicast === null ? "bcast" : "ucast", kindFrom(unicast));
   if (new Set(names).size > 1) {
     const perNode = hosts.map(({ name }, index) => [name, names[index]]);
@@ -112,9 +114,9 @@ function writeLink(
   const addresses = hosts.map((host) => [
     host.name,
     unicast.addresses.get(host) ?? (host.entries === null ? strangers.shift() : undefined) ??
-      gap("its address"),
+      placeholderFor("its address"),
   ]);
-  table.set("addresses", Object.fromEntries(addresses), judge.cite(unicast.entries));
+  table.set("addresses", Object.fromEntries(addresses), reporter.cite(unicast.entries));
 }
 
 /** The TTL limits protect against forged advertisements. hb signs its messages instead. */
@@ -124,7 +126,7 @@ const PEER_OPTIONS = /^((min|max)_ttl \d+ ?)*$/;
  * Returns the address of a peer or source line. It drops a prefix length, as keepalived does, and
  * normalizes IPv6 so that the hosts' files match.
  */
-function addressIn({ keyword, args }: Entry): string {
+function addressIn({ keyword, args }: KeepalivedEntry): string {
   const address = (keyword.endsWith("_src_ip") ? args[0] ?? "" : keyword).replace(/\/\d+$/, "");
   return URL.parse(`http://[${address}]`)?.hostname.slice(1, -1) ?? address;
 }

@@ -1,23 +1,25 @@
 /** Turns the services that `notify_master` and similar directives start and stop into resources. */
-import type { Entry } from "./entry.ts";
-import type { Instance } from "./instance.ts";
+import type { KeepalivedEntry } from "./entry.ts";
+import type { VrrpInstance } from "./instance.ts";
 
-export interface Service {
+export interface NotifiedService {
   readonly name: string;
   /** The resource agent, such as `systemd:nginx`. */
   readonly agent: string;
-  readonly lines: readonly Entry[];
+  readonly lines: readonly KeepalivedEntry[];
 }
 
 /**
  * Returns the services that follow the virtual IP: `notify_master` starts them and `notify_backup`
  * stops them.
  */
-export function servicesOf(instances: readonly Instance[]): readonly Service[] {
-  const orders = instances.flatMap(({ notices }) => notices).map((line) => ({
+export function findNotifiedServices(
+  instances: readonly VrrpInstance[],
+): readonly NotifiedService[] {
+  const orders = instances.flatMap(({ notifyLines }) => notifyLines).map((line) => ({
     line,
     isMaster: line.keyword === "notify_master",
-    order: line.keyword === "notify" ? null : orderIn(line.args.join(" ")),
+    order: line.keyword === "notify" ? null : parseServiceCommand(line.args.join(" ")),
   }));
   const services = Map.groupBy(
     orders.filter(({ isMaster, order }) => order !== null && order.isStart === isMaster),
@@ -34,7 +36,9 @@ export function servicesOf(instances: readonly Instance[]): readonly Service[] {
 }
 
 /** Recognizes a systemctl, service or init script command. Null for any other script. */
-function orderIn(command: string): { readonly agent: string; readonly isStart: boolean } | null {
+function parseServiceCommand(
+  command: string,
+): { readonly agent: string; readonly isStart: boolean } | null {
   const words = command.trim().replace(/^(\/\S*\/)?sudo\s+/, "");
   const [, verb, unit] =
     /^(?:\/\S*\/)?systemctl\s+(start|restart|stop)\s+([\w@.-]+)$/.exec(words) ??

@@ -1,13 +1,13 @@
 /** Converts `notify`, `notify_master` and the other notify directives to [[notify]] tables. */
-import type { Entry } from "./entry.ts";
-import { globalOf, type Host } from "./host.ts";
-import { type Instance, NOTIFY_KEYWORDS } from "./instance.ts";
-import type { Judge } from "./judge.ts";
-import type { Unit } from "./unit.ts";
+import type { KeepalivedEntry } from "./entry.ts";
+import { findGlobalDef, type KeepalivedHost } from "./host.ts";
+import { NOTIFY_KEYWORDS, type VrrpInstance } from "./instance.ts";
+import type { KeepalivedReporter } from "./judge.ts";
+import type { VrrpUnit } from "./unit.ts";
 
 interface Script {
-  readonly source: Instance;
-  readonly entry: Entry;
+  readonly source: VrrpInstance;
+  readonly entry: KeepalivedEntry;
   readonly isGroup: boolean;
   readonly command: readonly string[];
   /** The user and group that run the script. Either may be missing. */
@@ -17,28 +17,28 @@ interface Script {
 interface Target {
   readonly resource: string;
   /** Lines that start or stop a service which hb now manages. */
-  readonly replaced: ReadonlySet<Entry>;
+  readonly replaced: ReadonlySet<KeepalivedEntry>;
   /** Returns an instance's base priority, which applies while no location rule matches. */
-  readonly priorityOf: (instance: Instance) => number;
+  readonly priorityOf: (instance: VrrpInstance) => number;
 }
 
 export function writeNotifyScripts(
-  unit: Unit,
+  unit: VrrpUnit,
   { resource, replaced, priorityOf }: Target,
-  hosts: readonly Host[],
-  judge: Judge,
+  hosts: readonly KeepalivedHost[],
+  reporter: KeepalivedReporter,
 ): void {
   const groups = unit.groups.map(({ shared }) => shared);
   const known = hosts.filter(({ entries }) => entries !== null).length;
   for (const sources of [...unit.routers, groups]) {
     const scripts = NOTIFY_KEYWORDS.flatMap((keyword) =>
       sources.flatMap((source) => {
-        const [entry, ...repeated] = source.notices.filter((each) => each.keyword === keyword);
+        const [entry, ...repeated] = source.notifyLines.filter((each) => each.keyword === keyword);
         for (const each of repeated) {
-          judge.refused(each, `keepalived uses only the first ${keyword}`);
+          reporter.refused(each, `keepalived uses only the first ${keyword}`);
         }
         if (entry === undefined || replaced.has(entry)) return [];
-        return readScript(source, entry, sources === groups, judge) ?? [];
+        return readScript(source, entry, sources === groups, reporter) ?? [];
       })
     );
     const identical = Map.groupBy(
@@ -48,8 +48,8 @@ export function writeNotifyScripts(
     for (const same of identical.values()) {
       if (same[0] === undefined) continue;
       const { entry: { keyword }, command, owner: [user, group], isGroup } = same[0];
-      const origin = judge.cite(same.map(({ entry }) => entry));
-      const table = judge.draft.table("[[notify]]").set("resource", resource, origin)
+      const origin = reporter.cite(same.map(({ entry }) => entry));
+      const table = reporter.draft.table("[[notify]]").set("resource", resource, origin)
         .set("command", command, origin);
       if (keyword === "notify") table.set("append_state", true, origin);
       else table.set("on", [keyword.replace("notify_", "").toUpperCase()], origin);
@@ -74,22 +74,27 @@ export function writeNotifyScripts(
 const WORD = /(?:"[^"]*"|'[^']*'|\S)+/g;
 const QUOTED = /"([^"]*)"|'([^']*)'/g;
 
-function readScript(source: Instance, entry: Entry, isGroup: boolean, judge: Judge): Script | null {
+function readScript(
+  source: VrrpInstance,
+  entry: KeepalivedEntry,
+  isGroup: boolean,
+  reporter: KeepalivedReporter,
+): Script | null {
   const [text = "", ...owner] = entry.args;
   const words = (text.match(WORD) ?? []).map((word) => word.replaceAll(QUOTED, "$1$2"));
   if (words.length === 0 || owner.length > 2) {
-    judge.refused(entry, `expected ${entry.keyword} "SCRIPT ARGUMENTS" [USER [GROUP]]`);
+    reporter.refused(entry, `expected ${entry.keyword} "SCRIPT ARGUMENTS" [USER [GROUP]]`);
     return null;
   }
   if (/[|&;<>`$\\]/.test(text.replaceAll(QUOTED, ""))) {
-    judge.left(
+    reporter.left(
       entry,
       "hb passes shell syntax and backslashes to the script unchanged; if the command needs " +
         'a shell, write command = ["/bin/sh", "-c", "…"] in its [[notify]]',
     );
   }
-  const fallback = owner.length === 0 ? globalOf(source.host, "script_user") : undefined;
-  if (fallback !== undefined) judge.cite([fallback]);
+  const fallback = owner.length === 0 ? findGlobalDef(source.host, "script_user") : undefined;
+  if (fallback !== undefined) reporter.cite([fallback]);
   const identity = entry.keyword === "notify" ? [isGroup ? "GROUP" : "INSTANCE", source.name] : [];
   return {
     source,

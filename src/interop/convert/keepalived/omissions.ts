@@ -4,8 +4,8 @@
  * The first half of each table has no effect on the converted cluster. The second half changes
  * behaviour, so it makes `hb convert` exit with status 1. A keyword in neither half is an error.
  */
-import { reasonsFor } from "../reason.ts";
-import type { Entry } from "./entry.ts";
+import { omissionReasonsByKeyword } from "../reason.ts";
+import type { KeepalivedEntry } from "./entry.ts";
 
 const GARP_COUNT = "hb repeats gratuitous ARP itself";
 const GARP_TIMING = "hb sends gratuitous ARP without a rate limit for 2 s after a takeover, and " +
@@ -17,8 +17,8 @@ const LVS = "LVS settings are converted only together with a virtual_server and 
 const LVS_SYNC = "hb does not synchronize LVS connections; run ipvsadm --start-daemon master " +
   "and ipvsadm --start-daemon backup on every node";
 const MAIL = 'add an [[alert]] with mail = ["ADDRESS"]; hb sends mail with the local sendmail';
-const LATENESS = "hb uses real-time priority automatically if the host permits it";
-const OWN_HOUSE = "this setting applies only to keepalived's processes and files";
+const REALTIME = "hb uses real-time priority automatically if the host permits it";
+const KEEPALIVED_INTERNAL = "this setting applies only to keepalived's processes and files";
 const FIREWALL = "hb does not manage firewall rules";
 const EVENTS = "hb does not support this notification; use [[notify]], [[alert]], the log " +
   "or http://127.0.0.1:7694/api/v1/status";
@@ -32,13 +32,13 @@ const SWITCHES = /^(vrrp_)?(smtp_alert(_vrrp)?|strict_mode|notify_priority_chang
 const DURATIONS = /_(delay|interval|extra_if)$/;
 
 /** True if the value turns the feature off, so that nothing is lost without it. */
-export const isDisabled = ({ keyword, args }: Entry): boolean =>
+export const isTurnedOff = ({ keyword, args }: KeepalivedEntry): boolean =>
   SWITCHES.test(keyword)
     ? /^(off|false|no)$/.test(args.join(" "))
     : DURATIONS.test(keyword) && /^0+(\.0+)?$/.test(args.join(" "));
 
-export const OUTSIDE = reasonsFor({
-  "use_pid_dir instance child_wait_time linkbeat_use_polling include_check": OWN_HOUSE,
+export const TOP_LEVEL_OMISSIONS = omissionReasonsByKeyword({
+  "use_pid_dir instance child_wait_time linkbeat_use_polling include_check": KEEPALIVED_INTERNAL,
   linkbeat_interfaces: "hb gets link state from the kernel",
   "track_group": "this setting applies only to static addresses and routes",
   "vrrp_track_process vrrp_script track_file vrrp_track_file bfd_instance":
@@ -56,7 +56,7 @@ export const OUTSIDE = reasonsFor({
     "hb convert does not follow includes; paste the included text here and run it again",
 });
 
-export const GLOBAL = reasonsFor({
+export const GLOBAL_DEFS_OMISSIONS = omissionReasonsByKeyword({
   "notification_email notification_email_from smtp_server smtp_helo_name smtp_connect_timeout no_email_faults no_checker_emails checker_log_all_failures smtp_alert_checker rs_init_notifies":
     "hb does not use keepalived's mail settings; to send mail, add an [[alert]]",
   router_id: "hb identifies nodes by host name (uname -n)",
@@ -69,9 +69,9 @@ export const GLOBAL = reasonsFor({
   enable_script_security: "hb check warns if a non-root user can modify an agent or script",
   "default_interface": "each virtual IP specifies its own interface",
   "max_auto_priority min_auto_priority_delay vrrp_priority vrrp_no_swap vrrp_rt_priority vrrp_cpu_affinity vrrp_rlimit_rttime vrrp_rlimit_rtime checker_priority checker_no_swap checker_rt_priority checker_cpu_affinity checker_rlimit_rttime checker_rlimit_rtime bfd_priority bfd_no_swap bfd_rt_priority bfd_cpu_affinity bfd_rlimit_rttime bfd_rlimit_rtime":
-    LATENESS,
+    REALTIME,
   "tmp_config_directory config_save_dir process_names process_name vrrp_process_name checker_process_name lvs_process_name bfd_process_name dynamic_interfaces random_seed reload_check_config reload_repeat reload_file include_check data_use_instance vrrp_netlink_cmd_rcv_bufs vrrp_netlink_cmd_rcv_bufs_force vrrp_netlink_monitor_rcv_bufs vrrp_netlink_monitor_rcv_bufs_force lvs_netlink_cmd_rcv_bufs lvs_netlink_cmd_rcv_bufs_force lvs_netlink_monitor_rcv_bufs lvs_netlink_monitor_rcv_bufs_force process_monitor_rcv_bufs process_monitor_rcv_bufs_force use_pid_dir linkbeat_use_polling child_wait_time instance":
-    OWN_HOUSE,
+    KEEPALIVED_INTERNAL,
   "nftables nftables_priority nftables_counters nftables_ifindex vrrp_iptables vrrp_ipsets disable_local_igmp vmac_prefix vmac_addr_prefix":
     FIREWALL,
   "startup_script_timeout shutdown_script_timeout fifo_write_vrrp_states_on_reload snmp_socket dbus_service_name":
@@ -99,7 +99,7 @@ export const GLOBAL = reasonsFor({
 });
 
 /** The directives of instances and sync groups that have no key in cluster.toml. */
-export const INSTANCE = reasonsFor({
+export const INSTANCE_OMISSIONS = omissionReasonsByKeyword({
   authentication: "hb signs every message; hb convert -o DIR generates the keys " +
     "file, which you copy to all nodes",
   "garp_master_repeat garp_lower_prio_repeat garp_master_refresh_repeat": GARP_COUNT,

@@ -1,10 +1,10 @@
 /** The effective priorities that result from the weights of checks. */
-import type { Draft, Table } from "../draft.ts";
-import type { Entry } from "./entry.ts";
-import { type Host, nameOrNull } from "./host.ts";
-import type { Judge } from "./judge.ts";
-import { type Place, scaled } from "./place.ts";
-import type { Tracked } from "./tracked.ts";
+import type { ConfigDraft, DraftTable } from "../draft.ts";
+import type { KeepalivedEntry } from "./entry.ts";
+import { type KeepalivedHost, toNodeName } from "./host.ts";
+import type { KeepalivedReporter } from "./judge.ts";
+import { priorityToScore, type VrrpPlacement } from "./place.ts";
+import type { TrackedCheck } from "./tracked.ts";
 
 /** The effect of one check on one unit. */
 export interface CheckEffect {
@@ -18,16 +18,16 @@ export interface CheckEffect {
    */
   readonly score: number | "attribute" | null;
   /** The hosts that use the check, or null for all hosts. */
-  readonly hosts: readonly Host[] | null;
-  readonly tracked: readonly Tracked[];
+  readonly hosts: readonly KeepalivedHost[] | null;
+  readonly tracked: readonly TrackedCheck[];
   /** The weight lines of the check's definition. */
-  readonly weighedBy: readonly Entry[];
+  readonly weighedBy: readonly KeepalivedEntry[];
 }
 
 /** Returns a rule that matches these hosts or, with "ne", all other hosts. */
-export function hostRule(hosts: readonly Host[], operator: "eq" | "ne" = "eq"): string {
+export function hostRule(hosts: readonly KeepalivedHost[], operator: "eq" | "ne" = "eq"): string {
   const tests = hosts.map(({ name }) =>
-    `#uname ${operator} ${nameOrNull(name) === name ? name : `"${name}"`}`
+    `#uname ${operator} ${toNodeName(name) === name ? name : `"${name}"`}`
   );
   return tests.length === 1
     ? tests.join()
@@ -38,7 +38,7 @@ export function hostRule(hosts: readonly Host[], operator: "eq" | "ne" = "eq"): 
  * Adds a [[location]] with a unique name, which the log and `hb explain` show as the reason for a
  * move.
  */
-export function namedLocation(draft: Draft, wanted: string): Table {
+export function namedLocation(draft: ConfigDraft, wanted: string): DraftTable {
   const taken = new Set(draft.tables("[[location]]").map((table) => table.get("name")));
   const base = draft.freeName(wanted);
   let name = base;
@@ -46,26 +46,27 @@ export function namedLocation(draft: Draft, wanted: string): Table {
   return draft.table("[[location]]").set("name", name, "");
 }
 
-const limited = (score: number): number => Math.min(Math.max(score, scaled(1)), scaled(254));
+const limited = (score: number): number =>
+  Math.min(Math.max(score, priorityToScore(1)), priorityToScore(254));
 
 interface Range {
-  readonly host: Host;
+  readonly host: KeepalivedHost;
   readonly base: number;
   readonly weights: readonly CheckEffect[];
   readonly lowest: number;
   readonly highest: number;
 }
 
-function rangesOf(effects: readonly CheckEffect[], { ranks }: Place): readonly Range[] {
+function rangesOf(effects: readonly CheckEffect[], { ranks }: VrrpPlacement): readonly Range[] {
   return ranks.map(({ instance: { host }, priority }) => {
-    const base = scaled(priority);
+    const base = priorityToScore(priority);
     const weights = effects.filter(({ score, hosts }) =>
       score !== null && (hosts?.includes(host) ?? true)
     );
     const extreme = (pick: (...scores: number[]) => number): number =>
       weights.reduce(
         (sum, { score }) =>
-          sum + (typeof score === "number" ? pick(score, 0) : scaled(pick(-253, 253))),
+          sum + (typeof score === "number" ? pick(score, 0) : priorityToScore(pick(-253, 253))),
         base,
       );
     return { host, base, weights, lowest: extreme(Math.min), highest: extreme(Math.max) };
@@ -85,8 +86,8 @@ const MAX_COMBINED = 4;
 export function limitPriorities(
   resource: string,
   effects: readonly CheckEffect[],
-  place: Place,
-  { draft }: Judge,
+  place: VrrpPlacement,
+  { draft }: KeepalivedReporter,
 ): void {
   const ranges = rangesOf(effects, place).filter(({ weights }) => weights.length > 0);
   const write = (suffix: string, rule: string, score: number, comment: string): void => {
@@ -100,7 +101,7 @@ export function limitPriorities(
     weights.length <= MAX_COMBINED && weights.every(({ score }) => score !== "attribute")
   );
   if (!canEnumerate) {
-    const offset = scaled(1) - Math.min(...ranges.map(({ lowest }) => lowest));
+    const offset = priorityToScore(1) - Math.min(...ranges.map(({ lowest }) => lowest));
     if (offset > 0) write("score-offset", "defined #uname", offset, OFFSET);
     return;
   }
@@ -129,18 +130,18 @@ const OFFSET =
  */
 export function reportUselessWeights(
   effects: readonly CheckEffect[],
-  place: Place,
-  judge: Judge,
+  place: VrrpPlacement,
+  reporter: KeepalivedReporter,
 ): void {
   const ranges = rangesOf(effects, place);
   const canOvertake = ranges.some((one, index) =>
     ranges.slice(index + 1).some(({ highest }) => limited(highest) > limited(one.lowest))
   );
-  if (ranges.length < 2 || place.staysBy !== null || canOvertake) return;
+  if (ranges.length < 2 || place.nopreemptLine !== null || canOvertake) return;
   for (
     const { entry } of ranges.flatMap(({ weights }) => weights).flatMap(({ tracked }) => tracked)
   ) {
-    judge.left(
+    reporter.left(
       entry,
       "this check can never cause a failover, because the weights do not exceed the difference " +
         "between the priorities; remove or increase the weight and convert again; if the script " +

@@ -14,7 +14,7 @@ export interface SourceLine {
   readonly columnOf: (index: number) => number;
 }
 
-export interface Source {
+export interface PreprocessedSource {
   readonly lines: readonly SourceLine[];
   /** The lines that an `@host` condition excludes for this host. */
   readonly elsewhere: readonly SourceLine[];
@@ -22,13 +22,13 @@ export interface Source {
 
 /** Limits that stop recursive definitions. No real file comes close to them. */
 const MAX_LINES = 50_000;
-const DEEPEST = 10;
-const LONGEST = 10_000;
+const MAX_DEPTH = 10;
+const MAX_LINE_LENGTH = 10_000;
 
 /**
  * @param host the name that `@name` conditions are compared with. If null, no `@name` line applies.
  */
-export function readSource(text: string, host: string | null): Source {
+export function preprocessKeepalivedConf(text: string, host: string | null): PreprocessedSource {
   const reader = new SourceReader(host);
   const physical = text.split(/\r?\n/);
   for (let at = 0; at < physical.length; at += 1) {
@@ -53,7 +53,7 @@ export function hostsNamedIn(text: string): readonly string[] {
   return [...new Set(names)];
 }
 
-class SourceReader implements Source {
+class SourceReader implements PreprocessedSource {
   readonly lines: SourceLine[] = [];
   readonly elsewhere: SourceLine[] = [];
   readonly #host: string | null;
@@ -80,7 +80,7 @@ class SourceReader implements Source {
       return;
     }
     const joined = text.replaceAll("\n", " ");
-    const filled = this.#fill(joined);
+    const filled = this.#expand(joined);
     if (filled === text) {
       this.#add({ line, text, columnOf: (index) => index + shift + 1 });
       return;
@@ -89,7 +89,7 @@ class SourceReader implements Source {
     const columnOf = () => column;
     // An expanded definition may itself start with a condition or another definition.
     for (const each of filled.split("\n")) {
-      if (/^\s*[@$]/.test(each) && depth < DEEPEST) this.read(each, line, depth + 1);
+      if (/^\s*[@$]/.test(each) && depth < MAX_DEPTH) this.read(each, line, depth + 1);
       else this.#add({ line, text: each, columnOf });
     }
   }
@@ -99,14 +99,14 @@ class SourceReader implements Source {
   }
 
   /** Expands `$NAME` and `${NAME}`. Undefined names stay unchanged. */
-  #fill(text: string): string {
+  #expand(text: string): string {
     let filled = text;
-    for (let round = 0; round < DEEPEST; round += 1) {
+    for (let round = 0; round < MAX_DEPTH; round += 1) {
       const next = filled.replaceAll(
         /\$\{(\w+)\}|\$(\w+)(?=\s|$)/g,
         (found, braced, bare) => this.#definitions.get(braced ?? bare) ?? found,
       );
-      if (next === filled || next.length > LONGEST) break;
+      if (next === filled || next.length > MAX_LINE_LENGTH) break;
       filled = next;
     }
     return filled;

@@ -1,24 +1,24 @@
 /** Reads the checks that an instance tracks, and the weight of each. */
-import type { Entry } from "./entry.ts";
-import type { Host } from "./host.ts";
-import type { Judge } from "./judge.ts";
+import type { KeepalivedEntry } from "./entry.ts";
+import type { KeepalivedHost } from "./host.ts";
+import type { KeepalivedReporter } from "./judge.ts";
 
 const KINDS = ["track_interface", "track_script", "track_process", "track_file"] as const;
 
-export interface Tracked {
+export interface TrackedCheck {
   /** The host whose instance tracks the check. */
-  readonly host: Host;
+  readonly host: KeepalivedHost;
   readonly kind: typeof KINDS[number];
   /** The name of the interface, or of the `vrrp_script` or similar block. */
   readonly name: string;
   /** The weight on the tracking line. If null, the weight in the check's definition applies. */
-  readonly weight: Weight | null;
+  readonly weight: CheckWeight | null;
   /** The reason why keepalived does not apply a weight here. */
   readonly weightsDisabledBy?: "a sync group" | "priority 255";
-  readonly entry: Entry;
+  readonly entry: KeepalivedEntry;
 }
 
-export interface Weight {
+export interface CheckWeight {
   /**
    * The priority adjustment. With 0, a failure puts the instance into the FAULT state, so that it
    * leaves the host.
@@ -28,16 +28,16 @@ export interface Weight {
   readonly isReversed: boolean;
 }
 
-export const trackedIn = (
-  host: Host,
-  blocks: ReadonlyMap<string, readonly Entry[]>,
-  judge: Judge,
-): readonly Tracked[] =>
+export const readTrackedChecks = (
+  host: KeepalivedHost,
+  blocks: ReadonlyMap<string, readonly KeepalivedEntry[]>,
+  reporter: KeepalivedReporter,
+): readonly TrackedCheck[] =>
   KINDS.flatMap((kind) =>
-    (blocks.get(kind) ?? []).map((entry): Tracked => {
+    (blocks.get(kind) ?? []).map((entry): TrackedCheck => {
       const [word, ...rest] = entry.args;
       const words = word === "weight" ? rest : entry.args;
-      const weight = words.length === 0 ? null : readWeight(entry, words, judge);
+      const weight = words.length === 0 ? null : readWeight(entry, words, reporter);
       return { host, kind, name: entry.keyword, weight, entry };
     })
   );
@@ -46,14 +46,14 @@ export const trackedIn = (
  * Parses a weight such as `-20` or `2 reverse`. Reports an error and returns null if it is invalid.
  */
 export function readWeight(
-  entry: Entry,
+  entry: KeepalivedEntry,
   [text = "", ...rest]: readonly string[],
-  judge: Judge,
-): Weight | null {
+  reporter: KeepalivedReporter,
+): CheckWeight | null {
   if (/^[+-]?\d{1,3}$/.test(text) && Math.abs(Number(text)) <= 254) {
     return { value: Number(text), isReversed: rest[0] === "reverse" };
   }
-  judge.refused(entry, `${text || "an empty value"} is not a weight between -253 and 253`);
+  reporter.refused(entry, `${text || "an empty value"} is not a weight between -253 and 253`);
   return null;
 }
 
@@ -61,17 +61,17 @@ export function readWeight(
  * Returns the numeric value of a directive. Null if the directive is missing, or if it is invalid
  * or out of range, which is reported.
  */
-export function numberOf(
-  said: ReadonlyMap<string, Entry>,
+export function readNumberDirective(
+  directives: ReadonlyMap<string, KeepalivedEntry>,
   word: string,
-  [least, most]: readonly [number, number],
-  judge: Judge,
+  [min, max]: readonly [number, number],
+  reporter: KeepalivedReporter,
 ): number | null {
-  const entry = said.get(word);
+  const entry = directives.get(word);
   if (entry === undefined) return null;
   const text = entry.args[0] ?? "";
   const value = Number(text);
-  if (/^\d+(\.\d+)?$/.test(text) && value >= least && value <= most) return value;
-  judge.refused(entry, `${text || "an empty value"} is not a number between ${least} and ${most}`);
+  if (/^\d+(\.\d+)?$/.test(text) && value >= min && value <= max) return value;
+  reporter.refused(entry, `${text || "an empty value"} is not a number between ${min} and ${max}`);
   return null;
 }

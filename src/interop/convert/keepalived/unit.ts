@@ -2,42 +2,47 @@
  * Merges the hosts' files into units. A unit fails over as a whole: one `vrrp_instance`, or all
  * instances of a `vrrp_sync_group`.
  */
-import type { Statement } from "../statement.ts";
-import type { Entry } from "./entry.ts";
-import { blocksOf, type Host } from "./host.ts";
-import { type Instance, readInstance } from "./instance.ts";
-import type { Judge } from "./judge.ts";
+import type { SourceStatement } from "../statement.ts";
+import type { KeepalivedEntry } from "./entry.ts";
+import { type KeepalivedHost, topLevelBlocksOf } from "./host.ts";
+import { readVrrpInstance, type VrrpInstance } from "./instance.ts";
+import type { KeepalivedReporter } from "./judge.ts";
 
-export interface Unit {
+export interface VrrpUnit {
   /** The name of the instance or sync group in the first file. */
   readonly name: string;
-  readonly statements: readonly Statement[];
-  readonly routers: readonly Router[];
+  readonly statements: readonly SourceStatement[];
+  readonly routers: readonly VirtualRouter[];
   /** The definition of the sync group on each host. Empty for a standalone instance. */
   readonly groups: readonly SyncGroup[];
 }
 
 export interface SyncGroup {
   /** The group's own directives, parsed like those of an instance. */
-  readonly shared: Instance;
+  readonly shared: VrrpInstance;
   /** The lines that list the group's instances. */
-  readonly lines: readonly Entry[];
-  readonly members: readonly Router[];
+  readonly lines: readonly KeepalivedEntry[];
+  readonly members: readonly VirtualRouter[];
 }
 
 /** One virtual router: the matching instances on all hosts. Never empty. */
-export type Router = readonly Instance[];
+export type VirtualRouter = readonly VrrpInstance[];
 
-export function unitsOf(hosts: readonly Host[], judge: Judge): readonly Unit[] {
+export function readVrrpUnits(
+  hosts: readonly KeepalivedHost[],
+  reporter: KeepalivedReporter,
+): readonly VrrpUnit[] {
   const instances = hosts.map((host) =>
-    blocksOf(host, "vrrp_instance").map((entry) => readInstance(host, entry, judge))
+    topLevelBlocksOf(host, "vrrp_instance").map((entry) => readVrrpInstance(host, entry, reporter))
   );
-  const routers = routersOf(instances, judge);
+  const routers = routersOf(instances, reporter);
   const groups = hosts.flatMap((host) =>
-    blocksOf(host, "vrrp_sync_group").map((entry) => readGroup(host, entry, routers, judge))
+    topLevelBlocksOf(host, "vrrp_sync_group").map((entry) =>
+      readGroup(host, entry, routers, reporter)
+    )
   );
-  const placed = new Set<Router>();
-  return routers.flatMap((router): readonly Unit[] => {
+  const placed = new Set<VirtualRouter>();
+  return routers.flatMap((router): readonly VrrpUnit[] => {
     if (placed.has(router)) return [];
     const around = groups.filter(({ members }) => members.includes(router));
     const members = new Set([router, ...around.flatMap((group) => group.members)]);
@@ -50,13 +55,16 @@ export function unitsOf(hosts: readonly Host[], judge: Judge): readonly Unit[] {
 }
 
 /** Matches instances across hosts by `virtual_router_id`, because their names may differ. */
-function routersOf(hosts: readonly (readonly Instance[])[], judge: Judge): readonly Router[] {
-  const routers: Instance[][] = [];
+function routersOf(
+  hosts: readonly (readonly VrrpInstance[])[],
+  reporter: KeepalivedReporter,
+): readonly VirtualRouter[] {
+  const routers: VrrpInstance[][] = [];
   for (const instances of hosts) {
     const free = new Set(routers);
     for (const instance of instances) {
       const same = [...free].filter(([first]) =>
-        first && numberOfRouter(first) === numberOfRouter(instance)
+        first && routerIdOf(first) === routerIdOf(instance)
       );
       const router = same.find(([first]) => first?.name === instance.name) ?? same[0];
       if (router === undefined) routers.push([instance]);
@@ -65,7 +73,7 @@ function routersOf(hosts: readonly (readonly Instance[])[], judge: Judge): reado
     }
   }
   for (const instance of routers.filter(({ length }) => length < hosts.length).flat()) {
-    judge.left(instance, NOT_EVERYWHERE);
+    reporter.left(instance, NOT_EVERYWHERE);
   }
   return routers;
 }
@@ -74,17 +82,18 @@ const NOT_EVERYWHERE =
   "only some hosts define this instance, but hb can run it on any node; to ban " +
   'a node, add a [[location]] with score = "-INFINITY"';
 
-const numberOfRouter = ({ said }: Instance): string => said.get("virtual_router_id")?.args[0] ?? "";
+const routerIdOf = ({ directives }: VrrpInstance): string =>
+  directives.get("virtual_router_id")?.args[0] ?? "";
 
 function readGroup(
-  host: Host,
-  entry: Entry,
-  routers: readonly Router[],
-  judge: Judge,
+  host: KeepalivedHost,
+  entry: KeepalivedEntry,
+  routers: readonly VirtualRouter[],
+  reporter: KeepalivedReporter,
 ): SyncGroup {
   const own = (entry.block ?? []).filter(({ keyword }) => keyword !== "group");
   const lists = (entry.block ?? []).filter(({ keyword }) => keyword === "group");
-  lists.forEach((list) => judge.nameless(list));
+  lists.forEach((list) => reporter.checkUnnamedBlock(list));
   const lines = lists.flatMap(({ block }) => block ?? []);
   const members = lines.flatMap((line) =>
     [line.keyword, ...line.args].flatMap((name) => {
@@ -92,7 +101,7 @@ function readGroup(
         router.some((instance) => instance.host === host && instance.name === name)
       );
       if (found.length === 0) {
-        judge.refused(
+        reporter.refused(
           line,
           `vrrp_instance ${name} is not defined; keepalived ignores this reference`,
         );
@@ -101,7 +110,7 @@ function readGroup(
     })
   );
   if (members.length === 0) {
-    judge.refused(entry, "keepalived ignores a sync group that has no instances in group { … }");
+    reporter.refused(entry, "keepalived ignores a sync group that has no instances in group { … }");
   }
-  return { shared: readInstance(host, { ...entry, block: own }, judge), lines, members };
+  return { shared: readVrrpInstance(host, { ...entry, block: own }, reporter), lines, members };
 }

@@ -1,23 +1,23 @@
 /** Collects the checks that an instance or a sync group tracks. */
 import { carrierAttribute, resourceId } from "../../../model/mod.ts";
-import type { Table } from "../draft.ts";
-import { blocksOf } from "./host.ts";
-import type { Instance } from "./instance.ts";
-import type { Judge } from "./judge.ts";
+import type { DraftTable } from "../draft.ts";
+import { topLevelBlocksOf } from "./host.ts";
+import type { VrrpInstance } from "./instance.ts";
+import type { KeepalivedReporter } from "./judge.ts";
 import { namedLocation } from "./priorities.ts";
-import type { Tracked } from "./tracked.ts";
-import type { SyncGroup, Unit } from "./unit.ts";
+import type { TrackedCheck } from "./tracked.ts";
+import type { SyncGroup, VrrpUnit } from "./unit.ts";
 
 /**
  * Returns all checks of a unit. Implicit interface checks are included only if there are several
  * interfaces; otherwise `requireCarrier` replaces them.
  */
-export function trackedBy(
-  { routers, groups }: Unit,
+export function checksTrackedBy(
+  { routers, groups }: VrrpUnit,
   interfaces: ReadonlySet<string>,
-): readonly Tracked[] {
+): readonly TrackedCheck[] {
   const ofInstances = routers.flat().flatMap((instance) => {
-    const weightsDisabledBy = whyUnweighted(instance, groups);
+    const weightsDisabledBy = reasonWeightsAreIgnored(instance, groups);
     return instance.tracked.map((one) => ({ ...one, weightsDisabledBy }));
   });
   return [
@@ -28,26 +28,30 @@ export function trackedBy(
 }
 
 /** keepalived tracks the interfaces of an instance and of its addresses. */
-function implicitlyTracked(instance: Instance): readonly Tracked[] {
-  const { host, said, addresses } = instance;
-  const primary = said.get("interface");
+function implicitlyTracked(instance: VrrpInstance): readonly TrackedCheck[] {
+  const { host, directives, addresses } = instance;
+  const primary = directives.get("interface");
   const exempt = tracksPrimary(instance) ? null : primary?.args[0];
   const weight = { value: 0, isReversed: false };
   return [...primary ? [{ interface: primary.args[0], entry: primary }] : [], ...addresses]
-    .flatMap(({ interface: name, entry }): readonly Tracked[] =>
+    .flatMap(({ interface: name, entry }): readonly TrackedCheck[] =>
       name && name !== exempt ? [{ host, kind: "track_interface", name, weight, entry }] : []
     );
 }
 
-const tracksPrimary = ({ host, statement }: Instance): boolean =>
-  !blocksOf(host, "vrrp_instance").find((entry) => entry.statement === statement)?.block
+const tracksPrimary = ({ host, statement }: VrrpInstance): boolean =>
+  !topLevelBlocksOf(host, "vrrp_instance").find((entry) => entry.statement === statement)?.block
     ?.some(({ keyword }) => keyword === "dont_track_primary");
 
 /**
  * Bans nodes that have no carrier. Otherwise an unplugged node would start the virtual IP, because
  * it has lost its peers.
  */
-export function requireCarrier({ routers }: Unit, table: Table, { draft }: Judge): void {
+export function requireCarrier(
+  { routers }: VrrpUnit,
+  table: DraftTable,
+  { draft }: KeepalivedReporter,
+): void {
   if (!routers.flat().every(tracksPrimary)) return;
   const name = String(table.get("name"));
   const [address] = [table.get("members") ?? name].flat();
@@ -60,14 +64,15 @@ export function requireCarrier({ routers }: Unit, table: Table, { draft }: Judge
     .set("score", "-INFINITY", "");
 }
 
-function whyUnweighted(
-  { host, said }: Instance,
+function reasonWeightsAreIgnored(
+  { host, directives }: VrrpInstance,
   groups: readonly SyncGroup[],
-): Tracked["weightsDisabledBy"] {
+): TrackedCheck["weightsDisabledBy"] {
   const group = groups.find(({ shared }) => shared.host === host);
   const allowsWeights = group === undefined ||
-    blocksOf(host, "vrrp_sync_group").find(({ args }) => args[0] === group.shared.name)?.block
+    topLevelBlocksOf(host, "vrrp_sync_group").find(({ args }) => args[0] === group.shared.name)
+      ?.block
       ?.some(({ keyword }) => ["sync_group_tracking_weight", "global_tracking"].includes(keyword));
   if (!allowsWeights) return "a sync group";
-  return said.get("priority")?.args[0] === "255" ? "priority 255" : undefined;
+  return directives.get("priority")?.args[0] === "255" ? "priority 255" : undefined;
 }

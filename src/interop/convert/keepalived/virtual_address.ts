@@ -1,7 +1,7 @@
 /** Parses a line of `virtual_ipaddress`: an address followed by options of `ip address add`. */
 import { parseNetwork } from "../../../config/mod.ts";
-import type { Entry } from "./entry.ts";
-import type { Judge } from "./judge.ts";
+import type { KeepalivedEntry } from "./entry.ts";
+import type { KeepalivedReporter } from "./judge.ts";
 
 export interface VirtualAddress {
   /** The address in the format of `hb:vip`, such as `10.0.0.5/24` or `fd00::5/64`. */
@@ -12,7 +12,7 @@ export interface VirtualAddress {
   readonly label: string | null;
   /** The `preferred_lft` option, in seconds or "forever". Null selects the default of `hb:vip`. */
   readonly preferredLifetime: string | null;
-  readonly entry: Entry;
+  readonly entry: KeepalivedEntry;
 }
 
 const WITH_VALUE = ["dev", "label", "brd", "broadcast", "scope", "peer", "preferred_lft"];
@@ -20,14 +20,17 @@ const WITH_VALUE = ["dev", "label", "brd", "broadcast", "scope", "peer", "prefer
 const UNSUPPORTED_FLAGS = ["home", "-nodad", "autojoin", "noprefixroute", "mngtmpaddr"];
 
 /** Parses an address line. Reports an error and returns null if the address is invalid. */
-export function readAddress(entry: Entry, judge: Judge): VirtualAddress | null {
+export function readVirtualAddress(
+  entry: KeepalivedEntry,
+  reporter: KeepalivedReporter,
+): VirtualAddress | null {
   const { keyword, args } = entry;
   const [plain = "", prefix] = keyword.split("/");
   const isAddress = parseNetwork(keyword) !== null;
   // Text that does not resemble an address is kept as a placeholder: <VIP>, {{ vip }},
   // KEEPALIVED_VIP.
   if (!isAddress && /^[\da-fA-F.:/]*$/.test(keyword)) {
-    judge.refused(entry, `${keyword} is not a valid address; keepalived ignores it`);
+    reporter.refused(entry, `${keyword} is not a valid address; keepalived ignores it`);
     return null;
   }
   const options = new Map<string, string>();
@@ -36,26 +39,26 @@ export function readAddress(entry: Entry, judge: Judge): VirtualAddress | null {
     if (WITH_VALUE.includes(word)) options.set(word, args[at += 1] ?? "");
     else if (word === "use_vmac") options.set(word, "");
     else if (word === "no_track") {
-      judge.left(entry, "hb restores a removed address despite no_track");
+      reporter.left(entry, "hb restores a removed address despite no_track");
     } else if (UNSUPPORTED_FLAGS.includes(word)) {
-      judge.left(entry, `hb:vip does not support the address flag ${word}`);
-    } else judge.refused(entry, `hb convert does not recognize the address option ${word}`);
+      reporter.left(entry, `hb:vip does not support the address flag ${word}`);
+    } else reporter.refused(entry, `hb convert does not recognize the address option ${word}`);
   }
   for (const word of WITH_VALUE.filter((each) => options.get(each) === "")) {
-    judge.refused(entry, `the address option ${word} needs a value`);
+    reporter.refused(entry, `the address option ${word} needs a value`);
     options.delete(word);
   }
   const label = /^[^:]+:([\w.-]+)$/.exec(options.get("label") ?? "")?.[1] ?? null;
-  judgeOptions(entry, options, label, judge);
+  reportUnsupportedOptions(entry, options, label, reporter);
   // Without a prefix length, keepalived uses /32 or /128.
   const isIpv6 = plain.includes(":");
   const length = prefix ?? (isIpv6 ? "128" : "32");
   if (!isIpv6 && options.delete("preferred_lft")) {
-    judge.refused(entry, "preferred_lft requires an IPv6 address");
+    reporter.refused(entry, "preferred_lft requires an IPv6 address");
   }
   const broadcast = options.get("brd") ?? options.get("broadcast") ?? "+";
   if (broadcast !== "+" && broadcast !== subnetBroadcast(plain, Number(length))) {
-    judge.left(entry, `hb:vip uses the subnet's broadcast address, not ${broadcast}`);
+    reporter.left(entry, `hb:vip uses the subnet's broadcast address, not ${broadcast}`);
   }
   return {
     address: isAddress ? `${plain.toLowerCase()}/${length}` : keyword,
@@ -72,27 +75,27 @@ const subnetBroadcast = (address: string, length: number): string =>
     .map((octet, index) => Number(octet) | 255 >> Math.min(8, Math.max(0, length - 8 * index)))
     .join(".");
 
-function judgeOptions(
-  entry: Entry,
+function reportUnsupportedOptions(
+  entry: KeepalivedEntry,
   options: ReadonlyMap<string, string>,
   label: string | null,
-  judge: Judge,
+  reporter: KeepalivedReporter,
 ): void {
   if (options.has("label") && label === null) {
-    judge.left(entry, `invalid label ${options.get("label")}; expected INTERFACE:NAME`);
+    reporter.left(entry, `invalid label ${options.get("label")}; expected INTERFACE:NAME`);
   }
   const scope = options.get("scope") ?? "global";
   if (scope !== "global") {
-    judge.left(entry, `hb adds the address with scope global, not ${scope}`);
+    reporter.left(entry, `hb adds the address with scope global, not ${scope}`);
   }
   if (options.has("peer")) {
-    judge.left(
+    reporter.left(
       entry,
       "hb:vip does not support peer addresses; use your own agent for a tunnel endpoint",
     );
   }
   if (options.has("use_vmac")) {
-    judge.left(
+    reporter.left(
       entry,
       "hb does not support virtual MAC addresses; the virtual IP uses the " +
         "interface's MAC address, and hb sends gratuitous ARP",

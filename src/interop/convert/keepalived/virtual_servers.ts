@@ -2,9 +2,9 @@
  * hb is not a load balancer. It copies `virtual_server` blocks to a file for keepalived's
  * checker-only mode, and runs that keepalived on every node as a clone.
  */
-import type { Entry } from "./entry.ts";
-import { blocksOf, type Host } from "./host.ts";
-import type { Judge } from "./judge.ts";
+import type { KeepalivedEntry } from "./entry.ts";
+import { type KeepalivedHost, topLevelBlocksOf } from "./host.ts";
+import type { KeepalivedReporter } from "./judge.ts";
 
 const UNIT = "keepalived-lvs";
 const CONFIG_PATH = `/etc/keepalived/${UNIT}.conf`;
@@ -30,14 +30,14 @@ const SHARED =
 
 /** @param units the resources and groups that contain the virtual IPs. */
 export function writeVirtualServers(
-  hosts: readonly Host[],
+  hosts: readonly KeepalivedHost[],
   units: readonly string[],
-  judge: Judge,
+  reporter: KeepalivedReporter,
 ): void {
-  const servers = hosts.flatMap((host) => blocksOf(host, "virtual_server"));
+  const servers = hosts.flatMap((host) => topLevelBlocksOf(host, "virtual_server"));
   if (servers.length === 0) return;
-  const { draft } = judge;
-  const texts = hosts.map((host) => checkerConfig(host, judge));
+  const { draft } = reporter;
+  const texts = hosts.map((host) => checkerConfig(host, reporter));
   // keepalived compares @NAME with the host name up to its first dot.
   const body = new Set(texts).size === 1
     ? texts.slice(0, 1)
@@ -55,22 +55,25 @@ export function writeVirtualServers(
     .note(
       `(*) Install ${UNIT}.conf and ${UNIT}.service on every node, and keep keepalived installed.`,
     )
-    .set("name", resource, judge.cite(servers)).set("agent", `systemd:${UNIT}`, "");
+    .set("name", resource, reporter.cite(servers)).set("agent", `systemd:${UNIT}`, "");
   const clone = draft.freeName(`${resource}-clone`);
   draft.table("[[clone]]").set("name", clone, "").set("of", resource, "");
   for (const unit of units) {
     draft.table("[[colocation]]").set("resource", unit, "")
       .set("with", clone, "a virtual IP leaves a node whose load balancer has failed");
   }
-  if (hosts.some((host) => blocksOf(host, "virtual_server").length === 0)) {
+  if (hosts.some((host) => topLevelBlocksOf(host, "virtual_server").length === 0)) {
     for (const server of servers) {
-      judge.left(server, "only some hosts have virtual servers, but the clone runs on all nodes");
+      reporter.left(
+        server,
+        "only some hosts have virtual servers, but the clone runs on all nodes",
+      );
     }
   }
 }
 
-function checkerConfig(host: Host, judge: Judge): string {
-  const blocks = (...keywords: readonly string[]): readonly Entry[] =>
+function checkerConfig(host: KeepalivedHost, reporter: KeepalivedReporter): string {
+  const blocks = (...keywords: readonly string[]): readonly KeepalivedEntry[] =>
     (host.entries ?? []).filter(({ keyword }) => keywords.includes(keyword));
   const servers = blocks("SSL", "virtual_server_group", "virtual_server");
   const uses = (check: string): boolean => servers.some(({ source }) => source.includes(check));
@@ -81,7 +84,7 @@ function checkerConfig(host: Host, judge: Judge): string {
   ];
   const globals = blocks("global_defs").flatMap(({ block }) => block ?? [])
     .filter(({ keyword }) => CHECKER_ONLY.test(keyword) || SHARED.test(keyword));
-  judge.cite([
+  reporter.cite([
     ...copied.flatMap((entry) => [entry, ...entry.block ?? []]),
     ...globals.filter(({ keyword }) => CHECKER_ONLY.test(keyword)),
   ]);

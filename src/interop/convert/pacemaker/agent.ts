@@ -2,21 +2,21 @@
 import type { Element } from "../../cib/mod.ts";
 import {
   explainCorosyncAgent,
-  paramName,
+  explainInvalidParamName,
   tomlKey,
   type TomlTable,
   VIP_PARAMS,
 } from "../../../config/mod.ts";
-import { own } from "../../../base/mod.ts";
+import { getOwn } from "../../../base/mod.ts";
 import { formatAgentRef, parseAgentRef, runsInProcess } from "../../../model/mod.ts";
-import { type Table, widthOf } from "../draft.ts";
-import type { Configuration, Pair } from "./configuration.ts";
+import { type DraftTable, prefixLengthOfNetmask } from "../draft.ts";
+import type { EffectiveNvPair, TrackedCib } from "./configuration.ts";
 
 /**
  * Formats a primitive's `class`, `provider` and `type` as an agent name. Null if the name is
  * invalid or denotes a built-in agent.
  */
-export function agentText({ attributes }: Element): string | null {
+export function formatCibAgent({ attributes }: Element): string | null {
   const { class: standard = "", provider = "", type = "" } = attributes;
   const text = standard === "ocf"
     ? `ocf:${provider}:${type}`
@@ -26,7 +26,7 @@ export function agentText({ attributes }: Element): string | null {
 }
 
 /** Maps the IPaddr2 parameters that hb:vip supports to their names in hb:vip. */
-const OF_VIP: Readonly<Record<string, string>> = {
+const IPADDR_TO_VIP_PARAM: Readonly<Record<string, string>> = {
   ip: "address",
   cidr_netmask: "address",
   nic: "interface",
@@ -38,7 +38,7 @@ export function ipaddrParams(params: TomlTable): ReadonlyMap<string, string> | n
   const [, ip, netmask] = /^([^\s,/]+)(?:\/(\d+))?$/.exec(String(params["address"] ?? "")) ?? [];
   if (ip === undefined) return null;
   return new Map(
-    Object.entries(OF_VIP).flatMap(([name, key]) => {
+    Object.entries(IPADDR_TO_VIP_PARAM).flatMap(([name, key]) => {
       const value = key !== "address" ? params[key] : name === "ip" ? ip : netmask;
       return value === undefined ? [] : [[name, String(value)]];
     }),
@@ -52,14 +52,14 @@ export function ipaddrParams(params: TomlTable): ReadonlyMap<string, string> | n
  * has no deep monitors.
  */
 export function setAgent(
-  configuration: Configuration,
-  table: Table,
+  configuration: TrackedCib,
+  table: DraftTable,
   element: Element,
-  params: readonly Pair[],
+  params: readonly EffectiveNvPair[],
   alone: boolean,
 ): void {
-  const agent = agentText(element);
-  const said = ["class", "provider", "type"];
+  const agent = formatCibAgent(element);
+  const agentAttributes = ["class", "provider", "type"];
   if (agent === null) return;
   // A resource with an unsupported agent stays in the file, so that its dependents cannot start
   // without it.
@@ -69,12 +69,12 @@ export function setAgent(
   }
   const address = alone && /^ocf:heartbeat:IPaddr2?$/.test(agent) ? addressOf(params) : null;
   if (address !== null) {
-    configuration.set(table, "agent", "hb:vip", element, ...said);
-    const pairs = params.filter(({ name }) => own(OF_VIP, name) === "address");
+    configuration.set(table, "agent", "hb:vip", element, ...agentAttributes);
+    const pairs = params.filter(({ name }) => getOwn(IPADDR_TO_VIP_PARAM, name) === "address");
     const places = pairs.flatMap((pair) => configuration.of(pair.element));
     configuration.setBy(table, "params.address", address, places);
     for (const { name, value, element } of params) {
-      const here = own(OF_VIP, name);
+      const here = getOwn(IPADDR_TO_VIP_PARAM, name);
       if (here !== "address") configuration.set(table, `params.${here}`, value, element);
     }
   } else if (agent.startsWith("heartbeat:")) {
@@ -82,11 +82,13 @@ export function setAgent(
       .toSorted((one, other) => Number(one.name) - Number(other.name));
     const text = [agent, ...places.map(({ value }) => value)].join("::");
     const origin = [element, ...places.map((pair) => pair.element)]
-      .flatMap((one) => one === element ? configuration.of(one, ...said) : configuration.of(one));
+      .flatMap((one) =>
+        one === element ? configuration.of(one, ...agentAttributes) : configuration.of(one)
+      );
     configuration.setBy(table, "agent", text, origin);
     setParams(configuration, table, params.filter((pair) => !places.includes(pair)));
   } else {
-    configuration.set(table, "agent", agent, element, ...said);
+    configuration.set(table, "agent", agent, element, ...agentAttributes);
     if (element.attributes["class"] === "service") {
       table.note(
         "Pacemaker prefers an init script of this name. If one exists, use lsb:NAME instead.",
@@ -97,20 +99,20 @@ export function setAgent(
 }
 
 export function setParams(
-  configuration: Configuration,
-  table: Table,
-  params: readonly Pair[],
+  configuration: TrackedCib,
+  table: DraftTable,
+  params: readonly EffectiveNvPair[],
 ): void {
   for (const { name, value, element } of params) {
     if (value === "lrm://") {
-      configuration.tell(
+      configuration.report(
         "left",
         element,
         "copy this value from its file in /var/lib/pacemaker/lrm/secrets",
       );
-    } else if (paramName(name) === null) {
+    } else if (explainInvalidParamName(name) === null) {
       configuration.set(table, `params.${tomlKey(name)}`, value, element);
-    } else configuration.tell("left", element, paramName(name) ?? "");
+    } else configuration.report("left", element, explainInvalidParamName(name) ?? "");
   }
 }
 
@@ -118,18 +120,20 @@ export function setParams(
  * Returns the hb:vip address, such as `10.0.0.5/24`. Null if hb:vip cannot express all the IPaddr2
  * parameters.
  */
-function addressOf(params: readonly Pair[]): string | null {
+function addressOf(params: readonly EffectiveNvPair[]): string | null {
   const values = new Map(params.map(({ name, value }) => [name, value]));
-  const card = values.get("nic");
-  if ([...values.keys()].some((name) => own(OF_VIP, name) === undefined)) return null;
-  if (card !== undefined && !/^[^\s/:]{1,15}$/.test(card)) return null;
+  const nic = values.get("nic");
+  if ([...values.keys()].some((name) => getOwn(IPADDR_TO_VIP_PARAM, name) === undefined)) {
+    return null;
+  }
+  if (nic !== undefined && !/^[^\s/:]{1,15}$/.test(nic)) return null;
   const label = values.get("iflabel");
-  if (label !== undefined && VIP_PARAMS.label.explain(label, { interface: card })) return null;
+  if (label !== undefined && VIP_PARAMS.label.explain(label, { interface: nic })) return null;
   const ip = values.get("ip") ?? "";
   const netmask = values.get("cidr_netmask");
   const isIpv6 = ip.includes(":");
-  if (isIpv6 ? card === undefined : !/^\d+\.\d+\.\d+\.\d+$/.test(ip)) return null;
+  if (isIpv6 ? nic === undefined : !/^\d+\.\d+\.\d+\.\d+$/.test(ip)) return null;
   if (netmask === undefined) return isIpv6 ? null : ip;
-  const prefix = /^\d+$/.test(netmask) ? Number(netmask) : widthOf(netmask);
+  const prefix = /^\d+$/.test(netmask) ? Number(netmask) : prefixLengthOfNetmask(netmask);
   return !prefix ? null : `${ip}/${prefix}`;
 }

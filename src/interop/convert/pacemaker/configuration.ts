@@ -5,55 +5,55 @@
 import {
   childOf,
   childrenOf,
+  CibReadContext,
   descendantsOf,
   type Element,
-  pairsOf,
-  type Place,
-  Reading,
-  sortedSets,
+  nvpairElementsOf,
+  sortedNvSets,
+  type XmlPosition,
 } from "../../cib/mod.ts";
 import type { TomlValue } from "../../../config/mod.ts";
 import { redact, secretsAmong } from "../../../model/mod.ts";
-import type { Table } from "../draft.ts";
-import type { Remark, Statement } from "../statement.ts";
-import type { Task } from "../task.ts";
+import type { DraftTable } from "../draft.ts";
+import type { ConversionRemark, SourceStatement } from "../statement.ts";
+import type { ConversionTask } from "../task.ts";
 
 /** The `nvpair` that takes precedence among all sets that define its name. */
-export interface Pair {
+export interface EffectiveNvPair {
   readonly name: string;
   readonly value: string;
   readonly element: Element;
 }
 
 /** The statements of one element, by attribute name. */
-type Attributes = ReadonlyMap<string, Statement>;
+type Attributes = ReadonlyMap<string, SourceStatement>;
 
 /** A CIB as read from a file, with a function that quotes an element as it is written there. */
-export interface Entry {
+export interface CibSource {
   readonly file: string;
   readonly cib: Element;
   readonly textOf: (element: Element, attribute?: string) => string;
 }
 
-export class Configuration {
-  readonly #statements: ReadonlyMap<Place, Attributes>;
-  readonly reading: Reading;
+export class TrackedCib {
+  readonly #statements: ReadonlyMap<XmlPosition, Attributes>;
+  readonly reading: CibReadContext;
   /** The statements of `id` and `id-ref` attributes, which only link the elements of a CIB. */
-  readonly #ids = new Set<Statement>();
-  readonly #needless = new Map<string, Statement[]>();
+  readonly #ids = new Set<SourceStatement>();
+  readonly #needless = new Map<string, SourceStatement[]>();
   /** All statements in `#needless`, whose remarks are deferred until the end. */
-  readonly #waiting = new Set<Statement>();
+  readonly #waiting = new Set<SourceStatement>();
 
   /**
    * @param root the configuration, upgraded to the current schema. Its elements keep their source
    * positions from `entries`.
    */
   constructor(
-    readonly task: Pick<Task, "draft" | "account">,
+    readonly task: Pick<ConversionTask, "draft" | "account">,
     readonly root: Element,
-    entries: readonly Entry[],
+    entries: readonly CibSource[],
   ) {
-    const statements = new Map<Place, Attributes>();
+    const statements = new Map<XmlPosition, Attributes>();
     for (const entry of entries) {
       const read = childOf(entry.cib, "configuration");
       for (const element of read === null ? [] : descendantsOf(read)) {
@@ -69,7 +69,7 @@ export class Configuration {
     }
     this.#statements = statements;
     // Date rules are converted without being evaluated, so the current time does not matter.
-    this.reading = new Reading(root, 0);
+    this.reading = new CibReadContext(root, 0);
   }
 
   section(name: string): Element | null {
@@ -80,7 +80,7 @@ export class Configuration {
    * Returns the statements of the named attributes of an element, or of all its attributes if none
    * is named.
    */
-  of(element: Element, ...names: readonly string[]): readonly Statement[] {
+  of(element: Element, ...names: readonly string[]): readonly SourceStatement[] {
     const all: Attributes = (element.at && this.#statements.get(element.at)) ?? new Map();
     const named = names.length === 0
       ? [...all.values()]
@@ -90,7 +90,7 @@ export class Configuration {
 
   /** Sets a key, with the named attributes of `element` as its origin. */
   set(
-    table: Table,
+    table: DraftTable,
     key: string,
     value: TomlValue,
     element: Element,
@@ -102,22 +102,27 @@ export class Configuration {
   /**
    * Sets a key from the given statements. Overlapping statements on one line are quoted only once.
    */
-  setBy(table: Table, key: string, value: TomlValue, said: readonly Statement[]): void {
-    const places = said.filter((one, index) =>
-      !said.some((other, at) =>
+  setBy(
+    table: DraftTable,
+    key: string,
+    value: TomlValue,
+    sources: readonly SourceStatement[],
+  ): void {
+    const places = sources.filter((one, index) =>
+      !sources.some((other, at) =>
         other.file === one.file && other.line === one.line && other.text.includes(one.text) &&
         (other.text !== one.text || at < index)
       )
     );
     table.set(key, value, places.length === 0 ? "the value that Pacemaker uses" : places);
-    for (const one of said) this.task.account.carried(one);
+    for (const one of sources) this.task.account.carried(one);
   }
 
   /**
    * Marks the named attributes of an element and its descendants as converted, because the new file
    * implies them.
    */
-  usual(element: Element, ...names: readonly string[]): void {
+  markImplied(element: Element, ...names: readonly string[]): void {
     for (const part of [element, ...descendantsOf(element)]) {
       const known = names.filter((name) => Object.hasOwn(part.attributes, name));
       if (known.length > 0) this.carried(part, ...known);
@@ -128,18 +133,26 @@ export class Configuration {
    * Adds a remark on an element and its descendants. Statements that already have an outcome keep
    * it.
    */
-  tell(fate: Remark["fate"], element: Element, text: string): void {
-    this.tellOf(fate, [element, ...descendantsOf(element)].flatMap((one) => this.of(one)), text);
+  report(fate: ConversionRemark["fate"], element: Element, text: string): void {
+    this.reportStatements(
+      fate,
+      [element, ...descendantsOf(element)].flatMap((one) => this.of(one)),
+      text,
+    );
   }
 
-  tellOf(fate: Remark["fate"], statements: readonly Statement[], text: string): void {
-    const open = statements.filter((one) => this.isOpen(one));
+  reportStatements(
+    fate: ConversionRemark["fate"],
+    statements: readonly SourceStatement[],
+    text: string,
+  ): void {
+    const open = statements.filter((one) => this.isUnhandled(one));
     if (fate !== "needless") this.task.account.gathered(fate, open, text);
     else {
-      const said = open.filter((one) => !this.#ids.has(one));
+      const sources = open.filter((one) => !this.#ids.has(one));
       const alike = this.#needless.get(text) ?? [];
       this.#needless.set(text, alike);
-      for (const one of said) {
+      for (const one of sources) {
         alike.push(one);
         this.#waiting.add(one);
       }
@@ -147,19 +160,19 @@ export class Configuration {
   }
 
   /** True if the statement has no outcome yet. */
-  isOpen(statement: Statement): boolean {
-    return this.task.account.fatesOf(statement).size === 0 && !this.#waiting.has(statement);
+  isUnhandled(statement: SourceStatement): boolean {
+    return this.task.account.outcomesOf(statement).size === 0 && !this.#waiting.has(statement);
   }
 
   /**
    * Reports the needless statements at the end, with one remark per reason, so that they do not
    * bury the important remarks.
    */
-  tellNeedless(): void {
-    const ids = [...this.#ids].filter((one) => this.isOpen(one));
+  reportNeedless(): void {
+    const ids = [...this.#ids].filter((one) => this.isUnhandled(one));
     this.#needless.set("hb does not need the ids of CIB elements", ids);
     for (const [text, statements] of this.#needless) {
-      const open = statements.filter((one) => this.task.account.fatesOf(one).size === 0);
+      const open = statements.filter((one) => this.task.account.outcomesOf(one).size === 0);
       const more = open.length > 1 ? ` (and ${open.length - 1} more like it)` : "";
       this.task.account.gathered("needless", open, `${text}${more}`);
     }
@@ -171,7 +184,7 @@ export class Configuration {
     for (const id of this.#ids) account.carried(id);
     for (const [text, statements] of this.#needless) {
       for (const one of statements) {
-        if (account.fatesOf(one).size === 0) account.needless(one, text);
+        if (account.outcomesOf(one).size === 0) account.needless(one, text);
       }
     }
   }
@@ -181,7 +194,7 @@ export class Configuration {
    */
   resolve(element: Element): Element | null {
     const found = this.reading.resolve(element);
-    if (found === null) this.tell("refused", element, "the referenced element does not exist");
+    if (found === null) this.report("refused", element, "the referenced element does not exist");
     else if (found !== element) this.carried(element);
     return found;
   }
@@ -195,25 +208,25 @@ export class Configuration {
    * Returns the effective pairs of an element's sets. Sets with rules are reported as not
    * converted, because cluster.toml cannot express a value that depends on the time or the node.
    */
-  pairsIn(element: Element | null, sets: string): readonly Pair[] {
+  pairsIn(element: Element | null, sets: string): readonly EffectiveNvPair[] {
     for (const set of childrenOf(element, sets)) this.resolve(set);
-    const found = new Map<string, Pair>();
+    const found = new Map<string, EffectiveNvPair>();
     const removed = new Set<string>();
-    for (const set of sortedSets(this.reading, element, { sets })) {
+    for (const set of sortedNvSets(this.reading, element, { sets })) {
       if (childOf(set, "rule") !== null) {
-        this.tell("left", set, "hb does not support rule-based values; set a fixed value");
+        this.report("left", set, "hb does not support rule-based values; set a fixed value");
         continue;
       }
-      for (const reference of pairsOf(set)) {
+      for (const reference of nvpairElementsOf(set)) {
         const source = this.resolve(reference);
         const { name, value } = { ...source?.attributes, ...reference.attributes };
         if (name === undefined || value === undefined) {
-          this.tell("needless", reference, "this setting has no value");
+          this.report("needless", reference, "this setting has no value");
         } else if (found.has(name) || removed.has(name)) {
-          this.tell("needless", reference, `another value of ${name} takes precedence`);
+          this.report("needless", reference, `another value of ${name} takes precedence`);
         } else if (value.toLowerCase() === "#default") {
           removed.add(name);
-          this.tell("needless", reference, "this is the default");
+          this.report("needless", reference, "this is the default");
         } else found.set(name, { name, value, element: source ?? reference });
       }
     }
@@ -230,14 +243,18 @@ const inFile = ({ at: one }: Element, { at: other }: Element): number =>
 /** Creates one statement per attribute, except that an `nvpair` is a single statement. */
 function attributesOf(
   element: Element,
-  { file, textOf }: Entry,
-  place: Place,
+  { file, textOf }: CibSource,
+  place: XmlPosition,
 ): Attributes {
-  const statement = (name?: string): Statement => ({ file, ...place, text: textOf(element, name) });
+  const statement = (name?: string): SourceStatement => ({
+    file,
+    ...place,
+    text: textOf(element, name),
+  });
   const whole = element.name === "nvpair" ? statement() : null;
   return new Map(Object.keys(element.attributes).map((name) => [name, whole ?? statement(name)]));
 }
 
 /** Redacts the secrets in a value, so that it can appear in comments and messages. */
-export const safeText = (name: string, value: string): string =>
+export const redactParamValue = (name: string, value: string): string =>
   redact(value, secretsAmong({ [name]: value }));

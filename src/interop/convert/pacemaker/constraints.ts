@@ -3,83 +3,101 @@
  * tables.
  */
 import { isTrue, readBoolean } from "../../../model/mod.ts";
-import { childOf, type Element, readAction, readScore, roleFilter } from "../../cib/mod.ts";
+import {
+  childOf,
+  type Element,
+  readOrderAction,
+  readRoleFilter,
+  readScore,
+} from "../../cib/mod.ts";
 import type { TomlValue } from "../../../config/mod.ts";
-import type { Table } from "../draft.ts";
+import type { DraftTable } from "../draft.ts";
 import { convertLocation } from "./locations.ts";
-import { scoreOf } from "./toml_values.ts";
-import type { Named } from "./names.ts";
-import { left, needless, type Reason } from "../reason.ts";
-import { isReason, meantBy, newTable, type Sets, setsOf, type Tying } from "./tying.ts";
+import { toTomlScore } from "./toml_values.ts";
+import type { ConvertedObject } from "./names.ts";
+import { notConverted, notNeeded, type OmissionReason } from "../reason.ts";
+import {
+  type ConstraintContext,
+  isReason,
+  newConstraintTable,
+  resolveConstraintTarget,
+  type ResolvedResourceSets,
+  resolveResourceSets,
+} from "./tying.ts";
 
-export function convertConstraint(tying: Tying, element: Element): void {
-  const reason = convertOne(tying, element);
-  if (reason !== null) tying.configuration.tell(reason.fate, element, reason.text);
+export function convertConstraint(context: ConstraintContext, element: Element): void {
+  const reason = convertOne(context, element);
+  if (reason !== null) context.configuration.report(reason.fate, element, reason.text);
 }
 
-function convertOne(tying: Tying, element: Element): Reason | null {
+function convertOne(context: ConstraintContext, element: Element): OmissionReason | null {
   if (childOf(element, "lifetime") !== null) {
-    return left(
+    return notConverted(
       "hb does not support constraint lifetimes; use a date in the rule of a [[location]]",
     );
   }
   switch (element.name) {
     case "rsc_location":
-      return convertLocation(tying, element);
+      return convertLocation(context, element);
     case "rsc_colocation":
-      return convertColocation(tying, element);
+      return convertColocation(context, element);
     case "rsc_order":
-      return convertOrder(tying, element);
+      return convertOrder(context, element);
     case "rsc_ticket":
-      return left("hb does not support tickets or multi-site clusters");
+      return notConverted("hb does not support tickets or multi-site clusters");
     default:
-      return left(`hb does not support ${element.name}`);
+      return notConverted(`hb does not support ${element.name}`);
   }
 }
 
 interface Two {
-  readonly first: Named;
-  readonly second: Named;
+  readonly first: ConvertedObject;
+  readonly second: ConvertedObject;
 }
 
 /**
  * Resolves the two resources of a constraint without sets, or returns the reason why one cannot be
  * resolved.
  */
-function pairOf(tying: Tying, element: Element, one: string, other: string): Two | Reason {
-  const first = meantBy(tying, element.attributes[one]);
-  const second = meantBy(tying, element.attributes[other]);
+function pairOf(
+  context: ConstraintContext,
+  element: Element,
+  one: string,
+  other: string,
+): Two | OmissionReason {
+  const first = resolveConstraintTarget(context, element.attributes[one]);
+  const second = resolveConstraintTarget(context, element.attributes[other]);
   if (isReason(first)) return first;
   return isReason(second) ? second : { first, second };
 }
 
-function convertColocation(tying: Tying, element: Element): Reason | null {
-  const { configuration } = tying;
+function convertColocation(context: ConstraintContext, element: Element): OmissionReason | null {
+  const { configuration } = context;
   const { score, influence, "node-attribute": attribute } = element.attributes;
-  const sets = setsOf(tying, element);
+  const sets = resolveResourceSets(context, element);
   if (sets !== null && "fate" in sets) return sets;
   if (sets !== null && isAlone(sets)) {
-    return needless("a colocation with only one resource has no effect");
+    return notNeeded("a colocation with only one resource has no effect");
   }
   const isListed =
     sets?.some(({ element: { attributes } }) =>
       (attributes["ordering"] ?? "group").toLowerCase() !== "group"
     ) ?? false;
   if (isListed && sets?.length !== 1) {
-    return left(
+    return notConverted(
       "hb does not support the ordering attribute with multiple sets; split the constraint",
     );
   }
   if (sets === null && readScore(score) === 0) {
-    return needless("a colocation with score 0 has no effect");
+    return notNeeded("a colocation with score 0 has no effect");
   }
-  const pair = sets === null ? pairOf(tying, element, "rsc", "with-rsc") : null;
+  const pair = sets === null ? pairOf(context, element, "rsc", "with-rsc") : null;
   if (pair !== null && "fate" in pair) return pair;
   if (pair !== null && pair.first.name === pair.second.name) {
-    return needless("this constraint relates a resource to itself");
+    return notNeeded("this constraint relates a resource to itself");
   }
-  const table = newTable(tying, "[[colocation]]", element);
-  if (sets !== null) setSets(tying, table, sets, isListed);
+  const table = newConstraintTable(context, "[[colocation]]", element);
+  if (sets !== null) setSets(context, table, sets, isListed);
   if (pair !== null) {
     const sides = [
       ["resource", "rsc", "role", pair.first],
@@ -96,34 +114,34 @@ function convertColocation(tying: Tying, element: Element): Reason | null {
       configuration.set(table, "node_attribute", attribute, element, "node-attribute");
     }
   }
-  configuration.set(table, "score", scoreOf(score), element, "score");
+  configuration.set(table, "score", toTomlScore(score), element, "score");
   const isInfluence = readBoolean(influence);
   if (isInfluence !== null) {
     configuration.set(table, "influence", isInfluence, element, "influence");
   }
-  configuration.usual(element, "rsc-role", "with-rsc-role", ...OF_SETS);
+  configuration.markImplied(element, "rsc-role", "with-rsc-role", ...SET_ATTRIBUTES);
   return null;
 }
 
-function convertOrder(tying: Tying, element: Element): Reason | null {
-  const { configuration } = tying;
+function convertOrder(context: ConstraintContext, element: Element): OmissionReason | null {
+  const { configuration } = context;
   const { kind, score, symmetrical, "require-all": all } = element.attributes;
-  const sets = setsOf(tying, element);
+  const sets = resolveResourceSets(context, element);
   if (sets !== null && "fate" in sets) return sets;
   if (sets !== null && isAlone(sets)) {
-    return needless("an order with only one resource has no effect");
+    return notNeeded("an order with only one resource has no effect");
   }
-  const pair = sets === null ? pairOf(tying, element, "first", "then") : null;
+  const pair = sets === null ? pairOf(context, element, "first", "then") : null;
   if (pair !== null && "fate" in pair) return pair;
-  const never = pair === null ? null : neverDone(pair, element);
+  const never = pair === null ? null : findUnpromotable(pair, element);
   if (never !== null) {
-    return left(
+    return notConverted(
       `Pacemaker ignores this order because ${never.name} is not promotable; to start it ` +
         'after the promotion, add an [[order]] with then_action = "start"',
     );
   }
-  const table = newTable(tying, "[[order]]", element);
-  if (sets !== null) setSets(tying, table, sets, false);
+  const table = newConstraintTable(context, "[[order]]", element);
+  if (sets !== null) setSets(context, table, sets, false);
   if (pair !== null) {
     const sides = [["first", pair.first], ["then", pair.second]] as const;
     for (const [key, named] of sides) configuration.set(table, key, named.name, element, key);
@@ -147,22 +165,23 @@ function convertOrder(tying: Tying, element: Element): Reason | null {
     configuration.set(table, "symmetrical", isTrue(symmetrical), element, "symmetrical");
   }
   const usual = ["kind", "score", "symmetrical", "first-action", "then-action"];
-  configuration.usual(element, ...usual, ...OF_SETS);
+  configuration.markImplied(element, ...usual, ...SET_ATTRIBUTES);
   return null;
 }
 
-const OF_SETS = ["sequential", "require-all", "role", "action", "ordering"];
+const SET_ATTRIBUTES = ["sequential", "require-all", "role", "action", "ordering"];
 
-const isAlone = (sets: Sets): boolean => sets.flatMap(({ members }) => members).length < 2;
+const isAlone = (sets: ResolvedResourceSets): boolean =>
+  sets.flatMap(({ members }) => members).length < 2;
 
 /** Returns the role to write. Promoted and Unpromoted matter only for a promotable resource. */
-function roleOf(text: string | undefined, { promotable }: Named): string | null {
-  const role = roleFilter(text);
+function roleOf(text: string | undefined, { promotable }: ConvertedObject): string | null {
+  const role = readRoleFilter(text);
   return promotable || role === "stopped" ? role : null;
 }
 
-function actionOf(text: string | undefined, { promotable }: Named): string | null {
-  const action = readAction(text);
+function actionOf(text: string | undefined, { promotable }: ConvertedObject): string | null {
+  const action = readOrderAction(text);
   return promotable || action === "start" || action === "stop" ? action : null;
 }
 
@@ -170,9 +189,9 @@ function actionOf(text: string | undefined, { promotable }: Named): string | nul
  * Returns the resource that an order would promote or demote although it is not promotable, or
  * null.
  */
-function neverDone({ first, second }: Two, { attributes }: Element): Named | null {
-  const firstAction = readAction(attributes["first-action"]) ?? "start";
-  const thenAction = readAction(attributes["then-action"]) ?? firstAction;
+function findUnpromotable({ first, second }: Two, { attributes }: Element): ConvertedObject | null {
+  const firstAction = readOrderAction(attributes["first-action"]) ?? "start";
+  const thenAction = readOrderAction(attributes["then-action"]) ?? firstAction;
   const isOfRoles = (action: string) => action === "promote" || action === "demote";
   if (isOfRoles(firstAction) && !first.promotable) return first;
   return isOfRoles(thenAction) && !second.promotable ? second : null;
@@ -185,16 +204,16 @@ function neverDone({ first, second }: Two, { attributes }: Element): Named | nul
  * a group's.
  */
 function setSets(
-  { configuration }: Tying,
-  table: Table,
-  sets: Sets,
+  { configuration }: ConstraintContext,
+  table: DraftTable,
+  sets: ResolvedResourceSets,
   isListed: boolean,
 ): void {
   const value = sets.map(({ element, members }): TomlValue => {
     const { sequential, action, role, score, "require-all": all } = element.attributes;
     const names = members.map(({ name }) => name);
     const resources = isListed ? names.toReversed() : names;
-    const everyone: Named = {
+    const everyone: ConvertedObject = {
       name: "",
       kind: "tag",
       promotable: members.every((one) => one.promotable),
@@ -204,10 +223,12 @@ function setSets(
       require_all: all !== undefined && !isTrue(all) ? false : null,
       role: roleOf(role, everyone),
       action: actionOf(action, everyone),
-      score: score === undefined ? null : scoreOf(score),
+      score: score === undefined ? null : toTomlScore(score),
     };
-    const said = Object.entries(more).flatMap(([key, each]) => each === null ? [] : [[key, each]]);
-    return said.length === 0 ? resources : { resources, ...Object.fromEntries(said) };
+    const specified = Object.entries(more).flatMap(([key, each]) =>
+      each === null ? [] : [[key, each]]
+    );
+    return specified.length === 0 ? resources : { resources, ...Object.fromEntries(specified) };
   });
   const said = sets.flatMap(({ element }) => [
     ...configuration.of(element, "sequential", "require-all", "role", "action", "score"),

@@ -1,34 +1,37 @@
 /** Parses corosync.conf. Source: corosync.conf(5). */
-import type { OldFile, Task } from "../task.ts";
-import type { Statement } from "../statement.ts";
-import type { OldNode } from "./nodes.ts";
+import type { ConversionTask, InputFile } from "../task.ts";
+import type { SourceStatement } from "../statement.ts";
+import type { PacemakerNode } from "./nodes.ts";
 
 /** A `name { … }` section, with its `key: value` settings and nested sections. */
 interface Section {
   readonly name: string;
-  readonly values: ReadonlyMap<string, Setting>;
+  readonly values: ReadonlyMap<string, CorosyncSetting>;
   readonly inner: readonly Section[];
 }
 
-export interface Setting {
+export interface CorosyncSetting {
   readonly value: string;
-  readonly statement: Statement;
+  readonly statement: SourceStatement;
 }
 
-export interface Corosync {
+export interface CorosyncConf {
   readonly root: Section;
 }
 
 interface Open extends Section {
-  readonly values: Map<string, Setting>;
+  readonly values: Map<string, CorosyncSetting>;
   readonly inner: Open[];
 }
 
-export const isCorosync = ({ text }: OldFile): boolean => /^[ \t]*totem[ \t]*\{/m.test(text);
+export const isCorosync = ({ text }: InputFile): boolean => /^[ \t]*totem[ \t]*\{/m.test(text);
 
-export function readCorosync({ account }: Task, { name: file, text }: OldFile): Corosync {
+export function readCorosync(
+  { account }: ConversionTask,
+  { name: file, text }: InputFile,
+): CorosyncConf {
   const root = newSection("");
-  const open: { section: Open; statement: Statement }[] = [];
+  const open: { section: Open; statement: SourceStatement }[] = [];
   for (const [index, line] of text.split(/\r\n?|\n/).entries()) {
     const words = line.trim();
     if (words === "" || words.startsWith("#")) continue;
@@ -63,18 +66,28 @@ export function readCorosync({ account }: Task, { name: file, text }: OldFile): 
 const MAX_DEPTH = 16;
 
 /** Returns the last value of a key in a top-level section. */
-export const settingOf = ({ root }: Corosync, section: string, key: string): Setting | undefined =>
-  sectionsOf(root, section).flatMap(({ values }) => values.get(key) ?? []).at(-1);
+export const findCorosyncSetting = (
+  { root }: CorosyncConf,
+  section: string,
+  key: string,
+): CorosyncSetting | undefined =>
+  findCorosyncSections(root, section).flatMap(({ values }) => values.get(key) ?? []).at(-1);
 
 /** All settings with their paths, such as `totem.interface.ttl`. */
-export function* settingsIn(section: Section, prefix = ""): Generator<readonly [string, Setting]> {
+export function* corosyncSettingsIn(
+  section: Section,
+  prefix = "",
+): Generator<readonly [string, CorosyncSetting]> {
   for (const [key, setting] of section.values) yield [prefix + key, setting];
-  for (const inner of section.inner) yield* settingsIn(inner, `${prefix}${inner.name}.`);
+  for (const inner of section.inner) yield* corosyncSettingsIn(inner, `${prefix}${inner.name}.`);
 }
 
 /** Returns a node's entry in the nodelist. A matching name takes precedence over a matching ID. */
-export function memberOf({ root }: Corosync, { name, id }: OldNode): Section["values"] | undefined {
-  const members = sectionsOf(root, "nodelist", "node").map(({ values }) => values);
+export function findNodelistEntry(
+  { root }: CorosyncConf,
+  { name, id }: PacemakerNode,
+): Section["values"] | undefined {
+  const members = findCorosyncSections(root, "nodelist", "node").map(({ values }) => values);
   const find = (key: string, value: string) =>
     members.find((member) => member.get(key)?.value === value);
   return find("name", name) ?? find("ring0_addr", name) ?? find("nodeid", id);
@@ -83,7 +96,10 @@ export function memberOf({ root }: Corosync, { name, id }: OldNode): Section["va
 const newSection = (name: string): Open => ({ name, values: new Map(), inner: [] });
 
 /** All sections at the end of a path of names. */
-export const sectionsOf = (root: Section, ...path: readonly string[]): readonly Section[] =>
+export const findCorosyncSections = (
+  root: Section,
+  ...path: readonly string[]
+): readonly Section[] =>
   path.reduce<readonly Section[]>(
     (sections, name) =>
       sections.flatMap(({ inner }) => inner.filter((section) => section.name === name)),

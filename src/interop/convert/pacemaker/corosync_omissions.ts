@@ -2,20 +2,22 @@
  * Reports the corosync.conf settings that have no key in cluster.toml. A setting is harmless only
  * if a rule here declares it so; `hb convert` reports every setting without a rule as unrecognized.
  */
-import { left, needless, type Reason } from "../reason.ts";
-import type { Task } from "../task.ts";
-import { type Corosync, settingsIn } from "./corosync.ts";
+import { notConverted, notNeeded, type OmissionReason } from "../reason.ts";
+import type { ConversionTask } from "../task.ts";
+import { type CorosyncConf, corosyncSettingsIn } from "./corosync.ts";
 
 /**
  * A rule has a section, space-separated patterns that match `key` or `key=value`, and the reason to
  * report.
  */
-type Rule = readonly [section: string, keys: string, reason: Reason];
+type Rule = readonly [section: string, keys: string, reason: OmissionReason];
 
-const INTERNAL = needless("this setting only tunes Corosync's own protocol or process");
-const INACTIVE = needless("this setting has no effect here");
-const LINKS = needless("hb sends heartbeats on every [[link]], by default to UDP port 694");
-const NETWORK = left("hb convert did not create a link from this setting; add or edit a [[link]]");
+const INTERNAL = notNeeded("this setting only tunes Corosync's own protocol or process");
+const INACTIVE = notNeeded("this setting has no effect here");
+const LINKS = notNeeded("hb sends heartbeats on every [[link]], by default to UDP port 694");
+const NETWORK = notConverted(
+  "hb convert did not create a link from this setting; add or edit a [[link]]",
+);
 
 /** The first matching rule applies. */
 const RULES: readonly Rule[] = [
@@ -31,28 +33,46 @@ const RULES: readonly Rule[] = [
   [
     "totem",
     "secauth crypto_(hash|model|type|compat) key keyfile block_unlisted_ips",
-    needless("hb authenticates every message with its own keys file"),
+    notNeeded("hb authenticates every message with its own keys file"),
   ],
   ["totem", "transport ip_version link_mode rrp_.*", LINKS],
   [
     "totem",
     "consensus heartbeat_failures_allowed",
-    left("this setting changes the failover time, which only deadtime controls in hb; review it"),
+    notConverted(
+      "this setting changes the failover time, which only deadtime controls in hb; review it",
+    ),
   ],
-  ["totem", "token_warning", left("set warntime in [cluster] to this percentage of deadtime")],
-  ["totem", "netmtu knet_mtu", left("hb has no MTU setting; test the links if their MTU is low")],
+  [
+    "totem",
+    "token_warning",
+    notConverted("set warntime in [cluster] to this percentage of deadtime"),
+  ],
+  [
+    "totem",
+    "netmtu knet_mtu",
+    notConverted("hb has no MTU setting; test the links if their MTU is low"),
+  ],
   [
     "totem.interface",
     "ringnumber linknumber mcastport=5405 ttl=1 knet_transport=udp knet_link_priority " +
     "knet_ping_.* knet_pong_count",
     LINKS,
   ],
-  ["totem.interface", "mcastport", left("hb uses UDP port 694; open it, or set port in [[link]]")],
-  ["totem.interface", "knet_transport", left("hb supports only UDP; open UDP port 694")],
+  [
+    "totem.interface",
+    "mcastport",
+    notConverted("hb uses UDP port 694; open it, or set port in [[link]]"),
+  ],
+  ["totem.interface", "knet_transport", notConverted("hb supports only UDP; open UDP port 694")],
   ["totem.interface", "bindnetaddr mcastaddr broadcast ttl member.memberaddr", NETWORK],
   ["nodelist.node", "ring\\d_addr", NETWORK],
-  ["nodelist.node", "name nodeid quorum_votes", left("the CIB lacks this node; add a [[node]]")],
-  ["quorum", "provider", needless("hb has built-in quorum")],
+  [
+    "nodelist.node",
+    "name nodeid quorum_votes",
+    notConverted("the CIB lacks this node; add a [[node]]"),
+  ],
+  ["quorum", "provider", notNeeded("hb has built-in quorum")],
   [
     "quorum",
     "two_node votes=1 last_man_standing_window auto_tie_breaker_node " +
@@ -62,27 +82,43 @@ const RULES: readonly Rule[] = [
   [
     "quorum",
     "auto_tie_breaker",
-    left("hb has no automatic tie breaker; set votes = 2 in the [[node]] that must win a tie"),
+    notConverted(
+      "hb has no automatic tie breaker; set votes = 2 in the [[node]] that must win a tie",
+    ),
   ],
   [
     "quorum",
     "votes expected_votes expected_votes_tracking last_man_standing allow_downscale",
-    left("hb always counts the votes of all configured nodes; review votes in each [[node]]"),
+    notConverted(
+      "hb always counts the votes of all configured nodes; review votes in each [[node]]",
+    ),
   ],
   [
     "quorum.device",
     ".*",
-    left(
+    notConverted(
       "hb does not support a corosync quorum device; add a [[node]] with witness = true, or an " +
         "[arbiter]",
     ),
   ],
-  ["logging", ".*", needless("this setting applies to Corosync's log; see [log] for hb's log")],
+  ["logging", ".*", notNeeded("this setting applies to Corosync's log; see [log] for hb's log")],
   ["resources", "watchdog_device=(off)?", INACTIVE],
-  ["resources", "watchdog_.*", left("add a [watchdog] table to reset a node on which hb hangs")],
-  ["resources", ".*", left("hb does not monitor memory or load itself; see [cluster.node_health]")],
-  ["nozzle", ".*", left("hb provides no tunnel interface; move its traffic to another network")],
-  ["uidgid", ".*", left("only root and members of the haclient group can control hb")],
+  [
+    "resources",
+    "watchdog_.*",
+    notConverted("add a [watchdog] table to reset a node on which hb hangs"),
+  ],
+  [
+    "resources",
+    ".*",
+    notConverted("hb does not monitor memory or load itself; see [cluster.node_health]"),
+  ],
+  [
+    "nozzle",
+    ".*",
+    notConverted("hb provides no tunnel interface; move its traffic to another network"),
+  ],
+  ["uidgid", ".*", notConverted("only root and members of the haclient group can control hb")],
   ["system", "qb_ipc_type sched_rr priority move_to_root_cgroup state_dir allow_knet_.*", INTERNAL],
   ["qb", "ipc_type", INTERNAL],
   ["service", "name=pacemaker ver use_logd use_mgmtd", INTERNAL],
@@ -99,9 +135,9 @@ const matches = ([section, keys]: Rule, path: string, value: string): boolean =>
     );
 };
 
-export function reportOmissions({ account }: Task, { root }: Corosync): void {
-  for (const [path, { value, statement }] of settingsIn(root)) {
-    if (account.fatesOf(statement).size > 0) continue;
+export function reportCorosyncOmissions({ account }: ConversionTask, { root }: CorosyncConf): void {
+  for (const [path, { value, statement }] of corosyncSettingsIn(root)) {
+    if (account.outcomesOf(statement).size > 0) continue;
     const reason = RULES.find((rule) => matches(rule, path, value))?.[2];
     if (reason !== undefined) account[reason.fate](statement, reason.text);
   }

@@ -3,15 +3,25 @@
  * votequorum(5).
  */
 import { formatMillis } from "../../../model/mod.ts";
-import type { Task } from "../task.ts";
-import { type Corosync, memberOf, sectionsOf, type Setting, settingOf } from "./corosync.ts";
-import type { OldNode } from "./nodes.ts";
+import type { ConversionTask } from "../task.ts";
+import {
+  type CorosyncConf,
+  type CorosyncSetting,
+  findCorosyncSections,
+  findCorosyncSetting,
+  findNodelistEntry,
+} from "./corosync.ts";
+import type { PacemakerNode } from "./nodes.ts";
 
 /** Corosync 3.1's defaults, in milliseconds. */
 const DEFAULT_TOKEN = 3000;
 const DEFAULT_COEFFICIENT = 650;
 
-export function convertSettings(task: Task, corosync: Corosync, nodes: readonly OldNode[]): void {
+export function convertCorosyncSettings(
+  task: ConversionTask,
+  corosync: CorosyncConf,
+  nodes: readonly PacemakerNode[],
+): void {
   convertToken(task, corosync);
   convertEncryption(task, corosync);
   convertVotes(task, corosync, nodes);
@@ -19,19 +29,25 @@ export function convertSettings(task: Task, corosync: Corosync, nodes: readonly 
 }
 
 /** Returns null if the setting is absent or invalid, and reports an invalid value. */
-function numberOf({ account }: Task, setting: Setting | undefined): number | null {
+function numberOf(
+  { account }: ConversionTask,
+  setting: CorosyncSetting | undefined,
+): number | null {
   if (setting === undefined) return null;
   if (/^\d{1,10}$/.test(setting.value)) return Number(setting.value);
   account.refused(setting.statement, "the value must be a whole number");
   return null;
 }
 
-function convertToken(task: Task, corosync: Corosync): void {
-  const token = settingOf(corosync, "totem", "token");
-  const coefficient = settingOf(corosync, "totem", "token_coefficient");
+function convertToken(task: ConversionTask, corosync: CorosyncConf): void {
+  const token = findCorosyncSetting(corosync, "totem", "token");
+  const coefficient = findCorosyncSetting(corosync, "totem", "token_coefficient");
   const origin = [token, coefficient].flatMap((setting) => setting?.statement ?? []);
   if (origin.length === 0) return;
-  const extraNodes = Math.max(0, sectionsOf(corosync.root, "nodelist", "node").length - 2);
+  const extraNodes = Math.max(
+    0,
+    findCorosyncSections(corosync.root, "nodelist", "node").length - 2,
+  );
   const deadtime = (numberOf(task, token) || DEFAULT_TOKEN) +
     extraNodes * (numberOf(task, coefficient) ?? DEFAULT_COEFFICIENT);
   const cluster = task.draft.table("[cluster]").set("deadtime", formatMillis(deadtime), origin);
@@ -39,19 +55,23 @@ function convertToken(task: Task, corosync: Corosync): void {
   if (keepalive < 1000) cluster.set("keepalive", formatMillis(keepalive), "a fifth of deadtime");
 }
 
-function convertEncryption({ draft }: Task, corosync: Corosync): void {
-  const setting = settingOf(corosync, "totem", "crypto_cipher") ??
-    settingOf(corosync, "totem", "secauth");
+function convertEncryption({ draft }: ConversionTask, corosync: CorosyncConf): void {
+  const setting = findCorosyncSetting(corosync, "totem", "crypto_cipher") ??
+    findCorosyncSetting(corosync, "totem", "secauth");
   if (setting === undefined) return;
   const isEncrypted = !["none", "off"].includes(setting.value);
   draft.table("[cluster]").setUnless(false, "encrypt", isEncrypted, setting.statement);
 }
 
-function convertVotes(task: Task, corosync: Corosync, nodes: readonly OldNode[]): void {
+function convertVotes(
+  task: ConversionTask,
+  corosync: CorosyncConf,
+  nodes: readonly PacemakerNode[],
+): void {
   const { draft, account } = task;
   let total = 0;
   for (const node of nodes) {
-    const member = memberOf(corosync, node);
+    const member = findNodelistEntry(corosync, node);
     for (const key of ["name", "nodeid"]) {
       const identity = member?.get(key);
       if (identity !== undefined) account.carried(identity.statement);
@@ -63,15 +83,15 @@ function convertVotes(task: Task, corosync: Corosync, nodes: readonly OldNode[])
     draft.tables("[[node]]").find((table) => table.get("name") === node.name)
       ?.setUnless(1, "votes", votes, setting.statement);
   }
-  const expected = settingOf(corosync, "quorum", "expected_votes");
+  const expected = findCorosyncSetting(corosync, "quorum", "expected_votes");
   if (expected && numberOf(task, expected) === total) account.carried(expected.statement);
 }
 
-function convertQuorum(task: Task, corosync: Corosync, nodeCount: number): void {
+function convertQuorum(task: ConversionTask, corosync: CorosyncConf, nodeCount: number): void {
   const cluster = task.draft.table("[cluster]");
-  const twoNode = settingOf(corosync, "quorum", "two_node");
-  const provider = settingOf(corosync, "quorum", "provider");
-  if (nodeCount === 2 && sectionsOf(corosync.root, "quorum", "device").length === 0) {
+  const twoNode = findCorosyncSetting(corosync, "quorum", "two_node");
+  const provider = findCorosyncSetting(corosync, "quorum", "provider");
+  if (nodeCount === 2 && findCorosyncSections(corosync.root, "quorum", "device").length === 0) {
     if (twoNode && numberOf(task, twoNode)) cluster.set("wait_for_all", true, twoNode.statement);
     else if (provider && cluster.get("no_quorum") !== "ignore") {
       task.account.left(
@@ -81,7 +101,7 @@ function convertQuorum(task: Task, corosync: Corosync, nodeCount: number): void 
       );
     }
   }
-  const wait = settingOf(corosync, "quorum", "wait_for_all");
+  const wait = findCorosyncSetting(corosync, "quorum", "wait_for_all");
   const value = numberOf(task, wait);
   if (wait && value !== null) cluster.set("wait_for_all", value !== 0, wait.statement);
 }

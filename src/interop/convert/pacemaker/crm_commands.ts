@@ -3,23 +3,29 @@
  * crm(8).
  */
 import { type Element, parseXml } from "../../cib/mod.ts";
-import { own } from "../../../base/mod.ts";
+import { getOwn } from "../../../base/mod.ts";
 import {
-  attributeSet,
-  attributeSets,
-  resourceSets,
-  rulesIn,
-  scoreText,
-  settings,
+  normalizeCrmScore,
+  parseAttributeSet,
+  parseAttributeSets,
+  parseCrmOptions,
+  parseCrmRules,
+  parseResourceSets,
 } from "./crm_parts.ts";
-import { type CrmCommand, CrmFault, element, type Word, Words } from "./crm_tokens.ts";
+import {
+  type CrmCommand,
+  CrmSyntaxError,
+  type CrmWord,
+  CrmWordCursor,
+  positionedElement,
+} from "./crm_tokens.ts";
 
 const SETTINGS = { params: "instance_attributes", meta: "meta_attributes" };
-const OF_PRIMITIVES = { ...SETTINGS, utilization: "utilization" };
+const PRIMITIVE_SETS = { ...SETTINGS, utilization: "utilization" };
 
 /** Returns the CIB elements for a command, or null if the command is unknown. */
-export function readCommand({ words: all, source }: CrmCommand): readonly Element[] | null {
-  const words = new Words(all);
+export function parseCrmCommand({ words: all, source }: CrmCommand): readonly Element[] | null {
+  const words = new CrmWordCursor(all);
   const { at } = words;
   const name = words.take("a command").toLowerCase();
   const read = name === "xml" ? [xml(source, at.line)] : readRest(name, words);
@@ -31,17 +37,17 @@ export function readCommand({ words: all, source }: CrmCommand): readonly Elemen
     : [{ ...only, at }];
 }
 
-function readRest(name: string, words: Words): readonly Element[] | null {
+function readRest(name: string, words: CrmWordCursor): readonly Element[] | null {
   if (/^fencing[-_]topology$/.test(name)) return levels(words);
-  const whole = own(WHOLE, name)?.(words, name);
+  const whole = getOwn(WHOLE, name)?.(words, name);
   if (whole !== undefined && !words.isEnd) {
-    throw new CrmFault(`syntax error: unexpected ${words.peek()}`);
+    throw new CrmSyntaxError(`syntax error: unexpected ${words.peek()}`);
   }
-  const read = whole ?? own(OTHERS, name)?.(words, name);
+  const read = whole ?? getOwn(OTHERS, name)?.(words, name);
   return read === undefined ? null : [read];
 }
 
-type Reader = (words: Words, name: string) => Element;
+type Reader = (words: CrmWordCursor, name: string) => Element;
 
 /** Commands whose parser must consume all words. Leftover words are a syntax error. */
 const WHOLE: Readonly<Record<string, Reader>> = {
@@ -57,7 +63,7 @@ const WHOLE: Readonly<Record<string, Reader>> = {
 };
 
 const defaults: Reader = (words, name) =>
-  element(name, words.at, {}, [globalSet(words, "meta_attributes")]);
+  positionedElement(name, words.at, {}, [globalSet(words, "meta_attributes")]);
 
 const OTHERS: Readonly<Record<string, Reader>> = {
   colocation,
@@ -76,30 +82,36 @@ const OTHERS: Readonly<Record<string, Reader>> = {
   acl_group: other,
 };
 
-function node(words: Words): Element {
+function node(words: CrmWordCursor): Element {
   const { at } = words;
   const id = words.match(/^(?:\$id=(.*)|([^=]+):)$/);
   const [uname = "", type] = words.take("a node name").split(":");
   const description = describe(words);
   const names = { attributes: "instance_attributes", utilization: "utilization" };
-  const sets = attributeSets(words, names, "instance_attributes");
-  return element("node", at, { id: id?.[1] ?? id?.[2], uname, type, description }, sets);
+  const sets = parseAttributeSets(words, names, "instance_attributes");
+  return positionedElement("node", at, { id: id?.[1] ?? id?.[2], uname, type, description }, sets);
 }
 
 /**
  * Parses the pairs of `property` or of a defaults command. An id may precede them: `property
  * cib-bootstrap-options: …`.
  */
-function globalSet(words: Words, name: string): Element {
+function globalSet(words: CrmWordCursor, name: string): Element {
   const { at } = words;
   const id = words.match(/^([^:=]+):$/)?.[1];
-  const set = attributeSet(words, name, at, []);
-  return element(name, at, { ...set.attributes, id: id ?? set.attributes["id"] }, set.children);
+  const set = parseAttributeSet(words, name, at, []);
+  return positionedElement(
+    name,
+    at,
+    { ...set.attributes, id: id ?? set.attributes["id"] },
+    set.children,
+  );
 }
 
-const describe = (words: Words): string | undefined => words.match(/^description=(.*)$/s)?.[1];
+const describe = (words: CrmWordCursor): string | undefined =>
+  words.match(/^description=(.*)$/s)?.[1];
 
-function primitive(words: Words, kind: string): Element {
+function primitive(words: CrmWordCursor, kind: string): Element {
   const { at } = words;
   const id = words.take("a name");
   const [, template] = words.match(/^@(.+)$/) ?? [];
@@ -110,17 +122,17 @@ function primitive(words: Words, kind: string): Element {
     if (words.match(/^operations$/)) {
       const { at } = words;
       const [, key = "id", value] = words.match(/^\$(id|id-ref)=(.*)$/) ?? [];
-      if (key === "id-ref") children.push(element("operations", at, { "id-ref": value }));
+      if (key === "id-ref") children.push(positionedElement("operations", at, { "id-ref": value }));
     } else if (words.peek() === "op") operations.push(operation(words));
     else {
       const first = children.length + operations.length === 0 ? "instance_attributes" : null;
-      const sets = attributeSets(words, OF_PRIMITIVES, first, ["op", "operations"]);
-      if (sets.length === 0) throw new CrmFault(`syntax error: unexpected ${words.peek()}`);
+      const sets = parseAttributeSets(words, PRIMITIVE_SETS, first, ["op", "operations"]);
+      if (sets.length === 0) throw new CrmSyntaxError(`syntax error: unexpected ${words.peek()}`);
       children.push(...sets);
     }
   }
-  if (operations.length > 0) children.push(element("operations", at, {}, operations));
-  return element(kind, at, { id, ...agent, template, description }, children);
+  if (operations.length > 0) children.push(positionedElement("operations", at, {}, operations));
+  return positionedElement(kind, at, { id, ...agent, template, description }, children);
 }
 
 /** Splits an agent name into class, provider and type. The default is `ocf:heartbeat`. */
@@ -133,22 +145,22 @@ function agentOf(text: string): Readonly<Record<string, string | undefined>> {
     : { class: one, provider: two, type: more.join(":") };
 }
 
-const OF_OPERATIONS = ("id name description interval interval-origin start-delay timeout enabled " +
+const OP_ATTRIBUTES = ("id name description interval interval-origin start-delay timeout enabled " +
   "record-pending role on-fail requires").split(" ");
 
-function operation(words: Words): Element {
+function operation(words: CrmWordCursor): Element {
   const { at } = words;
   words.take("op");
   const name = words.take("an operation name");
   const names = { op_params: "instance_attributes", op_meta: "meta_attributes" };
   const ends = ["params", "meta", "utilization", "operations", "op", ...Object.keys(names)];
-  const { children, attributes } = attributeSet(words, "instance_attributes", at, ends);
-  const isOwn = ({ attributes: { name = "" } }: Element) => OF_OPERATIONS.includes(name);
+  const { children, attributes } = parseAttributeSet(words, "instance_attributes", at, ends);
+  const isOwn = ({ attributes: { name = "" } }: Element) => OP_ATTRIBUTES.includes(name);
   const own = children.filter(isOwn).map(({ attributes: { name = "", value } }) => [name, value]);
   const params = children.filter((pair) => !isOwn(pair));
-  return element("op", at, { ...attributes, ...Object.fromEntries(own), name }, [
-    ...(params.length > 0 ? [element("instance_attributes", at, {}, params)] : []),
-    ...attributeSets(words, names, null, ends),
+  return positionedElement("op", at, { ...attributes, ...Object.fromEntries(own), name }, [
+    ...(params.length > 0 ? [positionedElement("instance_attributes", at, {}, params)] : []),
+    ...parseAttributeSets(words, names, null, ends),
   ]);
 }
 
@@ -156,33 +168,33 @@ function operation(words: Words): Element {
  * Parses `monitor RESOURCE[:ROLE] INTERVAL[:TIMEOUT]`, which adds an operation to a resource
  * defined elsewhere.
  */
-function monitor(words: Words): Element {
+function monitor(words: CrmWordCursor): Element {
   const { at } = words;
   const [rsc, role] = words.take("a resource").split(":");
   const [interval, timeout] = words.take("an interval").split(":");
-  return element("monitor", at, { rsc }, [
-    element("op", at, { name: "monitor", role, interval, timeout }),
+  return positionedElement("monitor", at, { rsc }, [
+    positionedElement("op", at, { name: "monitor", role, interval, timeout }),
   ]);
 }
 
 /** The name of the placeholder element for a member that a separate crm command defines. */
-export const MEMBER = "crm-member";
+export const CRM_MEMBER_REF = "crm-member";
 
-function collective(words: Words, kind: string): Element {
+function collective(words: CrmWordCursor, kind: string): Element {
   const { at } = words;
   const id = words.take("a name");
   const members: Element[] = [];
   while (!words.isEnd && !/=|^(params|meta)$/.test(words.peek())) {
     const { at } = words;
-    members.push(element(MEMBER, at, { id: words.take("a resource") }));
+    members.push(positionedElement(CRM_MEMBER_REF, at, { id: words.take("a resource") }));
     if (kind !== "group") break;
   }
   const description = describe(words);
-  const sets = attributeSets(words, SETTINGS, "instance_attributes");
-  return element(kind, at, { id, description }, [...sets, ...members]);
+  const sets = parseAttributeSets(words, SETTINGS, "instance_attributes");
+  return positionedElement(kind, at, { id, description }, [...sets, ...members]);
 }
 
-function location(words: Words): Element {
+function location(words: CrmWordCursor): Element {
   const { at } = words;
   const id = words.take("a name");
   const [, pattern] = words.match(/^\/(.+)\/$/) ?? [];
@@ -191,33 +203,40 @@ function location(words: Words): Element {
   if (words.match(/^\{$/)) {
     const { rest } = words;
     const end = rest.findIndex(({ text }) => text === "}");
-    if (end < 0) throw new CrmFault("syntax error: the resource set has no closing brace");
-    sets.push(...resourceSets(rest.slice(0, end), "role"));
+    if (end < 0) throw new CrmSyntaxError("syntax error: the resource set has no closing brace");
+    sets.push(...parseResourceSets(rest.slice(0, end), "role"));
     for (let count = 0; count <= end; count++) words.take("}");
   } else if (pattern === undefined) rsc = words.take("a resource");
-  const before = settings(words);
-  const score = scoreText(words.match(/^([^\s:]+):$/)?.[1]);
+  const before = parseCrmOptions(words);
+  const score = normalizeCrmScore(words.match(/^([^\s:]+):$/)?.[1]);
   const node = score === undefined ? undefined : words.take("a node");
-  const given = { ...before, ...settings(words) };
-  const rules = rulesIn(words);
-  return element("rsc_location", at, { id, rsc, "rsc-pattern": pattern, ...given, score, node }, [
+  const given = { ...before, ...parseCrmOptions(words) };
+  const rules = parseCrmRules(words);
+  return positionedElement("rsc_location", at, {
+    id,
+    rsc,
+    "rsc-pattern": pattern,
+    ...given,
+    score,
+    node,
+  }, [
     ...sets,
     ...rules,
   ]);
 }
 
-function colocation(before: Words): Element {
+function colocation(before: CrmWordCursor): Element {
   const { at } = before;
   const id = before.take("a name");
-  const score = scoreText(before.match(/^([^\s:]+):$/)?.[1]);
+  const score = normalizeCrmScore(before.match(/^([^\s:]+):$/)?.[1]);
   const [found, words] = before.withoutLast(/^node-attribute=(.+)$/);
   const { rest } = words;
   const attributes = { id, score, "node-attribute": found?.[1] };
   if (areSets(rest)) {
-    return element("rsc_colocation", at, attributes, resourceSets(rest, "role"));
+    return positionedElement("rsc_colocation", at, attributes, parseResourceSets(rest, "role"));
   }
   const [[rsc, role], [other, otherRole]] = [namesAt(words), namesAt(words)];
-  return element("rsc_colocation", at, {
+  return positionedElement("rsc_colocation", at, {
     ...attributes,
     rsc,
     "rsc-role": role,
@@ -230,27 +249,29 @@ function colocation(before: Words): Element {
  * True if a constraint uses resource sets. crm writes `_rsc_set_` before a set that would look like
  * two plain resources.
  */
-const areSets = (rest: readonly Word[]): boolean =>
+const areSets = (rest: readonly CrmWord[]): boolean =>
   rest.length > 2 || rest[0]?.text === "_rsc_set_";
 
-const namesAt = (words: Words): readonly (string | undefined)[] =>
+const namesAt = (words: CrmWordCursor): readonly (string | undefined)[] =>
   words.take("a resource").split(":");
 
-function order(before: Words): Element {
+function order(before: CrmWordCursor): Element {
   const { at } = before;
   const id = before.take("a name");
-  const said = before.match(/^([^\s:]+):$/)?.[1];
-  const isKind = /^(mandatory|optional|serialize)$/i.test(said ?? "");
+  const kindOrScore = before.match(/^([^\s:]+):$/)?.[1];
+  const isKind = /^(mandatory|optional|serialize)$/i.test(kindOrScore ?? "");
   const [found, words] = before.withoutLast(/^symmetrical=(.+)$/);
   const { rest } = words;
   const attributes = {
     id,
-    ...(isKind ? { kind: said } : { score: scoreText(said) }),
+    ...(isKind ? { kind: kindOrScore } : { score: normalizeCrmScore(kindOrScore) }),
     symmetrical: found?.[1],
   };
-  if (areSets(rest)) return element("rsc_order", at, attributes, resourceSets(rest, "action"));
+  if (areSets(rest)) {
+    return positionedElement("rsc_order", at, attributes, parseResourceSets(rest, "action"));
+  }
   const [[first, action], [then, thenAction]] = [namesAt(words), namesAt(words)];
-  return element("rsc_order", at, {
+  return positionedElement("rsc_order", at, {
     ...attributes,
     first,
     "first-action": action,
@@ -259,21 +280,23 @@ function order(before: Words): Element {
   });
 }
 
-function ticket(words: Words): Element {
+function ticket(words: CrmWordCursor): Element {
   const { at } = words;
   const [id, of] = [words.take("a name"), words.take("a ticket").replace(/:$/, "")];
-  const members = words.rest.map(({ text, at }) => element("resource_ref", at, { id: text }));
-  return element("rsc_ticket", at, { id, ticket: of }, members);
+  const members = words.rest.map(({ text, at }) =>
+    positionedElement("resource_ref", at, { id: text })
+  );
+  return positionedElement("rsc_ticket", at, { id, ticket: of }, members);
 }
 
-function tag(words: Words): Element {
+function tag(words: CrmWordCursor): Element {
   const { at } = words;
   const id = words.take("a name").replace(/:$/, "");
-  return element(
+  return positionedElement(
     "tag",
     at,
     { id },
-    words.rest.map(({ text, at }) => element("obj_ref", at, { id: text })),
+    words.rest.map(({ text, at }) => positionedElement("obj_ref", at, { id: text })),
   );
 }
 
@@ -281,7 +304,7 @@ function tag(words: Words): Element {
  * Parses `[NODE:] DEVICE[,DEVICE] …`. Each word is one fencing level, and commas separate the
  * devices of a level.
  */
-function levels(words: Words): readonly Element[] {
+function levels(words: CrmWordCursor): readonly Element[] {
   const found: Element[] = [];
   let target: Readonly<Record<string, string | undefined>> = { "target-pattern": "." };
   let index = 0;
@@ -295,7 +318,9 @@ function levels(words: Words): readonly Element[] {
     else if (node !== undefined) target = { target: node };
     else {
       const devices = words.take("a device");
-      found.push(element("fencing-level", at, { ...target, index: String(++index), devices }));
+      found.push(
+        positionedElement("fencing-level", at, { ...target, index: String(++index), devices }),
+      );
       continue;
     }
     index = 0;
@@ -309,23 +334,23 @@ function levels(words: Words): readonly Element[] {
  */
 function xml(source: string, line: number): Element {
   const read = parseXml("\n".repeat(line - 1) + source.slice(source.indexOf("<")));
-  if (!read.ok) throw new CrmFault(read.problem);
+  if (!read.ok) throw new CrmSyntaxError(read.problem);
   return read.value;
 }
 
 /** Loosely parses a command that hb does not support, just enough to report it. */
-function other(words: Words, name: string): Element {
+function other(words: CrmWordCursor, name: string): Element {
   const { at } = words;
   const id = words.take("a name");
   const parts = words.rest.map(({ text, at }, index, all) => {
     // The primitive of a bundle is defined by a separate command.
     if (name === "bundle" && all[index - 1]?.text === "primitive") {
-      return element(MEMBER, at, { id: text });
+      return positionedElement(CRM_MEMBER_REF, at, { id: text });
     }
     const [, key, value] = /^([^=]+)=(.*)$/s.exec(text) ?? [];
     return key === undefined
-      ? element("word", at, { word: text })
-      : element("nvpair", at, { name: key, value });
+      ? positionedElement("word", at, { word: text })
+      : positionedElement("nvpair", at, { name: key, value });
   });
-  return element(name, at, { id }, parts);
+  return positionedElement(name, at, { id }, parts);
 }

@@ -1,17 +1,17 @@
 /** Parses the parts that crmsh commands share: attribute sets, rules and resource sets. */
-import type { Element, Place } from "../../cib/mod.ts";
-import { CrmFault, element, type Word, Words } from "./crm_tokens.ts";
+import type { Element, XmlPosition } from "../../cib/mod.ts";
+import { CrmSyntaxError, type CrmWord, CrmWordCursor, positionedElement } from "./crm_tokens.ts";
 
 /** Maps the keyword that starts an attribute set, such as `params`, to its CIB element name. */
-export type SetNames = Readonly<Record<string, string>>;
+export type CrmSetKeywords = Readonly<Record<string, string>>;
 
 /**
  * Parses `[params] name=value … meta …`. If `first` gives an element name, the first set may omit
  * its keyword.
  */
-export function attributeSets(
-  words: Words,
-  names: SetNames,
+export function parseAttributeSets(
+  words: CrmWordCursor,
+  names: CrmSetKeywords,
   first: string | null,
   others: readonly string[] = [],
 ): readonly Element[] {
@@ -23,7 +23,7 @@ export function attributeSets(
     if (name === null && (first === null || sets.length > 0 || others.includes(words.peek()))) {
       break;
     }
-    const set = attributeSet(words, name ?? first ?? "", at, ends);
+    const set = parseAttributeSet(words, name ?? first ?? "", at, ends);
     if (name === null && set.children.length + Object.keys(set.attributes).length === 0) break;
     sets.push(set);
   }
@@ -31,39 +31,44 @@ export function attributeSets(
 }
 
 /** Parses one attribute set: `[$id=… | $id-ref=…] [SCORE:] [rule …] name=value …`. */
-export function attributeSet(
-  words: Words,
+export function parseAttributeSet(
+  words: CrmWordCursor,
   name: string,
-  at: Place,
+  at: XmlPosition,
   ends: readonly string[],
 ): Element {
   const [, key, id] = words.match(/^\$(id|id-ref)=(.*)$/) ?? [];
   const score = words.match(/^([^:=]+):$/)?.[1];
-  const rules = rulesIn(words);
+  const rules = parseCrmRules(words);
   const pairs: Element[] = [];
   while (!words.isEnd && !ends.includes(words.peek())) pairs.push(pair(words));
-  const attributes = { ...(key === undefined ? {} : { [key]: id }), score: scoreText(score) };
-  return element(name, at, attributes, [...rules, ...pairs]);
+  const attributes = {
+    ...(key === undefined ? {} : { [key]: id }),
+    score: normalizeCrmScore(score),
+  };
+  return positionedElement(name, at, attributes, [...rules, ...pairs]);
 }
 
 /**
  * Parses `name=value` or `$id:name=value`, or a reference to a pair defined elsewhere: `@id` or
  * `@id:name`.
  */
-function pair(words: Words): Element {
+function pair(words: CrmWordCursor): Element {
   const { at } = words;
   const text = words.take("NAME=VALUE");
   const [, reference, as] = /^@([^:=]+)(?::(.+))?$/.exec(text) ?? [];
-  if (reference !== undefined) return element("nvpair", at, { "id-ref": reference, name: as });
+  if (reference !== undefined) {
+    return positionedElement("nvpair", at, { "id-ref": reference, name: as });
+  }
   const [, id, name = text, value] = /^(?:\$([^:=]+):)?([^=]+)=(.*)$/s.exec(text) ?? [];
-  return element("nvpair", at, { id, name, value });
+  return positionedElement("nvpair", at, { id, name, value });
 }
 
-export const scoreText = (score: string | undefined): string | undefined =>
+export const normalizeCrmScore = (score: string | undefined): string | undefined =>
   score?.replace(/^([+-]?)inf(inity)?$/i, "$1INFINITY");
 
 /** Parses consecutive `name=value` words. A name may start with `$`. */
-export function settings(words: Words): Readonly<Record<string, string>> {
+export function parseCrmOptions(words: CrmWordCursor): Readonly<Record<string, string>> {
   const found: (readonly [string, string])[] = [];
   for (let one = words.match(SETTING); one; one = words.match(SETTING)) {
     found.push([one[1] ?? "", one[2] ?? ""]);
@@ -76,7 +81,7 @@ const SETTING = /^\$?([\w-]+)=(.*)$/s;
 const COMPARISON = /^(?:(string|version|number|integer):)?(lt|gt|lte|gte|eq|ne)$/i;
 
 /** Parses any number of `rule [$id=…] [$role=…] [SCORE:] EXPRESSION { and|or EXPRESSION }`. */
-export function rulesIn(words: Words): readonly Element[] {
+export function parseCrmRules(words: CrmWordCursor): readonly Element[] {
   const rules: Element[] = [];
   while (words.peek() === "rule") {
     const { at } = words;
@@ -84,74 +89,81 @@ export function rulesIn(words: Words): readonly Element[] {
     const [, key, id] = words.match(/^\$(id|id-ref)=(.*)$/) ?? [];
     const role = words.match(/^\$?role=(.*)$/)?.[1];
     if (key === "id-ref") {
-      rules.push(element("rule", at, { "id-ref": id, role }));
+      rules.push(positionedElement("rule", at, { "id-ref": id, role }));
       continue;
     }
-    const score = scoreText(words.match(/^([^\s:]+):$/)?.[1]) ?? "INFINITY";
+    const score = normalizeCrmScore(words.match(/^([^\s:]+):$/)?.[1]) ?? "INFINITY";
     const isScore = /^[+-]?(INFINITY|\d+)$/.test(score);
     const parts = [expression(words)];
     let joint: string | undefined;
     for (let next = words.match(/^(and|or)$/i); next; next = words.match(/^(and|or)$/i)) {
       if (joint !== undefined && joint !== next[1]?.toLowerCase()) {
-        throw new CrmFault('syntax error: a rule cannot mix "and" with "or"');
+        throw new CrmSyntaxError('syntax error: a rule cannot mix "and" with "or"');
       }
       joint = next[1]?.toLowerCase();
       parts.push(expression(words));
     }
     const scored = isScore ? { score } : { "score-attribute": score };
-    rules.push(element("rule", at, { id, role, "boolean-op": joint, ...scored }, parts));
+    rules.push(positionedElement("rule", at, { id, role, "boolean-op": joint, ...scored }, parts));
   }
   return rules;
 }
 
-function expression(words: Words): Element {
+function expression(words: CrmWordCursor): Element {
   const { at } = words;
   const first = words.take("an expression");
   if (/^(not_)?defined$/i.test(first)) {
     const attribute = words.take("an attribute name");
-    return element("expression", at, { operation: first.toLowerCase(), attribute });
+    return positionedElement("expression", at, { operation: first.toLowerCase(), attribute });
   }
   if (first === "date") return dateExpression(words, at);
   const [, type, operation] = words.match(COMPARISON) ?? [];
   if (operation === undefined) {
-    throw new CrmFault(`syntax error: expected a comparison operator after ${first}`);
+    throw new CrmSyntaxError(`syntax error: expected a comparison operator after ${first}`);
   }
   const value = words.take("a value");
-  return element("expression", at, { attribute: first, type, operation, value });
+  return positionedElement("expression", at, { attribute: first, type, operation, value });
 }
 
-function dateExpression(words: Words, at: Place): Element {
+function dateExpression(words: CrmWordCursor, at: XmlPosition): Element {
   const operation = words.take("lt, gt, in or spec").toLowerCase();
   if (operation === "lt" || operation === "gt") {
     const end = words.take("a date");
-    return element("date_expression", at, {
+    return positionedElement("date_expression", at, {
       operation,
       [operation === "lt" ? "end" : "start"]: end,
     });
   }
-  const given = settings(words);
+  const given = parseCrmOptions(words);
   if (operation.endsWith("spec")) {
-    return element("date_expression", at, { operation: "date_spec" }, [
-      element("date_spec", at, given),
+    return positionedElement("date_expression", at, { operation: "date_spec" }, [
+      positionedElement("date_spec", at, given),
     ]);
   }
   const { start, end, ...duration } = given;
-  const children = Object.keys(duration).length > 0 ? [element("duration", at, duration)] : [];
-  return element("date_expression", at, { operation: "in_range", start, end }, children);
+  const children = Object.keys(duration).length > 0
+    ? [positionedElement("duration", at, duration)]
+    : [];
+  return positionedElement("date_expression", at, { operation: "in_range", start, end }, children);
 }
 
 /**
  * Parses resource sets such as `a b ( c d ) [ e f ] g:Master`. `kind` is the attribute that a
  * suffix after `:` sets.
  */
-export function resourceSets(rest: readonly Word[], kind: "role" | "action"): readonly Element[] {
+export function parseResourceSets(
+  rest: readonly CrmWord[],
+  kind: "role" | "action",
+): readonly Element[] {
   const sets: Element[] = [];
   let members: Element[] = [];
   let [word, at] = ["", rest[0]?.at ?? { line: 1, column: 1 }];
   let given: Record<string, string | undefined> = {};
   const close = () => {
     if (members.length > 0) {
-      sets.push(element("resource_set", at, { ...given, [kind]: word || undefined }, members));
+      sets.push(
+        positionedElement("resource_set", at, { ...given, [kind]: word || undefined }, members),
+      );
     }
     members = [];
   };
@@ -174,7 +186,7 @@ export function resourceSets(rest: readonly Word[], kind: "role" | "action"): re
       if (of !== word) close();
       if (members.length === 0) at = part.at;
       word = of;
-      members.push(element("resource_ref", part.at, { id }));
+      members.push(positionedElement("resource_ref", part.at, { id }));
     }
   }
   close();

@@ -1,21 +1,26 @@
 /** Builds a CIB from the output of `crm configure show` or from typed crm commands. */
 import type { Element } from "../../cib/mod.ts";
-import { own } from "../../../base/mod.ts";
-import type { OldFile, Task } from "../task.ts";
-import { MEMBER, readCommand } from "./crm_commands.ts";
-import { safeText } from "./configuration.ts";
-import { beginOf, commandsIn, type CrmCommand, CrmFault } from "./crm_tokens.ts";
+import { getOwn } from "../../../base/mod.ts";
+import type { ConversionTask, InputFile } from "../task.ts";
+import { CRM_MEMBER_REF, parseCrmCommand } from "./crm_commands.ts";
+import { redactParamValue } from "./configuration.ts";
+import {
+  commandOffsetIn,
+  type CrmCommand,
+  CrmSyntaxError,
+  splitCrmCommands,
+} from "./crm_tokens.ts";
 
 /** Matches commands that cannot start a line in any other supported format. */
-const SURE =
+const CRM_COMMAND =
   /^(?:primitive|rsc_defaults|op_defaults|property|rsc_template|location|colocation|fencing_topology|clone|ms)\s+\S/;
 
 /** True if the file contains crm commands. */
-export const isCrmText = ({ text }: OldFile): boolean =>
-  text.split("\n").some((line) => SURE.test(line.slice(beginOf(line))));
+export const isCrmText = ({ text }: InputFile): boolean =>
+  text.split("\n").some((line) => CRM_COMMAND.test(line.slice(commandOffsetIn(line))));
 
-export function readCrmText({ account }: Task, { name: file, text }: OldFile): Element {
-  const elements = commandsIn(text).flatMap((command) => {
+export function readCrmText({ account }: ConversionTask, { name: file, text }: InputFile): Element {
+  const elements = splitCrmCommands(text).flatMap((command) => {
     const [read, problem] = attempt(command);
     if (read !== null) return read;
     const [first] = command.words;
@@ -34,20 +39,20 @@ export function readCrmText({ account }: Task, { name: file, text }: OldFile): E
 }
 
 /** The maximum length of a quoted source line. */
-const LONGEST = 120;
+const MAX_QUOTE_LENGTH = 120;
 
 /**
  * Returns a function that quotes an element: `name=value` for a pair, otherwise the rest of its
  * source line.
  */
-export function crmTextOf({ text }: OldFile): (element: Element) => string {
+export function crmSourceQuoter({ text }: InputFile): (element: Element) => string {
   const lines = text.split(/\r?\n/);
   return ({ name, attributes, at }) => {
     const { name: key = "", value } = attributes;
-    if (name === "nvpair" && value !== undefined) return `${key}=${safeText(key, value)}`;
+    if (name === "nvpair" && value !== undefined) return `${key}=${redactParamValue(key, value)}`;
     const line = lines[(at?.line ?? 1) - 1] ?? "";
-    const rest = safeText("", line.slice((at?.column ?? 1) - 1).replace(/\s*\\$/, ""));
-    return rest.length > LONGEST ? `${rest.slice(0, LONGEST)}…` : rest;
+    const rest = redactParamValue("", line.slice((at?.column ?? 1) - 1).replace(/\s*\\$/, ""));
+    return rest.length > MAX_QUOTE_LENGTH ? `${rest.slice(0, MAX_QUOTE_LENGTH)}…` : rest;
   };
 }
 
@@ -56,10 +61,10 @@ const SESSION = new Set(["commit", "verify", "show", "quit", "exit", "bye", "end
 
 function attempt(command: CrmCommand): readonly [readonly Element[] | null, string] {
   try {
-    const read = readCommand(command);
+    const read = parseCrmCommand(command);
     return [read, `unknown crm configure command: ${command.words[0]?.text}`];
   } catch (fault) {
-    if (fault instanceof CrmFault) return [null, fault.message];
+    if (fault instanceof CrmSyntaxError) return [null, fault.message];
     throw fault;
   }
 }
@@ -77,7 +82,7 @@ const SECTIONS: Readonly<Record<string, string>> = {
 
 function sectionOf({ name }: Element): string {
   if (name.startsWith("acl_")) return "acls";
-  return own(SECTIONS, name) ?? (name.startsWith("rsc_") ? "constraints" : "resources");
+  return getOwn(SECTIONS, name) ?? (name.startsWith("rsc_") ? "constraints" : "resources");
 }
 
 function cibOf(elements: readonly Element[]): Element {
@@ -103,12 +108,12 @@ function cibOf(elements: readonly Element[]): Element {
  */
 function assembled(elements: readonly Element[]): readonly Element[] {
   const byId = new Map(elements.map((element) => [element.attributes["id"], element]));
-  const holders = new Map<Element, Element>();
-  for (const holder of elements) {
-    for (const { name, attributes } of holder.children) {
-      const meant = name === MEMBER ? byId.get(attributes["id"]) : undefined;
-      if (meant !== undefined && canHold(holder, meant) && !holders.has(meant)) {
-        holders.set(meant, holder);
+  const parents = new Map<Element, Element>();
+  for (const parent of elements) {
+    for (const { name, attributes } of parent.children) {
+      const meant = name === CRM_MEMBER_REF ? byId.get(attributes["id"]) : undefined;
+      if (meant !== undefined && canHold(parent, meant) && !parents.has(meant)) {
+        parents.set(meant, parent);
       }
     }
   }
@@ -117,15 +122,15 @@ function assembled(elements: readonly Element[]): readonly Element[] {
     ...element,
     children: [
       ...element.children.map((child) => {
-        const meant = child.name === MEMBER ? byId.get(child.attributes["id"]) : undefined;
-        return meant !== undefined && holders.get(meant) === element ? whole(meant) : child;
+        const meant = child.name === CRM_MEMBER_REF ? byId.get(child.attributes["id"]) : undefined;
+        return meant !== undefined && parents.get(meant) === element ? whole(meant) : child;
       }),
       ...monitors.filter(({ attributes: { rsc } }) => rsc === element.attributes["id"])
         .map((monitor) => ({ ...monitor, name: "operations", attributes: {} })),
     ],
   });
   return elements.filter((one) =>
-    !holders.has(one) && !(one.name === "monitor" && byId.has(one.attributes["rsc"]))
+    !parents.has(one) && !(one.name === "monitor" && byId.has(one.attributes["rsc"]))
   ).map(whole);
 }
 

@@ -1,15 +1,15 @@
 /** Tokenizes crmsh input into commands, one per line. Each word keeps its source position. */
-import type { Element, Place } from "../../cib/mod.ts";
+import type { Element, XmlPosition } from "../../cib/mod.ts";
 
-export interface Word {
+export interface CrmWord {
   readonly text: string;
-  readonly at: Place;
+  readonly at: XmlPosition;
   /** True if the line ends before the closing quote. */
   readonly isUnclosed?: boolean;
 }
 
 export interface CrmCommand {
-  readonly words: readonly Word[];
+  readonly words: readonly CrmWord[];
   /** The command's source text, including line breaks. The `xml` command is parsed from it. */
   readonly source: string;
 }
@@ -18,7 +18,7 @@ export interface CrmCommand {
 const PROMPT = /^\s*(?:[#$]\s+)?(?:crm(?:\([^)]*\)\S*#)?\s+)?(?:configure\s+)?/;
 
 /** Returns the offset of the command in a line, or the line's length for a comment. */
-export const beginOf = (line: string): number =>
+export const commandOffsetIn = (line: string): number =>
   /^\s*#/.test(line) && !/^\s*#\s+crm\s/.test(line)
     ? line.length
     : PROMPT.exec(line)?.[0].length ?? 0;
@@ -26,7 +26,7 @@ export const beginOf = (line: string): number =>
 /**
  * Splits text into commands. A trailing `\` continues a line, and a leading `#` starts a comment.
  */
-export function commandsIn(text: string): readonly CrmCommand[] {
+export function splitCrmCommands(text: string): readonly CrmCommand[] {
   const commands: CrmCommand[] = [];
   const lines = text.split(/\r?\n/);
   for (let index = 0; index < lines.length; index++) {
@@ -35,17 +35,17 @@ export function commandsIn(text: string): readonly CrmCommand[] {
     while (source.endsWith("\\") && index + 1 < lines.length) {
       source = `${source.slice(0, -1)} \n${lines[++index] ?? ""}`;
     }
-    const words = splitWords(source, beginOf(source), first + 1);
+    const words = splitWords(source, commandOffsetIn(source), first + 1);
     if (words.length > 0) commands.push({ words, source });
   }
   return commands;
 }
 
 /** Splits a command into words by the quoting rules of a POSIX shell. */
-function splitWords(source: string, begun: number, firstLine: number): readonly Word[] {
-  const words: Word[] = [];
+function splitWords(source: string, begun: number, firstLine: number): readonly CrmWord[] {
+  const words: CrmWord[] = [];
   let [line, lineStart] = [firstLine, 0];
-  let word: { text: string; at: Place } | null = null;
+  let word: { text: string; at: XmlPosition } | null = null;
   let quote: string | null = null;
   for (let at = begun; at < source.length; at++) {
     const character = source[at] ?? "";
@@ -69,12 +69,12 @@ const escapes = (next: string | undefined, quote: string | null): boolean =>
   next !== undefined && (quote === null || next === '"' || next === "\\");
 
 /** A cursor over the words of a command. */
-export class Words {
+export class CrmWordCursor {
   #next = 0;
 
-  constructor(readonly words: readonly Word[]) {}
+  constructor(readonly words: readonly CrmWord[]) {}
 
-  get at(): Place {
+  get at(): XmlPosition {
     const last = this.words.at(-1)?.at ?? { line: 1, column: 1 };
     return this.words[this.#next]?.at ?? last;
   }
@@ -93,7 +93,7 @@ export class Words {
    * @param expected describes the word for the error that is thrown if it is missing.
    */
   take(expected: string): string {
-    if (this.isEnd) throw new CrmFault(`incomplete command: expected ${expected}`);
+    if (this.isEnd) throw new CrmSyntaxError(`incomplete command: expected ${expected}`);
     return this.words[this.#next++]?.text ?? "";
   }
 
@@ -108,13 +108,13 @@ export class Words {
    * Matches `pattern` against the last word. Returns the match and a cursor over the remaining
    * words, which omit that word if it matched.
    */
-  withoutLast(pattern: RegExp): readonly [RegExpExecArray | null, Words] {
+  withoutLast(pattern: RegExp): readonly [RegExpExecArray | null, CrmWordCursor] {
     const rest = this.words.slice(this.#next);
     const found = pattern.exec(rest.at(-1)?.text ?? "");
-    return [found, new Words(found === null ? rest : rest.slice(0, -1))];
+    return [found, new CrmWordCursor(found === null ? rest : rest.slice(0, -1))];
   }
 
-  get rest(): readonly Word[] {
+  get rest(): readonly CrmWord[] {
     return this.words.slice(this.#next);
   }
 }
@@ -122,12 +122,12 @@ export class Words {
 /**
  * A syntax error in a crm command. The parser throws it, and the loop over the commands catches it.
  */
-export class CrmFault extends Error {}
+export class CrmSyntaxError extends Error {}
 
 /** Creates an element with a source position, omitting undefined attributes. */
-export const element = (
+export const positionedElement = (
   name: string,
-  at: Place,
+  at: XmlPosition,
   attributes: Readonly<Record<string, string | undefined>>,
   children: readonly Element[] = [],
 ): Element => ({

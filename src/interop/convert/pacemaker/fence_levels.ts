@@ -1,30 +1,30 @@
 /** Computes the fencing levels: the order in which devices are tried for each node. */
-import { childrenOf, type Element, matchesOf, readInteger } from "../../cib/mod.ts";
-import type { Statement } from "../statement.ts";
-import type { Configuration, Pair } from "./configuration.ts";
-import type { OldNode } from "./nodes.ts";
+import { childrenOf, type Element, matchResourcePattern, readInteger } from "../../cib/mod.ts";
+import type { SourceStatement } from "../statement.ts";
+import type { EffectiveNvPair, TrackedCib } from "./configuration.ts";
+import type { PacemakerNode } from "./nodes.ts";
 
 /** The highest fencing level that cluster.toml allows. */
-const HIGHEST = 9;
+const MAX_LEVEL = 9;
 
 /** The properties of a fence device that determine its levels. */
-export interface TriedDevice {
+export interface FenceDeviceTargets {
   readonly id: string;
-  readonly pairs: readonly Pair[];
+  readonly pairs: readonly EffectiveNvPair[];
   /** The plug of each target node. It has all nodes if the device has no host list. */
   readonly plugs: ReadonlyMap<string, string>;
 }
 
-export interface Levels {
+export interface FencingLevelMap {
   /** Returns the target nodes of a device, by level. */
-  readonly of: (device: TriedDevice) => ReadonlyMap<number, readonly string[]>;
+  readonly of: (device: FenceDeviceTargets) => ReadonlyMap<number, readonly string[]>;
   /** Returns the statements that assign a device to a level. Empty if no topology does. */
-  readonly said: (device: TriedDevice, level: number) => readonly Statement[];
+  readonly statementsFor: (device: FenceDeviceTargets, level: number) => readonly SourceStatement[];
   /** The highest level in use, or 0 if there are no devices. */
   readonly last: number;
 }
 
-interface Place {
+interface LevelAssignment {
   readonly node: string;
   readonly device: string;
   readonly level: number;
@@ -36,49 +36,52 @@ interface Place {
  * node without a topology, Pacemaker tries the devices by priority until one succeeds, so each gets
  * its own level.
  */
-export function levelsOf(
-  configuration: Configuration,
-  devices: readonly TriedDevice[],
-  nodes: readonly OldNode[],
-): Levels {
+export function assignFencingLevels(
+  configuration: TrackedCib,
+  devices: readonly FenceDeviceTargets[],
+  nodes: readonly PacemakerNode[],
+): FencingLevelMap {
   const written = childrenOf(configuration.section("fencing-topology"), "fencing-level")
-    .flatMap((element) => placesOf(element, nodes));
-  const places = nodes.flatMap(({ name }): readonly Place[] => {
+    .flatMap((element) => expandFencingLevel(element, nodes));
+  const places = nodes.flatMap(({ name }): readonly LevelAssignment[] => {
     const its = written.filter(({ node }) => node === name);
     if (its.length > 0) return its;
     return devices.filter(({ plugs }) => plugs.has(name))
       .toSorted((one, other) => priorityOf(other) - priorityOf(one))
       .map(({ id }, index) => ({ node: name, device: id, level: index + 1, element: null }));
   });
-  const of = ({ id }: TriedDevice) =>
+  const of = ({ id }: FenceDeviceTargets) =>
     new Map(
       [...Map.groupBy(places.filter(({ device }) => device === id), ({ level }) => level)]
-        .map(([level, its]) => [Math.min(level, HIGHEST), its.map(({ node }) => node)] as const),
+        .map(([level, its]) => [Math.min(level, MAX_LEVEL), its.map(({ node }) => node)] as const),
     );
   return {
     of,
-    said: ({ id }, level) =>
+    statementsFor: ({ id }, level) =>
       places.filter((place) => place.device === id && place.level === level)
         .flatMap(({ element }) => element === null ? [] : configuration.of(element)),
-    last: Math.min(HIGHEST - 1, Math.max(0, ...places.map(({ level }) => level))),
+    last: Math.min(MAX_LEVEL - 1, Math.max(0, ...places.map(({ level }) => level))),
   };
 }
 
-export function placesOf(element: Element, nodes: readonly OldNode[]): readonly Place[] {
+export function expandFencingLevel(
+  element: Element,
+  nodes: readonly PacemakerNode[],
+): readonly LevelAssignment[] {
   const { index, devices = "" } = element.attributes;
   const level = readInteger(index) ?? 1;
-  return nodes.filter((node) => isMeant(element, node)).flatMap(({ name }) =>
+  return nodes.filter((node) => targetsNode(element, node)).flatMap(({ name }) =>
     devices.split(/[\s,]+/).filter((device) => device !== "")
       .map((device) => ({ node: name, device, level, element }))
   );
 }
 
-function isMeant({ attributes }: Element, { name, attributes: its }: OldNode): boolean {
+function targetsNode({ attributes }: Element, { name, attributes: its }: PacemakerNode): boolean {
   const { target, "target-pattern": pattern, "target-attribute": attribute } = attributes;
   if (target !== undefined) return target.toLowerCase() === name.toLowerCase();
-  if (pattern !== undefined) return matchesOf(pattern, [name])?.has(name) ?? false;
+  if (pattern !== undefined) return matchResourcePattern(pattern, [name])?.has(name) ?? false;
   return attribute !== undefined && its.get(attribute) === attributes["target-value"];
 }
 
-const priorityOf = ({ pairs }: TriedDevice): number =>
+const priorityOf = ({ pairs }: FenceDeviceTargets): number =>
   readInteger(pairs.find(({ name }) => name === "priority")?.value) ?? 0;

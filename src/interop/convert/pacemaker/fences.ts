@@ -9,20 +9,24 @@ import {
   readScore,
 } from "../../cib/mod.ts";
 import type { TomlValue } from "../../../config/mod.ts";
-import { own } from "../../../base/mod.ts";
+import { getOwn } from "../../../base/mod.ts";
 import { INFINITY, isSbdAgent, isTrue, nodeNamedBy } from "../../../model/mod.ts";
-import type { Table } from "../draft.ts";
-import type { Statement } from "../statement.ts";
+import type { DraftTable } from "../draft.ts";
+import type { SourceStatement } from "../statement.ts";
 import { setParams } from "./agent.ts";
-import type { Configuration, Pair } from "./configuration.ts";
-import { type Levels, levelsOf, type TriedDevice } from "./fence_levels.ts";
-import { Names } from "./names.ts";
-import type { OldNode } from "./nodes.ts";
-import { isFence } from "./resources.ts";
-import { whereOf } from "./rules.ts";
-import { timeOf } from "./toml_values.ts";
+import type { EffectiveNvPair, TrackedCib } from "./configuration.ts";
+import {
+  assignFencingLevels,
+  type FenceDeviceTargets,
+  type FencingLevelMap,
+} from "./fence_levels.ts";
+import { ConvertedNames } from "./names.ts";
+import type { PacemakerNode } from "./nodes.ts";
+import { isFenceDevice } from "./resources.ts";
+import { convertLocationRule } from "./rules.ts";
+import { toTomlDuration } from "./toml_values.ts";
 
-interface Device extends TriedDevice {
+interface Device extends FenceDeviceTargets {
   readonly element: Element;
   /** The nodes that may use the device, or null if no constraint restricts it. */
   readonly users: Users | null;
@@ -30,7 +34,7 @@ interface Device extends TriedDevice {
 
 interface Users {
   readonly names: readonly string[];
-  readonly said: readonly Statement[];
+  readonly statements: readonly SourceStatement[];
 }
 
 /**
@@ -40,16 +44,16 @@ interface Users {
  * @param action the cluster's fencing action.
  */
 export function convertFences(
-  configuration: Configuration,
-  nodes: readonly OldNode[],
-  properties: readonly Pair[],
+  configuration: TrackedCib,
+  nodes: readonly PacemakerNode[],
+  properties: readonly EffectiveNvPair[],
   action: string = String(
     configuration.task.draft.tables("[fencing]")[0]?.get("action") ?? "reboot",
   ),
 ): ReadonlySet<string> {
   const devices = devicesIn(configuration, nodes);
-  const levels = levelsOf(configuration, devices, nodes);
-  const names = new Names();
+  const levels = assignFencingLevels(configuration, devices, nodes);
+  const names = new ConvertedNames();
   for (const device of devices) {
     const { users } = device;
     for (const [level, targets] of levels.of(device)) {
@@ -57,12 +61,12 @@ export function convertFences(
       configuration.set(table, "name", names.make(device.id), device.element, "id");
       writeDevice(configuration, table, device, { action, targets });
       writeNodes(configuration, table, device, targets, nodes);
-      const said = levels.said(device, level);
-      if (level > 1 && said.length > 0) configuration.setBy(table, "level", level, said);
+      const origin = levels.statementsFor(device, level);
+      if (level > 1 && origin.length > 0) configuration.setBy(table, "level", level, origin);
       else if (level > 1) table.set("level", level, "Pacemaker tries the devices in turn");
-      if (users !== null) configuration.setBy(table, "from", users.names, users.said);
+      if (users !== null) configuration.setBy(table, "from", users.names, users.statements);
     }
-    tellRest(configuration, device);
+    reportRemainingSettings(configuration, device);
   }
   for (const element of childrenOf(configuration.section("fencing-topology"), "fencing-level")) {
     // Level 1 is the default, so its statements are converted without a key.
@@ -73,8 +77,10 @@ export function convertFences(
     configuration.task.account.changed(statement, SBD_SERVICE);
   }
   convertWatchdog(configuration, names, properties, { nodes, levels, hasSbd: sbd.length > 0 });
-  if (configuration.task.draft.tables("[[fence]]").length === 0) tellUnfenced(configuration);
-  const ids = devices.flatMap(({ id, element }) => [id, ...around(configuration, element)]);
+  if (configuration.task.draft.tables("[[fence]]").length === 0) {
+    reportFencingDisabled(configuration);
+  }
+  const ids = devices.flatMap(({ id, element }) => [id, ...parentIdsOf(configuration, element)]);
   return new Set(ids);
 }
 
@@ -82,7 +88,7 @@ export function convertFences(
  * Reports that fencing is disabled for lack of devices. Pacemaker would start no resource in that
  * state.
  */
-function tellUnfenced(configuration: Configuration): void {
+function reportFencingDisabled(configuration: TrackedCib): void {
   const pairs = configuration.pairsIn(configuration.section("crm_config"), "cluster_property_set");
   for (const { name, value, element } of pairs) {
     if (!/^(stonith|fencing)-enabled$/.test(name) || !isTrue(value)) continue;
@@ -95,12 +101,12 @@ function tellUnfenced(configuration: Configuration): void {
   }
 }
 
-function devicesIn(configuration: Configuration, nodes: readonly OldNode[]): readonly Device[] {
+function devicesIn(configuration: TrackedCib, nodes: readonly PacemakerNode[]): readonly Device[] {
   const resources = configuration.section("resources");
   const all = resources === null ? [] : [...descendantsOf(resources)];
   return all.filter(({ name }) => name === "primitive").flatMap((element): readonly Device[] => {
     const whole = expandTemplate(configuration.reading, element, resources);
-    if (whole === null || !isFence(whole)) return [];
+    if (whole === null || !isFenceDevice(whole)) return [];
     const isMultipath = fenceAgentOf(whole) === "fence_mpath";
     // `key` is fence_mpath's old name for `plug`.
     const pairs = configuration.pairsIn(whole, "instance_attributes").map((pair) =>
@@ -127,10 +133,10 @@ function devicesIn(configuration: Configuration, nodes: readonly OldNode[]): rea
 }
 
 /** Reports the remaining resource settings of a device, most of which have no effect in hb. */
-function tellRest(configuration: Configuration, { element }: Device): void {
+function reportRemainingSettings(configuration: TrackedCib, { element }: Device): void {
   for (const { name, value, element: pair } of configuration.pairsIn(element, "meta_attributes")) {
     if (name === "target-role" && value.toLowerCase() === "stopped") {
-      configuration.tell(
+      configuration.report(
         "left",
         pair,
         "hb cannot disable an individual fence device; remove its " +
@@ -138,14 +144,14 @@ function tellRest(configuration: Configuration, { element }: Device): void {
       );
     }
   }
-  configuration.tell("needless", element, "fence devices in hb do not need this setting");
+  configuration.report("needless", element, "fence devices in hb do not need this setting");
 }
 
 /**
  * Returns the ids of the groups and clones that directly contain a device. They may contain other
  * resources too.
  */
-function around({ root }: Configuration, { attributes: { id } }: Element): readonly string[] {
+function parentIdsOf({ root }: TrackedCib, { attributes: { id } }: Element): readonly string[] {
   return [...descendantsOf(root)].flatMap(({ name, attributes, children }) =>
     ["group", "clone", "master"].includes(name) &&
       children.some((one) => one.attributes["id"] === id)
@@ -192,7 +198,7 @@ export const fixedPlug = (
 function plugsOf(
   agent: string,
   values: ReadonlyMap<string, string>,
-  nodes: readonly OldNode[],
+  nodes: readonly PacemakerNode[],
 ): ReadonlyMap<string, string> {
   const plug = fixedPlug(agent, values);
   const map = new Map(
@@ -221,22 +227,22 @@ const KEYS: Readonly<
   Record<string, readonly [key: string, read: (value: string) => TomlValue | null]>
 > = {
   pcmk_delay_base: ["delay", delayOf],
-  pcmk_delay_max: ["random_delay", timeOf],
-  pcmk_reboot_timeout: ["timeout", timeOf],
-  pcmk_off_timeout: ["timeout", timeOf],
+  pcmk_delay_max: ["random_delay", toTomlDuration],
+  pcmk_reboot_timeout: ["timeout", toTomlDuration],
+  pcmk_off_timeout: ["timeout", toTomlDuration],
   pcmk_reboot_retries: ["retries", readInteger],
   pcmk_off_retries: ["retries", readInteger],
   pcmk_reboot_action: ["action", actionOf],
 };
 
-export const fenceKeyOf = (param: string): string | undefined => own(KEYS, param)?.[0];
+export const fenceKeyOf = (param: string): string | undefined => getOwn(KEYS, param)?.[0];
 
 /** Parses `pcmk_delay_base`: one delay for all nodes, or a list such as `node1:5s;node2:0`. */
 function delayOf(value: string): TomlValue | null {
-  if (!value.includes(":")) return timeOf(value);
+  if (!value.includes(":")) return toTomlDuration(value);
   const each = value.split(/[;\s]+/).flatMap((part) => {
     const [node = "", delay = ""] = part.split(":");
-    const time = timeOf(delay);
+    const time = toTomlDuration(delay);
     return time === null ? [] : [[node, time]];
   });
   return each.length === 0 ? null : Object.fromEntries(each);
@@ -251,8 +257,8 @@ const NEEDLESS =
   /^(action|pcmk_host_(check|argument)|pcmk_(monitor|list|status|on)_.*|priority|pcmk_action_limit|stonith-timeout)$/;
 
 function writeDevice(
-  configuration: Configuration,
-  table: Table,
+  configuration: TrackedCib,
+  table: DraftTable,
   { element, pairs }: Device,
   { action, targets }: {
     readonly action: string;
@@ -263,7 +269,7 @@ function writeDevice(
   configuration.set(table, "agent", agent, element, "class", "provider", "type");
   const monitor = childrenOf(element, "operations").flatMap((set) => childrenOf(set, "op"))
     .find(({ attributes: { name } }) => name === "monitor");
-  const interval = timeOf(monitor?.attributes["interval"]);
+  const interval = toTomlDuration(monitor?.attributes["interval"]);
   if (monitor !== undefined && interval !== null) {
     configuration.set(table, "monitor", interval, monitor, "interval");
   }
@@ -272,24 +278,28 @@ function writeDevice(
       configuration.set(table, "unfencing", true, meta.element);
     }
   }
-  const params: Pair[] = [];
+  const params: EffectiveNvPair[] = [];
   for (const { name, value, element: pair } of pairs) {
-    const rule = own(KEYS, name);
-    const read = rule === undefined ? null : ofTargets(rule[1](value), targets);
+    const rule = getOwn(KEYS, name);
+    const read = rule === undefined ? null : restrictToTargets(rule[1](value), targets);
     const inUse = name.replace(/^pcmk_(?:off|reboot)_(?=timeout|retries)/, `pcmk_${action}_`);
     if (inUse !== name && pairs.some((other) => other.name === inUse)) {
-      configuration.tell("needless", pair, `the fencing action is ${action}, so ${inUse} applies`);
+      configuration.report(
+        "needless",
+        pair,
+        `the fencing action is ${action}, so ${inUse} applies`,
+      );
     } else if (rule !== undefined && read !== null) configuration.set(table, rule[0], read, pair);
     else if (
       rule !== undefined || NEEDLESS.test(name) ||
       (agent === "fence_scsi" && /^key(_value)?$/.test(name))
     ) {
-      configuration.tell("needless", pair, "hb handles this automatically");
+      configuration.report("needless", pair, "hb handles this automatically");
     } else if (/^pcmk_/.test(name) && !targetParams(agent).includes(name)) {
-      configuration.tell("left", pair, `hb does not support ${name}`);
+      configuration.report("left", pair, `hb does not support ${name}`);
     } else if (!targetParams(agent).includes(name)) {
       if (agent === "manual") {
-        configuration.tell("needless", pair, "manual fencing has no parameters");
+        configuration.report("needless", pair, "manual fencing has no parameters");
       } else params.push({ name, value, element: pair });
     }
   }
@@ -297,7 +307,7 @@ function writeDevice(
 }
 
 /** Restricts a per-node value to the given targets. Null if no entry remains. */
-function ofTargets(value: TomlValue | null, targets: readonly string[]): TomlValue | null {
+function restrictToTargets(value: TomlValue | null, targets: readonly string[]): TomlValue | null {
   if (value === null || typeof value !== "object") return value;
   const its = Object.entries(value).filter(([node]) => targets.includes(node));
   return its.length === 0 ? null : Object.fromEntries(its);
@@ -309,21 +319,21 @@ const targetParams = (
 ): readonly string[] => [...plugParams(agent), "pcmk_host_list", "pcmk_host_map"];
 
 function writeNodes(
-  configuration: Configuration,
-  table: Table,
+  configuration: TrackedCib,
+  table: DraftTable,
   { element, plugs, pairs }: Device,
   targets: readonly string[],
-  nodes: readonly OldNode[],
+  nodes: readonly PacemakerNode[],
 ): void {
-  const said = pairs.filter(({ name }) => targetParams(fenceAgentOf(element)).includes(name))
+  const origin = pairs.filter(({ name }) => targetParams(fenceAgentOf(element)).includes(name))
     .flatMap(({ element }) => configuration.of(element));
   const isByName = targets.every((name) => plugs.get(name) === name || !plugs.has(name));
   const isAll = isByName && targets.length === nodes.length;
   const value = isByName
     ? targets
     : Object.fromEntries(targets.map((name) => [name, plugs.get(name) ?? name]));
-  if (!isAll || said.length > 0) {
-    if (said.length > 0) configuration.setBy(table, "nodes", value, said);
+  if (!isAll || origin.length > 0) {
+    if (origin.length > 0) configuration.setBy(table, "nodes", value, origin);
     else table.set("nodes", value, "from the fencing topology");
   }
 }
@@ -333,15 +343,17 @@ function writeNodes(
  * banned.
  */
 function usersOf(
-  configuration: Configuration,
+  configuration: TrackedCib,
   id: string,
-  nodes: readonly OldNode[],
+  nodes: readonly PacemakerNode[],
 ): Users | null {
   const constraints = childrenOf(configuration.section("constraints"), "rsc_location");
   const bans = constraints.filter(({ attributes }) => attributes["rsc"] === id)
     .flatMap((element) => {
       const rule = childrenOf(element, "rule")[0];
-      const where = rule === undefined ? null : whereOf(configuration.reading, rule, nodes);
+      const where = rule === undefined
+        ? null
+        : convertLocationRule(configuration.reading, rule, nodes);
       const node = where?.kind === "node" ? where.node : element.attributes["node"];
       const score = readScore((rule ?? element).attributes["score"]);
       return node !== undefined && score <= -INFINITY ? [{ node, element }] : [];
@@ -352,36 +364,36 @@ function usersOf(
   for (const { element } of bans) {
     for (const part of [element, ...descendantsOf(element)]) configuration.carried(part);
   }
-  return { names, said: bans.flatMap(({ element }) => configuration.of(element, "rsc")) };
+  return { names, statements: bans.flatMap(({ element }) => configuration.of(element, "rsc")) };
 }
 
 function convertWatchdog(
-  configuration: Configuration,
-  names: Names,
-  properties: readonly Pair[],
+  configuration: TrackedCib,
+  names: ConvertedNames,
+  properties: readonly EffectiveNvPair[],
   { nodes, levels, hasSbd }: {
-    readonly nodes: readonly OldNode[];
-    readonly levels: Levels;
+    readonly nodes: readonly PacemakerNode[];
+    readonly levels: FencingLevelMap;
     readonly hasSbd: boolean;
   },
 ): void {
   for (const { name, value, element } of properties) {
     if (!name.endsWith("watchdog-timeout")) {
-      configuration.tell("needless", element, "no fence device is configured");
+      configuration.report("needless", element, "no fence device is configured");
     } else if ((readMillis(value) ?? 0) === 0) {
-      configuration.tell(
+      configuration.report(
         "needless",
         element,
         "the watchdog is disabled unless [watchdog] is configured",
       );
     } else if (hasSbd) {
-      configuration.tell(
+      configuration.report(
         "left",
         element,
         "sbd uses the watchdog, so hb fences only by poison pill",
       );
     } else if (nodes.length < 3) {
-      configuration.tell("left", element, TWO_NODES);
+      configuration.report("left", element, TWO_NODES);
     } else {
       const { draft } = configuration.task;
       configuration.set(draft.table("[watchdog]"), "require_quorum", true, element);

@@ -1,9 +1,9 @@
 /** Creates [[link]] tables from corosync.conf. A CIB does not describe the cluster network. */
 import { parseNetwork } from "../../../config/mod.ts";
-import type { Statement } from "../statement.ts";
-import type { Task } from "../task.ts";
-import { type Corosync, memberOf, sectionsOf } from "./corosync.ts";
-import type { OldNode } from "./nodes.ts";
+import type { SourceStatement } from "../statement.ts";
+import type { ConversionTask } from "../task.ts";
+import { type CorosyncConf, findCorosyncSections, findNodelistEntry } from "./corosync.ts";
+import type { PacemakerNode } from "./nodes.ts";
 
 /** Corosync supports at most eight links. */
 const RINGS = [0, 1, 2, 3, 4, 5, 6, 7];
@@ -12,11 +12,11 @@ const UNNAMED = "corosync.conf does not specify the network interface; set inter
 const UNKNOWN = "a CIB does not describe the cluster network; edit the [[link]]";
 
 /** @param named a statement that names a node. The remark about missing links is attached to it. */
-export function convertLinks(
-  task: Task,
-  corosync: Corosync | null,
-  nodes: readonly OldNode[],
-  named: Statement | undefined,
+export function convertCorosyncLinks(
+  task: ConversionTask,
+  corosync: CorosyncConf | null,
+  nodes: readonly PacemakerNode[],
+  named: SourceStatement | undefined,
 ): void {
   const { draft, account } = task;
   const isOpen = draft.tables("[[link]]").length === 0 && nodes.length > 1;
@@ -30,22 +30,31 @@ export function convertLinks(
 }
 
 /** Writes the nodes from Corosync's nodelist, for input without a CIB. */
-export function nodesOf({ draft }: Task, { root }: Corosync): readonly OldNode[] {
-  return sectionsOf(root, "nodelist", "node").flatMap(({ values }): readonly OldNode[] => {
-    const named = values.get("name") ?? values.get("ring0_addr");
-    if (named === undefined) return [];
-    const { value: name, statement } = named;
-    draft.table("[[node]]").set("name", name, statement);
-    const element = { name: "node", attributes: {}, children: [] };
-    return [{ id: values.get("nodeid")?.value ?? name, name, element, attributes: new Map() }];
-  });
+export function convertCorosyncNodes(
+  { draft }: ConversionTask,
+  { root }: CorosyncConf,
+): readonly PacemakerNode[] {
+  return findCorosyncSections(root, "nodelist", "node").flatMap(
+    ({ values }): readonly PacemakerNode[] => {
+      const named = values.get("name") ?? values.get("ring0_addr");
+      if (named === undefined) return [];
+      const { value: name, statement } = named;
+      draft.table("[[node]]").set("name", name, statement);
+      const element = { name: "node", attributes: {}, children: [] };
+      return [{ id: values.get("nodeid")?.value ?? name, name, element, attributes: new Map() }];
+    },
+  );
 }
 
 /** Writes a link for each ring in which every node has an address. */
-function writeRings({ draft, account }: Task, corosync: Corosync, nodes: readonly OldNode[]): void {
+function writeRings(
+  { draft, account }: ConversionTask,
+  corosync: CorosyncConf,
+  nodes: readonly PacemakerNode[],
+): void {
   for (const ring of RINGS) {
     const found = nodes.flatMap((node) => {
-      const address = memberOf(corosync, node)?.get(`ring${ring}_addr`);
+      const address = findNodelistEntry(corosync, node)?.get(`ring${ring}_addr`);
       return address === undefined ? [] : [{ name: node.name, ...address }];
     });
     const [first] = found;

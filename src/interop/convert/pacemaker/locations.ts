@@ -1,38 +1,47 @@
 /** Converts `rsc_location` to one [[location]] per resource and rule. */
-import { childrenOf, type Element, matchesOf, readRole } from "../../cib/mod.ts";
-import { scoreOf } from "./toml_values.ts";
-import type { Named } from "./names.ts";
-import { left, needless, type Reason } from "../reason.ts";
-import { type Where, whereOf } from "./rules.ts";
-import { isReason, meantBy, newTable, setsOf, type Tying } from "./tying.ts";
+import { childrenOf, type Element, matchResourcePattern, readRole } from "../../cib/mod.ts";
+import { toTomlScore } from "./toml_values.ts";
+import type { ConvertedObject } from "./names.ts";
+import { notConverted, notNeeded, type OmissionReason } from "../reason.ts";
+import { convertLocationRule, type LocationCondition } from "./rules.ts";
+import {
+  type ConstraintContext,
+  isReason,
+  newConstraintTable,
+  resolveConstraintTarget,
+  resolveResourceSets,
+} from "./tying.ts";
 
 /**
  * A resource of the constraint, and the element (constraint or set) that has its role and score.
  */
 interface Target {
-  readonly named: Named;
+  readonly named: ConvertedObject;
   readonly by: Element;
 }
 
-export function convertLocation(tying: Tying, element: Element): Reason | null {
-  const { configuration } = tying;
-  const targets = targetsOf(tying, element);
+export function convertLocation(
+  context: ConstraintContext,
+  element: Element,
+): OmissionReason | null {
+  const { configuration } = context;
+  const targets = targetsOf(context, element);
   if ("fate" in targets) return targets;
   const { node, score } = element.attributes;
   if (node !== undefined && (score ?? targets[0]?.by.attributes["score"]) !== undefined) {
-    const place = placeOf(tying, { kind: "node", node });
-    if (place === null) return needless(`node ${node} does not exist`);
-    for (const target of targets) write(tying, element, target, place, null);
+    const place = resolveNode(context, { kind: "node", node });
+    if (place === null) return notNeeded(`node ${node} does not exist`);
+    for (const target of targets) write(context, element, target, place, null);
     return null;
   }
   const rules = childrenOf(element, "rule").flatMap((one) => configuration.resolve(one) ?? []);
-  if (rules.length === 0) return needless("this constraint has neither a score nor a rule");
+  if (rules.length === 0) return notNeeded("this constraint has neither a score nor a rule");
   const reasons = rules.map((rule) => {
-    const where = whereOf(configuration.reading, rule, tying.nodes);
-    const place = where === null ? null : placeOf(tying, where);
-    if (where === null) return left(UNSAID);
-    if (place === null) return needless("the node does not exist");
-    for (const target of targets) write(tying, element, target, place, rule);
+    const where = convertLocationRule(configuration.reading, rule, context.nodes);
+    const place = where === null ? null : resolveNode(context, where);
+    if (where === null) return notConverted(UNCONVERTIBLE_RULE);
+    if (place === null) return notNeeded("the node does not exist");
+    for (const target of targets) write(context, element, target, place, rule);
     return null;
   });
   // If all rules fail for the same reason, report the whole constraint. Otherwise report each
@@ -41,59 +50,68 @@ export function convertLocation(tying: Tying, element: Element): Reason | null {
   if (first && reasons.every((reason) => reason?.text === first.text)) return first;
   rules.forEach((rule, index) => {
     const reason = reasons[index];
-    if (reason) configuration.tell(reason.fate, rule, reason.text);
+    if (reason) configuration.report(reason.fate, rule, reason.text);
   });
   return null;
 }
 
-const UNSAID = "this rule cannot be converted; write an equivalent [[location]] manually";
+const UNCONVERTIBLE_RULE =
+  "this rule cannot be converted; write an equivalent [[location]] manually";
 const MOVED = "a resource move created this constraint; remove it unless it should be permanent";
 
-function targetsOf(tying: Tying, element: Element): readonly Target[] | Reason {
+function targetsOf(
+  context: ConstraintContext,
+  element: Element,
+): readonly Target[] | OmissionReason {
   const { rsc, "rsc-pattern": pattern } = element.attributes;
-  const sets = setsOf(tying, element);
+  const sets = resolveResourceSets(context, element);
   if (sets !== null) {
     return "fate" in sets
       ? sets
       : sets.flatMap(({ element: by, members }) => members.map((named) => ({ named, by })));
   }
   if (pattern === undefined) {
-    const named = meantBy(tying, rsc);
+    const named = resolveConstraintTarget(context, rsc);
     return isReason(named) ? named : [{ named, by: element }];
   }
-  const ids = tying.configuration.section("resources")?.children
+  const ids = context.configuration.section("resources")?.children
     .flatMap(({ name, attributes: { id } }) => name === "template" || id === undefined ? [] : id);
-  const found = [...matchesOf(pattern, ids ?? [])?.keys() ?? []]
-    .flatMap((id) => tying.names.find(id) ?? []);
+  const found = [...matchResourcePattern(pattern, ids ?? [])?.keys() ?? []]
+    .flatMap((id) => context.names.find(id) ?? []);
   // Rules can refer to submatches of the pattern, which hb does not support.
-  if (childrenOf(element, "rule").length > 0 && pattern.includes("(")) return left(UNSAID);
+  if (childrenOf(element, "rule").length > 0 && pattern.includes("(")) {
+    return notConverted(UNCONVERTIBLE_RULE);
+  }
   return found.length === 0
-    ? needless("the pattern matches no resource")
+    ? notNeeded("the pattern matches no resource")
     : found.map((named) => ({ named, by: element }));
 }
 
 /** Resolves a node name, ignoring case. Null if the node does not exist. */
-function placeOf({ nodes }: Tying, where: Where): Where | null {
+function resolveNode(
+  { nodes }: ConstraintContext,
+  where: LocationCondition,
+): LocationCondition | null {
   if (where.kind === "rule") return where;
   const known = nodes.find(({ name }) => name.toLowerCase() === where.node.toLowerCase());
   return known === undefined ? null : { kind: "node", node: known.name };
 }
 
 function write(
-  tying: Tying,
+  context: ConstraintContext,
   element: Element,
   { named, by }: Target,
-  place: Where,
+  place: LocationCondition,
   rule: Element | null,
 ): void {
-  const { configuration } = tying;
-  const table = newTable(tying, "[[location]]", element);
+  const { configuration } = context;
+  const table = newConstraintTable(context, "[[location]]", element);
   const { id = "", "resource-discovery": discovery = "always" } = element.attributes;
   if (/^cli-(prefer|ban|standby)-/.test(id)) table.note(MOVED);
   configuration.set(table, "resource", named.name, element, "rsc", "rsc-pattern");
   if (by !== element) { for (const one of by.children) configuration.carried(one); }
   const parts = rule === null ? [] : withParts(rule).flatMap((part) => {
-    const names = Object.keys(part.attributes).filter((name) => !OF_RULES.has(name));
+    const names = Object.keys(part.attributes).filter((name) => !RULE_OPTIONS.has(name));
     return names.length === 0 ? [] : configuration.of(part, ...names);
   });
   if (place.kind === "node" && rule === null) {
@@ -107,7 +125,7 @@ function write(
   const { score, "score-attribute": attribute } = scored.attributes;
   if (score === undefined && attribute !== undefined && place.kind === "rule") {
     configuration.set(table, "score_attribute", attribute, scored, "score-attribute");
-  } else configuration.set(table, "score", scoreOf(score), scored, "score");
+  } else configuration.set(table, "score", toTomlScore(score), scored, "score");
   const ruled = rule ?? (by.attributes["role"] === undefined ? element : by);
   // Write only the promoted role. An Unpromoted location applies to all instances, because each
   // runs unpromoted first.
@@ -117,11 +135,11 @@ function write(
   if (discovery === "never" || discovery === "exclusive") {
     configuration.set(table, "discovery", discovery, element, "resource-discovery");
   }
-  configuration.usual(element, "role", "resource-discovery", "sequential", "require-all");
+  configuration.markImplied(element, "role", "resource-discovery", "sequential", "require-all");
 }
 
 /** The attributes of a rule that are not part of its condition. */
-const OF_RULES: ReadonlySet<string> = new Set([
+const RULE_OPTIONS: ReadonlySet<string> = new Set([
   "id",
   "score",
   "score-attribute",

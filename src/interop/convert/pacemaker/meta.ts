@@ -1,26 +1,26 @@
 /** Converts meta attributes to keys of resources, groups, clones and [defaults]. */
-import { readMeta, readOnFail } from "../../cib/mod.ts";
-import { isOfClones, writeMeta } from "../../../config/mod.ts";
-import { own } from "../../../base/mod.ts";
+import { readOnFail, readResourceMeta } from "../../cib/mod.ts";
+import { hasCloneOnlyMeta, writeMeta } from "../../../config/mod.ts";
+import { getOwn } from "../../../base/mod.ts";
 import { INFINITY, type ResourceMeta } from "../../../model/mod.ts";
-import type { Table } from "../draft.ts";
-import type { Configuration, Pair } from "./configuration.ts";
-import { left, needless, type Reason } from "../reason.ts";
-import { timeOf } from "./toml_values.ts";
+import type { DraftTable } from "../draft.ts";
+import type { EffectiveNvPair, TrackedCib } from "./configuration.ts";
+import { notConverted, notNeeded, type OmissionReason } from "../reason.ts";
+import { toTomlDuration } from "./toml_values.ts";
 
-export interface MetaSpec {
+export interface MetaOwner {
   readonly kind: "resource" | "group" | "clone" | "defaults";
   readonly promotable: boolean;
 }
 
 /** Converts `rsc_defaults` and `op_defaults` to [defaults]. */
-export function convertDefaults(configuration: Configuration): void {
+export function convertDefaults(configuration: TrackedCib): void {
   const table = configuration.task.draft.table("[defaults]");
   const section = configuration.section("rsc_defaults");
   const pairs = configuration.pairsIn(section, "meta_attributes");
   setMeta(configuration, table, pairs, { kind: "defaults", promotable: true });
   for (const { element } of configuration.pairsIn(section, "instance_attributes")) {
-    configuration.tell(
+    configuration.report(
       "left",
       element,
       "hb does not support default parameters; use a [[template]]",
@@ -28,15 +28,15 @@ export function convertDefaults(configuration: Configuration): void {
   }
   const operations = configuration.section("op_defaults");
   for (const { name, value, element } of configuration.pairsIn(operations, "meta_attributes")) {
-    const timeout = timeOf(value);
+    const timeout = toTomlDuration(value);
     const onFail = readOnFail(value);
     if (name === "timeout" && timeout !== null) {
       configuration.set(table, "operation.timeout", timeout, element);
     } else if (name === "on-fail" && onFail !== null && onFail !== "ban") {
       configuration.set(table, "operation.on_fail", onFail, element);
     } else if (name === "record-pending") {
-      configuration.tell("needless", element, "hb always shows pending operations");
-    } else {configuration.tell(
+      configuration.report("needless", element, "hb always shows pending operations");
+    } else {configuration.report(
         "left",
         element,
         `hb does not support ${name} as an operation default`,
@@ -45,27 +45,27 @@ export function convertDefaults(configuration: Configuration): void {
 }
 
 export function setMeta(
-  configuration: Configuration,
-  table: Table,
-  pairs: readonly Pair[],
-  spec: MetaSpec,
+  configuration: TrackedCib,
+  table: DraftTable,
+  pairs: readonly EffectiveNvPair[],
+  spec: MetaOwner,
 ): void {
   for (const { name, value, element } of pairs) {
     const meta = readOne(name, value);
     const reason = explain(name, meta, spec);
     if (reason !== null) {
-      configuration.tell(reason.fate, element, reason.text);
+      configuration.report(reason.fate, element, reason.text);
       continue;
     }
     // `clone-max=0` is equivalent to stopping the clone.
-    const said: ResourceMeta = meta.cloneMax === 0
+    const converted: ResourceMeta = meta.cloneMax === 0
       ? { targetRole: "stopped" }
       : meta.migrationThreshold === 0
       ? { migrationThreshold: INFINITY }
       : meta.requires === "unfencing" // In hb, every resource waits for unfencing.
       ? { requires: "fencing" }
       : meta;
-    for (const [key, value] of Object.entries(writeMeta(said))) {
+    for (const [key, value] of Object.entries(writeMeta(converted))) {
       configuration.set(table, key, value, element);
     }
   }
@@ -76,10 +76,10 @@ export function setMeta(
  * Heartbeat's own CRM may contain.
  */
 function readOne(name: string, value: string): ResourceMeta {
-  const meta = readMeta(new Map([[name, value]]), NO_HEALTH);
+  const meta = readResourceMeta(new Map([[name, value]]), NO_HEALTH);
   return Object.keys(meta).length > 0
     ? meta
-    : readMeta(new Map([[name.replaceAll("_", "-"), value]]), NO_HEALTH);
+    : readResourceMeta(new Map([[name.replaceAll("_", "-"), value]]), NO_HEALTH);
 }
 
 /**
@@ -99,53 +99,57 @@ export const metaKeyOf = (name: string): string | undefined =>
 const NO_HEALTH = { red: 0, yellow: 0, green: 0 };
 
 /** Returns the reason why a meta attribute gets no key, or null if it gets one. */
-function explain(name: string, meta: ResourceMeta, { kind, promotable }: MetaSpec): Reason | null {
+function explain(
+  name: string,
+  meta: ResourceMeta,
+  { kind, promotable }: MetaOwner,
+): OmissionReason | null {
   const [field] = Object.keys(meta);
   if (field === undefined) {
-    return own(KNOWN, name) ?? needless("this attribute has no effect in Pacemaker");
+    return getOwn(KNOWN, name) ?? notNeeded("this attribute has no effect in Pacemaker");
   }
   if (field === "restartType") {
     return meta.restartType === "restart"
-      ? left(
+      ? notConverted(
         "hb does not support restart-type; the kind of an [[order]] " +
           "determines whether dependent resources restart",
       )
-      : needless("this is the default");
+      : notNeeded("this is the default");
   }
   if (field === "colocated") {
-    return meta.colocated ? needless("group members are always colocated") : left(
+    return meta.colocated ? notNeeded("group members are always colocated") : notConverted(
       "group members are always colocated; replace the group with an [[order]]",
     );
   }
   if (field === "ordered" && kind === "group") {
-    return meta.ordered ? needless("group members always start in order") : left(
+    return meta.ordered ? notNeeded("group members always start in order") : notConverted(
       "group members always start in order; replace the group with a [[colocation]]",
     );
   }
   const role = meta.targetRole;
   if (kind !== "defaults" && !promotable && (role === "promoted" || role === "unpromoted")) {
-    return needless("the resource is not promotable, so this role means started");
+    return notNeeded("the resource is not promotable, so this role means started");
   }
-  if (kind === "clone" || !isOfClones(meta)) return null;
+  if (kind === "clone" || !hasCloneOnlyMeta(meta)) return null;
   return kind === "defaults"
-    ? left("hb does not support this setting as a default; set it in each [[clone]]")
-    : needless("this setting applies only to clones");
+    ? notConverted("hb does not support this setting as a default; set it in each [[clone]]")
+    : notNeeded("this setting applies only to clones");
 }
 
-const GUEST = left(
+const GUEST = notConverted(
   "hb does not support guest nodes; manage the guest's services " +
     "from the host, or install hb in the guest",
 );
 
 /** Meta attributes that Pacemaker supports but `readResourceMeta` does not parse. */
-const KNOWN: Readonly<Record<string, Reason>> = {
+const KNOWN: Readonly<Record<string, OmissionReason>> = {
   "remote-node": GUEST,
   "remote-addr": GUEST,
   "remote-port": GUEST,
   "remote-connect-timeout": GUEST,
   "remote-allow-migrate": GUEST,
-  "container-attribute-target": left("hb does not support bundles"),
-  container: left(
+  "container-attribute-target": notConverted("hb does not support bundles"),
+  container: notConverted(
     "hb does not support the container attribute; add an [[order]] between the two resources",
   ),
 };

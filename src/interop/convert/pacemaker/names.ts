@@ -1,30 +1,30 @@
 /** Maps the ids in a CIB to names in cluster.toml. */
 import { isPrototypeKey } from "../../../base/mod.ts";
-import { plainName } from "../draft.ts";
+import { sanitizeName } from "../draft.ts";
 
 /** The kinds of object that a constraint can refer to. */
-export type NamedKind = "resource" | "group" | "clone" | "template" | "tag";
+export type ConvertedObjectKind = "resource" | "group" | "clone" | "template" | "tag";
 
-export interface Named {
+export interface ConvertedObject {
   readonly name: string;
-  readonly kind: NamedKind;
+  readonly kind: ConvertedObjectKind;
   /** True for a promotable clone, or a resource inside one. */
   readonly promotable: boolean;
   /** True for a template that no resource uses. */
   readonly isUnused?: boolean;
 }
 
-export class Names {
-  readonly #named = new Map<string, Named>();
+export class ConvertedNames {
+  readonly #named = new Map<string, ConvertedObject>();
   readonly #taken = new Set<string>();
 
   /** Returns a valid, unused name for an id, and reserves it. */
-  make(id: string, longest = 64): string {
-    const plain = plainName(id, longest);
+  make(id: string, maxLength = 64): string {
+    const plain = sanitizeName(id, maxLength);
     const usable = plain === "" || isPrototypeKey(plain) ? `x-${plain}`.replace(/-$/, "") : plain;
     for (let count = 1;; count++) {
       const end = count === 1 ? "" : `-${count}`;
-      const name = `${usable.slice(0, longest - end.length)}${end}`;
+      const name = `${usable.slice(0, maxLength - end.length)}${end}`;
       if (this.#taken.has(name)) continue;
       this.#taken.add(name);
       return name;
@@ -32,12 +32,12 @@ export class Names {
   }
 
   /** Maps an id to its converted object. The resources inside a clone map to the clone. */
-  add(id: string, named: Named): void {
+  add(id: string, named: ConvertedObject): void {
     this.#named.set(id, named);
   }
 
   /** Returns the converted object for an id, or null if it is not in the new file. */
-  find(id: string | undefined): Named | null {
+  find(id: string | undefined): ConvertedObject | null {
     return id === undefined ? null : this.#named.get(id) ?? null;
   }
 }

@@ -1,13 +1,13 @@
 /** Converts nodes, with their attributes and utilization, to [[node]] tables. */
 import { childrenOf, type Element } from "../../cib/mod.ts";
 import { explainAttributeName, tomlKey } from "../../../config/mod.ts";
-import { own } from "../../../base/mod.ts";
+import { getOwn } from "../../../base/mod.ts";
 import { compareNames, isTrue } from "../../../model/mod.ts";
-import type { Table } from "../draft.ts";
-import type { Configuration } from "./configuration.ts";
+import type { DraftTable } from "../draft.ts";
+import type { TrackedCib } from "./configuration.ts";
 import { setUtilization } from "./resources.ts";
 
-export interface OldNode {
+export interface PacemakerNode {
   readonly id: string;
   readonly name: string;
   readonly element: Element;
@@ -15,16 +15,16 @@ export interface OldNode {
 }
 
 /** Writes the nodes sorted by name, because Pacemaker breaks ties in that order. */
-export function convertNodes(configuration: Configuration): readonly OldNode[] {
+export function convertNodes(configuration: TrackedCib): readonly PacemakerNode[] {
   const elements = childrenOf(configuration.section("nodes"), "node");
-  const nodes = elements.flatMap((element): readonly OldNode[] => {
+  const nodes = elements.flatMap((element): readonly PacemakerNode[] => {
     const { id = "", uname = id, type } = element.attributes;
     if (type === "remote" || type === "ping") {
-      configuration.tell("left", element, LEFT[type]);
+      configuration.report("left", element, LEFT[type]);
       return [];
     }
     if (elements.findIndex((one) => isNamed(one, uname)) < elements.indexOf(element)) {
-      configuration.tell("refused", element, `node ${uname} is already defined`);
+      configuration.report("refused", element, `node ${uname} is already defined`);
       return [];
     }
     const pairs = configuration.pairsIn(element, "instance_attributes");
@@ -44,13 +44,16 @@ const LEFT = {
   ping: "add a [[ping]] with this node's address",
 } as const;
 
-function convertNode(configuration: Configuration, { name, element, attributes }: OldNode): void {
+function convertNode(
+  configuration: TrackedCib,
+  { name, element, attributes }: PacemakerNode,
+): void {
   const table = tableOf(configuration, name);
-  const said = element.attributes["uname"] === undefined ? "id" : "uname";
-  configuration.set(table, "name", name, element, said);
+  const nameAttribute = element.attributes["uname"] === undefined ? "id" : "uname";
+  configuration.set(table, "name", name, element, nameAttribute);
   if (element.attributes["score"] !== undefined) {
     const text = "hb does not support node scores; add a [[location]] for each resource";
-    configuration.tellOf("left", configuration.of(element, "score"), text);
+    configuration.reportStatements("left", configuration.of(element, "score"), text);
   }
   if (element.attributes["type"] !== undefined) configuration.carried(element, "type");
   // hb exports a witness as a node in standby with this description.
@@ -58,15 +61,15 @@ function convertNode(configuration: Configuration, { name, element, attributes }
     isTrue(attributes.get("standby"));
   if (isWitness) configuration.set(table, "witness", true, element, "description");
   for (const pair of configuration.pairsIn(element, "instance_attributes")) {
-    const state = own(STATES, pair.name);
+    const state = getOwn(STATES, pair.name);
     const reason = explainAttributeName(pair.name);
     if (state !== undefined) {
       const isImplied = isWitness && pair.name === "standby";
-      if (isTrue(pair.value) && !isImplied) configuration.tell("left", pair.element, state(name));
+      if (isTrue(pair.value) && !isImplied) configuration.report("left", pair.element, state(name));
       else configuration.carried(pair.element);
     } else if (reason === null) {
       configuration.set(table, `attributes.${tomlKey(pair.name)}`, pair.value, pair.element);
-    } else configuration.tell("left", pair.element, reason);
+    } else configuration.report("left", pair.element, reason);
   }
   setUtilization(configuration, table, element);
 }
@@ -81,7 +84,7 @@ const STATES: Readonly<Record<string, (name: string) => string>> = {
 };
 
 /** Returns the node's table, which the conversion of ha.cf may already have created. */
-function tableOf({ task: { draft } }: Configuration, name: string): Table {
+function tableOf({ task: { draft } }: TrackedCib, name: string): DraftTable {
   const there = draft.tables("[[node]]").find((table) => table.get("name") === name);
   return there ?? draft.table("[[node]]");
 }

@@ -15,16 +15,16 @@ import {
   TIMED_ACTIONS,
   type TimedAction,
 } from "../../../model/mod.ts";
-import type { Table } from "../draft.ts";
-import type { Statement } from "../statement.ts";
-import type { Configuration } from "./configuration.ts";
-import { left, needless, type Reason } from "../reason.ts";
-import { timeOf } from "./toml_values.ts";
+import type { DraftTable } from "../draft.ts";
+import type { SourceStatement } from "../statement.ts";
+import type { TrackedCib } from "./configuration.ts";
+import { notConverted, notNeeded, type OmissionReason } from "../reason.ts";
+import { toTomlDuration } from "./toml_values.ts";
 
 /** A setting of an operation, from an XML attribute or a nested set, with its source statements. */
 interface Setting {
   readonly value: string;
-  readonly said: readonly Statement[];
+  readonly statements: readonly SourceStatement[];
 }
 
 interface Operation {
@@ -34,13 +34,13 @@ interface Operation {
   readonly settings: ReadonlyMap<string, Setting>;
 }
 
-export class Operations {
+export class OperationConverter {
   readonly #keys = new Set<string>();
   readonly #intervals = new Set<Millis>();
 
   constructor(
-    readonly configuration: Configuration,
-    readonly table: Table,
+    readonly configuration: TrackedCib,
+    readonly table: DraftTable,
     readonly promotable: boolean,
   ) {}
 
@@ -61,7 +61,7 @@ export class Operations {
     const recurring = all.filter(({ interval }) => interval > 0);
     for (const one of [...recurring, ...all.filter(({ interval }) => interval === 0)]) {
       const reason = this.#write(one);
-      if (reason !== null) configuration.tell(reason.fate, one.element, reason.text);
+      if (reason !== null) configuration.report(reason.fate, one.element, reason.text);
     }
     return recurring.some(({ name, settings }) =>
       name === "monitor" && depthOf(settings) === 0 &&
@@ -69,33 +69,35 @@ export class Operations {
     );
   }
 
-  #write(operation: Operation): Reason | null {
+  #write(operation: Operation): OmissionReason | null {
     const { name, interval, settings } = operation;
     if (!TIMED_ACTIONS.some((known) => known === name)) {
-      return needless(`hb does not schedule the ${name} operation`);
+      return notNeeded(`hb does not schedule the ${name} operation`);
     }
     const isMonitor = name === "monitor";
     const role = readRole(settings.get("role")?.value);
     if (isMonitor && role === "stopped") {
-      return left("hb does not monitor stopped resources; it probes them when a node joins");
+      return notConverted(
+        "hb does not monitor stopped resources; it probes them when a node joins",
+      );
     }
     const ofRole = role === "promoted" || (role === "unpromoted" && this.promotable) ? role : null;
     if (!this.promotable && (role === "promoted" || name === "promote" || name === "demote")) {
-      return needless("the resource is not promotable");
+      return notNeeded("the resource is not promotable");
     }
     const depth = depthOf(settings);
     const key = `${name} ${depth} ${ofRole ?? ""}`;
     if (this.#keys.has(key)) {
       return interval === 0
-        ? needless("probes use the timeout of the monitor")
-        : left("hb supports only one monitor for each depth and role");
+        ? notNeeded("probes use the timeout of the monitor")
+        : notConverted("hb supports only one monitor for each depth and role");
     }
     if (isMonitor && interval === 0 && (depth > 0 || ofRole !== null)) {
-      return needless("probes use the basic monitor, without a depth or role");
+      return notNeeded("probes use the basic monitor, without a depth or role");
     }
     const keys = this.#keysOf(operation, { isMonitor, depth, role: ofRole });
     const [only] = keys;
-    if (only === undefined) return needless("hb runs this operation by default");
+    if (only === undefined) return notNeeded("hb runs this operation by default");
     this.#keys.add(key);
     this.#fill(name, keys, operation);
     return null;
@@ -105,27 +107,32 @@ export class Operations {
     const [only] = keys;
     const { configuration, table } = this;
     if (name === "monitor" && keys.length === 1 && only?.key === "interval") {
-      table.set("monitor", only.value, only.said);
+      table.set("monitor", only.value, only.statements);
       configuration.carried(operation.element, "name");
     } else {
       const inner = table.inner("operation");
       configuration.set(inner, "name", name, operation.element, "name");
-      for (const { key, value, said } of keys) inner.set(key, value, said);
+      for (const { key, value, statements } of keys) inner.set(key, value, statements);
     }
-    this.#tellRest(operation);
+    this.#reportRemainingSettings(operation);
   }
 
   /** Reports the settings of an operation that have no key and differ from hb's defaults. */
-  #tellRest({ name, settings }: Operation): void {
+  #reportRemainingSettings({ name, settings }: Operation): void {
     const { configuration } = this;
-    for (const [key, { said, value }] of settings) {
+    for (const [key, { statements, value }] of settings) {
       if (key === "id") continue;
-      if (isUsual(key, value)) { for (const one of said) configuration.task.account.carried(one); }
-      else if (key === "on-fail" && readOnFail(value) !== "ban") {
-        configuration.tellOf("needless", said, "Pacemaker ignores this setting for this operation");
-      } else {configuration.tellOf(
+      if (isDefaultSetting(key, value)) {
+        for (const one of statements) configuration.task.account.carried(one);
+      } else if (key === "on-fail" && readOnFail(value) !== "ban") {
+        configuration.reportStatements(
+          "needless",
+          statements,
+          "Pacemaker ignores this setting for this operation",
+        );
+      } else {configuration.reportStatements(
           "left",
-          said,
+          statements,
           `hb does not support this ${key} value for ${name}`,
         );}
     }
@@ -137,13 +144,13 @@ export class Operations {
   ): readonly Key[] {
     const keys: Key[] = [];
     const add = (name: string, key: string, value: TomlValue | null) => {
-      const said = settings.get(name)?.said;
-      if (said !== undefined && value !== null) keys.push({ key, value, said });
+      const statements = settings.get(name)?.statements;
+      if (statements !== undefined && value !== null) keys.push({ key, value, statements });
     };
     if (isMonitor && interval > 0) {
       const free = this.#freeInterval(interval);
       add("interval", "interval", formatMillis(free));
-      for (const one of free === interval ? [] : settings.get("interval")?.said ?? []) {
+      for (const one of free === interval ? [] : settings.get("interval")?.statements ?? []) {
         this.configuration.task.account.changed(
           one,
           "adjusted because each monitor needs a distinct interval",
@@ -152,13 +159,13 @@ export class Operations {
     }
     if (depth > 0) add(DEPTH, "depth", depth);
     if (role !== null) add("role", "role", role);
-    add("timeout", "timeout", timeOf(settings.get("timeout")?.value));
+    add("timeout", "timeout", toTomlDuration(settings.get("timeout")?.value));
     const onFail = readOnFail(settings.get("on-fail")?.value);
     const isAllowed = onFail !== null && onFail !== "ban" && onFail !== "restart-container" &&
       allowsOnFail(action as TimedAction, role, onFail);
     add("on-fail", "on_fail", isAllowed ? onFail : null);
     if (!isMonitor) return keys;
-    add("start-delay", "start_delay", timeOf(settings.get("start-delay")?.value));
+    add("start-delay", "start_delay", toTomlDuration(settings.get("start-delay")?.value));
     if (readBoolean(settings.get("enabled")?.value) === false) add("enabled", "enabled", false);
     return keys;
   }
@@ -180,11 +187,11 @@ type MonitorRole = "promoted" | "unpromoted" | null;
 interface Key {
   readonly key: string;
   readonly value: TomlValue;
-  readonly said: readonly Statement[];
+  readonly statements: readonly SourceStatement[];
 }
 
 /** True if a setting has its default value or no effect. */
-function isUsual(key: string, value: string): boolean {
+function isDefaultSetting(key: string, value: string): boolean {
   switch (key) {
     case "interval":
     case "start-delay":
@@ -202,15 +209,15 @@ function isUsual(key: string, value: string): boolean {
 
 const DEPTH = "OCF_CHECK_LEVEL";
 
-function readOperation(configuration: Configuration, element: Element): Operation {
+function readOperation(configuration: TrackedCib, element: Element): Operation {
   const settings = new Map<string, Setting>();
   for (const sets of ["instance_attributes", "meta_attributes"]) {
     for (const { name, value, element: pair } of configuration.pairsIn(element, sets)) {
-      settings.set(name, { value, said: configuration.of(pair) });
+      settings.set(name, { value, statements: configuration.of(pair) });
     }
   }
   for (const [name, value] of Object.entries(element.attributes)) {
-    settings.set(name, { value, said: configuration.of(element, name) });
+    settings.set(name, { value, statements: configuration.of(element, name) });
   }
   return {
     element,

@@ -6,52 +6,61 @@
  *
  * Both inputs produce the same elements, so they share one set of rules.
  */
-import { childOf, descendantsOf, type Element, parseXml, upgrade } from "../../cib/mod.ts";
-import type { OldFile, Task } from "../task.ts";
-import { Configuration, type Entry, safeText } from "./configuration.ts";
+import { childOf, descendantsOf, type Element, parseXml, upgradeCib } from "../../cib/mod.ts";
+import type { ConversionTask, InputFile } from "../task.ts";
+import { type CibSource, redactParamValue, TrackedCib } from "./configuration.ts";
 import { convertConstraint } from "./constraints.ts";
 import { convertDefaults } from "./meta.ts";
 import { convertFences } from "./fences.ts";
-import { type Corosync, isCorosync, readCorosync, settingOf } from "./corosync.ts";
-import { reportOmissions } from "./corosync_omissions.ts";
-import { convertSettings } from "./corosync_settings.ts";
-import { crmTextOf, isCrmText, readCrmText } from "./crm_text.ts";
-import { convertLinks, nodesOf } from "./links.ts";
-import { Names } from "./names.ts";
+import { type CorosyncConf, findCorosyncSetting, isCorosync, readCorosync } from "./corosync.ts";
+import { reportCorosyncOmissions } from "./corosync_omissions.ts";
+import { convertCorosyncSettings } from "./corosync_settings.ts";
+import { crmSourceQuoter, isCrmText, readCrmText } from "./crm_text.ts";
+import { convertCorosyncLinks, convertCorosyncNodes } from "./links.ts";
+import { ConvertedNames } from "./names.ts";
 import { convertNodes } from "./nodes.ts";
 import { convertProperties } from "./properties.ts";
-import { Resources } from "./resources.ts";
+import { ResourceConverter } from "./resources.ts";
 
-export function convertPacemaker(task: Task): void {
+export function convertPacemaker(task: ConversionTask): void {
   const read = task.files.flatMap((file) => readFile(task, file) ?? []);
   const file = task.files.find(isCorosync);
   const corosync = file === undefined ? null : readCorosync(task, file);
   if (read.length === 0 && corosync === null) return;
-  const root = together(read);
-  const configuration = new Configuration(task, root, read);
-  const names = new Names();
+  const root = mergeConfigurations(read);
+  const configuration = new TrackedCib(task, root, read);
+  const names = new ConvertedNames();
   nameCluster(task, corosync);
   const ofDevices = convertProperties(configuration);
   const ofCib = convertNodes(configuration);
-  const nodes = ofCib.length === 0 && corosync !== null ? nodesOf(task, corosync) : ofCib;
+  const nodes = ofCib.length === 0 && corosync !== null
+    ? convertCorosyncNodes(task, corosync)
+    : ofCib;
   convertDefaults(configuration);
-  new Resources(configuration, names).convert();
+  new ResourceConverter(configuration, names).convert();
   const fences = convertFences(configuration, nodes, ofDevices);
   const ids = new Set(
     [...descendantsOf(root)].flatMap(({ name, attributes: { id } }) =>
       id !== undefined && RESOURCES.has(name) ? id : []
     ),
   );
-  const tying = { configuration, names, constraintNames: new Names(), nodes, ids, fences };
+  const context = {
+    configuration,
+    names,
+    constraintNames: new ConvertedNames(),
+    nodes,
+    ids,
+    fences,
+  };
   for (const element of configuration.section("constraints")?.children ?? []) {
-    convertConstraint(tying, element);
+    convertConstraint(context, element);
   }
-  leaveRest(configuration);
+  reportRemainingSections(configuration);
   const [named] = nodes.flatMap(({ element }) => configuration.of(element, "uname", "id"));
-  convertLinks(task, corosync, nodes, named);
+  convertCorosyncLinks(task, corosync, nodes, named);
   if (corosync === null) return;
-  convertSettings(task, corosync, nodes);
-  reportOmissions(task, corosync);
+  convertCorosyncSettings(task, corosync, nodes);
+  reportCorosyncOmissions(task, corosync);
 }
 
 /** The elements that a constraint can refer to. */
@@ -69,10 +78,10 @@ const RESOURCES: ReadonlySet<string> = new Set([
  * Sets the cluster name from corosync.conf, and enables failback. The CIB's `cluster-name` property
  * overrides that name later.
  */
-function nameCluster({ draft }: Task, corosync: Corosync | null): void {
+function nameCluster({ draft }: ConversionTask, corosync: CorosyncConf | null): void {
   const cluster = draft.table("[cluster]");
-  const said = corosync && settingOf(corosync, "totem", "cluster_name");
-  if (said) cluster.set("name", new Names().make(said.value), said.statement);
+  const written = corosync && findCorosyncSetting(corosync, "totem", "cluster_name");
+  if (written) cluster.set("name", new ConvertedNames().make(written.value), written.statement);
   cluster.set(
     "auto_failback",
     true,
@@ -81,13 +90,13 @@ function nameCluster({ draft }: Task, corosync: Corosync | null): void {
 }
 
 /** Reports the sections that hb cannot convert, and then the needless statements. */
-function leaveRest(configuration: Configuration): void {
+function reportRemainingSections(configuration: TrackedCib): void {
   for (const [section, text] of Object.entries(LEFT)) {
     for (const element of configuration.section(section)?.children ?? []) {
-      configuration.tell("left", element, text);
+      configuration.report("left", element, text);
     }
   }
-  configuration.tellNeedless();
+  configuration.reportNeedless();
 }
 
 const LEFT = {
@@ -100,7 +109,7 @@ const LEFT = {
 const OTHERS = /(^|\/)(ha\.cf|haresources|authkeys|keepalived\.conf)$/;
 
 /** True if the file's first element is `<cib>` or `<configuration>`. */
-function isCib({ text }: OldFile): boolean {
+function isCib({ text }: InputFile): boolean {
   const start = text.slice(0, MAX_HEAD).replaceAll(/<!--.*?-->/gs, "");
   return /^\s*(?:<\?xml[^>]*>\s*)?<(?:cib|configuration)[\s>]/.test(start);
 }
@@ -111,12 +120,12 @@ function isCib({ text }: OldFile): boolean {
  */
 const MAX_HEAD = 10_000;
 
-function readFile(task: Task, file: OldFile): Entry | null {
+function readFile(task: ConversionTask, file: InputFile): CibSource | null {
   const { name, text } = file;
   const { account } = task;
   if (OTHERS.test(name) || isCorosync(file)) return null;
   if (isCrmText(file)) {
-    return { file: name, cib: readCrmText(task, file), textOf: crmTextOf(file) };
+    return { file: name, cib: readCrmText(task, file), textOf: crmSourceQuoter(file) };
   }
   if (!isCib(file)) return null;
   const read = parseXml(text);
@@ -135,15 +144,15 @@ function readFile(task: Task, file: OldFile): Entry | null {
 /** Quotes an element: `name="value"` for a pair, otherwise its start tag. */
 function xmlTextOf({ name, attributes }: Element): string {
   const { name: key = "", value } = attributes;
-  if (name === "nvpair" && value !== undefined) return `${key}="${safeText(key, value)}"`;
-  const said = Object.entries(attributes).map(([key, value]) => ` ${key}="${value}"`);
-  return `<${name}${said.join("")}>`;
+  if (name === "nvpair" && value !== undefined) return `${key}="${redactParamValue(key, value)}"`;
+  const written = Object.entries(attributes).map(([key, value]) => ` ${key}="${value}"`);
+  return `<${name}${written.join("")}>`;
 }
 
 /** Upgrades the CIBs of all files and merges them into one configuration. */
-function together(entries: readonly Entry[]): Element {
+function mergeConfigurations(entries: readonly CibSource[]): Element {
   const sections = entries.flatMap(({ cib }) =>
-    childOf(upgrade(cib), "configuration")?.children ?? []
+    childOf(upgradeCib(cib), "configuration")?.children ?? []
   );
   const children = [...Map.groupBy(sections, ({ name }) => name)].map(([name, all]): Element => ({
     name,

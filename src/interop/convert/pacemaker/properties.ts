@@ -4,17 +4,17 @@
  */
 import { isTrue, readBoolean } from "../../../model/mod.ts";
 import { readInteger } from "../../cib/mod.ts";
-import { keyHere, readValue, type TomlValue } from "../../../config/mod.ts";
-import { own } from "../../../base/mod.ts";
-import type { Configuration, Pair } from "./configuration.ts";
-import { scoreOf, timeOf } from "./toml_values.ts";
-import { Names } from "./names.ts";
+import { equivalentKeyOf, readValue, type TomlValue } from "../../../config/mod.ts";
+import { getOwn } from "../../../base/mod.ts";
+import type { EffectiveNvPair, TrackedCib } from "./configuration.ts";
+import { toTomlDuration, toTomlScore } from "./toml_values.ts";
+import { ConvertedNames } from "./names.ts";
 
 /** Parses the value of a property. Returns null if it is invalid. */
 type Reader = (value: string) => TomlValue | null;
 
 const word = (words: Readonly<Record<string, string>>) => (value: string) =>
-  own(words, value.toLowerCase()) ?? null;
+  getOwn(words, value.toLowerCase()) ?? null;
 
 const same = (...words: readonly string[]): Readonly<Record<string, string>> =>
   Object.fromEntries(words.map((each) => [each, each]));
@@ -24,7 +24,7 @@ const count = (value: string): number | null => {
   return number === null || number < 0 ? null : number;
 };
 
-const score = (value: string): TomlValue => scoreOf(value);
+const score = (value: string): TomlValue => toTomlScore(value);
 
 const ACTION = word({ ...same("reboot", "off"), poweroff: "off" });
 
@@ -53,17 +53,17 @@ const CARRIED: Readonly<Record<string, Reader>> = {
   "fencing-enabled": readBoolean,
   "stonith-action": ACTION,
   "fencing-action": ACTION,
-  "stonith-timeout": (value) => timeOf(value),
-  "fencing-timeout": (value) => timeOf(value),
+  "stonith-timeout": (value) => toTomlDuration(value),
+  "fencing-timeout": (value) => toTomlDuration(value),
   "startup-fencing": readBoolean,
-  "priority-fencing-delay": (value) => timeOf(value, 0),
+  "priority-fencing-delay": (value) => toTomlDuration(value, 0),
 };
 
 function keyOf(name: string): readonly [header: "[cluster]" | "[fencing]", key: string] {
   const [, health] = /^node-health-(.+)$/.exec(name) ?? [];
   if (health !== undefined) return ["[cluster]", `node_health.${health}`];
   const former = name.replace(/^fencing-/, "stonith-");
-  const { key = former.replaceAll("-", "_"), table } = keyHere(former) ?? {};
+  const { key = former.replaceAll("-", "_"), table } = equivalentKeyOf(former) ?? {};
   return [table === "fencing" ? "[fencing]" : "[cluster]", key];
 }
 
@@ -132,7 +132,7 @@ const FIXED: Readonly<Record<string, readonly [value: boolean, text: string]>> =
 };
 
 /** The watchdog fencing properties, which `fences.ts` converts. */
-const OF_DEVICES: ReadonlySet<string> = new Set([
+const WATCHDOG_PROPERTIES: ReadonlySet<string> = new Set([
   "stonith-watchdog-timeout",
   "fencing-watchdog-timeout",
 ]);
@@ -141,27 +141,36 @@ const OF_DEVICES: ReadonlySet<string> = new Set([
  * Converts the cluster properties. Returns the watchdog properties, which are converted with the
  * fence devices.
  */
-export function convertProperties(configuration: Configuration): readonly Pair[] {
+export function convertProperties(configuration: TrackedCib): readonly EffectiveNvPair[] {
   const { task: { draft } } = configuration;
   const pairs = configuration.pairsIn(configuration.section("crm_config"), "cluster_property_set");
   for (const { name, value, element } of pairs) {
-    const reader = own(CARRIED, name);
-    const fixed = own(FIXED, name);
+    const reader = getOwn(CARRIED, name);
+    const fixed = getOwn(FIXED, name);
     if (name === "cluster-name") {
-      configuration.set(draft.table("[cluster]"), "name", new Names().make(value), element);
+      configuration.set(
+        draft.table("[cluster]"),
+        "name",
+        new ConvertedNames().make(value),
+        element,
+      );
     } else if (reader !== undefined) {
       const read = reader(value);
       const [header, key] = keyOf(name);
-      if (read === null) configuration.tell("refused", element, `invalid value for ${name}`);
+      if (read === null) configuration.report("refused", element, `invalid value for ${name}`);
       else configuration.set(draft.table(header), key, read, element);
     } else if (fixed !== undefined) {
       const [usual, text] = fixed;
-      configuration.tell(isTrue(value) === usual ? "needless" : "left", element, text);
+      configuration.report(isTrue(value) === usual ? "needless" : "left", element, text);
     } else if (NEEDLESS.has(name)) {
-      configuration.tell("needless", element, "this property is automatic in hb or does not apply");
-    } else if (!OF_DEVICES.has(name)) {
-      configuration.tell("left", element, `hb does not support the property ${name}`);
+      configuration.report(
+        "needless",
+        element,
+        "this property is automatic in hb or does not apply",
+      );
+    } else if (!WATCHDOG_PROPERTIES.has(name)) {
+      configuration.report("left", element, `hb does not support the property ${name}`);
     }
   }
-  return pairs.filter(({ name }) => OF_DEVICES.has(name));
+  return pairs.filter(({ name }) => WATCHDOG_PROPERTIES.has(name));
 }

@@ -7,26 +7,26 @@ import {
   expandTemplate,
   readInteger,
 } from "../../cib/mod.ts";
-import { capacityName, tomlKey } from "../../../config/mod.ts";
-import type { Table } from "../draft.ts";
-import { agentText, setAgent, setParams } from "./agent.ts";
-import type { Configuration, Pair } from "./configuration.ts";
-import { type MetaSpec, setMeta } from "./meta.ts";
-import type { NamedKind, Names } from "./names.ts";
-import { Operations } from "./operations.ts";
+import { explainInvalidCapacityName, tomlKey } from "../../../config/mod.ts";
+import type { DraftTable } from "../draft.ts";
+import { formatCibAgent, setAgent, setParams } from "./agent.ts";
+import type { EffectiveNvPair, TrackedCib } from "./configuration.ts";
+import { type MetaOwner, setMeta } from "./meta.ts";
+import type { ConvertedNames, ConvertedObjectKind } from "./names.ts";
+import { OperationConverter } from "./operations.ts";
 
-export class Resources {
+export class ResourceConverter {
   readonly #all: Element | null;
   /**
    * Templates whose operations are copied into each resource, because some resource overrides one
    * of them.
    */
-  readonly #opened = new Set<string>();
+  readonly #inlinedTemplates = new Set<string>();
   /** Templates that define a monitor. */
-  readonly #watching = new Set<string>();
-  #isAllWatched = true;
+  readonly #monitoredTemplates = new Set<string>();
+  #isAllMonitored = true;
 
-  constructor(readonly configuration: Configuration, readonly names: Names) {
+  constructor(readonly configuration: TrackedCib, readonly names: ConvertedNames) {
     this.#all = configuration.section("resources");
   }
 
@@ -55,7 +55,7 @@ export class Resources {
       }
     }
     for (const tag of childrenOf(this.configuration.section("tags"), "tag")) this.#tag(tag);
-    if (!this.#isAllWatched) {
+    if (!this.#isAllMonitored) {
       this.configuration.task.draft.table("[defaults]")
         .set(
           "monitor",
@@ -67,30 +67,30 @@ export class Resources {
   }
 
   #leave(element: Element, text: string): null {
-    this.configuration.tell("left", element, text);
+    this.configuration.report("left", element, text);
     return null;
   }
 
   #template(element: Element): void {
-    if (isFence(element)) return;
+    if (isFenceDevice(element)) return;
     const { id = "" } = element.attributes;
-    if (agentText(element) === null) return void this.#leave(element, noAgent(element));
+    if (formatCibAgent(element) === null) return void this.#leave(element, noAgent(element));
     const users = [...descendantsOf(this.#all ?? element)].filter(({ attributes }) =>
       attributes["template"] === id
     );
     const names = operationNames(element);
     const opened = users.some((user) => operationNames(user).some((name) => names.includes(name)));
-    if (opened) this.#opened.add(id);
+    if (opened) this.#inlinedTemplates.add(id);
     const table = this.#table("template", element, false);
     const named = this.names.find(id);
     if (users.length === 0 && named !== null) this.names.add(id, { ...named, isUnused: true });
     const params = this.configuration.pairsIn(element, "instance_attributes");
     setAgent(this.configuration, table, element, params, false);
     this.#settings(table, element, { kind: "resource", promotable: true });
-    if (!opened && this.#operations(table, element, true)) this.#watching.add(id);
+    if (!opened && this.#operations(table, element, true)) this.#monitoredTemplates.add(id);
   }
 
-  #table(kind: NamedKind, element: Element, promotable: boolean): Table {
+  #table(kind: ConvertedObjectKind, element: Element, promotable: boolean): DraftTable {
     const { id = "" } = element.attributes;
     const name = this.names.make(id);
     this.names.add(id, { name, kind, promotable });
@@ -110,8 +110,8 @@ export class Resources {
     if (element === null) {
       return this.#leave(original, "the template of this resource does not exist");
     }
-    if (isFence(element)) return null;
-    const unsupported = whyUnsupported(element);
+    if (isFenceDevice(element)) return null;
+    const unsupported = unsupportedAgentReason(element);
     if (unsupported !== null) return this.#leave(original, unsupported);
     const promotable = around.some((one) => this.#isPromotable(one));
     const table = this.#table("resource", original, promotable);
@@ -122,22 +122,22 @@ export class Resources {
       around.flatMap((one) => this.configuration.pairsIn(one, "instance_attributes")),
     );
     if (template === null) {
-      const isPlain = !around.some(isClone) && !hasDepth(element);
+      const isPlain = !around.some(isClone) && !hasCheckLevel(element);
       setAgent(this.configuration, table, element, params, isPlain);
     } else {
       this.configuration.set(table, "template", template.name, original, "template");
       setParams(this.configuration, table, params);
     }
     this.#settings(table, original, { kind: "resource", promotable });
-    const isOpened = this.#opened.has(original.attributes["template"] ?? "");
+    const isOpened = this.#inlinedTemplates.has(original.attributes["template"] ?? "");
     const isWatched = this.#operations(table, isOpened ? element : original, promotable);
-    if (!isWatched && !this.#watching.has(original.attributes["template"] ?? "")) {
-      this.#isAllWatched = false;
+    if (!isWatched && !this.#monitoredTemplates.has(original.attributes["template"] ?? "")) {
+      this.#isAllMonitored = false;
     }
     return this.names.find(original.attributes["id"])?.name ?? null;
   }
 
-  #settings(table: Table, element: Element, spec: MetaSpec): void {
+  #settings(table: DraftTable, element: Element, spec: MetaOwner): void {
     setMeta(
       this.configuration,
       table,
@@ -147,8 +147,8 @@ export class Resources {
     setUtilization(this.configuration, table, element);
   }
 
-  #operations(table: Table, element: Element, promotable: boolean): boolean {
-    return new Operations(this.configuration, table, promotable)
+  #operations(table: DraftTable, element: Element, promotable: boolean): boolean {
+    return new OperationConverter(this.configuration, table, promotable)
       .convert(childrenOf(element, "operations"));
   }
 
@@ -174,7 +174,7 @@ export class Resources {
     const table = this.#table("clone", element, promotable);
     this.configuration.set(table, "of", of, element, "id");
     if (element.name === "master") this.configuration.set(table, "promotable", true, element, "id");
-    const pairs = fittingPairs(
+    const pairs = dropInapplicableCloneLimits(
       this.configuration,
       this.configuration.pairsIn(element, "meta_attributes"),
       promotable,
@@ -199,12 +199,12 @@ export class Resources {
    * needed.
    */
   #leaveEmpty(element: Element): null {
-    const isOfFences = [...descendantsOf(element)].some(isFence);
+    const isOfFences = [...descendantsOf(element)].some(isFenceDevice);
     if (!isOfFences) {
       return this.#leave(element, "none of the contained resources could be converted");
     }
     for (const one of element.children.filter(({ name }) => name.endsWith("_attributes"))) {
-      this.configuration.tell("needless", one, "fence devices are not resources in hb");
+      this.configuration.report("needless", one, "fence devices are not resources in hb");
     }
     return null;
   }
@@ -220,7 +220,7 @@ export class Resources {
     const table = this.#table("tag", element, false);
     const said = known.flatMap(({ reference }) => this.configuration.of(reference));
     this.configuration.setBy(table, "members", [...new Set(known.map((one) => one.name))], said);
-    this.configuration.tell("left", element, "hb supports tags only for resources");
+    this.configuration.report("left", element, "hb supports tags only for resources");
   }
 }
 
@@ -233,38 +233,39 @@ const noAgent = ({ attributes: { class: standard, type } }: Element): string =>
   `ocf, systemd or lsb agent for ${type}`;
 
 /** Returns null if hb can run the agent of this primitive. */
-export function whyUnsupported(element: Element): string | null {
+export function unsupportedAgentReason(element: Element): string | null {
   const { type, provider } = element.attributes;
   if (provider === "pacemaker" && type === "remote") return REMOTE;
-  return agentText(element) === null ? noAgent(element) : null;
+  return formatCibAgent(element) === null ? noAgent(element) : null;
 }
 
 /** True for a primitive of class stonith, which becomes a fence device instead of a resource. */
-export const isFence = ({ attributes }: Element): boolean => attributes["class"] === "stonith";
+export const isFenceDevice = ({ attributes }: Element): boolean =>
+  attributes["class"] === "stonith";
 
 const isClone = ({ name }: Element): boolean => name === "clone" || name === "master";
 
 /**
  * Drops the instance limits that cannot apply to a clone, which Pacemaker silently caps or ignores.
  */
-export function fittingPairs(
-  configuration: Configuration,
-  pairs: readonly Pair[],
+export function dropInapplicableCloneLimits(
+  configuration: TrackedCib,
+  pairs: readonly EffectiveNvPair[],
   promotable: boolean,
-): readonly Pair[] {
+): readonly EffectiveNvPair[] {
   const values = new Map(pairs.map(({ name, value }) => [name, value]));
   const unique = isTrue(values.get("globally-unique"));
-  const most = readInteger(values.get("clone-max")) || Infinity;
+  const cloneMax = readInteger(values.get("clone-max")) || Infinity;
   return pairs.filter(({ name, value, element }) => {
     const ofPromoted = /^(promoted|master)-(node-)?max$/.test(name);
     const reason = ofPromoted && !promotable
       ? "the resource is not promotable"
       : /-node-max$/.test(name) && !unique
       ? "an anonymous clone runs at most one instance per node"
-      : ofPromoted && (readInteger(value) ?? 1) > most
+      : ofPromoted && (readInteger(value) ?? 1) > cloneMax
       ? "the value exceeds the number of clone instances"
       : null;
-    if (reason !== null) configuration.tell("needless", element, reason);
+    if (reason !== null) configuration.report("needless", element, reason);
     return reason === null;
   });
 }
@@ -274,25 +275,30 @@ const operationNames = (element: Element): readonly string[] =>
     children.flatMap(({ attributes }) => attributes["name"] ?? [])
   );
 
-export const hasDepth = (element: Element): boolean =>
+export const hasCheckLevel = (element: Element): boolean =>
   [...descendantsOf(element)].some(({ attributes }) => attributes["name"] === "OCF_CHECK_LEVEL");
 
-function withInherited(own: readonly Pair[], inherited: readonly Pair[]): readonly Pair[] {
+function withInherited(
+  own: readonly EffectiveNvPair[],
+  inherited: readonly EffectiveNvPair[],
+): readonly EffectiveNvPair[] {
   const all = new Map([...inherited.toReversed(), ...own].map((pair) => [pair.name, pair]));
   return [...own, ...inherited.filter((pair) => all.get(pair.name) === pair)];
 }
 
 /** Converts the utilization of a node or resource. */
 export function setUtilization(
-  configuration: Configuration,
-  table: Table,
+  configuration: TrackedCib,
+  table: DraftTable,
   element: Element,
 ): void {
   for (const { name, value, element: pair } of configuration.pairsIn(element, "utilization")) {
     const amount = Number.parseInt(value, 10);
-    const reason = amount >= 0 ? capacityName(name) : "the value must be a non-negative integer";
+    const reason = amount >= 0
+      ? explainInvalidCapacityName(name)
+      : "the value must be a non-negative integer";
     if (reason === null) {
       configuration.set(table, `utilization.${tomlKey(name)}`, amount, pair);
-    } else configuration.tell("left", pair, reason);
+    } else configuration.report("left", pair, reason);
   }
 }

@@ -1,10 +1,10 @@
 /** Converts `rule` elements to the rule syntax of cluster.toml. */
-import { type Element, type Reading, readRule } from "../../cib/mod.ts";
+import { type CibReadContext, type Element, readRule } from "../../cib/mod.ts";
 import { parseRule, printRule } from "../../../config/mod.ts";
 import type { Rule } from "../../../model/mod.ts";
-import type { OldNode } from "./nodes.ts";
+import type { PacemakerNode } from "./nodes.ts";
 
-export type Where =
+export type LocationCondition =
   | { readonly kind: "node"; readonly node: string }
   | { readonly kind: "rule"; readonly text: string };
 
@@ -12,12 +12,12 @@ export type Where =
  * Converts a rule to a node name if it only tests `#uname eq NODE`, otherwise to rule text. Null if
  * cluster.toml cannot express it.
  */
-export function whereOf(
-  reading: Reading,
+export function convertLocationRule(
+  reading: CibReadContext,
   element: Element,
-  nodes: readonly OldNode[],
-): Where | null {
-  const rule = plain(readRule(reading, element, null), nodes);
+  nodes: readonly PacemakerNode[],
+): LocationCondition | null {
+  const rule = simplify(readRule(reading, element, null), nodes);
   if (rule === null) return null;
   if (
     rule.kind === "attribute" && rule.attribute === "#uname" && rule.operation === "eq" &&
@@ -31,7 +31,7 @@ export function whereOf(
  * Simplifies a rule: unwraps single-child rules, and turns open date ranges into `lt` or `gt`. Null
  * if cluster.toml cannot express it.
  */
-function plain(rule: Rule, nodes: readonly OldNode[]): Rule | null {
+function simplify(rule: Rule, nodes: readonly PacemakerNode[]): Rule | null {
   switch (rule.kind) {
     case "agent":
     case "operation":
@@ -40,7 +40,7 @@ function plain(rule: Rule, nodes: readonly OldNode[]): Rule | null {
       // hb identifies nodes by name, so `#id` becomes `#uname`.
       if (rule.attribute === "#id") {
         const name = nodes.find(({ id }) => id === rule.value)?.name ?? rule.value;
-        return plain({
+        return simplify({
           ...rule,
           attribute: "#uname",
           ...(name === undefined ? {} : { value: name }),
@@ -63,7 +63,7 @@ function plain(rule: Rule, nodes: readonly OldNode[]): Rule | null {
     }
     case "all":
     case "any": {
-      const of = rule.of.map((part) => plain(part, nodes));
+      const of = rule.of.map((part) => simplify(part, nodes));
       const known = of.filter((part) => part !== null);
       const [only] = known;
       if (known.length < of.length || only === undefined) return null;

@@ -7,9 +7,10 @@ import { formatMillis, type Millis } from "../../../model/mod.ts";
  * Converts a duration such as `20`, `20s` or `5min` to hb's format. Null if it is invalid or less
  * than `min`.
  */
-export function timeOf(text: string | undefined, least: Millis = 1): string | null {
+export function toTomlDuration(text: string | undefined, min: Millis = 1): string | null {
   const millis = readMillis(text);
-  return millis === null || millis < least ? null : formatMillis(millis);
+  return millis === null || millis < min ? null : formatMillis(millis);
 }
 
-export const scoreOf = (text: string | undefined): string | number => writeScore(readScore(text));
+export const toTomlScore = (text: string | undefined): string | number =>
+  writeScore(readScore(text));

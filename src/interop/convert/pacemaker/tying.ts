@@ -3,30 +3,30 @@
  * the table.
  */
 import { childrenOf, type Element } from "../../cib/mod.ts";
-import type { Table } from "../draft.ts";
-import type { Configuration } from "./configuration.ts";
-import type { Named, Names } from "./names.ts";
-import type { OldNode } from "./nodes.ts";
-import { left, needless, type Reason } from "../reason.ts";
+import type { DraftTable } from "../draft.ts";
+import type { TrackedCib } from "./configuration.ts";
+import type { ConvertedNames, ConvertedObject } from "./names.ts";
+import type { PacemakerNode } from "./nodes.ts";
+import { notConverted, notNeeded, type OmissionReason } from "../reason.ts";
 
-export interface Tying {
-  readonly configuration: Configuration;
+export interface ConstraintContext {
+  readonly configuration: TrackedCib;
   /** The converted resources, groups, clones, templates and tags. */
-  readonly names: Names;
+  readonly names: ConvertedNames;
   /** The names of constraints, which have a separate namespace. */
-  readonly constraintNames: Names;
-  readonly nodes: readonly OldNode[];
+  readonly constraintNames: ConvertedNames;
+  readonly nodes: readonly PacemakerNode[];
   /** Ids of all resources, templates and tags of the CIB. */
   readonly ids: ReadonlySet<string>;
   /** The ids of fence devices, and of the groups and clones that contain one. */
   readonly fences: ReadonlySet<string>;
 }
 
-export function newTable(
-  { configuration, constraintNames }: Tying,
+export function newConstraintTable(
+  { configuration, constraintNames }: ConstraintContext,
   header: "[[location]]" | "[[colocation]]" | "[[order]]",
   element: Element,
-): Table {
+): DraftTable {
   const table = configuration.task.draft.table(header);
   const { id = element.name } = element.attributes;
   configuration.set(table, "name", constraintNames.make(id, 255), element, "id");
@@ -34,37 +34,41 @@ export function newTable(
 }
 
 /** Resolves a resource id, or returns the reason why a constraint on it cannot be converted. */
-export function meantBy({ names, ids, fences }: Tying, id = ""): Named | Reason {
+export function resolveConstraintTarget(
+  { names, ids, fences }: ConstraintContext,
+  id = "",
+): ConvertedObject | OmissionReason {
   const found = names.find(id);
-  if (found?.isUnused) return needless(`no resource uses template ${id}`);
+  if (found?.isUnused) return notNeeded(`no resource uses template ${id}`);
   if (found !== null) return found;
-  if (fences.has(id)) return needless("fence devices are not resources in hb");
+  if (fences.has(id)) return notNeeded("fence devices are not resources in hb");
   return ids.has(id)
-    ? left(`${id} was not converted`)
-    : needless(`${id || "the resource"} does not exist, so this constraint has no effect`);
+    ? notConverted(`${id} was not converted`)
+    : notNeeded(`${id || "the resource"} does not exist, so this constraint has no effect`);
 }
 
-export const isReason = (found: Named | Reason): found is Reason => "fate" in found;
+export const isReason = (found: ConvertedObject | OmissionReason): found is OmissionReason =>
+  "fate" in found;
 
 /**
  * Resolves the resource sets of a constraint. Returns null if it has none, or a reason if a member
  * cannot be resolved.
  */
-export function setsOf(
-  tying: Tying,
+export function resolveResourceSets(
+  context: ConstraintContext,
   constraint: Element,
-): Sets | Reason | null {
-  const { configuration } = tying;
+): ResolvedResourceSets | OmissionReason | null {
+  const { configuration } = context;
   const elements = childrenOf(constraint, "resource_set")
     .flatMap((reference) => configuration.resolve(reference) ?? []);
   if (elements.length === 0) return null;
   const found = elements.flatMap((element) =>
     childrenOf(element, "resource_ref").filter(({ attributes: { id = "" } }) =>
-      tying.names.find(id) !== null || !tying.fences.has(id)
+      context.names.find(id) !== null || !context.fences.has(id)
     ).map((reference) => ({
       element,
       reference,
-      meant: meantBy(tying, reference.attributes["id"]),
+      meant: resolveConstraintTarget(context, reference.attributes["id"]),
     }))
   );
   const wrong = found.map(({ meant }) => meant).find(isReason);
@@ -80,7 +84,7 @@ export function setsOf(
   }).filter(({ members }) => members.length > 0);
 }
 
-export type Sets = readonly {
+export type ResolvedResourceSets = readonly {
   readonly element: Element;
-  readonly members: readonly Named[];
+  readonly members: readonly ConvertedObject[];
 }[];

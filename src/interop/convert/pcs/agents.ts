@@ -1,7 +1,7 @@
 /** Derives valid parameters and default operations from an agent's meta-data, as pcs does. */
-import type { AdvisedAction, AgentMetadata } from "../../../engine/executor/mod.ts";
+import type { AgentActionMetadata, AgentMetadata } from "../../../engine/executor/mod.ts";
 import type { Result } from "../../../base/mod.ts";
-import { reject } from "./command_line.ts";
+import { throwPcsError } from "./command_line.ts";
 
 export interface PcsAgent {
   /** The full name, for example ocf:heartbeat:IPaddr2 or stonith:fence_ipmilan. */
@@ -19,15 +19,17 @@ export function findAgent(typed: string, agents: PcsAgents, force: boolean): Pcs
   const matches = agents.get(typed) ?? [];
   const [agent] = matches;
   if (agent === undefined) {
-    reject(
+    throwPcsError(
       `no installed agent is named '${typed}'; use a full name such as ocf:heartbeat:IPaddr2 or systemd:nginx (see hb agent list)`,
     );
   }
   if (matches.length > 1) {
-    reject(`several agents match '${typed}'; use ${matches.map(({ name }) => name).join(" or ")}`);
+    throwPcsError(
+      `several agents match '${typed}'; use ${matches.map(({ name }) => name).join(" or ")}`,
+    );
   }
   if (agent.metadata?.ok === false && !force) {
-    reject(
+    throwPcsError(
       `cannot read the meta-data of ${agent.name}: ${agent.metadata.problem}; install the agent, or use --force`,
     );
   }
@@ -42,7 +44,9 @@ export function checkParameterNames({ name, metadata }: PcsAgent, given: readonl
   const known = metadata.value.parameters.map((parameter) => parameter.name);
   const unknown = given.find((key) => !known.includes(key) && !IMPLICIT.test(key));
   if (unknown === undefined) return;
-  reject(`${name} has no parameter '${unknown}'; use --force, or one of: ${known.join(", ")}`);
+  throwPcsError(
+    `${name} has no parameter '${unknown}'; use --force, or one of: ${known.join(", ")}`,
+  );
 }
 
 export function checkRequiredParameters(
@@ -54,11 +58,11 @@ export function checkRequiredParameters(
   const missing = metadata.value.parameters.find(({ name, oldName, required, deprecated }) =>
     required && !deprecated && !present.includes(name) && !present.includes(oldName)
   );
-  if (missing !== undefined) reject(`${name} requires the parameter '${missing.name}'`);
+  if (missing !== undefined) throwPcsError(`${name} requires the parameter '${missing.name}'`);
 }
 
 /** The attributes of an operation, including its name. */
-export type Operation = Readonly<Record<string, string>>;
+export type PcsOperation = Readonly<Record<string, string>>;
 
 /** Pacemaker's built-in meta-data for the classes that have none. */
 const BUILT_IN: Readonly<Record<string, { timeout: string; interval: string }>> = {
@@ -74,7 +78,7 @@ const BUILT_IN: Readonly<Record<string, { timeout: string; interval: string }>> 
 export function defaultOperations(
   { name, metadata }: PcsAgent,
   isPromotable: boolean,
-): readonly Operation[] {
+): readonly PcsOperation[] {
   const builtIn = BUILT_IN[name.split(":")[0] ?? ""];
   if (builtIn !== undefined) {
     const { timeout } = builtIn;
@@ -93,8 +97,8 @@ export function defaultOperations(
 }
 
 const operationOf = (
-  { name, timeout, interval, depth, role, startDelay }: AdvisedAction,
-): Operation => ({
+  { name, timeout, interval, depth, role, startDelay }: AgentActionMetadata,
+): PcsOperation => ({
   name,
   ...timeout ? { timeout: `${timeout}ms` } : {},
   ...name === "monitor" && interval !== null ? { interval: `${interval}ms` } : {},

@@ -1,14 +1,14 @@
 /** The syntax that all pcs commands share: options, subcommands and NAME=VALUE lists. */
-import { ok, own, readPairs, refuse, type Result } from "../../../base/mod.ts";
+import { getOwn, ok, readPairs, refuse, type Result } from "../../../base/mod.ts";
 
 /** A mistake in a command. The message never contains the value of a parameter. */
 export class PcsError extends Error {}
 
-export function reject(message: string): never {
+export function throwPcsError(message: string): never {
   throw new PcsError(message);
 }
 
-export function attempt<Value>(read: () => Value): Result<Value, string> {
+export function catchPcsError<Value>(read: () => Value): Result<Value, string> {
   try {
     return ok(read());
   } catch (error) {
@@ -17,7 +17,7 @@ export function attempt<Value>(read: () => Value): Result<Value, string> {
   }
 }
 
-export interface CommandLine {
+export interface PcsCommandLine {
   readonly words: readonly string[];
   /** The options by name, including the leading dashes. A flag has an empty value. */
   readonly options: ReadonlyMap<string, string>;
@@ -25,7 +25,7 @@ export interface CommandLine {
 
 const WITH_VALUE = /^(?:-[fpu]|--(?:group|before|after|node|name|output-format|request-timeout))$/;
 
-export function parseCommandLine(args: readonly string[]): CommandLine {
+export function parseCommandLine(args: readonly string[]): PcsCommandLine {
   const words: string[] = [];
   const options = new Map<string, string>();
   const rest = [...args];
@@ -35,11 +35,12 @@ export function parseCommandLine(args: readonly string[]): CommandLine {
     else {
       const [, name = arg, attached] = /^(--[^=]*)=(.*)$/s.exec(arg) ?? /^(-\w)(.+)$/s.exec(arg) ??
         [];
-      if (options.has(name)) reject(`${name} can be used only once`);
+      if (options.has(name)) throwPcsError(`${name} can be used only once`);
       if (WITH_VALUE.test(name)) {
-        options.set(name, (attached ?? rest.shift()) || reject(`${name} requires a value`));
-      } else if (attached !== undefined && name !== "--wait") reject(`${name} takes no value`);
-      else options.set(name === "--master" ? "--promoted" : name, attached ?? "");
+        options.set(name, (attached ?? rest.shift()) || throwPcsError(`${name} requires a value`));
+      } else if (attached !== undefined && name !== "--wait") {
+        throwPcsError(`${name} takes no value`);
+      } else options.set(name === "--master" ? "--promoted" : name, attached ?? "");
     }
   }
   return { words, options };
@@ -47,12 +48,12 @@ export function parseCommandLine(args: readonly string[]): CommandLine {
 
 export const isScore = (word: string): boolean => /^[+-]?(?:\d+|INFINITY)$/.test(word);
 
-export interface Syntax {
+export interface PcsSyntax {
   /** The operands and options. A command accepts only the options that appear here. */
   readonly usage: string;
 }
 
-export interface Subcommand<Entry> extends CommandLine {
+export interface PcsSubcommand<Entry> extends PcsCommandLine {
   /** The subcommand's name, such as "resource group add". `words` has the operands after it. */
   readonly name: string;
   readonly entry: Entry;
@@ -61,8 +62,8 @@ export interface Subcommand<Entry> extends CommandLine {
 /** Finds the longest subcommand. A key lists alternative spellings: "resource delete|remove". */
 export function findSubcommand<Entry>(
   table: Readonly<Record<string, Entry>>,
-  { words, options }: CommandLine,
-): Subcommand<Entry> | null {
+  { words, options }: PcsCommandLine,
+): PcsSubcommand<Entry> | null {
   const [found] = Object.entries(table)
     .map(([key, entry]) => ({ parts: key.split(" "), entry }))
     .filter(({ parts }) => parts.every((part, at) => part.split("|").includes(words[at] ?? "")))
@@ -73,23 +74,23 @@ export function findSubcommand<Entry>(
 }
 
 /** Checks options and the number of operands. Returns a warning for each harmless extra option. */
-export function checkUsage(command: Subcommand<Syntax>): readonly string[] {
+export function checkUsage(command: PcsSubcommand<PcsSyntax>): readonly string[] {
   const { name, entry: { usage }, words, options } = command;
   const operands = usage.replaceAll(/\[-[^\]]*\]/g, "");
   const count = (text: string): number => text.match(/[^\s…]+/g)?.length ?? 0;
-  const most = operands.includes("…") ? Infinity : count(operands);
-  const fewest = count(operands.replaceAll(/\[[^\]]*\]/g, ""));
+  const maxOperands = operands.includes("…") ? Infinity : count(operands);
+  const minOperands = count(operands.replaceAll(/\[[^\]]*\]/g, ""));
   const known = ["-f", ...usage.match(/--[\w-]+|(?<=\[)-\w/g) ?? []];
   const warnings = [...options.keys()].filter((option) => !known.includes(option)).map((option) =>
     ["--all", "--force", "--full", "--wait"].includes(option)
       ? `${option} has no effect on pcs ${name}`
-      : reject(`hb does not support ${option} here; ${usageOf(command)}`)
+      : throwPcsError(`hb does not support ${option} here; ${usageOf(command)}`)
   );
-  if (words.length < fewest || words.length > most) reject(usageOf(command));
+  if (words.length < minOperands || words.length > maxOperands) throwPcsError(usageOf(command));
   return warnings;
 }
 
-export const usageOf = ({ name, entry }: Subcommand<Syntax>): string =>
+export const usageOf = ({ name, entry }: PcsSubcommand<PcsSyntax>): string =>
   `usage: pcs ${name} ${entry.usage}`.trimEnd();
 
 /** @param allowed the valid names; by default, any name is valid. */
@@ -100,22 +101,22 @@ export function requirePairs(
   const pairs = readPairs(words, { allowIdentical: true });
   if (!pairs.ok) {
     const fault = pairs.problem;
-    if (fault.kind === "repeated") reject(`'${fault.name}' has two different values`);
+    if (fault.kind === "repeated") throwPcsError(`'${fault.name}' has two different values`);
     // Do not print the word after a pair: it may be the second half of an unquoted password.
     const where = fault.lastName
       ? `after the value of ${fault.lastName}`
       : `instead of '${words[0]}'`;
-    reject(`expected NAME=VALUE ${where}`);
+    throwPcsError(`expected NAME=VALUE ${where}`);
   }
   for (const name of pairs.value.keys()) {
     if (allowed?.includes(name) === false) {
-      reject(`invalid option '${name}'; the options are: ${allowed.join(", ")}`);
+      throwPcsError(`invalid option '${name}'; the options are: ${allowed.join(", ")}`);
     }
   }
   return pairs.value;
 }
 
-export interface Clause {
+export interface PcsClause {
   /** The keyword that starts the clause. Empty for the words before the first keyword. */
   readonly keyword: string;
   readonly words: readonly string[];
@@ -124,7 +125,7 @@ export interface Clause {
 export function splitClauses(
   words: readonly string[],
   isKeyword: (word: string) => boolean,
-): readonly Clause[] {
+): readonly PcsClause[] {
   const clauses = [{ keyword: "", words: [] as string[] }];
   for (const word of words) {
     if (isKeyword(word)) clauses.push({ keyword: word, words: [] });
@@ -133,7 +134,7 @@ export function splitClauses(
   return clauses;
 }
 
-export const wordsAfter = (clauses: readonly Clause[], keyword: string): readonly string[] =>
+export const wordsAfter = (clauses: readonly PcsClause[], keyword: string): readonly string[] =>
   clauses.flatMap((clause) => clause.keyword === keyword ? clause.words : []);
 
 const ROLES: Readonly<Record<string, string>> = {
@@ -145,6 +146,6 @@ const ROLES: Readonly<Record<string, string>> = {
   stopped: "Stopped",
 };
 
-export const roleNamed = (word: string): string =>
-  own(ROLES, word.toLowerCase()) ??
-    reject(`invalid role '${word}'; use Promoted, Unpromoted, Started or Stopped`);
+export const parsePcsRole = (word: string): string =>
+  getOwn(ROLES, word.toLowerCase()) ??
+    throwPcsError(`invalid role '${word}'; use Promoted, Unpromoted, Started or Stopped`);

@@ -3,28 +3,28 @@
  * pcs 0.11.
  */
 import type { Element } from "../../cib/mod.ts";
-import { own } from "../../../base/mod.ts";
+import { getOwn } from "../../../base/mod.ts";
 import { type ClusterConfig, commandConstraints } from "../../../model/mod.ts";
 import type { CibChange } from "../edit/cib_change.ts";
 import {
-  type CommandLine,
   isScore,
-  reject,
+  parsePcsRole,
+  type PcsCommandLine,
   requirePairs,
-  roleNamed,
   splitClauses,
+  throwPcsError,
   usageOf,
   wordsAfter,
 } from "./command_line.ts";
 import {
-  add,
+  addElementChange,
+  cibElement,
   constraintIds,
-  element,
-  type Reader,
-  remove,
+  deleteObjectChange,
+  type PcsCommandReader,
+  requireValidId,
   sanitizeId,
   uniqueId,
-  validId,
 } from "./context.ts";
 import { readRuleExpression } from "./rule.ts";
 
@@ -33,21 +33,23 @@ type Attributes = Element["attributes"];
 const ACTIONS = ["start", "stop", "promote", "demote"];
 
 const validScore = (word: string): string =>
-  isScore(word) ? word : reject(`invalid score '${word}'; use an integer, INFINITY or -INFINITY`);
+  isScore(word)
+    ? word
+    : throwPcsError(`invalid score '${word}'; use an integer, INFINITY or -INFINITY`);
 
 const oneOf = (...values: readonly string[]) => (word: string): string =>
   values.find((value) => value.toLowerCase() === word.toLowerCase()) ??
-    reject(`invalid value '${word}'; use one of: ${values.join(", ")}`);
+    throwPcsError(`invalid value '${word}'; use one of: ${values.join(", ")}`);
 
 const boolean = oneOf("true", "false");
 
 const VALUES: Readonly<Record<string, (word: string) => string>> = {
-  id: validId,
-  "constraint-id": validId,
+  id: requireValidId,
+  "constraint-id": requireValidId,
   score: validScore,
-  role: roleNamed,
-  "rsc-role": roleNamed,
-  "with-rsc-role": roleNamed,
+  role: parsePcsRole,
+  "rsc-role": parsePcsRole,
+  "with-rsc-role": parsePcsRole,
   action: oneOf(...ACTIONS),
   kind: oneOf("Mandatory", "Optional", "Serialize"),
   "resource-discovery": oneOf("always", "never", "exclusive"),
@@ -67,7 +69,7 @@ const readOptions = (words: readonly string[], allowed: string): Attributes =>
 const normalized = (word: string): string =>
   word.replace(
     /^([^=]+)=(.*)$/s,
-    (_, name, value) => `${name}=${own(VALUES, name)?.(value) ?? value}`,
+    (_, name, value) => `${name}=${getOwn(VALUES, name)?.(value) ?? value}`,
   );
 
 /** Older pcs versions take the score without `score=`. */
@@ -89,20 +91,20 @@ function nodeLocation(attributes: Attributes, { locations }: ClusterConfig): rea
     old.id !== id && old.resource === rsc && old.where.kind === "node" && old.where.node === node
   );
   const replace = locations.some((old) => old.id === id);
-  return [...replaced.map(({ id }) => remove(id)), {
+  return [...replaced.map(({ id }) => deleteObjectChange(id)), {
     kind: "add",
-    element: element("rsc_location", attributes),
+    element: cibElement("rsc_location", attributes),
     replace,
   }];
 }
 
-export const addLocation: Reader = (
+export const addLocation: PcsCommandReader = (
   { words: [id = "", subject = "", node = "", ...rest] },
   { config },
 ) => {
   const options = readOptions(namingScore(rest), "score resource-discovery role");
   return nodeLocation({
-    id: validId(id),
+    id: requireValidId(id),
     ...readSubject(subject)[1],
     node,
     score: "INFINITY",
@@ -110,10 +112,10 @@ export const addLocation: Reader = (
   }, config);
 };
 
-export const location: Reader = (command, { config }) => {
+export const readLocationCommand: PcsCommandReader = (command, { config }) => {
   const [subject = "", verb, ...rest] = command.words;
   if (verb === "rule") return [ruleLocation(subject, rest, config)];
-  if (verb !== "prefers" && verb !== "avoids") reject(usageOf(command));
+  if (verb !== "prefers" && verb !== "avoids") throwPcsError(usageOf(command));
   const [name, attributes] = readSubject(subject);
   const scores = requirePairs(rest.map((word) => word.includes("=") ? word : `${word}=INFINITY`));
   return [...scores].flatMap(([node, given]) => {
@@ -127,7 +129,7 @@ export const location: Reader = (command, { config }) => {
 function ruleLocation(subject: string, words: readonly string[], config: ClusterConfig): CibChange {
   const [name, attributes] = readSubject(subject);
   const start = words.findIndex((word) => !/^[\w-]+=/.test(word));
-  if (start < 0) reject("the rule has no expression");
+  if (start < 0) throwPcsError("the rule has no expression");
   const {
     "constraint-id": id = uniqueId(`location-${name}`, config),
     "resource-discovery": discovery,
@@ -137,37 +139,37 @@ function ruleLocation(subject: string, words: readonly string[], config: Cluster
     "id constraint-id resource-discovery role score score-attribute",
   );
   if ("score" in options && "score-attribute" in options) {
-    reject("specify only one of score and score-attribute");
+    throwPcsError("specify only one of score and score-attribute");
   }
   const score: Attributes = "score-attribute" in options ? {} : { score: "INFINITY" };
   const rule = readRuleExpression(words.slice(start));
-  return add(
-    element("rsc_location", {
+  return addElementChange(
+    cibElement("rsc_location", {
       id,
       ...attributes,
       ...discovery ? { "resource-discovery": discovery } : {},
     }, [
-      element("rule", { ...rule.attributes, ...score, ...options }, rule.children),
+      cibElement("rule", { ...rule.attributes, ...score, ...options }, rule.children),
     ]),
   );
 }
 
 function rejectDuplicate(
   duplicate: { readonly id: string } | undefined,
-  { options }: CommandLine,
+  { options }: PcsCommandLine,
 ): void {
   if (duplicate === undefined || options.has("--force")) return;
-  reject(`duplicate constraint: ${duplicate.id} already exists; use --force to add another`);
+  throwPcsError(`duplicate constraint: ${duplicate.id} already exists; use --force to add another`);
 }
 
-export const addColocation: Reader = (command, { config }) => {
+export const addColocation: PcsCommandReader = (command, { config }) => {
   const rest = [...command.words];
   const roles = rest[1] === "with" ? [] : [`rsc-role=${rest.shift()}`];
   const [rsc = "", keyword] = rest.splice(0, 2);
   const next = rest[1] ?? "=";
   if (!isScore(next) && !next.includes("=")) roles.push(`with-rsc-role=${rest.shift()}`);
   const other = rest.shift();
-  if (keyword !== "with" || other === undefined) reject(usageOf(command));
+  if (keyword !== "with" || other === undefined) throwPcsError(usageOf(command));
   const { score = "INFINITY", ...options } = readOptions(
     [...namingScore(rest), ...roles],
     "id score node-attribute influence rsc-role with-rsc-role",
@@ -182,21 +184,25 @@ export const addColocation: Reader = (command, { config }) => {
     command,
   );
   const id = uniqueId(`colocation-${rsc}-${other}-${score}`, config);
-  return [add(element("rsc_colocation", { id, rsc, "with-rsc": other, score, ...options }))];
+  return [
+    addElementChange(
+      cibElement("rsc_colocation", { id, rsc, "with-rsc": other, score, ...options }),
+    ),
+  ];
 };
 
 const SYMMETRY = { symmetrical: "symmetrical=true", nonsymmetrical: "symmetrical=false" };
 const ORDER_OPTIONS = "id kind score symmetrical require-all";
 
-export const addOrder: Reader = (command, { config }) => {
+export const addOrder: PcsCommandReader = (command, { config }) => {
   const rest = [...command.words];
   const action = (): string => ACTIONS.includes(rest[0] ?? "") && rest.shift() || "start";
   const firstAction = action();
   const [first = "", keyword] = rest.splice(0, 2);
   const thenAction = action();
   const then = rest.shift();
-  if (keyword !== "then" || then === undefined) reject(usageOf(command));
-  const options = readOptions(rest.map((word) => own(SYMMETRY, word) ?? word), ORDER_OPTIONS);
+  if (keyword !== "then" || then === undefined) throwPcsError(usageOf(command));
+  const options = readOptions(rest.map((word) => getOwn(SYMMETRY, word) ?? word), ORDER_OPTIONS);
   rejectDuplicate(
     config.orders.find((old) =>
       old.first === first && old.then === then && old.firstAction === firstAction &&
@@ -209,56 +215,65 @@ export const addOrder: Reader = (command, { config }) => {
     config,
   );
   const actions = { "first-action": firstAction, "then-action": thenAction };
-  return [add(element("rsc_order", { id, first, then, ...actions, ...options }))];
+  return [addElementChange(cibElement("rsc_order", { id, first, then, ...actions, ...options }))];
 };
 
-export const addSets = (type: "order" | "colocation"): Reader => ({ words }, { config }) => {
-  const clauses = splitClauses(words, (word) => word === "set" || word === "setoptions");
-  const sets = clauses.filter(({ keyword }) => keyword !== "setoptions").map(({ words }) => {
-    const ids = words.filter((word) => !word.includes("="));
-    if (ids.length === 0) reject("a resource set requires a resource");
-    const options = readOptions(
-      words.filter((word) => word.includes("=")),
-      "sequential require-all action role",
-    );
-    return element("resource_set", options, ids.map((id) => element("resource_ref", { id })));
-  });
-  const initials = sets.flatMap(({ children }) => children).slice(0, 3)
-    .map(({ attributes: { id = "" } }) => `${id.at(0)}${id.at(-1)}`).join("");
-  const given = wordsAfter(clauses, "setoptions");
-  const options = type === "order"
-    ? readOptions(given, ORDER_OPTIONS)
-    : { score: "INFINITY", ...readOptions(given, "id score influence") };
-  return [
-    add(
-      element(`rsc_${type}`, { id: uniqueId(`${type}_set_${initials}`, config), ...options }, sets),
-    ),
-  ];
-};
+export const addSetConstraint =
+  (type: "order" | "colocation"): PcsCommandReader => ({ words }, { config }) => {
+    const clauses = splitClauses(words, (word) => word === "set" || word === "setoptions");
+    const sets = clauses.filter(({ keyword }) => keyword !== "setoptions").map(({ words }) => {
+      const ids = words.filter((word) => !word.includes("="));
+      if (ids.length === 0) throwPcsError("a resource set requires a resource");
+      const options = readOptions(
+        words.filter((word) => word.includes("=")),
+        "sequential require-all action role",
+      );
+      return cibElement(
+        "resource_set",
+        options,
+        ids.map((id) => cibElement("resource_ref", { id })),
+      );
+    });
+    const initials = sets.flatMap(({ children }) => children).slice(0, 3)
+      .map(({ attributes: { id = "" } }) => `${id.at(0)}${id.at(-1)}`).join("");
+    const given = wordsAfter(clauses, "setoptions");
+    const options = type === "order"
+      ? readOptions(given, ORDER_OPTIONS)
+      : { score: "INFINITY", ...readOptions(given, "id score influence") };
+    return [
+      addElementChange(
+        cibElement(
+          `rsc_${type}`,
+          { id: uniqueId(`${type}_set_${initials}`, config), ...options },
+          sets,
+        ),
+      ),
+    ];
+  };
 
-export const removeConstraints: Reader = ({ words }, { config }) =>
+export const removeConstraints: PcsCommandReader = ({ words }, { config }) =>
   words.map((id) =>
     constraintIds(config).includes(id)
-      ? remove(id)
-      : reject(`constraint '${id}' does not exist; see pcs constraint --full`)
+      ? deleteObjectChange(id)
+      : throwPcsError(`constraint '${id}' does not exist; see pcs constraint --full`)
   );
 
 const removeMatches = (matches: readonly { readonly id: string }[]): readonly CibChange[] =>
   matches.length > 0
-    ? matches.map(({ id }) => remove(id))
-    : reject("no constraint matches; see pcs constraint");
+    ? matches.map(({ id }) => deleteObjectChange(id))
+    : throwPcsError("no constraint matches; see pcs constraint");
 
-export const removeColocations: Reader = ({ words }, { config }) =>
+export const removeColocations: PcsCommandReader = ({ words }, { config }) =>
   removeMatches(
     config.colocations.filter((old) => words.includes(old.resource) && words.includes(old.with)),
   );
 
-export const removeOrders: Reader = ({ words }, { config }) => {
+export const removeOrders: PcsCommandReader = ({ words }, { config }) => {
   const set = config.orderSets.find(({ sets }) =>
     sets.some(({ resources }) => resources.some((id) => words.includes(id)))
   );
   if (set !== undefined) {
-    reject(
+    throwPcsError(
       `hb cannot remove one resource from the set constraint ${set.id}; use hb config edit, or pcs constraint remove ID`,
     );
   }
@@ -271,7 +286,7 @@ export const removeOrders: Reader = ({ words }, { config }) => {
  * Reads a ban or move without a running cluster. It becomes the location constraint that
  * crm_resource would create.
  */
-export const banOrMove: Reader = ({ name, words: [rsc = "", node = ""], options }) => {
+export const banOrMove: PcsCommandReader = ({ name, words: [rsc = "", node = ""], options }) => {
   const [id, score] = name === "resource ban"
     ? [`cli-ban-${rsc}-on-${node}`, "-INFINITY"]
     : [`cli-prefer-${rsc}`, "INFINITY"];
@@ -282,8 +297,10 @@ export const banOrMove: Reader = ({ name, words: [rsc = "", node = ""], options 
     score,
     ...options.has("--promoted") ? { role: "Promoted" } : {},
   };
-  return [{ kind: "add", element: element("rsc_location", attributes), replace: true }];
+  return [{ kind: "add", element: cibElement("rsc_location", attributes), replace: true }];
 };
 
-export const clearBans: Reader = ({ words: [rsc = "", node], options }, { config }) =>
-  commandConstraints(config, rsc, node, options.has("--promoted")).map((id) => remove(id));
+export const clearBans: PcsCommandReader = ({ words: [rsc = "", node], options }, { config }) =>
+  commandConstraints(config, rsc, node, options.has("--promoted")).map((id) =>
+    deleteObjectChange(id)
+  );

@@ -3,24 +3,27 @@ import type { Element } from "../../cib/mod.ts";
 import { type ClusterConfig, deviceBans } from "../../../model/mod.ts";
 import type { CibChange } from "../edit/cib_change.ts";
 import type { PcsAgents } from "./agents.ts";
-import { reject, type Subcommand, type Syntax } from "./command_line.ts";
+import { type PcsSubcommand, type PcsSyntax, throwPcsError } from "./command_line.ts";
 
-export interface Context {
+export interface PcsContext {
   readonly config: ClusterConfig;
   readonly agents: PcsAgents;
 }
 
-export type Reader = (command: Subcommand<Syntax>, context: Context) => readonly CibChange[];
+export type PcsCommandReader = (
+  command: PcsSubcommand<PcsSyntax>,
+  context: PcsContext,
+) => readonly CibChange[];
 
-export const element = (
+export const cibElement = (
   name: string,
   attributes: Readonly<Record<string, string>>,
   children: readonly Element[] = [],
 ): Element => ({ name, attributes, children });
 
-export const add = (element: Element): CibChange => ({ kind: "add", element });
+export const addElementChange = (element: Element): CibChange => ({ kind: "add", element });
 
-export const remove = (id: string): CibChange => ({ kind: "delete", id });
+export const deleteObjectChange = (id: string): CibChange => ({ kind: "delete", id });
 
 export const resourceIds = (config: ClusterConfig): readonly string[] => [
   ...config.resources.map(({ id }) => id),
@@ -49,7 +52,7 @@ export function uniqueId(wanted: string, config: ClusterConfig): string {
 
 export const sanitizeId = (id: string): string => id.replaceAll(/[^\w.-]/g, "");
 
-export const validId = (id: string): string =>
-  /^[A-Za-z_][\w.-]*$/.test(id)
-    ? id
-    : reject(`invalid id '${id}'; start with a letter, and use only letters, digits and . _ -`);
+export const requireValidId = (id: string): string =>
+  /^[A-Za-z_][\w.-]*$/.test(id) ? id : throwPcsError(
+    `invalid id '${id}'; start with a letter, and use only letters, digits and . _ -`,
+  );

@@ -1,9 +1,15 @@
 /** Reads `pcs stonith level`. */
-import { reject, splitClauses, wordsAfter } from "./command_line.ts";
-import { add, type Context, element, type Reader, sanitizeId } from "./context.ts";
+import { splitClauses, throwPcsError, wordsAfter } from "./command_line.ts";
+import {
+  addElementChange,
+  cibElement,
+  type PcsCommandReader,
+  type PcsContext,
+  sanitizeId,
+} from "./context.ts";
 
 const readIndex = (word: string): number =>
-  /^[1-9]$/.test(word) ? Number(word) : reject(`invalid level '${word}'; use 1 to 9`);
+  /^[1-9]$/.test(word) ? Number(word) : throwPcsError(`invalid level '${word}'; use 1 to 9`);
 
 const nodeOf = (target: string): string => target.replace(/^node%/, "");
 
@@ -13,8 +19,10 @@ function targetAttributes(target: string): Readonly<Record<string, string>> {
   return name ? { "target-attribute": name, "target-value": value } : { target: nodeOf(target) };
 }
 
-export const addLevel: Reader = ({ words: [level = "", target = "", ...devices] }) => [
-  add(element("fencing-level", {
+export const readLevelAdd: PcsCommandReader = (
+  { words: [level = "", target = "", ...devices] },
+) => [
+  addElementChange(cibElement("fencing-level", {
     id: sanitizeId(`fl-${nodeOf(target)}-${level}`),
     index: String(readIndex(level)),
     devices: devices.join(","),
@@ -25,14 +33,16 @@ export const addLevel: Reader = ({ words: [level = "", target = "", ...devices] 
 /** Reads `[target NODE] [stonith DEVICE…]`, or the older form without keywords. */
 function readSelection(
   words: readonly string[],
-  { config }: Context,
+  { config }: PcsContext,
 ): { target?: string; devices?: readonly string[] } {
   const clauses = splitClauses(words, (word) => word === "target" || word === "stonith");
   const bare = wordsAfter(clauses, "");
   const count = config.nodes.some(({ name }) => name === nodeOf(bare[0] ?? "")) ? 1 : 0;
   const [target, second] = [...bare.slice(0, count), ...wordsAfter(clauses, "target")];
   const isIncomplete = clauses.slice(1).some(({ words }) => words.length === 0);
-  if (second !== undefined || isIncomplete) reject("expected [target NODE] [stonith DEVICE…]");
+  if (second !== undefined || isIncomplete) {
+    throwPcsError("expected [target NODE] [stonith DEVICE…]");
+  }
   const devices = [...bare.slice(count), ...wordsAfter(clauses, "stonith")]
     .flatMap((word) => word.split(","));
   return {
@@ -41,10 +51,10 @@ function readSelection(
   };
 }
 
-export const removeLevel: Reader = ({ words: [level = "", ...rest] }, context) => [
+export const readLevelRemove: PcsCommandReader = ({ words: [level = "", ...rest] }, context) => [
   { kind: "level-remove", index: readIndex(level), ...readSelection(rest, context) },
 ];
 
-export const clearLevels: Reader = ({ words }, context) => [
+export const readLevelClear: PcsCommandReader = ({ words }, context) => [
   { kind: "level-remove", ...readSelection(words, context) },
 ];

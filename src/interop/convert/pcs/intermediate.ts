@@ -10,9 +10,9 @@ import {
   unsetValue,
 } from "../../../config/mod.ts";
 import type { ClusterConfig } from "../../../model/mod.ts";
-import { reject } from "./command_line.ts";
+import { throwPcsError } from "./command_line.ts";
 
-export interface Intermediate {
+export interface IntermediateConfig {
   /**
    * The parsed configuration, for looking up and listing objects only. It must never become active.
    */
@@ -29,13 +29,14 @@ const complete = inSequence([
 ]);
 
 /** @param file if given, errors include their position in it. */
-export function readIntermediate(text: string, file?: string): Intermediate {
+export function readIntermediateConfig(text: string, file?: string): IntermediateConfig {
   const parsed = parseConfig(text, file ?? "");
   if (parsed.config !== null) return { config: parsed.config, incomplete: null };
   const errors = parsed.problems.filter(({ severity }) => severity === "error")
     .map((problem) => file === undefined ? problem.message : formatProblem(problem)).join("; ");
   const completed = complete(text);
-  const config = (completed.ok ? parseConfig(completed.value, "").config : null) ?? reject(errors);
+  const config = (completed.ok ? parseConfig(completed.value, "").config : null) ??
+    throwPcsError(errors);
   const devices = config.fencing.devices.filter(({ name }) => name !== PLACEHOLDER);
   return { config: { ...config, fencing: { ...config.fencing, devices } }, incomplete: errors };
 }

@@ -1,79 +1,81 @@
 /** Reads the `pcs resource` and `pcs stonith` commands that change the configuration. */
 import { type Element, readMillis } from "../../cib/mod.ts";
 import { type ClusterConfig, formatAgentRef, TIMED_ACTIONS } from "../../../model/mod.ts";
-import type { Assignments, CibChange } from "../edit/cib_change.ts";
+import type { CibChange, NvPairUpdates } from "../edit/cib_change.ts";
 import {
   checkParameterNames,
   checkRequiredParameters,
   defaultOperations,
   findAgent,
-  type Operation,
   type PcsAgent,
+  type PcsOperation,
 } from "./agents.ts";
 import {
-  type Clause,
-  type CommandLine,
-  reject,
+  parsePcsRole,
+  type PcsClause,
+  type PcsCommandLine,
+  type PcsSubcommand,
   requirePairs,
-  roleNamed,
   splitClauses,
-  type Subcommand,
+  throwPcsError,
   wordsAfter,
 } from "./command_line.ts";
 import {
-  add,
-  type Context,
-  element,
-  type Reader,
-  remove,
+  addElementChange,
+  cibElement,
+  deleteObjectChange,
+  type PcsCommandReader,
+  type PcsContext,
+  requireValidId,
   resourceIds,
   uniqueId,
-  validId,
 } from "./context.ts";
 
 /** Parses NAME=VALUE words. An empty value (`NAME=`) removes the setting. */
-export const readAssignments = (words: readonly string[]): Assignments =>
+export const readAssignments = (words: readonly string[]): NvPairUpdates =>
   new Map([...requirePairs(words)].map(([name, value]) => [name, value || null]));
 
-function attributeSet(name: string, values: Assignments): readonly Element[] {
+function attributeSet(name: string, values: NvPairUpdates): readonly Element[] {
   const pairs = [...values].flatMap(([name, value]) =>
-    value === null ? [] : element("nvpair", { name, value })
+    value === null ? [] : cibElement("nvpair", { name, value })
   );
-  return pairs.length === 0 ? [] : [element(name, {}, pairs)];
+  return pairs.length === 0 ? [] : [cibElement(name, {}, pairs)];
 }
 
 const OPERATION_OPTIONS = ("id interval timeout on-fail role enabled start-delay interval-origin " +
   "record-pending description OCF_CHECK_LEVEL").split(" ");
 
-function readOperation(name: string, words: readonly string[]): Operation {
-  if (!/^[\w-]+$/.test(name)) reject("an operation must begin with its name, such as monitor");
+function readOperation(name: string, words: readonly string[]): PcsOperation {
+  if (!/^[\w-]+$/.test(name)) {
+    throwPcsError("an operation must begin with its name, such as monitor");
+  }
   return { name, ...Object.fromEntries(requirePairs(words, OPERATION_OPTIONS)) };
 }
 
 /** Parses the `op` clauses. One `op` keyword may introduce several operations. */
-const readOperations = (clauses: readonly Clause[]): readonly Operation[] =>
+const readOperations = (clauses: readonly PcsClause[]): readonly PcsOperation[] =>
   clauses.filter(({ keyword }) => keyword === "op")
     .flatMap(({ words }) => splitClauses(words, (word) => !word.includes("=")))
     .filter(({ keyword, words }) => keyword !== "" || words.length > 0)
     .map(({ keyword, words }) =>
       words.length > 0
         ? readOperation(keyword, words)
-        : reject(`op ${keyword} requires an option, such as timeout=20s`)
+        : throwPcsError(`op ${keyword} requires an option, such as timeout=20s`)
     );
 
-const operationElement = ({ OCF_CHECK_LEVEL = "", role, ...attributes }: Operation): Element =>
-  element(
+const operationElement = ({ OCF_CHECK_LEVEL = "", role, ...attributes }: PcsOperation): Element =>
+  cibElement(
     "op",
-    { ...attributes, ...role ? { role: roleNamed(role) } : {} },
+    { ...attributes, ...role ? { role: parsePcsRole(role) } : {} },
     attributeSet("instance_attributes", new Map([["OCF_CHECK_LEVEL", OCF_CHECK_LEVEL || null]])),
   );
 
-const newOperation = (operation: Operation): Element =>
+const newOperation = (operation: PcsOperation): Element =>
   operationElement({ interval: operation["name"] === "monitor" ? "60s" : "0s", ...operation });
 
 /** The agent that a `create` command names, or the agent of the resource that is changed. */
-export function agentOf(
-  { name, words: [id, typed] }: Subcommand<unknown>,
+export function agentOfPcsCommand(
+  { name, words: [id, typed] }: PcsSubcommand<unknown>,
   config: ClusterConfig | null,
 ): string | undefined {
   if (name === "resource create") return typed;
@@ -91,15 +93,17 @@ export function agentOf(
  */
 const notifies = (words: readonly string[]): boolean => words.includes("notify=true");
 
-export const createResource: Reader = (command, { config, agents }) => {
+export const createResource: PcsCommandReader = (command, { config, agents }) => {
   const { words: [id = "", , ...rest], options } = command;
-  if (rest.includes("bundle")) reject("hb does not support bundles; use ocf:heartbeat:podman");
+  if (rest.includes("bundle")) {
+    throwPcsError("hb does not support bundles; use ocf:heartbeat:podman");
+  }
   const force = options.has("--force");
-  const agent = findAgent(agentOf(command, config) ?? "", agents, force);
+  const agent = findAgent(agentOfPcsCommand(command, config) ?? "", agents, force);
   const clauses = splitClauses(rest, (word) => /^(?:op|meta|clone|promotable|group)$/.test(word));
   const [parent, second] = clauses.filter(({ keyword }) => !["", "op", "meta"].includes(keyword));
   if (second !== undefined || (parent !== undefined && options.has("--group"))) {
-    reject("specify only one of clone, promotable and --group");
+    throwPcsError("specify only one of clone, promotable and --group");
   }
   const isCloned = parent !== undefined && parent.keyword !== "group";
   // Without --future, pcs 0.10 and 0.11 give every `meta` clause to the primitive.
@@ -119,15 +123,18 @@ export const createResource: Reader = (command, { config, agents }) => {
     wanted.includes(name) && (name !== "notify" || notifies(rest)) &&
     given.every((operation) => operation["name"] !== name)
   );
-  const primitive = element("primitive", { id: validId(id), ...agentAttributes(agent.name) }, [
+  const primitive = cibElement("primitive", {
+    id: requireValidId(id),
+    ...agentAttributes(agent.name),
+  }, [
     ...attributeSet("instance_attributes", params),
     ...attributeSet("meta_attributes", readAssignments(meta)),
-    element("operations", {}, [...given, ...defaults].map(newOperation)),
+    cibElement("operations", {}, [...given, ...defaults].map(newOperation)),
   ]);
   const grouping = groupOfNewResource(id, options, isCloned ? undefined : parent);
-  if (!isCloned) return [add(primitive), ...grouping];
+  if (!isCloned) return [addElementChange(primitive), ...grouping];
   const words = [...parent.words, ...wordsAfter(clauses.slice(end), "meta"), ...disabled];
-  return [add(cloneElement(primitive, { ...parent, words }, config))];
+  return [addElementChange(cloneElement(primitive, { ...parent, words }, config))];
 };
 
 function agentAttributes(name: string): Element["attributes"] {
@@ -139,61 +146,65 @@ function agentAttributes(name: string): Element["attributes"] {
 /** Reads `--group ID --before ID`, or the newer `group ID before ID`. */
 function groupOfNewResource(
   id: string,
-  options: CommandLine["options"],
-  clause: Clause | undefined,
+  options: PcsCommandLine["options"],
+  clause: PcsClause | undefined,
 ): readonly CibChange[] {
   if (clause !== undefined && !/^\S+(?: (?:before|after) \S+)?$/.test(clause.words.join(" "))) {
-    reject("expected group GROUP [before|after RESOURCE]");
+    throwPcsError("expected group GROUP [before|after RESOURCE]");
   }
   const [group = options.get("--group"), side, neighbor = ""] = clause?.words ?? [];
   if (group !== undefined) {
     return [groupAdd(group, [id], side ? new Map([...options, [`--${side}`, neighbor]]) : options)];
   }
   const isPlaced = options.has("--before") || options.has("--after");
-  return isPlaced ? reject("--before and --after require --group") : [];
+  return isPlaced ? throwPcsError("--before and --after require --group") : [];
 }
 
 export function groupAdd(
   id: string,
   members: readonly string[],
-  options: CommandLine["options"],
+  options: PcsCommandLine["options"],
 ): CibChange {
   const [before, after] = [options.get("--before"), options.get("--after")];
-  if (before && after) reject("specify only one of --before and --after");
+  if (before && after) throwPcsError("specify only one of --before and --after");
   return {
     kind: "group-add",
-    id: validId(id),
+    id: requireValidId(id),
     members,
     ...before ? { before } : after ? { after } : {},
   };
 }
 
-function cloneElement(child: Element, { keyword, words }: Clause, config: ClusterConfig): Element {
+function cloneElement(
+  child: Element,
+  { keyword, words }: PcsClause,
+  config: ClusterConfig,
+): Element {
   const [first = "meta"] = words;
   const isNamed = first !== "meta" && !first.includes("=");
-  const id = isNamed ? validId(first) : uniqueId(`${child.attributes["id"]}-clone`, config);
+  const id = isNamed ? requireValidId(first) : uniqueId(`${child.attributes["id"]}-clone`, config);
   const meta = readAssignments([
     ...keyword === "promotable" ? ["promotable=true"] : [],
     ...words.slice(isNamed ? 1 : 0).filter((word) => word !== "meta"),
   ]);
-  return element("clone", { id }, [child, ...attributeSet("meta_attributes", meta)]);
+  return cibElement("clone", { id }, [child, ...attributeSet("meta_attributes", meta)]);
 }
 
 function currentAgent(
-  command: Subcommand<unknown>,
-  { config, agents }: Context,
+  command: PcsSubcommand<unknown>,
+  { config, agents }: PcsContext,
 ): PcsAgent | undefined {
-  const name = agentOf(command, config);
+  const name = agentOfPcsCommand(command, config);
   return [...agents.values()].flat().find((agent) => agent.name === name);
 }
 
-export const cloneResource: Reader = (command, context) => {
+export const cloneResource: PcsCommandReader = (command, context) => {
   const { name, words: [id = "", ...words] } = command;
   const { config } = context;
   const group = config.groups.find(({ members }) => members.some((member) => member === id));
   // Keep the wording of pcs, because Ansible's pacemaker_resource module searches for it.
   if (config.clones.some(({ of }) => of === (group?.name ?? id))) {
-    reject(`${id} is already a clone resource`);
+    throwPcsError(`${id} is already a clone resource`);
   }
   const clause = { keyword: name.replace("resource ", ""), words };
   const agent = currentAgent(command, context);
@@ -207,12 +218,12 @@ export const cloneResource: Reader = (command, context) => {
     !(name in timeouts || name in onFail)
   );
   return [
-    add(cloneElement(element("resource_ref", { id }), clause, config)),
+    addElementChange(cloneElement(cibElement("resource_ref", { id }), clause, config)),
     ...missing.map((op): CibChange => ({ kind: "op-set", id, op: newOperation(op) })),
   ];
 };
 
-export const updateResource: Reader = (command, context) => {
+export const updateResource: PcsCommandReader = (command, context) => {
   const [id = "", ...rest] = command.words;
   const clauses = splitClauses(rest, (word) => word === "op" || word === "meta");
   const params = readAssignments(wordsAfter(clauses, ""));
@@ -221,7 +232,7 @@ export const updateResource: Reader = (command, context) => {
   if (agent !== undefined && !command.options.has("--force")) {
     checkParameterNames(agent, [...params.keys()].filter((key) => params.get(key) !== null));
   }
-  const assign = (kind: "params" | "meta", values: Assignments): readonly CibChange[] =>
+  const assign = (kind: "params" | "meta", values: NvPairUpdates): readonly CibChange[] =>
     values.size === 0 ? [] : [{ kind, id, values }];
   return [
     ...assign(context.config.clones.some(({ name }) => name === id) ? "meta" : "params", params),
@@ -234,40 +245,40 @@ export const updateResource: Reader = (command, context) => {
   ];
 };
 
-export const deleteResources: Reader = ({ name, words }, { config }) => {
+export const deleteResources: PcsCommandReader = ({ name, words }, { config }) => {
   const isDevice = name.startsWith("stonith");
   const known = isDevice
     ? config.fencing.devices.map(({ name }): string => name)
     : resourceIds(config);
   return words.map((id) =>
     known.includes(id)
-      ? remove(id)
-      : reject(`${isDevice ? "fence device" : "resource"} '${id}' does not exist`)
+      ? deleteObjectChange(id)
+      : throwPcsError(`${isDevice ? "fence device" : "resource"} '${id}' does not exist`)
   );
 };
 
-export const addOperation: Reader = ({ words: [id = "", name = "", ...rest] }) => [
+export const addOperation: PcsCommandReader = ({ words: [id = "", name = "", ...rest] }) => [
   { kind: "op-add", id, op: newOperation(readOperation(name, rest)) },
 ];
 
 const OPERATION_ID = new RegExp(`^(.+)-(${TIMED_ACTIONS.join("|")})-interval-(\\w+)$`);
 
-export const removeOperation: Reader = ({ words: [first = "", action, ...rest] }) => {
+export const removeOperation: PcsCommandReader = ({ words: [first = "", action, ...rest] }) => {
   if (action !== undefined) {
     return [{ kind: "op-remove", id: first, op: operationElement(readOperation(action, rest)) }];
   }
   const [, id = "", name = "", interval = ""] = OPERATION_ID.exec(first) ?? [];
   if (readMillis(interval) === null) {
-    reject(`operation '${first}' does not exist; see pcs resource config`);
+    throwPcsError(`operation '${first}' does not exist; see pcs resource config`);
   }
-  return [{ kind: "op-remove", id, op: element("op", { name, interval }) }];
+  return [{ kind: "op-remove", id, op: cibElement("op", { name, interval }) }];
 };
 
 /**
  * Removes a meta attribute from a resource and, like pcs, from its clone. `is-managed` is also
  * removed from group members.
  */
-export const clearMeta = (attribute: string): Reader => ({ words }, { config }) =>
+export const clearMeta = (attribute: string): PcsCommandReader => ({ words }, { config }) =>
   words.flatMap((id) => {
     const clone = config.clones.find(({ name, of }) => name === id || of === id);
     const ids = clone === undefined ? [id] : [clone.name, clone.of];

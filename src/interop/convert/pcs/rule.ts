@@ -1,7 +1,7 @@
 /** Reads pcs's rule expressions. As in pcs, `and` and `or` have equal precedence. */
 import type { Element } from "../../cib/mod.ts";
-import { reject, requirePairs } from "./command_line.ts";
-import { element } from "./context.ts";
+import { requirePairs, throwPcsError } from "./command_line.ts";
+import { cibElement } from "./context.ts";
 
 const MAX_TOKENS = 400;
 
@@ -11,14 +11,14 @@ export function readRuleExpression(words: readonly string[]): Element {
     ? [...words.join("").matchAll(/"([^"]*)"|'([^']*)'|[()]|[^\s()]+/g)]
       .map(([token, double, single]) => double ?? single ?? token)
     : words.flatMap((word) => word.split(/([()])/)).filter((token) => token !== "");
-  if (tokens.length > MAX_TOKENS) reject(`the rule has more than ${MAX_TOKENS} words`);
+  if (tokens.length > MAX_TOKENS) throwPcsError(`the rule has more than ${MAX_TOKENS} words`);
   const rule = expression(tokens);
-  if (tokens.length > 0) reject(`invalid rule: unexpected '${tokens[0]}'`);
-  return rule.name === "rule" ? rule : element("rule", {}, [rule]);
+  if (tokens.length > 0) throwPcsError(`invalid rule: unexpected '${tokens[0]}'`);
+  return rule.name === "rule" ? rule : cibElement("rule", {}, [rule]);
 }
 
 function take(tokens: string[], expected: string, pattern: RegExp = /^[^()]/): string {
-  return accept(tokens, pattern) ?? reject(`invalid rule: expected ${expected}`);
+  return accept(tokens, pattern) ?? throwPcsError(`invalid rule: expected ${expected}`);
 }
 
 const accept = (tokens: string[], pattern: RegExp): string | undefined =>
@@ -28,7 +28,7 @@ function expression(tokens: string[]): Element {
   let left = term(tokens);
   for (let operator; (operator = accept(tokens, /^(?:and|or)$/));) {
     const before = left.attributes["boolean-op"] === operator ? left.children : [left];
-    left = element("rule", { "boolean-op": operator }, [...before, term(tokens)]);
+    left = cibElement("rule", { "boolean-op": operator }, [...before, term(tokens)]);
   }
   return left;
 }
@@ -41,23 +41,25 @@ function term(tokens: string[]): Element {
   }
   const first = take(tokens, "an expression");
   if (first === "defined" || first === "not_defined") {
-    return element("expression", { operation: first, attribute: take(tokens, "an attribute") });
+    return cibElement("expression", { operation: first, attribute: take(tokens, "an attribute") });
   }
   if (first === "date-spec") {
-    return element("date_expression", { operation: "date_spec" }, [dateParts("date_spec", tokens)]);
+    return cibElement("date_expression", { operation: "date_spec" }, [
+      dateParts("date_spec", tokens),
+    ]);
   }
   if (first === "date") return dateExpression(tokens);
   const operation = take(tokens, `a comparison after '${first}'`, /^(?:lte?|gte?|eq|ne)$/);
   const type = accept(tokens, /^(?:string|integer|number|version)$/);
   const value = take(tokens, "a value");
-  return element("expression", { attribute: first, operation, ...type ? { type } : {}, value });
+  return cibElement("expression", { attribute: first, operation, ...type ? { type } : {}, value });
 }
 
 function dateExpression(tokens: string[]): Element {
   const date = (): string => take(tokens, "a date", /^\d{4}/);
   const operation = take(tokens, "gt, lt or in_range", /^(?:gt|lt|in_range)$/);
   if (operation !== "in_range") {
-    return element("date_expression", {
+    return cibElement("date_expression", {
       operation,
       [operation === "gt" ? "start" : "end"]: date(),
     });
@@ -65,8 +67,8 @@ function dateExpression(tokens: string[]): Element {
   const range = { operation, ...tokens[0] === "to" ? {} : { start: date() } };
   take(tokens, "'to'", /^to$/);
   return accept(tokens, /^duration$/)
-    ? element("date_expression", range, [dateParts("duration", tokens)])
-    : element("date_expression", { ...range, end: date() });
+    ? cibElement("date_expression", range, [dateParts("duration", tokens)])
+    : cibElement("date_expression", { ...range, end: date() });
 }
 
 const DATE_PARTS =
@@ -75,5 +77,5 @@ const DATE_PARTS =
 function dateParts(name: string, tokens: string[]): Element {
   const words = [take(tokens, "a value such as hours=9-16", /=/)];
   for (let word; (word = accept(tokens, /=/));) words.push(word);
-  return element(name, Object.fromEntries(requirePairs(words, DATE_PARTS)));
+  return cibElement(name, Object.fromEntries(requirePairs(words, DATE_PARTS)));
 }

@@ -1,20 +1,20 @@
 /** Converts a script of pcs commands by applying them in order, as the `pcs` tool would. */
 import { ok } from "../../../base/mod.ts";
-import { type Account, lastName, type Statement } from "../statement.ts";
-import type { OldFile, Task } from "../task.ts";
+import { baseNameOf, type OutcomeLedger, type SourceStatement } from "../statement.ts";
+import type { ConversionTask, InputFile } from "../task.ts";
 import type { PcsAgents } from "./agents.ts";
 import {
-  attempt,
+  catchPcsError,
   checkUsage,
-  type CommandLine,
   findSubcommand,
   parseCommandLine,
-  reject,
+  type PcsCommandLine,
+  type PcsSubcommand,
   requirePairs,
-  type Subcommand,
+  throwPcsError,
 } from "./command_line.ts";
-import { agentOf } from "./resources.ts";
-import { convertSetup, guessNodes } from "./setup.ts";
+import { agentOfPcsCommand } from "./resources.ts";
+import { convertClusterSetup, guessNodes } from "./setup.ts";
 import { hasPcsCommands, shellCommands, ShellError } from "./shell.ts";
 import {
   applyPcs,
@@ -27,22 +27,22 @@ import {
 /** Files of other formats, which are never scripts even if a comment mentions a pcs command. */
 const OTHER_FILES = /(?:^|\/)(?:ha\.cf|haresources|authkeys)$|\.(?:conf|xml|crm)$/;
 
-export const isPcsScript = ({ name, text }: OldFile): boolean =>
+export const isPcsScript = ({ name, text }: InputFile): boolean =>
   !OTHER_FILES.test(name) && hasPcsCommands(text);
 
 /** True if the file is the output of `pcs config` or `pcs resource config`. */
-export const isPcsListing = ({ text }: OldFile): boolean =>
+export const isPcsListing = ({ text }: InputFile): boolean =>
   /^(?:Corosync Nodes:|Pacemaker Nodes:|[ \t]*Resource: \S+ \(class=)/m.test(text);
 
-interface Step extends CommandLine {
-  readonly statement: Statement;
+interface Step extends PcsCommandLine {
+  readonly statement: SourceStatement;
   readonly program: string;
   readonly output: string | null;
 }
 
-type Report = (statement: Statement, problem: string) => void;
+type Report = (statement: SourceStatement, problem: string) => void;
 
-function readSteps({ name: file, text }: OldFile, report: Report): readonly Step[] {
+function readSteps({ name: file, text }: InputFile, report: Report): readonly Step[] {
   const steps: Step[] = [];
   try {
     for (const { at, words, output } of shellCommands(text)) {
@@ -50,11 +50,11 @@ function readSteps({ name: file, text }: OldFile, report: Report): readonly Step
         ? words.findIndex((word, at) => at > 0 && !word.startsWith("-"))
         : 0;
       const [path = "", ...args] = words.slice(start);
-      const program = lastName(path);
+      const program = baseNameOf(path);
       const line = program === "pcs"
-        ? attempt(() => parseCommandLine(args))
+        ? catchPcsError(() => parseCommandLine(args))
         : ok({ words: args, options: new Map() });
-      const shown = line.ok && program === "pcs" ? summaryOf(line.value.words) : program;
+      const shown = line.ok && program === "pcs" ? summarizePcsCommand(line.value.words) : program;
       const statement = { file, ...at, text: shown };
       if (line.ok) steps.push({ ...line.value, statement, program, output });
       else report(statement, line.problem);
@@ -70,22 +70,22 @@ function readSteps({ name: file, text }: OldFile, report: Report): readonly Step
 }
 
 /** Returns the first words of a command, without any value that could be a secret. */
-export function summaryOf(words: readonly string[]): string {
+export function summarizePcsCommand(words: readonly string[]): string {
   const end = [...words.slice(0, 6), "="].findIndex((word) => !/^[\w:.@%-]+$/.test(word));
   return ["pcs", ...words.slice(0, end)].join(" ");
 }
 
 /** The agents whose meta-data the conversion of these files needs. */
-export const agentsInScripts = (files: readonly OldFile[]): readonly string[] =>
+export const agentsInScripts = (files: readonly InputFile[]): readonly string[] =>
   files.filter(isPcsScript).flatMap((file) => readSteps(file, () => {})).flatMap((step) => {
     const command = findSubcommand(PCS_EDITS, step);
-    return (command && agentOf(command, null)) ?? [];
+    return (command && agentOfPcsCommand(command, null)) ?? [];
   });
 
 /** Returns the lines of the draft after the scripts have edited it. */
 export function convertPcsScripts(
-  task: Task,
-  scripts: readonly OldFile[],
+  task: ConversionTask,
+  scripts: readonly InputFile[],
   agents: PcsAgents,
 ): readonly string[] {
   const { account, draft } = task;
@@ -103,14 +103,15 @@ export function convertPcsScripts(
     if (hasNodes()) {
       account.left(statement, "the nodes are already defined, so this command was skipped");
     } else {reporting(account, statement, () =>
-        convertSetup(task, { words: words.slice(2), options }, statement));}
+        convertClusterSetup(task, { words: words.slice(2), options }, statement));}
   }
   if (!hasNodes()) {
     const nodes = guessNodes(steps);
     reporting(
       account,
       first.statement,
-      () => convertSetup(task, { words: ["ha", ...nodes], options: new Map() }, first.statement),
+      () =>
+        convertClusterSetup(task, { words: ["ha", ...nodes], options: new Map() }, first.statement),
     );
     account.left(
       first.statement,
@@ -126,8 +127,8 @@ export function convertPcsScripts(
   return [...run.finish().trimEnd().split("\n"), ""];
 }
 
-function reporting(account: Account, statement: Statement, act: () => void): void {
-  const result = attempt(act);
+function reporting(account: OutcomeLedger, statement: SourceStatement, act: () => void): void {
+  const result = catchPcsError(act);
   if (!result.ok) account.refused(statement, result.problem);
 }
 
@@ -135,8 +136,8 @@ const WITHOUT_EFFECT =
   /^pcs (?:resource$|stonith$|status|host auth|quorum status|cluster (?:auth|start|stop|enable|disable|status|verify|sync|reload)|(?:resource|stonith) (?:status|show|list|describe|agents|providers|standards|cleanup|refresh|restart|failcount))/;
 
 interface PendingEdit {
-  readonly statement: Statement;
-  readonly command: Subcommand<PcsEdit>;
+  readonly statement: SourceStatement;
+  readonly command: PcsSubcommand<PcsEdit>;
 }
 
 class ScriptRun {
@@ -147,7 +148,7 @@ class ScriptRun {
 
   constructor(
     private text: string,
-    private readonly account: Account,
+    private readonly account: OutcomeLedger,
     private readonly agents: PcsAgents,
   ) {}
 
@@ -159,7 +160,7 @@ class ScriptRun {
     if (findSubcommand({ "cluster destroy": true }, step)) {
       return this.account.left(statement, "this command discards a cluster, so it was skipped");
     }
-    const supported = attempt(() => rejectUnsupported(step));
+    const supported = catchPcsError(() => rejectUnsupported(step));
     if (!supported.ok) return this.account.left(statement, supported.problem);
     if (findListing(step) !== null) return this.#skip(statement);
     const command = findSubcommand(PCS_EDITS, step);
@@ -172,7 +173,7 @@ class ScriptRun {
     checkUsage(command).forEach((warning) => this.account.needless(statement, warning));
     // The converting host may lack the agent. Apply --force so that the resource is still
     // converted.
-    const [agent] = this.agents.get(agentOf(command, null) ?? "") ?? [];
+    const [agent] = this.agents.get(agentOfPcsCommand(command, null) ?? "") ?? [];
     const isMissing = agent?.metadata?.ok === false;
     if (isMissing) {
       this.account.left(
@@ -200,7 +201,7 @@ class ScriptRun {
     return this.text;
   }
 
-  #skip(statement: Statement): void {
+  #skip(statement: SourceStatement): void {
     this.account.needless(statement, "this command does not change the cluster configuration");
   }
 
@@ -223,11 +224,11 @@ class ScriptRun {
       "diff-against",
     ]);
     if ((pairs.get("scope") ?? "configuration") !== "configuration") {
-      reject("hb supports only scope=configuration");
+      throwPcsError("hb supports only scope=configuration");
     }
     const editsOf = (name: string): readonly PendingEdit[] =>
       this.#files.get(name) ??
-        reject(`the script does not create ${name}; pass that file to hb convert instead`);
+        throwPcsError(`the script does not create ${name}; pass that file to hb convert instead`);
     if (verb === "cib") this.#files.set(file, []);
     else {
       const original = pairs.get("diff-against");

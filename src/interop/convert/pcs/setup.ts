@@ -1,18 +1,18 @@
 /** Converts `pcs cluster setup` by translating it to the equivalent corosync settings. */
 import { compareNames } from "../../../model/mod.ts";
-import type { Corosync } from "../pacemaker/corosync.ts";
-import { convertSettings } from "../pacemaker/corosync_settings.ts";
-import { convertLinks, nodesOf } from "../pacemaker/links.ts";
-import { Names } from "../pacemaker/names.ts";
-import type { Statement } from "../statement.ts";
-import type { Task } from "../task.ts";
+import type { CorosyncConf } from "../pacemaker/corosync.ts";
+import { convertCorosyncSettings } from "../pacemaker/corosync_settings.ts";
+import { convertCorosyncLinks, convertCorosyncNodes } from "../pacemaker/links.ts";
+import { ConvertedNames } from "../pacemaker/names.ts";
+import type { SourceStatement } from "../statement.ts";
+import type { ConversionTask } from "../task.ts";
 import {
   checkUsage,
-  type Clause,
-  type CommandLine,
-  reject,
+  type PcsClause,
+  type PcsCommandLine,
   requirePairs,
   splitClauses,
+  throwPcsError,
   wordsAfter,
 } from "./command_line.ts";
 
@@ -26,9 +26,9 @@ export interface PcsNode {
 }
 
 /** Reads `NODE [addr=ADDRESS]… NODE …`. */
-export function readNodes(words: readonly string[]): readonly PcsNode[] {
+export function readPcsNodes(words: readonly string[]): readonly PcsNode[] {
   const [stray, ...nodes] = splitClauses(words, (word) => !word.includes("="));
-  if (stray?.words.length || nodes.length === 0) reject("expected a node name");
+  if (stray?.words.length || nodes.length === 0) throwPcsError("expected a node name");
   return nodes.map(({ keyword, words }) => ({
     name: keyword,
     addresses: words.map((word) => requirePairs([word], ["addr"]).get("addr") ?? ""),
@@ -43,27 +43,31 @@ interface Setup {
    */
   readonly nodes: readonly PcsNode[];
   /** The transport, totem and quorum options. */
-  readonly clauses: readonly Clause[];
+  readonly clauses: readonly PcsClause[];
 }
 
 /** @param line the command line after "cluster setup". */
-export function readSetup(line: CommandLine): Setup {
+export function readClusterSetup(line: PcsCommandLine): Setup {
   const words = [line.options.get("--name") ?? [], line.words].flat();
   checkUsage({ ...line, words, name: "cluster setup", entry: { usage: SETUP_USAGE } });
   const clauses = splitClauses(words, (word) => /^(?:transport|totem|quorum)$/.test(word));
   const [name = "", ...members] = wordsAfter(clauses, "");
-  const nodes = readNodes(members).toSorted((one, other) => compareNames(one.name, other.name));
+  const nodes = readPcsNodes(members).toSorted((one, other) => compareNames(one.name, other.name));
   return { name, nodes, clauses: clauses.slice(1) };
 }
 
 /** @param line the command line after "cluster setup". */
-export function convertSetup(task: Task, line: CommandLine, statement: Statement): void {
-  const { name, nodes, clauses } = readSetup(line);
+export function convertClusterSetup(
+  task: ConversionTask,
+  line: PcsCommandLine,
+  statement: SourceStatement,
+): void {
+  const { name, nodes, clauses } = readClusterSetup(line);
   const section = (
     name: string,
     values: Iterable<readonly [string, string]>,
-    inner: readonly Corosync["root"][] = [],
-  ): Corosync["root"] => ({
+    inner: readonly CorosyncConf["root"][] = [],
+  ): CorosyncConf["root"] => ({
     name,
     values: new Map([...values].map(([key, value]) => [key, { value, statement }])),
     inner,
@@ -78,11 +82,11 @@ export function convertSetup(task: Task, line: CommandLine, statement: Statement
   const root = section("", [], [section("nodelist", [], nodelist), section("quorum", quorum)]);
   const corosync = { root };
   task.draft.table("[cluster]")
-    .set("name", new Names().make(name), statement)
+    .set("name", new ConvertedNames().make(name), statement)
     .set("auto_failback", true, "as in Pacemaker, only scores such as stickiness control failback");
-  const converted = nodesOf(task, corosync);
-  convertLinks(task, corosync, converted, undefined);
-  convertSettings(task, corosync, converted);
+  const converted = convertCorosyncNodes(task, corosync);
+  convertCorosyncLinks(task, corosync, converted, undefined);
+  convertCorosyncSettings(task, corosync, converted);
   if (task.draft.tables("[[link]]")[0]?.get("kind") === "bcast") {
     task.account.left(statement, "the nodes have no IP address in addr=; edit the [[link]]");
   }
@@ -97,7 +101,7 @@ export function convertSetup(task: Task, line: CommandLine, statement: Statement
 }
 
 /** The nodes that a script without `pcs cluster setup` mentions, or placeholders for two nodes. */
-export function guessNodes(lines: readonly CommandLine[]): readonly string[] {
+export function guessNodes(lines: readonly PcsCommandLine[]): readonly string[] {
   const names = new Set(lines.flatMap(({ words }) => {
     if (words[1] === "auth") return words.slice(2).filter((word) => !word.includes("="));
     if (/^(?:prefers|avoids)$/.test(words[3] ?? "")) {

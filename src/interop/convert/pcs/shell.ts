@@ -3,17 +3,17 @@
  * evaluates quotes, continuations and variables that the script itself sets. Any other shell feature
  * is an error, because a guess would produce a different cluster.
  */
-import type { Place } from "../../cib/mod.ts";
+import type { XmlPosition } from "../../cib/mod.ts";
 
 export interface ShellCommand {
-  readonly at: Place;
+  readonly at: XmlPosition;
   readonly words: readonly string[];
   /** The target of `> FILE`. */
   readonly output: string | null;
 }
 
 export class ShellError extends Error {
-  constructor(readonly at: Place, message: string) {
+  constructor(readonly at: XmlPosition, message: string) {
     super(message);
   }
 }
@@ -53,7 +53,7 @@ export function* shellCommands(text: string): Generator<ShellCommand> {
 
 class Scanner {
   #offset = 0;
-  #place: Place = { line: 1, column: 1 };
+  #place: XmlPosition = { line: 1, column: 1 };
   readonly #variables = new Map<string, string>();
   readonly #prompt: RegExp | null;
 
@@ -164,5 +164,5 @@ class Scanner {
   }
 }
 
-const unsupported = (at: Place, what: string): ShellError =>
+const unsupported = (at: XmlPosition, what: string): ShellError =>
   new ShellError(at, `hb convert cannot evaluate ${what}; write out the resulting pcs commands`);

@@ -3,28 +3,28 @@ import type { Result } from "../../../base/mod.ts";
 import { applyCibChanges } from "../edit/apply_changes.ts";
 import type { PcsAgents } from "./agents.ts";
 import {
-  attempt,
-  type CommandLine,
+  catchPcsError,
   findSubcommand,
-  reject,
-  type Subcommand,
-  type Syntax,
+  type PcsCommandLine,
+  type PcsSubcommand,
+  type PcsSyntax,
+  throwPcsError,
 } from "./command_line.ts";
 import {
   addColocation,
   addLocation,
   addOrder,
-  addSets,
+  addSetConstraint,
   banOrMove,
   clearBans,
-  location,
+  readLocationCommand,
   removeColocations,
   removeConstraints,
   removeOrders,
 } from "./constraints.ts";
-import type { Reader } from "./context.ts";
-import { addLevel, clearLevels, removeLevel } from "./fencing_levels.ts";
-import { type Intermediate, readIntermediate } from "./intermediate.ts";
+import type { PcsCommandReader } from "./context.ts";
+import { readLevelAdd, readLevelClear, readLevelRemove } from "./fencing_levels.ts";
+import { type IntermediateConfig, readIntermediateConfig } from "./intermediate.ts";
 import {
   addOperation,
   clearMeta,
@@ -37,11 +37,14 @@ import {
   updateResource,
 } from "./resources.ts";
 
-export interface PcsEdit extends Syntax {
-  readonly read: Reader;
+export interface PcsEdit extends PcsSyntax {
+  readonly read: PcsCommandReader;
 }
 
-const edit = (usage: string, read: Reader): PcsEdit => ({ usage: `${usage} [--wait]`, read });
+const edit = (usage: string, read: PcsCommandReader): PcsEdit => ({
+  usage: `${usage} [--wait]`,
+  read,
+});
 
 const settings = (kind: "rsc_defaults" | "op_defaults" | "property"): PcsEdit =>
   edit("NAME=VALUE…", ({ words }) => [{ kind, values: readAssignments(words) }]);
@@ -98,25 +101,28 @@ export const PCS_EDITS: Readonly<Record<string, PcsEdit>> = {
   "resource unmanage": setMeta("is-managed", "false"),
   "resource ban|move-with-constraint": edit("RESOURCE NODE [--promoted]", banOrMove),
   "resource clear": edit("RESOURCE [NODE] [--promoted]", clearBans),
-  "constraint location": edit("RESOURCE prefers|avoids|rule NODE[=SCORE]|EXPRESSION…", location),
+  "constraint location": edit(
+    "RESOURCE prefers|avoids|rule NODE[=SCORE]|EXPRESSION…",
+    readLocationCommand,
+  ),
   "constraint location add": edit("ID RESOURCE NODE SCORE [NAME=VALUE…]", addLocation),
   "constraint location delete|remove": edit("ID…", removeConstraints),
   "constraint colocation add": edit(
     "[ROLE] RESOURCE with [ROLE] RESOURCE [SCORE] [NAME=VALUE…] [--force]",
     addColocation,
   ),
-  "constraint colocation set": edit(SETS, addSets("colocation")),
+  "constraint colocation set": edit(SETS, addSetConstraint("colocation")),
   "constraint colocation delete|remove": edit("RESOURCE RESOURCE", removeColocations),
   "constraint order": edit(
     "[ACTION] RESOURCE then [ACTION] RESOURCE [NAME=VALUE…] [--force]",
     addOrder,
   ),
-  "constraint order set": edit(SETS, addSets("order")),
+  "constraint order set": edit(SETS, addSetConstraint("order")),
   "constraint order delete|remove": edit("RESOURCE…", removeOrders),
   "constraint delete|remove": edit("ID…", removeConstraints),
-  "stonith level add": edit("LEVEL NODE DEVICE…", addLevel),
-  "stonith level delete|remove": edit(`LEVEL ${LEVELS}`, removeLevel),
-  "stonith level clear": edit(LEVELS, clearLevels),
+  "stonith level add": edit("LEVEL NODE DEVICE…", readLevelAdd),
+  "stonith level delete|remove": edit(`LEVEL ${LEVELS}`, readLevelRemove),
+  "stonith level clear": edit(LEVELS, readLevelClear),
   "property set": settings("property"),
   "property unset": edit(
     "NAME…",
@@ -146,7 +152,7 @@ export type PcsListing = typeof PCS_LISTINGS[number];
  * Finds a subcommand that prints part of the configuration. The `words` of the result select
  * objects by name.
  */
-export function findListing(line: CommandLine): Subcommand<PcsListing> | null {
+export function findListing(line: PcsCommandLine): PcsSubcommand<PcsListing> | null {
   const found = findSubcommand(
     Object.fromEntries(
       PCS_LISTINGS.flatMap((part) => [[part, part], [`${part} config|show|list`, part]]),
@@ -158,23 +164,23 @@ export function findListing(line: CommandLine): Subcommand<PcsListing> | null {
     : null;
 }
 
-interface Applied extends Pick<Intermediate, "incomplete"> {
+interface Applied extends Pick<IntermediateConfig, "incomplete"> {
   readonly text: string;
   /** Settings that behave differently in hb. */
   readonly notes: readonly string[];
 }
 
 export const applyPcs = (
-  command: Subcommand<PcsEdit>,
+  command: PcsSubcommand<PcsEdit>,
   agents: PcsAgents,
   text: string,
   isLive = false,
 ): Result<Applied, string> =>
-  attempt(() => {
-    const { config } = readIntermediate(text);
+  catchPcsError(() => {
+    const { config } = readIntermediateConfig(text);
     const applied = applyCibChanges(text, command.entry.read(command, { config, agents }), isLive);
-    if (!applied.ok) reject(applied.problem);
-    return { ...applied.value, incomplete: readIntermediate(applied.value.text).incomplete };
+    if (!applied.ok) throwPcsError(applied.problem);
+    return { ...applied.value, incomplete: readIntermediateConfig(applied.value.text).incomplete };
   });
 
 const ALTERNATIVES: Readonly<Record<string, string>> = {
@@ -214,7 +220,7 @@ const ALTERNATIVES: Readonly<Record<string, string>> = {
   "tag": "hb config edit",
 };
 
-export function rejectUnsupported(line: CommandLine): void {
+export function rejectUnsupported(line: PcsCommandLine): void {
   const found = findSubcommand(ALTERNATIVES, line);
-  if (found !== null) reject(`hb does not support pcs ${found.name}; use ${found.entry}`);
+  if (found !== null) throwPcsError(`hb does not support pcs ${found.name}; use ${found.entry}`);
 }

@@ -4,13 +4,13 @@
  */
 import type { Instant, NodeName } from "../../../model/mod.ts";
 import type { Request } from "../../../engine/node/mod.ts";
-import { ALL } from "./holdings.ts";
-import type { MemberSources } from "./member_view.ts";
+import { ALL_GROUPS } from "./holdings.ts";
+import type { HeartbeatMemberState } from "./member_view.ts";
 
 /** Executes the request. Returns null if it was accepted, or the reason for the refusal. */
 export function answerRequest(
   request: Request,
-  sources: MemberSources,
+  sources: HeartbeatMemberState,
   now: Instant,
 ): string | null {
   const { self, takeover, partner: { name: partner } } = sources;
@@ -18,8 +18,10 @@ export function answerRequest(
     case "standby":
       if (!request.on) return NOTHING_LASTS;
       if (request.lasts !== undefined) return NOTHING_ENDS;
-      if (request.node === self) return takeover.give(ALL, now);
-      return request.node === partner ? takeover.take(ALL) : `there is no node ${request.node}`;
+      if (request.node === self) return takeover.give(ALL_GROUPS, now);
+      return request.node === partner
+        ? takeover.take(ALL_GROUPS)
+        : `there is no node ${request.node}`;
     case "move":
       return move(request.unit, request.to, sources, now);
     case "cleanup":
@@ -43,7 +45,7 @@ const NOTHING_ENDS = "Heartbeat 3 has no persistent standby mode, so --for is no
 function move(
   name: string,
   to: NodeName | null,
-  { self, partner: { name: partner }, lines, groups, takeover }: MemberSources,
+  { self, partner: { name: partner }, lines, groups, takeover }: HeartbeatMemberState,
   now: Instant,
 ): string | null {
   const line = lines.find(({ unit }) =>

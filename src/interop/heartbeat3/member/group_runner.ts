@@ -18,13 +18,13 @@ import {
   type ResourceReport,
   type UnitName,
 } from "../../../model/mod.ts";
-import type { Line } from "./lines.ts";
+import type { HaresourcesLine } from "./lines.ts";
 
 /** A failed stop is retried at this interval, because the peer must wait until it succeeds. */
-const STOP_AGAIN: Millis = 5000;
+const STOP_RETRY_INTERVAL: Millis = 5000;
 
 /** The interval of gratuitous ARP while both nodes may have the virtual IPs. */
-const ANNOUNCE_EVERY: Millis = 1000;
+const GRATUITOUS_ARP_INTERVAL: Millis = 1000;
 
 type Reports = Readonly<Record<ResourceId, ResourceReport>>;
 
@@ -33,7 +33,7 @@ export class GroupRunner {
   /** Groups that failed to start on this node. */
   readonly #givenUp = new Set<UnitName>();
   #serial = 0;
-  #stopAgainAt: Instant = NEVER;
+  #stopRetryAt: Instant = NEVER;
   #announceAt: Instant = NEVER;
   #announceUntil: Instant = NEVER;
   #reports: Reports = {};
@@ -42,10 +42,10 @@ export class GroupRunner {
     private readonly self: NodeName,
     private readonly generation: number,
     private readonly executor: Executor,
-    private lines: readonly Line[],
+    private lines: readonly HaresourcesLine[],
   ) {}
 
-  configure(lines: readonly Line[]): void {
+  configure(lines: readonly HaresourcesLine[]): void {
     this.lines = lines;
   }
 
@@ -70,12 +70,14 @@ export class GroupRunner {
 
   /** Whether all resources have been probed. */
   get isKnown(): boolean {
-    return this.#all().every((report) => report !== undefined && report.state !== "unknown");
+    return this.#allReports().every((report) => report !== undefined && report.state !== "unknown");
   }
 
   /** Groups with a resource that is or may be running on this node. */
   get running(): readonly UnitName[] {
-    return this.lines.filter((line) => this.#of(line).some(({ state }) => state !== "stopped"))
+    return this.lines.filter((line) =>
+      this.#reportsOf(line).some(({ state }) => state !== "stopped")
+    )
       .map(({ unit }) => unit.name);
   }
 
@@ -84,8 +86,8 @@ export class GroupRunner {
     return this.lines.every((line) => this.isDoneWith(line));
   }
 
-  isDoneWith(line: Line): boolean {
-    const reports = this.#of(line);
+  isDoneWith(line: HaresourcesLine): boolean {
+    const reports = this.#reportsOf(line);
     if (reports.some(({ busy }) => busy !== null)) return false;
     const state = this.#isWanted(line) ? "started" : "stopped";
     return reports.length === line.unit.members.length &&
@@ -106,14 +108,14 @@ export class GroupRunner {
     this.#reports = this.executor.changesSince(0, now).resources;
     const events = this.lines.flatMap((line) => this.#step(line, now));
     this.#stopRemoved(now);
-    if (this.#stopAgainAt <= now) this.#stopAgainAt = NEVER;
+    if (this.#stopRetryAt <= now) this.#stopRetryAt = NEVER;
     if (this.#announceAt <= now) this.#announceAll(now);
     this.#reports = this.executor.changesSince(0, now).resources;
     return events;
   }
 
   deadline(): Instant {
-    return earliest(this.executor.deadline(), this.#stopAgainAt, this.#announceAt);
+    return earliest(this.executor.deadline(), this.#stopRetryAt, this.#announceAt);
   }
 
   /** Retries the groups that failed to start. */
@@ -121,12 +123,12 @@ export class GroupRunner {
     this.#givenUp.clear();
   }
 
-  #isWanted({ unit: { name } }: Line): boolean {
+  #isWanted({ unit: { name } }: HaresourcesLine): boolean {
     return this.#wanted.has(name) && !this.#givenUp.has(name);
   }
 
-  #step(line: Line, now: Instant): readonly Event[] {
-    const states = this.#of(line);
+  #step(line: HaresourcesLine, now: Instant): readonly Event[] {
+    const states = this.#reportsOf(line);
     const { members } = line.unit;
     const isIdle = states.every(({ busy, state }) => busy === null && state !== "unknown");
     if (!isIdle || states.length < members.length) return [];
@@ -143,7 +145,7 @@ export class GroupRunner {
     return [];
   }
 
-  #giveUp({ unit }: Line, member: number): readonly Event[] {
+  #giveUp({ unit }: HaresourcesLine, member: number): readonly Event[] {
     this.#givenUp.add(unit.name);
     const why = `${
       unit.members[member]?.id
@@ -153,8 +155,8 @@ export class GroupRunner {
 
   #stop(id: ResourceId | undefined, report: ResourceReport | undefined, now: Instant): void {
     if (report?.state === "stopFailed") {
-      if (this.#stopAgainAt === NEVER) this.#stopAgainAt = later(now, STOP_AGAIN);
-      if (this.#stopAgainAt > now) return;
+      if (this.#stopRetryAt === NEVER) this.#stopRetryAt = later(now, STOP_RETRY_INTERVAL);
+      if (this.#stopRetryAt > now) return;
     }
     this.#order(id, "stop");
   }
@@ -169,7 +171,7 @@ export class GroupRunner {
   }
 
   #announceAll(now: Instant): void {
-    const next = later(now, ANNOUNCE_EVERY);
+    const next = later(now, GRATUITOUS_ARP_INTERVAL);
     this.#announceAt = next <= this.#announceUntil ? next : NEVER;
     for (const { agent, id } of this.lines.flatMap(({ unit }) => unit.members)) {
       const { state, busy } = this.#reports[id] ?? {};
@@ -184,11 +186,11 @@ export class GroupRunner {
     this.executor.order(id, action, { epoch, serial: this.#serial });
   }
 
-  #of({ unit }: Line): readonly ResourceReport[] {
+  #reportsOf({ unit }: HaresourcesLine): readonly ResourceReport[] {
     return unit.members.flatMap(({ id }) => this.#reports[id] ?? []);
   }
 
-  #all(): readonly (ResourceReport | undefined)[] {
+  #allReports(): readonly (ResourceReport | undefined)[] {
     return this.lines.flatMap(({ unit }) => unit.members.map(({ id }) => this.#reports[id]));
   }
 }

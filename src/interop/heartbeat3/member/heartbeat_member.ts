@@ -2,22 +2,22 @@
  * The engine for a member of a Heartbeat 3 cluster. It has the same inputs and effects as hb's
  * native engine, but uses none of its protocol or quorum logic and gives none of its guarantees.
  */
-import { type Agents, Executor, executorRules } from "../../../engine/executor/mod.ts";
+import { type AgentTraitsMap, Executor, executorRules } from "../../../engine/executor/mod.ts";
 import {
   type AuthKeys,
-  Exchange,
+  buildHeartbeatMessage,
   type HeartbeatMessage,
-  messageOf,
   type ReceivedMessage,
+  ReliableChannel,
 } from "../protocol/mod.ts";
 import { assert } from "../../../base/mod.ts";
 import {
   type ClusterConfig,
-  Effects,
+  type ClusterKeys,
+  EffectQueue,
   type Event,
   type HeartbeatConfig,
   type Instant,
-  type Keys,
   later,
   type LinkName,
   type Millis,
@@ -31,23 +31,23 @@ import {
 import {
   Deadlines,
   type Effect,
+  handleHostEvent,
   type Input,
-  JunkLog,
   OwnLinks,
+  RejectedDatagramLog,
   type Snapshot,
-  takeHostNews,
 } from "../../../engine/node/mod.ts";
 import { answerRequest } from "./answer_request.ts";
 import { GroupRunner } from "./group_runner.ts";
-import { Handshake } from "./handshake.ts";
+import { HandshakeTakeover } from "./handshake.ts";
 import { LegacyTakeover } from "./legacy.ts";
-import { type Line, linesOf } from "./lines.ts";
-import { type MemberSources, viewMember } from "./member_view.ts";
+import { type HaresourcesLine, haresourcesLinesOf } from "./lines.ts";
+import { heartbeatMemberSnapshot, type HeartbeatMemberState } from "./member_view.ts";
 import { HB_FIELD, Partner } from "./partner.ts";
-import type { Takeover } from "./takeover.ts";
-import { inForce, Upgrade } from "./upgrade.ts";
+import type { TakeoverProtocol } from "./takeover.ts";
+import { activeConfigEffect, ProtocolUpgrade } from "./upgrade.ts";
 
-export interface MemberInit {
+export interface HeartbeatMemberInit {
   readonly config: ClusterConfig;
   readonly self: NodeName;
   /** The daemon's generation in hb's numbering. */
@@ -58,7 +58,7 @@ export interface MemberInit {
   readonly heartbeatGeneration: number;
   readonly authkeys: AuthKeys;
   /** The keys of hb's native protocol, used to detect that the peer has already switched to it. */
-  readonly keys: Keys;
+  readonly keys: ClusterKeys;
   readonly release: Release;
   readonly wall: WallTime;
   readonly now: Instant;
@@ -67,68 +67,69 @@ export interface MemberInit {
 /**
  * The retry interval of `reqnodes`, and how long `shutdone` remains available for retransmission.
  */
-const PATIENCE: Millis = 1000;
+const RETRANSMISSION_WAIT: Millis = 1000;
 
 /**
  * How long both nodes may run the same groups after a partition heals, until Heartbeat stops them.
  */
-const DOUBLED: Millis = 10_000;
+const SPLIT_BRAIN_DURATION: Millis = 10_000;
 
 export class HeartbeatMember {
-  readonly #init: MemberInit;
+  readonly #init: HeartbeatMemberInit;
   #config: ClusterConfig;
-  #lines: readonly Line[];
-  #agents: Agents | null = null;
-  readonly #exchange: Exchange;
+  #lines: readonly HaresourcesLine[];
+  #agents: AgentTraitsMap | null = null;
+  readonly #exchange: ReliableChannel;
   readonly #partner: Partner;
   readonly #executor: Executor;
   readonly #groups: GroupRunner;
-  readonly #takeover: Takeover;
-  readonly #upgrade: Upgrade;
+  readonly #takeover: TakeoverProtocol;
+  readonly #upgrade: ProtocolUpgrade;
   readonly #links: OwnLinks;
-  readonly #junk = new JunkLog();
+  readonly #rejected = new RejectedDatagramLog();
   readonly #wall = new WallClock();
   readonly #counts = { sent: 0, received: 0 };
   #phase: "starting" | "joined" | "leaving" = "starting";
   #knowsNodes = false;
   #askNodesAt: Instant;
-  #beatAt: Instant;
+  #nextHeartbeatAt: Instant;
   #resumedAt = -Infinity;
   /** When the daemon exits after it has sent `shutdone`. */
   #endsAt: Instant = NEVER;
   #isOver = false;
   #now: Instant;
-  readonly #out = new Effects<Effect>();
+  readonly #out = new EffectQueue<Effect>();
   readonly #deadlines: Deadlines;
 
-  constructor(init: MemberInit) {
+  constructor(init: HeartbeatMemberInit) {
     const { config, self, now } = init;
     this.#init = init;
     this.#config = config;
     this.#now = now;
     this.#wall.note(init.wall, now);
-    this.#lines = linesOf(config, heartbeatOf(config), self);
+    this.#lines = haresourcesLinesOf(config, heartbeatOf(config), self);
     const [partner] = config.nodes.filter(({ name }) => name !== self).map(({ name }) => name);
     assert(partner !== undefined, "a Heartbeat cluster has two nodes");
-    this.#exchange = new Exchange(self, [partner], init.heartbeatGeneration, init.authkeys);
+    this.#exchange = new ReliableChannel(self, [partner], init.heartbeatGeneration, init.authkeys);
     this.#partner = new Partner(partner, config, now);
     this.#executor = new Executor(executorRules(config, null, self), {}, () => "");
     this.#groups = new GroupRunner(self, init.generation, this.#executor, this.#lines);
     this.#links = new OwnLinks(self, config.links);
-    this.#upgrade = new Upgrade(this.#partner, config, init.keys);
-    this.#askNodesAt = this.#beatAt = now;
-    const Way = heartbeatOf(config).legacyFailback ? LegacyTakeover : Handshake;
+    this.#upgrade = new ProtocolUpgrade(this.#partner, config, init.keys);
+    this.#askNodesAt = this.#nextHeartbeatAt = now;
+    const TakeoverClass = heartbeatOf(config).legacyFailback ? LegacyTakeover : HandshakeTakeover;
     const host = {
       partner,
-      say: (fields: Readonly<Record<string, string | null>>) => this.#say(messageOf(fields)),
+      say: (fields: Readonly<Record<string, string | null>>) =>
+        this.#sendMessage(buildHeartbeatMessage(fields)),
       isPartnerActive: () => this.#partner.state === "alive" && this.#partner.isActive,
       isAutoFailback: () => this.#config.autoFailback,
     };
-    this.#takeover = new Way(host, this.#groups, () => this.#lines);
+    this.#takeover = new TakeoverClass(host, this.#groups, () => this.#lines);
     // A past deadline is waiting for another condition, which is checked at every keepalive.
     const ahead = (at: Instant) => at > this.#now ? at : NEVER;
     this.#deadlines = new Deadlines({
-      keepalive: () => this.#beatAt,
+      keepalive: () => this.#nextHeartbeatAt,
       end: () => this.#endsAt,
       exchange: () => this.#exchange.deadline(),
       "resource groups": () => this.#groups.deadline(),
@@ -144,7 +145,7 @@ export class HeartbeatMember {
     this.#now = now;
     if (this.#isLate(now)) this.#resumedAt = now;
     if (!this.#isOver) {
-      this.#take(input, now);
+      this.#handleInput(input, now);
       this.#settle(now);
     }
     return this.#out.drain();
@@ -165,19 +166,19 @@ export class HeartbeatMember {
   }
 
   #isLate(now: Instant): boolean {
-    return now - this.#beatAt > (this.#config.deadtime - this.#config.keepalive) / 2;
+    return now - this.#nextHeartbeatAt > (this.#config.deadtime - this.#config.keepalive) / 2;
   }
 
   /** Always null, because this mode has no planner and therefore no cluster state. */
-  picture(): null {
+  clusterState(): null {
     return null;
   }
 
   snapshot(now: Instant): Snapshot {
-    return viewMember(this.#sources, now);
+    return heartbeatMemberSnapshot(this.#sources, now);
   }
 
-  get #sources(): MemberSources {
+  get #sources(): HeartbeatMemberState {
     return {
       ...this.#init,
       config: this.#config,
@@ -189,24 +190,24 @@ export class HeartbeatMember {
       links: this.#links,
       phase: this.#phase,
       awaited: this.#upgrade.awaited,
-      counters: { ...this.#counts, ...this.#junk.counters() },
+      counters: { ...this.#counts, ...this.#rejected.counters() },
     };
   }
 
-  #take(input: Input, now: Instant): void {
+  #handleInput(input: Input, now: Instant): void {
     switch (input.kind) {
       case "wake":
-        return input.heard?.forEach(({ link, bytes }) => this.#receive(bytes, link, now));
+        return input.queued?.forEach(({ link, bytes }) => this.#receive(bytes, link, now));
       case "datagram":
         return this.#receive(input.bytes, input.link, now);
       case "batch":
-        return input.inputs.forEach((each) => this.#take(each, now));
+        return input.inputs.forEach((each) => this.#handleInput(each, now));
       case "agentFinished":
         this.#wall.note(input.wall, now);
         return this.#executor.finished(input, now);
       case "processEnded":
       case "addressInterface":
-        return takeHostNews(input, this.#executor, now);
+        return handleHostEvent(input, this.#executor, now);
       case "linkState":
         return this.#emit(...this.#links.set(input.link, input.state === "up", input.why, now));
       case "agents":
@@ -248,21 +249,21 @@ export class HeartbeatMember {
     if (config.heartbeat === null) {
       return this.#emit({ kind: "configProposed", changes: ["heartbeat3"] });
     }
-    if (fixedOf(config) !== fixedOf(this.#config)) {
+    if (restartOnlySettings(config) !== restartOnlySettings(this.#config)) {
       const why =
         "in a Heartbeat 3 cluster, changing the nodes, authkeys or legacy_failback requires " +
         "a restart. Run: systemctl restart hb";
       return this.#emit({ kind: "configRefused", why });
     }
     this.#configure(config, now);
-    this.#out.push(inForce(config));
+    this.#out.push(activeConfigEffect(config));
     this.#emit({ kind: "reconfigured" });
   }
 
   #configure(config: ClusterConfig, now: Instant): void {
     const { self } = this.#init;
     this.#config = config;
-    this.#lines = linesOf(config, heartbeatOf(config), self);
+    this.#lines = haresourcesLinesOf(config, heartbeatOf(config), self);
     this.#partner.configure(config);
     this.#links.configure(config.links);
     this.#executor.configure(executorRules(config, this.#agents, self), now);
@@ -270,24 +271,24 @@ export class HeartbeatMember {
   }
 
   get accepted(): number {
-    return this.#counts.received - this.#junk.total;
+    return this.#counts.received - this.#rejected.total;
   }
 
   #receive(bytes: Uint8Array, link: LinkName, now: Instant): void {
     this.#counts.received += 1;
     const { heard, answers, junk } = this.#exchange.read(bytes, now, this.#wall.at(now));
     answers.forEach((datagram) => this.#send(datagram));
-    if (junk !== null && !(junk === "malformed" && this.#upgrade.hearOther(bytes))) {
-      this.#emit(...this.#junk.count(junk, link, now));
+    if (junk !== null && !(junk === "malformed" && this.#upgrade.detectNativeDatagram(bytes))) {
+      this.#emit(...this.#rejected.count(junk, link, now));
     }
-    if (heard !== null) this.#hear(heard, now);
+    if (heard !== null) this.#handleMessage(heard, now);
   }
 
-  #hear(heard: ReceivedMessage, now: Instant): void {
+  #handleMessage(heard: ReceivedMessage, now: Instant): void {
     const silent = this.#partner.silentFor(now);
     const before = this.#partner.state;
     if (before === "silent" && heard.type !== "status") return;
-    const sign = this.#partner.hear(heard, now);
+    const sign = this.#partner.receive(heard, now);
     const { state, name: node, generation } = this.#partner;
     if (state !== "alive") return;
     if (before !== "alive" || sign === "newLife") {
@@ -296,12 +297,12 @@ export class HeartbeatMember {
     }
     if (this.#phase !== "starting" && sign === "returned") {
       this.#takeover.partnerReturned();
-      this.#groups.announce(DOUBLED, now);
+      this.#groups.announce(SPLIT_BRAIN_DURATION, now);
     }
     if (this.#phase !== "starting" && sign === "newLife") this.#takeover.partnerRestarted();
     switch (heard.type) {
       case "reqnodes":
-        return this.#say(messageOf({
+        return this.#sendMessage(buildHeartbeatMessage({
           dest: node,
           t: "repnodes",
           nodelist: this.#config.nodes.map(({ name }) => `${name} `).join(""),
@@ -321,28 +322,28 @@ export class HeartbeatMember {
 
   #settle(now: Instant): void {
     this.#exchange.wake(now, this.#wall.at(now)).forEach((datagram) => this.#send(datagram));
-    this.#noticeSilence(now);
+    this.#checkPeerTimeouts(now);
     this.#emit(...this.#groups.settle(now));
     if (this.#phase === "starting") this.#join(now);
     if (this.#phase !== "starting") this.#takeover.settle(now);
     // Start the actions that the takeover protocol has just decided, without waiting for a step.
     this.#emit(...this.#groups.settle(now));
     this.#out.push(...this.#executor.drain(now));
-    if (this.#beatAt <= now) this.#beat(now);
+    if (this.#nextHeartbeatAt <= now) this.#sendHeartbeat(now);
     if (this.#phase === "leaving") this.#leave(now);
-    else if (this.#upgrade.isDue(this.#takeover.isAtRest, now)) this.#goOver(now);
+    else if (this.#upgrade.isDue(this.#takeover.isAtRest, now)) this.#switchToNativeProtocol(now);
   }
 
-  #noticeSilence(now: Instant): void {
+  #checkPeerTimeouts(now: Instant): void {
     const { name: node } = this.#partner;
     const silent = this.#partner.silentFor(now);
     // Do not declare the peer dead while it may be switching to hb's native protocol.
-    if (this.#upgrade.mayHaveGone(now)) return;
-    if (this.#partner.turnsLate(this.#config.warntime, now)) {
+    if (this.#upgrade.mayHaveSwitched(now)) return;
+    if (this.#partner.checkWarntime(this.#config.warntime, now)) {
       this.#emit({ kind: "peerLate", node, silent });
     }
     const wasSeen = this.#partner.state !== "unseen";
-    if (!this.#partner.turnsSilent(now)) return;
+    if (!this.#partner.checkDeadtime(now)) return;
     this.#emit({ kind: "peerDead", node, silent: wasSeen ? silent : null });
     if (this.#phase !== "starting") this.#takeover.partnerGone("silent");
   }
@@ -355,13 +356,13 @@ export class HeartbeatMember {
   #join(now: Instant): void {
     const { state, name } = this.#partner;
     if (this.#asksNodes && this.#askNodesAt <= now) {
-      this.#askNodesAt = later(now, PATIENCE);
-      this.#say(messageOf({ t: "reqnodes", dest: name }));
+      this.#askNodesAt = later(now, RETRANSMISSION_WAIT);
+      this.#sendMessage(buildHeartbeatMessage({ t: "reqnodes", dest: name }));
     }
     const isAlone = state === "silent" || state === "left";
     if (this.#agents === null || !this.#groups.isKnown || !(isAlone || this.#knowsNodes)) return;
     this.#phase = "joined";
-    this.#beat(now);
+    this.#sendHeartbeat(now);
     this.#takeover.begin(now);
     if (isAlone) this.#takeover.partnerGone(state);
   }
@@ -372,7 +373,7 @@ export class HeartbeatMember {
     if (this.#endsAt === NEVER) {
       assert(this.#groups.running.length === 0, "a node that has left runs nothing");
       this.#emit({ kind: "left" });
-      this.#endsAt = this.#partner.state === "alive" ? later(now, PATIENCE) : now;
+      this.#endsAt = this.#partner.state === "alive" ? later(now, RETRANSMISSION_WAIT) : now;
     }
     if (this.#endsAt > now) return;
     this.#isOver = true;
@@ -380,23 +381,23 @@ export class HeartbeatMember {
   }
 
   /** Ends this engine. hb's native engine adopts the running resources. */
-  #goOver(now: Instant): void {
+  #switchToNativeProtocol(now: Instant): void {
     this.#isOver = true;
     this.#out.push(...this.#upgrade.handOver(this.#init.generation, now));
   }
 
-  #beat(now: Instant): void {
-    this.#beatAt = later(now, this.#config.keepalive);
-    this.#say(messageOf({
+  #sendHeartbeat(now: Instant): void {
+    this.#nextHeartbeatAt = later(now, this.#config.keepalive);
+    this.#sendMessage(buildHeartbeatMessage({
       t: "status",
       st: this.#phase === "starting" ? "up" : "active",
       dt: Math.round(this.#config.deadtime).toString(16),
       protocol: "1",
-      [HB_FIELD]: this.#upgrade.word(this.#takeover.isAtRest),
+      [HB_FIELD]: this.#upgrade.flag(this.#takeover.isAtRest),
     }));
   }
 
-  #say(message: HeartbeatMessage): void {
+  #sendMessage(message: HeartbeatMessage): void {
     this.#send(this.#exchange.write(message, this.#wall.at(this.#now)));
   }
 
@@ -406,12 +407,12 @@ export class HeartbeatMember {
   }
 
   #emit(...events: readonly Event[]): void {
-    this.#out.tell(...events);
+    this.#out.emit(...events);
   }
 }
 
 /** Serializes the settings that cannot change without a restart, for comparison. */
-const fixedOf = ({ nodes, heartbeat }: ClusterConfig): string =>
+const restartOnlySettings = ({ nodes, heartbeat }: ClusterConfig): string =>
   JSON.stringify([nodes.map(({ name }) => name), heartbeat?.authkeys, heartbeat?.legacyFailback]);
 
 function heartbeatOf({ heartbeat }: ClusterConfig): HeartbeatConfig {

@@ -2,23 +2,23 @@
  * The groups that a node owns, as a bit mask of Heartbeat's `rsc_hold` values. `local` stands for
  * the groups that prefer that node, and `foreign` for those that prefer its peer.
  */
-export type Holdings = number;
+export type GroupOwnership = number;
 
-export const NONE: Holdings = 0;
-export const LOCAL: Holdings = 1;
-export const FOREIGN: Holdings = 2;
-export const ALL: Holdings = LOCAL | FOREIGN;
+export const NO_GROUPS: GroupOwnership = 0;
+export const LOCAL_GROUPS: GroupOwnership = 1;
+export const FOREIGN_GROUPS: GroupOwnership = 2;
+export const ALL_GROUPS: GroupOwnership = LOCAL_GROUPS | FOREIGN_GROUPS;
 
-const WORDS = ["none", "local", "foreign", "all"];
+const RSC_HOLD_VALUES = ["none", "local", "foreign", "all"];
 
-export const holdingsWord = (held: Holdings): string => WORDS[held] ?? "none";
+export const formatRscHold = (held: GroupOwnership): string => RSC_HOLD_VALUES[held] ?? "none";
 
 /** Parses an `rsc_hold` value. Returns null if it is missing or invalid. */
-export function parseHoldings(word: string | null): Holdings | null {
-  const held = word === null ? -1 : WORDS.indexOf(word);
+export function parseRscHold(value: string | null): GroupOwnership | null {
+  const held = value === null ? -1 : RSC_HOLD_VALUES.indexOf(value);
   return held < 0 ? null : held;
 }
 
 /** The same groups from the other node's point of view. */
-export const mirrored = (held: Holdings): Holdings =>
-  ((held & LOCAL) << 1) | ((held & FOREIGN) >> 1);
+export const swapLocalAndForeign = (held: GroupOwnership): GroupOwnership =>
+  ((held & LOCAL_GROUPS) << 1) | ((held & FOREIGN_GROUPS) >> 1);

@@ -4,20 +4,26 @@
  *
  *     owner   ip-request ipaddr=FIRST RESOURCE ─►       ◄─ ip-request-resp, once it is stopped
  */
-import { type ReceivedMessage, valueOf } from "../protocol/mod.ts";
+import { fieldValue, type ReceivedMessage } from "../protocol/mod.ts";
 import { type Instant, later, type Millis, NEVER, type UnitName } from "../../../model/mod.ts";
 import type { GroupRunner } from "./group_runner.ts";
-import { ALL, type Holdings, LOCAL, mirrored, NONE } from "./holdings.ts";
-import { type Line, lineNamed } from "./lines.ts";
-import type { Takeover, TakeoverHost } from "./takeover.ts";
+import {
+  ALL_GROUPS,
+  type GroupOwnership,
+  LOCAL_GROUPS,
+  NO_GROUPS,
+  swapLocalAndForeign,
+} from "./holdings.ts";
+import { findGroupByFirstResource, type HaresourcesLine } from "./lines.ts";
+import type { TakeoverHost, TakeoverProtocol } from "./takeover.ts";
 
-const ASK_AGAIN: Millis = 30_000;
+const REQUEST_RETRY_INTERVAL: Millis = 30_000;
 
 const NO_HANDOVER =
   "with auto_failback legacy, groups move only when their preferred node starts or " +
   "their active node stops";
 
-export class LegacyTakeover implements Takeover {
+export class LegacyTakeover implements TakeoverProtocol {
   #stage: "waiting" | "member" | "leaving" | "left" = "waiting";
   /** Groups that are being stopped for the peer, each with the `ipaddr` value of its request. */
   readonly #owed = new Map<UnitName, string>();
@@ -30,7 +36,7 @@ export class LegacyTakeover implements Takeover {
   constructor(
     private readonly host: TakeoverHost,
     private readonly groups: GroupRunner,
-    private readonly lines: () => readonly Line[],
+    private readonly lines: () => readonly HaresourcesLine[],
   ) {}
 
   get isAtRest(): boolean {
@@ -43,25 +49,27 @@ export class LegacyTakeover implements Takeover {
   }
 
   /** The peer never advertises its groups, so it is assumed to own all that this node does not. */
-  get theirs(): Holdings {
-    if (!this.host.isPartnerActive()) return NONE;
+  get theirs(): GroupOwnership {
+    if (!this.host.isPartnerActive()) return NO_GROUPS;
     const missing = this.lines().filter(({ unit }) => !this.groups.wanted.has(unit.name));
-    return mirrored(missing.reduce((all, { side }) => all | side, NONE) & ALL);
+    return swapLocalAndForeign(
+      missing.reduce((all, { side }) => all | side, NO_GROUPS) & ALL_GROUPS,
+    );
   }
 
   begin(now: Instant): void {
     this.#stage = "member";
     this.groups.want(this.groups.running);
     for (const { unit, side } of this.lines()) {
-      if (side === LOCAL && !this.groups.wanted.has(unit.name)) this.#asked.add(unit.name);
+      if (side === LOCAL_GROUPS && !this.groups.wanted.has(unit.name)) this.#asked.add(unit.name);
     }
     this.#askAt = now;
   }
 
   hear({ type, message }: ReceivedMessage): void {
     if (this.#stage === "waiting" || this.#stage === "left") return;
-    const key = valueOf(message, "ipaddr");
-    const unit = key === null ? null : lineNamed(this.lines(), key);
+    const key = fieldValue(message, "ipaddr");
+    const unit = key === null ? null : findGroupByFirstResource(this.lines(), key);
     if (key === null) return;
     if (type === "ip-request") {
       if (unit !== null && this.groups.wanted.has(unit)) {
@@ -69,7 +77,7 @@ export class LegacyTakeover implements Takeover {
         this.#want([], [unit]);
       } else this.#answer(key, "no");
     }
-    if (type !== "ip-request-resp" || unit === null || valueOf(message, "ok") !== "OK") return;
+    if (type !== "ip-request-resp" || unit === null || fieldValue(message, "ok") !== "OK") return;
     this.#asked.delete(unit);
     if (this.#stage === "member") this.#want([unit]);
   }
@@ -119,7 +127,7 @@ export class LegacyTakeover implements Takeover {
       this.#answer(key, "yes");
     }
     if (this.#asked.size === 0 || this.#askAt > now) return;
-    this.#askAt = later(now, ASK_AGAIN);
+    this.#askAt = later(now, REQUEST_RETRY_INTERVAL);
     for (const { unit, key } of this.lines()) {
       if (this.#asked.has(unit.name)) this.host.say({ t: "ip-request", ipaddr: key });
     }

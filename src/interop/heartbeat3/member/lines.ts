@@ -9,13 +9,13 @@ import {
   type UnitName,
   unitsOf,
 } from "../../../model/mod.ts";
-import { FOREIGN, type Holdings, LOCAL } from "./holdings.ts";
+import { FOREIGN_GROUPS, type GroupOwnership, LOCAL_GROUPS } from "./holdings.ts";
 
 /** One line of haresources, such as `node1 IPaddr::10.0.0.1/24/eth0 nginx`. */
-export interface Line {
+export interface HaresourcesLine {
   readonly unit: Unit;
   /** `LOCAL_GROUPS` if the group prefers this node, otherwise `FOREIGN_GROUPS`. */
-  readonly side: Holdings;
+  readonly side: GroupOwnership;
   /** The first resource of the line, which identifies the group in Heartbeat's requests. */
   readonly key: string;
 }
@@ -24,14 +24,14 @@ export interface Line {
  * Returns a line for each group. Its preferred node is the first in `prefer`, or else the first in
  * the configuration.
  */
-export const linesOf = (
+export const haresourcesLinesOf = (
   config: ClusterConfig,
   { lines }: HeartbeatConfig,
   self: NodeName,
-): readonly Line[] =>
+): readonly HaresourcesLine[] =>
   unitsOf(config).map((unit) => ({
     unit,
-    side: (unit.prefer[0] ?? config.nodes[0]?.name) === self ? LOCAL : FOREIGN,
+    side: (unit.prefer[0] ?? config.nodes[0]?.name) === self ? LOCAL_GROUPS : FOREIGN_GROUPS,
     key: lines[unit.name] ?? keyOf(unit.members[0]),
   }));
 
@@ -55,7 +55,10 @@ function keyOf(first: ResourceConfig | undefined): string {
 /**
  * Finds the group whose first resource is `key` or has the same IP address. Null if none matches.
  */
-export function lineNamed(lines: readonly Line[], key: string): UnitName | null {
+export function findGroupByFirstResource(
+  lines: readonly HaresourcesLine[],
+  key: string,
+): UnitName | null {
   const found = lines.find((line) => line.key === key) ??
     lines.find((line) => addressIn(line.key) !== null && addressIn(line.key) === addressIn(key));
   return found?.unit.name ?? null;

@@ -2,7 +2,7 @@
 import {
   type ClusterConfig,
   type Instant,
-  NO_WISHES,
+  NO_OVERRIDES,
   type NodeName,
   type Release,
   type ResourceReport,
@@ -10,45 +10,47 @@ import {
   STOPPED_REPORT,
 } from "../../../model/mod.ts";
 import {
+  type NodePhase,
   type NodeView,
   type OwnLinks,
-  type Phase,
   type Snapshot,
   viewUnits,
 } from "../../../engine/node/mod.ts";
 import type { Executor } from "../../../engine/executor/mod.ts";
 import type { AuthKeys } from "../protocol/mod.ts";
 import type { GroupRunner } from "./group_runner.ts";
-import { mirrored } from "./holdings.ts";
-import type { Line } from "./lines.ts";
+import { swapLocalAndForeign } from "./holdings.ts";
+import type { HaresourcesLine } from "./lines.ts";
 import type { Partner } from "./partner.ts";
-import type { Takeover } from "./takeover.ts";
+import type { TakeoverProtocol } from "./takeover.ts";
 
 /** The engine state that snapshots and operator requests use. */
-export interface MemberSources {
+export interface HeartbeatMemberState {
   readonly config: ClusterConfig;
   readonly self: NodeName;
   readonly heartbeatGeneration: number;
   readonly release: Release;
   readonly authkeys: AuthKeys;
   readonly partner: Partner;
-  readonly lines: readonly Line[];
+  readonly lines: readonly HaresourcesLine[];
   readonly groups: GroupRunner;
   readonly executor: Executor;
-  readonly takeover: Takeover;
+  readonly takeover: TakeoverProtocol;
   readonly links: OwnLinks;
-  readonly phase: Phase;
+  readonly phase: NodePhase;
   /** A warning about a pending switch to hb's native protocol, or null. */
   readonly awaited: string | null;
   readonly counters: Readonly<Record<string, number>>;
 }
 
-export function viewMember(sources: MemberSources, now: Instant): Snapshot {
+export function heartbeatMemberSnapshot(sources: HeartbeatMemberState, now: Instant): Snapshot {
   const { config, self, partner, groups, lines, release } = sources;
-  const isThere = partner.state === "alive";
+  const isPeerAlive = partner.state === "alive";
   const theirs = Object.fromEntries(
-    lines.filter(({ side }) => isThere && (mirrored(sources.takeover.theirs) & side) !== 0)
-      .flatMap(({ unit }) => unit.members.map(({ id }) => [id, RUNS] as const)),
+    lines.filter(({ side }) =>
+      isPeerAlive && (swapLocalAndForeign(sources.takeover.theirs) & side) !== 0
+    )
+      .flatMap(({ unit }) => unit.members.map(({ id }) => [id, STARTED_REPORT] as const)),
   );
   const blocked = groups.givenUp.map((unit) => ({
     unit,
@@ -63,7 +65,7 @@ export function viewMember(sources: MemberSources, now: Instant): Snapshot {
     apart: null,
     coordinator: sources.phase === "starting" ? null : self,
     epoch: null,
-    quorum: { held: true, votes: isThere ? 2 : 1, of: 2, waitsFor: [] },
+    quorum: { held: true, votes: isPeerAlive ? 2 : 1, of: 2, waitsFor: [] },
     fencing: { enabled: false, devices: [], history: [], pending: [] },
     arbiter: null,
     configDigest: "",
@@ -76,14 +78,14 @@ export function viewMember(sources: MemberSources, now: Instant): Snapshot {
     units: viewUnits({
       config,
       units: lines.map(({ unit }) => unit),
-      wishes: NO_WISHES,
+      wishes: NO_OVERRIDES,
       resources: new Map([[self, groups.reports], [partner.name, theirs]]),
       left: new Map(),
       blocked: blocked.map((one) => ({ ...one, unsureOf: null })),
       placements: [],
     }),
     maintenance: false,
-    wishes: NO_WISHES,
+    wishes: NO_OVERRIDES,
     limited: [],
     links: sources.links.all(),
     pace: { worstLateness: 0, agentsAtOnce: 0 },
@@ -93,9 +95,9 @@ export function viewMember(sources: MemberSources, now: Instant): Snapshot {
   };
 }
 
-const RUNS: ResourceReport = { ...STOPPED_REPORT, state: "started" };
+const STARTED_REPORT: ResourceReport = { ...STOPPED_REPORT, state: "started" };
 
-function warningsOf({ authkeys, awaited }: MemberSources): readonly string[] {
+function warningsOf({ authkeys, awaited }: HeartbeatMemberState): readonly string[] {
   const isSigned = authkeys.keys.get(authkeys.signs)?.method !== "crc";
   return [
     "Heartbeat 3 compatibility mode (heartbeat3 in [compat]): hb's usual guarantees do " +
@@ -129,7 +131,9 @@ const SHOWN = {
   offline: { standing: "offline", state: "offline" },
 } as const;
 
-const viewSelf = ({ self, phase, heartbeatGeneration, release }: MemberSources): NodeView => ({
+const viewSelf = (
+  { self, phase, heartbeatGeneration, release }: HeartbeatMemberState,
+): NodeView => ({
   ...COMMON,
   name: self,
   ...SHOWN[phase === "starting" ? "joining" : "online"],
@@ -142,19 +146,19 @@ const viewSelf = ({ self, phase, heartbeatGeneration, release }: MemberSources):
   hb: { ...release, understood: true },
 });
 
-function viewPartner({ partner }: MemberSources, now: Instant): NodeView {
+function viewPartner({ partner }: HeartbeatMemberState, now: Instant): NodeView {
   const { name, state, generation, aliveSince } = partner;
-  const isThere = state === "alive";
-  const isAwaited = isThere ? !partner.isActive : state === "unseen";
+  const isPeerAlive = state === "alive";
+  const isAwaited = isPeerAlive ? !partner.isActive : state === "unseen";
   return {
     ...COMMON,
     name,
-    ...SHOWN[isAwaited ? "joining" : isThere ? "online" : "offline"],
-    because: isThere ? "heard" : state,
+    ...SHOWN[isAwaited ? "joining" : isPeerAlive ? "online" : "offline"],
+    because: isPeerAlive ? "heard" : state,
     generation: generation === 0 ? null : generation,
     heardAgo: generation === 0 ? null : partner.silentFor(now),
-    heardFor: isThere && aliveSince !== null ? since(aliveSince, now) : null,
-    late: isThere && partner.isLate,
+    heardFor: isPeerAlive && aliveSince !== null ? since(aliveSince, now) : null,
+    late: isPeerAlive && partner.isLate,
     hearsUs: null,
     hb: null,
   };

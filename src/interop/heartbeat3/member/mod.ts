@@ -15,4 +15,4 @@
  * - A failed stop is retried until it succeeds. Only then is the peer notified.
  * - A node announces its shutdown only after its resources have stopped.
  */
-export { HeartbeatMember, type MemberInit } from "./heartbeat_member.ts";
+export { HeartbeatMember, type HeartbeatMemberInit } from "./heartbeat_member.ts";

@@ -1,5 +1,5 @@
 /** The other node of a Heartbeat 3 cluster, and whether it is alive. */
-import { hexOf, type ReceivedMessage, valueOf } from "../protocol/mod.ts";
+import { fieldValue, hexField, type ReceivedMessage } from "../protocol/mod.ts";
 import { type Instant, later, type Millis, type NodeName, since } from "../../../model/mod.ts";
 
 /**
@@ -12,9 +12,9 @@ export type PartnerState = "unseen" | "alive" | "silent" | "left";
  * The change in the peer's liveness that a message reveals. `newLife`: the peer has a new
  * generation. `returned`: the peer was declared dead, but was only unreachable.
  */
-export type Sign = "none" | "newLife" | "returned";
+export type LivenessChange = "none" | "newLife" | "returned";
 
-export interface PartnerTimes {
+export interface PartnerTimeouts {
   readonly deadtime: Millis;
   readonly initdead: Millis;
 }
@@ -23,27 +23,27 @@ export interface PartnerTimes {
 export const HB_FIELD = "hb";
 
 /** The value of the `hb` field. `leaves` means that the node is ready for hb's native protocol. */
-export type HbWord = "member" | "leaves";
+export type UpgradeFlag = "member" | "leaves";
 
 /** Caps the deadtime that the peer advertises. Heartbeat adds 30 s to it during a restart. */
 const MAX_DEADTIME: Millis = 3_600_000;
 
 export class Partner {
   #state: PartnerState = "unseen";
-  #heardAt: Instant;
+  #lastMessageAt: Instant;
   #aliveSince: Instant | null = null;
   #generation = 0;
   /** The deadtime that the peer advertises. Heartbeat also honours this value. */
-  #announced: Millis = 0;
-  #hb: HbWord | null = null;
+  #advertisedDeadtime: Millis = 0;
+  #hb: UpgradeFlag | null = null;
   #isActive = false;
   #isLate = false;
 
-  constructor(readonly name: NodeName, private times: PartnerTimes, now: Instant) {
-    this.#heardAt = now;
+  constructor(readonly name: NodeName, private times: PartnerTimeouts, now: Instant) {
+    this.#lastMessageAt = now;
   }
 
-  configure(times: PartnerTimes): void {
+  configure(times: PartnerTimeouts): void {
     this.times = times;
   }
 
@@ -56,7 +56,7 @@ export class Partner {
   }
 
   /** Null: the partner runs Heartbeat itself, or has sent no status yet. */
-  get hb(): HbWord | null {
+  get hb(): UpgradeFlag | null {
     return this.#hb;
   }
 
@@ -70,7 +70,7 @@ export class Partner {
   }
 
   silentFor(now: Instant): Millis {
-    return since(this.#heardAt, now);
+    return since(this.#lastMessageAt, now);
   }
 
   /** Whether the peer has sent no message for longer than `warntime`. */
@@ -78,21 +78,21 @@ export class Partner {
     return this.#isLate;
   }
 
-  hear({ type, generation, message }: ReceivedMessage, now: Instant): Sign {
+  receive({ type, generation, message }: ReceivedMessage, now: Instant): LivenessChange {
     const isNew = generation > this.#generation;
     if (this.#state === "left" && !isNew) return "none";
     const wasDead = this.#state === "silent";
     if (this.#state !== "alive") this.#aliveSince = now;
     this.#state = "alive";
-    this.#heardAt = now;
+    this.#lastMessageAt = now;
     this.#isLate = false;
     this.#generation = generation;
     if (isNew) this.#isActive = false;
     if (type === "status") {
-      this.#announced = Math.min(hexOf(message, "dt") ?? 0, MAX_DEADTIME);
-      this.#isActive = valueOf(message, "st") === "active";
-      const word = valueOf(message, HB_FIELD);
-      this.#hb = word === "member" || word === "leaves" ? word : null;
+      this.#advertisedDeadtime = Math.min(hexField(message, "dt") ?? 0, MAX_DEADTIME);
+      this.#isActive = fieldValue(message, "st") === "active";
+      const flag = fieldValue(message, HB_FIELD);
+      this.#hb = flag === "member" || flag === "leaves" ? flag : null;
     }
     return isNew ? "newLife" : wasDead ? "returned" : "none";
   }
@@ -103,7 +103,7 @@ export class Partner {
   }
 
   /** Declares the peer dead if its deadtime has expired. Returns true only on that transition. */
-  turnsSilent(now: Instant): boolean {
+  checkDeadtime(now: Instant): boolean {
     if (now < this.deadAt()) return false;
     this.#state = "silent";
     this.#isActive = false;
@@ -112,7 +112,7 @@ export class Partner {
   }
 
   /** Marks the peer late if `warntime` has expired. Returns true only on that transition. */
-  turnsLate(warntime: Millis, now: Instant): boolean {
+  checkWarntime(warntime: Millis, now: Instant): boolean {
     if (this.#isLate || this.#state !== "alive" || this.silentFor(now) <= warntime) return false;
     return this.#isLate = true;
   }
@@ -120,12 +120,12 @@ export class Partner {
   deadAt(): Instant {
     switch (this.#state) {
       case "unseen":
-        return later(this.#heardAt, this.times.initdead);
+        return later(this.#lastMessageAt, this.times.initdead);
       case "alive":
-        return later(this.#heardAt, Math.max(this.times.deadtime, this.#announced));
+        return later(this.#lastMessageAt, Math.max(this.times.deadtime, this.#advertisedDeadtime));
       case "silent":
       case "left":
-        return later(this.#heardAt, Infinity);
+        return later(this.#lastMessageAt, Infinity);
     }
   }
 }

@@ -4,9 +4,9 @@
  */
 import type { ReceivedMessage } from "../protocol/mod.ts";
 import type { Instant, NodeName } from "../../../model/mod.ts";
-import type { Holdings } from "./holdings.ts";
+import type { GroupOwnership } from "./holdings.ts";
 
-export interface Takeover {
+export interface TakeoverProtocol {
   /** Joins the cluster. Groups that already run on this node keep running. */
   begin(now: Instant): void;
   hear(heard: ReceivedMessage, now: Instant): void;
@@ -18,11 +18,11 @@ export interface Takeover {
   partnerReturned(): void;
   partnerRestarted(): void;
   /** Hands these groups to the peer (hb_standby). Returns null, or the reason for a refusal. */
-  give(what: Holdings, now: Instant): string | null;
+  give(what: GroupOwnership, now: Instant): string | null;
   /**
    * Requests these groups from the peer (hb_takeover). Returns null, or the reason for a refusal.
    */
-  take(what: Holdings): string | null;
+  take(what: GroupOwnership): string | null;
   /** Stops all groups, then sends `shutdone`. */
   leave(): void;
   settle(now: Instant): void;
@@ -32,7 +32,7 @@ export interface Takeover {
   /** True once all groups have stopped and `shutdone` was sent. */
   readonly hasLeft: boolean;
   /** The groups that the peer owns, from the peer's point of view. */
-  readonly theirs: Holdings;
+  readonly theirs: GroupOwnership;
 }
 
 /** The engine functions that both takeover protocols use. */

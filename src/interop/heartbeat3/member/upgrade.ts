@@ -12,39 +12,39 @@
  */
 import {
   type ClusterConfig,
+  type ClusterKeys,
+  type InheritedLease,
   type Instant,
-  type Keys,
   later,
-  type LeaseLeft,
   NEVER,
 } from "../../../model/mod.ts";
 import type { Effect } from "../../../engine/node/mod.ts";
 import { openEnvelope } from "../../../engine/wire/mod.ts";
-import type { HbWord, Partner } from "./partner.ts";
+import type { Partner, UpgradeFlag } from "./partner.ts";
 
 /**
  * The lease lasts this fraction of initdead, because the peer's engine may start a little earlier.
  */
-const LEASE_PART = 0.75;
+const LEASE_FRACTION = 0.75;
 
 /** The number of heartbeats that repeat `leaves` before the switch, because one may be lost. */
 const REPEATS = 2;
 
-export class Upgrade {
+export class ProtocolUpgrade {
   #next: ClusterConfig | null = null;
   /** When both nodes became ready to switch, or null if they are not ready. */
   #agreedAt: Instant | null = null;
   /** True once the peer has sent a datagram in hb's native protocol. */
-  #hasPartnerGone = false;
+  #hasPartnerSwitched = false;
 
   constructor(
     private readonly partner: Partner,
     private config: ClusterConfig,
-    private keys: Keys,
+    private keys: ClusterKeys,
   ) {}
 
   /** Records a newly loaded, valid configuration. One without heartbeat3 requests the switch. */
-  read(config: ClusterConfig, keys: Keys): void {
+  read(config: ClusterConfig, keys: ClusterKeys): void {
     this.config = config;
     this.keys = keys;
     this.#next = config.heartbeat === null ? config : null;
@@ -54,21 +54,21 @@ export class Upgrade {
    * Examines a datagram that is not in Heartbeat's format.
    * @returns true if the peer sent it in hb's native protocol.
    */
-  hearOther(bytes: Uint8Array): boolean {
+  detectNativeDatagram(bytes: Uint8Array): boolean {
     const opened = openEnvelope(bytes, this.config.name, this.keys);
     if (!opened.ok || opened.value.from !== this.partner.name) return false;
-    return this.#hasPartnerGone = true;
+    return this.#hasPartnerSwitched = true;
   }
 
   /** Returns the `hb` field for `status` messages. `isAtRest` is true if no group is moving. */
-  word(isAtRest: boolean): HbWord {
+  flag(isAtRest: boolean): UpgradeFlag {
     return this.#next !== null && isAtRest ? "leaves" : "member";
   }
 
   /**
    * Whether the peer may have switched protocols. If so, it has initdead before it counts as dead.
    */
-  mayHaveGone(now: Instant): boolean {
+  mayHaveSwitched(now: Instant): boolean {
     return this.#next !== null && this.partner.hb === "leaves" &&
       this.partner.silentFor(now) < this.#next.initdead;
   }
@@ -79,7 +79,7 @@ export class Upgrade {
       return false;
     }
     if (this.partner.hb === "leaves" && this.partner.state === "alive") this.#agreedAt ??= now;
-    return this.#hasPartnerGone || this.deadline() <= now;
+    return this.#hasPartnerSwitched || this.deadline() <= now;
   }
 
   deadline(): Instant {
@@ -90,7 +90,7 @@ export class Upgrade {
   get awaited(): string | null {
     const { name, state, hb } = this.partner;
     if (this.#next === null) {
-      return this.#hasPartnerGone
+      return this.#hasPartnerSwitched
         ? `Protocol mismatch: ${name} has switched to hb's native protocol and this node has ` +
           "not. Remove heartbeat3 from cluster.toml on this node, then run: systemctl reload hb"
         : null;
@@ -107,8 +107,8 @@ export class Upgrade {
   handOver(generation: number, now: Instant): readonly Effect[] {
     const next = this.#next;
     if (next === null) return [];
-    const until = later(now, next.initdead * LEASE_PART);
-    const left: LeaseLeft = {
+    const until = later(now, next.initdead * LEASE_FRACTION);
+    const left: InheritedLease = {
       generation,
       peers: { [this.partner.name]: until },
       arbiter: null,
@@ -116,7 +116,7 @@ export class Upgrade {
       heard: {},
     };
     return [
-      inForce(next),
+      activeConfigEffect(next),
       { kind: "lease", left },
       { kind: "exit", code: "again" },
     ];
@@ -127,7 +127,7 @@ export class Upgrade {
  * The effect that makes `config` the daemon's active configuration. Number 0 means that no node has
  * had quorum under it yet.
  */
-export const inForce = (config: ClusterConfig): Effect => ({
+export const activeConfigEffect = (config: ClusterConfig): Effect => ({
   kind: "config",
   serial: 0,
   working: config,

@@ -17,7 +17,7 @@ export interface AuthKeys {
 }
 
 /** Signs the text. Returns the key number and the MAC, such as `1 1ae1a3e4`. */
-export function sign(text: string, { signs, keys }: AuthKeys): string {
+export function signWithAuthkeys(text: string, { signs, keys }: AuthKeys): string {
   const key = keys.get(signs);
   return `${signs} ${key === undefined ? "" : macOf(text, key)}`;
 }
@@ -25,13 +25,19 @@ export function sign(text: string, { signs, keys }: AuthKeys): string {
 /** The result of a signature check. It never reveals the correct signature. */
 export type Authenticity = "good" | "unknownKey" | "badSignature";
 
-export function verify(text: string, signature: string, { keys }: AuthKeys): Authenticity {
+export function verifyWithAuthkeys(
+  text: string,
+  signature: string,
+  { keys }: AuthKeys,
+): Authenticity {
   const [, number, mac = ""] = /^(\d{1,3}) ([0-9a-f]{1,40})$/.exec(signature) ?? [];
   if (number === undefined) return "badSignature";
   const key = keys.get(Number(number));
   if (key === undefined) return "unknownKey";
-  const [said, right] = [Buffer.from(mac), Buffer.from(macOf(text, key))];
-  return said.length === right.length && timingSafeEqual(said, right) ? "good" : "badSignature";
+  const [received, expected] = [Buffer.from(mac), Buffer.from(macOf(text, key))];
+  return received.length === expected.length && timingSafeEqual(received, expected)
+    ? "good"
+    : "badSignature";
 }
 
 function macOf(text: string, key: AuthKey): string {

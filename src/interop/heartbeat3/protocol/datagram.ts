@@ -10,13 +10,23 @@
  */
 import { Buffer } from "node:buffer";
 import { ok, refuse, type Result } from "../../../base/mod.ts";
-import { type Authenticity, type AuthKeys, sign, verify } from "./authentication.ts";
-import { type Field, FIELD_TYPES, type FieldType, type HeartbeatMessage } from "./message.ts";
+import {
+  type Authenticity,
+  type AuthKeys,
+  signWithAuthkeys,
+  verifyWithAuthkeys,
+} from "./authentication.ts";
+import {
+  FIELD_TYPES,
+  type FieldType,
+  type HeartbeatMessage,
+  type MessageField,
+} from "./message.ts";
 import { MAX_FIELDS } from "./message.ts";
 
 export type MessageForm = "netstring" | "classic" | "text";
 
-export interface ReadMessage {
+export interface DecodedMessage {
   readonly message: HeartbeatMessage;
   readonly form: MessageForm;
 }
@@ -32,22 +42,29 @@ export function writeDatagram(
   keys: AuthKeys,
 ): Uint8Array {
   const lines = message.map(lineOf).join("");
-  const auth: Field = { name: AUTH, type: FIELD_TYPES.string, value: sign(lines, keys) };
+  const auth: MessageField = {
+    name: AUTH,
+    type: FIELD_TYPES.string,
+    value: signWithAuthkeys(lines, keys),
+  };
   if (form === "text") return bytesOf(`>>>\n${lines}${lineOf(auth)}<<<\n`);
   const fields = form === "classic" ? [...message, auth] : message;
   const text = `###\n${fields.map(netstringField).join("")}%%%\n`;
-  return bytesOf(text + netstring(sign(text, keys)));
+  return bytesOf(text + netstring(signWithAuthkeys(text, keys)));
 }
 
 /** Decodes a datagram, and rejects it unless its signature is valid. */
-export function readDatagram(bytes: Uint8Array, keys: AuthKeys): Result<ReadMessage, RejectReason> {
+export function readDatagram(
+  bytes: Uint8Array,
+  keys: AuthKeys,
+): Result<DecodedMessage, RejectReason> {
   const text = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("latin1");
   return text.startsWith(">>>\n") ? readText(text, keys) : readNetstrings(text, keys);
 }
 
-function readNetstrings(text: string, keys: AuthKeys): Result<ReadMessage, RejectReason> {
+function readNetstrings(text: string, keys: AuthKeys): Result<DecodedMessage, RejectReason> {
   if (!text.startsWith("###\n")) return refuse("malformed");
-  const fields: Field[] = [];
+  const fields: MessageField[] = [];
   let at = 4;
   while (!text.startsWith("%%%\n", at)) {
     const read = netstringAt(text, at);
@@ -64,7 +81,7 @@ function readNetstrings(text: string, keys: AuthKeys): Result<ReadMessage, Rejec
   if (trailer === null || text.slice(trailer.end).replace("\0", "") !== "") {
     return refuse("malformed");
   }
-  const authenticity = verify(signed, trailer.content, keys);
+  const authenticity = verifyWithAuthkeys(signed, trailer.content, keys);
   if (authenticity !== "good") return refuse(authenticity);
   const isClassic = fields.at(-1)?.name === AUTH;
   return ok({
@@ -73,13 +90,15 @@ function readNetstrings(text: string, keys: AuthKeys): Result<ReadMessage, Rejec
   });
 }
 
-function readText(text: string, keys: AuthKeys): Result<ReadMessage, RejectReason> {
+function readText(text: string, keys: AuthKeys): Result<DecodedMessage, RejectReason> {
   const [, lines, signature] = /^>>>\n(.*\n)auth=([^\n]*)\n<<<\n\0?$/s.exec(text) ?? [];
   if (lines === undefined || signature === undefined) return refuse("malformed");
-  const authenticity = verify(lines, signature, keys);
+  const authenticity = verifyWithAuthkeys(lines, signature, keys);
   if (authenticity !== "good") return refuse(authenticity);
   const written = lines.slice(0, -1).split("\n");
-  const fields = written.length > MAX_FIELDS ? [] : written.flatMap((line) => ofLine(line) ?? []);
+  const fields = written.length > MAX_FIELDS
+    ? []
+    : written.flatMap((line) => parseFieldLine(line) ?? []);
   return fields.length === written.length
     ? ok({ message: fields, form: "text" })
     : refuse("malformed");
@@ -99,10 +118,10 @@ function netstringAt(text: string, at: number): { content: string; end: number }
 
 const netstring = (content: string): string => `${content.length}:${content},`;
 
-const netstringField = ({ name, type, value }: Field): string =>
+const netstringField = ({ name, type, value }: MessageField): string =>
   netstring(`(${type})${name}=${value}`);
 
-function fieldOf(content: string): Field | null {
+function fieldOf(content: string): MessageField | null {
   const [head, type, name] = /^\(([0-5])\)([^=]+)=/.exec(content) ?? [];
   return head === undefined || name === undefined
     ? null
@@ -110,10 +129,10 @@ function fieldOf(content: string): Field | null {
 }
 
 /** Formats a field as a line of the text format. Non-string values get a type prefix and base64. */
-const lineOf = ({ name, type, value }: Field): string =>
+const lineOf = ({ name, type, value }: MessageField): string =>
   type === FIELD_TYPES.string ? `${name}=${value}\n` : `(${type})${name}=${btoa(value)}\n`;
 
-function ofLine(line: string): Field | null {
+function parseFieldLine(line: string): MessageField | null {
   const [, type = "0", name, value] = /^(?:\(([0-5])\))?([^=(]+)=(.*)$/.exec(line) ?? [];
   if (name === undefined || value === undefined) return null;
   const known = Number(type) as FieldType;

@@ -11,9 +11,15 @@ import {
 } from "../../../model/mod.ts";
 import type { AuthKeys } from "./authentication.ts";
 import { type MessageForm, readDatagram, type RejectReason } from "./datagram.ts";
-import { Incoming } from "./incoming.ts";
-import { decimalOf, type HeartbeatMessage, hexOf, messageOf, valueOf } from "./message.ts";
-import { Outgoing } from "./outgoing.ts";
+import { ReceiveWindow } from "./incoming.ts";
+import {
+  buildHeartbeatMessage,
+  decimalField,
+  fieldValue,
+  type HeartbeatMessage,
+  hexField,
+} from "./message.ts";
+import { SendBuffer } from "./outgoing.ts";
 
 /** A message for this node, delivered once. */
 export interface ReceivedMessage {
@@ -25,7 +31,7 @@ export interface ReceivedMessage {
   readonly message: HeartbeatMessage;
 }
 
-export interface Reception {
+export interface ReceiveResult {
   readonly heard: ReceivedMessage | null;
   /** Acknowledgements and retransmissions to send to all nodes. */
   readonly answers: readonly Uint8Array[];
@@ -33,14 +39,14 @@ export interface Reception {
   readonly junk: RejectReason | "unknownNode" | "replay" | null;
 }
 
-const NOTHING: Reception = { heard: null, answers: [], junk: null };
+const NOTHING: ReceiveResult = { heard: null, answers: [], junk: null };
 
 /** The maximum number of messages retransmitted for one request. */
-const MAX_AGAIN = 50;
+const MAX_RETRANSMISSIONS = 50;
 
-export class Exchange {
-  readonly #outgoing: Outgoing;
-  readonly #incoming: ReadonlyMap<NodeName, Incoming>;
+export class ReliableChannel {
+  readonly #outgoing: SendBuffer;
+  readonly #incoming: ReadonlyMap<NodeName, ReceiveWindow>;
 
   constructor(
     private readonly self: NodeName,
@@ -49,33 +55,33 @@ export class Exchange {
     private readonly keys: AuthKeys,
     form: MessageForm = "classic",
   ) {
-    this.#outgoing = new Outgoing(self, generation, keys, form);
-    this.#incoming = new Map(others.map((name) => [name, new Incoming()]));
+    this.#outgoing = new SendBuffer(self, generation, keys, form);
+    this.#incoming = new Map(others.map((name) => [name, new ReceiveWindow()]));
   }
 
   write(message: HeartbeatMessage, wall: WallTime): Uint8Array {
     return this.#outgoing.write(message, wall);
   }
 
-  read(bytes: Uint8Array, now: Instant, wall: WallTime): Reception {
+  read(bytes: Uint8Array, now: Instant, wall: WallTime): ReceiveResult {
     const read = readDatagram(bytes, this.keys);
     if (!read.ok) return { ...NOTHING, junk: read.problem };
     const { message } = read.value;
-    const from = nodeName(valueOf(message, "src") ?? "");
+    const from = nodeName(fieldValue(message, "src") ?? "");
     // On a broadcast link, a node receives its own datagrams.
     if (from === this.self) return NOTHING;
     const incoming = this.#incoming.get(from);
     if (incoming === undefined) return { ...NOTHING, junk: "unknownNode" };
-    const type = valueOf(message, "t") ?? "";
-    const to = valueOf(message, "dest");
+    const type = fieldValue(message, "t") ?? "";
+    const to = fieldValue(message, "dest");
     const isForUs = to === null || to === this.self;
     if (type.startsWith("NS_")) {
       const answers = isForUs ? this.#serve(type, message, incoming, now, wall) : [];
       return { ...NOTHING, answers };
     }
-    const seq = hexOf(message, "seq");
+    const seq = hexField(message, "seq");
     if (seq === null || seq === 0) return { ...NOTHING, junk: "malformed" };
-    const novelty = incoming.note(hexOf(message, "hg"), seq, now);
+    const novelty = incoming.note(hexField(message, "hg"), seq, now);
     if (novelty === "replay") return { ...NOTHING, junk: "replay" };
     const answers = this.#acknowledge(from, incoming, wall);
     const { generation } = incoming;
@@ -89,7 +95,7 @@ export class Exchange {
       incoming.requests(now).map((seq) => {
         const number = String(seq);
         const request = { t: "NS_rexmit", dest: from, firstseq: number, lastseq: number };
-        return this.#outgoing.writeLoose(messageOf(request), wall);
+        return this.#outgoing.writeUnsequenced(buildHeartbeatMessage(request), wall);
       })
     );
   }
@@ -98,36 +104,41 @@ export class Exchange {
     return earliest(...[...this.#incoming.values()].flatMap((one) => one.deadline() ?? []));
   }
 
-  #acknowledge(from: NodeName, incoming: Incoming, wall: WallTime): readonly Uint8Array[] {
+  #acknowledge(from: NodeName, incoming: ReceiveWindow, wall: WallTime): readonly Uint8Array[] {
     const seq = incoming.acknowledgement();
     if (seq === null) return [];
-    const message = messageOf({ t: "NS_ackmsg", dest: from, ackseq: seq.toString(16) });
-    return [this.#outgoing.writeLoose(message, wall)];
+    const message = buildHeartbeatMessage({ t: "NS_ackmsg", dest: from, ackseq: seq.toString(16) });
+    return [this.#outgoing.writeUnsequenced(message, wall)];
   }
 
   #serve(
     type: string,
     message: HeartbeatMessage,
-    incoming: Incoming,
+    incoming: ReceiveWindow,
     now: Instant,
     wall: WallTime,
   ): readonly Uint8Array[] {
     if (type === "NS_nak_rexmit") {
-      incoming.giveUp(hexOf(message, "firstseq") ?? 0);
+      incoming.giveUp(hexField(message, "firstseq") ?? 0);
       return [];
     }
-    const [first, last] = [decimalOf(message, "firstseq"), decimalOf(message, "lastseq")];
+    const [first, last] = [decimalField(message, "firstseq"), decimalField(message, "lastseq")];
     if (type !== "NS_rexmit" || first === null || last === null) return [];
     const wanted = Array.from(
-      { length: Math.max(0, Math.min(last - first + 1, MAX_AGAIN)) },
+      { length: Math.max(0, Math.min(last - first + 1, MAX_RETRANSMISSIONS)) },
       (_, index) => first + index,
     );
     return wanted.flatMap((seq) =>
-      this.#outgoing.again(seq, now) ??
-        [this.#outgoing.writeLoose(refusal(seq, valueOf(message, "src")), wall)]
+      this.#outgoing.retransmit(seq, now) ??
+        [this.#outgoing.writeUnsequenced(refusal(seq, fieldValue(message, "src")), wall)]
     );
   }
 }
 
 const refusal = (seq: number, to: string | null): HeartbeatMessage =>
-  messageOf({ t: "NS_nak_rexmit", firstseq: seq.toString(16), dest: to, info: "seqno not found" });
+  buildHeartbeatMessage({
+    t: "NS_nak_rexmit",
+    firstseq: seq.toString(16),
+    dest: to,
+    info: "seqno not found",
+  });

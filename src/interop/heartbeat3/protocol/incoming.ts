@@ -21,9 +21,9 @@ const MAX_MISSING = 250;
 const ACKNOWLEDGE_EVERY = 10;
 
 /** Classifies a message: `again` is a duplicate, and `replay` is from an earlier generation. */
-export type Novelty = "new" | "again" | "replay";
+export type MessageFreshness = "new" | "again" | "replay";
 
-export class Incoming {
+export class ReceiveWindow {
   #generation = 0;
   /** The highest sequence number received, or 0 before the first message. */
   #last = 0;
@@ -36,10 +36,10 @@ export class Incoming {
   }
 
   /** Records and classifies a message. A null `generation` counts as the current generation. */
-  note(generation: number | null, seq: number, now: Instant): Novelty {
+  note(generation: number | null, seq: number, now: Instant): MessageFreshness {
     if (generation !== null && generation < this.#generation) return "replay";
-    const isNewLife = generation !== null && generation > this.#generation;
-    if (isNewLife || this.#last === 0 || seq > this.#last + MAX_MISSING) {
+    const isNewGeneration = generation !== null && generation > this.#generation;
+    if (isNewGeneration || this.#last === 0 || seq > this.#last + MAX_MISSING) {
       this.#generation = generation ?? this.#generation;
       this.#missing.clear();
       this.#last = seq;

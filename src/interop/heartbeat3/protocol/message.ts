@@ -15,25 +15,25 @@ export const FIELD_TYPES = {
 
 export type FieldType = typeof FIELD_TYPES[keyof typeof FIELD_TYPES];
 
-export interface Field {
+export interface MessageField {
   readonly name: string;
   readonly type: FieldType;
   /** Latin-1, one character per byte, because a value may be binary. */
   readonly value: string;
 }
 
-export type HeartbeatMessage = readonly Field[];
+export type HeartbeatMessage = readonly MessageField[];
 
 /** A limit on the fields of a message, above the number that any real message has. */
 export const MAX_FIELDS = 100;
 
 /** Returns the value of a field, or null if the message has no such field. */
-export const valueOf = (message: HeartbeatMessage, name: string): string | null =>
+export const fieldValue = (message: HeartbeatMessage, name: string): string | null =>
   message.find((field) => field.name === name)?.value ?? null;
 
 /** Parses a hexadecimal field, the usual form of numbers. Null if it is missing or invalid. */
-export function hexOf(message: HeartbeatMessage, name: string): number | null {
-  const text = valueOf(message, name);
+export function hexField(message: HeartbeatMessage, name: string): number | null {
+  const text = fieldValue(message, name);
   return text !== null && /^[0-9a-f]{1,12}$/i.test(text) ? parseInt(text, 16) : null;
 }
 
@@ -41,13 +41,13 @@ export function hexOf(message: HeartbeatMessage, name: string): number | null {
  * Parses a decimal field, such as `firstseq` of a retransmission request. Null if missing or
  * invalid.
  */
-export function decimalOf(message: HeartbeatMessage, name: string): number | null {
-  const text = valueOf(message, name);
+export function decimalField(message: HeartbeatMessage, name: string): number | null {
+  const text = fieldValue(message, name);
   return text !== null && /^[0-9]{1,12}$/.test(text) ? Number(text) : null;
 }
 
 /** Builds a message of string fields, omitting those whose value is null. */
-export const messageOf = (
+export const buildHeartbeatMessage = (
   values: Readonly<Record<string, string | null>>,
 ): HeartbeatMessage =>
   Object.entries(values).flatMap(([name, value]) =>

@@ -8,21 +8,21 @@ import {
 } from "../../../model/mod.ts";
 import type { AuthKeys } from "./authentication.ts";
 import { type MessageForm, writeDatagram } from "./datagram.ts";
-import { type HeartbeatMessage, messageOf } from "./message.ts";
+import { buildHeartbeatMessage, type HeartbeatMessage } from "./message.ts";
 
 /** Heartbeat keeps 500 messages, but requests only the latest 250. */
-const KEPT = 250;
+const MAX_BUFFERED = 250;
 
 /**
  * The minimum interval between retransmissions of a message, which several nodes may request
  * (Heartbeat: max_rexmit_delay).
  */
-const AGAIN_AFTER: Millis = 240;
+const MIN_RETRANSMIT_INTERVAL: Millis = 240;
 
 /** The `ttl` of a message: the number of nodes plus one (ha.cf: hopfudge). */
 const HOPS = "3";
 
-export class Outgoing {
+export class SendBuffer {
   #seq = 0;
   readonly #kept = new Map<number, { readonly datagram: Uint8Array; nextAt: Instant | null }>();
 
@@ -38,12 +38,12 @@ export class Outgoing {
     const seq = ++this.#seq;
     const datagram = this.#datagram(message, seq, wall);
     this.#kept.set(seq, { datagram, nextAt: null });
-    this.#kept.delete(seq - KEPT);
+    this.#kept.delete(seq - MAX_BUFFERED);
     return datagram;
   }
 
   /** Encodes a control message, which has no sequence number and a type that begins with `NS_`. */
-  writeLoose(message: HeartbeatMessage, wall: WallTime): Uint8Array {
+  writeUnsequenced(message: HeartbeatMessage, wall: WallTime): Uint8Array {
     return this.#datagram(message, null, wall);
   }
 
@@ -51,17 +51,17 @@ export class Outgoing {
    * Returns the datagram to retransmit. The list is empty if the message was just retransmitted or
    * was never sent. Null if it is no longer buffered.
    */
-  again(seq: number, now: Instant): readonly Uint8Array[] | null {
+  retransmit(seq: number, now: Instant): readonly Uint8Array[] | null {
     if (seq > this.#seq) return [];
     const kept = this.#kept.get(seq);
     if (kept === undefined) return null;
     if (kept.nextAt !== null && now < kept.nextAt) return [];
-    kept.nextAt = later(now, AGAIN_AFTER);
+    kept.nextAt = later(now, MIN_RETRANSMIT_INTERVAL);
     return [kept.datagram];
   }
 
   #datagram(message: HeartbeatMessage, seq: number | null, wall: WallTime): Uint8Array {
-    const common = messageOf({
+    const common = buildHeartbeatMessage({
       src: this.self,
       seq: seq === null ? null : seq.toString(16),
       hg: this.generation.toString(16),

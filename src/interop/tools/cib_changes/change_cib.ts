@@ -2,22 +2,28 @@
 import { ok } from "../../../base/mod.ts";
 import type { Element } from "../../../base/xml/mod.ts";
 import { bansInCib } from "../ban_xml.ts";
-import { has, type Options, valueOf } from "../options.ts";
+import { hasOption, type Options, optionValue } from "../options.ts";
 import {
-  type Call,
-  Exit,
-  fail,
-  inOwnProcess,
-  lacks,
-  noSuch,
-  type Outcome,
+  failNoSuchObject,
+  failTool,
+  failUnsupported,
+  rerunOutsideDaemon,
+  type ToolCall,
+  ToolExit,
+  type ToolOutcome,
   withConfig,
   withStatus,
 } from "../tool.ts";
 import { printXml } from "../xml.ts";
-import { constraintsOf, idOf, withConstraints, withXml, type XmlSource } from "./cib_file.ts";
-import { readPatch } from "./patch.ts";
-import { readBan } from "./read_ban.ts";
+import {
+  constraintsSectionOf,
+  elementIdOf,
+  withConstraints,
+  withParsedXml,
+  type XmlSource,
+} from "./cib_file.ts";
+import { readConstraintPatch } from "./patch.ts";
+import { readBanConstraint } from "./read_ban.ts";
 import { liftBan, storeBan } from "./store_ban.ts";
 
 type Command = "create" | "modify" | "replace" | "delete" | "patch";
@@ -30,32 +36,44 @@ interface Change {
   readonly original: Element | null;
 }
 
-export async function changeCib(command: Command, options: Options, call: Call): Promise<Outcome> {
+export async function changeCib(
+  command: Command,
+  options: Options,
+  call: ToolCall,
+): Promise<ToolOutcome> {
   const unsupported = (): number =>
-    lacks(call, "CIB changes other than to one <rsc_location> that is given as XML", "hb apply");
+    failUnsupported(
+      call,
+      "CIB changes other than to one <rsc_location> that is given as XML",
+      "hb apply",
+    );
   const source = sourceOf(options);
-  const section = valueOf(options, "section") ?? "constraints";
-  if (source === null || section !== "constraints" || has(options, "xpath")) return unsupported();
-  return await withXml(source, call, (input) => {
-    const patch = command === "patch" ? readPatch(input) : { before: null, after: input };
-    if (patch?.after.name !== "rsc_location" || idOf(patch.after) === "") return unsupported();
+  const section = optionValue(options, "section") ?? "constraints";
+  if (source === null || section !== "constraints" || hasOption(options, "xpath")) {
+    return unsupported();
+  }
+  return await withParsedXml(source, call, (input) => {
+    const patch = command === "patch" ? readConstraintPatch(input) : { before: null, after: input };
+    if (patch?.after.name !== "rsc_location" || elementIdOf(patch.after) === "") {
+      return unsupported();
+    }
     const change: Change = { command, options, constraint: patch.after, original: patch.before };
     const file = call.environment("CIB_file");
-    if (file) return withXml({ file }, call, (cib) => changeFile(file, cib, change, call));
+    if (file) return withParsedXml({ file }, call, (cib) => changeFile(file, cib, change, call));
     return withConfig(
       call,
       ({ locations }) =>
-        locations.some(({ id }) => id === idOf(change.constraint))
+        locations.some(({ id }) => id === elementIdOf(change.constraint))
           ? checkExistence(true, change, call) ??
-            lacks(call, "changing a constraint of cluster.toml with cibadmin", "hb apply")
+            failUnsupported(call, "changing a constraint of cluster.toml with cibadmin", "hb apply")
           : changeCluster(change, call),
     );
   });
 }
 
 function sourceOf(options: Options): XmlSource | null {
-  const text = valueOf(options, "text");
-  const file = has(options, "pipe") ? "/dev/stdin" : valueOf(options, "file");
+  const text = optionValue(options, "text");
+  const file = hasOption(options, "pipe") ? "/dev/stdin" : optionValue(options, "file");
   return text !== undefined ? { text } : file !== undefined ? { file } : null;
 }
 
@@ -63,54 +81,73 @@ function sourceOf(options: Options): XmlSource | null {
  * Returns an error status if the constraint exists and must not, or is missing and must exist.
  * Otherwise returns null.
  */
-function checkExistence(exists: boolean, { command, options }: Change, call: Call): number | null {
+function checkExistence(
+  exists: boolean,
+  { command, options }: Change,
+  call: ToolCall,
+): number | null {
   if (exists) {
-    return command === "create" ? fail(call, Exit.exists, "Call failed: File exists") : null;
+    return command === "create"
+      ? failTool(call, ToolExit.exists, "Call failed: File exists")
+      : null;
   }
-  const mustExist = command === "replace" || (command === "modify" && !has(options, "may create"));
-  return mustExist ? noSuch(call) : null;
+  const mustExist = command === "replace" ||
+    (command === "modify" && !hasOption(options, "may create"));
+  return mustExist ? failNoSuchObject(call) : null;
 }
 
 async function changeFile(
   file: string,
   cib: Element,
   change: Change,
-  call: Call,
-): Promise<Outcome> {
+  call: ToolCall,
+): Promise<ToolOutcome> {
   const { command, constraint } = change;
-  if (call.host === undefined) return inOwnProcess(call);
-  if (command === "patch") return lacks(call, "--patch with CIB_file", "cibadmin --replace");
-  const all = constraintsOf(cib)?.children;
-  if (all === undefined) return fail(call, Exit.badInput, `${file} has no <constraints> section`);
-  const others = all.filter((one) => idOf(one) !== idOf(constraint));
+  if (call.host === undefined) return rerunOutsideDaemon(call);
+  if (command === "patch") {
+    return failUnsupported(call, "--patch with CIB_file", "cibadmin --replace");
+  }
+  const all = constraintsSectionOf(cib)?.children;
+  if (all === undefined) {
+    return failTool(call, ToolExit.badInput, `${file} has no <constraints> section`);
+  }
+  const others = all.filter((one) => elementIdOf(one) !== elementIdOf(constraint));
   const refused = checkExistence(others.length < all.length, change, call);
   if (refused !== null) return refused;
-  const ban = command === "delete" ? null : readBan(constraint);
-  if (ban?.ok === false) return fail(call, Exit.unimplemented, ban.problem);
+  const ban = command === "delete" ? null : readBanConstraint(constraint);
+  if (ban?.ok === false) return failTool(call, ToolExit.unimplemented, ban.problem);
   const changed = withConstraints(cib, ban === null ? others : [...others, constraint]);
   const problem = await call.host.writeFile(file, `${printXml(changed).join("\n")}\n`);
-  return problem === null ? Exit.ok : fail(call, Exit.error, `Cannot write ${file}: ${problem}`);
+  return problem === null
+    ? ToolExit.ok
+    : failTool(call, ToolExit.error, `Cannot write ${file}: ${problem}`);
 }
 
-function changeCluster(change: Change, call: Call): Promise<Outcome> {
+function changeCluster(change: Change, call: ToolCall): Promise<ToolOutcome> {
   const { command, options, constraint, original } = change;
-  return withStatus(call, async ({ snapshot }): Promise<Outcome> => {
+  return withStatus(call, async ({ snapshot }): Promise<ToolOutcome> => {
     const bans = command === "delete" ? snapshot.bans : bansInCib(snapshot);
-    const current = bans?.find(({ id }) => id === idOf(constraint)) ?? null;
+    const current = bans?.find(({ id }) => id === elementIdOf(constraint)) ?? null;
     const refused = checkExistence(current !== null, change, call);
     if (refused !== null) return refused;
     const { rsc = current?.resource } = constraint.attributes;
     if (current !== null && current.resource !== rsc) {
-      return fail(call, Exit.exists, `The constraint ${current.id} belongs to ${current.resource}`);
+      return failTool(
+        call,
+        ToolExit.exists,
+        `The constraint ${current.id} belongs to ${current.resource}`,
+      );
     }
     if (command === "delete") {
-      return current === null ? Exit.ok : await liftBan(current, options, call);
+      return current === null ? ToolExit.ok : await liftBan(current, options, call);
     }
-    const ban = readBan(constraint);
-    if (!ban.ok) return fail(call, Exit.unimplemented, ban.problem);
-    const before = original === null ? ok(command === "patch" ? null : current) : readBan(original);
-    if (!before.ok) return fail(call, Exit.unimplemented, before.problem);
-    const conflict = command === "create" ? Exit.exists : Exit.outdated;
+    const ban = readBanConstraint(constraint);
+    if (!ban.ok) return failTool(call, ToolExit.unimplemented, ban.problem);
+    const before = original === null
+      ? ok(command === "patch" ? null : current)
+      : readBanConstraint(original);
+    if (!before.ok) return failTool(call, ToolExit.unimplemented, before.problem);
+    const conflict = command === "create" ? ToolExit.exists : ToolExit.outdated;
     return await storeBan({ ban: ban.value, before: before.value, conflict }, options, call);
   });
 }

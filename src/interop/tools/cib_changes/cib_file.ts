@@ -1,7 +1,13 @@
 /** Reads XML input, and accesses the constraints of a CIB that is saved in a file. */
 import { ok, type Result } from "../../../base/mod.ts";
 import { childOf, type Element, parseXml } from "../../../base/xml/mod.ts";
-import { type Call, Exit, fail, inOwnProcess, type Outcome } from "../tool.ts";
+import {
+  failTool,
+  rerunOutsideDaemon,
+  type ToolCall,
+  ToolExit,
+  type ToolOutcome,
+} from "../tool.ts";
 
 export type XmlSource = { readonly file: string } | { readonly text: string };
 
@@ -9,12 +15,12 @@ export type XmlSource = { readonly file: string } | { readonly text: string };
  * Parses the source and calls `next` with the root element, or reports why the source cannot be
  * read.
  */
-export async function withXml(
+export async function withParsedXml(
   source: XmlSource,
-  call: Call,
-  next: (root: Element) => Outcome | Promise<Outcome>,
-): Promise<Outcome> {
-  if (call.host === undefined) return inOwnProcess(call);
+  call: ToolCall,
+  next: (root: Element) => ToolOutcome | Promise<ToolOutcome>,
+): Promise<ToolOutcome> {
+  if (call.host === undefined) return rerunOutsideDaemon(call);
   const name = "file" in source ? source.file : "the XML text";
   const text: Result<string, string> = "file" in source
     ? await call.host.readFile(source.file)
@@ -22,16 +28,16 @@ export async function withXml(
   const root = text.ok ? parseXml(text.value) : text;
   return root.ok
     ? await next(root.value)
-    : fail(call, Exit.badInput, `Cannot read ${name}: ${root.problem}`);
+    : failTool(call, ToolExit.badInput, `Cannot read ${name}: ${root.problem}`);
 }
 
-export const constraintsOf = (cib: Element): Element | null =>
+export const constraintsSectionOf = (cib: Element): Element | null =>
   childOf(childOf(cib, "configuration"), "constraints");
 
-export const idOf = ({ attributes }: Element): string => attributes["id"] ?? "";
+export const elementIdOf = ({ attributes }: Element): string => attributes["id"] ?? "";
 
 export function withConstraints(cib: Element, children: readonly Element[]): Element {
-  const section = constraintsOf(cib);
+  const section = constraintsSectionOf(cib);
   const copy = (one: Element): Element => ({
     ...one,
     children: one === section ? children : one.children.map(copy),

@@ -5,60 +5,60 @@
  * contains the old constraint, and the patch applies only if that constraint is unchanged.
  */
 import { childrenOf, type Element } from "../../../base/xml/mod.ts";
-import { type Spellings, valueOf, withOptions } from "../options.ts";
-import { type Call, Exit, fail, lacks } from "../tool.ts";
+import { type OptionSpellings, optionValue, withOptions } from "../options.ts";
+import { failTool, failUnsupported, type ToolCall, ToolExit } from "../tool.ts";
 import { element, printXml } from "../xml.ts";
-import { constraintsOf, idOf, withConstraints, withXml } from "./cib_file.ts";
+import { constraintsSectionOf, elementIdOf, withConstraints, withParsedXml } from "./cib_file.ts";
 
-const SPELLINGS: Spellings = { "old=": "o original", "new=": "n new", verbose: "V verbose" };
+const SPELLINGS: OptionSpellings = { "old=": "o original", "new=": "n new", verbose: "V verbose" };
 const SECTION = "/cib/configuration/constraints";
 const DIFFERENT = 1;
 
 export const crmDiff = withOptions(SPELLINGS, (options, call) => {
-  const [from, to] = [valueOf(options, "old"), valueOf(options, "new")];
+  const [from, to] = [optionValue(options, "old"), optionValue(options, "new")];
   if (from === undefined || to === undefined) {
-    return fail(call, Exit.usage, "Specify --original FILE and --new FILE");
+    return failTool(call, ToolExit.usage, "Specify --original FILE and --new FILE");
   }
-  return withXml(
+  return withParsedXml(
     { file: from },
     call,
-    (before) => withXml({ file: to }, call, (after) => printPatch(before, after, call)),
+    (before) => withParsedXml({ file: to }, call, (after) => printPatch(before, after, call)),
   );
 });
 
 const textOf = (xml: Element): string => printXml(xml).join();
 
 function constraintsOnlyIn(cib: Element, other: Element): readonly Element[] {
-  const common = new Set(constraintsOf(other)?.children.map(textOf));
-  return constraintsOf(cib)?.children.filter((one) => !common.has(textOf(one))) ?? [];
+  const common = new Set(constraintsSectionOf(other)?.children.map(textOf));
+  return constraintsSectionOf(cib)?.children.filter((one) => !common.has(textOf(one))) ?? [];
 }
 
-function printPatch(before: Element, after: Element, call: Call): number {
+function printPatch(before: Element, after: Element, call: ToolCall): number {
   if (textOf(withConstraints(before, [])) !== textOf(withConstraints(after, []))) {
-    return lacks(call, "differences outside <constraints>", "hb check --against");
+    return failUnsupported(call, "differences outside <constraints>", "hb check --against");
   }
   const changes = [
     ...constraintsOnlyIn(before, after).map((one) => {
-      const path = `${SECTION}/${one.name}[@id='${idOf(one)}']`;
+      const path = `${SECTION}/${one.name}[@id='${elementIdOf(one)}']`;
       return element("change", { operation: "delete", path }, [one]);
     }),
     ...constraintsOnlyIn(after, before).map((one) =>
       element("change", { operation: "create", path: SECTION }, [one])
     ),
   ];
-  if (changes.length === 0) return Exit.ok;
+  if (changes.length === 0) return ToolExit.ok;
   call.print(printXml(element("diff", { format: 2 }, changes)));
   return DIFFERENT;
 }
 
-export interface Patch {
+export interface ConstraintPatch {
   /** Null if the patch creates the constraint. */
   readonly before: Element | null;
   readonly after: Element;
 }
 
 /** Returns null unless the patch creates or replaces exactly one constraint. */
-export function readPatch(diff: Element): Patch | null {
+export function readConstraintPatch(diff: Element): ConstraintPatch | null {
   const changes = childrenOf(diff, "change");
   const contents = changes.flatMap(({ attributes: { path }, children }) =>
     path?.startsWith(SECTION) && children.length === 1 ? children : []
@@ -67,5 +67,7 @@ export function readPatch(diff: Element): Patch | null {
   const operations = changes.map(({ attributes }) => attributes["operation"]).join();
   if (diff.name !== "diff" || after === undefined) return null;
   if (before === null) return operations === "create" ? { before, after } : null;
-  return operations === "delete,create" && idOf(before) === idOf(after) ? { before, after } : null;
+  return operations === "delete,create" && elementIdOf(before) === elementIdOf(after)
+    ? { before, after }
+    : null;
 }

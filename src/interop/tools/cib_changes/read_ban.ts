@@ -16,7 +16,7 @@ type Selection = Pick<ResourceBan, "nodes" | "except">;
 const hasOnly = ({ attributes }: Element, names: readonly string[]): boolean =>
   Object.keys(attributes).every((name) => names.includes(name));
 
-export function readBan(location: Element): Result<ResourceBan, string> {
+export function readBanConstraint(location: Element): Result<ResourceBan, string> {
   const { id, rsc: resource } = location.attributes;
   const { score, role = "Started" } = {
     ...location.attributes,

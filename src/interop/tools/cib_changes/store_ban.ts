@@ -7,8 +7,8 @@ import {
   sameBanScope,
 } from "../../../model/mod.ts";
 import type { Options } from "../options.ts";
-import { retry } from "../retry.ts";
-import { type Call, Exit, fail, type Outcome } from "../tool.ts";
+import { retryUntilTimeout } from "../retry.ts";
+import { failTool, type ToolCall, ToolExit, type ToolOutcome } from "../tool.ts";
 
 export interface BanChange {
   readonly ban: ResourceBan;
@@ -21,17 +21,17 @@ export interface BanChange {
 export async function storeBan(
   { ban, before, conflict }: BanChange,
   options: Options,
-  call: Call,
-): Promise<Outcome> {
+  call: ToolCall,
+): Promise<ToolOutcome> {
   const invalid = await call.ask("/control/ban", { ...ban, validateOnly: true });
-  if (invalid !== null) return fail(call, Exit.error, invalid);
-  return await retry(options, call, async () => {
+  if (invalid !== null) return failTool(call, ToolExit.error, invalid);
+  return await retryUntilTimeout(options, call, async () => {
     const problem = await call.ask("/control/ban", { ...ban, replaces: before });
-    if (problem === null) return Exit.ok;
+    if (problem === null) return ToolExit.ok;
     const current = await currentScope(ban, call);
     return current === undefined || sameBanScope(current, before) || sameBanScope(current, ban)
       ? problem
-      : fail(call, conflict, `Another request has created or changed the constraint ${ban.id}`);
+      : failTool(call, conflict, `Another request has created or changed the constraint ${ban.id}`);
   });
 }
 
@@ -39,30 +39,30 @@ export async function storeBan(
  * The time limit for lifting a DRBD fencing ban. The unfence handler checks the disks only once, so
  * a later lift could remove a ban that is needed again.
  */
-const LIFT_WITHIN: Millis = 5000;
+const LIFT_TIMEOUT: Millis = 5000;
 
-export function liftBan(ban: ResourceBan, options: Options, call: Call): Promise<Outcome> {
+export function liftBan(ban: ResourceBan, options: Options, call: ToolCall): Promise<ToolOutcome> {
   const { resource, id } = ban;
   const clear = (stage?: "announce" | "commit"): Promise<string | null> =>
     call.ask("/control/clear", { resource, id, stage });
-  const confirm = async (): Promise<Outcome | string> =>
-    await call.ask("/control/check-quorum", {}) ?? Exit.ok;
+  const confirm = async (): Promise<ToolOutcome | string> =>
+    await call.ask("/control/check-quorum", {}) ?? ToolExit.ok;
   let isAnnounced = false;
   let problem: string | null = null;
-  return retry(options, call, async (elapsed) => {
+  return retryUntilTimeout(options, call, async (elapsed) => {
     const current = await currentScope(ban, call);
     if (current === undefined) return "the daemon does not respond";
     // An earlier attempt lifted the ban on this node, but the peers did not confirm it.
     if (current === null) return await confirm();
     if (!sameBanScope(current, ban) || (isAnnounced && !current.lifting)) {
-      return fail(call, Exit.outdated, `Another request has changed the constraint ${id}`);
+      return failTool(call, ToolExit.outdated, `Another request has changed the constraint ${id}`);
     }
-    if (!ban.promoted || !ban.except) return await clear() ?? Exit.ok;
-    if (elapsed > LIFT_WITHIN) {
+    if (!ban.promoted || !ban.except) return await clear() ?? ToolExit.ok;
+    if (elapsed > LIFT_TIMEOUT) {
       const remedy = `If all replicas are up to date, run: ${clearCommand(ban)}`;
-      return fail(
+      return failTool(
         call,
-        Exit.timeout,
+        ToolExit.timeout,
         `Timed out: ${problem ?? "the daemon did not respond"}. ${remedy}`,
       );
     }
@@ -74,7 +74,10 @@ export function liftBan(ban: ResourceBan, options: Options, call: Call): Promise
 }
 
 /** Returns null if the ban does not exist, and undefined if the daemon does not respond. */
-async function currentScope({ id }: ResourceBan, call: Call): Promise<BanScope | null | undefined> {
+async function currentScope(
+  { id }: ResourceBan,
+  call: ToolCall,
+): Promise<BanScope | null | undefined> {
   const status = await call.status();
   return status.ok ? status.value.snapshot.bans?.find((one) => one.id === id) ?? null : undefined;
 }

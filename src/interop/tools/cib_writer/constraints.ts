@@ -11,18 +11,22 @@ import {
   type Role,
   type Rule,
 } from "../../../model/mod.ts";
-import { capital } from "../pacemaker_terms.ts";
-import { type Attributes, element } from "../xml.ts";
-import { defined, unless } from "./elements.ts";
+import { capitalizeFirst } from "../pacemaker_terms.ts";
+import { element, type XmlAttributeValues } from "../xml.ts";
+import { definedAttributes, unlessDefault } from "./elements.ts";
 
 export const constraintElements = (config: ClusterConfig): readonly Element[] => [
   ...preferencesOf(config).map(({ owner, resource: rsc, node, score }) =>
     element("rsc_location", { id: `prefer-${owner}-${node}`, rsc, node, score })
   ),
-  ...config.locations.map(location),
+  ...config.locations.map(locationElement),
   ...config.colocations.map(colocation),
   ...config.colocationSets.map(({ id, score, influence, sets }) =>
-    element("rsc_colocation", defined({ id, score: formatScore(score), influence }), sets.map(set))
+    element(
+      "rsc_colocation",
+      definedAttributes({ id, score: formatScore(score), influence }),
+      sets.map(set),
+    )
   ),
   ...config.orders.map(order),
   ...config.orderSets.map(({ id, sets, ...options }) =>
@@ -30,23 +34,23 @@ export const constraintElements = (config: ClusterConfig): readonly Element[] =>
   ),
 ];
 
-const roleName = (role: Role | null): string | null => role && capital(role);
+const roleName = (role: Role | null): string | null => role && capitalizeFirst(role);
 
-export function location(constraint: LocationConstraint): Element {
+export function locationElement(constraint: LocationConstraint): Element {
   const { id, resource: rsc, where } = constraint;
   const role = roleName(constraint.role);
-  const common = { id, rsc, "resource-discovery": unless("always", constraint.discovery) };
+  const common = { id, rsc, "resource-discovery": unlessDefault("always", constraint.discovery) };
   const score = typeof where.score === "number"
     ? { score: formatScore(where.score) }
     : { "score-attribute": where.score.attribute };
   return where.kind === "node"
-    ? element("rsc_location", defined({ ...common, role, node: where.node, ...score }))
-    : element("rsc_location", defined(common), [
-      rule(`${id}-rule`, where.rule, defined({ role, ...score })),
+    ? element("rsc_location", definedAttributes({ ...common, role, node: where.node, ...score }))
+    : element("rsc_location", definedAttributes(common), [
+      rule(`${id}-rule`, where.rule, definedAttributes({ role, ...score })),
     ]);
 }
 
-function rule(id: string, condition: Rule, attributes: Attributes): Element {
+function rule(id: string, condition: Rule, attributes: XmlAttributeValues): Element {
   const parts = "of" in condition ? condition.of : [condition];
   return element(
     "rule",
@@ -59,14 +63,14 @@ function expression(id: string, condition: Rule): Element {
   if (condition.kind === "attribute") {
     const { attribute, operation, value, type, valueSource: source } = condition;
     const attributes = { id, attribute, operation, value, type, "value-source": source };
-    return element("expression", defined(attributes));
+    return element("expression", definedAttributes(attributes));
   }
   // The schema requires a score on a nested rule, and Pacemaker ignores it.
   if (condition.kind !== "date") return rule(id, condition, { score: 0 });
   const { operation, start, end, spec } = condition;
   return element(
     "date_expression",
-    defined({ id, operation, start: isoTime(start), end: isoTime(end) }),
+    definedAttributes({ id, operation, start: isoTime(start), end: isoTime(end) }),
     spec === undefined ? [] : [element("date_spec", { id: `${id}-datespec`, ...spec })],
   );
 }
@@ -77,14 +81,14 @@ const isoTime = (seconds: number | undefined): string | null =>
 const colocation = (constraint: ColocationConstraint): Element =>
   element(
     "rsc_colocation",
-    defined({
+    definedAttributes({
       id: constraint.id,
       rsc: constraint.resource,
       "rsc-role": roleName(constraint.resourceRole),
       "with-rsc": constraint.with,
       "with-rsc-role": roleName(constraint.withRole),
       score: formatScore(constraint.score),
-      "node-attribute": unless("#uname", constraint.nodeAttribute),
+      "node-attribute": unlessDefault("#uname", constraint.nodeAttribute),
       influence: constraint.influence,
     }),
   );
@@ -92,32 +96,32 @@ const colocation = (constraint: ColocationConstraint): Element =>
 const order = (constraint: OrderConstraint): Element =>
   element(
     "rsc_order",
-    defined({
+    definedAttributes({
       id: constraint.id,
       first: constraint.first,
       "first-action": constraint.firstAction,
       then: constraint.then,
       "then-action": constraint.thenAction,
       ...orderOptions(constraint),
-      "require-all": unless(true, constraint.requireAll),
+      "require-all": unlessDefault(true, constraint.requireAll),
     }),
   );
 
 const orderOptions = (
   { kind, symmetrical }: Pick<OrderConstraint, "kind" | "symmetrical">,
-): Attributes =>
-  defined({
-    kind: unless("Mandatory", capital(kind)),
-    symmetrical: unless(kind !== "serialize", symmetrical),
+): XmlAttributeValues =>
+  definedAttributes({
+    kind: unlessDefault("Mandatory", capitalizeFirst(kind)),
+    symmetrical: unlessDefault(kind !== "serialize", symmetrical),
   });
 
 const set = (members: ResourceSet): Element =>
   element(
     "resource_set",
-    defined({
+    definedAttributes({
       id: members.id,
-      sequential: unless(true, members.sequential),
-      "require-all": unless(true, members.requireAll),
+      sequential: unlessDefault(true, members.sequential),
+      "require-all": unlessDefault(true, members.requireAll),
       action: members.action,
       role: roleName(members.role),
       score: members.score === null ? null : formatScore(members.score),

@@ -1,17 +1,17 @@
 /** Fence devices as stonith resources, with their location constraints and fencing levels. */
 import type { Element } from "../../../base/xml/mod.ts";
 import { type ClusterConfig, deviceBans, type FenceDeviceConfig } from "../../../model/mod.ts";
-import { inTime } from "../pacemaker_terms.ts";
-import { element, listUnlessEmpty } from "../xml.ts";
-import { location } from "./constraints.ts";
-import { definedPairs, pairSet, unless } from "./elements.ts";
+import { formatPacemakerTime } from "../pacemaker_terms.ts";
+import { element, elementUnlessEmpty } from "../xml.ts";
+import { locationElement } from "./constraints.ts";
+import { definedPairs, nvpairSet, unlessDefault } from "./elements.ts";
 
 /**
  * The placeholder agent for a fence device that runs a command. No such agent exists, so fencing
  * fails until an administrator replaces it. Omitting the device would let the other devices of its
  * level count as successful fencing.
  */
-export const COMMAND_AGENT = "fence_command";
+export const PLACEHOLDER_FENCE_AGENT = "fence_command";
 
 /**
  * Strips the suffix `.partN`. A device whose level differs between nodes is split into several
@@ -50,18 +50,24 @@ const escaped = (plug: string): string => plug.replace(/[\s;:=\\]/g, "\\$&");
 
 function stonith(id: string, device: FenceDeviceConfig, { defaults }: ClusterConfig): Element {
   const { agent, monitor } = device;
-  const type = "name" in agent ? agent.name : agent.kind === "manual" ? "meatware" : COMMAND_AGENT;
+  const type = "name" in agent
+    ? agent.name
+    : agent.kind === "manual"
+    ? "meatware"
+    : PLACEHOLDER_FENCE_AGENT;
   const targets = Object.entries(device.targets);
-  const delays = Object.entries(device.delay).map(([node, delay]) => `${node}:${inTime(delay)}`);
-  const timeout = unless("60s", inTime(device.timeout));
-  const retries = unless(2, device.retries);
+  const delays = Object.entries(device.delay).map(([node, delay]) =>
+    `${node}:${formatPacemakerTime(delay)}`
+  );
+  const timeout = unlessDefault("60s", formatPacemakerTime(device.timeout));
+  const retries = unlessDefault(2, device.retries);
   const params = definedPairs({
     ...device.params,
     ...targets.every(([node, plug]) => node === plug)
       ? { pcmk_host_list: targets.map(([node]) => node).join(",") }
       : { pcmk_host_map: targets.map(([node, plug]) => `${node}:${escaped(plug)}`).join(";") },
-    pcmk_delay_base: unless("", delays.join(";")),
-    pcmk_delay_max: unless("0s", inTime(device.randomDelay)),
+    pcmk_delay_base: unlessDefault("", delays.join(";")),
+    pcmk_delay_max: unlessDefault("0s", formatPacemakerTime(device.randomDelay)),
     pcmk_reboot_action: device.action,
     pcmk_reboot_timeout: timeout,
     pcmk_off_timeout: timeout,
@@ -73,12 +79,12 @@ function stonith(id: string, device: FenceDeviceConfig, { defaults }: ClusterCon
     // Pacemaker would apply a default target-role of Stopped to the device, and then not use it.
     "target-role": defaults.targetRole === "stopped" ? "Started" : null,
   });
-  const interval = inTime(monitor);
+  const interval = formatPacemakerTime(monitor);
   const op = element("op", { id: `${id}-monitor-interval-${interval}`, name: "monitor", interval });
   return element("primitive", { id, class: "stonith", type }, [
-    ...pairSet("instance_attributes", id, params),
-    ...pairSet("meta_attributes", id, meta),
-    ...listUnlessEmpty("operations", {}, monitor === 0 ? [] : [op]),
+    ...nvpairSet("instance_attributes", id, params),
+    ...nvpairSet("meta_attributes", id, meta),
+    ...elementUnlessEmpty("operations", {}, monitor === 0 ? [] : [op]),
   ]);
 }
 
@@ -90,7 +96,7 @@ export function stonithLocations(config: ClusterConfig): readonly Element[] {
   const devices = stonithDevices(config).filter((device) => device.name === deviceName(device));
   const bans = deviceBans({ ...config, fencing: { ...config.fencing, devices } });
   return [
-    ...bans.map((ban) => location({ ...ban, resource: deviceId(ban.resource, config) })),
+    ...bans.map((ban) => locationElement({ ...ban, resource: deviceId(ban.resource, config) })),
     ...config.options.symmetric ? [] : devices.flatMap(({ name, from }) =>
       from.map((node) => {
         const rsc = deviceId(name, config);
@@ -100,7 +106,7 @@ export function stonithLocations(config: ClusterConfig): readonly Element[] {
   ];
 }
 
-export const fencingLevels = (config: ClusterConfig): readonly Element[] =>
+export const fencingLevelElements = (config: ClusterConfig): readonly Element[] =>
   config.nodes.flatMap(({ name: target }) => {
     const usable = config.fencing.devices.filter(({ targets }) => Object.hasOwn(targets, target))
       .toSorted((one, other) => one.level - other.level);

@@ -9,7 +9,7 @@ const isCleanlyDown = ({ state, stopEvidence, because, witness }: NodeView): boo
   state === "offline" &&
   (stopEvidence === "fenced" || stopEvidence === "reported" || (witness && because === "left"));
 
-export function nodeState(node: NodeView, index: number): Element {
+export function nodeStateElement(node: NodeView, index: number): Element {
   const here = isMember(node);
   const attributes = {
     id: index + 1,
@@ -21,10 +21,10 @@ export function nodeState(node: NodeView, index: number): Element {
   };
   return element("node_state", attributes, [
     element("transient_attributes", { id: index + 1 }, [
-      element("instance_attributes", { id: `status-${node.name}` }, transientPairs(node)),
+      element("instance_attributes", { id: `status-${node.name}` }, transientNvpairs(node)),
     ]),
   ]);
 }
 
-export const transientPairs = ({ name, attributes }: NodeView): readonly Element[] =>
+export const transientNvpairs = ({ name, attributes }: NodeView): readonly Element[] =>
   nvpairs(`status-${name}`, Object.entries(attributes.transient));

@@ -4,15 +4,15 @@ import {
   type ClusterConfig,
   compareNames,
   type FenceDeviceConfig,
-  fencesNodes,
   formatAgentRef,
   isBuiltIn,
+  isFencingEnabled,
   isVirtualIp,
   type ResourceConfig,
 } from "../../../model/mod.ts";
 import { isAgentCall } from "../shown_config.ts";
-import type { Call } from "../tool.ts";
-import { COMMAND_AGENT } from "./fencing.ts";
+import type { ToolCall } from "../tool.ts";
+import { PLACEHOLDER_FENCE_AGENT } from "./fencing.ts";
 import { xmlName } from "./unique_ids.ts";
 import { IPADDR2_KEYS } from "./virtual_ips.ts";
 
@@ -24,7 +24,7 @@ const when = (condition: unknown, text: string): Lines => condition ? [text] : [
  * Calls from agents get no warnings, because DRBD's handlers poll the CIB and log their standard
  * error.
  */
-export function warnOfOmissions(config: ClusterConfig, call: Call): void {
+export function warnOfOmissions(config: ClusterConfig, call: ToolCall): void {
   if (isAgentCall(call)) return;
   call.complain(omissionsOf(config).map((text) => `${call.name}: inexact CIB: ${text}`));
 }
@@ -44,7 +44,7 @@ function omissionsOf(config: ClusterConfig): Lines {
       "every stickiness appears as INFINITY, because auto_failback is false",
     ),
     ...when(
-      !fencesNodes(fencing) &&
+      !isFencingEnabled(fencing) &&
         resources.some(({ onFail, monitors }) =>
           [...Object.values(onFail), ...monitors.map((one) => one.onFail)].includes("fence")
         ),
@@ -69,10 +69,10 @@ function omissionsOf(config: ClusterConfig): Lines {
     ...when(config.notifyScripts.length, "[[notify]] is omitted; use an alert agent"),
     ...config.runs.map(({ name }) => `[[run]] ${name} is omitted; use a systemd unit`),
     ...resources.flatMap((resource) =>
-      ofResource(resource).map((text) => `resource ${resource.id}: ${text}`)
+      resourceOmissions(resource).map((text) => `resource ${resource.id}: ${text}`)
     ),
     ...fencing.devices.flatMap((device) =>
-      ofDevice(device).map((text) => `fence device ${device.name}: ${text}`)
+      deviceOmissions(device).map((text) => `fence device ${device.name}: ${text}`)
     ),
     ...names.flatMap((name) =>
       when(xmlName(name) !== name, `${name} is not a valid XML id, and appears as ${xmlName(name)}`)
@@ -80,7 +80,7 @@ function omissionsOf(config: ClusterConfig): Lines {
   ];
 }
 
-function ofResource(resource: ResourceConfig): Lines {
+function resourceOmissions(resource: ResourceConfig): Lines {
   const { agent, params } = resource;
   return [
     ...(["check", "preflight", "overlap"] as const).flatMap((key) =>
@@ -93,14 +93,14 @@ function ofResource(resource: ResourceConfig): Lines {
       !isVirtualIp(agent) && (isBuiltIn(agent) || agent.class === "heartbeat"),
       `Pacemaker cannot run ${formatAgentRef(agent).split("::")[0]}; replace the agent`,
     ),
-    ...ofParams(params),
+    ...paramOmissions(params),
   ];
 }
 
-const ofDevice = ({ agent, params, delay, randomDelay }: FenceDeviceConfig): Lines => [
+const deviceOmissions = ({ agent, params, delay, randomDelay }: FenceDeviceConfig): Lines => [
   ...when(
     agent.kind === "command",
-    `Pacemaker cannot run a command; replace the placeholder ${COMMAND_AGENT} with a fence agent`,
+    `Pacemaker cannot run a command; replace the placeholder ${PLACEHOLDER_FENCE_AGENT} with a fence agent`,
   ),
   ...when(agent.kind === "manual", "it appears as meatware, which needs cluster-glue"),
   ...when(agent.kind === "watchdog", "it appears as stonith-watchdog-timeout, which needs sbd"),
@@ -108,10 +108,10 @@ const ofDevice = ({ agent, params, delay, randomDelay }: FenceDeviceConfig): Lin
     randomDelay > 0 && Object.keys(delay).length > 0,
     "hb adds random_delay to delay, but pcmk_delay_max limits their sum",
   ),
-  ...ofParams(params),
+  ...paramOmissions(params),
 ];
 
-const ofParams = (params: Readonly<Record<string, string>>): Lines =>
+const paramOmissions = (params: Readonly<Record<string, string>>): Lines =>
   Object.entries(params).flatMap(([key, value]) => {
     const text = value.replace(/[\t\n\r]/g, "");
     return when(

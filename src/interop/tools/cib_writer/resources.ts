@@ -1,25 +1,25 @@
 /** Resources, groups and clones as CIB elements. */
 import type { Element } from "../../../base/xml/mod.ts";
 import {
+  applyOverrides,
   type ClusterConfig,
   INFINITY,
-  NO_WISHES,
+  NO_OVERRIDES,
   type Overrides,
   type ResourceConfig,
   type ResourceMeta,
-  wishedMeta,
 } from "../../../model/mod.ts";
 import {
   agentPairs,
-  amounts,
-  inTime,
+  formatPacemakerTime,
   metaPairs,
-  operationsOf,
-  type Tree,
-  treesOf,
+  pacemakerOperationsOf,
+  type ResourceTree,
+  resourceTreesOf,
+  utilizationPairs,
 } from "../pacemaker_terms.ts";
-import { element, listUnlessEmpty } from "../xml.ts";
-import { pairSet, unless } from "./elements.ts";
+import { element, elementUnlessEmpty } from "../xml.ts";
+import { nvpairSet, unlessDefault } from "./elements.ts";
 import { withIpaddr2 } from "./virtual_ips.ts";
 
 /**
@@ -31,12 +31,12 @@ interface Context {
   /** The default of `clone-max`, if it differs from Pacemaker's, which counts witnesses. */
   readonly cloneMax: number | null;
   readonly wishes: Overrides;
-  readonly around: readonly string[];
+  readonly ancestors: readonly string[];
   readonly inherited: ResourceMeta;
 }
 
 /** hb's scheduler uses a stickiness of at least 1, or INFINITY without `auto_failback`. */
-export const defaultMeta = ({ defaults, autoFailback }: ClusterConfig): ResourceMeta => ({
+export const defaultResourceMeta = ({ defaults, autoFailback }: ClusterConfig): ResourceMeta => ({
   ...defaults,
   stickiness: autoFailback ? 1 : INFINITY,
 });
@@ -46,16 +46,19 @@ export const defaultMeta = ({ defaults, autoFailback }: ClusterConfig): Resource
  */
 export function resourceElements(
   config: ClusterConfig,
-  wishes: Overrides = NO_WISHES,
+  wishes: Overrides = NO_OVERRIDES,
 ): readonly Element[] {
   const context: Context = {
     autoFailback: config.autoFailback,
-    cloneMax: unless(config.nodes.length, config.nodes.filter(({ witness }) => !witness).length),
+    cloneMax: unlessDefault(
+      config.nodes.length,
+      config.nodes.filter(({ witness }) => !witness).length,
+    ),
     wishes: { ...wishes, restarting: [] },
-    around: [],
-    inherited: { migrationThreshold: INFINITY, failureTimeout: 0, ...defaultMeta(config) },
+    ancestors: [],
+    inherited: { migrationThreshold: INFINITY, failureTimeout: 0, ...defaultResourceMeta(config) },
   };
-  const trees = treesOf(config);
+  const trees = resourceTreesOf(config);
   return ["group", "resource", "clone"].flatMap((kind) => trees.filter((one) => one.kind === kind))
     .map((tree) => elementOf(tree, context));
 }
@@ -72,7 +75,7 @@ function findElement(id: string, elements: readonly Element[]): Element | null {
   return null;
 }
 
-function elementOf(tree: Tree, context: Context): Element {
+function elementOf(tree: ResourceTree, context: Context): Element {
   if (tree.kind === "resource") return primitive(tree.resource, context);
   const { name: id, meta: configured } = tree.kind === "group" ? tree.group : tree.clone;
   const { stickiness, cloneMin, ...rest } = configured;
@@ -87,7 +90,7 @@ function elementOf(tree: Tree, context: Context): Element {
   };
   const inner: Context = {
     ...context,
-    around: [id, ...context.around],
+    ancestors: [id, ...context.ancestors],
     inherited: { ...context.inherited, ...meta },
   };
   const children = tree.kind === "group"
@@ -99,10 +102,10 @@ function elementOf(tree: Tree, context: Context): Element {
 }
 
 const metaSet = (id: string, meta: ResourceMeta, context: Context): readonly Element[] =>
-  pairSet(
+  nvpairSet(
     "meta_attributes",
     id,
-    metaPairs(wishedMeta(meta, [id, ...context.around], context.wishes)),
+    metaPairs(applyOverrides(meta, [id, ...context.ancestors], context.wishes)),
   );
 
 function primitive(resource: ResourceConfig, context: Context): Element {
@@ -117,13 +120,13 @@ function primitive(resource: ResourceConfig, context: Context): Element {
   };
   const args = agent.class === "heartbeat" ? agent.args : [];
   return element("primitive", { id, ...agentPairs(agent) }, [
-    ...pairSet("instance_attributes", id, [
+    ...nvpairSet("instance_attributes", id, [
       ...args.map((value, index) => [String(index + 1), value] as const),
       ...Object.entries(params),
     ]),
     ...metaSet(id, meta, context),
-    ...pairSet("utilization", id, amounts(utilization)),
-    ...listUnlessEmpty("operations", {}, operations(resource)),
+    ...nvpairSet("utilization", id, utilizationPairs(utilization)),
+    ...elementUnlessEmpty("operations", {}, operations(resource)),
   ]);
 }
 
@@ -131,10 +134,17 @@ function operations(resource: ResourceConfig): readonly Element[] {
   const { id: owner, monitors, timeouts: { monitor: timeout } } = resource;
   const probes = timeout === undefined || monitors.some(({ depth, role }) => !depth && !role)
     ? []
-    : [{ name: "monitor", interval: "0s", options: [["timeout", inTime(timeout)]], params: [] }];
-  return [...operationsOf(resource), ...probes].map(({ name, interval, options, params }) => {
-    const id = `${owner}-${name}-interval-${interval}`;
-    const attributes = { id, name, interval, ...Object.fromEntries(options) };
-    return element("op", attributes, pairSet("instance_attributes", id, params));
-  });
+    : [{
+      name: "monitor",
+      interval: "0s",
+      options: [["timeout", formatPacemakerTime(timeout)]],
+      params: [],
+    }];
+  return [...pacemakerOperationsOf(resource), ...probes].map(
+    ({ name, interval, options, params }) => {
+      const id = `${owner}-${name}-interval-${interval}`;
+      const attributes = { id, name, interval, ...Object.fromEntries(options) };
+      return element("op", attributes, nvpairSet("instance_attributes", id, params));
+    },
+  );
 }

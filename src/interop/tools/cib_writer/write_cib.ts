@@ -7,19 +7,24 @@ import {
   type AlertConfig,
   type ClusterConfig,
   DEFAULT_OPTIONS,
-  fencesNodes,
   formatScore,
+  isFencingEnabled,
   type NodeConfig,
 } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
 import { banConstraint, bansInCib } from "../ban_xml.ts";
-import { amounts, inTime, metaPairs, type Pairs } from "../pacemaker_terms.ts";
-import { element, listUnlessEmpty, nvpairs } from "../xml.ts";
+import {
+  formatPacemakerTime,
+  metaPairs,
+  type NameValuePairs,
+  utilizationPairs,
+} from "../pacemaker_terms.ts";
+import { element, elementUnlessEmpty, nvpairs } from "../xml.ts";
 import { constraintElements } from "./constraints.ts";
-import { definedPairs, pairSet, unless } from "./elements.ts";
-import { fencingLevels, stonithElements, stonithLocations } from "./fencing.ts";
-import { nodeState } from "./node_state.ts";
-import { defaultMeta, resourceElements } from "./resources.ts";
+import { definedPairs, nvpairSet, unlessDefault } from "./elements.ts";
+import { fencingLevelElements, stonithElements, stonithLocations } from "./fencing.ts";
+import { nodeStateElement } from "./node_state.ts";
+import { defaultResourceMeta, resourceElements } from "./resources.ts";
 import { withUniqueIds } from "./unique_ids.ts";
 import { withIpaddr2 } from "./virtual_ips.ts";
 
@@ -43,13 +48,13 @@ export function writeCib(configured: ClusterConfig, snapshot: Snapshot | null): 
       ...stonithLocations(config),
       ...snapshot === null ? [] : bansInCib(snapshot).map(banConstraint),
     ]),
-    ...listUnlessEmpty("fencing-topology", {}, fencingLevels(config)),
+    ...elementUnlessEmpty("fencing-topology", {}, fencingLevelElements(config)),
     element(
       "rsc_defaults",
       {},
-      pairSet("meta_attributes", "rsc_defaults", metaPairs(defaultMeta(config))),
+      nvpairSet("meta_attributes", "rsc_defaults", metaPairs(defaultResourceMeta(config))),
     ),
-    ...listUnlessEmpty("alerts", {}, config.alerts.flatMap(alert)),
+    ...elementUnlessEmpty("alerts", {}, config.alerts.flatMap(alert)),
   ]);
   const attributes = {
     "validate-with": SCHEMA,
@@ -60,19 +65,19 @@ export function writeCib(configured: ClusterConfig, snapshot: Snapshot | null): 
   };
   return element("cib", attributes, [
     withUniqueIds(configuration),
-    element("status", {}, snapshot?.nodes.map(nodeState)),
+    element("status", {}, snapshot?.nodes.map(nodeStateElement)),
   ]);
 }
 
 /** Returns null if the CIB has no such section. */
-export const sectionOf = (cib: Element, name: string): Element | null =>
+export const cibSectionOf = (cib: Element, name: string): Element | null =>
   [cib, ...cib.children].flatMap((part) => [part, ...part.children])
     .find((section) => section.name === name) ?? null;
 
-function propertiesOf(config: ClusterConfig, snapshot: Snapshot | null): Pairs {
+function propertiesOf(config: ClusterConfig, snapshot: Snapshot | null): NameValuePairs {
   const { options, fencing, watchdog, noQuorum } = config;
   const { nodeHealth: health } = options;
-  const isFencing = fencesNodes(fencing);
+  const isFencing = isFencingEnabled(fencing);
   const usesWatchdog = fencing.devices.some(({ agent }) => agent.kind === "watchdog");
   const scores = (["base", "red", "yellow", "green"] as const)
     .filter((name) => health[name] !== DEFAULT_OPTIONS.nodeHealth[name])
@@ -85,20 +90,22 @@ function propertiesOf(config: ClusterConfig, snapshot: Snapshot | null): Pairs {
     "stonith-enabled": isFencing,
     "stop-all-resources": options.stopAllResources,
     "symmetric-cluster": options.symmetric,
-    "enable-startup-probes": unless(true, options.enableStartupProbes),
-    "start-failure-is-fatal": unless(true, options.startFailureIsFatal),
-    "placement-strategy": unless("default", options.placementStrategy),
-    "batch-limit": unless(0, options.batchLimit),
-    "node-action-limit": unless(0, options.nodeActionLimit),
-    "node-health-strategy": unless("none", health.strategy),
+    "enable-startup-probes": unlessDefault(true, options.enableStartupProbes),
+    "start-failure-is-fatal": unlessDefault(true, options.startFailureIsFatal),
+    "placement-strategy": unlessDefault("default", options.placementStrategy),
+    "batch-limit": unlessDefault(0, options.batchLimit),
+    "node-action-limit": unlessDefault(0, options.nodeActionLimit),
+    "node-health-strategy": unlessDefault("none", health.strategy),
     ...Object.fromEntries(scores),
-    "stonith-action": unless("reboot", fencing.action),
-    "startup-fencing": unless(true, fencing.startup),
+    "stonith-action": unlessDefault("reboot", fencing.action),
+    "startup-fencing": unlessDefault(true, fencing.startup),
     "priority-fencing-delay": fencing.devices.length > 0 || fencing.priorityDelay > 0
-      ? inTime(fencing.priorityDelay)
+      ? formatPacemakerTime(fencing.priorityDelay)
       : null,
     // sbd's manual recommends twice the timeout of the watchdog.
-    "stonith-watchdog-timeout": usesWatchdog && watchdog ? inTime(2 * watchdog.timeout) : null,
+    "stonith-watchdog-timeout": usesWatchdog && watchdog
+      ? formatPacemakerTime(2 * watchdog.timeout)
+      : null,
   });
   // Resource agents also store properties of their own.
   return Object.entries({ ...snapshot?.properties, ...Object.fromEntries(configured) });
@@ -111,7 +118,9 @@ function node(config: NodeConfig, id: number, snapshot: Snapshot | null): Elemen
     ...config.witness || view?.standby ? { standby: "on" } : {},
     ...view?.maintenance ? { maintenance: "on" } : {},
   };
-  const capacity = view ? Object.entries(view.attributes.utilization) : amounts(config.utilization);
+  const capacity = view
+    ? Object.entries(view.attributes.utilization)
+    : utilizationPairs(config.utilization);
   const set = `nodes-${config.name}`;
   return element("node", {
     id,
@@ -119,7 +128,7 @@ function node(config: NodeConfig, id: number, snapshot: Snapshot | null): Elemen
     ...config.witness ? { description: "witness" } : {},
   }, [
     element("instance_attributes", { id: set }, nvpairs(set, Object.entries(attributes))),
-    ...pairSet("utilization", set, capacity),
+    ...nvpairSet("utilization", set, capacity),
   ]);
 }
 
@@ -134,7 +143,7 @@ const alert = (
 ): readonly Element[] =>
   command === null ? [] : [
     element("alert", { id, path: command }, [
-      ...pairSet("meta_attributes", id, [["timeout", inTime(timeout)]]),
+      ...nvpairSet("meta_attributes", id, [["timeout", formatPacemakerTime(timeout)]]),
       element("select", {}, [...new Set(on)].map((kind) => element(ALERT_SELECTORS[kind]))),
       ...recipients.map((value) => element("recipient", { id: `${id}-recipient`, value })),
     ]),

@@ -1,6 +1,6 @@
 /** The sections of crm_mon's output, and the options that select them. */
-import { ok, own, refuse, type Result } from "../../../base/mod.ts";
-import { has, type Options, valueOf } from "../options.ts";
+import { getOwn, ok, refuse, type Result } from "../../../base/mod.ts";
+import { hasOption, type Options, optionValue } from "../options.ts";
 
 const SUMMARY = ["stack", "dc", "times", "counts", "maint-mode"] as const;
 const FENCING = ["fencing-failed", "fencing-pending", "fencing-succeeded"] as const;
@@ -11,11 +11,15 @@ const ALL = [
   ...["options", "attributes", "failcounts", "operations", "bans", "tickets"] as const,
 ];
 
-export type Section = typeof ALL[number];
+export type MonSection = typeof ALL[number];
 
-export const DEFAULT_SECTIONS: readonly Section[] = [...BASIC, "fencing-failed", "fencing-pending"];
+export const DEFAULT_MON_SECTIONS: readonly MonSection[] = [
+  ...BASIC,
+  "fencing-failed",
+  "fencing-pending",
+];
 
-const GROUPS: Readonly<Record<string, readonly Section[]>> = {
+const GROUPS: Readonly<Record<string, readonly MonSection[]>> = {
   all: ALL,
   summary: [...SUMMARY, "options"],
   fencing: FENCING,
@@ -26,23 +30,26 @@ const GROUPS: Readonly<Record<string, readonly Section[]>> = {
  * Returns the sections to print. Applies the flags, then --include and --exclude from left to
  * right. XML output includes all sections by default.
  */
-export function sectionsOf(options: Options, isXml: boolean): Result<ReadonlySet<Section>, string> {
-  const defaults = isXml ? ALL : DEFAULT_SECTIONS;
-  let shown = new Set([...defaults, ...ALL.filter((name) => has(options, name))]);
-  const change = (names: readonly Section[], include: boolean): void =>
+export function selectMonSections(
+  options: Options,
+  isXml: boolean,
+): Result<ReadonlySet<MonSection>, string> {
+  const defaults = isXml ? ALL : DEFAULT_MON_SECTIONS;
+  let shown = new Set([...defaults, ...ALL.filter((name) => hasOption(options, name))]);
+  const change = (names: readonly MonSection[], include: boolean): void =>
     names.forEach((name) => include ? shown.add(name) : shown.delete(name));
-  if (has(options, "timing")) shown.add("operations");
-  if (has(options, "no headers")) change([...SUMMARY, "options"], false);
-  if (has(options, "fence history")) {
+  if (hasOption(options, "timing")) shown.add("operations");
+  if (hasOption(options, "no headers")) change([...SUMMARY, "options"], false);
+  if (hasOption(options, "fence history")) {
     // crm_mon(8): 0 is off, 1 shows failed and pending actions, 2 and 3 show all.
-    const level = Number(valueOf(options, "fence history") ?? 2);
+    const level = Number(optionValue(options, "fence history") ?? 2);
     change(FENCING, level > 0);
     change(["fencing-succeeded"], level > 1);
   }
   for (const [meaning, value] of options.given) {
     if (meaning !== "include" && meaning !== "exclude") continue;
     for (const name of (value ?? "").split(",")) {
-      const group = own(GROUPS, name);
+      const group = getOwn(GROUPS, name);
       if (name === "default") shown = new Set(defaults);
       else if (name === "none") shown = new Set(meaning === "include" ? [] : ALL);
       else if (group !== undefined) change(group, meaning === "include");

@@ -1,22 +1,22 @@
 /** crm_mon's text output, as Pacemaker 2.1.5 prints it. The lines contain tabs. */
 import {
-  DISABLED,
+  bulletLine,
+  type CrmMonLayout,
   inParentheses,
-  item,
-  type Layout,
+  MAINTENANCE_BANNER,
   nodeLines,
-  nodeWord,
+  nodeStateLabel,
   resourceLines,
   type ResourceRow,
-  resourcesIn,
+  resourceRowsIn,
   type UnitRow,
   unitTitle,
 } from "../../../views/crm_mon/mod.ts";
-import { own, plain } from "../../../base/mod.ts";
+import { getOwn, plain } from "../../../base/mod.ts";
 import { type FenceAttempt, type HistoryEntry, INFINITY, type Millis } from "../../../model/mod.ts";
 import { bansByNode, count, isMixed, openFailures, type Place } from "../../../views/status/mod.ts";
 import { operationKey } from "../operation_lines.ts";
-import type { Section } from "./sections.ts";
+import type { MonSection } from "./sections.ts";
 import {
   CALL_ID,
   ctime,
@@ -27,13 +27,13 @@ import {
   type MonNode,
   type MonView,
   nodeId,
-  resultOf,
-  VERSION,
+  operationResultOf,
+  PACEMAKER_VERSION,
   withStoppedInstances,
 } from "./view.ts";
 
-export interface TextOptions {
-  readonly sections: ReadonlySet<Section>;
+export interface MonTextOptions {
+  readonly sections: ReadonlySet<MonSection>;
   /** Also lists inactive resources (`-r`). */
   readonly inactive?: boolean;
   /** Groups resources by node (`-n`). */
@@ -46,9 +46,9 @@ export interface TextOptions {
 
 type Block = readonly string[];
 
-export function monText(view: MonView, options: TextOptions): readonly string[] {
+export function monText(view: MonView, options: MonTextOptions): readonly string[] {
   const { snapshot, nodes, fenceHistory } = view;
-  const when = (section: Section, block: () => Block): Block =>
+  const when = (section: MonSection, block: () => Block): Block =>
     options.sections.has(section) ? block() : [];
   const isFullHistory = options.sections.has("fencing-succeeded");
   const fenceList = (title: string, isListed: (attempt: FenceAttempt) => boolean): Block =>
@@ -58,7 +58,7 @@ export function monText(view: MonView, options: TextOptions): readonly string[] 
   const unresolved = openFailures(snapshot);
   const blocks = [
     summary(view, options),
-    when("maint-mode", () => snapshot.maintenance ? DISABLED : []),
+    when("maint-mode", () => snapshot.maintenance ? MAINTENANCE_BANNER : []),
     when("nodes", () => titled("Node List", nodeList(nodes, options))),
     when("resources", () => resources(view, options)),
     when("attributes", () => titled("Node Attributes", perNode(nodes, options, attributeLines))),
@@ -87,14 +87,16 @@ export function monText(view: MonView, options: TextOptions): readonly string[] 
 const titled = (title: string, lines: Block): Block =>
   lines.length === 0 ? [] : [`${title}:`, ...lines];
 
-const nodeLabel = (name: string, id: number, { detail }: TextOptions): string =>
+const nodeLabel = (name: string, id: number, { detail }: MonTextOptions): string =>
   detail ? `${name} (${id})` : name;
 
-function summary({ snapshot, madeAt, counts }: MonView, options: TextOptions): Block {
+function summary({ snapshot, madeAt, counts }: MonView, options: MonTextOptions): Block {
   const { coordinator, quorum, nodes } = snapshot;
   const dc = coordinator === null
     ? "NONE"
-    : `${nodeLabel(coordinator, nodeId(coordinator, snapshot), options)} (version ${VERSION}) - ` +
+    : `${
+      nodeLabel(coordinator, nodeId(coordinator, snapshot), options)
+    } (version ${PACEMAKER_VERSION}) - ` +
       `${isMixed(snapshot) ? "MIXED-VERSION " : ""}partition ${
         quorum.held ? "with" : "WITHOUT"
       } quorum`;
@@ -103,7 +105,7 @@ function summary({ snapshot, madeAt, counts }: MonView, options: TextOptions): B
     ...counts.disabled === 0 ? [] : [`${counts.disabled} DISABLED`],
     ...counts.blocked === 0 ? [] : [`${counts.blocked} BLOCKED from further action due to failure`],
   ]);
-  const lines: readonly (readonly [Section, string])[] = [
+  const lines: readonly (readonly [MonSection, string])[] = [
     ["stack", "Stack: corosync"],
     ["dc", `Current DC: ${dc}`],
     ["times", `Last updated: ${ctime(madeAt)}`],
@@ -113,30 +115,32 @@ function summary({ snapshot, madeAt, counts }: MonView, options: TextOptions): B
   ];
   return titled(
     "Cluster Summary",
-    lines.flatMap(([section, text]) => options.sections.has(section) ? item(1, text) : []),
+    lines.flatMap(([section, text]) => options.sections.has(section) ? bulletLine(1, text) : []),
   );
 }
 
-const layout = (depth: number, inactive = true): Layout => ({
+const layout = (depth: number, inactive = true): CrmMonLayout => ({
   depth,
   inactive,
   paint: plain,
   columns: null,
 });
 
-function nodeList(nodes: readonly MonNode[], options: TextOptions): Block {
+function nodeList(nodes: readonly MonNode[], options: MonTextOptions): Block {
   if (!options.byNode && !options.detail) return nodeLines(nodes, layout(1));
   return nodes.flatMap((node) => {
     const features = options.detail && node.online ? `, feature set ${FEATURE_SET}` : "";
-    const line = `Node ${nodeLabel(node.name, node.id, options)}: ${nodeWord(node)}${features}`;
+    const line = `Node ${nodeLabel(node.name, node.id, options)}: ${
+      nodeStateLabel(node)
+    }${features}`;
     const rows = node.resources.map(withoutNodes);
     return options.byNode
-      ? [item(1, `${line}:`), item(2, "Resources:"), ...resourceLines(rows, layout(3))]
-      : [item(1, line)];
+      ? [bulletLine(1, `${line}:`), bulletLine(2, "Resources:"), ...resourceLines(rows, layout(3))]
+      : [bulletLine(1, line)];
   });
 }
 
-function resources(view: MonView, options: TextOptions): Block {
+function resources(view: MonView, options: MonTextOptions): Block {
   const { byNode, inactive } = options;
   if (byNode && !inactive) return [];
   const [title, none] = byNode
@@ -144,26 +148,26 @@ function resources(view: MonView, options: TextOptions): Block {
     : inactive
     ? ["Full List of Resources", "No resources"]
     : ["Active Resources", "No active resources"];
-  const lines = resourceList(byNode ? { ...view, units: inactiveUnits(view) } : view, options);
-  return titled(title, lines.length > 0 ? lines : [item(1, none)]);
+  const lines = monResourceLines(byNode ? { ...view, units: inactiveUnits(view) } : view, options);
+  return titled(title, lines.length > 0 ? lines : [bulletLine(1, none)]);
 }
 
 /** The units that are not completely active. */
 export const inactiveUnits = ({ units, snapshot }: MonView): readonly UnitRow[] =>
   units.filter((unit) =>
     (unit.kind === "clone" ? withStoppedInstances(unit, snapshot) : [unit])
-      .flatMap(resourcesIn).some(({ active }) => !active)
+      .flatMap(resourceRowsIn).some(({ active }) => !active)
   );
 
-export const resourceList = (
+export const monResourceLines = (
   { units, snapshot }: MonView,
-  { inactive = false, detail }: Pick<TextOptions, "inactive" | "detail">,
+  { inactive = false, detail }: Pick<MonTextOptions, "inactive" | "detail">,
 ): Block =>
   units.flatMap((unit) => {
     if (unit.kind !== "clone" || !detail) return resourceLines([unit], layout(1, inactive));
     if (!inactive && unit.instances.length === 0) return [];
     const lines = resourceLines(withStoppedInstances(unit, snapshot), layout(2));
-    return titled(item(1, unitTitle(unit)), lines);
+    return titled(bulletLine(1, unitTitle(unit)), lines);
   });
 
 /** The output of `crm_resource --list`, which names nodes only for clones. */
@@ -182,18 +186,20 @@ const withoutNodes = (row: ResourceRow): ResourceRow => ({ ...row, nodes: [] });
 
 const perNode = (
   nodes: readonly MonNode[],
-  options: TextOptions,
+  options: MonTextOptions,
   linesOf: (node: MonNode) => Block,
 ): Block =>
   nodes.flatMap((node) =>
-    titled(item(1, `Node: ${nodeLabel(node.name, node.id, options)}`), linesOf(node))
+    titled(bulletLine(1, `Node: ${nodeLabel(node.name, node.id, options)}`), linesOf(node))
   );
 
 const attributeLines = ({ attributes }: MonNode): Block =>
-  attributes.map(([name, value]) => item(2, `${name.padEnd(32)}\t: ${value.padEnd(10)}`));
+  attributes.map(([name, value]) => bulletLine(2, `${name.padEnd(32)}\t: ${value.padEnd(10)}`));
 
 const failcounts = ({ places }: MonNode): Block =>
-  places.filter(({ here }) => here.failcount > 0).map((place) => item(2, historyTitle(place)));
+  places.filter(({ here }) => here.failcount > 0).map((place) =>
+    bulletLine(2, historyTitle(place))
+  );
 
 function historyTitle({ resource, here: { failcount, lastFailure } }: Place): string {
   return [
@@ -203,31 +209,31 @@ function historyTitle({ resource, here: { failcount, lastFailure } }: Place): st
   ].join(" ");
 }
 
-const operationLines = ({ places }: MonNode, { timing }: TextOptions): Block =>
+const operationLines = ({ places }: MonNode, { timing }: MonTextOptions): Block =>
   places.flatMap((place) => [
-    item(2, `${historyTitle(place)}:`),
+    bulletLine(2, `${historyTitle(place)}:`),
     ...place.here.history.map((entry) => {
-      const { code, text } = resultOf(entry);
+      const { code, text } = operationResultOf(entry);
       const times = `last-rc-change="${ctime(entry.wall)}" ` +
         `exec-time="${Math.round(entry.took)}ms" queue-time="0ms" rc=${code} (${text})`;
       const details = [
         ...entry.interval > 0 ? [`interval="${entry.interval}ms"`] : [],
         ...timing ? [times] : [],
       ].join(" ");
-      return item(3, `(${CALL_ID}) ${entry.action}${details && `: ${details}`}`);
+      return bulletLine(3, `(${CALL_ID}) ${entry.action}${details && `: ${details}`}`);
     }),
   ]);
 
-const failureLines = (nodes: readonly MonNode[], { detail }: TextOptions): Block =>
+const failureLines = (nodes: readonly MonNode[], { detail }: MonTextOptions): Block =>
   nodes.flatMap(({ places }) => places).flatMap(({ resource, here: { node, lastFailure } }) =>
     lastFailure === null
       ? []
-      : item(1, (detail ? detailedFailure : failure)(resource.id, node, lastFailure))
+      : bulletLine(1, (detail ? detailedFailure : failure)(resource.id, node, lastFailure))
   );
 
 function failure(id: string, node: string, entry: HistoryEntry): string {
   const { action, interval, status, reason, wall } = entry;
-  const { text, execution } = resultOf(entry);
+  const { text, execution } = operationResultOf(entry);
   const task = interval > 0 ? `${duration(interval)}-interval ${action}` : action;
   const result = status === null
     ? `could not be executed (${execution}${reason && `: ${reason}`})`
@@ -237,7 +243,7 @@ function failure(id: string, node: string, entry: HistoryEntry): string {
 }
 
 function detailedFailure(id: string, node: string, entry: HistoryEntry): string {
-  const { code, text, execution } = resultOf(entry);
+  const { code, text, execution } = operationResultOf(entry);
   return `${operationKey(id, entry)} on ${node} '${text}' (${code}): call=${CALL_ID}, ` +
     `status='${execution}', ${entry.reason && `exitreason='${entry.reason}', `}` +
     `last-rc-change='${ctime(entry.wall)}', queued=0ms, exec=${Math.round(entry.took)}ms`;
@@ -256,17 +262,17 @@ function duration(time: Millis): string {
 
 const FENCE_ACTIONS: Readonly<Record<string, string>> = { on: "unfencing", off: "turning off" };
 
-function fenceLine(attempt: FenceAttempt, { sections, detail }: TextOptions): string {
+function fenceLine(attempt: FenceAttempt, { sections, detail }: MonTextOptions): string {
   const { action, target, by, state, why, wall, took } = attempt;
-  const subject = `${own(FENCE_ACTIONS, action) ?? action} of ${target}`;
+  const subject = `${getOwn(FENCE_ACTIONS, action) ?? action} of ${target}`;
   const client = detail ? `client=${FENCE_CLIENT}, origin=${by}` : `for ${FENCE_CLIENT}@${by}`;
   if (state === "underWay") {
-    return item(1, detail ? `${subject} pending: ${client}` : `${subject} ${client} pending`);
+    return bulletLine(1, detail ? `${subject} pending: ${client}` : `${subject} ${client} pending`);
   }
   const result = state === "done" ? "successful" : `failed${why && ` (${why})`}`;
   const time = isoTime(wall + took);
   const isLast = !sections.has("fencing-succeeded");
-  return item(
+  return bulletLine(
     1,
     detail
       ? `${subject} ${result}: delegate=${by}, ${client}, ` +
@@ -275,10 +281,10 @@ function fenceLine(attempt: FenceAttempt, { sections, detail }: TextOptions): st
   );
 }
 
-const banLines = ({ snapshot, nodes }: MonView, options: TextOptions): Block =>
+const banLines = ({ snapshot, nodes }: MonView, options: MonTextOptions): Block =>
   bansByNode(snapshot).flatMap(({ id, resource, promoted, node: name }) =>
     nodes.filter((node) => node.name === name).map((node) =>
-      item(
+      bulletLine(
         1,
         `${id}\tprevents ${resource} from running ${promoted ? "as Promoted " : ""}on ` +
           nodeLabel(name, node.id, options),

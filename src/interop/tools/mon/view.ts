@@ -4,16 +4,16 @@
  */
 import {
   type CloneRow,
-  type Counts,
+  type InstanceCounts,
   type NodeRow,
   type ResourceRow,
-  resourcesIn,
+  resourceRowsIn,
   type UnitRow,
 } from "../../../views/crm_mon/mod.ts";
 import {
   type FenceAttempt,
   type HistoryEntry,
-  stripNumber,
+  stripInstanceSuffix,
   type WallTime,
 } from "../../../model/mod.ts";
 import type { FenceDeviceView, NodeView, Snapshot } from "../../../engine/node/mod.ts";
@@ -29,11 +29,11 @@ import {
 } from "../../../views/status/mod.ts";
 
 /** The Pacemaker release that hb imitates, and its feature set. */
-export const VERSION = "2.1.5";
+export const PACEMAKER_VERSION = "2.1.5";
 export const FEATURE_SET = "3.16.1";
 
 /** The values of crm_mon's --node and --resource options. */
-export interface Filter {
+export interface MonFilter {
   readonly node?: string | undefined;
   readonly resource?: string | undefined;
 }
@@ -56,12 +56,15 @@ export interface MonView {
   readonly nodes: readonly MonNode[];
   /** Anonymous clones contain only their active instances; see `withStoppedInstances`. */
   readonly units: readonly UnitRow[];
-  readonly counts: Counts;
+  readonly counts: InstanceCounts;
   /** Sorted with the newest attempt first. */
   readonly fenceHistory: readonly FenceAttempt[];
 }
 
-export function monView({ snapshot: whole, madeAt }: StatusDocument, filter: Filter = {}): MonView {
+export function monView(
+  { snapshot: whole, madeAt }: StatusDocument,
+  filter: MonFilter = {},
+): MonView {
   // hb also reports a resource as blocked while there is no DC. In Pacemaker "blocked" implies a
   // failure, so it is hidden then.
   const snapshot = whole.coordinator !== null
@@ -70,7 +73,7 @@ export function monView({ snapshot: whole, madeAt }: StatusDocument, filter: Fil
   const rows = rowsOf(snapshot);
   const devices = snapshot.fencing.devices.map((device) => deviceRow(device, snapshot));
   const units = [...devices, ...rows.units].flatMap((unit) => selected(translated(unit), filter));
-  const ids = new Set(units.flatMap(resourcesIn).map(({ id }) => id));
+  const ids = new Set(units.flatMap(resourceRowsIn).map(({ id }) => id));
   const isSelected = ({ id }: { readonly id: string }): boolean =>
     filter.resource === undefined || ids.has(id);
   const histories = placesByNode(
@@ -114,7 +117,7 @@ export function monView({ snapshot: whole, madeAt }: StatusDocument, filter: Fil
 export const nodeId = (name: string, { nodes }: Snapshot): number =>
   nodes.findIndex((node) => node.name === name) + 1;
 
-const isSelectedNode = (name: string, { node = name }: Filter): boolean => name === node;
+const isSelectedNode = (name: string, { node = name }: MonFilter): boolean => name === node;
 
 const attributesOf = (node: NodeView): MonNode["attributes"] =>
   isMember(node)
@@ -192,7 +195,7 @@ export function withStoppedInstances(clone: CloneRow, snapshot: Snapshot): reado
   if (unit === undefined || clone.unique) return clone.instances;
   // Derives the row of a stopped instance by removing the active nodes from the snapshot. The unit
   // is then stopped, or unknown if another node may run it.
-  const active = rowsOf({ ...snapshot, units: [unit] }).units.flatMap(resourcesIn)
+  const active = rowsOf({ ...snapshot, units: [unit] }).units.flatMap(resourceRowsIn)
     .flatMap(({ nodes }) => nodes);
   const nodes = snapshot.nodes.filter(({ name }) => !active.includes(name));
   const [stopped] = rowsOf({ ...snapshot, nodes, units: [{ ...unit, clone: null }] }).units;
@@ -203,8 +206,8 @@ export function withStoppedInstances(clone: CloneRow, snapshot: Snapshot): reado
 }
 
 /** Applies the filter. As in Pacemaker, --node does not hide inactive resources. */
-function selected<Unit extends UnitRow>(unit: Unit, filter: Filter): readonly Unit[] {
-  const names = [unit.id, stripNumber(unit.id), unit.kind === "clone" ? unit.of : unit.id];
+function selected<Unit extends UnitRow>(unit: Unit, filter: MonFilter): readonly Unit[] {
+  const names = [unit.id, stripInstanceSuffix(unit.id), unit.kind === "clone" ? unit.of : unit.id];
   const isNamed = filter.resource === undefined || names.includes(filter.resource);
   const inner = isNamed ? { node: filter.node } : filter;
   const isHere = (name: string): boolean => isSelectedNode(name, filter);
@@ -243,7 +246,7 @@ export const isoTime = (wall: WallTime): string =>
   new Date(wall).toISOString().replace("T", " ").replace(/\.\d+/, "");
 
 /** An operation's result. Pacemaker reports a generic error if the agent returned no status. */
-export const resultOf = (
+export const operationResultOf = (
   { status, meaning }: HistoryEntry,
 ): { readonly code: number; readonly text: string; readonly execution: string } =>
   status === null
@@ -251,7 +254,8 @@ export const resultOf = (
     : { code: status, text: meaning, execution: "complete" };
 
 /** Returns Pacemaker's name for the operation. Pacemaker reports a probe as a monitor. */
-export const taskOf = ({ action }: HistoryEntry): string => action === "probe" ? "monitor" : action;
+export const operationTaskOf = ({ action }: HistoryEntry): string =>
+  action === "probe" ? "monitor" : action;
 
 /** The call ID printed for every operation, because hb does not number operations. */
 export const CALL_ID = 0;

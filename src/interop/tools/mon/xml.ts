@@ -3,15 +3,15 @@
  * the order of Pacemaker 2.1.5.
  */
 import type { Element } from "../../../base/xml/mod.ts";
-import { pendingWord, ROLE_WORDS, type UnitRow } from "../../../views/crm_mon/mod.ts";
-import { own } from "../../../base/mod.ts";
+import { pendingTaskLabel, ROLE_LABELS, type UnitRow } from "../../../views/crm_mon/mod.ts";
+import { getOwn } from "../../../base/mod.ts";
 import { type FenceAttempt, INFINITY } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
 import { isMixed, type Place } from "../../../views/status/mod.ts";
 import { bansXml } from "../ban_xml.ts";
 import { operationKey } from "../operation_lines.ts";
-import { element, listUnlessEmpty } from "../xml.ts";
-import type { Section } from "./sections.ts";
+import { element, elementUnlessEmpty } from "../xml.ts";
+import type { MonSection } from "./sections.ts";
 import { inactiveUnits } from "./text.ts";
 import {
   CALL_ID,
@@ -23,23 +23,23 @@ import {
   type MonNode,
   type MonView,
   nodeId,
-  resultOf,
-  taskOf,
-  VERSION,
+  operationResultOf,
+  operationTaskOf,
+  PACEMAKER_VERSION,
   withStoppedInstances,
 } from "./view.ts";
 
 /** @param byNode puts active resources below their nodes (crm_mon -n). */
 export function monXml(
   view: MonView,
-  sections: ReadonlySet<Section>,
+  sections: ReadonlySet<MonSection>,
   byNode: boolean,
 ): readonly Element[] {
   const { snapshot, nodes, madeAt } = view;
-  const when = (section: Section, ...elements: readonly Element[]): readonly Element[] =>
+  const when = (section: MonSection, ...elements: readonly Element[]): readonly Element[] =>
     sections.has(section) ? elements : [];
   const perNode = (childrenOf: (node: MonNode) => readonly Element[]): readonly Element[] =>
-    nodes.flatMap((node) => listUnlessEmpty("node", { name: node.name }, childrenOf(node)));
+    nodes.flatMap((node) => elementUnlessEmpty("node", { name: node.name }, childrenOf(node)));
   const units = (byNode ? inactiveUnits(view) : view.units).map((unit) => unitXml(unit, snapshot));
   const attributes = perNode((node) =>
     node.attributes.map(([name, value]) => element("attribute", { name, value }))
@@ -56,7 +56,7 @@ export function monXml(
       state: "running",
       last_updated: isoTime(madeAt),
     }),
-    ...listUnlessEmpty("summary", {}, [
+    ...elementUnlessEmpty("summary", {}, [
       ...when("stack", element("stack", { type: "corosync" })),
       ...when("dc", currentDc(snapshot)),
       ...when("times", element("last_update", { time: ctime(madeAt) })),
@@ -67,13 +67,13 @@ export function monXml(
     ]),
     ...when("nodes", element("nodes", {}, nodes.map((node) => nodeXml(node, snapshot, byNode)))),
     ...when("resources", element("resources", {}, units)),
-    ...when("attributes", ...listUnlessEmpty("node_attributes", {}, attributes)),
+    ...when("attributes", ...elementUnlessEmpty("node_attributes", {}, attributes)),
     ...when(
       sections.has("operations") ? "operations" : "failcounts",
       element("node_history", {}, history),
     ),
-    ...when("failures", ...listUnlessEmpty("failures", {}, failures)),
-    ...listUnlessEmpty("fence_history", {}, fenceEvents),
+    ...when("failures", ...elementUnlessEmpty("failures", {}, failures)),
+    ...elementUnlessEmpty("fence_history", {}, fenceEvents),
     ...when("bans", ...bansXml(snapshot)),
   ];
 }
@@ -84,7 +84,7 @@ function currentDc(snapshot: Snapshot): Element {
     "current_dc",
     name === null ? { present: false } : {
       present: true,
-      version: VERSION,
+      version: PACEMAKER_VERSION,
       name,
       id: nodeId(name, snapshot),
       with_quorum: quorum.held,
@@ -96,7 +96,7 @@ function currentDc(snapshot: Snapshot): Element {
 /** The timeouts are Pacemaker's defaults, because hb sets them for each device. */
 const clusterOptions = ({ properties }: Snapshot): Element =>
   element("cluster_options", {
-    ...Object.fromEntries(OPTIONS.map((name) => [name, own(properties, name) ?? "false"])),
+    ...Object.fromEntries(OPTIONS.map((name) => [name, getOwn(properties, name) ?? "false"])),
     "stonith-timeout-ms": 60_000,
     "priority-fencing-delay-ms": 0,
   });
@@ -147,13 +147,13 @@ function unitXml(unit: UnitRow, snapshot: Snapshot): Element {
     case "resource": {
       const { agent, role, targetRole, active, blocked, failed } = unit;
       const nodes = active ? unit.nodes : [];
-      const pending = pendingWord(unit.pending);
+      const pending = pendingTaskLabel(unit.pending);
       const attributes = {
         id,
         resource_agent: agent,
         // Pacemaker reports a resource as stopped until a probe has found it running.
-        role: ROLE_WORDS[role === "unknown" ? "stopped" : role],
-        ...targetRole === null ? {} : { target_role: ROLE_WORDS[targetRole] },
+        role: ROLE_LABELS[role === "unknown" ? "stopped" : role],
+        ...targetRole === null ? {} : { target_role: ROLE_LABELS[targetRole] },
         active,
         orphaned: false,
         blocked,
@@ -200,9 +200,9 @@ function resourceHistory({ resource, here }: Place): Element {
   const operations = history.map((entry) =>
     element("operation_history", {
       call: CALL_ID,
-      task: taskOf(entry),
-      rc: resultOf(entry).code,
-      rc_text: resultOf(entry).text,
+      task: operationTaskOf(entry),
+      rc: operationResultOf(entry).code,
+      rc_text: operationResultOf(entry).text,
       ...entry.interval === 0 ? {} : { interval: `${entry.interval}ms` },
       "last-rc-change": ctime(entry.wall),
       "exec-time": `${Math.round(entry.took)}ms`,
@@ -214,7 +214,7 @@ function resourceHistory({ resource, here }: Place): Element {
 
 function failure({ resource, here: { node, lastFailure: entry } }: Place): readonly Element[] {
   if (entry === null) return [];
-  const { code, text, execution } = resultOf(entry);
+  const { code, text, execution } = operationResultOf(entry);
   return [element("failure", {
     op_key: operationKey(resource.id, entry),
     node,
@@ -227,6 +227,6 @@ function failure({ resource, here: { node, lastFailure: entry } }: Place): reado
     queued: 0,
     exec: Math.round(entry.took),
     interval: entry.interval,
-    task: taskOf(entry),
+    task: operationTaskOf(entry),
   })];
 }

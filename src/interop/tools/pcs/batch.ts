@@ -6,8 +6,8 @@
  * reads only edited values from the XML, so a push keeps the real value of a redacted password.
  */
 import {
-  type Batch,
   batchDigest,
+  type BatchFile,
   type BatchReference,
   type BatchStamp,
   formatBatch,
@@ -17,20 +17,20 @@ import {
 } from "../../cib/mod.ts";
 import {
   applyBatchEdits,
-  type CommandLine,
-  readIntermediate,
-  reject,
+  cibConfigurationDigest,
+  type PcsCommandLine,
+  readIntermediateConfig,
   requirePairs,
-  viewDigest,
+  throwPcsError,
 } from "../../convert/mod.ts";
 import { ok, printable, refuse } from "../../../base/mod.ts";
 import type { ClusterConfig } from "../../../model/mod.ts";
 import { warnOfOmissions } from "../cib_writer/omissions.ts";
-import { sectionOf, writeCib } from "../cib_writer/write_cib.ts";
-import { shownConfig } from "../shown_config.ts";
-import { type Call, Exit, type Outcome, withConfig } from "../tool.ts";
+import { cibSectionOf, writeCib } from "../cib_writer/write_cib.ts";
+import { configForDisplay } from "../shown_config.ts";
+import { type ToolCall, ToolExit, type ToolOutcome, withConfig } from "../tool.ts";
 import { printXml } from "../xml.ts";
-import { hostOf, valueOf } from "./host.ts";
+import { requirePcsHost, unwrapOrReject } from "./host.ts";
 
 const digestOfShown = (shown: ClusterConfig): string => batchDigest(JSON.stringify(shown));
 
@@ -38,23 +38,23 @@ const outdated = (file: string): string =>
   `the configuration has changed since ${file} was saved, and the push would undo that change ` +
   "(see hb config history). Run pcs cluster cib again, and repeat the pcs -f commands";
 
-export async function readBatch(file: string, call: Call): Promise<Batch> {
-  const content = await hostOf(call).readFile(file);
+export async function readBatch(file: string, call: ToolCall): Promise<BatchFile> {
+  const content = await requirePcsHost(call).readFile(file);
   const remedy = `create it with: pcs cluster cib ${file}`;
-  if (!content.ok) reject(`cannot read ${file}: ${content.problem}; ${remedy}`);
-  const batch = parseBatch(content.value) ?? reject(
+  if (!content.ok) throwPcsError(`cannot read ${file}: ${content.problem}; ${remedy}`);
+  const batch = parseBatch(content.value) ?? throwPcsError(
     /^\s*</.test(content.value)
       ? `${file}:1:1: this CIB is not from hb's pcs cluster cib; run hb convert ${file}, then hb apply`
       : `${file}:1:1: this is not a batch file; use hb apply, or ${remedy}`,
   );
-  if (!batch.ok) reject(`${file}: ${batch.problem}`);
+  if (!batch.ok) throwPcsError(`${file}: ${batch.problem}`);
   if ("text" in batch.value) return batch.value;
   const { stamp } = batch.value;
   const complete = "base" in stamp
     ? { ...batch.value, stamp }
     : await withActiveSource({ ...batch.value, stamp }, file, call);
   const applied = applyBatchEdits(complete);
-  if (!applied.ok) reject(`${file}: ${applied.problem}`);
+  if (!applied.ok) throwPcsError(`${file}: ${applied.problem}`);
   call.complain(applied.value.notes.map((note) => `Note: ${note}`));
   return { base: complete.stamp.base, text: applied.value.text };
 }
@@ -66,16 +66,20 @@ export async function readBatch(file: string, call: Call): Promise<Batch> {
 async function withActiveSource(
   { stamp, xml, source, appended }: XmlBatch<BatchReference>,
   file: string,
-  call: Call,
+  call: ToolCall,
 ): Promise<XmlBatch<BatchStamp>> {
   const active = await call.config?.();
-  if (!active?.ok) reject(`${file} is redacted, so hb needs the running cluster to read it`);
-  const shown = await shownConfig(call, readIntermediate(active.value).config, stamp.hasSecrets);
-  if (digestOfShown(shown) !== stamp.shown) reject(outdated(file));
-  const written = viewDigest(xml) === stamp.view
+  if (!active?.ok) throwPcsError(`${file} is redacted, so hb needs the running cluster to read it`);
+  const shown = await configForDisplay(
+    call,
+    readIntermediateConfig(active.value).config,
+    stamp.hasSecrets,
+  );
+  if (digestOfShown(shown) !== stamp.shown) throwPcsError(outdated(file));
+  const written = cibConfigurationDigest(xml) === stamp.view
     ? xml.trimEnd()
-    : printXml(writeCib(shown, valueOf(await call.status()).snapshot)).join("\n");
-  if (viewDigest(written) !== stamp.view) reject(outdated(file));
+    : printXml(writeCib(shown, unwrapOrReject(await call.status()).snapshot)).join("\n");
+  if (cibConfigurationDigest(written) !== stamp.view) throwPcsError(outdated(file));
   const base = batchDigest(active.value);
   return {
     stamp: { base, source: base, written },
@@ -85,22 +89,22 @@ async function withActiveSource(
   };
 }
 
-export const configIn = (batch: Batch, file: string): ClusterConfig =>
-  readIntermediate(batch.isToml ? formatTomlBatch(batch) : batch.text, file).config;
+export const batchConfigOf = (batch: BatchFile, file: string): ClusterConfig =>
+  readIntermediateConfig(batch.isToml ? formatTomlBatch(batch) : batch.text, file).config;
 
-const contentOf = (batch: Batch, file: string): string =>
+const contentOf = (batch: BatchFile, file: string): string =>
   batch.isToml
     ? formatTomlBatch(batch)
-    : `${formatBatch(printXml(writeCib(configIn(batch, file), null)), batch)}\n`;
+    : `${formatBatch(printXml(writeCib(batchConfigOf(batch, file), null)), batch)}\n`;
 
-export const writeBatch = (file: string, batch: Batch, call: Call): Promise<void> =>
+export const writeBatch = (file: string, batch: BatchFile, call: ToolCall): Promise<void> =>
   writeFile(file, contentOf(batch, file), call);
 
-async function writeFile(file: string, content: string, call: Call): Promise<void> {
+async function writeFile(file: string, content: string, call: ToolCall): Promise<void> {
   // The file is replaced by renaming, which would destroy a device such as /dev/null.
-  if (/^\/dev\/(?!shm\/)/.test(file)) reject(`cannot write ${file}: use a regular file`);
-  const problem = await hostOf(call).writeFile(file, content);
-  if (problem !== null) reject(`cannot write ${file}: ${problem}`);
+  if (/^\/dev\/(?!shm\/)/.test(file)) throwPcsError(`cannot write ${file}: use a regular file`);
+  const problem = await requirePcsHost(call).writeFile(file, content);
+  if (problem !== null) throwPcsError(`cannot write ${file}: ${problem}`);
 }
 
 function readOperands(
@@ -109,7 +113,7 @@ function readOperands(
 ): { file: string | undefined; scope: string | undefined; original: string | undefined } {
   const pairs = requirePairs(words.filter((word) => word.includes("=")), allowed);
   const [file, second] = words.filter((word) => !word.includes("="));
-  if (second !== undefined) reject("specify only one file");
+  if (second !== undefined) throwPcsError("specify only one file");
   return { file, scope: pairs.get("scope"), original: pairs.get("diff-against") };
 }
 
@@ -117,61 +121,73 @@ function readOperands(
  * Implements `pcs cluster cib`. A named file is private and must be usable without the cluster, so
  * it always includes the secrets.
  */
-export function saveBatch({ words, options }: CommandLine, call: Call): Promise<Outcome> {
+export function saveBatch(
+  { words, options }: PcsCommandLine,
+  call: ToolCall,
+): Promise<ToolOutcome> {
   const { file, scope = options.has("--config") ? "configuration" : "cib" } = readOperands(words, [
     "scope",
   ]);
   const hasSecrets = file !== undefined || options.has("--show-secrets");
   return withConfig(call, async (active, text) => {
-    const config = await shownConfig(call, active, hasSecrets);
-    const cib = writeCib(config, valueOf(await call.status()).snapshot);
-    const xml = printXml(sectionOf(cib, scope) ?? reject(`the CIB has no section '${scope}'`));
+    const config = await configForDisplay(call, active, hasSecrets);
+    const cib = writeCib(config, unwrapOrReject(await call.status()).snapshot);
+    const xml = printXml(
+      cibSectionOf(cib, scope) ?? throwPcsError(`the CIB has no section '${scope}'`),
+    );
     // Printing escapes control characters such as tabs, so a cluster.toml that has any cannot be
     // embedded in standard output.
     const isPrintable = text.split("\n").every((line) => printable(line) === line);
     const batch = file !== undefined || (hasSecrets && isPrintable)
       ? { base: batchDigest(text), text }
-      : { shown: digestOfShown(config), view: viewDigest(xml.join("\n")) ?? "", hasSecrets };
+      : {
+        shown: digestOfShown(config),
+        view: cibConfigurationDigest(xml.join("\n")) ?? "",
+        hasSecrets,
+      };
     const isWhole = ["cib", "configuration"].includes(scope);
     const content = isWhole ? formatBatch(xml, batch) : xml.join("\n");
     if (file === undefined) call.print(content.split("\n"));
     else await writeFile(file, `${content}\n`, call);
     warnOfOmissions(config, call);
-    return Exit.ok;
+    return ToolExit.ok;
   });
 }
 
-export async function pushBatch({ words }: CommandLine, call: Call): Promise<number> {
-  const { file = reject("specify the file to push"), scope = "configuration", original } =
+export async function pushBatch({ words }: PcsCommandLine, call: ToolCall): Promise<number> {
+  const { file = throwPcsError("specify the file to push"), scope = "configuration", original } =
     readOperands(words, ["scope", "diff-against"]);
-  if (scope !== "configuration") reject("hb supports only scope=configuration");
+  if (scope !== "configuration") throwPcsError("hb supports only scope=configuration");
   const batch = await readBatch(file, call);
   const digest = batchDigest(batch.text);
   const expected = original === undefined
     ? batch.base
     : batchDigest((await readBatch(original, call)).text);
-  const status = await hostOf(call).run({
+  const status = await requirePcsHost(call).run({
     what: `push ${file}`,
     edit: (active) =>
       [expected, digest].includes(batchDigest(active))
         ? ok(batch.text)
         : refuse(outdated(original ?? file)),
   });
-  if (status !== Exit.ok) return status;
+  if (status !== ToolExit.ok) return status;
   // Updates the file's base digest, because published guides edit and push the same file again.
-  const problem = await hostOf(call).writeFile(file, contentOf({ ...batch, base: digest }, file));
+  const problem = await requirePcsHost(call).writeFile(
+    file,
+    contentOf({ ...batch, base: digest }, file),
+  );
   if (problem !== null) {
     call.complain(`Warning: cannot update ${file} for another push: ${problem}`);
   }
   await warnOfOverrides(call);
-  return Exit.ok;
+  return ToolExit.ok;
 }
 
 /**
  * Lists the runtime settings that override the pushed file. A batch file does not contain them, so
  * a push cannot remove them.
  */
-async function warnOfOverrides(call: Call): Promise<void> {
+async function warnOfOverrides(call: ToolCall): Promise<void> {
   const status = await call.status();
   if (!status.ok) return;
   const { targetRoles, managed, maintenance } = status.value.snapshot.wishes;

@@ -1,30 +1,30 @@
 /** The pcs commands that create, start, stop and resize a cluster. hb uses SSH in place of pcsd. */
 import {
-  type CommandLine,
-  readNodes,
-  readSetup,
-  reject,
+  type PcsCommandLine,
+  readClusterSetup,
+  readPcsNodes,
   requirePairs,
   SETUP_USAGE,
+  throwPcsError,
 } from "../../convert/mod.ts";
-import type { Call } from "../tool.ts";
+import type { ToolCall } from "../tool.ts";
 import type { NodesRequest, SetupRequest } from "./cluster_request.ts";
-import { hostOf } from "./host.ts";
-import type { RuntimeCommand } from "./runtime.ts";
+import { requirePcsHost } from "./host.ts";
+import type { PcsRuntimeCommand } from "./runtime.ts";
 
 /** Corosync 3.1's default token timeout. */
 const DEFAULT_TOKEN = "3000";
 
 /** Validates a host name, because ssh may pass it to a shell, for example in a ProxyCommand. */
 const validHost = (name: string): string =>
-  /^\w[\w.-]*$/.test(name) ? name : reject(`invalid node name '${name}'`);
+  /^\w[\w.-]*$/.test(name) ? name : throwPcsError(`invalid node name '${name}'`);
 
-const onNodes = (action: NodesRequest["action"], usage: string): RuntimeCommand => ({
+const onNodes = (action: NodesRequest["action"], usage: string): PcsRuntimeCommand => ({
   usage,
   waitsItself: true,
   run: ({ words, options }, call, timeout) => {
-    if (options.has("--all") && words.length > 0) reject("specify either nodes or --all");
-    return hostOf(call).administer({
+    if (options.has("--all") && words.length > 0) throwPcsError("specify either nodes or --all");
+    return requirePcsHost(call).administer({
       action,
       nodes: options.has("--all") ? "all" : words.map(validHost),
       force: options.has("--force"),
@@ -33,8 +33,8 @@ const onNodes = (action: NodesRequest["action"], usage: string): RuntimeCommand 
   },
 });
 
-function authenticate({ words, options }: CommandLine, call: Call): Promise<number> {
-  const nodes = words.length === 0 ? null : readNodes(words);
+function authenticate({ words, options }: PcsCommandLine, call: ToolCall): Promise<number> {
+  const nodes = words.length === 0 ? null : readPcsNodes(words);
   if (options.has("-u") || options.has("-p")) {
     call.complain("Note: hb connects by SSH, so it ignores -u and -p");
   }
@@ -43,7 +43,7 @@ function authenticate({ words, options }: CommandLine, call: Call): Promise<numb
       "Note: hb does not save addr=. SSH uses the node name; repeat addr= in the setup",
     );
   }
-  return hostOf(call).administer({
+  return requirePcsHost(call).administer({
     action: "auth",
     nodes: nodes?.map(({ name }) => validHost(name)) ?? "all",
     force: false,
@@ -51,18 +51,18 @@ function authenticate({ words, options }: CommandLine, call: Call): Promise<numb
   });
 }
 
-function setupRequest(line: CommandLine): Omit<SetupRequest, "timeout"> {
-  const { name, nodes, clauses } = readSetup(line);
+function setupRequest(line: PcsCommandLine): Omit<SetupRequest, "timeout"> {
+  const { name, nodes, clauses } = readClusterSetup(line);
   nodes.forEach((node) => validHost(node.name));
   if (new Set(nodes.map(({ addresses }) => addresses.length || 1)).size > 1) {
-    reject("all nodes must have the same number of addresses");
+    throwPcsError("all nodes must have the same number of addresses");
   }
   const settings = clauses.flatMap(({ keyword, words }) =>
     words.flatMap((word) => {
       if (/^transport (?:knet|udpu)$/.test(`${keyword} ${word}`)) return [];
       return /^(?:totem token=\d+|quorum wait_for_all=[01])$/.test(`${keyword} ${word}`)
         ? word
-        : reject(
+        : throwPcsError(
           `hb does not support ${keyword} ${word}; omit it, and see hb help config cluster`,
         );
     })
@@ -79,7 +79,7 @@ function setupRequest(line: CommandLine): Omit<SetupRequest, "timeout"> {
   };
 }
 
-const SYNC: RuntimeCommand = {
+const SYNC: PcsRuntimeCommand = {
   usage: "",
   run: (_, call) => {
     call.complain("Note: hb applies /etc/hb/cluster.toml; it does not read corosync.conf");
@@ -87,12 +87,13 @@ const SYNC: RuntimeCommand = {
   },
 };
 
-export const CLUSTER_COMMANDS: Readonly<Record<string, RuntimeCommand>> = {
+export const CLUSTER_COMMANDS: Readonly<Record<string, PcsRuntimeCommand>> = {
   "host|cluster auth": { usage: "[NODE…] [-u USER] [-p PASSWORD]", run: authenticate },
   "cluster setup": {
     usage: SETUP_USAGE,
     waitsItself: true,
-    run: (line, call, timeout) => hostOf(call).administer({ ...setupRequest(line), timeout }),
+    run: (line, call, timeout) =>
+      requirePcsHost(call).administer({ ...setupRequest(line), timeout }),
   },
   "cluster start": onNodes("start", "[NODE…] [--all] [--wait]"),
   "cluster stop": onNodes("stop", "[NODE…] [--all] [--force]"),
@@ -106,7 +107,9 @@ export const CLUSTER_COMMANDS: Readonly<Record<string, RuntimeCommand>> = {
     waitsItself: true,
     run: ({ words: [node = "", ...rest], options }, call, timeout) => {
       if (rest.length > 0) {
-        reject(`hb does not support ${rest[0]} here; it adds one node, and detects its addresses`);
+        throwPcsError(
+          `hb does not support ${rest[0]} here; it adds one node, and detects its addresses`,
+        );
       }
       if (!options.has("--start") || !options.has("--enable")) {
         call.complain("Note: hb always starts and enables a new node");

@@ -1,52 +1,52 @@
 /** Applies a pcs configuration command to the running cluster or to a batch file. */
 import {
-  agentOf,
+  agentOfPcsCommand,
   applyPcs,
   type PcsAgents,
   type PcsEdit,
-  reject,
+  type PcsSubcommand,
   requirePairs,
-  type Subcommand,
-  summaryOf,
+  summarizePcsCommand,
+  throwPcsError,
 } from "../../convert/mod.ts";
 import { ok, refuse } from "../../../base/mod.ts";
 import { type ClusterConfig, readBoolean } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
-import { runtimeCommands } from "../request_changes.ts";
-import { type Call, Exit } from "../tool.ts";
-import { configIn, readBatch, writeBatch } from "./batch.ts";
-import { hostOf, valueOf } from "./host.ts";
+import { overrideSyncCommands } from "../request_changes.ts";
+import { type ToolCall, ToolExit } from "../tool.ts";
+import { batchConfigOf, readBatch, writeBatch } from "./batch.ts";
+import { requirePcsHost, unwrapOrReject } from "./host.ts";
 
-type Command = Subcommand<PcsEdit>;
+type Command = PcsSubcommand<PcsEdit>;
 
 const USE_BATCH = "To make several changes together, use pcs cluster cib FILE, pcs -f FILE … and " +
   "pcs cluster cib-push FILE";
 
-const agentsFor = (command: Command, config: ClusterConfig, call: Call): Promise<PcsAgents> =>
-  hostOf(call).findAgents([agentOf(command, config) ?? []].flat());
+const agentsFor = (command: Command, config: ClusterConfig, call: ToolCall): Promise<PcsAgents> =>
+  requirePcsHost(call).findAgents([agentOfPcsCommand(command, config) ?? []].flat());
 
-export async function editBatch(command: Command, file: string, call: Call): Promise<number> {
+export async function editBatch(command: Command, file: string, call: ToolCall): Promise<number> {
   const batch = await readBatch(file, call);
-  const agents = await agentsFor(command, configIn(batch, file), call);
-  const { text, notes, incomplete } = valueOf(applyPcs(command, agents, batch.text));
+  const agents = await agentsFor(command, batchConfigOf(batch, file), call);
+  const { text, notes, incomplete } = unwrapOrReject(applyPcs(command, agents, batch.text));
   await writeBatch(file, { ...batch, text }, call);
   call.complain(notes.map((note) => `Note: ${note}`));
   if (incomplete !== null) call.complain(`Note: ${file} cannot be pushed yet: ${incomplete}`);
-  return Exit.ok;
+  return ToolExit.ok;
 }
 
 export async function editCluster(
   command: Command,
   config: ClusterConfig,
-  call: Call,
+  call: ToolCall,
 ): Promise<number> {
   const agents = await agentsFor(command, config, call);
   const changes = command.entry.read(command, { config, agents });
-  const { snapshot } = valueOf(await call.status());
+  const { snapshot } = unwrapOrReject(await call.status());
   let notes: readonly string[] = [];
-  const status = await hostOf(call).run({
-    what: `run ${summaryOf([...command.name.split(" "), ...command.words])}`,
-    afterwards: runtimeCommands(changes, command.words, snapshot.wishes),
+  const status = await requirePcsHost(call).run({
+    what: `run ${summarizePcsCommand([...command.name.split(" "), ...command.words])}`,
+    afterwards: overrideSyncCommands(changes, command.words, snapshot.wishes),
     edit: (text) => {
       const applied = applyPcs(command, agents, text, true);
       if (!applied.ok) return applied;
@@ -57,7 +57,7 @@ export async function editCluster(
       return ok(applied.value.text);
     },
   });
-  if (status === Exit.ok) call.complain(notes.map((note) => `Note: ${note}`));
+  if (status === ToolExit.ok) call.complain(notes.map((note) => `Note: ${note}`));
   return status;
 }
 
@@ -75,7 +75,7 @@ export function splitRuntimePart({ name, words }: Command, snapshot: Snapshot): 
   if (name.startsWith("property")) {
     const [mode, second] = words.filter((word) => /^maintenance-mode(?:=|$)/.test(word));
     if (mode === undefined) return { words, hb: [] };
-    if (second !== undefined) reject("maintenance-mode can be used only once");
+    if (second !== undefined) throwPcsError("maintenance-mode can be used only once");
     const value = name === "property set" && requirePairs([mode]).get("maintenance-mode") ||
       "false";
     return {
@@ -94,4 +94,4 @@ export function splitRuntimePart({ name, words }: Command, snapshot: Snapshot): 
 }
 
 const requireBoolean = (value: string): boolean =>
-  readBoolean(value) ?? reject(`invalid value '${value}'; use true or false`);
+  readBoolean(value) ?? throwPcsError(`invalid value '${value}'; use true or false`);

@@ -1,28 +1,28 @@
 /** Prints the configuration in the layout of pcs 0.10. */
 import { printRule, readValue } from "../../../config/mod.ts";
-import { configuredProperties, type PcsListing, reject } from "../../convert/mod.ts";
+import { configuredProperties, type PcsListing, throwPcsError } from "../../convert/mod.ts";
 import {
+  applyOverrides,
   type ClusterConfig,
   deviceBans,
   formatScore,
   type LocationConstraint,
   type ResourceConfig,
   type ResourceSet,
-  wishedMeta,
 } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
 import { bansByNode } from "../../../views/status/mod.ts";
 import {
   agentPairs,
-  amounts,
-  capital,
+  capitalizeFirst,
   metaOfResource,
   metaPairs,
-  operationsOf,
+  type NameValuePairs,
   pacemakerName,
-  type Pairs,
-  type Tree,
-  treesOf,
+  pacemakerOperationsOf,
+  type ResourceTree,
+  resourceTreesOf,
+  utilizationPairs,
 } from "../pacemaker_terms.ts";
 
 interface Source {
@@ -38,11 +38,11 @@ type Listing = (source: Source, names: readonly string[]) => Lines;
 const indent = (lines: Lines): Lines => lines.map((line) => `  ${line}`);
 const section = (title: string, lines: Lines): Lines => [`${title}:`, ...indent(lines)];
 
-const inLine = (pairs: Pairs): string =>
+const inLine = (pairs: NameValuePairs): string =>
   pairs.map(([name, value]) => `${name}=${/[\s"]/.test(value) ? JSON.stringify(value) : value}`)
     .join(" ");
 
-const labeled = (label: string, pairs: Pairs): Lines =>
+const labeled = (label: string, pairs: NameValuePairs): Lines =>
   pairs.length === 0 ? [] : [`${label}: ${inLine(pairs)}`];
 
 /** Formats `(name:value)` for each value that is set. */
@@ -56,18 +56,18 @@ function select<Item>(
 ): readonly Item[] {
   if (names.length === 0) return items;
   return names.map((name) =>
-    items.find((item) => nameOf(item) === name) ?? reject(`'${name}' is not configured`)
+    items.find((item) => nameOf(item) === name) ?? throwPcsError(`'${name}' is not configured`)
   );
 }
 
-const idOf = (tree: Tree): string =>
+const idOf = (tree: ResourceTree): string =>
   tree.kind === "resource"
     ? tree.resource.id
     : tree.kind === "group"
     ? tree.group.name
     : tree.clone.name;
 
-function childrenOf(tree: Tree): readonly Tree[] {
+function childrenOf(tree: ResourceTree): readonly ResourceTree[] {
   if (tree.kind === "group") {
     return tree.members.map((resource) => ({ kind: "resource", resource }));
   }
@@ -75,10 +75,10 @@ function childrenOf(tree: Tree): readonly Tree[] {
 }
 
 const withDescendants = (
-  tree: Tree,
-): readonly Tree[] => [tree, ...childrenOf(tree).flatMap(withDescendants)];
+  tree: ResourceTree,
+): readonly ResourceTree[] => [tree, ...childrenOf(tree).flatMap(withDescendants)];
 
-function treeLines(tree: Tree, snapshot: Snapshot | null): Lines {
+function treeLines(tree: ResourceTree, snapshot: Snapshot | null): Lines {
   const { meta: configured } = tree.kind === "resource"
     ? tree.resource
     : tree.kind === "group"
@@ -86,18 +86,18 @@ function treeLines(tree: Tree, snapshot: Snapshot | null): Lines {
     : tree.clone;
   const meta = snapshot === null
     ? configured
-    : wishedMeta(configured, [idOf(tree)], snapshot.wishes);
+    : applyOverrides(configured, [idOf(tree)], snapshot.wishes);
   if (tree.kind === "resource") return resourceLines({ ...tree.resource, meta });
   const members = childrenOf(tree).flatMap((child) => treeLines(child, snapshot));
   return [
-    `${capital(tree.kind)}: ${idOf(tree)}`,
+    `${capitalizeFirst(tree.kind)}: ${idOf(tree)}`,
     ...indent([...labeled("Meta Attrs", metaPairs(meta)), ...members]),
   ];
 }
 
 function resourceLines(resource: ResourceConfig): Lines {
   const { id, agent, params, utilization } = resource;
-  const operations = operationsOf(resource).map(({ name, interval, options, params }) =>
+  const operations = pacemakerOperationsOf(resource).map(({ name, interval, options, params }) =>
     `${name} ${
       inLine([["interval", interval], ...options, ...params])
     } (${id}-${name}-interval-${interval})`
@@ -107,7 +107,7 @@ function resourceLines(resource: ResourceConfig): Lines {
     ...indent([
       ...labeled("Attributes", Object.entries(params)),
       ...labeled("Meta Attrs", metaOfResource(resource)),
-      ...labeled("Utilization", amounts(utilization)),
+      ...labeled("Utilization", utilizationPairs(utilization)),
       ...section("Operations", operations),
     ]),
   ];
@@ -115,8 +115,8 @@ function resourceLines(resource: ResourceConfig): Lines {
 
 const resources: Listing = ({ config, snapshot }, names) =>
   (names.length === 0
-    ? treesOf(config)
-    : select(treesOf(config).flatMap(withDescendants), names, idOf))
+    ? resourceTreesOf(config)
+    : select(resourceTreesOf(config).flatMap(withDescendants), names, idOf))
     .flatMap((tree) => treeLines(tree, snapshot));
 
 const devices: Listing = ({ config }, names) =>
@@ -143,7 +143,7 @@ function locationLine({ id, where, role }: Omit<LocationConstraint, "discovery">
   const place = where.kind === "rule"
     ? `Rule: ${printRule(where.rule)}`
     : `${where.score < 0 ? "Disabled" : "Enabled"} on: ${where.node}`;
-  return `${place} ${tags({ score, role: role && capital(role), id })}`;
+  return `${place} ${tags({ score, role: role && capitalizeFirst(role), id })}`;
 }
 
 const locations: Listing = ({ config, snapshot }, names) => {
@@ -160,7 +160,7 @@ const locations: Listing = ({ config, snapshot }, names) => {
   ];
   const [keyword = "resources", ...wanted] = names;
   if (keyword !== "resources") {
-    reject("hb lists locations only by resource; use: resources [RESOURCE…]");
+    throwPcsError("hb lists locations only by resource; use: resources [RESOURCE…]");
   }
   const lines = [...Map.groupBy(entries, ([resource]) => resource)]
     .filter(([resource]) => wanted.length === 0 || wanted.includes(resource))
@@ -177,7 +177,7 @@ const setsLine = (sets: readonly ResourceSet[]): string =>
     ...sequential ? [] : ["sequential=false"],
     ...requireAll ? [] : ["require-all=false"],
     ...action === null ? [] : [`action=${action}`],
-    ...role === null ? [] : [`role=${capital(role)}`],
+    ...role === null ? [] : [`role=${capitalizeFirst(role)}`],
   ]).join(" ");
 
 const orders: Listing = ({ config }, names) =>
@@ -189,7 +189,7 @@ const orders: Listing = ({ config }, names) =>
         ? setsLine(order.sets)
         : `${order.firstAction} ${order.first} then ${order.thenAction} ${order.then}`;
       return `${subject} ${
-        tags({ kind: capital(kind), symmetrical: !symmetrical && "false", id })
+        tags({ kind: capitalizeFirst(kind), symmetrical: !symmetrical && "false", id })
       }`;
     }),
   );
@@ -205,8 +205,8 @@ const colocations: Listing = ({ config }, names) =>
         }
         const { id, resource, resourceRole, withRole } = colocation;
         const roles = {
-          "rsc-role": resourceRole && capital(resourceRole),
-          "with-rsc-role": withRole && capital(withRole),
+          "rsc-role": resourceRole && capitalizeFirst(resourceRole),
+          "with-rsc-role": withRole && capitalizeFirst(withRole),
         };
         return `${resource} with ${colocation.with} ${tags({ score, ...roles, id })}`;
       },
@@ -215,7 +215,7 @@ const colocations: Listing = ({ config }, names) =>
 
 const constraints: Listing = (source, names) =>
   names.length > 0
-    ? reject("usage: pcs constraint config")
+    ? throwPcsError("usage: pcs constraint config")
     : [locations, orders, colocations].flatMap((list) => list(source, []));
 
 const defaults = (...path: readonly string[]): Listing => ({ text }, names) => {

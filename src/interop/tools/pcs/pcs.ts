@@ -2,43 +2,50 @@
 import { parseTime } from "../../../config/mod.ts";
 import {
   checkUsage,
-  type CommandLine,
   findListing,
   findSubcommand,
   parseCommandLine,
   PCS_EDITS,
   PCS_LISTINGS,
+  type PcsCommandLine,
   type PcsEdit,
   PcsError,
   type PcsListing,
-  reject,
+  type PcsSubcommand,
+  type PcsSyntax,
   rejectUnsupported,
-  type Subcommand,
-  type Syntax,
+  throwPcsError,
 } from "../../convert/mod.ts";
 import type { ClusterConfig, Millis } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
 import { resourceNames } from "../../../views/status/mod.ts";
-import { shownConfig } from "../shown_config.ts";
-import { type Call, Exit, fail, type Outcome, withConfig, withStatus } from "../tool.ts";
-import { configIn, readBatch } from "./batch.ts";
+import { configForDisplay } from "../shown_config.ts";
+import {
+  failTool,
+  type ToolCall,
+  ToolExit,
+  type ToolOutcome,
+  withConfig,
+  withStatus,
+} from "../tool.ts";
+import { batchConfigOf, readBatch } from "./batch.ts";
 import { CLUSTER_COMMANDS } from "./cluster.ts";
 import { editBatch, editCluster, splitRuntimePart } from "./edit.ts";
-import { hostOf, valueOf } from "./host.ts";
+import { requirePcsHost, unwrapOrReject } from "./host.ts";
 import { LISTINGS } from "./listings.ts";
-import { QUERIES } from "./queries.ts";
-import { RUNTIME_COMMANDS } from "./runtime.ts";
+import { PCS_QUERIES } from "./queries.ts";
+import { PCS_RUNTIME_COMMANDS } from "./runtime.ts";
 
-const COMMANDS = { ...RUNTIME_COMMANDS, ...CLUSTER_COMMANDS, ...QUERIES };
+const COMMANDS = { ...PCS_RUNTIME_COMMANDS, ...CLUSTER_COMMANDS, ...PCS_QUERIES };
 
 /** As with pcs, the exit status of every failure is 1. */
-export async function pcs(call: Call): Promise<Outcome> {
+export async function pcs(call: ToolCall): Promise<ToolOutcome> {
   try {
     const outcome = await dispatch(withDefaultVerb(parseCommandLine(call.args)), call);
-    if (typeof outcome !== "number") return { ...outcome, failed: Exit.error };
-    return outcome === Exit.ok ? Exit.ok : Exit.error;
+    if (typeof outcome !== "number") return { ...outcome, failed: ToolExit.error };
+    return outcome === ToolExit.ok ? ToolExit.ok : ToolExit.error;
   } catch (error) {
-    if (error instanceof PcsError) return fail(call, Exit.error, error.message);
+    if (error instanceof PcsError) return failTool(call, ToolExit.error, error.message);
     throw error;
   }
 }
@@ -47,7 +54,7 @@ export async function pcs(call: Call): Promise<Outcome> {
  * Resolves `pcs resource` and `pcs stonith` without a verb, or with `show`, to `status` or
  * `config`. A batch file has no status, so `-f` selects `config`.
  */
-function withDefaultVerb({ words, options }: CommandLine): CommandLine {
+function withDefaultVerb({ words, options }: PcsCommandLine): PcsCommandLine {
   const [noun = "", verb = "status", ...rest] = words;
   if (!["resource", "stonith"].includes(noun) || !["status", "show"].includes(verb)) {
     return { words, options };
@@ -56,7 +63,7 @@ function withDefaultVerb({ words, options }: CommandLine): CommandLine {
   return { words: [noun, isConfig ? "config" : "status", ...rest], options };
 }
 
-async function dispatch(line: CommandLine, call: Call): Promise<Outcome> {
+async function dispatch(line: PcsCommandLine, call: ToolCall): Promise<ToolOutcome> {
   const { words, options } = line;
   const asksHelp = options.has("-h") || options.has("--help") || words.slice(0, 2).includes("help");
   if (asksHelp || words.length === 0) {
@@ -64,7 +71,7 @@ async function dispatch(line: CommandLine, call: Call): Promise<Outcome> {
       "hb supports these pcs commands:",
       ...usages(words.find((word) => word !== "help")),
     ]);
-    return asksHelp ? Exit.ok : Exit.error;
+    return asksHelp ? ToolExit.ok : ToolExit.error;
   }
   rejectUnsupported(line);
   const listing = findListing(line);
@@ -73,9 +80,9 @@ async function dispatch(line: CommandLine, call: Call): Promise<Outcome> {
   const runtime = findSubcommand(COMMANDS, line);
   const file = options.get("-f");
   if (file !== undefined) {
-    if (options.has("--wait")) reject("-f cannot be combined with --wait");
+    if (options.has("--wait")) throwPcsError("-f cannot be combined with --wait");
     if (runtime !== null && edit === null) {
-      reject(`pcs ${runtime.name} needs the running cluster; run it without -f`);
+      throwPcsError(`pcs ${runtime.name} needs the running cluster; run it without -f`);
     }
     return await editBatch(checked(edit ?? rejectUnknown(line), call), file, call);
   }
@@ -93,14 +100,17 @@ async function dispatch(line: CommandLine, call: Call): Promise<Outcome> {
   return await dispatch({ options, words: ["resource", "status", name] }, call);
 }
 
-function checked<Entry extends Syntax>(command: Subcommand<Entry>, call: Call): Subcommand<Entry> {
+function checked<Entry extends PcsSyntax>(
+  command: PcsSubcommand<Entry>,
+  call: ToolCall,
+): PcsSubcommand<Entry> {
   call.complain(checkUsage(command).map((warning) => `Warning: ${warning}`));
   return command;
 }
 
-function rejectUnknown({ words }: CommandLine): never {
+function rejectUnknown({ words }: PcsCommandLine): never {
   const length = /^(?:op|group|level|colocation|failcount)$/.test(words[1] ?? "") ? 3 : 2;
-  reject(
+  throwPcsError(
     `hb does not support pcs ${
       words.slice(0, length).join(" ")
     }; see pcs help, or use hb config edit`,
@@ -116,7 +126,7 @@ const usages = (noun: string | undefined): readonly string[] =>
   ].filter((usage) => noun === undefined || usage.split(" ")[0]?.split("|").includes(noun))
     .toSorted().map((usage) => `  pcs ${usage}`);
 
-async function list(listing: Subcommand<PcsListing>, call: Call): Promise<Outcome> {
+async function list(listing: PcsSubcommand<PcsListing>, call: ToolCall): Promise<ToolOutcome> {
   // Listings always include ids and expired constraints.
   checked({ ...listing, entry: { usage: "[NAME…] [--full] [--all] [--show-secrets]" } }, call);
   const { entry, words, options } = listing;
@@ -126,15 +136,15 @@ async function list(listing: Subcommand<PcsListing>, call: Call): Promise<Outcom
   const print = async (real: ClusterConfig, text: string, snapshot: Snapshot | null) => {
     // Only these listings print parameters, so the others need not wait for the agents' meta-data.
     const config = entry.endsWith("config")
-      ? await shownConfig(call, real, options.has("--show-secrets"))
+      ? await configForDisplay(call, real, options.has("--show-secrets"))
       : real;
     call.print(LISTINGS[entry]({ config, text, snapshot }, words));
-    return Exit.ok;
+    return ToolExit.ok;
   };
   const file = options.get("-f");
   if (file !== undefined) {
     const batch = await readBatch(file, call);
-    return await print(configIn(batch, file), batch.text, null);
+    return await print(batchConfigOf(batch, file), batch.text, null);
   }
   return await withConfig(
     call,
@@ -142,41 +152,41 @@ async function list(listing: Subcommand<PcsListing>, call: Call): Promise<Outcom
   );
 }
 
-async function change(command: Subcommand<PcsEdit>, call: Call): Promise<Outcome> {
-  const { words, hb } = splitRuntimePart(command, valueOf(await call.status()).snapshot);
+async function change(command: PcsSubcommand<PcsEdit>, call: ToolCall): Promise<ToolOutcome> {
+  const { words, hb } = splitRuntimePart(command, unwrapOrReject(await call.status()).snapshot);
   if (words.length === 0 && hb.length > 0) return { hb };
   const status = await withConfig(
     call,
     (config) => editCluster({ ...command, words }, config, call),
   );
-  return status === Exit.ok ? { hb } : status;
+  return status === ToolExit.ok ? { hb } : status;
 }
 
-function waitTimeOf({ options }: CommandLine): Millis | null {
+function waitTimeOf({ options }: PcsCommandLine): Millis | null {
   const given = options.get("--wait");
   if (given === undefined) return null;
   return parseTime((given || "60m").replace(/^\d+$/, "$&s").replace(/min$/, "m")) ||
-    reject(`invalid --wait time '${given}'; use a number of seconds`);
+    throwPcsError(`invalid --wait time '${given}'; use a number of seconds`);
 }
 
 /** Implements `--wait`. */
 async function finish(
-  outcome: Outcome,
-  command: Subcommand<Syntax>,
+  outcome: ToolOutcome,
+  command: PcsSubcommand<PcsSyntax>,
   timeout: Millis | null,
-  call: Call,
-): Promise<Outcome> {
+  call: ToolCall,
+): Promise<ToolOutcome> {
   if (timeout === null || !command.entry.usage.includes("--wait")) return outcome;
-  const host = hostOf(call);
+  const host = requirePcsHost(call);
   const status = typeof outcome === "number" ? outcome : await host.run(
     "hb" in outcome
       ? { hb: outcome.hb.map((words) => [...words, "--timeout", `${timeout}ms`]) }
       : outcome,
   );
-  if (status !== Exit.ok) return status;
+  if (status !== ToolExit.ok) return status;
   const problem = await host.awaitIdle(
     timeout,
     command.name === "resource create" ? command.words[0] : undefined,
   );
-  return problem === null ? Exit.ok : reject(`the change is active, but ${problem}`);
+  return problem === null ? ToolExit.ok : throwPcsError(`the change is active, but ${problem}`);
 }

@@ -1,47 +1,53 @@
 /** The pcs commands that list agents, or show the membership in Corosync's format. */
-import type { CommandLine } from "../../convert/mod.ts";
+import type { PcsCommandLine } from "../../convert/mod.ts";
 import type { ClusterConfig } from "../../../model/mod.ts";
 import type { NodeView, Snapshot } from "../../../engine/node/mod.ts";
-import { agentTitles, agentTypes, describeAgent, providers, STANDARDS } from "../agent_catalog.ts";
-import { type Call, Exit, withConfig } from "../tool.ts";
-import { valueOf } from "./host.ts";
-import type { RuntimeCommand } from "./runtime.ts";
+import {
+  AGENT_STANDARDS,
+  describeAgent,
+  listAgentTitles,
+  listAgentTypes,
+  listOcfProviders,
+} from "../agent_catalog.ts";
+import { type ToolCall, ToolExit, withConfig } from "../tool.ts";
+import { unwrapOrReject } from "./host.ts";
+import type { PcsRuntimeCommand } from "./runtime.ts";
 
 type Lines = readonly string[];
 
 const query = (
   usage: string,
-  lines: (line: CommandLine, call: Call) => Lines | Promise<Lines>,
-): RuntimeCommand => ({
+  lines: (line: PcsCommandLine, call: ToolCall) => Lines | Promise<Lines>,
+): PcsRuntimeCommand => ({
   usage,
   run: async (line, call) => {
     call.print(await lines(line, call));
-    return Exit.ok;
+    return ToolExit.ok;
   },
 });
 
-const agentList = (kind: "resource" | "stonith"): RuntimeCommand =>
+const agentList = (kind: "resource" | "stonith"): PcsRuntimeCommand =>
   query(
     "[FILTER] [--nodesc]",
     ({ words: [filter = ""], options }, call) =>
-      agentTitles(call, kind, filter, !options.has("--nodesc")),
+      listAgentTitles(call, kind, filter, !options.has("--nodesc")),
   );
 
-const description = (prefix: string): RuntimeCommand =>
+const description = (prefix: string): PcsRuntimeCommand =>
   query(
     "AGENT [--full]",
     ({ words: [name], options }, call) => describeAgent(call, prefix + name, options.has("--full")),
   );
 
-const ofSnapshot = (lines: (snapshot: Snapshot) => Lines): RuntimeCommand =>
-  query("", async (_, call) => lines(valueOf(await call.status()).snapshot));
+const snapshotQuery = (lines: (snapshot: Snapshot) => Lines): PcsRuntimeCommand =>
+  query("", async (_, call) => lines(unwrapOrReject(await call.status()).snapshot));
 
-const ofConfig = (lines: (config: ClusterConfig) => Lines): RuntimeCommand => ({
+const configQuery = (lines: (config: ClusterConfig) => Lines): PcsRuntimeCommand => ({
   usage: "",
   run: (_, call) =>
     withConfig(call, (config) => {
       call.print(lines(config));
-      return Exit.ok;
+      return ToolExit.ok;
     }),
 });
 
@@ -105,17 +111,20 @@ const clusterConfig = ({ name, nodes, links, deadtime }: ClusterConfig): Lines =
   `  token: ${deadtime}`,
 ];
 
-export const QUERIES: Readonly<Record<string, RuntimeCommand>> = {
-  "resource standards": query("", () => STANDARDS),
-  "resource providers": query("", (_, call) => providers(call)),
-  "resource agents": query("[STANDARD:PROVIDER]", ({ words }, call) => agentTypes(call, words[0])),
+export const PCS_QUERIES: Readonly<Record<string, PcsRuntimeCommand>> = {
+  "resource standards": query("", () => AGENT_STANDARDS),
+  "resource providers": query("", (_, call) => listOcfProviders(call)),
+  "resource agents": query(
+    "[STANDARD:PROVIDER]",
+    ({ words }, call) => listAgentTypes(call, words[0]),
+  ),
   "resource list": agentList("resource"),
   "stonith list": agentList("stonith"),
   "resource describe": description(""),
   "stonith describe": description("stonith:"),
-  "status corosync": ofSnapshot((snapshot) => ["", ...membership(snapshot)]),
-  "status quorum": ofSnapshot(quorumStatus),
-  "quorum status": ofSnapshot(quorumStatus),
-  "cluster config": ofConfig(clusterConfig),
-  "cluster config show": ofConfig(clusterConfig),
+  "status corosync": snapshotQuery((snapshot) => ["", ...membership(snapshot)]),
+  "status quorum": snapshotQuery(quorumStatus),
+  "quorum status": snapshotQuery(quorumStatus),
+  "cluster config": configQuery(clusterConfig),
+  "cluster config show": configQuery(clusterConfig),
 };

@@ -1,56 +1,56 @@
 /** The pcs commands that act on the running cluster instead of editing its configuration. */
 import {
-  type CommandLine,
-  reject,
+  type PcsCommandLine,
+  type PcsSubcommand,
+  type PcsSyntax,
   requirePairs,
-  type Subcommand,
-  type Syntax,
+  throwPcsError,
 } from "../../convert/mod.ts";
-import { type Millis, stripNumber } from "../../../model/mod.ts";
+import { type Millis, stripInstanceSuffix } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
-import { clear } from "../ban.ts";
-import { type Call, Exit, type Outcome, withStatus } from "../tool.ts";
+import { clearMovesAndBans } from "../ban.ts";
+import { type ToolCall, ToolExit, type ToolOutcome, withStatus } from "../tool.ts";
 import { pushBatch, saveBatch } from "./batch.ts";
 import { STATUS_COMMANDS } from "./status.ts";
 
-export interface RuntimeCommand extends Syntax {
+export interface PcsRuntimeCommand extends PcsSyntax {
   /**
    * Set if the command implements `--wait` itself, using `timeout`. For other commands, pcs waits
    * until the cluster is idle.
    */
   readonly waitsItself?: true;
   readonly run: (
-    command: Subcommand<Syntax>,
-    call: Call,
+    command: PcsSubcommand<PcsSyntax>,
+    call: ToolCall,
     timeout: Millis | null,
-  ) => Outcome | Promise<Outcome>;
+  ) => ToolOutcome | Promise<ToolOutcome>;
 }
 
 type Commands = readonly (readonly string[])[];
 
-const byHb = (usage: string, commands: (line: CommandLine) => Commands): RuntimeCommand => ({
+const byHb = (usage: string, commands: (line: PcsCommandLine) => Commands): PcsRuntimeCommand => ({
   usage,
   run: (line) => ({ hb: commands(line) }),
 });
 
 const withSnapshot = (
   usage: string,
-  commands: (line: CommandLine, snapshot: Snapshot) => Commands,
-): RuntimeCommand => ({
+  commands: (line: PcsCommandLine, snapshot: Snapshot) => Commands,
+): PcsRuntimeCommand => ({
   usage,
   run: (line, call) => withStatus(call, ({ snapshot }) => ({ hb: commands(line, snapshot) })),
 });
 
 const unitOf = (id: string | undefined, { units }: Snapshot) =>
   units.find(({ name, clone, resources }) =>
-    [name, clone?.of, ...resources.flatMap(({ id }) => [id, stripNumber(id)])].includes(id)
-  ) ?? reject(`resource '${id}' does not exist`);
+    [name, clone?.of, ...resources.flatMap(({ id }) => [id, stripInstanceSuffix(id)])].includes(id)
+  ) ?? throwPcsError(`resource '${id}' does not exist`);
 
 /**
  * Builds a command that runs `hb VERB` for each resource. It checks all names first, so that a typo
  * changes nothing.
  */
-const forResources = (verb: string): RuntimeCommand =>
+const forResources = (verb: string): PcsRuntimeCommand =>
   withSnapshot("RESOURCE… [--wait]", ({ words }, snapshot) => {
     words.forEach((id) => unitOf(id, snapshot));
     return words.map((id) => [verb, id]);
@@ -58,14 +58,14 @@ const forResources = (verb: string): RuntimeCommand =>
 
 function checkNodes(names: readonly string[], { nodes }: Snapshot): void {
   const unknown = names.find((word) => nodes.every(({ name }) => name !== word));
-  if (unknown !== undefined) reject(`node '${unknown}' does not exist`);
+  if (unknown !== undefined) throwPcsError(`node '${unknown}' does not exist`);
 }
 
-const forNodes = (...verb: readonly string[]): RuntimeCommand =>
+const forNodes = (...verb: readonly string[]): PcsRuntimeCommand =>
   withSnapshot(
     `[NODE…] [--all]${verb[0] === "standby" ? " [--force]" : ""} [--wait]`,
     ({ words, options }, snapshot) => {
-      if (options.has("--all") && words.length > 0) reject("specify either nodes or --all");
+      if (options.has("--all") && words.length > 0) throwPcsError("specify either nodes or --all");
       checkNodes(words, snapshot);
       const nodes = options.has("--all")
         ? snapshot.nodes.filter(({ witness }) => !witness).map(({ name }) => name)
@@ -85,13 +85,13 @@ const forNodes = (...verb: readonly string[]): RuntimeCommand =>
     },
   );
 
-const nodeValues = (kind: "permanent" | "utilization"): RuntimeCommand => ({
+const nodeValues = (kind: "permanent" | "utilization"): PcsRuntimeCommand => ({
   usage: "[NODE] [NAME=VALUE…] [--name NAME]",
   run: ({ words: [node, ...rest], options }, call) =>
     withStatus(call, ({ snapshot }) => {
       checkNodes(node === undefined ? [] : [node], snapshot);
       if (node !== undefined && rest.length > 0) {
-        if (options.has("--name")) reject("--name applies only to the listing");
+        if (options.has("--name")) throwPcsError("--name applies only to the listing");
         const command = ["attribute", ...kind === "utilization" ? ["--utilization"] : []];
         return {
           hb: [...requirePairs(rest)].map(([name, value]) =>
@@ -109,7 +109,7 @@ const nodeValues = (kind: "permanent" | "utilization"): RuntimeCommand => ({
         if (pairs.length === 0 || name !== (node ?? name)) continue;
         call.print(` ${name}: ${pairs.map((pair) => pair.join("=")).join(" ")}`);
       }
-      return Exit.ok;
+      return ToolExit.ok;
     }),
 });
 
@@ -121,7 +121,7 @@ function splitOperands(
   return [names, requirePairs(words.filter((word) => word.includes("=")), [key]).get(key)];
 }
 
-const onFailures = (verb: string): RuntimeCommand =>
+const onFailures = (verb: string): PcsRuntimeCommand =>
   byHb("[RESOURCE] [node=NODE] [--node NODE]", ({ words, options }) => {
     const [names, node = options.get("--node") ?? names[1]] = splitOperands(words, "node");
     return [[verb, ...names.slice(0, 1), ...node === undefined ? [] : ["--node", node]]];
@@ -140,15 +140,15 @@ function lifetimeOf(duration: string): string {
   );
   return seconds > 0
     ? `${seconds}s`
-    : reject("invalid lifetime; use a duration such as PT30M or P2D");
+    : throwPcsError("invalid lifetime; use a duration such as PT30M or P2D");
 }
 
-const passedOn = (
-  options: CommandLine["options"],
+const forwardedFlags = (
+  options: PcsCommandLine["options"],
   ...flags: readonly string[]
 ): readonly string[] => flags.filter((flag) => options.has(flag));
 
-export const RUNTIME_COMMANDS: Readonly<Record<string, RuntimeCommand>> = {
+export const PCS_RUNTIME_COMMANDS: Readonly<Record<string, PcsRuntimeCommand>> = {
   ...STATUS_COMMANDS,
   "cluster verify": byHb("", () => [["check"]]),
   "cluster cib": { usage: "[FILE] [scope=SECTION] [--config] [--show-secrets]", run: saveBatch },
@@ -163,16 +163,16 @@ export const RUNTIME_COMMANDS: Readonly<Record<string, RuntimeCommand>> = {
     ({ words, options }, snapshot) => {
       const [names, lifetime] = splitOperands(words, "lifetime");
       if (lifetime !== undefined) {
-        reject(
+        throwPcsError(
           "a move leaves no constraint that could expire; use pcs resource ban with lifetime=",
         );
       }
       if (options.has("--promoted") && !unitOf(names[0], snapshot).clone?.promotable) {
-        reject(
+        throwPcsError(
           "--promoted requires a promotable clone",
         );
       }
-      return [["move", ...names, ...passedOn(options, "--force")]];
+      return [["move", ...names, ...forwardedFlags(options, "--force")]];
     },
   ),
   "resource ban": byHb(
@@ -183,14 +183,14 @@ export const RUNTIME_COMMANDS: Readonly<Record<string, RuntimeCommand>> = {
         "ban",
         ...names,
         ...lifetime === undefined ? [] : ["--for", lifetimeOf(lifetime)],
-        ...passedOn(line.options, "--promoted", "--force"),
+        ...forwardedFlags(line.options, "--promoted", "--force"),
       ]];
     },
   ),
   "resource clear": {
     usage: "RESOURCE [NODE] [--promoted] [--wait]",
     run: ({ words: [name = "", node], options }, call) =>
-      clear(name, node, options.has("--promoted"), call),
+      clearMovesAndBans(name, node, options.has("--promoted"), call),
   },
   "resource cleanup|refresh": onFailures("cleanup"),
   "resource failcount reset": onFailures("cleanup"),
@@ -203,7 +203,9 @@ export const RUNTIME_COMMANDS: Readonly<Record<string, RuntimeCommand>> = {
   "node utilization": nodeValues("utilization"),
   // As in pcs, this only ends wait_for_all. It does not give quorum to a minority.
   "quorum unblock": withSnapshot("[--force]", ({ options }, { quorum: { waitsFor } }) => {
-    if (waitsFor.length === 0) reject("cluster is not waiting for nodes to establish quorum");
+    if (waitsFor.length === 0) {
+      throwPcsError("cluster is not waiting for nodes to establish quorum");
+    }
     return [["fence", "confirm", ...waitsFor, ...options.has("--force") ? ["--yes"] : []]];
   }),
   "stonith fence": byHb(

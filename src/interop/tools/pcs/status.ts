@@ -1,17 +1,22 @@
 /** The status commands of pcs, as pcs 0.11.5 prints them. */
-import { reject, requirePairs, type Subcommand, type Syntax } from "../../convert/mod.ts";
+import {
+  type PcsSubcommand,
+  type PcsSyntax,
+  requirePairs,
+  throwPcsError,
+} from "../../convert/mod.ts";
 import { printableData } from "../../../base/mod.ts";
-import { connectionErrors, crmMon, NO_LAUNCHER } from "../crm_mon.ts";
-import { DEFAULT_SECTIONS, type Section } from "../mon/sections.ts";
-import { monText, resourceList } from "../mon/text.ts";
-import { type Filter, type MonNode, type MonView, monView } from "../mon/view.ts";
-import { type Call, Exit, type Outcome } from "../tool.ts";
-import { hostOf } from "./host.ts";
+import { connectionErrors, crmMon, NOT_RUNNING_ERROR } from "../crm_mon.ts";
+import { DEFAULT_MON_SECTIONS, type MonSection } from "../mon/sections.ts";
+import { monResourceLines, monText } from "../mon/text.ts";
+import { type MonFilter, type MonNode, type MonView, monView } from "../mon/view.ts";
+import { type ToolCall, ToolExit, type ToolOutcome } from "../tool.ts";
+import { requirePcsHost } from "./host.ts";
 
-type Command = Subcommand<Syntax>;
+type Command = PcsSubcommand<PcsSyntax>;
 
-interface StatusCommand extends Syntax {
-  readonly run: (command: Command, call: Call) => Promise<Outcome>;
+interface StatusCommand extends PcsSyntax {
+  readonly run: (command: Command, call: ToolCall) => Promise<ToolOutcome>;
 }
 
 const NOT_RUNNING = "Error: error running crm_mon, is pacemaker running?";
@@ -21,25 +26,25 @@ const indented = (lines: readonly string[], indent = "  "): readonly string[] =>
 
 /** Returns the view, or prints `failure` and returns null. */
 async function viewOf(
-  call: Call,
+  call: ToolCall,
   failure: (errors: readonly string[]) => readonly string[],
-  filter: Filter = {},
+  filter: MonFilter = {},
 ): Promise<MonView | null> {
-  const document = await call.status(NO_LAUNCHER);
+  const document = await call.status(NOT_RUNNING_ERROR);
   if (document.ok) return monView(printableData(document.value), filter);
   call.complain(failure(connectionErrors(document.problem)));
   return null;
 }
 
-const FULL: readonly Section[] = ["attributes", "failcounts", "fencing-succeeded"];
+const FULL: readonly MonSection[] = ["attributes", "failcounts", "fencing-succeeded"];
 
-async function fullStatus({ options }: Command, call: Call): Promise<number> {
+async function fullStatus({ options }: Command, call: ToolCall): Promise<number> {
   const view = await viewOf(call, (errors) => [NOT_RUNNING, ...indented(errors)]);
-  if (view === null) return Exit.error;
+  if (view === null) return ToolExit.error;
   const detail = options.has("--full");
-  const sections = new Set([...DEFAULT_SECTIONS, ...detail ? FULL : []]);
+  const sections = new Set([...DEFAULT_MON_SECTIONS, ...detail ? FULL : []]);
   // hb replaces corosync, pacemaker and pcsd, so all three are shown with the state of hb.service.
-  const link = await hostOf(call).readFile(ENABLED_UNIT);
+  const link = await requirePcsHost(call).readFile(ENABLED_UNIT);
   const state = `active/${link.ok ? "enabled" : "disabled"}`;
   call.tabulate([
     `Cluster name: ${view.snapshot.cluster}`,
@@ -50,7 +55,7 @@ async function fullStatus({ options }: Command, call: Call): Promise<number> {
     "Daemon Status:",
     ...["corosync", "pacemaker", "pcsd"].map((name) => `  ${name}: ${state}`),
   ]);
-  return Exit.ok;
+  return ToolExit.ok;
 }
 
 /** `systemctl enable hb` creates this link. */
@@ -77,13 +82,13 @@ const pcsdStatus = ({ nodes }: MonView): readonly string[] => [
   ...nodes.map((node) => `  ${node.name}: ${isReachable(node) ? "Online" : "Offline"}`),
 ];
 
-async function clusterStatus(_: Command, call: Call): Promise<number> {
+async function clusterStatus(_: Command, call: ToolCall): Promise<number> {
   const view = await viewOf(call, () => ["Error: cluster is not currently running on this node"]);
-  if (view === null) return Exit.error;
-  const sections = new Set<Section>(["stack", "dc", "times", "counts", "nodes"]);
+  if (view === null) return ToolExit.error;
+  const sections = new Set<MonSection>(["stack", "dc", "times", "counts", "nodes"]);
   const lines = monText(view, { sections }).filter((line) => line !== "");
   call.print(["Cluster Status:", ...indented(lines, " "), ...pcsdStatus(view)]);
-  return Exit.ok;
+  return ToolExit.ok;
 }
 
 const NODE_LISTS: Readonly<Record<string, (node: MonNode) => boolean>> = {
@@ -95,9 +100,9 @@ const NODE_LISTS: Readonly<Record<string, (node: MonNode) => boolean>> = {
   "Offline": (node) => !node.online,
 };
 
-async function nodeStatus({ words: [kind] }: Command, call: Call): Promise<number> {
+async function nodeStatus({ words: [kind] }: Command, call: ToolCall): Promise<number> {
   const view = await viewOf(call, () => [NOT_RUNNING]);
-  if (view === null) return Exit.error;
+  if (view === null) return ToolExit.error;
   const lists = (tests: typeof NODE_LISTS, nodes: readonly MonNode[]): readonly string[] =>
     Object.entries(tests).map(([title, test]) =>
       [` ${title}:`, ...nodes.filter(test).map(({ name }) => name)].join(" ")
@@ -116,25 +121,25 @@ async function nodeStatus({ words: [kind] }: Command, call: Call): Promise<numbe
   if (kind === "config") call.print(["Corosync Nodes:", names, "Pacemaker Nodes:", names]);
   else if (kind === "corosync") call.print(corosync);
   else call.print(kind === "both" ? [...corosync, ...pacemaker] : pacemaker);
-  return Exit.ok;
+  return ToolExit.ok;
 }
 
 const resourceStatus = (isStonith: boolean): StatusCommand => ({
   usage: `[${isStonith ? "DEVICE" : "RESOURCE"}] [node=NODE] [--hide-inactive]`,
   run: async ({ words, options }, call) => {
     const [resource, ...others] = words.filter((word) => !word.includes("="));
-    if (others.length > 0) reject("specify only one resource");
+    if (others.length > 0) throwPcsError("specify only one resource");
     const node = requirePairs(words.filter((word) => word.includes("=")), ["node"]).get("node");
     const subject = resource === undefined ? "cluster status" : `status of '${resource}'`;
     const failure = `Error: unable to get ${subject} from crm_mon`;
     const view = await viewOf(call, (errors) => [failure, ...errors], { resource, node });
-    if (view === null) return Exit.error;
+    if (view === null) return ToolExit.error;
     const inactive = !options.has("--hide-inactive");
     if (resource !== undefined && node === undefined && inactive && view.units.length === 0) {
       call.complain(`Error: resource or tag id '${resource}' not found`);
-      return Exit.error;
+      return ToolExit.error;
     }
-    const all = resourceList(view, { inactive });
+    const all = monResourceLines(view, { inactive });
     const lines = all.filter((line) =>
       resource !== undefined || line.includes("(stonith:") === isStonith
     );
@@ -142,12 +147,12 @@ const resourceStatus = (isStonith: boolean): StatusCommand => ({
       ? "No active resources"
       : `NO ${isStonith ? "stonith devices" : "resources"} configured`;
     call.tabulate(lines.length > 0 ? lines : [none]);
-    return Exit.ok;
+    return ToolExit.ok;
   },
 });
 
 /** The XML goes to standard error if crm_mon fails, as in pcs. */
-async function xmlStatus(_: Command, call: Call): Promise<Outcome> {
+async function xmlStatus(_: Command, call: ToolCall): Promise<ToolOutcome> {
   const args = ["--one-shot", "--inactive", "--output-as", "xml"];
   return await crmMon({ ...call, name: "/usr/sbin/crm_mon", args, print: call.complain });
 }

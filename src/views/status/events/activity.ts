@@ -10,7 +10,7 @@ import { doubtOn } from "../text/rows.ts";
 import { activeNodesOf, promotedOn } from "../queries.ts";
 
 /** The retention period of the activity history. */
-export const ACTIVITY_KEPT: Millis = 86_400_000;
+export const ACTIVITY_RETENTION: Millis = 86_400_000;
 
 /** The limit per unit. A flapping unit loses its oldest spans. */
 const MAX_SPANS = 200;
@@ -30,56 +30,59 @@ export const ACTIVITY = v.pipe(
   v.maxLength(MAX_UNITS),
 );
 
-export type Activity = Readonly<v.InferOutput<typeof ACTIVITY>>;
-export type Span = Readonly<v.InferOutput<typeof SPAN>>;
+export type ActivityHistory = Readonly<v.InferOutput<typeof ACTIVITY>>;
+export type ActivitySpan = Readonly<v.InferOutput<typeof SPAN>>;
 
 /**
  * Returns the activity history extended by this snapshot.
  * @param maxGap the longest interval between two snapshots that still counts as continuous.
  */
-export const withLook = (
-  before: Activity,
+export const recordActivity = (
+  before: ActivityHistory,
   snapshot: Snapshot,
   now: WallTime,
-  patience: Millis,
-): Activity =>
-  snapshot.units.filter(hasOneHolder).slice(0, MAX_UNITS).map((unit) => {
+  maxGap: Millis,
+): ActivityHistory =>
+  snapshot.units.filter(canFailOver).slice(0, MAX_UNITS).map((unit) => {
     const known = before.find(({ unit: name }) => name === unit.name)?.spans ?? [];
-    return { unit: unit.name, spans: withSpan(known, holding(unit, snapshot), now, patience) };
+    return {
+      unit: unit.name,
+      spans: withSpan(known, activeOrPromotedNodes(unit, snapshot), now, maxGap),
+    };
   });
 
 /** Excludes clones that are not promotable, because they run on all nodes and never fail over. */
-const hasOneHolder = ({ clone }: UnitView): boolean => clone === null || clone.promotable;
+const canFailOver = ({ clone }: UnitView): boolean => clone === null || clone.promotable;
 
 /**
  * The unit's active nodes, or its promoted nodes if it is promotable. Null if the state is unknown.
  */
-export function holding(unit: UnitView, snapshot: Snapshot): Span["on"] {
-  const holders = unit.clone?.promotable
+export function activeOrPromotedNodes(unit: UnitView, snapshot: Snapshot): ActivitySpan["on"] {
+  const activeNodes = unit.clone?.promotable
     ? promotedOn(unit, snapshot)
     : activeNodesOf(unit, snapshot);
-  if (holders.length > 0) return [...holders];
+  if (activeNodes.length > 0) return [...activeNodes];
   return unit.resources.some((resource) => doubtOn(resource, snapshot) !== null) ? null : [];
 }
 
 function withSpan(
-  known: readonly Span[],
-  on: Span["on"],
+  known: readonly ActivitySpan[],
+  on: ActivitySpan["on"],
   now: WallTime,
-  patience: Millis,
-): Span[] {
+  maxGap: Millis,
+): ActivitySpan[] {
   // The clock may have been set back.
-  const spans = known.filter(({ from, to }) => from < now && to > now - ACTIVITY_KEPT)
+  const spans = known.filter(({ from, to }) => from < now && to > now - ACTIVITY_RETENTION)
     .map((span) => ({ ...span, to: Math.min(span.to, now) }));
   const last = spans.at(-1);
-  if (last === undefined || now - last.to > patience) return keepLatest([...spans, at(now, on)]);
+  if (last === undefined || now - last.to > maxGap) return keepLatest([...spans, at(now, on)]);
   const extended = [...spans.slice(0, -1), { ...last, to: now }];
   return isSame(last.on, on) ? extended : keepLatest([...extended, at(now, on)]);
 }
 
-const at = (now: WallTime, on: Span["on"]): Span => ({ from: now, to: now, on });
+const at = (now: WallTime, on: ActivitySpan["on"]): ActivitySpan => ({ from: now, to: now, on });
 
-const keepLatest = (spans: Span[]): Span[] => spans.slice(-MAX_SPANS);
+const keepLatest = (spans: ActivitySpan[]): ActivitySpan[] => spans.slice(-MAX_SPANS);
 
-const isSame = (one: Span["on"], other: Span["on"]): boolean =>
+const isSame = (one: ActivitySpan["on"], other: ActivitySpan["on"]): boolean =>
   one?.join("\n") === other?.join("\n");

@@ -34,10 +34,10 @@ function factsOf(event: Event, snapshot: Snapshot): Facts | null {
   const self = selfOf(snapshot)?.name ?? "";
   switch (event.kind) {
     case "peerAlive":
-      return ofNode(event.node, "member", snapshot);
+      return nodeAlert(event.node, "member", snapshot);
     case "peerDead":
     case "peerLeft":
-      return ofNode(event.node, "lost", snapshot);
+      return nodeAlert(event.node, "lost", snapshot);
     case "operation": {
       const { resource, action, good, meaning, reason, took, failure } = event;
       if (action === "probe" || (action === "monitor" && good)) return null;
@@ -109,19 +109,19 @@ function factsOf(event: Event, snapshot: Snapshot): Facts | null {
       };
     }
     case "fenced":
-      return ofFencing(event.node, `Operation ${event.action} of ${event.node}`, "OK");
+      return fencingAlert(event.node, `Operation ${event.action} of ${event.node}`, "OK");
     case "fencingFailed":
-      return ofFencing(event.node, `Fencing of ${event.node}`, event.why);
+      return fencingAlert(event.node, `Fencing of ${event.node}`, event.why);
     default:
       return null;
   }
 }
 
-const ofNode = (node: NodeName, desc: string, snapshot: Snapshot): Facts | null =>
-  isTeller(node, snapshot) ? { kind: "node", facts: { node, desc } } : null;
+const nodeAlert = (node: NodeName, desc: string, snapshot: Snapshot): Facts | null =>
+  isAlertSender(node, snapshot) ? { kind: "node", facts: { node, desc } } : null;
 
 /** Only the DC has fencing events, so these alerts need no deduplication. */
-const ofFencing = (node: NodeName, what: string, outcome: string): Facts => ({
+const fencingAlert = (node: NodeName, what: string, outcome: string): Facts => ({
   kind: "fencing",
   facts: {
     node,
@@ -135,7 +135,7 @@ const ofFencing = (node: NodeName, what: string, outcome: string): Facts => ({
  * All nodes see a membership event, so only the first online node other than the subject sends the
  * alert. This avoids duplicates.
  */
-function isTeller(subject: NodeName, snapshot: Snapshot): boolean {
+function isAlertSender(subject: NodeName, snapshot: Snapshot): boolean {
   const first = snapshot.nodes.find((node) => isUp(node) && node.name !== subject);
   return first !== undefined && first === selfOf(snapshot);
 }

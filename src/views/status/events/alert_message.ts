@@ -3,18 +3,18 @@ import { printable } from "../../../base/mod.ts";
 import type { Alert } from "./alert.ts";
 
 /** An alert whose `facts` include the time, under Pacemaker's names such as `timestamp`. */
-type Told = Pick<Alert, "facts" | "kind" | "text">;
+type TimestampedAlert = Pick<Alert, "facts" | "kind" | "text">;
 
 /**
  * The JSON body of a webhook: `text`, which Slack and Mattermost display, and all alert variables.
  * Angle brackets in `text` are replaced, so agent output cannot notify a channel (`<!channel>`) or
  * disguise a link.
  */
-export const webhookBody = ({ kind, facts, text }: Told): string =>
+export const webhookBody = ({ kind, facts, text }: TimestampedAlert): string =>
   JSON.stringify({ text: text.replaceAll("<", "‹").replaceAll(">", "›"), kind, ...facts });
 
 /** The command that shows the details for each kind of alert. */
-const LOOK: Readonly<Record<Alert["kind"], string>> = {
+const DETAILS_COMMAND: Readonly<Record<Alert["kind"], string>> = {
   node: "hb status",
   resource: "hb status -rf",
   fencing: "hb status -m",
@@ -26,7 +26,10 @@ const MAX_SUBJECT = 200;
 /**
  * Formats an email for `sendmail -t`, which adds the sender and date. Sources: RFC 5322, RFC 3834.
  */
-export function mailOf({ kind, facts, text }: Told, to: readonly string[]): string {
+export function formatAlertMail(
+  { kind, facts, text }: TimestampedAlert,
+  to: readonly string[],
+): string {
   const { node = "", rsc, timestamp = "" } = facts;
   const subject = text.replaceAll(/[^ -~]/gu, "?").slice(0, MAX_SUBJECT);
   return [
@@ -45,7 +48,7 @@ export function mailOf({ kind, facts, text }: Told, to: readonly string[]): stri
     "",
     "For details, run on any node:",
     "",
-    `    ${LOOK[kind]}`,
+    `    ${DETAILS_COMMAND[kind]}`,
     "    hb history",
     "",
   ].join("\n");

@@ -1,5 +1,5 @@
 /** Every event as one plain sentence: for the log, the status and the page alike. */
-import { own } from "../../../base/mod.ts";
+import { getOwn } from "../../../base/mod.ts";
 import { addressHoldText, formatMillis, formatScore } from "../../../model/mod.ts";
 import type { Event } from "../../../engine/node/mod.ts";
 import { describeUnreachable } from "../warnings/external_checks.ts";
@@ -24,7 +24,7 @@ const warning = (text: string): Description => ({ level: "warning", text });
 const error = (text: string): Description => ({ level: "error", text });
 
 export function describe(event: Event): Description {
-  const sentence = own(SENTENCES, event.kind) as ((event: Event) => Description) | undefined;
+  const sentence = getOwn(SENTENCES, event.kind) as ((event: Event) => Description) | undefined;
   // A command may ask the daemon of a later hb.
   return sentence?.(event) ??
     info(`Unknown event: ${event.kind} (not supported by this hb version)`);

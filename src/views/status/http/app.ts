@@ -1,6 +1,6 @@
 /** The read-only HTTP endpoint: a function from Request to Response, served by `io`. */
 import { type Context, Hono } from "hono";
-import { describeBug, type Lines, printableJson, printableLines } from "../../../base/mod.ts";
+import { describeBug, printableJson, printableLines, type TextLines } from "../../../base/mod.ts";
 import { describe } from "../events/describe.ts";
 import type { StatusDocument } from "../document.ts";
 import { renderHaClusterMetrics } from "../metrics/ha_cluster_metrics.ts";
@@ -174,7 +174,7 @@ function answer(context: Asked, findings: Findings): Response {
 /** Writes all text but the page and the metrics, made printable. */
 const answerText = (
   context: Context,
-  lines: Lines,
+  lines: TextLines,
   status: 200 | 404 | 405 | 500 | 503 = 200,
   headers: Readonly<Record<string, string>> = {},
 ): Response => context.text(`${printableLines(lines).join("\n")}\n`, status, headers);

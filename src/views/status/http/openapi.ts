@@ -5,7 +5,7 @@
  * those that are described here. A script may rely on them as long as `format` is the same number. All
  * other fields may change with any version, and new ones may come.
  */
-import type { Standing } from "../../../engine/node/mod.ts";
+import type { NodeStatus } from "../../../engine/node/mod.ts";
 import type { Warning } from "../document.ts";
 
 /** Changes when a field that is described here goes away, or means something else. */
@@ -34,7 +34,7 @@ const fields = (properties: Readonly<Record<string, Schema>>): Schema => ({
   properties,
 });
 
-const STANDINGS: readonly Standing[] = [
+const STANDINGS: readonly NodeStatus[] = [
   "online",
   "standby",
   "maintenance",

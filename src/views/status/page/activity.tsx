@@ -2,7 +2,7 @@
 // deno-lint-ignore-file jsx-key -- the page is made as a string, and never updated here
 import type { WallTime } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
-import { ACTIVITY_KEPT, type Span } from "../events/activity.ts";
+import { ACTIVITY_RETENTION, type ActivitySpan } from "../events/activity.ts";
 import { formatAge } from "../format.ts";
 import type { Screen } from "../text/section.ts";
 
@@ -59,8 +59,8 @@ export function ActivityStrips({ screen: { document } }: { screen: Screen }) {
 }
 
 interface PartOf {
-  readonly span: Span;
-  readonly next: Span | undefined;
+  readonly span: ActivitySpan;
+  readonly next: ActivitySpan | undefined;
   readonly end: WallTime;
   readonly unit: string;
   readonly snapshot: Snapshot;
@@ -68,8 +68,9 @@ interface PartOf {
 
 function Part({ span: { from, to, on }, next, end, unit, snapshot }: PartOf) {
   if (on === null) return null;
-  const start = end - ACTIVITY_KEPT;
-  const percent = (at: WallTime) => Math.max(0, Math.min(100, (at - start) / ACTIVITY_KEPT * 100));
+  const start = end - ACTIVITY_RETENTION;
+  const percent = (at: WallTime) =>
+    Math.max(0, Math.min(100, (at - start) / ACTIVITY_RETENTION * 100));
   // The last span goes on to the edge, which is up to one step ahead.
   const until = next === undefined && end - to <= 2 * STEP ? end : to;
   const [x, width] = [percent(from), percent(until) - percent(from)];
@@ -93,7 +94,7 @@ const mostOf = (name: string, { units }: Snapshot): number =>
   units.find((unit) => unit.name === name)?.clone?.promotedMax || 1;
 
 /** The latest first, as one who cannot see the strip wants it. */
-const inWords = (unit: string, spans: readonly Span[]): string =>
+const inWords = (unit: string, spans: readonly ActivitySpan[]): string =>
   `${unit}: ${
     spans.toReversed().slice(0, 5).map(({ from, to, on }) =>
       `${on === null ? "unknown" : on.length === 0 ? "nowhere" : on.join(" and ")} for ${

@@ -1,9 +1,9 @@
 /** The shape of each state, so that nobody has to tell colours apart: in the page and in its icon. */
-import type { Condition } from "../../crm_mon/mod.ts";
+import type { RowCondition } from "../../crm_mon/mod.ts";
 import type { Headline } from "../headline.ts";
 import type { Warning } from "../document.ts";
 
-export type Tone = Condition | "note";
+export type Tone = RowCondition | "note";
 
 /** In a square of 16: a ring with a tick, a triangle, an octagon with a cross, a ring, two bars. */
 const SHAPES: Readonly<Record<Tone, string>> = {

@@ -1,6 +1,6 @@
 /** A card for each node: its state, what it runs, and what is special about it. */
 // deno-lint-ignore-file jsx-key -- the page is made as a string, and never updated here
-import { nodeCondition, type NodeRow, nodeWord, resourcesIn } from "../../crm_mon/mod.ts";
+import { nodeCondition, type NodeRow, nodeStateLabel, resourceRowsIn } from "../../crm_mon/mod.ts";
 import { isReady } from "../warnings/failover.ts";
 import { isMember } from "../queries.ts";
 import type { Screen } from "../text/section.ts";
@@ -28,7 +28,7 @@ interface NodeOf {
 function Node({ row, screen: { rows, document } }: NodeOf) {
   const { snapshot, madeBy } = document;
   const node = snapshot.nodes.find(({ name }) => name === row.name);
-  const runs = rows.units.flatMap(resourcesIn).filter(({ nodes }) => nodes.includes(row.name))
+  const runs = rows.units.flatMap(resourceRowsIn).filter(({ nodes }) => nodes.includes(row.name))
     .map(({ id }) => id);
   const more = runs.length - NAMED;
   const duties = [
@@ -44,7 +44,7 @@ function Node({ row, screen: { rows, document } }: NodeOf) {
       <h3>
         <Mark tone={condition} /> {row.name}
       </h3>
-      <b class={condition}>{nodeWord(row)}</b>
+      <b class={condition}>{nodeStateLabel(row)}</b>
       <p>
         {runs.length > 0
           ? `runs ${runs.slice(0, NAMED).join(", ")}${more > 0 ? ` and ${more} more` : ""}`

@@ -7,8 +7,8 @@
 // deno-lint-ignore-file jsx-key -- the page is made as a string, and never updated here
 import { createHash } from "node:crypto";
 import { raw } from "hono/html";
-import { FAULT_WORDS, holdersIn } from "../../../config/mod.ts";
-import { DISABLED } from "../../crm_mon/mod.ts";
+import { FAULT_DESCRIPTIONS, summarizeGuarantee } from "../../../config/mod.ts";
+import { MAINTENANCE_BANNER } from "../../crm_mon/mod.ts";
 import { printable } from "../../../base/mod.ts";
 import type { StatusDocument } from "../document.ts";
 import { formatTime, formatWall, votesWord } from "../format.ts";
@@ -190,7 +190,9 @@ function Banner({ screen: { document }, headline: { state, clauses } }: Told) {
           {epoch === null ? "" : ` (epoch ${epoch.counter})`} - {mixedWord(snapshot)}partition{" "}
           <b>{quorum.held ? "with" : "WITHOUT"}</b> quorum ({votesWord(quorum)})
         </p>
-        {snapshot.maintenance && <p>{DISABLED[0].trim()} {DISABLED[1].trim()}</p>}
+        {snapshot.maintenance && (
+          <p>{MAINTENANCE_BANNER[0].trim()} {MAINTENANCE_BANNER[1].trim()}</p>
+        )}
       </div>
     </header>
   );
@@ -260,9 +262,10 @@ function Promises({ promises }: Pick<StatusDocument, "promises">) {
       <dl>
         {promises.map((promise) => (
           <div>
-            <dt>{FAULT_WORDS[promise.fault]}</dt>
+            <dt>{FAULT_DESCRIPTIONS[promise.fault]}</dt>
             <dd>
-              <b class={promise.atMostOne ? "good" : "moving"}>{holdersIn(promise)}</b>{" "}
+              <b class={promise.atMostOne ? "good" : "moving"}>{summarizeGuarantee(promise)}</b>
+              {" "}
               {promise.provided === null ? "" : `if ${promise.provided}; `}
               because {promise.because}
             </dd>

@@ -2,11 +2,11 @@
 // deno-lint-ignore-file jsx-key -- the page is made as a string, and never updated here
 import {
   cloneItems,
-  conditionOf,
   type NodeList,
+  resourceCondition,
   type ResourceRow,
-  resourcesIn,
-  stateWords,
+  resourceRowsIn,
+  resourceStateLabel,
   unitTitle,
 } from "../../crm_mon/mod.ts";
 import type { Screen } from "../text/section.ts";
@@ -25,7 +25,7 @@ export function Resources({ screen: { rows } }: { screen: Screen }) {
                 {(unit.kind === "clone" ? cloneItems(unit) : [unit]).map((item) =>
                   item.kind === "nodes"
                     ? <NodesRow list={item} />
-                    : resourcesIn(item).map((row) => <Resource row={row} />)
+                    : resourceRowsIn(item).map((row) => <Resource row={row} />)
                 )}
               </ul>
             </li>
@@ -43,12 +43,11 @@ const NodesRow = ({ list: { word, names, condition } }: { list: NodeList }) => (
 );
 
 function Resource({ row }: { row: ResourceRow }) {
-  const condition = row.blocked ? "bad" : conditionOf(row);
+  const condition = row.blocked ? "bad" : resourceCondition(row);
   return (
     <li class="row">
-      <Mark tone={condition} /> <b>{row.id}</b> <span class={condition}>{stateWords(row)}</span>
-      {" "}
-      <small>{row.agent}</small>
+      <Mark tone={condition} /> <b>{row.id}</b>{" "}
+      <span class={condition}>{resourceStateLabel(row)}</span> <small>{row.agent}</small>
     </li>
   );
 }

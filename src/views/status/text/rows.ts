@@ -6,9 +6,9 @@ import {
   type CloneRow,
   type GroupRow,
   type NodeRow,
-  pendingWord,
+  pendingTaskLabel,
   type ResourceRow,
-  resourcesIn,
+  resourceRowsIn,
   type UnitRow,
 } from "../../crm_mon/mod.ts";
 import { formatAgentRef, instanceNumber, type NodeName } from "../../../model/mod.ts";
@@ -31,7 +31,7 @@ export interface ClusterRows {
 
 export function rowsOf(snapshot: Snapshot): ClusterRows {
   const units = snapshot.units.flatMap((unit) => unitRows(unit, snapshot));
-  const busy = new Set(units.flatMap(resourcesIn).flatMap(({ nodes }) => nodes));
+  const busy = new Set(units.flatMap(resourceRowsIn).flatMap(({ nodes }) => nodes));
   const nodes = snapshot.nodes.map((node): NodeRow => ({
     name: node.name,
     online: isMember(node),
@@ -49,7 +49,7 @@ export function rowsOf(snapshot: Snapshot): ClusterRows {
 /** Resources that are active on a node, each in the state that this node itself reports. */
 export function resourcesOn(name: string, snapshot: Snapshot): readonly ResourceRow[] {
   const alone = { ...snapshot, nodes: snapshot.nodes.filter((node) => node.name === name) };
-  return snapshot.units.flatMap((unit) => unitRows(unit, alone)).flatMap(resourcesIn)
+  return snapshot.units.flatMap((unit) => unitRows(unit, alone)).flatMap(resourceRowsIn)
     .filter(({ active }) => active);
 }
 
@@ -139,7 +139,7 @@ function resourceRow(
     role: place === undefined ? "stopped" : started,
     active: place !== undefined,
     nodes,
-    pending: pendingWord(task) === undefined ? null : task,
+    pending: pendingTaskLabel(task) === undefined ? null : task,
     failed: places.some(hasFailed),
     blocked: unit.blocked !== null || places.some(({ state }) => state === "stopFailed"),
     unmanaged: upkeepOf(resource, nodes, snapshot),

@@ -1,10 +1,10 @@
 /** The first sections: warnings, the cluster as a whole, its nodes and its resources. */
 import {
-  columnsOf,
-  DISABLED,
-  idleUnits,
+  columnWidthsOf,
+  type CrmMonLayout,
+  inactiveUnitRows,
   inParentheses,
-  type Layout,
+  MAINTENANCE_BANNER,
   nodeLines,
   nodesWithResources,
   resourceLines,
@@ -54,14 +54,14 @@ export function summary({ document, paint, zone }: Screen): Section {
 
 export const disabled = ({ document }: Screen): Section => ({
   title: "",
-  lines: document.snapshot.maintenance ? DISABLED : [],
+  lines: document.snapshot.maintenance ? MAINTENANCE_BANNER : [],
 });
 
-const layoutOf = ({ rows, paint }: Screen, inactive: boolean): Layout => ({
+const layoutOf = ({ rows, paint }: Screen, inactive: boolean): CrmMonLayout => ({
   depth: 1,
   paint,
   inactive,
-  columns: columnsOf(rows.units),
+  columns: columnWidthsOf(rows.units),
 });
 
 export function nodeList(screen: Screen): Section {
@@ -87,7 +87,7 @@ export function resourceList(screen: Screen): Section {
 
 /** With -n and -r: resources that are active nowhere. */
 export function inactiveResources(screen: Screen): Section {
-  const lines = resourceLines(idleUnits(screen.rows.units), layoutOf(screen, true));
+  const lines = resourceLines(inactiveUnitRows(screen.rows.units), layoutOf(screen, true));
   return {
     title: "Inactive Resources",
     lines: lines.length > 0 ? lines : ["  * No inactive resources"],

@@ -4,7 +4,12 @@
  * from the fields, so that a view can never look calm while a field says otherwise.
  */
 import type { NodeName } from "../../../model/mod.ts";
-import type { LimitedView, NodeView, ResourceOnNode, Snapshot } from "../../../engine/node/mod.ts";
+import type {
+  ExpiringSettingView,
+  NodeView,
+  ResourceOnNode,
+  Snapshot,
+} from "../../../engine/node/mod.ts";
 import { warnOfUnwritableArbiter } from "./arbiter_writes.ts";
 import { warnOfBans } from "./bans.ts";
 import { warnOfConnectivity } from "./connectivity.ts";
@@ -279,7 +284,7 @@ function leftByOperators(snapshot: Snapshot): readonly Warning[] {
   const { targetRoles, managed, restarting } = wishes;
   // An earlier hb knows none.
   const limited = snapshot.limited ?? [];
-  const stillFor = (wish: LimitedView["wish"], node: NodeName | null): string => {
+  const stillFor = (wish: ExpiringSettingView["wish"], node: NodeName | null): string => {
     const one = limited.find((each) => each.wish === wish && each.node === node);
     return formatTimeLeft(one?.left ?? null);
   };

@@ -1,5 +1,10 @@
 /** One QEMU guest. Guest N has eth0 192.168.1.N, eth1 192.168.2.N and a BMC at 192.168.9.N. */
-import { type Ended, LabProblem, must, run } from "../../../../src/cli/demo/lab/command.ts";
+import {
+  type CommandResult,
+  LabProblem,
+  runLabCommand,
+  runOrThrow,
+} from "../../../../src/cli/demo/lab/command.ts";
 import { until } from "../../../../src/cli/demo/lab/mod.ts";
 import type { Namespace } from "../../../../src/cli/demo/lab/namespace.ts";
 
@@ -27,7 +32,7 @@ export class Guest {
   async create(base: string, kernelOptions: string): Promise<void> {
     const { directory, number, machine: { space, room, image } } = this;
     await Deno.mkdir(directory);
-    await must(space.enter(["sh", "-ec", CREATE, "sh", directory, base, String(number)]));
+    await runOrThrow(space.enter(["sh", "-ec", CREATE, "sh", directory, base, String(number)]));
     const disk = (options: string) => ["-drive", `if=virtio,cache=unsafe,${options}`];
     const options = [
       ..."-accel tcg -cpu Nehalem -m 1G -nodefaults -display none".split(" "),
@@ -52,11 +57,14 @@ export class Guest {
   }
 
   /** Runs a bash script as root. It stops at the first failing command. */
-  try(script: string, input = ""): Promise<Ended> {
+  try(script: string, input = ""): Promise<CommandResult> {
     const { space, image } = this.machine;
     const options = [...SSH_OPTIONS, `ControlPath=${this.directory}/ssh${this.#connection}`];
     const ssh = ["ssh", "-F", "none", "-i", `${image}/key`, ...options.map((one) => `-o${one}`)];
-    return run(space.enter([...ssh, `root@192.168.1.${this.number}`, `set -e\n${script}`]), input);
+    return runLabCommand(
+      space.enter([...ssh, `root@192.168.1.${this.number}`, `set -e\n${script}`]),
+      input,
+    );
   }
 
   /** Like `try`, but returns the trimmed output, and throws if the script fails. */
@@ -99,17 +107,19 @@ export class Guest {
 
   async #power(...args: string[]): Promise<void> {
     this.#connection += 1;
-    await must(this.machine.space.enter([POWER, this.directory, "set", "power", ...args]));
+    await runOrThrow(this.machine.space.enter([POWER, this.directory, "set", "power", ...args]));
   }
 
   /** Connects or disconnects an interface at the switch. The guest keeps its carrier. */
   async link(eth: "eth0" | "eth1", state: "up" | "down"): Promise<void> {
-    await must(this.machine.space.enter(["ip", "link", "set", `g${this.number}${eth}`, state]));
+    await runOrThrow(
+      this.machine.space.enter(["ip", "link", "set", `g${this.number}${eth}`, state]),
+    );
   }
 
   /** Runs a QEMU monitor command, such as `stop` or `cont`. */
   monitor(command: string): Promise<string> {
-    return must(["socat", "-", `unix-connect:${this.directory}/monitor`], `${command}\n`);
+    return runOrThrow(["socat", "-", `unix-connect:${this.directory}/monitor`], `${command}\n`);
   }
 }
 

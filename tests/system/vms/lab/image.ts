@@ -1,5 +1,5 @@
 /** The cached disk image, and saved copies of booted guests that resume in seconds. */
-import { LabProblem, must } from "../../../../src/cli/demo/lab/command.ts";
+import { LabProblem, runOrThrow } from "../../../../src/cli/demo/lab/command.ts";
 import { until } from "../../../../src/cli/demo/lab/mod.ts";
 import { EVENTUALLY, type Guest } from "./guest.ts";
 import { VmLab } from "./vm_lab.ts";
@@ -16,15 +16,15 @@ export const savedGuest = (number: number) => ({
 /** Builds the parts that are missing or outdated. */
 export async function prepareImage(): Promise<void> {
   const recipe = await Deno.readTextFile(RECIPE);
-  await once("image", recipe, () => must(["bash", RECIPE, IMAGE]));
-  await once("guests", recipe + await must(["qemu-system-x86_64", "--version"]), saveGuests);
+  await once("image", recipe, () => runOrThrow(["bash", RECIPE, IMAGE]));
+  await once("guests", recipe + await runOrThrow(["qemu-system-x86_64", "--version"]), saveGuests);
 }
 
 async function once(part: string, inputs: string, build: () => Promise<unknown>): Promise<void> {
   const stamp = `${IMAGE}/${part}.inputs`;
   if (await Deno.readTextFile(stamp).catch(() => null) === inputs) return;
   console.log(`Preparing the ${part} in ${IMAGE}. This takes several minutes.`);
-  await must(["rm", "-f", stamp, `${IMAGE}/guests.inputs`]);
+  await runOrThrow(["rm", "-f", stamp, `${IMAGE}/guests.inputs`]);
   await build();
   await Deno.writeTextFile(stamp, inputs);
 }

@@ -1,6 +1,6 @@
 /** Registers a test that runs dist/hb on virtual machines, and starts clusters from the examples. */
 import { assert } from "@std/assert";
-import { must } from "../../../../src/cli/demo/lab/command.ts";
+import { runOrThrow } from "../../../../src/cli/demo/lab/command.ts";
 import { until } from "../../../../src/cli/demo/lab/mod.ts";
 import { startBmc } from "./bmc.ts";
 import { EVENTUALLY, type Guest } from "./guest.ts";
@@ -47,7 +47,7 @@ export function scenario(
       for (const guest of lab.guests) {
         console.error((await guest.try("journalctl -u hb -n 60 --no-pager")).output);
       }
-      await must(["sleep", Deno.env.get("HB_VM_KEEP") ?? "0"]);
+      await runOrThrow(["sleep", Deno.env.get("HB_VM_KEEP") ?? "0"]);
       throw error;
     } finally {
       await lab.close();
@@ -74,7 +74,7 @@ export async function example(name: string, changes: Record<string, string> = {}
 
 /** Installs hb with this configuration and a common key, but does not start it. */
 export async function installHb(guests: readonly Guest[], config: string): Promise<void> {
-  const [keys, { size }] = [await must([HB, "keygen"]), await Deno.stat(HB)];
+  const [keys, { size }] = [await runOrThrow([HB, "keygen"]), await Deno.stat(HB)];
   await Promise.all(guests.map(async (guest) => {
     await guest.sh(`head -c ${size} /dev/vdd >hb
       chmod +x hb; ./hb install`);

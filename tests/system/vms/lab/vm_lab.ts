@@ -3,7 +3,11 @@
  * their gateway, 192.168.1.254, and runs the clients. Each guest has a watchdog, an empty private
  * disk (/dev/vdb) and an empty shared disk (/dev/vdc).
  */
-import { type Ended, must, run } from "../../../../src/cli/demo/lab/command.ts";
+import {
+  type CommandResult,
+  runLabCommand,
+  runOrThrow,
+} from "../../../../src/cli/demo/lab/command.ts";
 import { Namespace } from "../../../../src/cli/demo/lab/namespace.ts";
 import { Guest, type Machine } from "./guest.ts";
 
@@ -23,7 +27,7 @@ export class VmLab implements Machine {
   static async open(image: string, names: readonly string[], executable: string): Promise<VmLab> {
     const room = await Deno.makeTempDir({ prefix: "hb-vms-" });
     const space = await Namespace.outermost(CLEAN_UP, [room]);
-    await must(space.enter(["sh", "-ec", SET_UP, "sh", room, executable]));
+    await runOrThrow(space.enter(["sh", "-ec", SET_UP, "sh", room, executable]));
     return new VmLab(space, room, image, names);
   }
 
@@ -34,13 +38,13 @@ export class VmLab implements Machine {
   }
 
   /** Runs a bash script on the gateway. It shares the host's files, so write only below `room`. */
-  try(script: string, input = ""): Promise<Ended> {
-    return run(this.space.enter(["bash", "-ec", script]), input);
+  try(script: string, input = ""): Promise<CommandResult> {
+    return runLabCommand(this.space.enter(["bash", "-ec", script]), input);
   }
 
   /** Like `try`, but throws if the script fails. Background processes end with the lab. */
   async sh(script: string, input = ""): Promise<string> {
-    return (await must(this.space.enter(["bash", "-ec", script]), input)).trim();
+    return (await runOrThrow(this.space.enter(["bash", "-ec", script]), input)).trim();
   }
 
   close(): Promise<void> {

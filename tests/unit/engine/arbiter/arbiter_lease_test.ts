@@ -5,14 +5,20 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import fc from "fast-check";
-import { Contest, type Fault, NO_TROUBLE, type Trouble, TTL } from "./contest.ts";
+import {
+  ArbiterSimulation,
+  type FaultRates,
+  NO_FAULTS,
+  type PlantedArbiterBug,
+  TTL,
+} from "./contest.ts";
 
 /** The time for two requests, rounded up to the simulation's steps. */
 const SOON = 100;
 
 /** Two nodes, of which n1 has the vote and n2 has read the store. */
-function wonByFirst(): Contest {
-  const contest = new Contest(2, 1, NO_TROUBLE);
+function wonByFirst(): ArbiterSimulation {
+  const contest = new ArbiterSimulation(2, 1, NO_FAULTS);
   const [n1] = contest.nodes;
   contest.want(n1!, true);
   contest.run(2 * TTL, () => contest.holders().length === 1);
@@ -22,7 +28,7 @@ function wonByFirst(): Contest {
 }
 
 /** Runs the simulation until `name` has the vote, and returns how long that took. */
-function untilHeldBy(contest: Contest, name: string): number {
+function untilHeldBy(contest: ArbiterSimulation, name: string): number {
   const from = contest.time;
   contest.run(10 * TTL, () => contest.holders().includes(name));
   assertEquals(contest.holders(), [name]);
@@ -89,7 +95,7 @@ Deno.test("the vote expires ¾ ttl after the last successful request if the stor
   const contest = wonByFirst();
   const [n1] = contest.nodes;
   const until = n1!.lease.until!;
-  contest.trouble = { ...NO_TROUBLE, lost: 1000 };
+  contest.trouble = { ...NO_FAULTS, lost: 1000 };
   contest.run(2 * TTL, () => !n1!.lease.holds(contest.clockOf(n1!)));
   assert(Math.abs(contest.clockOf(n1!) - until) <= TTL * 0.2 + SOON);
   assertMatch(n1!.lease.view(contest.clockOf(n1!)).problem ?? "", /no answer/);
@@ -98,12 +104,12 @@ Deno.test("the vote expires ¾ ttl after the last successful request if the stor
 Deno.test("after a pause, the vote does not count until the store confirms it", () => {
   const contest = wonByFirst();
   const [n1] = contest.nodes;
-  n1!.lease.startOver(contest.clockOf(n1!));
+  n1!.lease.resetAfterPause(contest.clockOf(n1!));
   assertEquals(n1!.lease.holds(contest.clockOf(n1!)), false);
   assert(untilHeldBy(contest, "n1") <= SOON);
 });
 
-const TROUBLE: Trouble = {
+const TROUBLE: FaultRates = {
   lost: 100,
   late: 100,
   lateBy: 2 * TTL,
@@ -114,8 +120,8 @@ const TROUBLE: Trouble = {
 };
 
 /** Simulates 200 seconds with `seed`, and returns the first safety violation or null. */
-function violationOf(seed: number, fault: Fault | null): string | null {
-  const contest = new Contest(2 + seed % 2, seed, TROUBLE, fault);
+function violationOf(seed: number, fault: PlantedArbiterBug | null): string | null {
+  const contest = new ArbiterSimulation(2 + seed % 2, seed, TROUBLE, fault);
   for (const node of contest.nodes) contest.want(node, true);
   contest.run(200_000, () => contest.violations.length > 0);
   return contest.violations[0] ?? null;
@@ -132,10 +138,10 @@ Deno.test("a node that needs the vote acquires it within 3 ttl after the faults 
   const seeds = fc.integer({ min: 0, max: 2 ** 31 });
   fc.assert(
     fc.property(seeds, (seed) => {
-      const contest = new Contest(2 + seed % 2, seed, TROUBLE);
+      const contest = new ArbiterSimulation(2 + seed % 2, seed, TROUBLE);
       for (const node of contest.nodes) contest.want(node, true);
       contest.run(50_000);
-      contest.trouble = { ...NO_TROUBLE, lateBy: 0 };
+      contest.trouble = { ...NO_FAULTS, lateBy: 0 };
       for (const node of contest.nodes) contest.want(node, true);
       // Let the remaining pauses and delayed requests finish.
       contest.run(5 * TTL);
@@ -146,7 +152,11 @@ Deno.test("a node that needs the vote acquires it within 3 ttl after the faults 
   );
 });
 
-const FAULTS: readonly Fault[] = ["countsFromAnswer", "endsAreReleases", "releasesAnything"];
+const FAULTS: readonly PlantedArbiterBug[] = [
+  "countsFromAnswer",
+  "endsAreReleases",
+  "releasesAnything",
+];
 for (const fault of FAULTS) {
   Deno.test(`the arbiter simulation detects a planted bug: ${fault}`, () => {
     const found = Array.from({ length: 60 }, (_, seed) => violationOf(seed, fault))

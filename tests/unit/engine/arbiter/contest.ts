@@ -38,10 +38,10 @@ const DRIFT = 0.001;
  * A planted bug. `countsFromAnswer` starts the lease when the response arrives, not when the
  * request was sent.
  */
-export type Fault = StoreFault | "countsFromAnswer";
+export type PlantedArbiterBug = StoreFault | "countsFromAnswer";
 
 /** The rates of the injected faults. All zeros means no faults. */
-export interface Trouble {
+export interface FaultRates {
   /** The messages that are lost, or `late`, out of every thousand. */
   readonly lost: number;
   readonly late: number;
@@ -54,7 +54,7 @@ export interface Trouble {
   readonly changesMind: number;
 }
 
-export const NO_TROUBLE: Trouble = {
+export const NO_FAULTS: FaultRates = {
   lost: 0,
   late: 0,
   lateBy: 0,
@@ -83,7 +83,7 @@ interface Later {
   readonly happens: () => void;
 }
 
-export class Contest {
+export class ArbiterSimulation {
   time: Millis = 0;
   /** The violations of mutual exclusion found so far. */
   readonly violations: string[] = [];
@@ -96,8 +96,8 @@ export class Contest {
   constructor(
     count: number,
     seed: number,
-    public trouble: Trouble,
-    private readonly fault: Fault | null = null,
+    public trouble: FaultRates,
+    private readonly fault: PlantedArbiterBug | null = null,
   ) {
     this.#random = new Random(seed);
     this.#store = new SimulatedStore(fault === "countsFromAnswer" ? null : fault);
@@ -140,7 +140,7 @@ export class Contest {
   crash(node: Contestant): void {
     node.life += 1;
     node.pausedUntil = Infinity;
-    this.#look(node);
+    this.#checkExclusion(node);
   }
 
   restart(node: Contestant): void {
@@ -163,7 +163,7 @@ export class Contest {
       if (this.time % 100 === 0) this.#disturb();
       this.#settleDue();
       for (const node of this.nodes) this.#turn(node);
-      for (const node of this.nodes) this.#look(node);
+      for (const node of this.nodes) this.#checkExclusion(node);
     }
   }
 
@@ -195,7 +195,7 @@ export class Contest {
     if (node.pausedUntil > this.time) return;
     if (node.pausedUntil !== 0) {
       node.pausedUntil = 0;
-      if (this.#random.chance(0.5)) node.lease.startOver(this.clockOf(node));
+      if (this.#random.chance(0.5)) node.lease.resetAfterPause(this.clockOf(node));
     }
     if (this.clockOf(node) >= node.lease.deadline()) node.lease.tick(this.clockOf(node));
     this.#after(node);
@@ -224,8 +224,8 @@ export class Contest {
       const isDeposed = this.#random.chance(this.trouble.endsEarly / 1000);
       const granted = this.#store.beginWith(request, this.#storeClock, isDeposed);
       this.#in(() => {
-        const said = this.#store.endWith(request, granted, this.#storeClock);
-        if (!this.#random.chance(this.trouble.lost / 1000)) this.#in(() => answer(said));
+        const response = this.#store.endWith(request, granted, this.#storeClock);
+        if (!this.#random.chance(this.trouble.lost / 1000)) this.#in(() => answer(response));
       });
     });
   }
@@ -242,7 +242,7 @@ export class Contest {
     }
     node.lease.answered(id, answer, this.clockOf(node));
     if (answer.kind === "held") node.answeredHeldAt = this.clockOf(node);
-    this.#look(node);
+    this.#checkExclusion(node);
     this.#after(node);
   }
 
@@ -262,7 +262,7 @@ export class Contest {
    * Checks that a node begins to count the vote only a quarter of `ttl` after any other node did,
    * which is the time to stop resources. A node that released the vote is exempt.
    */
-  #look(node: Contestant): void {
+  #checkExclusion(node: Contestant): void {
     const holds = this.#counts(node);
     if (holds && !node.holds) {
       for (const other of this.nodes) {

@@ -2,7 +2,7 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { elect, type ElectionView } from "../../../../src/engine/coordinator/mod.ts";
+import { electCoordinator, type ElectionView } from "../../../../src/engine/coordinator/mod.ts";
 import { type Epoch, type NodeName, nodeName, reasonText } from "../../../../src/model/mod.ts";
 import type { Heartbeat } from "../../../../src/engine/wire/mod.ts";
 import { nodes } from "../../../support/cluster_config.ts";
@@ -33,12 +33,12 @@ const ALONE: ElectionView = {
   peers: [],
 };
 
-const peer = (name: NodeName, words: Partial<Heartbeat> = {}) => ({
+const peer = (name: NodeName, fields: Partial<Heartbeat> = {}) => ({
   name,
-  keepalive: { ...keepalive([]), ...words },
+  keepalive: { ...keepalive([]), ...fields },
 });
 
-const heard = (node: NodeName) => ({
+const echoOf = (node: NodeName) => ({
   node,
   generation: 1,
   seq: 1,
@@ -55,21 +55,21 @@ const leads = (at: Epoch): Partial<Heartbeat> => ({
 });
 
 const decided = (changes: Partial<ElectionView>) => {
-  const verdict = elect({ ...ALONE, ...changes });
-  switch (verdict.kind) {
+  const result = electCoordinator({ ...ALONE, ...changes });
+  switch (result.kind) {
     case "lead":
       return "lead";
     case "claim":
-      return `claim ${verdict.epoch.counter}`;
+      return `claim ${result.epoch.counter}`;
     case "follow":
-      return `follow ${verdict.node} in ${verdict.epoch.counter}`;
+      return `follow ${result.node} in ${result.epoch.counter}`;
     case "apart":
-      return `apart: ${reasonText(verdict.because)}`;
+      return `apart: ${reasonText(result.because)}`;
   }
 };
 
 Deno.test("a ready node without a DC claims an epoch above every counter that it has seen", () => {
-  assertEquals(elect({ ...ALONE, highest: 7 }), {
+  assertEquals(electCoordinator({ ...ALONE, highest: 7 }), {
     kind: "claim",
     epoch: { counter: 8, node: N1, generation: 5 },
   });
@@ -78,7 +78,7 @@ Deno.test("a ready node without a DC claims an epoch above every counter that it
 
 Deno.test("the node with the arbiter's vote claims the epoch ahead of the first configured node", () => {
   const voter = peer(N2, { lent: 500 });
-  assertEquals(elect({ ...ALONE, peers: [voter] }), {
+  assertEquals(electCoordinator({ ...ALONE, peers: [voter] }), {
     kind: "apart",
     because: { kind: "awaitsClaim", node: N2 },
   });
@@ -145,14 +145,14 @@ Deno.test("without a claim, the first ready node in the configuration claims an 
 });
 
 Deno.test("the node that reaches more peers claims the epoch ahead of the first configured node", () => {
-  const peers = [peer(N2, { hears: [heard(N3)] })];
+  const peers = [peer(N2, { hears: [echoOf(N3)] })];
   assertEquals(decided({ peers }), "apart: this node is waiting for n2 to become DC");
   assertEquals(decided({ hears: 1, peers }), "claim 1");
 });
 
 Deno.test("a node that is still being added is not a candidate, however many peers it reaches", () => {
-  const added = peer(nodeName("n9"), { hears: [heard(N1), heard(N2)] });
-  assertEquals(decided({ hears: 1, peers: [added, peer(N2, { hears: [heard(N1)] })] }), "claim 1");
+  const added = peer(nodeName("n9"), { hears: [echoOf(N1), echoOf(N2)] });
+  assertEquals(decided({ hears: 1, peers: [added, peer(N2, { hears: [echoOf(N1)] })] }), "claim 1");
 });
 
 Deno.test("a DC does not outbid a later claim that only a peer has received so far", () => {
@@ -194,18 +194,18 @@ Deno.test("connected nodes converge on one DC from any initial state", () => {
   });
   fc.assert(fc.property(fc.array(start, { minLength: 2, maxLength: 5 }), (starts) => {
     const names = nodes(starts.length);
-    type Mind = Pick<ElectionView, "accepted" | "highest" | "leading"> & {
+    type ElectionState = Pick<ElectionView, "accepted" | "highest" | "leading"> & {
       coordinator: NodeName | null;
     };
-    const minds: Mind[] = starts.map(({ highest, claims, generation }, index) => ({
+    const states: ElectionState[] = starts.map(({ highest, claims, generation }, index) => ({
       highest,
       leading: claims,
       accepted: claims ? epoch(highest, names[index], generation) : null,
       coordinator: claims ? names[index]! : null,
     }));
     for (let round = 0; round < 12; round += 1) {
-      for (const [index, mind] of minds.entries()) {
-        const peers = minds.flatMap((other, at) =>
+      for (const [index, state] of states.entries()) {
+        const peers = states.flatMap((other, at) =>
           at === index ? [] : [peer(names[at]!, {
             epoch: other.accepted,
             highest: other.highest,
@@ -213,34 +213,34 @@ Deno.test("connected nodes converge on one DC from any initial state", () => {
             leads: other.leading ? { members: [], quorum: true } : null,
           })]
         );
-        const highest = Math.max(mind.highest, ...peers.map(({ keepalive }) => keepalive.highest));
+        const highest = Math.max(state.highest, ...peers.map(({ keepalive }) => keepalive.highest));
         const { generation } = starts[index]!;
-        const verdict = elect({
+        const result = electCoordinator({
           ...ALONE,
-          ...mind,
+          ...state,
           highest,
           self: names[index]!,
           generation,
           order: names,
           peers,
         });
-        const accepted = verdict.kind === "claim" || verdict.kind === "follow"
-          ? verdict.epoch
-          : mind.accepted;
-        minds[index] = {
+        const accepted = result.kind === "claim" || result.kind === "follow"
+          ? result.epoch
+          : state.accepted;
+        states[index] = {
           accepted,
           highest: Math.max(highest, accepted?.counter ?? 0),
-          leading: verdict.kind === "claim" || verdict.kind === "lead",
-          coordinator: verdict.kind === "follow"
-            ? verdict.node
-            : verdict.kind === "apart"
+          leading: result.kind === "claim" || result.kind === "lead",
+          coordinator: result.kind === "follow"
+            ? result.node
+            : result.kind === "apart"
             ? null
             : names[index]!,
         };
       }
     }
-    assertEquals(minds.filter(({ leading }) => leading).length, 1, JSON.stringify(minds));
-    assert(minds.every(({ coordinator }) => coordinator === minds[0]?.coordinator));
-    assertEquals(new Set(minds.map(({ accepted }) => JSON.stringify(accepted))).size, 1);
+    assertEquals(states.filter(({ leading }) => leading).length, 1, JSON.stringify(states));
+    assert(states.every(({ coordinator }) => coordinator === states[0]?.coordinator));
+    assertEquals(new Set(states.map(({ accepted }) => JSON.stringify(accepted))).size, 1);
   }));
 });

@@ -1,7 +1,7 @@
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { Reports } from "../../../../src/engine/coordinator/mod.ts";
+import { PeerReports } from "../../../../src/engine/coordinator/mod.ts";
 import {
   fenceDeviceName,
   NO_FENCING_REPORT,
@@ -51,13 +51,13 @@ const message = (
 });
 type ReportResource = ResourceReport;
 
-const known = (reports: Reports) =>
+const known = (reports: PeerReports) =>
   Object.fromEntries(
     Object.entries(reports.of(N1)?.resources ?? {}).map(([id, { failcount }]) => [id, failcount]),
   );
 
 Deno.test("a delta updates, adds and removes resources in a stored full report", () => {
-  const reports = new Reports();
+  const reports = new PeerReports();
   assertEquals(reports.take(N1, 1, message(0, 3, { a: 0, b: 0 })), true);
   assertEquals(reports.take(N1, 1, message(3, 5, { b: 2, c: 0 }, ["a"])), true);
   assertEquals(known(reports), { b: 2, c: 0 });
@@ -65,7 +65,7 @@ Deno.test("a delta updates, adds and removes resources in a stored full report",
 });
 
 Deno.test("a delta is not applied if its base version is missing", () => {
-  const reports = new Reports();
+  const reports = new PeerReports();
   assertEquals(reports.take(N1, 1, message(2, 3, { a: 0 })), false);
   assertEquals(reports.of(N1), null);
   reports.take(N1, 1, message(0, 3, { a: 0 }));
@@ -74,7 +74,7 @@ Deno.test("a delta is not applied if its base version is missing", () => {
 });
 
 Deno.test("a report that is older than the stored one is ignored", () => {
-  const reports = new Reports();
+  const reports = new PeerReports();
   reports.take(N1, 1, message(0, 5, { a: 5 }));
   assertEquals(reports.take(N1, 1, message(2, 4, { a: 4 })), true);
   assertEquals(reports.take(N1, 1, message(0, 4, { a: 4 })), true);
@@ -82,14 +82,14 @@ Deno.test("a report that is older than the stored one is ignored", () => {
 });
 
 Deno.test("a delta is applied if its base is older than the stored version", () => {
-  const reports = new Reports();
+  const reports = new PeerReports();
   reports.take(N1, 1, message(0, 5, { a: 5 }));
   assertEquals(reports.take(N1, 1, message(2, 6, { a: 6, b: 3 })), true);
   assertEquals(known(reports), { a: 6, b: 3 });
 });
 
 Deno.test("a new generation's first report must be a full report", () => {
-  const reports = new Reports();
+  const reports = new PeerReports();
   reports.take(N1, 1, message(0, 9, { a: 9 }));
   assertEquals(reports.take(N1, 2, message(1, 2, { b: 0 }, [], 2)), false);
   assertEquals(reports.take(N1, 2, message(0, 3, { b: 1 }, [], 2)), true);
@@ -97,14 +97,14 @@ Deno.test("a new generation's first report must be a full report", () => {
 });
 
 Deno.test("a report is ignored if its node or generation differs from the sender's", () => {
-  const reports = new Reports();
+  const reports = new PeerReports();
   assertEquals(reports.take(nodeName("n2"), 1, message(0, 1, { a: 0 })), true);
   assertEquals(reports.take(N1, 2, message(0, 1, { a: 0 })), true);
   assertEquals(reports.of(N1), null);
 });
 
 Deno.test("a report is current only for its own generation and up to its own version", () => {
-  const reports = new Reports();
+  const reports = new PeerReports();
   reports.take(N1, 1, message(0, 5));
   assertEquals(reports.current(N1, 1, 5)?.version, 5);
   assertEquals(reports.current(N1, 1, 6), null);
@@ -117,7 +117,7 @@ Deno.test("the stored report converges after lost and reordered deltas, given a 
   const change = fc.tuple(fc.constantFrom("a", "b", "c"), fc.nat({ max: 3 }));
   const travels = fc.array(fc.record({ lost: fc.boolean(), delay: fc.nat({ max: 3 }) }));
   fc.assert(fc.property(fc.array(change, { maxLength: 20 }), travels, (changes, travels) => {
-    const reports = new Reports();
+    const reports = new PeerReports();
     const truth: Record<string, number> = {};
     const whole = (version: number) => message(0, version, truth);
     const underWay = changes.flatMap(([id, what], version) => {
@@ -138,7 +138,7 @@ Deno.test("the stored report converges after lost and reordered deltas, given a 
 });
 
 Deno.test("the fencing report is kept if a delta omits it", () => {
-  const reports = new Reports();
+  const reports = new PeerReports();
   const fencing = {
     attempts: [],
     devices: [{ device: fenceDeviceName("ipmi"), state: "works" as const, why: "" }],
@@ -151,23 +151,27 @@ Deno.test("the fencing report is kept if a delta omits it", () => {
 });
 
 Deno.test("a delta merges node attributes, and a null value deletes one", () => {
-  const reports = new Reports();
-  const told = (base: number, version: number, attributes: Record<string, string | null>) => {
+  const reports = new PeerReports();
+  const sendAttributes = (
+    base: number,
+    version: number,
+    attributes: Record<string, string | null>,
+  ) => {
     const whole = message(base, version);
     return reports.take(N1, 1, { ...whole, report: { ...whole.report, attributes } });
   };
   const known = () => reports.of(N1)?.attributes;
-  told(0, 1, { a: "1", b: "2" });
-  told(1, 2, { b: null, c: "3" });
+  sendAttributes(0, 1, { a: "1", b: "2" });
+  sendAttributes(1, 2, { b: null, c: "3" });
   assertEquals(known(), { a: "1", c: "3" });
-  told(2, 3, {});
+  sendAttributes(2, 3, {});
   assertEquals(known(), { a: "1", c: "3" });
-  told(0, 4, { d: "4" });
+  sendAttributes(0, 4, { d: "4" });
   assertEquals(known(), { d: "4" }, "a full report replaces all attributes");
 });
 
 Deno.test("a delta that arrives early is applied once the missing one arrives", () => {
-  const reports = new Reports();
+  const reports = new PeerReports();
   reports.take(N1, 1, message(0, 1, { a: 1 }));
   assertEquals(reports.take(N1, 1, message(2, 3, { b: 3 })), false);
   assertEquals(reports.take(N1, 1, message(1, 2, { a: 2 })), true);

@@ -3,24 +3,24 @@
  */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
-import { type Holder, keepOne } from "../../../../src/engine/coordinator/mod.ts";
+import { type ActiveCopy, chooseSplitBrainWinner } from "../../../../src/engine/coordinator/mod.ts";
 import { nodeName, unitName } from "../../../../src/model/mod.ts";
-import { member, STOPPED } from "../scheduler/story.ts";
+import { aResourceConfig, STOPPED } from "../scheduler/story.ts";
 
 const WEB = {
   name: unitName("web"),
   isGroup: true,
   clone: null,
   prefer: [],
-  members: [member("vip"), member("nginx")],
+  members: [aResourceConfig("vip"), aResourceConfig("nginx")],
 };
 
 /** A node on which each resource in `runs` has been running for the given time. */
-const holder = (
+const copyOn = (
   name: string,
   runs: Readonly<Record<string, number>>,
   cutOffFor: number | null = null,
-): Holder => ({
+): ActiveCopy => ({
   node: nodeName(name),
   inStandby: false,
   resources: Object.fromEntries(
@@ -33,51 +33,54 @@ const holder = (
 });
 
 Deno.test("a node in standby loses a split brain even if it runs more resources", () => {
-  const kept = keepOne(WEB, [
-    { ...holder("n1", { vip: 9000, nginx: 9000 }), inStandby: true },
-    holder("n2", { vip: 100 }, 50),
+  const kept = chooseSplitBrainWinner(WEB, [
+    { ...copyOn("n1", { vip: 9000, nginx: 9000 }), inStandby: true },
+    copyOn("n2", { vip: 100 }, 50),
   ]);
   assertEquals([kept.node, kept.rule], ["n2", "n1 is in standby"]);
 });
 
 Deno.test("the node that runs more of the group wins a split brain, even if it was disconnected", () => {
-  const kept = keepOne(WEB, [
-    holder("n1", { vip: 9000 }),
-    holder("n2", { vip: 100, nginx: 100 }, 50),
+  const kept = chooseSplitBrainWinner(WEB, [
+    copyOn("n1", { vip: 9000 }),
+    copyOn("n2", { vip: 100, nginx: 100 }, 50),
   ]);
   assertEquals([kept.node, kept.rule], ["n2", "it runs more of the group's resources"]);
 });
 
 Deno.test("a node that was disconnected during a split brain loses it", () => {
   const both = { vip: 5000, nginx: 5000 };
-  const kept = keepOne(WEB, [
-    holder("n1", { vip: 90_000, nginx: 90_000 }, 100),
-    holder("n2", both),
+  const kept = chooseSplitBrainWinner(WEB, [
+    copyOn("n1", { vip: 90_000, nginx: 90_000 }, 100),
+    copyOn("n2", both),
   ]);
   assertEquals([kept.node, kept.rule], ["n2", "n1 was disconnected"]);
 });
 
 Deno.test("a disconnection before the split brain began does not affect the choice", () => {
-  const kept = keepOne(WEB, [
-    holder("n1", { vip: 90_000, nginx: 90_000 }, 5001),
-    holder("n2", { vip: 5000, nginx: 5000 }),
+  const kept = chooseSplitBrainWinner(WEB, [
+    copyOn("n1", { vip: 90_000, nginx: 90_000 }, 5001),
+    copyOn("n2", { vip: 5000, nginx: 5000 }),
   ]);
   assertEquals([kept.node, kept.rule], ["n1", "it has been active longer"]);
 });
 
 Deno.test("the node that was active longer wins a split brain, and the configuration order breaks a tie", () => {
   const both = { vip: 5000, nginx: 5000 };
-  const longer = keepOne(WEB, [holder("n1", both), holder("n2", { vip: 5001, nginx: 10 })]);
+  const longer = chooseSplitBrainWinner(WEB, [
+    copyOn("n1", both),
+    copyOn("n2", { vip: 5001, nginx: 10 }),
+  ]);
   assertEquals([longer.node, longer.rule], ["n2", "it has been active longer"]);
-  const first = keepOne(WEB, [holder("n1", both), holder("n2", both)]);
+  const first = chooseSplitBrainWinner(WEB, [copyOn("n1", both), copyOn("n2", both)]);
   assertEquals([first.node, first.rule], ["n1", "it comes first in the configuration"]);
 });
 
 Deno.test("the duration of a split brain is the second-longest time that a node was active", () => {
-  const kept = keepOne(WEB, [
-    holder("n1", { vip: 9000 }),
-    holder("n2", { vip: 400, nginx: 300 }),
-    holder("n3", { vip: 50, nginx: 20 }),
+  const kept = chooseSplitBrainWinner(WEB, [
+    copyOn("n1", { vip: 9000 }),
+    copyOn("n2", { vip: 400, nginx: 300 }),
+    copyOn("n3", { vip: 50, nginx: 20 }),
   ]);
   assertEquals(kept.together, 400);
 });

@@ -2,18 +2,18 @@
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import {
-  instancesOf,
+  agentTraitsOf,
   isReloadable,
   parseMetadata,
-  traitsOf,
+  resourceInstancesOf,
 } from "../../../../src/engine/executor/mod.ts";
 import { nodeName, resourceId, unitName } from "../../../../src/model/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
 import { resource } from "./agents.ts";
-import { dummy, ERROR, ExecutorRig, NOT_RUNNING, OK } from "./executor_rig.ts";
+import { dummyResource, ERROR, ExecutorRig, NOT_RUNNING, OK } from "./executor_rig.ts";
 
-const VM = dummy("vm");
-const changed = (params: Record<string, string>) => dummy("vm", { params });
+const VM = dummyResource("vm");
+const changed = (params: Record<string, string>) => dummyResource("vm", { params });
 
 Deno.test("the report has `reloadsTo` only if every changed parameter is reloadable", () => {
   const rig = ExecutorRig.busy(VM).configure(changed({ reloadable: "1" }));
@@ -44,7 +44,7 @@ Deno.test("reloadable parameters come from `reloadable` for reload-agent, and fr
       <parameter name="c" unique-group="g"/></parameters>
       <actions><action name="${action}" timeout="20"/></actions></resource-agent>`);
     if (!parsed.ok) throw new Error(parsed.problem);
-    const { reload } = traitsOf(parsed.value);
+    const { reload } = agentTraitsOf(parsed.value);
     return reload && [reload.action, ...reload.parameters];
   };
   assertEquals(agent("reload-agent"), ["reload-agent", "a"]);
@@ -92,7 +92,7 @@ Deno.test("a disabled monitor never runs, and a start delay postpones the first 
     { interval: 1000, depth: 0, role: null, enabled: false },
     { interval: 2000, depth: 10, role: null, startDelay: 5000 },
   ];
-  const rig = ExecutorRig.busy(dummy("vm", { monitors })).tick(6999);
+  const rig = ExecutorRig.busy(dummyResource("vm", { monitors })).tick(6999);
   assertEquals(rig.begun, []);
   assertEquals(rig.tick(7000).begun, ["monitor10 vm"]);
 });
@@ -106,7 +106,9 @@ Deno.test("instances of a unique clone get numbered ids, and those of an anonymo
     meta: { globallyUnique, cloneNodeMax: 2, cloneMax: globallyUnique ? 2 : 9 },
   });
   const ids = (clones: ReturnType<typeof clone>[]) =>
-    instancesOf({ ...config, clones }).map(([{ id }, traits]) => `${id} ${traits?.nodeMax ?? "-"}`);
+    resourceInstancesOf({ ...config, clones }).map(([{ id }, traits]) =>
+      `${id} ${traits?.nodeMax ?? "-"}`
+    );
   assertEquals(ids([clone("g", true)]), ["a:0 2", "a:1 2", "b:0 2", "b:1 2", "c -"]);
   assertEquals(ids([clone("c", false)]), ["a -", "b -", "c 1"]);
 });

@@ -2,103 +2,127 @@
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { INFINITY, instant } from "../../../../src/model/mod.ts";
-import { dummy, ERROR, ExecutorRig, NOT_INSTALLED, NOT_RUNNING, OK } from "./executor_rig.ts";
+import {
+  dummyResource,
+  ERROR,
+  ExecutorRig,
+  NOT_INSTALLED,
+  NOT_RUNNING,
+  OK,
+} from "./executor_rig.ts";
 
-const A = dummy("a");
-const judged = (rig: ExecutorRig) => [rig.state("a"), rig.of("a").failcount];
+const A = dummyResource("a");
+const stateAndFailcount = (rig: ExecutorRig) => [rig.state("a"), rig.of("a").failcount];
 
 Deno.test("a probe adopts a running resource, and does not count a stopped one as a failure", () => {
-  assertEquals(judged(new ExecutorRig([A]).tick().end(NOT_RUNNING)), ["stopped", 0]);
+  assertEquals(stateAndFailcount(new ExecutorRig([A]).tick().end(NOT_RUNNING)), ["stopped", 0]);
   const rig = new ExecutorRig([A]).tick().end(OK);
-  assertEquals([...judged(rig), ...rig.kinds()], ["started", 0, "adopted"]);
+  assertEquals([...stateAndFailcount(rig), ...rig.kinds()], ["started", 0, "adopted"]);
 });
 
 Deno.test("a probe error fails the resource and counts one failure", () => {
-  assertEquals(judged(new ExecutorRig([A]).tick().end(ERROR)), ["failed", 1]);
+  assertEquals(stateAndFailcount(new ExecutorRig([A]).tick().end(ERROR)), ["failed", 1]);
 });
 
-const LACKING = { kind: "notSpawned", why: "Too many open files", transient: true } as const;
+const EXHAUSTED = { kind: "notSpawned", why: "Too many open files", transient: true } as const;
 
 Deno.test("a monitor that cannot be spawned keeps the state, emits one event and runs again", () => {
   const rig = ExecutorRig.busy(A);
-  for (const now of [10_000, 20_000, 30_000]) rig.tick(now).end(LACKING);
-  assertEquals([...judged(rig), ...rig.kinds()], ["started", 0, "notLooked"]);
+  for (const now of [10_000, 20_000, 30_000]) rig.tick(now).end(EXHAUSTED);
+  assertEquals([...stateAndFailcount(rig), ...rig.kinds()], ["started", 0, "notLooked"]);
   assertEquals(rig.begun, ["monitor a", "monitor a", "monitor a"]);
-  rig.tick(40_000).end(OK).clear().tick(50_000).end(LACKING);
-  assertEquals([...judged(rig), ...rig.kinds()], ["started", 0, "notLooked"]);
-  assertEquals(judged(rig.tick(60_000).end(NOT_RUNNING)), ["failed", 1]);
+  rig.tick(40_000).end(OK).clear().tick(50_000).end(EXHAUSTED);
+  assertEquals([...stateAndFailcount(rig), ...rig.kinds()], ["started", 0, "notLooked"]);
+  assertEquals(stateAndFailcount(rig.tick(60_000).end(NOT_RUNNING)), ["failed", 1]);
 });
 
 Deno.test("a repeated monitor failure emits no new event if a monitor in between could not be spawned", () => {
-  const rig = ExecutorRig.busy(dummy("a", { onFail: { monitor: "ignore" } }));
-  rig.tick(10_000).end(ERROR).tick(20_000).end(LACKING).clear().tick(30_000).end(ERROR);
+  const rig = ExecutorRig.busy(dummyResource("a", { onFail: { monitor: "ignore" } }));
+  rig.tick(10_000).end(ERROR).tick(20_000).end(EXHAUSTED).clear().tick(30_000).end(ERROR);
   assertEquals([rig.begun, rig.kinds()], [["monitor a"], []]);
 });
 
 Deno.test("a probe that cannot be spawned leaves the state unknown and is retried", () => {
-  const rig = new ExecutorRig([A]).tick().end(LACKING);
-  assertEquals(judged(rig), ["unknown", 0]);
+  const rig = new ExecutorRig([A]).tick().end(EXHAUSTED);
+  assertEquals(stateAndFailcount(rig), ["unknown", 0]);
   assertEquals(rig.tick().begun, ["probe a", "probe a"]);
-  assertEquals(judged(rig.end(OK)), ["started", 0]);
+  assertEquals(stateAndFailcount(rig.end(OK)), ["started", 0]);
 });
 
 Deno.test("a start that cannot be spawned leaves the resource stopped and counts one failure", () => {
-  const rig = ExecutorRig.idle(A).order("a", "start").end(LACKING);
-  assertEquals([...judged(rig), ...rig.kinds()], ["stopped", 1, "operation", "failures"]);
-  assertEquals(judged(rig.order("a", "start").end(OK)), ["started", 1]);
+  const rig = ExecutorRig.idle(A).order("a", "start").end(EXHAUSTED);
+  assertEquals([...stateAndFailcount(rig), ...rig.kinds()], [
+    "stopped",
+    1,
+    "operation",
+    "failures",
+  ]);
+  assertEquals(stateAndFailcount(rig.order("a", "start").end(OK)), ["started", 1]);
 });
 
 Deno.test("a stop that cannot be spawned is a failed stop", () => {
-  assertEquals(judged(ExecutorRig.busy(A).order("a", "stop").end(LACKING)), [
+  assertEquals(stateAndFailcount(ExecutorRig.busy(A).order("a", "stop").end(EXHAUSTED)), [
     "stopFailed",
     INFINITY,
   ]);
 });
 
 Deno.test("a probe that returns 'not installed' marks the resource stopped and bans the node", () => {
-  assertEquals(judged(new ExecutorRig([A]).tick().end(NOT_INSTALLED)), ["stopped", INFINITY]);
+  assertEquals(stateAndFailcount(new ExecutorRig([A]).tick().end(NOT_INSTALLED)), [
+    "stopped",
+    INFINITY,
+  ]);
 });
 
 const BROKEN = { kind: "notSpawned", why: "/a is not executable", forbidden: true } as const;
 
 Deno.test("an agent that is not executable bans the node, and its stop succeeds if nothing was started", () => {
   const rig = new ExecutorRig([A]).tick().end(BROKEN);
-  assertEquals(judged(rig), ["stopped", INFINITY]);
-  assertEquals(judged(rig.order("a", "stop").end(BROKEN)), ["stopped", INFINITY]);
-  assertEquals(judged(ExecutorRig.idle(A).order("a", "start").end(BROKEN)), ["stopped", INFINITY]);
+  assertEquals(stateAndFailcount(rig), ["stopped", INFINITY]);
+  assertEquals(stateAndFailcount(rig.order("a", "stop").end(BROKEN)), ["stopped", INFINITY]);
+  assertEquals(stateAndFailcount(ExecutorRig.idle(A).order("a", "start").end(BROKEN)), [
+    "stopped",
+    INFINITY,
+  ]);
 });
 
 Deno.test("a running resource stays started, with a remark, if its agent is no longer executable", () => {
   const rig = ExecutorRig.busy(A).tick(10_000).end(BROKEN).tick(20_000).end(BROKEN);
-  assertEquals([...judged(rig), ...rig.kinds()], ["started", 0, "notLooked"]);
+  assertEquals([...stateAndFailcount(rig), ...rig.kinds()], ["started", 0, "notLooked"]);
   assertEquals(rig.of("a").remark, "cannot be monitored: /a is not executable");
   const next = new ExecutorRig([A], rig.executor.saved()).tick().end(BROKEN);
-  assertEquals(judged(next), ["started", 0], "a restarted daemon keeps the state");
-  assertEquals([judged(next.tick(10_000).end(OK)), next.of("a").remark], [["started", 0], null]);
-  assertEquals(judged(rig.order("a", "stop").end(BROKEN)), ["stopFailed", INFINITY]);
+  assertEquals(stateAndFailcount(next), ["started", 0], "a restarted daemon keeps the state");
+  assertEquals([stateAndFailcount(next.tick(10_000).end(OK)), next.of("a").remark], [
+    ["started", 0],
+    null,
+  ]);
+  assertEquals(stateAndFailcount(rig.order("a", "stop").end(BROKEN)), ["stopFailed", INFINITY]);
   rig.executor.cleanUp(A.id);
   assertEquals(
-    judged(rig.tick().end(BROKEN)),
+    stateAndFailcount(rig.tick().end(BROKEN)),
     ["stopped", INFINITY],
     "an operator has stopped it",
   );
 });
 
 Deno.test("a probe or monitor keeps the unit's state if systemd does not respond", () => {
-  const unit = dummy("a", { agent: { class: "systemd", type: "a" } });
+  const unit = dummyResource("a", { agent: { class: "systemd", type: "a" } });
   const output = "Responding=no\nsystemd is not responding: Failed to connect to bus\n";
-  const silent = { kind: "timedOut", after: 20_000, output } as const;
-  assertEquals(judged(ExecutorRig.busy(unit).tick(10_000).end(silent)), ["started", 0]);
-  assertEquals(judged(new ExecutorRig([unit]).tick().end(silent)), ["unknown", 0]);
-  const coming = { ...silent, output: `${output}the unit is still starting or stopping\n` };
-  assertEquals(judged(ExecutorRig.busy(unit).tick(10_000).end(coming)), ["failed", 1]);
+  const unresponsive = { kind: "timedOut", after: 20_000, output } as const;
+  assertEquals(stateAndFailcount(ExecutorRig.busy(unit).tick(10_000).end(unresponsive)), [
+    "started",
+    0,
+  ]);
+  assertEquals(stateAndFailcount(new ExecutorRig([unit]).tick().end(unresponsive)), ["unknown", 0]);
+  const coming = { ...unresponsive, output: `${output}the unit is still starting or stopping\n` };
+  assertEquals(stateAndFailcount(ExecutorRig.busy(unit).tick(10_000).end(coming)), ["failed", 1]);
 });
 
 Deno.test("each failed monitor increases the fail count by one", () => {
   const rig = ExecutorRig.busy(A).tick(10_000).end(NOT_RUNNING);
-  assertEquals([...judged(rig), ...rig.kinds()], ["failed", 1, "operation", "failures"]);
+  assertEquals([...stateAndFailcount(rig), ...rig.kinds()], ["failed", 1, "operation", "failures"]);
   rig.order("a", "stop").end(OK).order("a", "start").end(OK).tick(20_000).end(ERROR);
-  assertEquals(judged(rig), ["failed", 2]);
+  assertEquals(stateAndFailcount(rig), ["failed", 2]);
 });
 
 Deno.test("a failed resource is no longer monitored", () => {
@@ -107,53 +131,62 @@ Deno.test("a failed resource is no longer monitored", () => {
 });
 
 Deno.test("a start that fails or times out bans the node", () => {
-  assertEquals(judged(ExecutorRig.idle(A).order("a", "start").end(ERROR)), ["failed", INFINITY]);
+  assertEquals(stateAndFailcount(ExecutorRig.idle(A).order("a", "start").end(ERROR)), [
+    "failed",
+    INFINITY,
+  ]);
   const slow = { kind: "timedOut", after: 20_000, output: "" } as const;
-  assertEquals(judged(ExecutorRig.idle(A).order("a", "start").end(slow)), ["failed", INFINITY]);
+  assertEquals(stateAndFailcount(ExecutorRig.idle(A).order("a", "start").end(slow)), [
+    "failed",
+    INFINITY,
+  ]);
 });
 
 Deno.test("a failed stop blocks the resource until a cleanup", () => {
   const rig = ExecutorRig.busy(A).order("a", "stop").end(ERROR).clear();
-  assertEquals(judged(rig), ["stopFailed", INFINITY]);
+  assertEquals(stateAndFailcount(rig), ["stopFailed", INFINITY]);
   rig.tick(999_999);
   assertEquals(rig.begun, []);
   rig.executor.cleanUp(A.id);
   rig.tick();
   assertEquals(rig.begun, ["probe a"]);
-  assertEquals(judged(rig.end(NOT_RUNNING)), ["stopped", 0]);
+  assertEquals(stateAndFailcount(rig.end(NOT_RUNNING)), ["stopped", 0]);
 });
 
 Deno.test("a stop that returns 'not running' succeeds", () => {
-  assertEquals(judged(ExecutorRig.busy(A).order("a", "stop").end(NOT_RUNNING)), ["stopped", 0]);
+  assertEquals(stateAndFailcount(ExecutorRig.busy(A).order("a", "stop").end(NOT_RUNNING)), [
+    "stopped",
+    0,
+  ]);
 });
 
 Deno.test("failures expire failure_timeout after the last failure", () => {
-  const timed = dummy("a", { failureTimeout: 60_000 });
+  const timed = dummyResource("a", { failureTimeout: 60_000 });
   const rig = ExecutorRig.busy(timed).tick(10_000).end(NOT_RUNNING);
   rig.order("a", "stop").end(OK).order("a", "start").end(OK).tick(20_000).end(ERROR);
   assertEquals(rig.executor.deadline(), 80_000);
-  assertEquals(judged(rig.tick(79_999)), ["failed", 2]);
-  assertEquals(judged(rig.tick(80_000)), ["failed", 0]);
+  assertEquals(stateAndFailcount(rig.tick(79_999)), ["failed", 2]);
+  assertEquals(stateAndFailcount(rig.tick(80_000)), ["failed", 0]);
   assertEquals(rig.events.at(-1), { kind: "failuresForgotten", resource: A.id, why: "expired" });
 });
 
 Deno.test("a cleanup clears failures and probes again, but does nothing to a healthy resource", () => {
   const rig = ExecutorRig.idle(A).order("a", "start").end(ERROR).clear();
   rig.executor.cleanUp(A.id);
-  assertEquals(judged(rig.tick()), ["unknown", 0]);
+  assertEquals(stateAndFailcount(rig.tick()), ["unknown", 0]);
   assertEquals([...rig.begun, ...rig.kinds()], ["probe a", "failuresForgotten"]);
-  const well = ExecutorRig.busy(A);
-  well.executor.cleanUp(A.id);
-  assertEquals([...well.tick().begun, well.state("a"), ...well.kinds()], ["started"]);
+  const healthy = ExecutorRig.busy(A);
+  healthy.executor.cleanUp(A.id);
+  assertEquals([...healthy.tick().begun, healthy.state("a"), ...healthy.kinds()], ["started"]);
 });
 
 Deno.test("a restarted daemon adopts a running resource with its failures, definition and start time", () => {
-  const changed = dummy("a", { params: { x: "1" } });
-  const first = ExecutorRig.busy(dummy("a", { migrationThreshold: 3 }));
+  const changed = dummyResource("a", { params: { x: "1" } });
+  const first = ExecutorRig.busy(dummyResource("a", { migrationThreshold: 3 }));
   first.tick(10_000).end(ERROR).order("a", "stop").end(OK).order("a", "start").end(OK);
   const second = new ExecutorRig([changed], first.executor.saved());
   second.tick(15_000).end(OK);
-  assertEquals(judged(second), ["started", 1]);
+  assertEquals(stateAndFailcount(second), ["started", 1]);
   assertEquals(second.of("a").definition, '["a",{}]', "as it was started, not as configured now");
   assertEquals(second.of("a").startedFor, 5000);
   assertEquals(second.of("a").lastFailure?.meaning, "error");
@@ -161,14 +194,14 @@ Deno.test("a restarted daemon adopts a running resource with its failures, defin
 
 Deno.test("a restarted daemon reports a resource that died in the meantime as stopped", () => {
   const second = new ExecutorRig([A], ExecutorRig.busy(A).executor.saved()).tick().end(NOT_RUNNING);
-  assertEquals([...judged(second), second.of("a").definition], ["stopped", 0, null]);
+  assertEquals([...stateAndFailcount(second), second.of("a").definition], ["stopped", 0, null]);
   assertEquals(second.executor.saved(), {});
 });
 
 Deno.test("a restarted daemon adopts and stops a resource that was removed from the configuration", () => {
   const first = ExecutorRig.busy(A);
   const second = new ExecutorRig([], first.executor.saved()).tick().end(OK);
-  assertEquals(judged(second), ["started", 0]);
+  assertEquals(stateAndFailcount(second), ["started", 0]);
   second.order("a", "stop").end(OK);
   assertEquals(second.executor.changesSince(0, instant(0)), { resources: {}, gone: [A.id] });
 });

@@ -36,7 +36,10 @@ export const NOT_RUNNING = exited(7);
 export const NOT_INSTALLED = exited(5);
 
 /** Builds an ocf:heartbeat:Dummy resource, by default with a monitor every 10 s. */
-export const dummy = (name: string, changes: Partial<ResourceConfig> = {}): ResourceConfig => ({
+export const dummyResource = (
+  name: string,
+  changes: Partial<ResourceConfig> = {},
+): ResourceConfig => ({
   ...resource("ocf:heartbeat:Dummy"),
   id: resourceId(name),
   monitors: [{ interval: 10_000, depth: 0, role: null }],
@@ -116,8 +119,8 @@ export class ExecutorRig {
   }
 
   /** Sets the maximum number of concurrent agents. */
-  atOnce(limit: number): this {
-    this.executor.agentsAtOnce = limit;
+  limitConcurrency(limit: number): this {
+    this.executor.maxConcurrentAgents = limit;
     return this;
   }
 
@@ -144,8 +147,8 @@ export class ExecutorRig {
     return this.#drain();
   }
 
-  release(...sequences: readonly (readonly ResourceId[])[]): boolean {
-    const done = this.executor.release(sequences.flatMap(stopSequence), () => false);
+  stopLocally(...sequences: readonly (readonly ResourceId[])[]): boolean {
+    const done = this.executor.stopLocally(sequences.flatMap(stopSequence), () => false);
     this.#drain();
     return done;
   }
@@ -179,7 +182,7 @@ export class ExecutorRig {
         case "runAgent": {
           const { operation } = effect;
           this.running.set(operation.id, operation);
-          this.begun.push(shortly(operation));
+          this.begun.push(describeOperation(operation));
           break;
         }
         case "cancelAgent":
@@ -194,5 +197,6 @@ export class ExecutorRig {
   }
 }
 
-const shortly = ({ action, depth, resource }: Operation & { readonly action: AgentAction }) =>
-  `${action}${depth === 0 ? "" : depth} ${resource.id}`;
+const describeOperation = (
+  { action, depth, resource }: Operation & { readonly action: AgentAction },
+) => `${action}${depth === 0 ? "" : depth} ${resource.id}`;

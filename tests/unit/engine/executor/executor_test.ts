@@ -3,15 +3,22 @@ import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { instant, resourceId } from "../../../../src/model/mod.ts";
-import { dummy, ERROR, ExecutorRig, NOT_INSTALLED, NOT_RUNNING, OK } from "./executor_rig.ts";
+import {
+  dummyResource,
+  ERROR,
+  ExecutorRig,
+  NOT_INSTALLED,
+  NOT_RUNNING,
+  OK,
+} from "./executor_rig.ts";
 
-const A = dummy("a");
-const B = dummy("b");
-const C = dummy("c");
+const A = dummyResource("a");
+const B = dummyResource("b");
+const C = dummyResource("c");
 
 Deno.test("the executor first probes every resource, within the concurrency limit", () => {
-  const many = Array.from({ length: 11 }, (_, index) => dummy(`r${index}`));
-  const rig = new ExecutorRig(many).atOnce(4).tick();
+  const many = Array.from({ length: 11 }, (_, index) => dummyResource(`r${index}`));
+  const rig = new ExecutorRig(many).limitConcurrency(4).tick();
   assertEquals(rig.running.size, 4);
   rig.end(NOT_RUNNING).tick();
   assertEquals(rig.running.size, 4);
@@ -34,7 +41,7 @@ Deno.test("a started resource is monitored at its interval until it is stopped",
 Deno.test("a process exit during a monitor causes one more monitor", () => {
   const rig = ExecutorRig.busy(A).tick(10_000);
   // The monitor may have read the state before the exit.
-  rig.executor.suspect(A.id, instant(10_001));
+  rig.executor.noteProcessExit(A.id, instant(10_001));
   rig.end(OK).tick(10_002);
   assertEquals(rig.begun, ["monitor a", "monitor a"]);
   rig.end(OK).tick(19_000);
@@ -43,15 +50,15 @@ Deno.test("a process exit during a monitor causes one more monitor", () => {
 
 Deno.test("a process exit during a probe causes a monitor", () => {
   const rig = new ExecutorRig([A]).tick();
-  rig.executor.suspect(A.id, instant(0));
+  rig.executor.noteProcessExit(A.id, instant(0));
   rig.end(OK).tick(1);
   assertEquals(rig.begun, ["probe a", "monitor a"]);
 });
 
 Deno.test("a process exit during a stop or a start causes no monitor", () => {
   const rig = ExecutorRig.busy(A).order("a", "stop").order("a", "start");
-  rig.executor.suspect(A.id, instant(0));
-  rig.end(OK).executor.suspect(A.id, instant(0));
+  rig.executor.noteProcessExit(A.id, instant(0));
+  rig.end(OK).executor.noteProcessExit(A.id, instant(0));
   rig.end(OK).tick(9_999);
   assertEquals(rig.begun, ["stop a", "start a"]);
 });
@@ -109,38 +116,38 @@ Deno.test("a start waits for a running stop instead of cancelling it", () => {
 Deno.test("a local stop handles each sequence in reverse order, and separate sequences concurrently", () => {
   const rig = ExecutorRig.busy(A, B, C);
   const sequences = [[A.id, B.id], [C.id]] as const;
-  assertEquals(rig.release(...sequences), false);
+  assertEquals(rig.stopLocally(...sequences), false);
   assertEquals(rig.begun, ["stop b", "stop c"]);
-  assertEquals(rig.release(...sequences), false);
+  assertEquals(rig.stopLocally(...sequences), false);
   assertEquals(rig.begun, ["stop b", "stop c"], "a repeated call changes nothing");
   rig.end(OK).end(OK);
-  assertEquals(rig.release(...sequences), false);
+  assertEquals(rig.stopLocally(...sequences), false);
   rig.end(OK);
-  assertEquals(rig.release(...sequences), true);
+  assertEquals(rig.stopLocally(...sequences), true);
   assertEquals(rig.begun, ["stop b", "stop c", "stop a"]);
 });
 
 Deno.test("a local stop removes a virtual IP immediately, without waiting for its dependents", () => {
-  const vip = dummy("vip", { agent: { class: "hb", type: "vip" } });
+  const vip = dummyResource("vip", { agent: { class: "hb", type: "vip" } });
   const rig = ExecutorRig.busy(vip, A, B);
   const sequence = [vip.id, A.id, B.id] as const;
-  assertEquals(rig.release(sequence), false);
+  assertEquals(rig.stopLocally(sequence), false);
   assertEquals(rig.begun, ["stop vip", "stop b"]);
   rig.end(OK, [...rig.running.keys()][0]);
-  assertEquals([rig.release(sequence), rig.state("vip")], [false, "stopped"]);
+  assertEquals([rig.stopLocally(sequence), rig.state("vip")], [false, "stopped"]);
   rig.end(OK);
-  assertEquals(rig.release(sequence), false);
+  assertEquals(rig.stopLocally(sequence), false);
   rig.end(OK);
-  assertEquals([rig.release(sequence), rig.begun], [true, ["stop vip", "stop b", "stop a"]]);
+  assertEquals([rig.stopLocally(sequence), rig.begun], [true, ["stop vip", "stop b", "stop a"]]);
 });
 
 Deno.test("a local stop continues after a failed stop and does not retry it", () => {
   const rig = ExecutorRig.busy(A, B);
-  rig.release([A.id, B.id]);
+  rig.stopLocally([A.id, B.id]);
   rig.end(ERROR);
-  assertEquals(rig.release([A.id, B.id]), false);
+  assertEquals(rig.stopLocally([A.id, B.id]), false);
   rig.end(OK);
-  assertEquals(rig.release([A.id, B.id]), true);
+  assertEquals(rig.stopLocally([A.id, B.id]), true);
   assertEquals(rig.begun, ["stop b", "stop a"]);
   assertEquals([rig.executor.stuck(), rig.executor.active()], [[B.id], [B.id]]);
 });
@@ -149,10 +156,10 @@ Deno.test("a local stop cancels monitors and also stops resources that are no lo
   const rig = ExecutorRig.busy(A, B);
   rig.configure(A);
   rig.tick(10_000);
-  assertEquals(rig.release([A.id]), false);
+  assertEquals(rig.stopLocally([A.id]), false);
   assertEquals(rig.cancelled.length, 2);
   rig.end(OK).end(OK).end(OK).end(OK);
-  assertEquals(rig.release([A.id]), true);
+  assertEquals(rig.stopLocally([A.id]), true);
 });
 
 Deno.test("a removed resource is reported as gone once it has stopped", () => {
@@ -166,7 +173,7 @@ Deno.test("a removed resource is reported as gone once it has stopped", () => {
 });
 
 Deno.test("a resource that is removed before its probe ends is still probed and can be stopped", () => {
-  const many = Array.from({ length: 9 }, (_, index) => dummy(`r${index}`));
+  const many = Array.from({ length: 9 }, (_, index) => dummyResource(`r${index}`));
   const rig = new ExecutorRig(many).tick();
   rig.configure();
   for (const { id } of many) {
@@ -180,7 +187,7 @@ Deno.test("a resource that is removed before its probe ends is still probed and 
 
 Deno.test("a new resource is probed, and a changed one keeps its old definition until it restarts", () => {
   const rig = ExecutorRig.busy(A);
-  const changed = dummy("a", { params: { x: "1" } });
+  const changed = dummyResource("a", { params: { x: "1" } });
   rig.configure(changed, B);
   rig.tick();
   assertEquals(rig.begun, ["probe b"]);
@@ -192,7 +199,7 @@ Deno.test("a new resource is probed, and a changed one keeps its old definition 
 });
 
 Deno.test("a monitor that is removed while it runs is not rescheduled", () => {
-  const deep = dummy("a", { monitors: [{ interval: 1000, depth: 10, role: null }] });
+  const deep = dummyResource("a", { monitors: [{ interval: 1000, depth: 10, role: null }] });
   const rig = ExecutorRig.busy(deep).tick(1000);
   assertEquals(rig.begun, ["monitor10 a"]);
   rig.configure(A);
@@ -202,12 +209,12 @@ Deno.test("a monitor that is removed while it runs is not rescheduled", () => {
 
 Deno.test("a local stop demotes a resource that was removed during its promotion", () => {
   const rig = ExecutorRig.idle(A).order("a", "promote").configure().end(OK).clear();
-  assertEquals([rig.release(), rig.begun], [false, ["demote a"]]);
+  assertEquals([rig.stopLocally(), rig.begun], [false, ["demote a"]]);
 });
 
 Deno.test("a repeated monitor result changes neither the history nor the report version", () => {
   const monitors = [1, 2, 3, 4].map((depth) => ({ interval: depth * 1000, depth, role: null }));
-  const rig = ExecutorRig.busy(dummy("a", { monitors }));
+  const rig = ExecutorRig.busy(dummyResource("a", { monitors }));
   const { version, savedVersion } = rig.executor;
   for (let now = 1000; now < 60_000; now += 1000) {
     for (rig.tick(now); rig.running.size > 0; rig.tick()) rig.end(OK);
@@ -239,7 +246,7 @@ Deno.test("for any input, a resource runs one operation at a time, ids are uniqu
   const outcomes = [OK, ERROR, NOT_RUNNING, NOT_INSTALLED];
   fc.assert(
     fc.property(fc.array(command, { maxLength: 60 }), (commands) => {
-      const timed = (id: string) => dummy(id, { failureTimeout: 5000 });
+      const timed = (id: string) => dummyResource(id, { failureTimeout: 5000 });
       const rig = new ExecutorRig([timed("a"), timed("b")]);
       const seen = new Set<number>();
       const check = () => {
@@ -257,7 +264,7 @@ Deno.test("for any input, a resource runs one operation at a time, ids are uniqu
           rig.end(outcomes[outcome]!, [...rig.running.keys()][which % rig.running.size]);
         }
         if (kind === "tick") rig.tick(rig.now + millis);
-        if (kind === "release") rig.release([resourceId("a")], [resourceId("b")]);
+        if (kind === "release") rig.stopLocally([resourceId("a")], [resourceId("b")]);
         if (kind === "cleanUp") rig.executor.cleanUp(resourceId("a"));
         if (kind === "remove") rig.configure(timed("b"));
         if (kind === "orphan") rig.configure();

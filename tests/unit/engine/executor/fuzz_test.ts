@@ -2,8 +2,8 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { parseMetadata, traitsOf } from "../../../../src/engine/executor/mod.ts";
-import { mutated, ODD, runs } from "../../../support/fuzz.ts";
+import { agentTraitsOf, parseMetadata } from "../../../../src/engine/executor/mod.ts";
+import { fuzzRuns, mutatedText, TRICKY_STRINGS } from "../../../support/fuzz.ts";
 
 const XML = `<?xml version="1.0"?>
 <!DOCTYPE resource-agent SYSTEM "ra-api-1.dtd">
@@ -20,11 +20,14 @@ const XML = `<?xml version="1.0"?>
 Deno.test("parseMetadata parses arbitrary input or returns an error message", () => {
   let good = 0;
   const texts = fc.oneof(
-    { weight: 9, arbitrary: mutated(XML) },
+    { weight: 9, arbitrary: mutatedText(XML) },
     { weight: 1, arbitrary: fc.string({ unit: "binary", maxLength: 200 }) },
     {
       weight: 1,
-      arbitrary: fc.tuple(fc.constantFrom(...ODD, "a"), fc.integer({ min: 1, max: 30_000 })).map(
+      arbitrary: fc.tuple(
+        fc.constantFrom(...TRICKY_STRINGS, "a"),
+        fc.integer({ min: 1, max: 30_000 }),
+      ).map(
         ([name, depth]) => `<resource-agent>${`<${name}>`.repeat(depth)}`,
       ),
     },
@@ -34,11 +37,11 @@ Deno.test("parseMetadata parses arbitrary input or returns an error message", ()
       const metadata = parseMetadata(xml);
       if (!metadata.ok) return assert(metadata.problem.startsWith("Cannot read the agent's"));
       good += 1;
-      for (const timeout of Object.values(traitsOf(metadata.value).timeouts)) {
+      for (const timeout of Object.values(agentTraitsOf(metadata.value).timeouts)) {
         assert(timeout > 0 && timeout <= 24 * 3_600_000);
       }
     }),
-    runs(300),
+    fuzzRuns(300),
   );
   assert(good > 0);
 });
@@ -51,5 +54,5 @@ Deno.test("parseMetadata rejects deeply nested elements", () => {
 Deno.test("parseMetadata caps a huge timeout at one day", () => {
   const metadata = parseMetadata(XML.replace('"40s"', `"${"9".repeat(400)}h"`));
   assert(metadata.ok);
-  assertEquals(traitsOf(metadata.value).timeouts.start, 24 * 3_600_000);
+  assertEquals(agentTraitsOf(metadata.value).timeouts.start, 24 * 3_600_000);
 });

@@ -3,7 +3,7 @@ import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import type { Outcome } from "../../../../src/engine/executor/mod.ts";
 import { type CheckResult, type HealthCheck, INFINITY } from "../../../../src/model/mod.ts";
-import { dummy, ExecutorRig, NOT_RUNNING, OK } from "./executor_rig.ts";
+import { dummyResource, ExecutorRig, NOT_RUNNING, OK } from "./executor_rig.ts";
 
 const result = (checkResult: CheckResult): Outcome => ({
   kind: "exited",
@@ -24,7 +24,7 @@ const check: HealthCheck = {
   rise: 1,
   fall: 2,
 };
-const A = dummy("a", { check, timeouts: { start: 5000 } });
+const A = dummyResource("a", { check, timeouts: { start: 5000 } });
 
 /** Supplies the results of the next check attempts, advancing the clock until each is due. */
 function answer(rig: ExecutorRig, ...outcomes: readonly Outcome[]): ExecutorRig {
@@ -74,7 +74,7 @@ Deno.test("with on_fail, a start fails if the check does not pass within the sta
 Deno.test("a stop does not wait for an attempt, and the late result is ignored", () => {
   for (const rig of [starting().tick(), answer(started(), FAIL).tick(2000)]) {
     const [attempt] = rig.running.keys();
-    rig.clear().release([A.id]);
+    rig.clear().stopLocally([A.id]);
     assertEquals([rig.begun, rig.cancelled], [["stop a"], [attempt]]);
     assertEquals(summary(rig.end(OK).end(FAIL, attempt).tick(60_000)), ["stopped", 0, undefined]);
     assertEquals(rig.running.size, 0);
@@ -143,7 +143,7 @@ Deno.test("maintenance suspends the check and discards a running attempt", () =>
 });
 
 Deno.test("removing a check completes a waiting start, and adding one needs no restart", () => {
-  const rig = starting().configure(dummy("a")).tick();
+  const rig = starting().configure(dummyResource("a")).tick();
   assertEquals(summary(rig), ["started", 0, undefined]);
   assertEquals(summary(answer(rig.configure(A), PASS)), ["started", 0, "passing"]);
 });
@@ -156,7 +156,7 @@ Deno.test("a check of the promoted role delays only the promotion", () => {
     nodeMax: 1,
     promoted: { max: 1, nodeMax: 1 },
   };
-  const config = dummy("a", { monitors: [], check: { ...check, role: "promoted" } });
+  const config = dummyResource("a", { monitors: [], check: { ...check, role: "promoted" } });
   const rig = new ExecutorRig([config], {}, clone).tick().end(NOT_RUNNING);
   assertEquals(summary(rig.order("a", "start").end(OK).tick()), ["started", 0, undefined]);
   assertEquals(answer(rig.order("a", "promote").end(OK), FAIL).of("a").busy, "promote");
@@ -165,7 +165,7 @@ Deno.test("a check of the promoted role delays only the promotion", () => {
 });
 
 Deno.test("many due checks begin in batches", () => {
-  const many = Array.from({ length: 40 }, (_, index) => dummy(`r${index}`, { check }));
+  const many = Array.from({ length: 40 }, (_, index) => dummyResource(`r${index}`, { check }));
   const rig = ExecutorRig.busy(...many);
   assertEquals([0, 0, 10, 20].map((now) => rig.tick(now).running.size), [16, 16, 32, 40]);
 });

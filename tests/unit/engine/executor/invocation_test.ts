@@ -1,5 +1,5 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { inquiryOf, invocationOf } from "../../../../src/engine/executor/mod.ts";
+import { inquiryInvocationOf, invocationOf } from "../../../../src/engine/executor/mod.ts";
 import { HOST, operation, resource } from "./agents.ts";
 
 const run = (...args: Parameters<typeof operation>) => {
@@ -123,14 +123,18 @@ Deno.test("invocationOf returns null for a built-in agent, and for announce or n
 });
 
 Deno.test("meta-data is queried from an OCF agent but not from an init script", () => {
-  const { programs, args } = inquiryOf(resource("ocf:heartbeat:Dummy"), "meta-data", HOST)!;
+  const { programs, args } = inquiryInvocationOf(
+    resource("ocf:heartbeat:Dummy"),
+    "meta-data",
+    HOST,
+  )!;
   assertEquals([...programs, ...args], ["/usr/lib/ocf/resource.d/heartbeat/Dummy", "meta-data"]);
-  assertEquals(inquiryOf(resource("lsb:nginx"), "meta-data", HOST), null);
+  assertEquals(inquiryInvocationOf(resource("lsb:nginx"), "meta-data", HOST), null);
 });
 
 Deno.test("validate-all receives the resource's parameters, but meta-data does not", () => {
   const exported = resource("ocf:heartbeat:exportfs", { directory: "/srv/files/data" });
   const directories = (["validate-all", "meta-data"] as const)
-    .map((inquiry) => inquiryOf(exported, inquiry, HOST)?.env["OCF_RESKEY_directory"]);
+    .map((inquiry) => inquiryInvocationOf(exported, inquiry, HOST)?.env["OCF_RESKEY_directory"]);
   assertEquals(directories, ["/srv/files/data", undefined]);
 });

@@ -1,13 +1,13 @@
 import { assert, assertEquals, assertLess } from "@std/assert";
 import fc from "fast-check";
 import type { AgentAction } from "../../../../src/model/mod.ts";
-import { meaningOf } from "../../../../src/engine/executor/mod.ts";
+import { interpretOutcome } from "../../../../src/engine/executor/mod.ts";
 import { resource } from "./agents.ts";
 
 /** Formats the interpreted result of an exited agent as `verdict severity text: reason`. */
-function says(agent: string, action: AgentAction, status: number, output = ""): string {
+function interpret(agent: string, action: AgentAction, status: number, output = ""): string {
   const outcome = { kind: "exited", status, output, notes: [] } as const;
-  const meaning = meaningOf(resource(agent).agent, action, outcome);
+  const meaning = interpretOutcome(resource(agent).agent, action, outcome);
   assertEquals(meaning.status, status);
   const reason = meaning.reason === "" ? "" : `: ${meaning.reason}`;
   return `${meaning.verdict} ${meaning.severity} ${meaning.text}${reason}`;
@@ -64,38 +64,41 @@ for (
   ] as [number, string, string, string, string][]
 ) {
   Deno.test(`OCF exit status ${status} is interpreted correctly for probe, monitor, start and stop`, () => {
-    assertEquals(says(OCF, "probe", status), probe);
-    assertEquals(says(OCF, "monitor", status), monitor);
-    assertEquals(says(OCF, "start", status), start);
-    assertEquals(says(OCF, "stop", status), stop);
-    assertEquals(says("hb:vip", "monitor", status), monitor);
+    assertEquals(interpret(OCF, "probe", status), probe);
+    assertEquals(interpret(OCF, "monitor", status), monitor);
+    assertEquals(interpret(OCF, "start", status), start);
+    assertEquals(interpret(OCF, "stop", status), stop);
+    assertEquals(interpret("hb:vip", "monitor", status), monitor);
   });
 }
 
 Deno.test("LSB status reports a dead program as stopped, even if its pid or lock file remains", () => {
-  assertEquals(says("lsb:nginx", "probe", 0), "running none ok");
+  assertEquals(interpret("lsb:nginx", "probe", 0), "running none ok");
   assertEquals(
-    says("lsb:nginx", "probe", 1),
+    interpret("lsb:nginx", "probe", 1),
     "stopped none not running: the program is dead and its pid file exists",
   );
   assertEquals(
-    says("lsb:nginx", "monitor", 2),
+    interpret("lsb:nginx", "monitor", 2),
     "stopped soft not running: the program is dead and its lock file exists",
   );
-  assertEquals(says("lsb:nginx", "probe", 3), "stopped none not running");
-  assertEquals(says("lsb:nginx", "monitor", 3), "stopped soft not running");
-  assertEquals(says("lsb:nginx", "probe", 4, "who knows"), "failed soft error: who knows");
-  assertEquals(says("lsb:nginx", "probe", 127), "failed soft error: exit status 127");
+  assertEquals(interpret("lsb:nginx", "probe", 3), "stopped none not running");
+  assertEquals(interpret("lsb:nginx", "monitor", 3), "stopped soft not running");
+  assertEquals(interpret("lsb:nginx", "probe", 4, "who knows"), "failed soft error: who knows");
+  assertEquals(interpret("lsb:nginx", "probe", 127), "failed soft error: exit status 127");
 });
 
 Deno.test("an init script's stop succeeds with status 0 or 7, and its start fails with status 1", () => {
-  assertEquals(says("lsb:nginx", "stop", 0), "done none ok");
-  assertEquals(says("lsb:nginx", "stop", 7), "done none not running");
-  assertEquals(says("lsb:nginx", "start", 1, "bind: in use\n"), "failed soft error: bind: in use");
+  assertEquals(interpret("lsb:nginx", "stop", 0), "done none ok");
+  assertEquals(interpret("lsb:nginx", "stop", 7), "done none not running");
+  assertEquals(
+    interpret("lsb:nginx", "start", 1, "bind: in use\n"),
+    "failed soft error: bind: in use",
+  );
 });
 
 Deno.test("a Heartbeat script's status is read from its output, not from its exit status", () => {
-  const status = (text: string, code: number) => says("heartbeat:Xinetd", "probe", code, text);
+  const status = (text: string, code: number) => interpret("heartbeat:Xinetd", "probe", code, text);
   assertEquals(status("Xinetd is running", 3), "running none ok");
   assertEquals(status("OK", 1), "running none ok");
   assertEquals(status("Xinetd is not running", 0), "stopped none not running");
@@ -106,7 +109,7 @@ Deno.test("a Heartbeat script's status is read from its output, not from its exi
 
 Deno.test("a systemd unit's state is derived from its ActiveState and LoadState", () => {
   const state = (active: string, sub: string, load = "loaded", result = "success") =>
-    says(
+    interpret(
       "systemd:nginx",
       "probe",
       0,
@@ -134,22 +137,22 @@ Deno.test("a systemd unit's state is derived from its ActiveState and LoadState"
     "failed soft error: the unit is activating (auto-restart)",
   );
   assertEquals(
-    says("systemd:nginx", "probe", 5, "this host does not run systemd\n"),
+    interpret("systemd:nginx", "probe", 5, "this host does not run systemd\n"),
     "stopped hard not installed: this host does not run systemd",
   );
 });
 
 Deno.test("the failure reason is the agent's exit reason, or else its last line of output", () => {
   const output = "INFO: trying\nocf-exit-reason:port 80 is taken\nERROR: port 80 is taken\n";
-  assertEquals(says(OCF, "start", 1, output), "failed soft error: port 80 is taken");
-  assertEquals(says(OCF, "start", 1, "one\n\x1b[31mtwo\x1b[0m\n\n"), "failed soft error: two");
-  assertEquals(says(OCF, "start", 0, "all is well"), "done none ok");
-  assertEquals(says(OCF, "monitor", 190, "slow"), "running none degraded: slow");
+  assertEquals(interpret(OCF, "start", 1, output), "failed soft error: port 80 is taken");
+  assertEquals(interpret(OCF, "start", 1, "one\n\x1b[31mtwo\x1b[0m\n\n"), "failed soft error: two");
+  assertEquals(interpret(OCF, "start", 0, "all is well"), "done none ok");
+  assertEquals(interpret(OCF, "monitor", 190, "slow"), "running none degraded: slow");
 });
 
 Deno.test("a timeout is a soft failure", () => {
   const outcome = { kind: "timedOut", after: 20_000, output: "" } as const;
-  const { status, ...meaning } = meaningOf(resource(OCF).agent, "stop", outcome);
+  const { status, ...meaning } = interpretOutcome(resource(OCF).agent, "stop", outcome);
   assertEquals(status, null);
   assertEquals(meaning, {
     verdict: "failed",
@@ -163,7 +166,7 @@ Deno.test("a timeout is a soft failure", () => {
 Deno.test("a missing agent makes a probe report stopped, and every other action fail", () => {
   const missing = (action: AgentAction) => {
     const outcome = { kind: "notSpawned", why: "no such file" } as const;
-    const { verdict, severity, text } = meaningOf(resource(OCF).agent, action, outcome);
+    const { verdict, severity, text } = interpretOutcome(resource(OCF).agent, action, outcome);
     return `${verdict} ${severity} ${text}`;
   };
   assertEquals(missing("probe"), "stopped hard not installed");
@@ -171,13 +174,13 @@ Deno.test("a missing agent makes a probe report stopped, and every other action 
   assertEquals(missing("start"), "failed hard not installed");
   assertEquals(missing("stop"), "failed hard not installed");
   const forbidden = { kind: "notSpawned", why: "no run bit", forbidden: true } as const;
-  const { status, verdict, text } = meaningOf(resource(OCF).agent, "probe", forbidden);
+  const { status, verdict, text } = interpretOutcome(resource(OCF).agent, "probe", forbidden);
   assertEquals([status, verdict, text], [4, "stopped", "insufficient privileges"]);
 });
 
 Deno.test("a probe that temporarily cannot be spawned is a soft failure, not a stopped resource", () => {
   const outcome = { kind: "notSpawned", why: "out of memory", transient: true } as const;
-  const { verdict, severity } = meaningOf(resource(OCF).agent, "probe", outcome);
+  const { verdict, severity } = interpretOutcome(resource(OCF).agent, "probe", outcome);
   assertEquals([verdict, severity], ["failed", "soft"]);
 });
 
@@ -190,7 +193,12 @@ Deno.test("any exit status and output yield a valid verdict and a one-line reaso
     fc.integer({ min: 0, max: 255 }),
     fc.string({ maxLength: 600, unit: "binary" }),
     (agent, action, status, output) => {
-      const meaning = meaningOf(agent, action, { kind: "exited", status, output, notes: [] });
+      const meaning = interpretOutcome(agent, action, {
+        kind: "exited",
+        status,
+        output,
+        notes: [],
+      });
       assertLess(meaning.reason.length, 201);
       // deno-lint-ignore no-control-regex
       assert(!/[\x00-\x1f]/.test(meaning.reason));

@@ -1,9 +1,9 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import {
+  actionTimeoutOf,
+  agentTraitsOf,
   parseMetadata,
   pidFilesOf,
-  timeoutOf,
-  traitsOf,
   traitsOfScript,
 } from "../../../../src/engine/executor/mod.ts";
 import { resource } from "./agents.ts";
@@ -86,7 +86,7 @@ Deno.test("parseMetadata reads an agent's name, descriptions and parameters", ()
 });
 
 Deno.test("recommended timeouts are parsed in any time unit, and the lowest-depth monitor's is used", () => {
-  assertEquals(traitsOf(metadata(NGINX)).timeouts, {
+  assertEquals(agentTraitsOf(metadata(NGINX)).timeouts, {
     start: 40_000,
     stop: 60_000,
     monitor: 30_000,
@@ -98,16 +98,16 @@ Deno.test("a timeout comes from cluster.toml, else from the agent, else defaults
   const agents = new Map([
     ["ocf:heartbeat:nginx", { timeouts: { start: 40_000, monitor: 30_000 }, reload: null }],
   ]);
-  assertEquals(timeoutOf(nginx, "start", agents), 5_000);
-  assertEquals(timeoutOf(nginx, "monitor", agents), 30_000);
-  assertEquals(timeoutOf(nginx, "probe", agents), 30_000);
-  assertEquals(timeoutOf(nginx, "stop", agents), 20_000);
+  assertEquals(actionTimeoutOf(nginx, "start", agents), 5_000);
+  assertEquals(actionTimeoutOf(nginx, "monitor", agents), 30_000);
+  assertEquals(actionTimeoutOf(nginx, "probe", agents), 30_000);
+  assertEquals(actionTimeoutOf(nginx, "stop", agents), 20_000);
 });
 
 Deno.test("PID files come from a parameter or the agent's default, followed by the usual paths in /run", () => {
   const parameter = (name: string, usual: string) =>
     `<parameter name="${name}"><content type="string" default="${usual}"/></parameter>`;
-  const traits = traitsOf(metadata(
+  const traits = agentTraitsOf(metadata(
     `<resource-agent name="mariadb"><parameters>${parameter("pid", "/run/mysqld/mysqld.pid")}
     ${parameter("pidfile_name", "m.pid")}${
       parameter("log", "/var/log/x")
@@ -126,12 +126,12 @@ Deno.test("parseMetadata tolerates missing elements and invalid timeouts", () =>
   const bare = metadata(`<resource-agent name="x"><parameters/><actions>
     <action name="start" timeout="soon"/></actions></resource-agent>`);
   assertEquals([bare.version, bare.parameters], ["", []]);
-  assertEquals(traitsOf(bare).timeouts, {});
+  assertEquals(agentTraitsOf(bare).timeouts, {});
 });
 
 Deno.test("parseMetadata returns an error message for input that is not meta-data", () => {
-  for (const junk of ["", "usage: x {start|stop}", "<a><b></a>", "<other/>"]) {
-    const parsed = parseMetadata(junk);
+  for (const invalid of ["", "usage: x {start|stop}", "<a><b></a>", "<other/>"]) {
+    const parsed = parseMetadata(invalid);
     assert(!parsed.ok);
     assertMatch(parsed.problem, /^Cannot read the agent's meta-data: /);
   }
@@ -160,23 +160,25 @@ Deno.test("parameters that an agent declares private are listed as secrets", () 
 <parameter name="pin" private="1"><content type="string"/></parameter>
 <parameter name="ip"><content type="string"/></parameter></parameters></resource-agent>`);
   assert(metadata.ok);
-  assertEquals(traitsOf(metadata.value).secrets, ["pin"]);
+  assertEquals(agentTraitsOf(metadata.value).secrets, ["pin"]);
 });
 
 Deno.test("traitsOfScript finds the PID file in an init script's comments and variables", () => {
-  const said = (...lines: readonly string[]) =>
+  const pidFilesIn = (...lines: readonly string[]) =>
     traitsOfScript(["#!/bin/sh", ...lines, "case $1 in", ""].join("\n")).pidFiles;
-  assertEquals(said("# processname: nginx", "# pidfile:     /var/run/nginx.pid"), [
+  assertEquals(pidFilesIn("# processname: nginx", "# pidfile:     /var/run/nginx.pid"), [
     "/var/run/nginx.pid",
   ]);
-  assertEquals(said("pidfile=${PIDFILE-/var/run/httpd/httpd.pid}"), ["/var/run/httpd/httpd.pid"]);
-  assertEquals(said('SSHD_PIDFILE="/run/sshd.pid"'), ["/run/sshd.pid"]);
-  assertEquals(said("PIDFILE=/run/$NAME.pid", "# no pidfile"), []);
+  assertEquals(pidFilesIn("pidfile=${PIDFILE-/var/run/httpd/httpd.pid}"), [
+    "/var/run/httpd/httpd.pid",
+  ]);
+  assertEquals(pidFilesIn('SSHD_PIDFILE="/run/sshd.pid"'), ["/run/sshd.pid"]);
+  assertEquals(pidFilesIn("PIDFILE=/run/$NAME.pid", "# no pidfile"), []);
 });
 
 Deno.test("since OCF 1.1, the reload action does not apply parameters", () => {
   const reloadOf = (ocf: string, action: string): string | undefined =>
-    traitsOf(metadata(`<resource-agent name="x" version="2.0"><version>${ocf}</version>
+    agentTraitsOf(metadata(`<resource-agent name="x" version="2.0"><version>${ocf}</version>
       <actions><action name="${action}"/></actions></resource-agent>`)).reload?.action;
   assertEquals(reloadOf("", "reload"), "reload");
   assertEquals(reloadOf("1.0", "reload"), "reload");

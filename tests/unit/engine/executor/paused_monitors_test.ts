@@ -3,10 +3,10 @@ import "../../../support/pure.ts";
 import { stopSequence } from "../../../../src/engine/executor/stop_order.ts";
 import { assertEquals } from "@std/assert";
 import type { ResourceId } from "../../../../src/model/mod.ts";
-import { dummy, ERROR, ExecutorRig, NOT_RUNNING, OK } from "./executor_rig.ts";
+import { dummyResource, ERROR, ExecutorRig, NOT_RUNNING, OK } from "./executor_rig.ts";
 
-const A = dummy("a");
-const B = dummy("b");
+const A = dummyResource("a");
+const B = dummyResource("b");
 
 const all = () => true;
 const none = () => false;
@@ -76,8 +76,8 @@ Deno.test("a resource whose stop failed stays blocked after a pause", () => {
 
 Deno.test("a local stop skips the spared resources", () => {
   const rig = ExecutorRig.busy(A, B);
-  assertEquals(rig.executor.release(stopSequence([A.id, B.id]), only(B.id)), false);
+  assertEquals(rig.executor.stopLocally(stopSequence([A.id, B.id]), only(B.id)), false);
   rig.tick(1).end(OK);
-  assertEquals(rig.executor.release(stopSequence([A.id, B.id]), only(B.id)), true);
+  assertEquals(rig.executor.stopLocally(stopSequence([A.id, B.id]), only(B.id)), true);
   assertEquals(rig.executor.active(), [B.id]);
 });

@@ -3,7 +3,7 @@ import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import type { CloneTraits } from "../../../../src/engine/executor/mod.ts";
 import { INFINITY, type MonitorConfig, type ResourceConfig } from "../../../../src/model/mod.ts";
-import { dummy, ERROR, ExecutorRig, exited, NOT_RUNNING, OK } from "./executor_rig.ts";
+import { dummyResource, ERROR, ExecutorRig, exited, NOT_RUNNING, OK } from "./executor_rig.ts";
 
 const CLONE: CloneTraits = {
   max: 2,
@@ -17,7 +17,7 @@ const MONITORS: readonly MonitorConfig[] = [
   { interval: 10_000, depth: 0, role: null },
   { interval: 5000, depth: 0, role: "promoted" },
 ];
-const DB = dummy("db", { monitors: MONITORS });
+const DB = dummyResource("db", { monitors: MONITORS });
 
 /** Returns a rig with the instance started and monitored once, and optionally promoted. */
 function started(config: ResourceConfig = DB, promoted = false): ExecutorRig {
@@ -27,7 +27,7 @@ function started(config: ResourceConfig = DB, promoted = false): ExecutorRig {
   return rig.clear();
 }
 
-const is = (rig: ExecutorRig) => {
+const summary = (rig: ExecutorRig) => {
   const { state, promoted, failcount } = rig.of("db");
   return [state, promoted, failcount];
 };
@@ -47,16 +47,16 @@ Deno.test("a promotable instance is monitored immediately, then at the interval 
 
 Deno.test("promotion and demotion are reported, and the promoted role survives a daemon restart", () => {
   const rig = started(DB, true);
-  assertEquals(is(rig), ["started", true, 0]);
+  assertEquals(summary(rig), ["started", true, 0]);
   const second = new ExecutorRig([DB], rig.executor.saved(), CLONE).tick();
   second.end(PROMOTED);
-  assertEquals(is(second), ["started", true, 0]);
-  assertEquals(is(rig.order("db", "demote").end(OK)), ["started", false, 0]);
+  assertEquals(summary(second), ["started", true, 0]);
+  assertEquals(summary(rig.order("db", "demote").end(OK)), ["started", false, 0]);
 });
 
 Deno.test("a probe detects the promoted role of a healthy, degraded or failed instance", () => {
   const probed = (status: number) =>
-    is(new ExecutorRig([DB], {}, CLONE).tick().end(exited(status)));
+    summary(new ExecutorRig([DB], {}, CLONE).tick().end(exited(status)));
   assertEquals(probed(8), ["started", true, 0]);
   assertEquals(probed(191), ["started", true, 0]);
   assertEquals(probed(9), ["failed", true, 1]);
@@ -64,33 +64,37 @@ Deno.test("a probe detects the promoted role of a healthy, degraded or failed in
 });
 
 Deno.test("a monitor fails an instance that it finds in the wrong role", () => {
-  const slipped = started(DB, true).tick(5000).end(OK);
-  assertEquals(is(slipped), ["failed", true, 1]);
-  assertEquals(slipped.of("db").lastFailure?.reason, "it is not promoted");
-  const rose = started().tick(10_000).end(PROMOTED);
-  assertEquals(is(rose), ["failed", true, 1]);
-  assertEquals(rose.of("db").failures[0]?.role, "unpromoted");
+  const foundUnpromoted = started(DB, true).tick(5000).end(OK);
+  assertEquals(summary(foundUnpromoted), ["failed", true, 1]);
+  assertEquals(foundUnpromoted.of("db").lastFailure?.reason, "it is not promoted");
+  const foundPromoted = started().tick(10_000).end(PROMOTED);
+  assertEquals(summary(foundPromoted), ["failed", true, 1]);
+  assertEquals(foundPromoted.of("db").failures[0]?.role, "unpromoted");
 });
 
 Deno.test("a resource that is not promotable counts as started if its monitor returns 'promoted'", () => {
   const rig = ExecutorRig.busy(DB).tick(10_000).end(PROMOTED);
-  assertEquals(is(rig), ["started", false, 0]);
+  assertEquals(summary(rig), ["started", false, 0]);
 });
 
 Deno.test("a failed promotion counts as promoted, and a failed demotion as demoted unless on_fail blocks", () => {
-  assertEquals(is(started().order("db", "promote").end(ERROR)), ["failed", true, 1]);
-  assertEquals(is(started(DB, true).order("db", "demote").end(ERROR)), ["failed", false, 1]);
-  const blocked = dummy("db", { monitors: MONITORS, onFail: { demote: "block" } });
-  assertEquals(is(started(blocked, true).order("db", "demote").end(ERROR)), ["failed", true, 1]);
+  assertEquals(summary(started().order("db", "promote").end(ERROR)), ["failed", true, 1]);
+  assertEquals(summary(started(DB, true).order("db", "demote").end(ERROR)), ["failed", false, 1]);
+  const blocked = dummyResource("db", { monitors: MONITORS, onFail: { demote: "block" } });
+  assertEquals(summary(started(blocked, true).order("db", "demote").end(ERROR)), [
+    "failed",
+    true,
+    1,
+  ]);
   const dead = started(DB, true).order("db", "demote").end(NOT_RUNNING);
-  assertEquals(is(dead), ["failed", false, 1]);
+  assertEquals(summary(dead), ["failed", false, 1]);
 });
 
 Deno.test("a demotion recovers a failed instance only if on_fail is demote", () => {
   const failed = (onFail: "restart" | "demote") => {
     const monitors: MonitorConfig[] = [MONITORS[0]!, { ...MONITORS[1]!, onFail }];
-    const rig = started(dummy("db", { monitors }), true).tick(5000).end(exited(9));
-    return is(rig.order("db", "demote").end(OK));
+    const rig = started(dummyResource("db", { monitors }), true).tick(5000).end(exited(9));
+    return summary(rig.order("db", "demote").end(OK));
   };
   assertEquals(failed("restart"), ["failed", false, 1]);
   assertEquals(failed("demote"), ["started", false, 1]);
@@ -106,23 +110,30 @@ Deno.test("failures are counted per operation, and ignored failures are not coun
   );
   assertEquals(rig.of("db").failcount, 2);
   const monitors: MonitorConfig[] = [{ interval: 1000, depth: 0, role: null, onFail: "ignore" }];
-  const deaf = started(dummy("db", { monitors })).tick(1000).end(ERROR);
-  assertEquals([...is(deaf), deaf.of("db").lastFailure?.status], ["failed", false, 0, 1]);
+  const ignored = started(dummyResource("db", { monitors })).tick(1000).end(ERROR);
+  assertEquals([...summary(ignored), ignored.of("db").lastFailure?.status], [
+    "failed",
+    false,
+    0,
+    1,
+  ]);
 });
 
 Deno.test("a blocked resource is still monitored, and a repeated failure counts once", () => {
   const monitors: MonitorConfig[] = [{ interval: 1000, depth: 0, role: null, onFail: "block" }];
-  const rig = started(dummy("db", { monitors, failureTimeout: 60_000 })).tick(1000).end(ERROR);
+  const rig = started(dummyResource("db", { monitors, failureTimeout: 60_000 })).tick(1000).end(
+    ERROR,
+  );
   rig.tick(2000).end(ERROR).tick(3000).end(ERROR);
-  assertEquals(is(rig), ["failed", false, 1]);
-  assertEquals(is(rig.tick(4000).end(OK)), ["started", false, 1]);
-  assertEquals(is(rig.tick(100_000)), ["started", false, 1], "a failure that blocks stays");
+  assertEquals(summary(rig), ["failed", false, 1]);
+  assertEquals(summary(rig.tick(4000).end(OK)), ["started", false, 1]);
+  assertEquals(summary(rig.tick(100_000)), ["started", false, 1], "a failure that blocks stays");
 });
 
 Deno.test("a failed start counts as one failure if start failures are not fatal", () => {
   const rig = new ExecutorRig([DB], {}, CLONE, false).tick().end(NOT_RUNNING);
-  assertEquals(is(rig.order("db", "start").end(ERROR)), ["failed", false, 1]);
-  assertEquals(is(rig.order("db", "stop").end(ERROR)), ["stopFailed", false, INFINITY]);
+  assertEquals(summary(rig.order("db", "start").end(ERROR)), ["failed", false, 1]);
+  assertEquals(summary(rig.order("db", "stop").end(ERROR)), ["stopFailed", false, INFINITY]);
 });
 
 Deno.test("a failed notification changes neither the state nor the fail count", () => {
@@ -131,17 +142,17 @@ Deno.test("a failed notification changes neither the state nor the fail count", 
   rig.order("db", "notify", 90, 1, meta);
   assertEquals([...rig.running.values()][0]?.meta["notify_type"], "pre");
   rig.end(ERROR);
-  assertEquals([...is(rig), rig.of("db").instruction?.finished], ["started", false, 0, true]);
+  assertEquals([...summary(rig), rig.of("db").instruction?.finished], ["started", false, 0, true]);
 });
 
 Deno.test("monitors receive the clone variables of the start, but not its notification variables", () => {
   const rig = new ExecutorRig([DB], {}, CLONE).tick().end(NOT_RUNNING);
   const meta = { clone: "1", notify_start_uname: "n1" };
   rig.order("db", "start", 1, 1, meta);
-  const told = () => [...rig.running.values()][0]?.meta;
-  assertEquals(told()?.["notify_start_uname"], "n1");
+  const runningMeta = () => [...rig.running.values()][0]?.meta;
+  assertEquals(runningMeta()?.["notify_start_uname"], "n1");
   rig.end(OK).tick();
-  assertEquals(told(), {
+  assertEquals(runningMeta(), {
     clone: "1",
     clone_max: "2",
     clone_node_max: "1",
@@ -157,23 +168,23 @@ Deno.test("monitors receive the clone variables of the start, but not its notifi
 
 Deno.test("a local stop demotes first, and stops the instance even if the demotion fails", () => {
   const rig = started(DB, true);
-  rig.release([DB.id]);
+  rig.stopLocally([DB.id]);
   rig.end(OK);
-  rig.release([DB.id]);
+  rig.stopLocally([DB.id]);
   assertEquals(rig.begun, ["demote db", "stop db"]);
-  const stubborn = started(DB, true);
-  stubborn.release([DB.id]);
-  stubborn.end(ERROR);
-  stubborn.release([DB.id]);
-  assertEquals(stubborn.begun, ["demote db", "stop db"]);
+  const failsToDemote = started(DB, true);
+  failsToDemote.stopLocally([DB.id]);
+  failsToDemote.end(ERROR);
+  failsToDemote.stopLocally([DB.id]);
+  assertEquals(failsToDemote.begun, ["demote db", "stop db"]);
 });
 
 Deno.test("a stop cancels a promotion, and the instance counts as failed and promoted until it stops", () => {
   const rig = started().order("db", "promote").order("db", "stop");
   assertEquals(rig.cancelled.length, 1);
   rig.end(OK);
-  assertEquals([...is(rig), rig.of("db").busy], ["failed", true, 0, "stop"]);
-  assertEquals(is(rig.end(OK)), ["stopped", false, 0]);
+  assertEquals([...summary(rig), rig.of("db").busy], ["failed", true, 0, "stop"]);
+  assertEquals(summary(rig.end(OK)), ["stopped", false, 0]);
 });
 
 Deno.test("a promotion waits for a running monitor, but a demotion cancels it", () => {

@@ -3,10 +3,10 @@ import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import { executorRules, stopOrder } from "../../../../src/engine/executor/mod.ts";
 import { instant, nodeName } from "../../../../src/model/mod.ts";
-import { clusterConfig, type Shape } from "../../../support/cluster_config.ts";
+import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
 import { ExecutorRig, exited, OK } from "./executor_rig.ts";
 
-interface Case extends Partial<Shape> {
+interface Case extends Partial<ClusterShape> {
   /** The exit status of each probe; 0 by default. */
   readonly probes?: Readonly<Record<string, number>>;
   /** The resource whose probe is still running when the local stop begins. */
@@ -27,7 +27,7 @@ function rounds({ probes = {}, probing, ...shape }: Case): readonly string[] {
   rig.tick();
   finish(probing);
   const found: string[] = [];
-  while (!rig.executor.release(stopOrder(config), () => false)) {
+  while (!rig.executor.stopLocally(stopOrder(config), () => false)) {
     const running = [...rig.tick().running.values()];
     assert(
       running.length > 0 && found.length < 20,

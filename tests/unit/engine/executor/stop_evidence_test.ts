@@ -2,9 +2,9 @@
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { INFINITY } from "../../../../src/model/mod.ts";
-import { dummy, ExecutorRig, exited, NOT_RUNNING } from "./executor_rig.ts";
+import { dummyResource, ExecutorRig, exited, NOT_RUNNING } from "./executor_rig.ts";
 
-const A = dummy("a");
+const A = dummyResource("a");
 
 function cleanedUp(rig: ExecutorRig): ExecutorRig {
   rig.executor.cleanUp(A.id);
@@ -49,7 +49,7 @@ for (const status of [2, 5]) {
 Deno.test("a start that could not be executed does not prove a stop", () => {
   const scarce = { kind: "notSpawned", why: "Too many open files", transient: true } as const;
   assertEquals(ExecutorRig.busy(A).order("a", "start").end(scarce).state("a"), "failed");
-  const vip = ExecutorRig.idle(dummy("a", { agent: { class: "hb", type: "vip" } }));
+  const vip = ExecutorRig.idle(dummyResource("a", { agent: { class: "hb", type: "vip" } }));
   vip.order("a", "start").end(scarce);
   assertEquals([vip.state("a"), vip.of("a").failcount], ["failed", 1]);
 });

@@ -1,6 +1,6 @@
 /** The default timeouts of a systemd resource follow from the unit's own. */
 import { assert, assertEquals } from "@std/assert";
-import { metadataFrom, traitsOf } from "../../../../src/engine/executor/mod.ts";
+import { agentTraitsOf, metadataFromOutcome } from "../../../../src/engine/executor/mod.ts";
 import { exited } from "./executor_rig.ts";
 
 Deno.test("a unit's default start and stop timeouts exceed systemd's own", () => {
@@ -12,8 +12,8 @@ Deno.test("a unit's default start and stop timeouts exceed systemd's own", () =>
       ["TimeoutUSec=1y", 604_820_000, 1_209_620_000],
     ] as const
   ) {
-    const metadata = metadataFrom({ class: "systemd", type: "db" }, exited(0, output));
+    const metadata = metadataFromOutcome({ class: "systemd", type: "db" }, exited(0, output));
     assert(metadata.ok);
-    assertEquals(traitsOf(metadata.value).timeouts, { start, stop });
+    assertEquals(agentTraitsOf(metadata.value).timeouts, { start, stop });
   }
 });

@@ -1,23 +1,23 @@
 /** The limit on concurrent agents, and the priority of queued operations. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
-import { type Operation, trial } from "../../../../src/engine/executor/mod.ts";
-import { Workload } from "../../../../src/engine/executor/workload.ts";
+import { type Operation, standaloneOperation } from "../../../../src/engine/executor/mod.ts";
+import { OperationQueue } from "../../../../src/engine/executor/workload.ts";
 import { type AgentAction, instant, NEVER } from "../../../../src/model/mod.ts";
 import { resource } from "./agents.ts";
 
 const DUMMY = resource("ocf:heartbeat:Dummy");
 
 const work = (id: number, action: AgentAction, of = DUMMY): Operation => ({
-  ...trial(of, action, 20_000),
+  ...standaloneOperation(of, action, 20_000),
   id,
 });
 
-const begin = (workload: Workload, limit: number, now = 0): readonly number[] =>
+const begin = (workload: OperationQueue, limit: number, now = 0): readonly number[] =>
   workload.begin(limit, instant(now)).map(({ id }) => id);
 
-function submitted(...operations: readonly Operation[]): Workload {
-  const workload = new Workload();
+function submitted(...operations: readonly Operation[]): OperationQueue {
+  const workload = new OperationQueue();
   for (const operation of operations) workload.submit(operation);
   return workload;
 }

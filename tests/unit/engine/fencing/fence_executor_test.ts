@@ -14,8 +14,8 @@ import {
   fenceDeviceName,
   type FenceOrder,
   instant,
-  type InstructionId,
   NO_FENCING,
+  type OrderId,
 } from "../../../../src/model/mod.ts";
 import { device, n1, n2, n3 } from "./plant.ts";
 
@@ -23,7 +23,7 @@ const DONE: FenceOutcome = { kind: "done" };
 const BROKEN: FenceOutcome = { kind: "failed", why: "login failed" };
 const WALL = 1_700_000_000_000;
 
-const id = (serial: number, counter = 1): InstructionId => ({
+const id = (serial: number, counter = 1): OrderId => ({
   serial,
   epoch: { counter, node: n1, generation: 1 } satisfies Epoch,
 });
@@ -39,7 +39,7 @@ const order = (serial: number, changes: Partial<FenceOrder> = {}): FenceOrder =>
 });
 
 /** A `FenceExecutor` on n1, with a record of its agent calls and events. */
-class Seat {
+class ExecutorHarness {
   readonly fenceExecutor: FenceExecutor;
   readonly called: FenceOperation[] = [];
   readonly events: Event[] = [];
@@ -104,40 +104,40 @@ class Seat {
 const ipmi = device("ipmi");
 
 Deno.test("a repeated fence order causes one call, and the report shows its start time and result", () => {
-  const seat = new Seat([ipmi]);
-  seat.now = 5000;
-  seat.order(1);
-  seat.order(1);
-  assertEquals(seat.calls, ["ipmi off n2"]);
-  assertEquals(seat.states, ["1 underWay"]);
-  seat.end(DONE, 1200);
-  seat.order(1);
-  assertEquals(seat.calls.length, 1);
-  assertEquals(seat.fenceExecutor.report.attempts, [{
+  const harness = new ExecutorHarness([ipmi]);
+  harness.now = 5000;
+  harness.order(1);
+  harness.order(1);
+  assertEquals(harness.calls, ["ipmi off n2"]);
+  assertEquals(harness.states, ["1 underWay"]);
+  harness.end(DONE, 1200);
+  harness.order(1);
+  assertEquals(harness.calls.length, 1);
+  assertEquals(harness.fenceExecutor.report.attempts, [{
     ...{ id: id(1), target: n2, generation: 3, action: "off", device: ipmi.name, by: n1 },
     ...{ because: "it has fallen silent", state: "done", why: "" },
     ...{ wall: WALL + 5000, took: 1200 },
   }]);
-  assertEquals(seat.events.map(({ kind }) => kind), ["fenceBegun", "fenceEnded"]);
+  assertEquals(harness.events.map(({ kind }) => kind), ["fenceBegun", "fenceEnded"]);
 });
 
 Deno.test("calls to one fence device run in sequence, and calls to different devices concurrently", () => {
-  const seat = new Seat([ipmi, device("pdu")]);
-  seat.order(1);
-  seat.order(2, { target: n3 });
-  seat.order(3, { device: fenceDeviceName("pdu") });
-  assertEquals(seat.calls, ["ipmi off n2", "pdu off n2"]);
-  seat.fenceExecutor.finished(1, DONE, WALL, 1, seat.at());
-  seat.wake();
-  assertEquals(seat.calls.at(-1), "ipmi off n3");
+  const harness = new ExecutorHarness([ipmi, device("pdu")]);
+  harness.order(1);
+  harness.order(2, { target: n3 });
+  harness.order(3, { device: fenceDeviceName("pdu") });
+  assertEquals(harness.calls, ["ipmi off n2", "pdu off n2"]);
+  harness.fenceExecutor.finished(1, DONE, WALL, 1, harness.at());
+  harness.wake();
+  assertEquals(harness.calls.at(-1), "ipmi off n3");
 });
 
 Deno.test("a status call succeeds only if the target is off, and other calls if the agent succeeds", () => {
   const judged = (action: FenceOrder["action"], outcome: FenceOutcome): string => {
-    const seat = new Seat([ipmi]);
-    seat.order(1, { action });
-    seat.end(outcome);
-    return seat.states.join();
+    const harness = new ExecutorHarness([ipmi]);
+    harness.order(1, { action });
+    harness.end(outcome);
+    return harness.states.join();
   };
   assertEquals(judged("status", { kind: "isOff" }), "1 done");
   assertEquals(judged("status", DONE), "1 failed: the node is still powered on");
@@ -148,17 +148,17 @@ Deno.test("a status call succeeds only if the target is off, and other calls if 
 });
 
 Deno.test("a fence order fails immediately with a reason if this node cannot use the device", () => {
-  const seat = new Seat([
+  const harness = new ExecutorHarness([
     device("others", { from: [n2] }),
     device("hand", { agent: { kind: "manual" } }),
     device("dog", { agent: { kind: "watchdog" } }),
     { ...ipmi, targets: { [n3]: "3" } },
   ]);
   for (const [at, name] of ["others", "hand", "dog", "ipmi"].entries()) {
-    seat.order(at, { device: fenceDeviceName(name) });
+    harness.order(at, { device: fenceDeviceName(name) });
   }
-  assertEquals(seat.calls, []);
-  assertEquals(seat.states, [
+  assertEquals(harness.calls, []);
+  assertEquals(harness.states, [
     "0 failed: n1 has no usable fence device others",
     "1 failed: n1 has no usable fence device hand",
     "2 failed: n1 has no usable fence device dog",
@@ -167,160 +167,168 @@ Deno.test("a fence order fails immediately with a reason if this node cannot use
 });
 
 Deno.test("a fence call times out without a result, and a late result is ignored", () => {
-  const seat = new Seat([ipmi]);
-  seat.order(1);
-  seat.wake();
-  assertEquals(seat.now, 25_000);
-  assertEquals(seat.states, ["1 failed: timed out"]);
-  seat.order(2);
-  seat.fenceExecutor.finished(1, DONE, WALL, 30_000, seat.at());
-  assertEquals(seat.states, ["1 failed: timed out", "2 underWay"]);
+  const harness = new ExecutorHarness([ipmi]);
+  harness.order(1);
+  harness.wake();
+  assertEquals(harness.now, 25_000);
+  assertEquals(harness.states, ["1 failed: timed out"]);
+  harness.order(2);
+  harness.fenceExecutor.finished(1, DONE, WALL, 30_000, harness.at());
+  assertEquals(harness.states, ["1 failed: timed out", "2 underWay"]);
 });
 
 Deno.test("an order from a new DC drops the queued calls of the previous DC", () => {
-  const seat = new Seat([ipmi]);
-  seat.order(1);
-  seat.order(2, { target: n3 });
-  seat.order(1, { target: n3, action: "reboot" }, 2);
-  seat.end(DONE);
-  assertEquals(seat.calls, ["ipmi off n2", "ipmi reboot n3"]);
-  assertEquals(seat.states, ["1 done", "1 underWay"]);
+  const harness = new ExecutorHarness([ipmi]);
+  harness.order(1);
+  harness.order(2, { target: n3 });
+  harness.order(1, { target: n3, action: "reboot" }, 2);
+  harness.end(DONE);
+  assertEquals(harness.calls, ["ipmi off n2", "ipmi reboot n3"]);
+  assertEquals(harness.states, ["1 done", "1 underWay"]);
 });
 
 Deno.test("the fencing history keeps 24 attempts, and older orders are still not repeated", () => {
-  const seat = new Seat([ipmi]);
+  const harness = new ExecutorHarness([ipmi]);
   for (let serial = 1; serial <= 50; serial += 1) {
-    seat.order(serial);
-    seat.end(DONE);
+    harness.order(serial);
+    harness.end(DONE);
   }
-  assertEquals(seat.states.length, 24);
-  assertEquals(seat.states.at(-1), "50 done");
-  for (let serial = 1; serial <= 50; serial += 1) seat.order(serial);
-  assertEquals(seat.calls.length, 50);
+  assertEquals(harness.states.length, 24);
+  assertEquals(harness.states.at(-1), "50 done");
+  for (let serial = 1; serial <= 50; serial += 1) harness.order(serial);
+  assertEquals(harness.calls.length, 50);
 });
 
 Deno.test("identical fencing failures share one history entry, so that other entries are kept", () => {
-  const seat = new Seat([ipmi]);
-  seat.order(1);
-  seat.end(DONE);
+  const harness = new ExecutorHarness([ipmi]);
+  harness.order(1);
+  harness.end(DONE);
   for (let serial = 2; serial <= 2000; serial += 1) {
-    seat.order(serial);
-    seat.end(serial === 3 ? { kind: "failed", why: "timed out" } : BROKEN);
+    harness.order(serial);
+    harness.end(serial === 3 ? { kind: "failed", why: "timed out" } : BROKEN);
   }
-  assertEquals(seat.states, ["1 done", "3 failed: timed out", "2000 failed: login failed"]);
-  for (let serial = 1; serial <= 2000; serial += 1) seat.order(serial);
-  assertEquals(seat.calls.length, 2000);
+  assertEquals(harness.states, ["1 done", "3 failed: timed out", "2000 failed: login failed"]);
+  for (let serial = 1; serial <= 2000; serial += 1) harness.order(serial);
+  assertEquals(harness.calls.length, 2000);
 });
 
 Deno.test("a new DC can reuse serials, and orders from the previous DC are then ignored", () => {
-  const seat = new Seat([ipmi]);
+  const harness = new ExecutorHarness([ipmi]);
   for (let serial = 1; serial <= 1100; serial += 1) {
-    seat.order(serial);
-    seat.end(DONE);
+    harness.order(serial);
+    harness.end(DONE);
   }
   for (const serial of [1, 1100]) {
-    seat.order(serial, { target: n3 }, 2);
-    seat.end(DONE);
+    harness.order(serial, { target: n3 }, 2);
+    harness.end(DONE);
   }
-  seat.order(1101);
-  assertEquals(seat.calls.length, 1102);
-  assertEquals(seat.calls.at(-1), "ipmi off n3");
+  harness.order(1101);
+  assertEquals(harness.calls.length, 1102);
+  assertEquals(harness.calls.at(-1), "ipmi off n3");
 });
 
 Deno.test("the fencing history survives a restart, and an interrupted call counts as failed", () => {
-  const before = new Seat([ipmi]);
+  const before = new ExecutorHarness([ipmi]);
   before.order(1);
   before.end(DONE);
   before.order(2);
-  const seat = new Seat([ipmi], before.fenceExecutor.report.attempts);
-  assertEquals(seat.states, ["1 done", "2 failed: the daemon on this node exited during the call"]);
-  seat.order(2);
-  assertEquals(seat.calls, []);
+  const harness = new ExecutorHarness([ipmi], before.fenceExecutor.report.attempts);
+  assertEquals(harness.states, [
+    "1 done",
+    "2 failed: the daemon on this node exited during the call",
+  ]);
+  harness.order(2);
+  assertEquals(harness.calls, []);
 });
 
 Deno.test("the fencing report stays the same object until it changes", () => {
-  const seat = new Seat([ipmi]);
-  const before = seat.fenceExecutor.report;
-  seat.fenceExecutor.tick(seat.at());
-  assertStrictEquals(seat.fenceExecutor.report, before);
-  seat.order(1);
-  const under = seat.fenceExecutor.report;
+  const harness = new ExecutorHarness([ipmi]);
+  const before = harness.fenceExecutor.report;
+  harness.fenceExecutor.tick(harness.at());
+  assertStrictEquals(harness.fenceExecutor.report, before);
+  harness.order(1);
+  const under = harness.fenceExecutor.report;
   assert(under !== before);
-  seat.order(1);
-  seat.fenceExecutor.tick(seat.at());
-  assertStrictEquals(seat.fenceExecutor.report, under);
+  harness.order(1);
+  harness.fenceExecutor.tick(harness.at());
+  assertStrictEquals(harness.fenceExecutor.report, under);
 });
 
 Deno.test("a fence device is monitored soon after the start and then at its interval", () => {
-  const seat = new Seat([{ ...ipmi, monitor: 3_600_000 }, device("never")]);
-  seat.wake();
-  assert(seat.now <= 10_000);
-  assertEquals(seat.calls, ["ipmi monitor null"]);
-  assertEquals(seat.fenceExecutor.report.devices[0]?.state, "unknown");
-  seat.end(DONE);
-  assertEquals(seat.fenceExecutor.report.devices.map(({ state }) => state), ["works", "unknown"]);
-  assertEquals(seat.fenceExecutor.deadline() - seat.now, 3_600_000);
-  assertEquals(seat.events, []);
+  const harness = new ExecutorHarness([{ ...ipmi, monitor: 3_600_000 }, device("never")]);
+  harness.wake();
+  assert(harness.now <= 10_000);
+  assertEquals(harness.calls, ["ipmi monitor null"]);
+  assertEquals(harness.fenceExecutor.report.devices[0]?.state, "unknown");
+  harness.end(DONE);
+  assertEquals(harness.fenceExecutor.report.devices.map(({ state }) => state), [
+    "works",
+    "unknown",
+  ]);
+  assertEquals(harness.fenceExecutor.deadline() - harness.now, 3_600_000);
+  assertEquals(harness.events, []);
 });
 
 Deno.test("a failed fence device is monitored every minute, and its failure and recovery are logged once", () => {
-  const seat = new Seat([{ ...ipmi, monitor: 3_600_000 }]);
-  seat.wake();
-  seat.end(BROKEN);
-  assertEquals(seat.fenceExecutor.report.devices, [
+  const harness = new ExecutorHarness([{ ...ipmi, monitor: 3_600_000 }]);
+  harness.wake();
+  harness.end(BROKEN);
+  assertEquals(harness.fenceExecutor.report.devices, [
     { device: ipmi.name, state: "failed", why: "login failed" },
   ]);
-  assertEquals(seat.fenceExecutor.deadline() - seat.now, 60_000);
-  seat.wake();
-  seat.end(BROKEN);
-  seat.wake();
-  seat.end(DONE);
-  assertEquals(seat.events, [
+  assertEquals(harness.fenceExecutor.deadline() - harness.now, 60_000);
+  harness.wake();
+  harness.end(BROKEN);
+  harness.wake();
+  harness.end(DONE);
+  assertEquals(harness.events, [
     { kind: "fenceDevice", device: ipmi.name, works: false, why: "login failed" },
     { kind: "fenceDevice", device: ipmi.name, works: true, why: "" },
   ]);
 });
 
 Deno.test("successful fencing marks a device as working, but failed fencing does not mark it as failed", () => {
-  const seat = new Seat([ipmi]);
-  seat.order(1);
-  seat.end(BROKEN);
-  assertEquals(seat.fenceExecutor.report.devices[0]?.state, "unknown");
-  seat.order(2);
-  seat.end(DONE);
-  assertEquals(seat.fenceExecutor.report.devices[0]?.state, "works");
+  const harness = new ExecutorHarness([ipmi]);
+  harness.order(1);
+  harness.end(BROKEN);
+  assertEquals(harness.fenceExecutor.report.devices[0]?.state, "unknown");
+  harness.order(2);
+  harness.end(DONE);
+  assertEquals(harness.fenceExecutor.report.devices[0]?.state, "works");
 });
 
 Deno.test("a removed fence device finishes its running call, and a changed one loses its health state", () => {
-  const seat = new Seat([ipmi, device("pdu")]);
-  seat.order(1);
-  seat.configure([device("pdu")]);
-  assertEquals(seat.fenceExecutor.report.devices.map((each) => each.device), ["pdu"]);
-  seat.order(2);
-  seat.end(DONE);
-  assertEquals(seat.states, ["1 done", "2 failed: n1 has no usable fence device ipmi"]);
-  assertEquals(seat.fenceExecutor.deadline(), Infinity);
+  const harness = new ExecutorHarness([ipmi, device("pdu")]);
+  harness.order(1);
+  harness.configure([device("pdu")]);
+  assertEquals(harness.fenceExecutor.report.devices.map((each) => each.device), ["pdu"]);
+  harness.order(2);
+  harness.end(DONE);
+  assertEquals(harness.states, ["1 done", "2 failed: n1 has no usable fence device ipmi"]);
+  assertEquals(harness.fenceExecutor.deadline(), Infinity);
 
-  seat.order(3, { device: fenceDeviceName("pdu") });
-  seat.end(DONE);
-  seat.configure([device("pdu")]);
-  assertEquals(seat.fenceExecutor.report.devices[0]?.state, "works");
-  seat.configure([device("pdu", { params: { ip: "192.0.2.9" } })]);
-  assertEquals(seat.fenceExecutor.report.devices[0]?.state, "unknown");
+  harness.order(3, { device: fenceDeviceName("pdu") });
+  harness.end(DONE);
+  harness.configure([device("pdu")]);
+  assertEquals(harness.fenceExecutor.report.devices[0]?.state, "works");
+  harness.configure([device("pdu", { params: { ip: "192.0.2.9" } })]);
+  assertEquals(harness.fenceExecutor.report.devices[0]?.state, "unknown");
 });
 
 Deno.test("the queue of a fence device and the length of each reason are limited", () => {
-  const seat = new Seat([device("ipmi")]);
-  for (let serial = 1; serial <= 100; serial++) seat.order(serial, { because: "x".repeat(5000) });
-  const { attempts } = seat.fenceExecutor.report;
+  const harness = new ExecutorHarness([device("ipmi")]);
+  for (let serial = 1; serial <= 100; serial++) {
+    harness.order(serial, { because: "x".repeat(5000) });
+  }
+  const { attempts } = harness.fenceExecutor.report;
   assertEquals(attempts.at(-1)?.why, "64 calls are already queued for ipmi");
   assert(attempts.every(({ because }) => because.length === 1000));
 });
 
 Deno.test("a node refuses the order of an older DC if the call would switch another node", () => {
-  const seat = new Seat([device("ipmi", { targets: { [n1]: "n1", [n2]: "n1" } })]);
-  seat.order(1);
-  const [attempt] = seat.fenceExecutor.report.attempts;
-  assertEquals([seat.calls, attempt?.state], [[], "failed"]);
+  const harness = new ExecutorHarness([device("ipmi", { targets: { [n1]: "n1", [n2]: "n1" } })]);
+  harness.order(1);
+  const [attempt] = harness.fenceExecutor.report.attempts;
+  assertEquals([harness.calls, attempt?.state], [[], "failed"]);
   assert(attempt?.why.startsWith("Wrong fence target"));
 });

@@ -1,98 +1,113 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import { instant } from "../../../../src/model/mod.ts";
-import { device, done, fails, isOff, n1, n2, n3, need, NODES, Plant, works } from "./plant.ts";
+import {
+  device,
+  done,
+  fails,
+  FencingSimulation,
+  isOff,
+  n1,
+  n2,
+  n3,
+  need,
+  NODES,
+  works,
+} from "./plant.ts";
 
 const ipmi = device("ipmi");
 const pdu1 = device("pdu1", { level: 2 });
 const pdu2 = device("pdu2", { level: 2 });
 
 Deno.test("a fencing result names the device and the target's known generation", () => {
-  const plant = new Plant([ipmi]);
-  plant.needs = [need(n2)];
-  plant.lives.set(n2, 7);
-  plant.run(500);
-  assertEquals(plant.results, []);
-  plant.run(600);
-  assertEquals(plant.calls, ["n1: ipmi reboot n2"]);
-  assertEquals(plant.results, [
+  const cluster = new FencingSimulation([ipmi]);
+  cluster.needs = [need(n2)];
+  cluster.generations.set(n2, 7);
+  cluster.run(500);
+  assertEquals(cluster.results, []);
+  cluster.run(600);
+  assertEquals(cluster.calls, ["n1: ipmi reboot n2"]);
+  assertEquals(cluster.results, [
     { kind: "fenced", target: n2, generation: 7, action: "reboot", devices: [ipmi.name], by: [n1] },
   ]);
 });
 
 Deno.test("a node that still needs fencing after a success is fenced again only after a pause", () => {
-  const plant = new Plant([ipmi]);
-  plant.needs = [need(n2)];
-  plant.run(9000);
-  assertEquals([plant.calls.length, plant.results.length], [1, 1]);
-  plant.run(3000);
-  assertEquals(plant.calls.length, 2);
+  const cluster = new FencingSimulation([ipmi]);
+  cluster.needs = [need(n2)];
+  cluster.run(9000);
+  assertEquals([cluster.calls.length, cluster.results.length], [1, 1]);
+  cluster.run(3000);
+  assertEquals(cluster.calls.length, 2);
 });
 
 Deno.test("a fencing result does not cover a generation that starts during the call", () => {
-  const plant = new Plant([ipmi]);
-  plant.needs = [need(n2)];
-  plant.run(500);
-  plant.lives.set(n2, 2);
-  plant.run(600);
-  assertEquals(plant.results.map((each) => each.kind === "fenced" && each.generation), [1]);
+  const cluster = new FencingSimulation([ipmi]);
+  cluster.needs = [need(n2)];
+  cluster.run(500);
+  cluster.generations.set(n2, 2);
+  cluster.run(600);
+  assertEquals(cluster.results.map((each) => each.kind === "fenced" && each.generation), [1]);
 });
 
 Deno.test("with several devices, the result covers the generation known at the first call", () => {
-  const plant = new Plant([pdu1, pdu2]);
-  plant.needs = [need(n2)];
-  plant.run(500);
-  plant.lives.set(n2, 2);
-  plant.run(2000);
-  assertEquals(plant.results.map((each) => each.kind === "fenced" && each.generation), [1]);
+  const cluster = new FencingSimulation([pdu1, pdu2]);
+  cluster.needs = [need(n2)];
+  cluster.run(500);
+  cluster.generations.set(n2, 2);
+  cluster.run(2000);
+  assertEquals(cluster.results.map((each) => each.kind === "fenced" && each.generation), [1]);
 });
 
 Deno.test("the next fencing level is tried if a device of the current level fails", () => {
-  const plant = new Plant(
+  const cluster = new FencingSimulation(
     [ipmi, pdu1, pdu2],
     (operation) => operation.device === ipmi ? fails("no route to host") : done(),
   );
-  plant.needs = [need(n2)];
-  plant.run(3500);
-  assertEquals(plant.calls.slice(0, 3), [
+  cluster.needs = [need(n2)];
+  cluster.run(3500);
+  assertEquals(cluster.calls.slice(0, 3), [
     "n1: ipmi reboot n2",
     "n1: pdu1 off n2",
     "n1: pdu2 off n2",
   ]);
-  assertEquals(plant.results.map(({ devices }) => devices), [[pdu1.name, pdu2.name]]);
+  assertEquals(cluster.results.map(({ devices }) => devices), [[pdu1.name, pdu2.name]]);
 });
 
 Deno.test("a reboot through several devices powers all off, succeeds, and then powers all on", () => {
-  const plant = new Plant([pdu1, pdu2], ({ action }) => action === "on" ? fails("stuck") : done());
-  plant.needs = [need(n2)];
-  plant.run(2000);
-  assertEquals(plant.results.length, 1);
-  plant.needs = [];
-  plant.run(10_000);
-  assertEquals(plant.calls, [
+  const cluster = new FencingSimulation(
+    [pdu1, pdu2],
+    ({ action }) => action === "on" ? fails("stuck") : done(),
+  );
+  cluster.needs = [need(n2)];
+  cluster.run(2000);
+  assertEquals(cluster.results.length, 1);
+  cluster.needs = [];
+  cluster.run(10_000);
+  assertEquals(cluster.calls, [
     "n1: pdu1 off n2",
     "n1: pdu2 off n2",
     "n1: pdu1 on n2",
     "n1: pdu2 on n2",
   ]);
-  assertEquals(plant.results.length, 1);
+  assertEquals(cluster.results.length, 1);
 });
 
 Deno.test("a device with action off is not powered on with the rest of its level", () => {
-  const plant = new Plant([pdu1, { ...pdu2, action: "off" }]);
-  plant.needs = [need(n2)];
-  plant.run(9000);
-  assertEquals(plant.calls.at(-1), "n1: pdu1 on n2");
+  const cluster = new FencingSimulation([pdu1, { ...pdu2, action: "off" }]);
+  cluster.needs = [need(n2)];
+  cluster.run(9000);
+  assertEquals(cluster.calls.at(-1), "n1: pdu1 on n2");
 });
 
 Deno.test("a failed fence call is retried from another node until the device's retries are used up", () => {
-  const plant = new Plant(
+  const cluster = new FencingSimulation(
     [{ ...ipmi, retries: 2 }, pdu1],
     ({ device }) => device.name === ipmi.name ? fails("timed out") : done(),
   );
-  plant.needs = [need(n2)];
-  plant.run(4500);
-  assertEquals(plant.calls, [
+  cluster.needs = [need(n2)];
+  cluster.run(4500);
+  assertEquals(cluster.calls, [
     "n1: ipmi reboot n2",
     "n3: ipmi reboot n2",
     "n1: ipmi reboot n2",
@@ -101,34 +116,34 @@ Deno.test("a failed fence call is retried from another node until the device's r
 });
 
 Deno.test("a fence device is called neither by the target nor by a node outside its from list", () => {
-  const plant = new Plant([{ ...ipmi, from: [n2, n3] }]);
-  plant.members = NODES;
-  plant.needs = [need(n2)];
-  plant.run(1500);
-  assertEquals(plant.calls, ["n3: ipmi reboot n2"]);
+  const cluster = new FencingSimulation([{ ...ipmi, from: [n2, n3] }]);
+  cluster.members = NODES;
+  cluster.needs = [need(n2)];
+  cluster.run(1500);
+  assertEquals(cluster.calls, ["n3: ipmi reboot n2"]);
 });
 
 Deno.test("the only member fences itself only at an administrator's request", () => {
-  const plant = new Plant([ipmi]);
-  plant.members = [n1];
-  plant.needs = [need(n1)];
-  plant.run(1500);
-  assertEquals(plant.calls, []);
-  assertEquals(plant.fencer.progress[0]?.problem, "ipmi: no online node may use the device");
-  plant.needs = [need(n1, { byOperator: true })];
-  plant.run(1500);
-  assertEquals(plant.calls, ["n1: ipmi reboot n1"]);
+  const cluster = new FencingSimulation([ipmi]);
+  cluster.members = [n1];
+  cluster.needs = [need(n1)];
+  cluster.run(1500);
+  assertEquals(cluster.calls, []);
+  assertEquals(cluster.fencer.progress[0]?.problem, "ipmi: no online node may use the device");
+  cluster.needs = [need(n1, { byOperator: true })];
+  cluster.run(1500);
+  assertEquals(cluster.calls, ["n1: ipmi reboot n1"]);
 });
 
 Deno.test("a fence call fails if the calling node is lost, even if the call later succeeds", () => {
-  const plant = new Plant([{ ...ipmi, from: [n3], retries: 1 }]);
-  plant.needs = [need(n2)];
-  plant.run(500);
-  plant.lose(n3);
-  plant.run(1500);
-  assertEquals(plant.results, []);
+  const cluster = new FencingSimulation([{ ...ipmi, from: [n3], retries: 1 }]);
+  cluster.needs = [need(n2)];
+  cluster.run(500);
+  cluster.lose(n3);
+  cluster.run(1500);
+  assertEquals(cluster.results, []);
   assertEquals(
-    plant.fencer.progress[0]?.problem,
+    cluster.fencer.progress[0]?.problem,
     "ipmi on n3: the node that ran the fence agent was lost; the result is unknown; " +
       "ipmi: no online node may use the device",
   );
@@ -136,7 +151,7 @@ Deno.test("a fence call fails if the calling node is lost, even if the call late
 
 Deno.test("with verify, fencing succeeds only if a status call confirms that the node is off", () => {
   const verified = { ...ipmi, verify: true, action: "off" as const };
-  const good = new Plant([verified]);
+  const good = new FencingSimulation([verified]);
   good.needs = [need(n2)];
   good.run(1500);
   assertEquals(good.results, []);
@@ -145,63 +160,66 @@ Deno.test("with verify, fencing succeeds only if a status call confirms that the
   assertEquals(good.results.length, 1);
 
   for (
-    const [answer, said] of [[done(), "the node is still powered on"], [
+    const [answer, reason] of [[done(), "the node is still powered on"], [
       fails("busy"),
       "busy",
     ]] as const
   ) {
-    const bad = new Plant([verified], ({ action }) => action === "status" ? answer : done());
+    const bad = new FencingSimulation(
+      [verified],
+      ({ action }) => action === "status" ? answer : done(),
+    );
     bad.needs = [need(n2)];
     bad.run(2500);
     assertEquals(bad.results, []);
-    assertEquals(bad.fencer.progress[0]?.problem, `ipmi on n1: ${said}`);
+    assertEquals(bad.fencer.progress[0]?.problem, `ipmi on n1: ${reason}`);
   }
 });
 
 Deno.test("a retry after a failed verification repeats the power-off", () => {
   let checks = 0;
-  const plant = new Plant(
+  const cluster = new FencingSimulation(
     [{ ...ipmi, verify: true, retries: 1 }],
     ({ action }) => action !== "status" ? done() : ++checks === 1 ? done() : isOff(),
   );
-  plant.needs = [need(n2, { action: "off" })];
-  plant.run(4500);
-  assertEquals(plant.calls, [
+  cluster.needs = [need(n2, { action: "off" })];
+  cluster.run(4500);
+  assertEquals(cluster.calls, [
     "n1: ipmi off n2",
     "n1: ipmi status n2",
     "n3: ipmi off n2",
     "n3: ipmi status n2",
   ]);
-  assertEquals(plant.results.length, 1);
+  assertEquals(cluster.results.length, 1);
 });
 
 Deno.test("the back-off between failed fencing rounds doubles up to a minute", () => {
-  const plant = new Plant([ipmi], () => fails("no route to host"));
-  plant.needs = [need(n2)];
-  plant.run(300_000);
-  const begun = plant.events.flatMap(([at, , { kind }]) =>
+  const cluster = new FencingSimulation([ipmi], () => fails("no route to host"));
+  cluster.needs = [need(n2)];
+  cluster.run(300_000);
+  const begun = cluster.events.flatMap(([at, , { kind }]) =>
     kind === "fenceBegun" ? [at / 1000] : []
   );
   assertEquals(begun, [0, 3, 8, 17, 34, 67, 128, 189, 250]);
-  const told = plant.events.filter(([, , { kind }]) => kind === "fencingFailed");
-  assertEquals(told.length, 1);
+  const failures = cluster.events.filter(([, , { kind }]) => kind === "fencingFailed");
+  assertEquals(failures.length, 1);
 });
 
 Deno.test("a withdrawn fencing need cancels pending steps, but a running call's result still counts", () => {
-  const plant = new Plant([device("slow", { delay: { [n2]: 5000 } })]);
-  plant.needs = [need(n2)];
-  plant.run(4000);
-  plant.needs = [];
-  plant.run(4000);
-  assertEquals(plant.calls, []);
-  plant.needs = [need(n2)];
-  plant.run(5500);
-  plant.needs = [];
-  plant.run(1000);
-  assertEquals(plant.calls.length, 1);
-  assertEquals(plant.results.length, 1);
+  const cluster = new FencingSimulation([device("slow", { delay: { [n2]: 5000 } })]);
+  cluster.needs = [need(n2)];
+  cluster.run(4000);
+  cluster.needs = [];
+  cluster.run(4000);
+  assertEquals(cluster.calls, []);
+  cluster.needs = [need(n2)];
+  cluster.run(5500);
+  cluster.needs = [];
+  cluster.run(1000);
+  assertEquals(cluster.calls.length, 1);
+  assertEquals(cluster.results.length, 1);
 
-  const half = new Plant([pdu1, pdu2]);
+  const half = new FencingSimulation([pdu1, pdu2]);
   half.needs = [need(n2)];
   half.run(500);
   half.needs = [];
@@ -213,10 +231,10 @@ Deno.test("a withdrawn fencing need cancels pending steps, but a running call's 
 Deno.test("fencing waits for the sum of the requested, configured and random delays", () => {
   const at = (seed: number): number => {
     const slow = device("slow", { delay: { [n2]: 5000 }, randomDelay: 3000 });
-    const plant = new Plant([slow], works, seed);
-    plant.needs = [need(n2, { delay: 10_000 })];
-    plant.run(20_000);
-    return plant.events.flatMap(([at, , { kind }]) => kind === "fenceBegun" ? [at] : [])[0] ?? 0;
+    const cluster = new FencingSimulation([slow], works, seed);
+    cluster.needs = [need(n2, { delay: 10_000 })];
+    cluster.run(20_000);
+    return cluster.events.flatMap(([at, , { kind }]) => kind === "fenceBegun" ? [at] : [])[0] ?? 0;
   };
   const drawn = [1, 2, 3, 4, 5].map(at);
   assert(drawn.every((each) => each >= 15_000 && each <= 18_000), drawn.join());
@@ -224,47 +242,49 @@ Deno.test("fencing waits for the sum of the requested, configured and random del
 });
 
 Deno.test("an administrator's fence request skips the delay", () => {
-  const plant = new Plant([device("slow", { delay: { [n2]: 5000 }, randomDelay: 3000 })]);
-  plant.needs = [need(n2)];
-  plant.run(1000);
-  plant.needs = [need(n2), need(n2, { byOperator: true, action: "off" })];
-  plant.run(10);
-  assertEquals(plant.calls, ["n1: slow off n2"]);
+  const cluster = new FencingSimulation([
+    device("slow", { delay: { [n2]: 5000 }, randomDelay: 3000 }),
+  ]);
+  cluster.needs = [need(n2)];
+  cluster.run(1000);
+  cluster.needs = [need(n2), need(n2, { byOperator: true, action: "off" })];
+  cluster.run(10);
+  assertEquals(cluster.calls, ["n1: slow off n2"]);
 });
 
 Deno.test("an administrator's fence request clears the error of earlier attempts", () => {
-  const plant = new Plant([ipmi], () => fails("no route to host"));
-  const problem = () => plant.fencer.progress[0]?.problem ?? null;
-  plant.needs = [need(n2)];
-  plant.run(1500);
+  const cluster = new FencingSimulation([ipmi], () => fails("no route to host"));
+  const problem = () => cluster.fencer.progress[0]?.problem ?? null;
+  cluster.needs = [need(n2)];
+  cluster.run(1500);
   assertEquals(problem(), "ipmi on n1: no route to host");
-  plant.needs = [need(n2, { byOperator: true })];
-  plant.run(500);
-  assertEquals([plant.calls.length, problem()], [2, null]);
-  plant.run(1000);
+  cluster.needs = [need(n2, { byOperator: true })];
+  cluster.run(500);
+  assertEquals([cluster.calls.length, problem()], [2, null]);
+  cluster.run(1000);
   assertEquals(problem(), "ipmi on n1: no route to host");
 });
 
 Deno.test("powering a node on does not count as fencing", () => {
-  const plant = new Plant([ipmi, device("hand", { agent: { kind: "manual" } })]);
-  plant.needs = [need(n2, { byOperator: true, action: "on" })];
-  plant.run(1500);
-  assertEquals(plant.results, [
+  const cluster = new FencingSimulation([ipmi, device("hand", { agent: { kind: "manual" } })]);
+  cluster.needs = [need(n2, { byOperator: true, action: "on" })];
+  cluster.run(1500);
+  assertEquals(cluster.results, [
     { kind: "switchedOn", target: n2, devices: [ipmi.name], by: [n1] },
   ]);
 });
 
 Deno.test("nodes are fenced concurrently unless they share a device", () => {
-  const plant = new Plant([
+  const cluster = new FencingSimulation([
     device("each2", { targets: { [n2]: "2" } }),
     device("each3", { targets: { [n3]: "3" } }),
   ]);
-  plant.members = [n1];
-  plant.needs = [need(n2), need(n3)];
-  plant.run(500);
-  assertEquals(plant.calls.length, 2);
+  cluster.members = [n1];
+  cluster.needs = [need(n2), need(n3)];
+  cluster.run(500);
+  assertEquals(cluster.calls.length, 2);
 
-  const shared = new Plant([ipmi]);
+  const shared = new FencingSimulation([ipmi]);
   shared.needs = [need(n2), need(n1)];
   shared.run(500);
   assertEquals(shared.calls, ["n1: ipmi reboot n2"]);
@@ -273,53 +293,58 @@ Deno.test("nodes are fenced concurrently unless they share a device", () => {
 });
 
 Deno.test("a new DC waits for the previous DC's running call before it uses the device", () => {
-  const plant = new Plant([ipmi]);
+  const cluster = new FencingSimulation([ipmi]);
   const id = { serial: 4, epoch: { counter: 0, node: n3, generation: 1 } };
   const ordered = { serial: 4, target: n2, targetGeneration: 1, device: ipmi.name };
-  plant.desks.get(n3)?.order({ ...ordered, action: "off", because: "so" }, id, 0, plant.now);
-  plant.needs = [need(n2)];
-  plant.run(500);
-  assertEquals(plant.calls, ["n3: ipmi off n2"]);
-  plant.run(1000);
-  assertEquals(plant.calls, ["n3: ipmi off n2", "n1: ipmi reboot n2"]);
+  cluster.executors.get(n3)?.order(
+    { ...ordered, action: "off", because: "so" },
+    id,
+    0,
+    cluster.now,
+  );
+  cluster.needs = [need(n2)];
+  cluster.run(500);
+  assertEquals(cluster.calls, ["n3: ipmi off n2"]);
+  cluster.run(1000);
+  assertEquals(cluster.calls, ["n3: ipmi off n2", "n1: ipmi reboot n2"]);
 });
 
 Deno.test("a manual fence device lets earlier levels be retried and blocks later levels", () => {
   const hand = device("hand", { level: 2, agent: { kind: "manual" } });
   const last = device("last", { level: 3 });
-  const plant = new Plant([ipmi, hand, last], () => fails("no route to host"));
-  plant.needs = [need(n2)];
-  plant.run(5000);
-  assertEquals(plant.calls, ["n1: ipmi reboot n2", "n1: ipmi reboot n2"]);
+  const cluster = new FencingSimulation([ipmi, hand, last], () => fails("no route to host"));
+  cluster.needs = [need(n2)];
+  cluster.run(5000);
+  assertEquals(cluster.calls, ["n1: ipmi reboot n2", "n1: ipmi reboot n2"]);
   assertEquals(
-    plant.fencer.progress[0]?.problem,
+    cluster.fencer.progress[0]?.problem,
     "ipmi on n1: no route to host; hand: waiting for manual confirmation",
   );
 });
 
 Deno.test("watchdog fencing succeeds once the target has been unreachable for the timeout plus a margin", () => {
   const dog = device("dog", { agent: { kind: "watchdog" } });
-  const plant = new Plant([dog]);
-  plant.watchdogOf = 20_000;
-  plant.silentSince = instant(-10_000);
-  plant.needs = [need(n2)];
-  plant.run(14_900);
-  assertEquals([plant.results, plant.calls], [[], []]);
-  plant.run(200);
-  assertEquals(plant.results, [
+  const cluster = new FencingSimulation([dog]);
+  cluster.watchdogOf = 20_000;
+  cluster.silentSince = instant(-10_000);
+  cluster.needs = [need(n2)];
+  cluster.run(14_900);
+  assertEquals([cluster.results, cluster.calls], [[], []]);
+  cluster.run(200);
+  assertEquals(cluster.results, [
     { kind: "fenced", target: n2, generation: 1, action: "reboot", devices: [dog.name], by: [] },
   ]);
 });
 
 Deno.test("watchdog fencing does not succeed if the target becomes reachable again", () => {
-  const plant = new Plant([device("dog", { agent: { kind: "watchdog" } })]);
-  plant.watchdogOf = 20_000;
-  plant.silentSince = instant(0);
-  plant.needs = [need(n2)];
-  plant.run(24_000);
-  plant.silentSince = null;
-  plant.run(60_000);
-  assertEquals(plant.results, []);
+  const cluster = new FencingSimulation([device("dog", { agent: { kind: "watchdog" } })]);
+  cluster.watchdogOf = 20_000;
+  cluster.silentSince = instant(0);
+  cluster.needs = [need(n2)];
+  cluster.run(24_000);
+  cluster.silentSince = null;
+  cluster.run(60_000);
+  assertEquals(cluster.results, []);
 });
 
 Deno.test("watchdog fencing fails if the watchdog was not armed or the target is reachable", () => {
@@ -330,61 +355,64 @@ Deno.test("watchdog fencing fails if the watchdog was not armed or the target is
       [null, 20_000, "watchdog fencing works only if the node is unreachable from all peers"],
     ] as const
   ) {
-    const plant = new Plant([dog]);
-    Object.assign(plant, { silentSince, watchdogOf });
-    plant.needs = [need(n2)];
-    plant.run(1000);
-    assertEquals(plant.results, []);
-    assertEquals(plant.fencer.progress[0]?.problem, `dog: ${why}`);
+    const cluster = new FencingSimulation([dog]);
+    Object.assign(cluster, { silentSince, watchdogOf });
+    cluster.needs = [need(n2)];
+    cluster.run(1000);
+    assertEquals(cluster.results, []);
+    assertEquals(cluster.fencer.progress[0]?.problem, `dog: ${why}`);
   }
 });
 
 Deno.test("fencing reports an error if no device is configured for the target", () => {
-  const plant = new Plant([device("other", { targets: { [n3]: "3" } })]);
-  plant.needs = [need(n2)];
-  plant.run(100);
-  assertEquals(plant.fencer.progress[0]?.problem, "no fence device is configured for the node");
+  const cluster = new FencingSimulation([device("other", { targets: { [n3]: "3" } })]);
+  cluster.needs = [need(n2)];
+  cluster.run(100);
+  assertEquals(cluster.fencer.progress[0]?.problem, "no fence device is configured for the node");
 });
 
 Deno.test("a node whose monitor of the device failed is the last choice to call it", () => {
-  const plant = new Plant(
+  const cluster = new FencingSimulation(
     [{ ...ipmi, monitor: 60_000 }],
     (_, by) => by === n1 ? fails("no route to host") : done(),
   );
-  plant.run(15_000);
-  plant.needs = [need(n2)];
-  plant.run(1500);
-  assertEquals(plant.calls.at(-1), "n3: ipmi reboot n2");
-  assertEquals(plant.results.length, 1);
+  cluster.run(15_000);
+  cluster.needs = [need(n2)];
+  cluster.run(1500);
+  assertEquals(cluster.calls.at(-1), "n3: ipmi reboot n2");
+  assertEquals(cluster.results.length, 1);
 });
 
 Deno.test("the next fencing level is tried if an agent never returns", () => {
-  const plant = new Plant([ipmi, pdu1], ({ device }) => device.name === "ipmi" ? null : done());
-  plant.needs = [need(n2)];
-  plant.run(24_000);
-  assertEquals(plant.results, []);
-  plant.run(3000);
-  assertEquals(plant.unanswered, 1);
-  assertEquals(plant.results.map(({ devices }) => devices), [[pdu1.name]]);
+  const cluster = new FencingSimulation(
+    [ipmi, pdu1],
+    ({ device }) => device.name === "ipmi" ? null : done(),
+  );
+  cluster.needs = [need(n2)];
+  cluster.run(24_000);
+  assertEquals(cluster.results, []);
+  cluster.run(3000);
+  assertEquals(cluster.unanswered, 1);
+  assertEquals(cluster.results.map(({ devices }) => devices), [[pdu1.name]]);
 });
 
 Deno.test("the next fencing level is tried if the calling node never reports a result", () => {
-  const plant = new Plant([{ ...ipmi, from: [n3] }, pdu1]);
-  plant.deaf = [n3];
-  plant.needs = [need(n2)];
-  plant.run(60_000);
-  assertEquals(plant.results, []);
-  plant.run(30_000);
-  assertEquals(plant.results.map(({ devices }) => devices), [[pdu1.name]]);
+  const cluster = new FencingSimulation([{ ...ipmi, from: [n3] }, pdu1]);
+  cluster.unresponsive = [n3];
+  cluster.needs = [need(n2)];
+  cluster.run(60_000);
+  assertEquals(cluster.results, []);
+  cluster.run(30_000);
+  assertEquals(cluster.results.map(({ devices }) => devices), [[pdu1.name]]);
 });
 
 Deno.test("a changed fence action restarts the round after the running call has ended", () => {
-  const plant = new Plant([{ ...ipmi, retries: 3 }], () => fails("no route to host"));
-  plant.needs = [need(n2)];
-  plant.run(1500);
-  plant.needs = [need(n2, { action: "off", byOperator: true })];
-  plant.run(1000);
-  assertEquals(plant.calls, [
+  const cluster = new FencingSimulation([{ ...ipmi, retries: 3 }], () => fails("no route to host"));
+  cluster.needs = [need(n2)];
+  cluster.run(1500);
+  cluster.needs = [need(n2, { action: "off", byOperator: true })];
+  cluster.run(1000);
+  assertEquals(cluster.calls, [
     "n1: ipmi reboot n2",
     "n3: ipmi reboot n2",
     "n1: ipmi off n2",

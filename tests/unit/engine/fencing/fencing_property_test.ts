@@ -5,21 +5,21 @@ import fc from "fast-check";
 import type { FenceOperation, FenceResult } from "../../../../src/engine/fencing/mod.ts";
 import type { FenceDeviceConfig, FenceDeviceName, NodeName } from "../../../../src/model/mod.ts";
 import {
-  type Answer,
   device,
   done,
   fails,
+  FencingSimulation,
   isOff,
   n1,
   n2,
   n3,
   need,
   NODES,
-  Plant,
+  type ScriptedResult,
 } from "./plant.ts";
 
 /** The outcome of a device's next call, whichever node makes it. */
-type Whim = "does" | "fails" | "hangs" | "doesAndFails";
+type DeviceBehaviour = "does" | "fails" | "hangs" | "doesAndFails";
 
 const devices: fc.Arbitrary<readonly FenceDeviceConfig[]> = fc.array(
   fc.record({
@@ -34,8 +34,8 @@ const devices: fc.Arbitrary<readonly FenceDeviceConfig[]> = fc.array(
   { minLength: 1, maxLength: 4 },
 ).map((drawn) => drawn.map((each, at) => device(`d${at}`, each)));
 
-const whims = fc.infiniteStream(
-  fc.constantFrom<Whim>("does", "does", "fails", "hangs", "doesAndFails"),
+const behaviours = fc.infiniteStream(
+  fc.constantFrom<DeviceBehaviour>("does", "does", "fails", "hangs", "doesAndFails"),
 );
 
 type Happening =
@@ -94,11 +94,14 @@ class Power {
   }[] = [];
   constructor(private readonly lives: ReadonlyMap<NodeName, number>) {}
 
-  obey({ device: { name }, action, target }: FenceOperation, whim: Whim): Answer {
-    if (target === null) return whim === "fails" ? fails("unwell") : done();
+  obey(
+    { device: { name }, action, target }: FenceOperation,
+    behaviour: DeviceBehaviour,
+  ): ScriptedResult {
+    if (target === null) return behaviour === "fails" ? fails("unwell") : done();
     const off = this.off.get(target) ?? new Set();
     this.off.set(target, off);
-    switch (whim) {
+    switch (behaviour) {
       case "hangs":
         return null;
       case "fails":
@@ -107,7 +110,7 @@ class Power {
       case "doesAndFails":
         if (action === "off") off.add(name);
         if (action === "on") off.delete(name);
-        if (whim === "doesAndFails") return fails("connection lost");
+        if (behaviour === "doesAndFails") return fails("connection lost");
         if (action === "status" && !off.has(name)) return done();
         this.confirmed.push({ device: name, action, target, life: this.lives.get(target) ?? 0 });
         return action === "status" ? isOff() : done();
@@ -117,44 +120,44 @@ class Power {
 
 function play(
   configured: readonly FenceDeviceConfig[],
-  whim: IterableIterator<Whim>,
+  behaviour: IterableIterator<DeviceBehaviour>,
   happenings: readonly Happening[],
   seed: number,
   judge: (result: FenceResult, power: Power) => void,
-): Plant {
+): FencingSimulation {
   const lives = new Map<NodeName, number>();
   const power = new Power(lives);
-  const plant = new Plant(
+  const cluster = new FencingSimulation(
     configured,
-    (operation) => power.obey(operation, whim.next().value ?? "does"),
+    (operation) => power.obey(operation, behaviour.next().value ?? "does"),
     seed,
   );
   let judged = 0;
-  const look = () => {
-    for (const [node, life] of plant.lives) lives.set(node, life);
-    for (; judged < plant.results.length; judged += 1) {
-      const result = plant.results[judged];
+  const checkResults = () => {
+    for (const [node, generation] of cluster.generations) lives.set(node, generation);
+    for (; judged < cluster.results.length; judged += 1) {
+      const result = cluster.results[judged];
       if (result !== undefined) judge(result, power);
     }
   };
-  look();
+  checkResults();
   for (const happened of happenings) {
     switch (happened.kind) {
       case "runs":
-        plant.run(happened.length);
+        cluster.run(happened.length);
         break;
       case "loses":
-        plant.lose(happened.node);
+        cluster.lose(happened.node);
         break;
       case "restarts":
-        plant.lives.set(happened.node, (plant.lives.get(happened.node) ?? 0) + 1);
+        cluster.generations.set(happened.node, (cluster.generations.get(happened.node) ?? 0) + 1);
         break;
       case "wants":
-        plant.needs = happened.nodes.map((node) => need(node, { action: happened.action }));
+        cluster.needs = happened.nodes.map((node) => need(node, { action: happened.action }));
     }
-    look();
+    checkResults();
   }
-  return plant;
+  return cluster;
 }
 
 Deno.test("a node counts as fenced only after every device of one level has confirmed it", () => {
@@ -162,11 +165,11 @@ Deno.test("a node counts as fenced only after every device of one level has conf
   fc.assert(
     fc.property(
       devices,
-      whims,
+      behaviours,
       fc.array(happening, { maxLength: 40 }),
       fc.integer(),
-      (configured, whim, happenings, seed) => {
-        play(configured, whim, happenings, seed, (result, { confirmed }) => {
+      (configured, behaviour, happenings, seed) => {
+        play(configured, behaviour, happenings, seed, (result, { confirmed }) => {
           assert(result.kind === "fenced");
           proofs += 1;
           const { level } = configured.find(({ name }) => name === result.devices[0]) ?? {};
@@ -175,10 +178,13 @@ Deno.test("a node counts as fenced only after every device of one level has conf
           for (const { name, action, verify } of whole) {
             const asked = whole.length > 1 ? "off" : action ?? result.action;
             const last = asked === "off" && verify ? "status" : asked;
-            const life = confirmed.findLast((each) =>
+            const generation = confirmed.findLast((each) =>
               each.device === name && each.target === result.target && each.action === last
             )?.life ?? -1;
-            assert(life >= result.generation, `${name} ended ${life}, not ${result.generation}`);
+            assert(
+              generation >= result.generation,
+              `${name} ended ${generation}, not ${result.generation}`,
+            );
           }
         });
       },
@@ -191,18 +197,18 @@ Deno.test("a node counts as fenced only after every device of one level has conf
 Deno.test("fence calls to one device never overlap, and never come from the target or an excluded node", () => {
   fc.assert(fc.property(
     devices,
-    whims,
+    behaviours,
     fc.array(happening, { maxLength: 40 }),
     fc.integer(),
-    (configured, whim, happenings, seed) => {
-      const plant = play(configured, whim, happenings, seed, () => {});
-      for (const call of plant.calls) {
+    (configured, behaviour, happenings, seed) => {
+      const cluster = play(configured, behaviour, happenings, seed, () => {});
+      for (const call of cluster.calls) {
         const [, by, name, action, target] = /^(\S+): (\S+) (\S+)(?: (\S+))?$/.exec(call) ?? [];
         const from = configured.find((each) => each.name === name)?.from ?? [];
         assert(from.some((node) => node === by), call);
         assert(action === "monitor" || by !== target, call);
       }
-      assertEquals(plant.overlaps, []);
+      assertEquals(cluster.overlaps, []);
     },
   ));
 });
@@ -210,21 +216,21 @@ Deno.test("fence calls to one device never overlap, and never come from the targ
 Deno.test("fencing succeeds within 200 seconds after the devices recover", () => {
   fc.assert(fc.property(
     devices,
-    whims,
+    behaviours,
     fc.array(happening, { maxLength: 20 }),
     fc.integer(),
-    (configured, whim, happenings, seed) => {
+    (configured, behaviour, happenings, seed) => {
       const everyone = configured.map((each) => ({ ...each, from: [n1, n3] }));
       let healed = false;
-      const drawn = (function* (): IterableIterator<Whim> {
-        for (;;) yield healed ? "does" : whim.next().value ?? "does";
+      const drawn = (function* (): IterableIterator<DeviceBehaviour> {
+        for (;;) yield healed ? "does" : behaviour.next().value ?? "does";
       })();
-      const plant = play(everyone, drawn, happenings, seed, () => {});
+      const cluster = play(everyone, drawn, happenings, seed, () => {});
       healed = true;
-      const before = plant.results.length;
-      plant.needs = [need(n2, { action: "off" })];
-      plant.run(200_000);
-      assert(plant.results.length > before);
+      const before = cluster.results.length;
+      cluster.needs = [need(n2, { action: "off" })];
+      cluster.run(200_000);
+      assert(cluster.results.length > before);
     },
   ));
 });

@@ -43,17 +43,23 @@ export const need = (node: NodeName, changes: Partial<FencerNeed> = {}): FencerN
 });
 
 /** The outcome of a call and its duration. Null if the call never returns. */
-export type Answer = { readonly outcome: FenceOutcome; readonly after: Millis } | null;
-export type Answers = (operation: FenceOperation, by: NodeName) => Answer;
+export type ScriptedResult = { readonly outcome: FenceOutcome; readonly after: Millis } | null;
+export type DeviceScript = (operation: FenceOperation, by: NodeName) => ScriptedResult;
 
-export const done = (after: Millis = 1000): Answer => ({ outcome: { kind: "done" }, after });
-export const isOff = (after: Millis = 1000): Answer => ({ outcome: { kind: "isOff" }, after });
-export const fails = (why: string, after: Millis = 1000): Answer => ({
+export const done = (after: Millis = 1000): ScriptedResult => ({
+  outcome: { kind: "done" },
+  after,
+});
+export const isOff = (after: Millis = 1000): ScriptedResult => ({
+  outcome: { kind: "isOff" },
+  after,
+});
+export const fails = (why: string, after: Millis = 1000): ScriptedResult => ({
   outcome: { kind: "failed", why },
   after,
 });
 /** A device whose calls all succeed. */
-export const works: Answers = ({ action }) => action === "status" ? isOff() : done();
+export const works: DeviceScript = ({ action }) => action === "status" ? isOff() : done();
 
 interface Running {
   readonly by: NodeName;
@@ -66,17 +72,17 @@ interface Running {
 const EPOCH: Epoch = { counter: 1, node: n1, generation: 1 };
 const WALL = 1_000_000;
 
-export class Plant {
+export class FencingSimulation {
   now: Instant = instant(0);
   needs: readonly FencerNeed[] = [];
   members: readonly NodeName[] = [n1, n3];
   /** The members that never receive an order. */
-  deaf: readonly NodeName[] = [];
-  readonly lives = new Map<NodeName, number>(NODES.map((node) => [node, 1]));
+  unresponsive: readonly NodeName[] = [];
+  readonly generations = new Map<NodeName, number>(NODES.map((node) => [node, 1]));
   silentSince: Instant | null = null;
   watchdogOf: Millis | null = null;
   readonly fencer: Fencer;
-  readonly desks: ReadonlyMap<NodeName, FenceExecutor>;
+  readonly executors: ReadonlyMap<NodeName, FenceExecutor>;
   readonly results: FenceResult[] = [];
   readonly events: (readonly [Instant, NodeName, Event])[] = [];
   /** The calls that have begun, such as `n1: ipmi reboot n2`. */
@@ -88,13 +94,13 @@ export class Plant {
 
   constructor(
     readonly devices: readonly FenceDeviceConfig[],
-    public answers: Answers = works,
+    public answers: DeviceScript = works,
     seed = 1,
   ) {
     const random = new Random(seed);
     this.fencer = new Fencer(EPOCH, random);
     const fencing = { ...NO_FENCING, devices };
-    this.desks = new Map(
+    this.executors = new Map(
       NODES.map((node) => [node, new FenceExecutor(node, fencing, [], random, this.now)]),
     );
   }
@@ -112,7 +118,7 @@ export class Plant {
       this.#settle();
       const next = earliest(
         this.fencer.deadline(),
-        ...[...this.desks.values()].map((fenceExecutor) => fenceExecutor.deadline()),
+        ...[...this.executors.values()].map((fenceExecutor) => fenceExecutor.deadline()),
         ...[...this.#running].map(({ endsAt }) => endsAt),
       );
       if (next > end) break;
@@ -131,21 +137,21 @@ export class Plant {
   /** Exchanges orders and reports until nothing changes. */
   #settle(): void {
     for (let news = true; news;) {
-      for (const node of this.members) this.fencer.confirm(node, this.#desk(node).report);
+      for (const node of this.members) this.fencer.confirm(node, this.#executorOf(node).report);
       this.fencer.want(this.needs, {
         fencing: { ...NO_FENCING, devices: this.devices },
         usable: this.members,
-        generationOf: (node) => this.lives.get(node) ?? 0,
-        silentFor: () => this.silentSince === null ? null : this.now - this.silentSince,
+        generationOf: (node) => this.generations.get(node) ?? 0,
+        unreachableFor: () => this.silentSince === null ? null : this.now - this.silentSince,
         sbdOf: () => [],
         watchdogOf: () => this.watchdogOf,
       }, this.now);
       this.results.push(...this.fencer.drain());
       for (const event of this.fencer.drainEvents()) this.events.push([this.now, n1, event]);
-      for (const node of this.members.filter((each) => !this.deaf.includes(each))) {
+      for (const node of this.members.filter((each) => !this.unresponsive.includes(each))) {
         for (const order of this.fencer.unacknowledged(node)) {
           const id = { epoch: EPOCH, serial: order.serial };
-          this.#desk(node).order(order, id, WALL + this.now, this.now);
+          this.#executorOf(node).order(order, id, WALL + this.now, this.now);
         }
       }
       news = NODES.map((node) => this.#drain(node)).includes(true);
@@ -153,7 +159,7 @@ export class Plant {
   }
 
   #drain(node: NodeName): boolean {
-    const fenceExecutor = this.#desk(node);
+    const fenceExecutor = this.#executorOf(node);
     fenceExecutor.tick(this.now);
     const effects = fenceExecutor.drain();
     for (const effect of effects) {
@@ -194,13 +200,13 @@ export class Plant {
       this.#running.delete(running);
       const { by, operation, outcome, begunAt } = running;
       const took = this.now - begunAt;
-      this.#desk(by).finished(operation.id, outcome, WALL + this.now, took, this.now);
+      this.#executorOf(by).finished(operation.id, outcome, WALL + this.now, took, this.now);
       this.#drain(by);
     }
   }
 
-  #desk(node: NodeName): FenceExecutor {
-    const fenceExecutor = this.desks.get(node);
+  #executorOf(node: NodeName): FenceExecutor {
+    const fenceExecutor = this.executors.get(node);
     if (fenceExecutor === undefined) throw new Error(`no desk ${node}`);
     return fenceExecutor;
   }

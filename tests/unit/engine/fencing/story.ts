@@ -18,7 +18,7 @@ import {
   type NodeName,
 } from "../../../../src/model/mod.ts";
 import { describe } from "../../../../src/views/status/mod.ts";
-import { type Answer, device, fails, need, Plant, works } from "./plant.ts";
+import { device, fails, FencingSimulation, need, type ScriptedResult, works } from "./plant.ts";
 
 /** A device's error for each calling node, and the duration of its calls. */
 interface Behaviour {
@@ -26,23 +26,23 @@ interface Behaviour {
   readonly takes: Millis;
 }
 
-const WELL: Behaviour = { fails: {}, takes: 1000 };
+const HEALTHY: Behaviour = { fails: {}, takes: 1000 };
 const EVERYWHERE = "";
 
-export function tellStory(given: readonly string[]): string {
-  const devices = given.filter((line) => line.startsWith("device ")).map(readDevice);
+export function runFencingScript(lines: readonly string[]): string {
+  const devices = lines.filter((line) => line.startsWith("device ")).map(readDevice);
   const behaviours = new Map<string, Behaviour>();
-  const plant = new Plant(devices, (operation, by): Answer => {
-    const behaviour = behaviours.get(operation.device.name) ?? WELL;
+  const cluster = new FencingSimulation(devices, (operation, by): ScriptedResult => {
+    const behaviour = behaviours.get(operation.device.name) ?? HEALTHY;
     const why = behaviour.fails[by] ?? behaviour.fails[EVERYWHERE];
     if (why !== undefined) return fails(why, behaviour.takes);
     const answer = works(operation, by);
     return answer && { ...answer, after: behaviour.takes };
   });
-  for (const line of given) {
-    if (!line.startsWith("device ")) tell(plant, behaviours, line);
+  for (const line of lines) {
+    if (!line.startsWith("device ")) runLine(cluster, behaviours, line);
   }
-  return plant.events.map(tellEvent).join("");
+  return cluster.events.map(formatEvent).join("");
 }
 
 function readDevice(line: string): FenceDeviceConfig {
@@ -66,51 +66,59 @@ function readDevice(line: string): FenceDeviceConfig {
 const isNode = (word: string): word is NodeName => /^n\d$/.test(word);
 const seconds = (text: string): Millis => parseFloat(text) * 1000;
 
-function tell(plant: Plant, behaviours: Map<string, Behaviour>, line: string): void {
+function runLine(
+  cluster: FencingSimulation,
+  behaviours: Map<string, Behaviour>,
+  line: string,
+): void {
   const found = LINES.flatMap(([pattern, act]) => {
     const words = pattern.exec(line);
-    return words === null ? [] : [() => act(plant, behaviours, ...words.slice(1))];
+    return words === null ? [] : [() => act(cluster, behaviours, ...words.slice(1))];
   });
   if (found.length !== 1) throw new Error(`cannot read: ${line}`);
   found[0]?.();
 }
 
-type Act = (plant: Plant, behaviours: Map<string, Behaviour>, ...words: readonly string[]) => void;
+type Act = (
+  cluster: FencingSimulation,
+  behaviours: Map<string, Behaviour>,
+  ...words: readonly string[]
+) => void;
 
 const LINES: readonly (readonly [RegExp, Act])[] = [
-  [/^run (\S+)s$/, (plant, _, time = "") => {
-    plant.run(seconds(time));
+  [/^run (\S+)s$/, (cluster, _, time = "") => {
+    cluster.run(seconds(time));
   }],
-  [/^(reboot|off) (\S+): (.*)$/, (plant, _, action, node = "", because = "") => {
+  [/^(reboot|off) (\S+): (.*)$/, (cluster, _, action, node = "", because = "") => {
     const wanted = { action: action === "off" ? "off" : "reboot", because } as const;
-    plant.needs = [...plant.needs, need(node as NodeName, wanted)];
+    cluster.needs = [...cluster.needs, need(node as NodeName, wanted)];
   }],
-  [/^operator (reboot|off|on) (\S+)$/, (plant, _, action = "", node = "") => {
+  [/^operator (reboot|off|on) (\S+)$/, (cluster, _, action = "", node = "") => {
     const because = "an operator asked for it";
     const wanted = { action: action as "off" | "on" | "reboot", because, byOperator: true };
-    plant.needs = [...plant.needs, need(node as NodeName, wanted)];
+    cluster.needs = [...cluster.needs, need(node as NodeName, wanted)];
   }],
-  [/^(\S+) is wanted no more$/, (plant, _, node) => {
-    plant.needs = plant.needs.filter((each) => each.node !== node);
+  [/^(\S+) is wanted no more$/, (cluster, _, node) => {
+    cluster.needs = cluster.needs.filter((each) => each.node !== node);
   }],
-  [/^(\S+) is lost$/, (plant, _, node = "") => plant.lose(node as NodeName)],
-  [/^\S+ is silent for (\S+)s$/, (plant, _, time = "") => {
-    plant.silentSince = later(plant.now, -seconds(time));
+  [/^(\S+) is lost$/, (cluster, _, node = "") => cluster.lose(node as NodeName)],
+  [/^\S+ is silent for (\S+)s$/, (cluster, _, time = "") => {
+    cluster.silentSince = later(cluster.now, -seconds(time));
   }],
-  [/^watchdog of \S+ (\S+)s$/, (plant, _, time = "") => {
-    plant.watchdogOf = seconds(time);
+  [/^watchdog of \S+ (\S+)s$/, (cluster, _, time = "") => {
+    cluster.watchdogOf = seconds(time);
   }],
   [/^(\S+) works$/, (_, behaviours, name = "") => {
-    behaviours.set(name, { ...(behaviours.get(name) ?? WELL), fails: {} });
+    behaviours.set(name, { ...(behaviours.get(name) ?? HEALTHY), fails: {} });
   }],
   [/^(\S+) takes (\S+)s$/, (_, behaviours, name = "", time = "") => {
-    behaviours.set(name, { ...(behaviours.get(name) ?? WELL), takes: seconds(time) });
+    behaviours.set(name, { ...(behaviours.get(name) ?? HEALTHY), takes: seconds(time) });
   }],
   [/^(\S+) fails(?: on (\S+))?: (.*)$/, (_, behaviours, name = "", node = EVERYWHERE, why = "") => {
-    const behaviour = behaviours.get(name) ?? WELL;
+    const behaviour = behaviours.get(name) ?? HEALTHY;
     behaviours.set(name, { ...behaviour, fails: { ...behaviour.fails, [node]: why } });
   }],
 ];
 
-const tellEvent = ([at, node, event]: readonly [Instant, NodeName, Event]): string =>
+const formatEvent = ([at, node, event]: readonly [Instant, NodeName, Event]): string =>
   `${(at / 1000).toFixed(1).padStart(6)}s ${node}  ${describe(event).text}\n`;

@@ -8,8 +8,8 @@
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import type { NodeName } from "../../../../src/model/mod.ts";
-import { SkewedTalk } from "./skewed_talk.ts";
-import { voters } from "./voters.ts";
+import { SkewedCluster } from "./skewed_talk.ts";
+import { configWithVotes } from "./voters.ts";
 
 /**
  * Returns the unsafe takeovers if n1 is the DC, n2 runs resources and n3 is suspended. Deadtime is
@@ -17,19 +17,28 @@ import { voters } from "./voters.ts";
  */
 function play(rate: number, sleeps: number, cutBefore: number, offset: number): readonly string[] {
   const rates = [rate, 0.95, 1.05];
-  const talk = new SkewedTalk({ config: voters([1, 1, 1]), rates, seed: 1, slowest: 5, loss: 0 });
-  const [n1, n2, n3] = talk.names as [NodeName, NodeName, NodeName];
+  const cluster = new SkewedCluster({
+    config: configWithVotes([1, 1, 1]),
+    rates,
+    seed: 1,
+    slowest: 5,
+    loss: 0,
+  });
+  const [n1, n2, n3] = cluster.names as [NodeName, NodeName, NodeName];
   const found: string[] = [];
-  talk.run(4000 + offset);
-  talk.begin();
+  cluster.run(4000 + offset);
+  cluster.begin();
   // The link between n1 and n2 fails, while n3 still reaches both.
-  talk.cut(n2, n1);
-  talk.cut(n1, n2);
-  talk.run(cutBefore);
-  talk.sleep(n3, sleeps);
-  talk.cut(n2, n3);
-  talk.cut(n3, n2);
-  talk.run(4000, () => found.push(...talk.takeovers((absences, name) => absences.isSure(name))));
+  cluster.cut(n2, n1);
+  cluster.cut(n1, n2);
+  cluster.run(cutBefore);
+  cluster.sleep(n3, sleeps);
+  cluster.cut(n2, n3);
+  cluster.cut(n3, n2);
+  cluster.run(
+    4000,
+    () => found.push(...cluster.takeovers((absences, name) => absences.isLeaseExpired(name))),
+  );
   return found;
 }
 

@@ -4,7 +4,7 @@ import { assertEquals } from "@std/assert";
 import { instant, nodeName } from "../../../../src/model/mod.ts";
 import type { Heartbeat, PeerEcho } from "../../../../src/engine/wire/mod.ts";
 import { IdentityCheck } from "../../../../src/engine/membership/identity_check.ts";
-import { type Alive, newlyHeard, type Peer } from "../../../../src/engine/membership/peer.ts";
+import { type AlivePeer, newAlivePeer, type Peer } from "../../../../src/engine/membership/peer.ts";
 import { keepalive, LEASE, received } from "./talk.ts";
 
 const N1 = nodeName("n1");
@@ -14,10 +14,10 @@ const OWN = 7;
 const UNSEEN: Peer = { kind: "unseen", dead: false };
 
 /** The check on n1 in generation 7, which sent sequence number 10 at time 1000. */
-function doorkeeper(): IdentityCheck {
-  const admission = new IdentityCheck(N1, OWN);
-  admission.noteSent(10, instant(1000));
-  return admission;
+function newCheck(): IdentityCheck {
+  const identity = new IdentityCheck(N1, OWN);
+  identity.noteSent(10, instant(1000));
+  return identity;
 }
 
 const echo = (seq: number, generation = OWN) => [{
@@ -29,124 +29,127 @@ const echo = (seq: number, generation = OWN) => [{
   twins: false,
 }];
 
-interface Visit {
+interface Scenario {
   readonly at?: number;
   readonly from?: typeof N2;
   readonly generation?: number;
   readonly known?: Peer;
   readonly others?: readonly Peer[];
-  readonly words?: Partial<Heartbeat>;
+  readonly fields?: Partial<Heartbeat>;
 }
 
-function meet(
-  admission: IdentityCheck,
-  { at = 1100, from = N2, generation = 3, known = UNSEEN, others = [], words = {} }: Visit = {},
+function isVerified(
+  identity: IdentityCheck,
+  { at = 1100, from = N2, generation = 3, known = UNSEEN, others = [], fields = {} }: Scenario = {},
 ): boolean {
-  const message = { ...keepalive(echo(10)), ...words };
-  const word: ReturnType<typeof received> = {
+  const message = { ...keepalive(echo(10)), ...fields };
+  const datagram: ReturnType<typeof received> = {
     ...received({ from, generation, seq: 5, message }, at),
-    proven: false,
+    verified: false,
   };
   const peers = new Map([[from, known], ...others.map((peer) => [N3, peer] as const)]);
-  return admission.check(word, peers, LEASE, instant(at)).accepted;
+  return identity.check(datagram, peers, LEASE, instant(at)).accepted;
 }
 
 const alive = (generation: number): Peer =>
-  newlyHeard(UNSEEN, generation, instant(900), instant(900));
+  newAlivePeer(UNSEEN, generation, instant(900), instant(900));
 
 Deno.test("a generation is verified only if it echoes a recent message of this generation", () => {
-  assertEquals(meet(doorkeeper()), true);
-  assertEquals(meet(doorkeeper(), { words: { hears: [] } }), false, "no echo");
+  assertEquals(isVerified(newCheck()), true);
+  assertEquals(isVerified(newCheck(), { fields: { hears: [] } }), false, "no echo");
   assertEquals(
-    meet(doorkeeper(), { words: { hears: echo(10, OWN - 1) } }),
+    isVerified(newCheck(), { fields: { hears: echo(10, OWN - 1) } }),
     false,
     "an echo of an earlier generation",
   );
   assertEquals(
-    meet(doorkeeper(), { words: { hears: echo(11) } }),
+    isVerified(newCheck(), { fields: { hears: echo(11) } }),
     false,
     "an echo of an unsent message",
   );
-  assertEquals(meet(doorkeeper(), { at: 1000 + LEASE }), true);
-  assertEquals(meet(doorkeeper(), { at: 1001 + LEASE }), false, "that was too long ago");
+  assertEquals(isVerified(newCheck(), { at: 1000 + LEASE }), true);
+  assertEquals(isVerified(newCheck(), { at: 1001 + LEASE }), false, "that was too long ago");
 });
 
 Deno.test("unverified generations are echoed for a limited time, and the latest is never evicted", () => {
-  const admission = doorkeeper();
+  const identity = newCheck();
   for (const generation of [5, 9, 4, 3, 2]) {
-    meet(admission, { generation, words: { hears: [] } });
+    isVerified(identity, { generation, fields: { hears: [] } });
   }
-  assertEquals(admission.latest(), [[N2, 9]]);
-  assertEquals(admission.answers().map(({ generation, alive }) => [generation, alive]), [
+  assertEquals(identity.latest(), [[N2, 9]]);
+  assertEquals(identity.unverifiedEchoes().map(({ generation, alive }) => [generation, alive]), [
     [9, false],
     [2, false],
     [3, false],
   ]);
-  admission.tick(2000, instant(3100));
-  assertEquals(admission.answers(), [], "not for ever");
+  identity.tick(2000, instant(3100));
+  assertEquals(identity.unverifiedEchoes(), [], "not for ever");
 });
 
 Deno.test("only a live generation's direct successor can replace it, and needs no echo", () => {
-  assertEquals(meet(doorkeeper(), { known: alive(2) }), false);
-  assertEquals(meet(doorkeeper(), { known: alive(2), words: { succeeds: 2 } }), true);
-  assertEquals(meet(doorkeeper(), { known: alive(2), words: { succeeds: 1 } }), false);
+  assertEquals(isVerified(newCheck(), { known: alive(2) }), false);
+  assertEquals(isVerified(newCheck(), { known: alive(2), fields: { succeeds: 2 } }), true);
+  assertEquals(isVerified(newCheck(), { known: alive(2), fields: { succeeds: 1 } }), false);
   const deaf = { succeeds: 2, hears: [] };
-  assertEquals(meet(doorkeeper(), { known: alive(2), words: deaf }), true, "without an echo");
-  assertEquals(meet(doorkeeper(), { words: deaf }), false, "the predecessor is unknown");
+  assertEquals(isVerified(newCheck(), { known: alive(2), fields: deaf }), true, "without an echo");
+  assertEquals(isVerified(newCheck(), { fields: deaf }), false, "the predecessor is unknown");
 });
 
 Deno.test("a new generation must echo a message sent after the previous one was verified", () => {
-  const admission = doorkeeper();
-  assertEquals(meet(admission, { at: 1100 }), true);
-  assertEquals(meet(admission, { at: 1200, generation: 2 }), false);
-  admission.noteSent(11, instant(1150));
-  assertEquals(meet(admission, { at: 1200, generation: 4, words: { hears: echo(11) } }), true);
+  const identity = newCheck();
+  assertEquals(isVerified(identity, { at: 1100 }), true);
+  assertEquals(isVerified(identity, { at: 1200, generation: 2 }), false);
+  identity.noteSent(11, instant(1150));
+  assertEquals(
+    isVerified(identity, { at: 1200, generation: 4, fields: { hears: echo(11) } }),
+    true,
+  );
 });
 
 Deno.test("a duplicate node name is reported once, after both hosts have proved to be alive", () => {
-  const admission = doorkeeper();
-  meet(admission, { known: alive(2), at: 1100 });
-  assertEquals(admission.reportDuplicate(N2, instant(1050)), [], "the first may have gone since");
-  assertEquals(admission.reportDuplicate(N2, instant(1150)), [
+  const identity = newCheck();
+  isVerified(identity, { known: alive(2), at: 1100 });
+  assertEquals(identity.reportDuplicate(N2, instant(1050)), [], "the first may have gone since");
+  assertEquals(identity.reportDuplicate(N2, instant(1150)), [
     { kind: "sameName", node: N2, generation: 3 },
   ]);
-  assertEquals(admission.reportDuplicate(N2, instant(1200)), []);
+  assertEquals(identity.reportDuplicate(N2, instant(1200)), []);
 });
 
 Deno.test("a rollback is detected if a peer echoes an unsent message or reports a clone", () => {
-  for (const [heard, putBack] of [[echo(10), false], [echo(11), true]] as const) {
-    const admission = doorkeeper();
-    admission.noticeRollback(keepalive(heard));
-    assertEquals(admission.isRolledBack, putBack);
+  for (const [heard, isRolledBack] of [[echo(10), false], [echo(11), true]] as const) {
+    const identity = newCheck();
+    identity.detectRollback(keepalive(heard));
+    assertEquals(identity.isRolledBack, isRolledBack);
   }
-  const admission = doorkeeper();
-  admission.noticeRollback(keepalive(echo(10).map((one) => ({ ...one, twins: true }))));
+  const admission = newCheck();
+  admission.detectRollback(keepalive(echo(10).map((one) => ({ ...one, twins: true }))));
   assertEquals(admission.isRolledBack, true);
   admission.begin(OWN + 1);
   assertEquals(admission.isRolledBack, false);
 });
 
 Deno.test("another host with this node's name is detected, and forgotten after a timeout", () => {
-  const admission = doorkeeper();
-  assertEquals(admission.hasDuplicate(2000, instant(1100)), false);
-  assertEquals(meet(admission, { from: N1, generation: 8 }), false);
-  assertEquals(admission.hasDuplicate(2000, instant(3000)), true);
-  assertEquals(admission.hasDuplicate(2000, instant(3200)), false);
+  const identity = newCheck();
+  assertEquals(identity.hasDuplicate(2000, instant(1100)), false);
+  assertEquals(isVerified(identity, { from: N1, generation: 8 }), false);
+  assertEquals(identity.hasDuplicate(2000, instant(3000)), true);
+  assertEquals(identity.hasDuplicate(2000, instant(3200)), false);
 });
 
 /** The state of n3, which echoes n1 and has received message 5 of n2's generation 3. */
-const vouching = (said: Partial<PeerEcho> = {}, known: Partial<Alive> = {}): Peer => ({
-  ...newlyHeard(UNSEEN, 1, instant(1000), instant(1000)),
+const vouching = (echoFields: Partial<PeerEcho> = {}, known: Partial<AlivePeer> = {}): Peer => ({
+  ...newAlivePeer(UNSEEN, 1, instant(1000), instant(1000)),
   hearsUs: true,
   keepalive: keepalive([
-    { node: N2, generation: 3, seq: 5, alive: true, direct: true, twins: false, ...said },
+    { node: N2, generation: 3, seq: 5, alive: true, direct: true, twins: false, ...echoFields },
   ]),
   ...known,
 });
 
 Deno.test("a generation without an echo is verified if a peer vouches for it, but a replay is not", () => {
-  const deaf = (other: Peer, rest: Visit = {}) =>
-    meet(doorkeeper(), { others: [other], words: { hears: [] }, ...rest });
+  const deaf = (other: Peer, rest: Scenario = {}) =>
+    isVerified(newCheck(), { others: [other], fields: { hears: [] }, ...rest });
   assertEquals(deaf(vouching()), true);
   assertEquals(deaf(vouching({ seq: 6 })), false, "an older message than the peer has heard");
   assertEquals(deaf(vouching({ generation: 4 })), false, "another generation");
@@ -158,25 +161,27 @@ Deno.test("a generation without an echo is verified if a peer vouches for it, bu
 });
 
 Deno.test("a peer cannot vouch for a replay of this node's own previous generation", () => {
-  const admission = doorkeeper();
+  const identity = newCheck();
   const others = [vouching({ node: N1 })];
-  meet(admission, { from: N1, others, words: { hears: [] } });
-  assertEquals(admission.hasDuplicate(2000, instant(1100)), false);
+  isVerified(identity, { from: N1, others, fields: { hears: [] } });
+  assertEquals(identity.hasDuplicate(2000, instant(1100)), false);
 });
 
 Deno.test("an echo's send time is still known after many fragments of long reports", () => {
-  const admission = doorkeeper();
+  const identity = newCheck();
   for (let seq = 11; seq <= 20_010; seq += 1) {
-    admission.noteSent(seq, instant(1001 + Math.floor((seq - 11) / 500)));
+    identity.noteSent(seq, instant(1001 + Math.floor((seq - 11) / 500)));
   }
   const dated = [9, 10, 11, 510, 511, 20_010, 20_011]
-    .map((seq) => admission.answeredBy(keepalive(echo(seq))));
+    .map((seq) => identity.echoedSentAtOf(keepalive(echo(seq))));
   assertEquals(dated, [null, 1000, 1001, 1001, 1002, 1040, null]);
 });
 
 Deno.test("an echo has no send time once its message has left the log", () => {
-  const admission = doorkeeper();
-  for (let seq = 11; seq <= 10_000; seq += 1) admission.noteSent(seq, instant(1000 + seq));
-  const dated = [10, 5904, 5905, 10_000].map((seq) => admission.answeredBy(keepalive(echo(seq))));
+  const identity = newCheck();
+  for (let seq = 11; seq <= 10_000; seq += 1) identity.noteSent(seq, instant(1000 + seq));
+  const dated = [10, 5904, 5905, 10_000].map((seq) =>
+    identity.echoedSentAtOf(keepalive(echo(seq)))
+  );
   assertEquals(dated, [null, null, 6905, 11_000]);
 });

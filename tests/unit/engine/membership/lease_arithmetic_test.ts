@@ -12,26 +12,26 @@ import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import {
   type Absences,
-  isPair,
-  LEASE_PART,
+  isTwoNodeCluster,
+  LEASE_FRACTION,
   type Membership,
 } from "../../../../src/engine/membership/mod.ts";
 import type { NodeName } from "../../../../src/model/mod.ts";
-import { SkewedTalk } from "./skewed_talk.ts";
-import { voters } from "./voters.ts";
+import { SkewedCluster } from "./skewed_talk.ts";
+import { configWithVotes } from "./voters.ts";
 
 /** The largest error of a clock's rate. */
 const SKEW = 0.05;
 
-type Judge = (one: Absences, name: NodeName, of: Membership) => boolean;
+type TakeoverRule = (one: Absences, name: NodeName, of: Membership) => boolean;
 
-const asBuilt: Judge = (one, name) => one.isSure(name);
+const actualRule: TakeoverRule = (one, name) => one.isLeaseExpired(name);
 
 /**
  * An unsafe rule that takes over once no member lists the node as alive, however old their
  * statements are.
  */
-const hasty: Judge = (_, name, of) =>
+const unsafeRule: TakeoverRule = (_, name, of) =>
   of.off(name) && !of.names.some((other) => {
     const peer = of.peer(other);
     return peer.kind === "alive" &&
@@ -92,56 +92,59 @@ const world: fc.Arbitrary<World> = fc.integer({ min: 2, max: 5 }).chain((count) 
   })
 );
 
-const happen: Record<Phase["how"], (talk: SkewedTalk, name: NodeName, length: number) => void> = {
-  stands: (talk, name, length) => talk.sleep(name, length),
-  killed: (talk, name, length) => talk.kill(name, length),
-  leaves: (talk, name, length) => talk.leave(name, length),
+const happen: Record<
+  Phase["how"],
+  (cluster: SkewedCluster, name: NodeName, length: number) => void
+> = {
+  stands: (cluster, name, length) => cluster.sleep(name, length),
+  killed: (cluster, name, length) => cluster.kill(name, length),
+  leaves: (cluster, name, length) => cluster.leave(name, length),
 };
 
 /**
  * Describes the first moment at which a node could take over from one that still runs resources, or
  * returns null.
  */
-function firstFault(drawn: World, judge: Judge, leasePart?: number): string | null {
+function firstFault(drawn: World, rule: TakeoverRule, leasePart?: number): string | null {
   const { votes, arbiter, phases, ...shape } = drawn;
-  const config = voters(votes, arbiter);
+  const config = configWithVotes(votes, arbiter);
   // The survivor of two nodes takes over without a majority, so the property does not apply.
-  if (isPair(config)) return null;
-  const talk = new SkewedTalk({
+  if (isTwoNodeCluster(config)) return null;
+  const cluster = new SkewedCluster({
     ...shape,
     config,
     ...leasePart === undefined ? {} : { leasePart },
   });
-  const name = (at: number) => talk.names[at % talk.names.length]!;
+  const name = (at: number) => cluster.names[at % cluster.names.length]!;
   let fault: string | null = null;
   const check = () => {
-    const [found] = talk.takeovers(judge);
-    if (found !== undefined) fault ??= `${found} at ${talk.time}`;
+    const [found] = cluster.takeovers(rule);
+    if (found !== undefined) fault ??= `${found} at ${cluster.time}`;
   };
-  talk.run(2000);
-  talk.begin();
+  cluster.run(2000);
+  cluster.begin();
   for (const { run, heal, cuts, sleeper, sleeps, how, lend } of phases) {
-    if (heal) talk.heal();
-    for (const [from, to] of cuts) talk.cut(name(from), name(to));
-    if (sleeps > 0) happen[how](talk, name(sleeper), sleeps);
+    if (heal) cluster.heal();
+    for (const [from, to] of cuts) cluster.cut(name(from), name(to));
+    if (sleeps > 0) happen[how](cluster, name(sleeper), sleeps);
     for (let left = run; left > 0 && fault === null; left -= 500) {
-      talk.lend(name(lend));
-      talk.run(Math.min(left, 500), check);
+      cluster.lend(name(lend));
+      cluster.run(Math.min(left, 500), check);
     }
   }
   return fault;
 }
 
-const never = (judge: Judge, leasePart?: number) =>
-  fc.property(world, (drawn) => assertEquals(firstFault(drawn, judge, leasePart), null));
+const never = (rule: TakeoverRule, leasePart?: number) =>
+  fc.property(world, (drawn) => assertEquals(firstFault(drawn, rule, leasePart), null));
 
 Deno.test("no node can take over from a running node that has a lease, under random network and host faults", () => {
-  fc.assert(never(asBuilt), { numRuns: 300 });
+  fc.assert(never(actualRule), { numRuns: 300 });
 });
 
 Deno.test("the simulation finds an unsafe takeover if the lease is 0.95 deadtime or longer", () => {
   for (const part of [0.95, 1.3]) {
-    const found = fc.check(never(asBuilt, part), { numRuns: 400, endOnFailure: true });
+    const found = fc.check(never(actualRule, part), { numRuns: 400, endOnFailure: true });
     assert(found.failed, `${part}`);
   }
 });
@@ -150,32 +153,38 @@ Deno.test("the simulation finds an unsafe takeover if the lease is 0.95 deadtime
  * Whether n1 could take over from n2 while n3 still renews n2's lease. First n3 and then n1 lose
  * contact with n2. After `silence`, n3 regains it, but its heartbeats no longer reach n1.
  */
-function couldTakeOver(silence: number, judge: Judge): boolean {
-  const shape = { config: voters([1, 1, 1]), rates: [1, 1, 1], seed: 1, slowest: 5, loss: 0 };
-  const talk = new SkewedTalk(shape);
-  const [n1, n2, n3] = talk.names as [NodeName, NodeName, NodeName];
+function couldTakeOver(silence: number, rule: TakeoverRule): boolean {
+  const shape = {
+    config: configWithVotes([1, 1, 1]),
+    rates: [1, 1, 1],
+    seed: 1,
+    slowest: 5,
+    loss: 0,
+  };
+  const cluster = new SkewedCluster(shape);
+  const [n1, n2, n3] = cluster.names as [NodeName, NodeName, NodeName];
   let could = false;
-  talk.run(2000);
-  talk.begin();
-  talk.cut(n2, n3);
-  talk.run(4000);
-  talk.cut(n2, n1);
-  talk.run(silence);
-  talk.heal();
-  talk.cut(n2, n1);
-  talk.cut(n3, n1);
-  talk.run(4000, () => could ||= talk.takeovers(judge).length > 0);
+  cluster.run(2000);
+  cluster.begin();
+  cluster.cut(n2, n3);
+  cluster.run(4000);
+  cluster.cut(n2, n1);
+  cluster.run(silence);
+  cluster.heal();
+  cluster.cut(n2, n1);
+  cluster.cut(n3, n1);
+  cluster.run(4000, () => could ||= cluster.takeovers(rule).length > 0);
   return could;
 }
 
 Deno.test("a takeover is unsafe if the DC trusts old statements, and safe with the common interval", () => {
   const silences = Array.from({ length: 20 }, (_, index) => 100 * (index + 1));
-  assertEquals(silences.filter((silence) => couldTakeOver(silence, asBuilt)), []);
-  assert(silences.some((silence) => couldTakeOver(silence, hasty)));
+  assertEquals(silences.filter((silence) => couldTakeOver(silence, actualRule)), []);
+  assert(silences.some((silence) => couldTakeOver(silence, unsafeRule)));
 });
 
 Deno.test("a clock error of 5% leaves a stop budget of more than a seventh of deadtime", () => {
-  const left = 1 / (1 + SKEW) - LEASE_PART / (1 - SKEW);
+  const left = 1 / (1 + SKEW) - LEASE_FRACTION / (1 - SKEW);
   assert(left > 1 / 7, `${left}`);
-  assert((1 - SKEW) / (1 + SKEW) >= LEASE_PART + (1 - LEASE_PART) / 2);
+  assert((1 - SKEW) / (1 + SKEW) >= LEASE_FRACTION + (1 - LEASE_FRACTION) / 2);
 });

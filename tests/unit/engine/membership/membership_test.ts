@@ -2,8 +2,14 @@ import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { Membership } from "../../../../src/engine/membership/mod.ts";
-import { instant, type LeaseLeft, linkName, NEVER, nodeName } from "../../../../src/model/mod.ts";
-import type { Heartbeat, Received } from "../../../../src/engine/wire/mod.ts";
+import {
+  type InheritedLease,
+  instant,
+  linkName,
+  NEVER,
+  nodeName,
+} from "../../../../src/model/mod.ts";
+import type { Heartbeat, ReceivedDatagram } from "../../../../src/engine/wire/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
 import { ETH0, keepalive, LEASE, received } from "./talk.ts";
 
@@ -15,20 +21,25 @@ const CONFIG = clusterConfig({ nodes: 3, interfaces: ["eth0", "eth1"] });
 const GENERATION = 7;
 
 /** The `Membership` of n1, started at time 0, with helpers that deliver messages from n2. */
-class Ear {
+class MembershipHarness {
   readonly membership: Membership;
 
-  constructor(left: LeaseLeft | null = null) {
+  constructor(left: InheritedLease | null = null) {
     this.membership = new Membership(CONFIG, N1, GENERATION, instant(0), left);
   }
 
-  hear(at: number, seq: number, message: Heartbeat | null = null, more: Partial<Received> = {}) {
-    const word = { ...received({ from: N2, generation: 1, seq, message }, at), ...more };
-    return this.membership.hear(word, ETH0, instant(at))?.map(shortly);
+  receive(
+    at: number,
+    seq: number,
+    message: Heartbeat | null = null,
+    more: Partial<ReceivedDatagram> = {},
+  ) {
+    const datagram = { ...received({ from: N2, generation: 1, seq, message }, at), ...more };
+    return this.membership.receive(datagram, ETH0, instant(at))?.map(summarize);
   }
 
   tick(at: number) {
-    return this.membership.tick(instant(at)).map(shortly);
+    return this.membership.tick(instant(at)).map(summarize);
   }
 
   get peer() {
@@ -36,234 +47,238 @@ class Ear {
   }
 }
 
-const shortly = (event: { readonly kind: string; readonly node?: string | null }): string =>
+const summarize = (event: { readonly kind: string; readonly node?: string | null }): string =>
   `${event.kind} ${event.node ?? ""}`.trim();
 
 const echo = (seq: number, generation = GENERATION) =>
   keepalive([{ node: N1, generation, seq, alive: true, direct: true, twins: false }]);
 
 Deno.test("a peer becomes late exactly at warntime and dead exactly at deadtime", () => {
-  const ear = new Ear();
-  assertEquals(ear.hear(100, 1), ["link n2", "peerAlive n2"]);
-  assertEquals(ear.tick(1099), []);
-  assertEquals(ear.tick(1100), ["peerLate n2"]);
-  assertEquals(ear.tick(1101), []);
-  assertEquals(ear.tick(2099), []);
-  assertEquals(ear.tick(2100), ["peerDead n2", "link n2"]);
-  assertEquals(ear.peer, {
+  const node = new MembershipHarness();
+  assertEquals(node.receive(100, 1), ["link n2", "peerAlive n2"]);
+  assertEquals(node.tick(1099), []);
+  assertEquals(node.tick(1100), ["peerLate n2"]);
+  assertEquals(node.tick(1101), []);
+  assertEquals(node.tick(2099), []);
+  assertEquals(node.tick(2100), ["peerDead n2", "link n2"]);
+  assertEquals(node.peer, {
     kind: "silent",
     cause: "silence",
     echoedSentAt: null,
     generation: 1,
     seq: 1,
-    heardAt: instant(100),
+    lastHeartbeatAt: instant(100),
     offset: { least: 0, notedAt: instant(100) },
     report: null,
   });
 });
 
 Deno.test("a late peer recovers at its next heartbeat, and the gap is recorded", () => {
-  const ear = new Ear();
-  ear.hear(0, 1);
-  ear.tick(1500);
-  assertEquals(ear.hear(1600, 2), ["peerRecovered n2"]);
-  assertEquals(ear.hear(1700, 3), []);
-  assertEquals(ear.membership.worstSilence(N2, instant(1700)), 1600);
+  const node = new MembershipHarness();
+  node.receive(0, 1);
+  node.tick(1500);
+  assertEquals(node.receive(1600, 2), ["peerRecovered n2"]);
+  assertEquals(node.receive(1700, 3), []);
+  assertEquals(node.membership.longestGap(N2, instant(1700)), 1600);
 });
 
 Deno.test("a heartbeat gap is recorded if the peer stalled, but not after a network partition", () => {
   const worstOf = (seq: number) => {
-    const ear = new Ear();
-    ear.hear(0, 1);
-    ear.tick(2000);
-    ear.hear(3000, seq);
-    return ear.membership.worstSilence(N2, instant(3000));
+    const node = new MembershipHarness();
+    node.receive(0, 1);
+    node.tick(2000);
+    node.receive(3000, seq);
+    return node.membership.longestGap(N2, instant(3000));
   };
   assertEquals(worstOf(2), 3000, "the peer stalled");
   assertEquals(worstOf(16), 0, "fourteen keepalives were lost");
 });
 
 Deno.test("a peer that was never seen is declared dead only after initdead", () => {
-  const ear = new Ear();
-  assertEquals(ear.tick(4999), []);
-  assertEquals(ear.membership.off(N2), false);
-  assertEquals(ear.tick(5000), ["peerDead n2", "peerDead n3"]);
-  assertEquals(ear.membership.off(N2), true);
+  const node = new MembershipHarness();
+  assertEquals(node.tick(4999), []);
+  assertEquals(node.membership.off(N2), false);
+  assertEquals(node.tick(5000), ["peerDead n2", "peerDead n3"]);
+  assertEquals(node.membership.off(N2), true);
 });
 
 Deno.test("a peer is offline immediately after its final heartbeat, until a new generation appears", () => {
-  const ear = new Ear();
-  ear.hear(0, 1);
-  assertEquals(ear.hear(100, 2, keepalive([], "left")), ["peerLeft n2"]);
-  assertEquals(ear.hear(200, 3, keepalive([])), []);
-  assertEquals(ear.membership.off(N2), true);
-  assertEquals(ear.hear(300, 1, null, { generation: 2 }), ["link n2", "peerAlive n2"]);
-  assertEquals(ear.membership.off(N2), false);
+  const node = new MembershipHarness();
+  node.receive(0, 1);
+  assertEquals(node.receive(100, 2, keepalive([], "left")), ["peerLeft n2"]);
+  assertEquals(node.receive(200, 3, keepalive([])), []);
+  assertEquals(node.membership.off(N2), true);
+  assertEquals(node.receive(300, 1, null, { generation: 2 }), ["link n2", "peerAlive n2"]);
+  assertEquals(node.membership.off(N2), false);
 });
 
 Deno.test("a peer is mutual only if it echoes a recent message of this generation", () => {
-  const ear = new Ear();
-  ear.membership.noteSent(10, instant(1000));
-  ear.hear(1001, 1, keepalive([]));
-  assertEquals(ear.membership.mutual(N2), false, "no echo");
-  ear.hear(1002, 2, echo(10, GENERATION - 1));
-  assertEquals(ear.membership.mutual(N2), false, "an echo of an earlier generation");
-  ear.hear(1003, 3, echo(11));
-  assertEquals(ear.membership.mutual(N2), false, "an echo of an unsent message");
-  ear.hear(1004, 4, echo(10));
-  assertEquals(ear.membership.mutual(N2), true);
-  assertEquals(ear.hear(1000 + LEASE, 5, echo(10)), []);
-  assertEquals(ear.hear(1001 + LEASE, 6, echo(10)), ["notHeard n2"]);
-  assertEquals(ear.membership.mutual(N2), false, "that was too long ago");
+  const node = new MembershipHarness();
+  node.membership.noteSent(10, instant(1000));
+  node.receive(1001, 1, keepalive([]));
+  assertEquals(node.membership.isMutual(N2), false, "no echo");
+  node.receive(1002, 2, echo(10, GENERATION - 1));
+  assertEquals(node.membership.isMutual(N2), false, "an echo of an earlier generation");
+  node.receive(1003, 3, echo(11));
+  assertEquals(node.membership.isMutual(N2), false, "an echo of an unsent message");
+  node.receive(1004, 4, echo(10));
+  assertEquals(node.membership.isMutual(N2), true);
+  assertEquals(node.receive(1000 + LEASE, 5, echo(10)), []);
+  assertEquals(node.receive(1001 + LEASE, 6, echo(10)), ["notHeard n2"]);
+  assertEquals(node.membership.isMutual(N2), false, "that was too long ago");
 });
 
 Deno.test("with three nodes, one peer's lease suffices and runs from when the echoed message was sent", () => {
-  const ear = new Ear();
-  ear.membership.noteSent(10, instant(1000));
-  ear.hear(2000, 1, echo(10));
-  assertEquals(ear.membership.hasQuorumLease(instant(1000 + LEASE)), true);
-  assertEquals(ear.membership.hasQuorumLease(instant(1001 + LEASE)), false);
+  const node = new MembershipHarness();
+  node.membership.noteSent(10, instant(1000));
+  node.receive(2000, 1, echo(10));
+  assertEquals(node.membership.hasQuorumLease(instant(1000 + LEASE)), true);
+  assertEquals(node.membership.hasQuorumLease(instant(1001 + LEASE)), false);
 });
 
 Deno.test("a lease survives the peer's restart until it has listened for a lease without echoing", () => {
-  const ear = new Ear();
-  ear.membership.noteSent(10, instant(1000));
-  ear.hear(1001, 1, echo(10));
+  const node = new MembershipHarness();
+  node.membership.noteSent(10, instant(1000));
+  node.receive(1001, 1, echo(10));
   const next = { from: N2, generation: 2, seq: 1 };
-  const say = (seq: number, listening: number, at: number) =>
-    ear.membership.hear(
+  const receiveFromSuccessor = (seq: number, listening: number, at: number) =>
+    node.membership.receive(
       received({ ...next, seq, message: keepalive([], "starting", listening) }, at),
       ETH1,
       instant(at),
     );
-  say(1, 10, 1300);
-  assertEquals(ear.membership.hasQuorumLease(instant(1000 + LEASE)), true);
-  assertEquals(ear.membership.hasQuorumLease(instant(1001 + LEASE)), false);
+  receiveFromSuccessor(1, 10, 1300);
+  assertEquals(node.membership.hasQuorumLease(instant(1000 + LEASE)), true);
+  assertEquals(node.membership.hasQuorumLease(instant(1001 + LEASE)), false);
   // This host was paused with its clock, so the peer's new generation is already a lease old.
-  say(2, LEASE, 1400);
-  assertEquals(ear.membership.hasQuorumLease(instant(1400)), false);
+  receiveFromSuccessor(2, LEASE, 1400);
+  assertEquals(node.membership.hasQuorumLease(instant(1400)), false);
 });
 
 Deno.test("a heartbeat that arrives after a newer one is ignored", () => {
-  const ear = new Ear();
-  ear.membership.noteSent(10, instant(1000));
-  ear.hear(1002, 8, echo(10));
-  ear.hear(1003, 7, keepalive([], "left"));
-  assertEquals(ear.membership.mutual(N2), true);
+  const node = new MembershipHarness();
+  node.membership.noteSent(10, instant(1000));
+  node.receive(1002, 8, echo(10));
+  node.receive(1003, 7, keepalive([], "left"));
+  assertEquals(node.membership.isMutual(N2), true);
 });
 
 Deno.test("a late duplicate on another link shows that the link works, not that the peer is alive", () => {
-  const ear = new Ear();
-  ear.hear(0, 1);
-  const said = { from: N2, generation: 1, seq: 1, message: null };
-  const copy = { ...received(said, null), first: false };
-  const events = ear.membership.hear(copy, ETH1, instant(1900));
-  assertEquals(events?.map(shortly), ["link n2"]);
-  assertEquals(ear.tick(2000), ["peerDead n2", "link n2"]);
-  ear.membership.hear({ ...copy, seq: 0 }, ETH1, instant(2100));
-  assertEquals(ear.membership.off(N2), true, "a replay does not revive a dead peer");
+  const node = new MembershipHarness();
+  node.receive(0, 1);
+  const fields = { from: N2, generation: 1, seq: 1, message: null };
+  const copy = { ...received(fields, null), first: false };
+  const events = node.membership.receive(copy, ETH1, instant(1900));
+  assertEquals(events?.map(summarize), ["link n2"]);
+  assertEquals(node.tick(2000), ["peerDead n2", "link n2"]);
+  node.membership.receive({ ...copy, seq: 0 }, ETH1, instant(2100));
+  assertEquals(node.membership.off(N2), true, "a replay does not revive a dead peer");
 });
 
 Deno.test("a pause of this node does not count towards its peers' timeouts", () => {
-  const ear = new Ear();
-  ear.hear(0, 1);
-  ear.membership.discountPause(3000, instant(3100));
-  assertEquals(ear.tick(3100), []);
-  assertEquals(ear.tick(3999), []);
-  assertEquals(ear.tick(4000), ["peerLate n2"]);
-  ear.membership.discountPause(9000, instant(4100));
-  assertEquals(ear.peer.kind === "alive" && ear.peer.heardAt, instant(4100), "not later than now");
+  const node = new MembershipHarness();
+  node.receive(0, 1);
+  node.membership.discountPause(3000, instant(3100));
+  assertEquals(node.tick(3100), []);
+  assertEquals(node.tick(3999), []);
+  assertEquals(node.tick(4000), ["peerLate n2"]);
+  node.membership.discountPause(9000, instant(4100));
+  assertEquals(
+    node.peer.kind === "alive" && node.peer.lastHeartbeatAt,
+    instant(4100),
+    "not later than now",
+  );
 });
 
 Deno.test("discounting a pause does not extend this node's lease", () => {
-  const ear = new Ear();
-  ear.membership.noteSent(10, instant(0));
-  ear.hear(1, 1, echo(10));
-  ear.membership.discountPause(5000, instant(5001));
-  assertEquals(ear.membership.hasQuorumLease(instant(5001)), false);
+  const node = new MembershipHarness();
+  node.membership.noteSent(10, instant(0));
+  node.receive(1, 1, echo(10));
+  node.membership.discountPause(5000, instant(5001));
+  assertEquals(node.membership.hasQuorumLease(instant(5001)), false);
 });
 
 Deno.test("after a long pause, all peers are unseen and get a whole initdead to return", () => {
-  const ear = new Ear();
-  ear.hear(0, 1);
-  ear.membership.startOver(instant(9000));
-  assertEquals(ear.peer, { kind: "unseen", dead: false });
-  assertEquals(ear.membership.waitedLongEnough(instant(13_999)), false);
-  assertEquals(ear.tick(13_999).filter((event) => event.startsWith("peer")), []);
-  assertEquals(ear.tick(14_000), ["peerDead n2", "peerDead n3"]);
+  const node = new MembershipHarness();
+  node.receive(0, 1);
+  node.membership.resetAfterPause(instant(9000));
+  assertEquals(node.peer, { kind: "unseen", dead: false });
+  assertEquals(node.membership.hasInitdeadPassed(instant(13_999)), false);
+  assertEquals(node.tick(13_999).filter((event) => event.startsWith("peer")), []);
+  assertEquals(node.tick(14_000), ["peerDead n2", "peerDead n3"]);
 });
 
 Deno.test("a link without heartbeats goes down after a long pause of this node", () => {
-  const ear = new Ear();
-  ear.hear(0, 1);
-  ear.membership.startOver(instant(1000));
-  ear.tick(2000);
-  assertEquals(ear.membership.links.of(N2, instant(2000)).map(({ up }) => up), [false, false]);
+  const node = new MembershipHarness();
+  node.receive(0, 1);
+  node.membership.resetAfterPause(instant(1000));
+  node.tick(2000);
+  assertEquals(node.membership.links.of(N2, instant(2000)).map(({ up }) => up), [false, false]);
 });
 
 Deno.test("each link goes down after its own deadtime without heartbeats", () => {
-  const ear = new Ear();
-  ear.hear(0, 1);
+  const node = new MembershipHarness();
+  node.receive(0, 1);
   const other = received({ from: N2, generation: 1, seq: 2, message: null }, 1500);
-  ear.membership.hear(other, ETH1, instant(1500));
-  assertEquals(ear.tick(1999), []);
-  assertEquals(ear.tick(2000), ["link n2"]);
-  assertEquals(ear.membership.links.of(N2, instant(2000)).map(({ up }) => up), [false, true]);
+  node.membership.receive(other, ETH1, instant(1500));
+  assertEquals(node.tick(1999), []);
+  assertEquals(node.tick(2000), ["link n2"]);
+  assertEquals(node.membership.links.of(N2, instant(2000)).map(({ up }) => up), [false, true]);
 });
 
 Deno.test("a report gets extra time only if the peer is reachable over serial links alone", () => {
-  const ear = new Ear();
+  const node = new MembershipHarness();
   const line = linkName("serial:ttyS0");
   const devices = { [N1]: "/dev/ttyS0", [N2]: "/dev/ttyS0" };
   const serial = { kind: "serial", name: line, devices, baud: 20_000 } as const;
-  ear.membership.configure({ ...CONFIG, links: [...CONFIG.links, serial] });
-  const delay = () => ear.membership.links.delay(N2);
+  node.membership.configure({ ...CONFIG, links: [...CONFIG.links, serial] });
+  const delay = () => node.membership.links.delay(N2);
   assertEquals(delay(), 0);
-  ear.membership.hear(
+  node.membership.receive(
     received({ from: N2, generation: 1, seq: 1, message: null }, 0),
     line,
     instant(0),
   );
   assertEquals(delay(), 1000);
-  ear.hear(10, 2);
+  node.receive(10, 2);
   assertEquals(delay(), 0);
 });
 
 Deno.test("a configuration change forgets removed peers and keeps the state of the others", () => {
-  const ear = new Ear();
-  ear.hear(0, 1);
-  ear.membership.configure(clusterConfig({ nodes: 2 }));
-  assertEquals(ear.membership.names, [N2]);
-  assertEquals(ear.peer.kind, "alive");
-  ear.membership.configure(CONFIG);
-  assertEquals(ear.membership.peer(N3), { kind: "unseen", dead: false });
-  assertEquals(ear.membership.off(N3), false, "the node may have joined the other nodes long ago");
-  ear.membership.expectNoHeartbeats([N3]);
-  assertEquals(ear.membership.off(N3), true);
+  const node = new MembershipHarness();
+  node.receive(0, 1);
+  node.membership.configure(clusterConfig({ nodes: 2 }));
+  assertEquals(node.membership.names, [N2]);
+  assertEquals(node.peer.kind, "alive");
+  node.membership.configure(CONFIG);
+  assertEquals(node.membership.peer(N3), { kind: "unseen", dead: false });
+  assertEquals(node.membership.off(N3), false, "the node may have joined the other nodes long ago");
+  node.membership.expectNoHeartbeats([N3]);
+  assertEquals(node.membership.off(N3), true);
 });
 
 Deno.test("the longest heartbeat gap is reset when deadtime changes", () => {
-  const ear = new Ear();
-  ear.hear(0, 1);
-  ear.hear(900, 2);
-  assertEquals(ear.membership.worstSilence(N2, instant(900)), 900);
-  ear.membership.configure({ ...CONFIG, deadtime: 800, warntime: 400 });
-  assertEquals(ear.membership.worstSilence(N2, instant(900)), 0);
+  const node = new MembershipHarness();
+  node.receive(0, 1);
+  node.receive(900, 2);
+  assertEquals(node.membership.longestGap(N2, instant(900)), 900);
+  node.membership.configure({ ...CONFIG, deadtime: 800, warntime: 400 });
+  assertEquals(node.membership.longestGap(N2, instant(900)), 0);
 });
 
 Deno.test("a tick at the membership's deadline always moves the deadline forward", () => {
   const heard = fc.double({ min: 0, max: 5000, noNaN: true });
   fc.assert(fc.property(fc.array(heard, { minLength: 1, maxLength: 8 }), (moments) => {
-    const ear = new Ear();
+    const node = new MembershipHarness();
     moments.toSorted((a, b) => a - b).forEach((at, index) => {
-      ear.membership.noteSent(index, instant(at));
-      ear.hear(at, index, echo(index));
+      node.membership.noteSent(index, instant(at));
+      node.receive(at, index, echo(index));
     });
     for (let turn = 0; turn < 20; turn += 1) {
-      const at = ear.membership.deadline();
+      const at = node.membership.deadline();
       if (at === Infinity) return;
-      ear.tick(at);
-      assert(ear.membership.deadline() > at, `still due at ${at}`);
+      node.tick(at);
+      assert(node.membership.deadline() > at, `still due at ${at}`);
     }
     throw new Error("the deadlines do not end");
   }));
@@ -283,7 +298,7 @@ Deno.test("a new generation inherits its predecessor's lease, capped at one leas
     const left = until === null
       ? null
       : { generation: 6, peers, arbiter: null, lent: null, heard: {} };
-    const { membership } = new Ear(left);
+    const { membership } = new MembershipHarness(left);
     assertEquals(membership.hasQuorumLease(instant(end)), true);
     assertEquals(membership.hasQuorumLease(instant(end + 1)), false);
   }

@@ -3,7 +3,10 @@ import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { type Instant, instant } from "../../../../src/model/mod.ts";
-import { ageOf, type ClockOffset } from "../../../../src/engine/membership/message_age.ts";
+import {
+  type ClockOffset,
+  estimateMessageAge,
+} from "../../../../src/engine/membership/message_age.ts";
 
 const rate = fc.double({ min: 0.95, max: 1.05, noNaN: true });
 const gaps = fc.array(fc.double({ min: 1, max: 400, noNaN: true }), {
@@ -23,7 +26,7 @@ function ages(
   return gaps.map((gap, index) => {
     time += gap;
     const now = instant((time + delayOf(index)) * receiver);
-    const aged = ageOf(apart, 1_000_000 + time * sender, null, now);
+    const aged = estimateMessageAge(apart, 1_000_000 + time * sender, null, now);
     apart = aged.offset;
     return aged.age;
   });
@@ -54,11 +57,14 @@ Deno.test("a replay with a constant delay still looks old after several messages
 
 Deno.test("an echo corrects the estimated age after the sender's clock was paused", () => {
   const now = instant(10_000);
-  const { offset } = ageOf(null, 5000, null, now);
+  const { offset } = estimateMessageAge(null, 5000, null, now);
   // The sender's clock was paused for 3 s.
   const later = instant(14_000);
-  assertEquals(Math.round(ageOf(offset, 6000, null, later).age / 100), 25);
-  const echoed = ageOf(offset, 6000, instant(13_950), later);
+  assertEquals(Math.round(estimateMessageAge(offset, 6000, null, later).age / 100), 25);
+  const echoed = estimateMessageAge(offset, 6000, instant(13_950), later);
   assertEquals(echoed.age, 50);
-  assertEquals(ageOf(echoed.offset, 6100, null, instant(14_100) as Instant).age <= 50, true);
+  assertEquals(
+    estimateMessageAge(echoed.offset, 6100, null, instant(14_100) as Instant).age <= 50,
+    true,
+  );
 });

@@ -1,8 +1,12 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { hasQuorum, isPair, votesOf } from "../../../../src/engine/membership/mod.ts";
-import { voters } from "./voters.ts";
+import {
+  hasQuorum,
+  isTwoNodeCluster,
+  totalVotesOf,
+} from "../../../../src/engine/membership/mod.ts";
+import { configWithVotes } from "./voters.ts";
 
 const quorate = (here: number, of: number) => hasQuorum({ here, of, survivor: false });
 
@@ -33,16 +37,16 @@ Deno.test("the survivor of two nodes has quorum", () => {
 });
 
 Deno.test("the two-node rule applies only to two nodes with one vote each and no arbiter", () => {
-  assertEquals(isPair(voters([1, 1])), true);
-  assertEquals(isPair(voters([1, 1], true)), false);
-  assertEquals(isPair(voters([2, 1])), false);
-  assertEquals(isPair(voters([2, 0])), false);
-  assertEquals(isPair(voters([1, 1, 0])), false);
-  assertEquals(isPair(voters([1])), false);
+  assertEquals(isTwoNodeCluster(configWithVotes([1, 1])), true);
+  assertEquals(isTwoNodeCluster(configWithVotes([1, 1], true)), false);
+  assertEquals(isTwoNodeCluster(configWithVotes([2, 1])), false);
+  assertEquals(isTwoNodeCluster(configWithVotes([2, 0])), false);
+  assertEquals(isTwoNodeCluster(configWithVotes([1, 1, 0])), false);
+  assertEquals(isTwoNodeCluster(configWithVotes([1])), false);
 });
 
 Deno.test("the arbiter adds one vote to the total", () => {
-  assertEquals(votesOf(voters([1, 1])), 2);
-  assertEquals(votesOf(voters([1, 1], true)), 3);
-  assertEquals(votesOf(voters([3, 0, 2])), 5);
+  assertEquals(totalVotesOf(configWithVotes([1, 1])), 2);
+  assertEquals(totalVotesOf(configWithVotes([1, 1], true)), 3);
+  assertEquals(totalVotesOf(configWithVotes([3, 0, 2])), 5);
 });

@@ -5,25 +5,25 @@
  */
 import {
   Absences,
+  ARBITER_LOAN_FRACTION,
   hasQuorum,
-  LENT_PART,
   Membership,
 } from "../../../../src/engine/membership/mod.ts";
 import { Random } from "../../../../src/base/mod.ts";
 import {
   type ClusterConfig,
   earliest,
+  type InheritedLease,
   type Instant,
   instant,
   later,
-  type LeaseLeft,
   type NodeName,
   since,
 } from "../../../../src/model/mod.ts";
-import type { Received, SenderPhase } from "../../../../src/engine/wire/mod.ts";
+import type { ReceivedDatagram, SenderPhase } from "../../../../src/engine/wire/mod.ts";
 import { ETH0, keepalive, received } from "./talk.ts";
 
-export interface SkewedShape {
+export interface SkewedClusterOptions {
   readonly config: ClusterConfig;
   /** The rate of each node's clock. */
   readonly rates: readonly number[];
@@ -39,7 +39,7 @@ const TTL = 3000;
 
 const STEP = 10;
 
-interface Speaker {
+interface SimulatedNode {
   membership: Membership;
   generation: number;
   /** The latest generation received from each peer. */
@@ -47,7 +47,7 @@ interface Speaker {
   /**
    * The leases to inherit when the daemon restarts at `sleepsUntil`. Null while the daemon runs.
    */
-  nextLife: { readonly left: LeaseLeft } | null;
+  nextLife: { readonly left: InheritedLease } | null;
   absences: Absences;
   /** The local time until which the node lends the arbiter's vote. */
   lendsUntil: Instant;
@@ -64,19 +64,22 @@ interface Speaker {
   readonly inbox: (() => void)[];
 }
 
-export class SkewedTalk {
+export class SkewedCluster {
   readonly names: readonly NodeName[];
   readonly #config: ClusterConfig;
-  readonly #shape: SkewedShape;
+  readonly #shape: SkewedClusterOptions;
   readonly #random: Random;
-  readonly #speakers = new Map<NodeName, Speaker>();
+  readonly #nodes = new Map<NodeName, SimulatedNode>();
   readonly #cut = new Set<string>();
-  readonly #underWay: { readonly at: number; readonly to: Speaker; readonly run: () => void }[] =
-    [];
+  readonly #underWay: {
+    readonly at: number;
+    readonly to: SimulatedNode;
+    readonly run: () => void;
+  }[] = [];
   #vote: { readonly to: NodeName; readonly endsAt: number } | null = null;
   time = 0;
 
-  constructor(shape: SkewedShape) {
+  constructor(shape: SkewedClusterOptions) {
     const { config, rates, seed, leasePart } = shape;
     this.#shape = shape;
     this.#config = config;
@@ -86,7 +89,7 @@ export class SkewedTalk {
       const offset = 1_000_000 * index;
       const now = instant(offset);
       const membership = new Membership(config, name, 1, now, null, leasePart);
-      this.#speakers.set(name, {
+      this.#nodes.set(name, {
         membership,
         generation: 1,
         lives: new Map(),
@@ -108,7 +111,7 @@ export class SkewedTalk {
 
   /** Starts resources on every node that has a lease. Each runs them until it loses that lease. */
   begin(): void {
-    for (const one of this.#speakers.values()) {
+    for (const one of this.#nodes.values()) {
       one.holds = one.membership.hasQuorumLease(this.#now(one));
     }
   }
@@ -128,7 +131,7 @@ export class SkewedTalk {
   /** Kills the daemon. Its successor keeps the resources if it starts before the lease expires. */
   kill(name: NodeName, downFor: number): void {
     const one = this.#of(name);
-    one.nextLife ??= { left: one.membership.leaseLeft };
+    one.nextLife ??= { left: one.membership.inheritableLease };
     this.sleep(name, downFor);
   }
 
@@ -136,7 +139,7 @@ export class SkewedTalk {
   leave(name: NodeName, downFor: number): void {
     const one = this.#of(name);
     if (this.#sleeps(one)) return;
-    this.#speak(name, one, this.#now(one), "left");
+    this.#sendHeartbeat(name, one, this.#now(one), "left");
     one.holds = false;
     this.kill(name, downFor);
   }
@@ -187,16 +190,16 @@ export class SkewedTalk {
     const one = this.#of(name);
     if (this.#sleeps(one)) return;
     const now = this.#now(one);
-    if (one.nextLife !== null) this.#beginLife(name, one, one.nextLife.left, now);
+    if (one.nextLife !== null) this.#restart(name, one, one.nextLife.left, now);
     this.#noticeSleep(one, now);
     this.#settle(one, now);
-    for (const hear of one.inbox.splice(0)) hear();
+    for (const deliver of one.inbox.splice(0)) deliver();
     this.#settle(one, now);
-    if (now >= one.nextAt) this.#speak(name, one, now);
+    if (now >= one.nextAt) this.#sendHeartbeat(name, one, now);
     one.expected = earliest(one.nextAt, one.membership.deadline());
   }
 
-  #beginLife(name: NodeName, one: Speaker, left: LeaseLeft, now: Instant): void {
+  #restart(name: NodeName, one: SimulatedNode, left: InheritedLease, now: Instant): void {
     one.generation += 1;
     const { leasePart } = this.#shape;
     one.membership = new Membership(this.#config, name, one.generation, now, left, leasePart);
@@ -210,17 +213,17 @@ export class SkewedTalk {
     one.expected = now;
   }
 
-  #noticeSleep(one: Speaker, now: Instant): void {
+  #noticeSleep(one: SimulatedNode, now: Instant): void {
     const overslept = since(one.expected, now);
     if (overslept <= this.#config.keepalive / 2) return;
     one.membership.discountPause(overslept, now);
     if (since(one.lastKeepaliveAt, now) <= one.membership.lease) return;
-    one.membership.startOver(now);
+    one.membership.resetAfterPause(now);
     one.absences = new Absences(one.membership);
     one.holds = false;
   }
 
-  #settle(one: Speaker, now: Instant): void {
+  #settle(one: SimulatedNode, now: Instant): void {
     one.membership.tick(now);
     const members = this.#members(one);
     if (hasQuorum(one.membership.votes(members, now))) one.absences.settle(members, true, now);
@@ -229,53 +232,60 @@ export class SkewedTalk {
   }
 
   /** The peers that could follow this node as DC. */
-  #members({ membership, ...one }: Speaker): readonly NodeName[] {
+  #members({ membership, ...one }: SimulatedNode): readonly NodeName[] {
     const now = this.#now(one);
     return membership.names.filter((name) =>
-      membership.mutual(name) && membership.holdsLease(name, now)
+      membership.isMutual(name) && membership.hasLeaseFrom(name, now)
     );
   }
 
-  #speak(from: NodeName, one: Speaker, now: Instant, phase: SenderPhase = "ready"): void {
+  #sendHeartbeat(
+    from: NodeName,
+    one: SimulatedNode,
+    now: Instant,
+    phase: SenderPhase = "ready",
+  ): void {
     one.seq += 1;
     one.nextAt = later(now, this.#config.keepalive);
     one.lastKeepaliveAt = now;
     one.membership.noteSent(one.seq, now);
     const { membership, generation, seq } = one;
     const message = {
-      ...keepalive(membership.hears(now), phase, membership.listening(now)),
-      lent: membership.hasArbiter(now) ? Math.max(0, since(now, one.lendsUntil)) * LENT_PART : null,
+      ...keepalive(membership.echoes(now), phase, membership.listening(now)),
+      lent: membership.hasArbiter(now)
+        ? Math.max(0, since(now, one.lendsUntil)) * ARBITER_LOAN_FRACTION
+        : null,
     };
-    const said = received({ from, generation, seq, message }, now);
+    const datagram = received({ from, generation, seq, message }, now);
     for (const to of this.names) {
       if (to === from || this.#cut.has(`${from}>${to}`)) continue;
       if (this.#random.chance(this.#shape.loss)) continue;
-      this.#send(to, said);
-      if (this.#random.chance(0.1)) this.#send(to, { ...said, first: false });
+      this.#send(to, datagram);
+      if (this.#random.chance(0.1)) this.#send(to, { ...datagram, first: false });
     }
   }
 
-  #send(to: NodeName, received: Received): void {
+  #send(to: NodeName, received: ReceivedDatagram): void {
     const one = this.#of(to);
     const { from, generation } = received;
     const run = () => {
       if (generation < (one.lives.get(from) ?? 0)) return;
       one.lives.set(from, generation);
-      one.membership.hear(received, ETH0, this.#now(one));
+      one.membership.receive(received, ETH0, this.#now(one));
     };
     const delay = this.#random.between(1, this.#shape.slowest);
     this.#underWay.push({ at: this.time + delay, to: one, run });
   }
 
-  #sleeps({ sleepsUntil }: Speaker): boolean {
+  #sleeps({ sleepsUntil }: SimulatedNode): boolean {
     return this.time < sleepsUntil;
   }
 
-  #now({ rate, offset }: Pick<Speaker, "rate" | "offset">): Instant {
+  #now({ rate, offset }: Pick<SimulatedNode, "rate" | "offset">): Instant {
     return instant(this.time * rate + offset);
   }
 
-  #of(name: NodeName): Speaker {
-    return this.#speakers.get(name) as Speaker;
+  #of(name: NodeName): SimulatedNode {
+    return this.#nodes.get(name) as SimulatedNode;
   }
 }

@@ -1,7 +1,7 @@
 /** Simulates the `Membership` of several nodes, with separate clocks and links that can fail. */
 import { type Instant, instant, linkName, type NodeName } from "../../../../src/model/mod.ts";
 import { Membership } from "../../../../src/engine/membership/mod.ts";
-import type { Heartbeat, Received, SenderPhase } from "../../../../src/engine/wire/mod.ts";
+import type { Heartbeat, ReceivedDatagram, SenderPhase } from "../../../../src/engine/wire/mod.ts";
 import { clusterConfig, nodes } from "../../../support/cluster_config.ts";
 
 export const KEEPALIVE = 200;
@@ -35,20 +35,24 @@ export const keepalive = (
 
 /** A direct datagram from a verified generation, with the sender's timestamp `at`. */
 export const received = (
-  said: Pick<Received, "from" | "generation" | "seq" | "message">,
+  fields: Pick<ReceivedDatagram, "from" | "generation" | "seq" | "message">,
   at: number | null,
-): Received => ({ ...said, at: at === null ? null : Math.round(at), ...STRAIGHT });
+): ReceivedDatagram => ({
+  ...fields,
+  at: at === null ? null : Math.round(at),
+  ...DIRECT_AND_VERIFIED,
+});
 
-const STRAIGHT = {
-  proven: true,
+const DIRECT_AND_VERIFIED = {
+  verified: true,
   hops: 0,
   first: true,
   refused: null,
   isTwin: false,
   lacks: [],
-} satisfies Partial<Received>;
+} satisfies Partial<ReceivedDatagram>;
 
-interface Voice {
+interface SimulatedNode {
   readonly membership: Membership;
   /** The offset of this node's clock from real time. */
   readonly offset: number;
@@ -59,9 +63,9 @@ interface Voice {
  * All nodes send their heartbeats at the same real time. On a working link, each arrives after
  * `delay`.
  */
-export class Talk {
+export class MembershipCluster {
   readonly names: readonly NodeName[];
-  readonly #voices = new Map<NodeName, Voice>();
+  readonly #nodes = new Map<NodeName, SimulatedNode>();
   readonly #cut = new Set<string>();
   readonly #underWay: { readonly at: number; readonly run: () => void }[] = [];
   time = 0;
@@ -72,17 +76,17 @@ export class Talk {
     for (const [index, name] of this.names.entries()) {
       const offset = 1_000_000 * index;
       const membership = new Membership(config, name, 1, instant(offset), null);
-      this.#voices.set(name, { membership, offset, seq: 0 });
+      this.#nodes.set(name, { membership, offset, seq: 0 });
     }
   }
 
   of(name: NodeName): Membership {
-    return this.#voice(name).membership;
+    return this.#nodeOf(name).membership;
   }
 
   /** The current time on the node's clock. */
   now(name: NodeName): Instant {
-    return instant(this.time + this.#voice(name).offset);
+    return instant(this.time + this.#nodeOf(name).offset);
   }
 
   cut(from: NodeName, to: NodeName): void {
@@ -93,14 +97,14 @@ export class Talk {
     this.#cut.clear();
   }
 
-  mayHold(name: NodeName): boolean {
+  hasQuorumLease(name: NodeName): boolean {
     return this.of(name).hasQuorumLease(this.now(name));
   }
 
   /** Advances real time in steps of one millisecond. */
   run(millis: number, afterEach: () => void = () => {}): void {
     for (let left = millis; left > 0; left -= 1) {
-      if (this.time % KEEPALIVE === 0) { for (const name of this.names) this.#speak(name); }
+      if (this.time % KEEPALIVE === 0) { for (const name of this.names) this.#sendHeartbeat(name); }
       this.time += 1;
       const due = this.#underWay.filter(({ at }) => at <= this.time);
       this.#underWay.splice(0, due.length);
@@ -110,24 +114,24 @@ export class Talk {
     }
   }
 
-  #speak(from: NodeName): void {
-    const voice = this.#voice(from);
-    const seq = voice.seq += 1;
-    voice.membership.noteSent(seq, this.now(from));
+  #sendHeartbeat(from: NodeName): void {
+    const node = this.#nodeOf(from);
+    const seq = node.seq += 1;
+    node.membership.noteSent(seq, this.now(from));
     const now = this.now(from);
-    const { membership } = voice;
-    const message = keepalive(membership.hears(now), "ready", membership.listening(now));
+    const { membership } = node;
+    const message = keepalive(membership.echoes(now), "ready", membership.listening(now));
     for (const to of this.names) {
       if (to === from || this.#cut.has(`${from}>${to}`)) continue;
       const run = () => {
-        const word = received({ from, generation: 1, seq, message }, now);
-        this.of(to).hear(word, ETH0, this.now(to));
+        const datagram = received({ from, generation: 1, seq, message }, now);
+        this.of(to).receive(datagram, ETH0, this.now(to));
       };
       this.#underWay.push({ at: this.time + this.delay, run });
     }
   }
 
-  #voice(name: NodeName): Voice {
-    return this.#voices.get(name) as Voice;
+  #nodeOf(name: NodeName): SimulatedNode {
+    return this.#nodes.get(name) as SimulatedNode;
   }
 }

@@ -4,13 +4,13 @@ import { assertEquals } from "@std/assert";
 import { hasQuorum, Membership } from "../../../../src/engine/membership/mod.ts";
 import {
   type ClusterConfig,
+  type InheritedLease,
   instant,
-  type LeaseLeft,
   nodeName,
 } from "../../../../src/model/mod.ts";
-import type { Leads } from "../../../../src/engine/wire/mod.ts";
+import type { LeaderStatus } from "../../../../src/engine/wire/mod.ts";
 import { ETH0, keepalive, LEASE, received } from "./talk.ts";
-import { voters } from "./voters.ts";
+import { configWithVotes } from "./voters.ts";
 
 const N1 = nodeName("n1");
 const N2 = nodeName("n2");
@@ -23,21 +23,21 @@ class Voter {
   readonly membership: Membership;
   #seq = 0;
 
-  constructor(config: ClusterConfig, left: LeaseLeft | null = null) {
+  constructor(config: ClusterConfig, left: InheritedLease | null = null) {
     this.membership = new Membership(config, N1, 7, instant(0), left);
   }
 
   /** Sends a message from n1, and delivers its echo from the peer `from`. */
-  heardBy(
+  echoFrom(
     from: typeof N2,
     at: number,
-    leads: Leads | null = null,
+    leads: LeaderStatus | null = null,
     lent: number | null = null,
   ): void {
     const seq = this.#seq += 1;
     this.membership.noteSent(seq, instant(at));
     const message = { ...keepalive([{ ...HEARD, seq }]), leads, lent };
-    this.membership.hear(received({ from, generation: 1, seq, message }, at), ETH0, instant(at));
+    this.membership.receive(received({ from, generation: 1, seq, message }, at), ETH0, instant(at));
   }
 
   hasQuorum(members: readonly (typeof N2)[], at: number): boolean {
@@ -45,7 +45,7 @@ class Voter {
   }
 
   /** The last millisecond up to `until` at which n1 has a quorum lease, or null. */
-  holdsUntil(until: number): number | null {
+  leaseEnd(until: number): number | null {
     let last: number | null = null;
     for (let at = 0; at <= until; at += 1) {
       if (this.membership.hasQuorumLease(instant(at))) last = at;
@@ -55,54 +55,54 @@ class Voter {
 }
 
 Deno.test("a node with more than half of all votes has quorum alone", () => {
-  const one = new Voter(voters([3, 1, 1]));
+  const one = new Voter(configWithVotes([3, 1, 1]));
   assertEquals(one.hasQuorum([], 0), true);
   assertEquals(one.membership.hasQuorumLease(instant(1e9)), true);
 });
 
 Deno.test("a node without a vote has a lease while peers with a majority echo it", () => {
-  const one = new Voter(voters([0, 1, 2]));
-  one.heardBy(N3, 1000);
-  one.heardBy(N2, 2000);
+  const one = new Voter(configWithVotes([0, 1, 2]));
+  one.echoFrom(N3, 1000);
+  one.echoFrom(N2, 2000);
   assertEquals(one.hasQuorum([N2], 2000), false);
   assertEquals(one.hasQuorum([N3], 2000), true);
-  assertEquals(one.holdsUntil(5000), 1000 + LEASE, "n2 alone has one of three votes");
+  assertEquals(one.leaseEnd(5000), 1000 + LEASE, "n2 alone has one of three votes");
 });
 
 Deno.test("the quorum lease ends when the remaining leases no longer form a majority", () => {
-  const one = new Voter(voters([1, 1, 1, 2]));
-  one.heardBy(N2, 1000);
-  one.heardBy(nodeName("n4"), 1200);
-  one.heardBy(N3, 1400);
-  assertEquals(one.holdsUntil(5000), 1200 + LEASE);
+  const one = new Voter(configWithVotes([1, 1, 1, 2]));
+  one.echoFrom(N2, 1000);
+  one.echoFrom(nodeName("n4"), 1200);
+  one.echoFrom(N3, 1400);
+  assertEquals(one.leaseEnd(5000), 1200 + LEASE);
 });
 
 Deno.test("a loan of the arbiter's vote lasts as long as the lender states, and at most one lease", () => {
   // Three nodes and the arbiter have four votes, so two nodes are not a majority.
   for (const [lent, until] of [[null, 0], [700, 1700], [9000, 1000 + LEASE]] as const) {
-    const one = new Voter(voters([1, 1, 1], true));
-    one.heardBy(N2, 1000, null, lent);
-    assertEquals(one.holdsUntil(5000), until);
+    const one = new Voter(configWithVotes([1, 1, 1], true));
+    one.echoFrom(N2, 1000, null, lent);
+    assertEquals(one.leaseEnd(5000), until);
     assertEquals(one.hasQuorum([N2], 1000), false, "it is not this node's own");
   }
-  const alone = new Voter(voters([1, 1, 1], true));
-  alone.heardBy(N2, 1000, null, 700);
-  alone.heardBy(N2, 1100);
-  assertEquals(alone.holdsUntil(5000), 0, "a withdrawn loan no longer counts");
+  const alone = new Voter(configWithVotes([1, 1, 1], true));
+  alone.echoFrom(N2, 1000, null, 700);
+  alone.echoFrom(N2, 1100);
+  assertEquals(alone.leaseEnd(5000), 0, "a withdrawn loan no longer counts");
 });
 
 Deno.test("of two nodes with unequal votes, the one with fewer loses quorum when its peer fails", () => {
-  const small = new Voter(voters([1, 2]));
-  small.heardBy(N2, 1000);
-  assertEquals(small.holdsUntil(20_000), 1000 + LEASE);
+  const small = new Voter(configWithVotes([1, 2]));
+  small.echoFrom(N2, 1000);
+  assertEquals(small.leaseEnd(20_000), 1000 + LEASE);
   small.membership.tick(instant(20_000));
   assertEquals(small.membership.off(N2), true);
   assertEquals(small.hasQuorum([], 20_000), false);
 });
 
 Deno.test("with an arbiter, the survivor of two nodes has quorum only while it has the arbiter's vote", () => {
-  const one = new Voter(voters([1, 1], true));
-  one.heardBy(N2, 1000);
+  const one = new Voter(configWithVotes([1, 1], true));
+  one.echoFrom(N2, 1000);
   assertEquals(
     one.hasQuorum([N2], 1000),
     true,
@@ -114,13 +114,13 @@ Deno.test("with an arbiter, the survivor of two nodes has quorum only while it h
   one.membership.setArbiter(instant(6000));
   assertEquals(one.hasQuorum([], 6000), true);
   assertEquals(one.hasQuorum([], 6001), false);
-  assertEquals(one.holdsUntil(9000), 6000);
+  assertEquals(one.leaseEnd(9000), 6000);
   one.membership.setArbiter(null);
   assertEquals(one.membership.hasQuorumLease(instant(4000)), false);
 });
 
 Deno.test("the expiry of the arbiter's vote sets a deadline", () => {
-  const one = new Voter(voters([1, 1], true));
+  const one = new Voter(configWithVotes([1, 1], true));
   one.membership.setArbiter(instant(700));
   one.membership.tick(instant(600));
   assertEquals(one.membership.deadline(), instant(701));
@@ -129,21 +129,21 @@ Deno.test("the expiry of the arbiter's vote sets a deadline", () => {
 });
 
 Deno.test("the arbiter's vote stops counting when the arbiter is removed from the configuration", () => {
-  const one = new Voter(voters([1, 1, 1], true));
+  const one = new Voter(configWithVotes([1, 1, 1], true));
   one.membership.setArbiter(instant(9000));
-  one.membership.configure(voters([1, 1, 1]));
+  one.membership.configure(configWithVotes([1, 1, 1]));
   assertEquals(one.membership.votes([], instant(1)), { here: 1, of: 3, survivor: false });
 });
 
-const PATIENT = { waitForAll: true };
+const WAIT_FOR_ALL = { waitForAll: true };
 
 Deno.test("with wait_for_all, a node has no quorum until all nodes have been online together", () => {
-  const one = new Voter(voters([1, 1, 1], false, PATIENT));
+  const one = new Voter(configWithVotes([1, 1, 1], false, WAIT_FOR_ALL));
   assertEquals(one.membership.waitsFor, [N2, N3]);
-  one.heardBy(N2, 100);
+  one.echoFrom(N2, 100);
   assertEquals(one.membership.waitsFor, [N3]);
   assertEquals(one.hasQuorum([N2], 100), false);
-  one.heardBy(N3, 200);
+  one.echoFrom(N3, 200);
   assertEquals(one.membership.waitsFor, []);
   one.membership.tick(instant(4000));
   assertEquals(one.membership.waitsFor, [], "once is enough");
@@ -151,7 +151,7 @@ Deno.test("with wait_for_all, a node has no quorum until all nodes have been onl
 });
 
 Deno.test("with wait_for_all, one of two nodes gains no quorum alone after initdead", () => {
-  const one = new Voter(voters([1, 1], false, PATIENT));
+  const one = new Voter(configWithVotes([1, 1], false, WAIT_FOR_ALL));
   one.membership.tick(instant(6000));
   assertEquals(one.membership.off(N2), true);
   assertEquals(one.hasQuorum([], 6000), false);
@@ -159,15 +159,15 @@ Deno.test("with wait_for_all, one of two nodes gains no quorum alone after initd
 });
 
 Deno.test("wait_for_all ends when a peer is a DC with quorum", () => {
-  const one = new Voter(voters([1, 1, 1], false, PATIENT));
-  one.heardBy(N2, 100, { members: [N2], quorum: false });
+  const one = new Voter(configWithVotes([1, 1, 1], false, WAIT_FOR_ALL));
+  one.echoFrom(N2, 100, { members: [N2], quorum: false });
   assertEquals(one.membership.waitsFor, [N3]);
-  one.heardBy(N2, 200, { members: [N2, N3], quorum: true });
+  one.echoFrom(N2, 200, { members: [N2, N3], quorum: true });
   assertEquals(one.membership.waitsFor, []);
 });
 
 Deno.test("a restarted daemon skips wait_for_all only if its inherited lease is still valid", () => {
-  const config = voters([1, 1], false, PATIENT);
+  const config = configWithVotes([1, 1], false, WAIT_FOR_ALL);
   const left = (until: number) => ({
     generation: 6,
     peers: { [N2]: instant(until) },
@@ -180,9 +180,9 @@ Deno.test("a restarted daemon skips wait_for_all only if its inherited lease is 
 });
 
 Deno.test("a node passes no lease to its successor during wait_for_all", () => {
-  const one = new Voter(voters([1, 1, 1], false, PATIENT));
-  one.heardBy(N2, 100);
-  assertEquals(one.membership.leaseLeft, {
+  const one = new Voter(configWithVotes([1, 1, 1], false, WAIT_FOR_ALL));
+  one.echoFrom(N2, 100);
+  assertEquals(one.membership.inheritableLease, {
     generation: 7,
     peers: {},
     arbiter: null,
@@ -192,15 +192,15 @@ Deno.test("a node passes no lease to its successor during wait_for_all", () => {
 });
 
 Deno.test("wait_for_all applies again after a long pause", () => {
-  const one = new Voter(voters([1, 1], false, PATIENT));
-  one.heardBy(N2, 100);
+  const one = new Voter(configWithVotes([1, 1], false, WAIT_FOR_ALL));
+  one.echoFrom(N2, 100);
   assertEquals(one.membership.waitsFor, []);
-  one.membership.startOver(instant(60_000));
+  one.membership.resetAfterPause(instant(60_000));
   assertEquals(one.membership.waitsFor, [N2]);
 });
 
 Deno.test("disabling wait_for_all in the configuration ends the wait", () => {
-  const one = new Voter(voters([1, 1], false, PATIENT));
-  one.membership.configure(voters([1, 1]));
+  const one = new Voter(configWithVotes([1, 1], false, WAIT_FOR_ALL));
+  one.membership.configure(configWithVotes([1, 1]));
   assertEquals(one.membership.waitsFor, []);
 });

@@ -22,21 +22,21 @@ for (const request of [BAN, MAINTENANCE, UNMANAGE, DISABLE]) {
   Deno.test(`a ${request.kind} request fails, also if repeated, until a quorum can save it`, () => {
     const rig = RecordRig.of(WITNESS);
     rig.shutDown(n2);
-    rig.host(n3).disk.refuses = FULL;
+    rig.host(n3).disk.writeError = FULL;
     for (let attempt = 0; attempt < 2; attempt++) {
       const start = rig.now;
       assertStringIncludes(rig.command(n1, request).problem ?? "", `has not saved it`);
       assertEquals(rig.now - start < 1000, true, "a known failure needs no timeout");
     }
     assertStringIncludes(rig.command(n1, request).problem ?? "", `n3: ${FULL}`);
-    rig.host(n3).disk.refuses = null;
+    rig.host(n3).disk.writeError = null;
     assertEquals(rig.command(n1, request).problem ?? "", "");
   });
 }
 
 Deno.test("one full disk of three does not fail a command, even on that node", () => {
   const rig = RecordRig.of({ nodes: 3 });
-  rig.host(n1).disk.refuses = FULL;
+  rig.host(n1).disk.writeError = FULL;
   const { problem, warning } = rig.command(n1, BAN);
   assertEquals([problem, warning], [null, undefined]);
 });
@@ -45,7 +45,7 @@ Deno.test("an acknowledged ban survives a total power loss and the loss of the n
   const rig = RecordRig.of({ ...WITNESS, more: FENCING });
   rig.shutDown(n2);
   assertEquals(rig.command(n1, BAN).problem, null);
-  rig.lose(n1);
+  rig.crashPermanently(n1);
   // The witness is the only source of the ban, and its first reports are lost.
   rig.loses = (from, _to, message) => from === n3 && message?.kind === "report";
   rig.powerCycle(n2, n3);
@@ -58,7 +58,7 @@ Deno.test("an acknowledged ban survives a total power loss and the loss of the n
 Deno.test("a service can be moved off a node whose disk is full", () => {
   for (const nodes of [2, 3]) {
     const rig = RecordRig.of({ nodes, more: FENCING });
-    rig.host(n1).disk.refuses = FULL;
+    rig.host(n1).disk.writeError = FULL;
     const { problem, warning } = rig.command(n2, { kind: "standby", node: n1, on: true });
     rig.run(1000);
     assertEquals([problem, rig.active], [null, [n2]]);
@@ -68,7 +68,7 @@ Deno.test("a service can be moved off a node whose disk is full", () => {
 
 Deno.test("a standby of the local node warns if no quorum has saved it", () => {
   const rig = RecordRig.of({ nodes: 2 });
-  rig.host(n1).disk.refuses = FULL;
+  rig.host(n1).disk.writeError = FULL;
   const { problem, warning } = rig.command(n1, { kind: "standby", node: n1, on: true });
   rig.run(1000);
   assertEquals([problem, warning?.includes(`n1: ${FULL}`), rig.active], [null, true, [n2]]);
@@ -76,10 +76,10 @@ Deno.test("a standby of the local node warns if no quorum has saved it", () => {
 
 Deno.test("an isolated node stops its resources despite maintenance mode if no peer has saved that setting", () => {
   const rig = RecordRig.of({ nodes: 3 });
-  for (const name of [n2, n3]) rig.host(name).disk.refuses = FULL;
+  for (const name of [n2, n3]) rig.host(name).disk.writeError = FULL;
   rig.command(n1, MAINTENANCE);
-  const doubles = rig.doubles(() => {
-    for (const name of [n2, n3]) rig.cutBoth(n1, name);
+  const doubles = rig.splitBrainsDuring(() => {
+    for (const name of [n2, n3]) rig.partition(n1, name);
     rig.powerCycle(n2, n3);
   });
   assertEquals([doubles, rig.active], [[], [n2]]);

@@ -19,7 +19,7 @@ Deno.test("only the active node may claim a virtual IP, also after a daemon rest
 
 Deno.test("a node may not claim a virtual IP once its stop has begun", () => {
   const rig = Rig.settled({ ...WEB, nodes: 2 });
-  rig.tell(n1, {
+  rig.sendInput(n1, {
     kind: "request",
     id: 0,
     request: { kind: "standby", node: n1, on: true },
@@ -58,7 +58,7 @@ Deno.test("a node may not claim a virtual IP that is unmanaged or in maintenance
   ) {
     const rig = Rig.settled({ ...WEB, nodes: 2 });
     for (const on of [request.on, !request.on]) {
-      rig.tell(n1, { kind: "request", id: 0, request: { ...request, on }, wall: 0 });
+      rig.sendInput(n1, { kind: "request", id: 0, request: { ...request, on }, wall: 0 });
       rig.run(500);
       assertEquals(mayClaim(rig), on !== request.on);
     }

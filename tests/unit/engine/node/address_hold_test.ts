@@ -5,7 +5,7 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { type NodeName, resourceId } from "../../../../src/model/mod.ts";
-import { clusterConfig, nodes, type Shape } from "../../../support/cluster_config.ts";
+import { clusterConfig, type ClusterShape, nodes } from "../../../support/cluster_config.ts";
 import { Rig, WEB } from "./rig.ts";
 
 const [N1, N2] = nodes(2) as [NodeName, NodeName];
@@ -15,7 +15,7 @@ const ALL = ["db", "nginx", "vip"];
 const vip = (address: string): readonly string[] => [
   `agent = "hb:vip"\nparams = { address = "${address}" }`,
 ];
-const SHAPE: Shape = {
+const SHAPE: ClusterShape = {
   ...WEB,
   nodes: 2,
   alone: ["db"],
@@ -28,9 +28,9 @@ const warnings = (rig: Rig): string =>
 const holds = (rig: Rig): readonly boolean[] =>
   rig.reports(N2).flatMap((event) => event.kind === "addressHold" ? [event.held] : []);
 
-function pair(shape: Partial<Shape> = {}): Rig {
+function pair(shape: Partial<ClusterShape> = {}): Rig {
   const rig = Rig.settled({ ...SHAPE, ...shape });
-  rig.outside.virtualIpsAnswer = true;
+  rig.external.virtualIpsAnswer = true;
   assertEquals(running(rig, N1), ALL);
   return rig;
 }
@@ -60,9 +60,9 @@ Deno.test("a node that missed maintenance mode starts nothing, and joins when it
   const rig = pair();
   rig.crash(N2);
   rig.run(2 * DEADTIME);
-  assertEquals(rig.ask(N1, { kind: "maintenance", node: null, on: true }), null);
+  assertEquals(rig.sendRequest(N1, { kind: "maintenance", node: null, on: true }), null);
   rig.run(1000);
-  rig.tell(N1, { kind: "leave" });
+  rig.sendInput(N1, { kind: "leave" });
   rig.run(2 * DEADTIME);
   rig.afterStep = () => assertEquals([running(rig, N1), running(rig, N2)], [ALL, []]);
   rig.start(N2);
@@ -81,7 +81,7 @@ Deno.test("the takeover begins within seconds after the virtual IP's last ping r
 
 Deno.test("a fence confirmation allows the takeover and ends the pings, although the virtual IP still answers", () => {
   const rig = held();
-  assertEquals(rig.ask(N2, { kind: "fenceConfirm", node: N1 }), null);
+  assertEquals(rig.sendRequest(N2, { kind: "fenceConfirm", node: N1 }), null);
   takesOver(rig, 500);
   rig.steps.length = 0;
   rig.run(LONG);
@@ -91,9 +91,9 @@ Deno.test("a fence confirmation allows the takeover and ends the pings, although
 Deno.test("a takeover stays on hold despite two lost ping replies, a stall and a daemon restart", () => {
   const rig = held();
   rig.afterStep = () => assertEquals(rig.runsOn(N2), []);
-  rig.outside.virtualIpsAnswer = false;
+  rig.external.virtualIpsAnswer = false;
   rig.run(2000);
-  rig.outside.virtualIpsAnswer = true;
+  rig.external.virtualIpsAnswer = true;
   rig.run(2000);
   rig.pause(N2);
   rig.run(3500);
@@ -134,14 +134,14 @@ Deno.test("a restarted survivor keeps and can restart its resources while its ta
   rig.steps.length = 0;
   const answerFor = (seconds: number): void => {
     for (let second = 0; second < seconds; second++) {
-      rig.tell(N2, { kind: "virtualIpAnswered", address: "10.0.0.6" });
+      rig.sendInput(N2, { kind: "virtualIpAnswered", address: "10.0.0.6" });
       rig.run(1000);
     }
   };
   answerFor(15);
   assertEquals(holds(rig), [true]);
   assert(rig.effects(N2, "runAgent").every(({ operation }) => operation.action !== "stop"));
-  assertEquals(rig.ask(N2, { kind: "restart", name: "nginx" }), null);
+  assertEquals(rig.sendRequest(N2, { kind: "restart", name: "nginx" }), null);
   answerFor(3);
   assert(rig.effects(N2, "runAgent").some(({ operation }) => operation.action === "start"));
   assertEquals(running(rig, N2), ALL);
@@ -150,7 +150,7 @@ Deno.test("a restarted survivor keeps and can restart its resources while its ta
 Deno.test("a takeover hold stops only a group member that runs without its virtual IP", () => {
   for (const answers of [false, true]) {
     const rig = pair();
-    rig.outside.virtualIpsAnswer = answers;
+    rig.external.virtualIpsAnswer = answers;
     rig.crash(N1);
     takesOver(rig, LONG);
     rig.kill(N2);
@@ -171,7 +171,7 @@ Deno.test("a takeover hold stops only a group member that runs without its virtu
 
 Deno.test("if two nodes boot with blocked heartbeats, only the first one starts the resources", () => {
   const rig = new Rig(clusterConfig(SHAPE));
-  rig.outside.virtualIpsAnswer = true;
+  rig.external.virtualIpsAnswer = true;
   blockHeartbeats(rig);
   rig.start(N1);
   rig.run(1300);
@@ -182,14 +182,14 @@ Deno.test("if two nodes boot with blocked heartbeats, only the first one starts 
 
 Deno.test("two nodes that boot at the same instant do not wait for each other", () => {
   const rig = new Rig(clusterConfig(SHAPE));
-  rig.outside.virtualIpsAnswer = true;
+  rig.external.virtualIpsAnswer = true;
   blockHeartbeats(rig);
   for (const name of rig.names) rig.start(name);
   rig.run(INITDEAD + 200);
   assert(rig.names.some((name) => rig.runsOn(name).length === ALL.length));
 });
 
-const WITHOUT_PINGS: Readonly<Record<string, Partial<Shape>>> = {
+const WITHOUT_PINGS: Readonly<Record<string, Partial<ClusterShape>>> = {
   "three nodes": { nodes: 3 },
   fencing: { more: ['[[fence]]\nname = "power"\nagent = "fence_first"\nmonitor = "off"'] },
   "no_quorum = ignore": { cluster: ['no_quorum = "ignore"'] },

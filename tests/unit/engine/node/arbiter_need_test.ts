@@ -24,7 +24,7 @@ function settled(): Rig {
   return rig;
 }
 
-const asked = (
+const arbiterRequests = (
   rig: Rig,
   name: NodeName,
 ) => [...new Set(rig.effects(name, "askArbiter").map(({ request }) => request.kind))];
@@ -32,32 +32,34 @@ const voters = (rig: Rig) =>
   rig.names.filter((name) => rig.daemons.get(name)?.node.snapshot(rig.now).arbiter?.held);
 
 /** Whether `name` runs resources without interruption for `length` milliseconds. */
-const goesOn = (rig: Rig, name: NodeName, length: number) =>
+const keepsRunning = (rig: Rig, name: NodeName, length: number) =>
   rig.until(() => rig.runsOn(name).length === 0, length) === null;
 
-function cutBetween(rig: Rig): () => void {
-  const mends = [rig.network.cut(N1, N2), rig.network.cut(N2, N1)];
-  return () => mends.forEach((mend) => mend());
+function partition(rig: Rig): () => void {
+  const repairs = [rig.network.cut(N1, N2), rig.network.cut(N2, N1)];
+  return () => repairs.forEach((repair) => repair());
 }
 
 Deno.test("nodes of a healthy cluster only poll the arbiter, at a low rate", () => {
   const rig = settled();
   rig.run(10 * TTL);
-  assertEquals([asked(rig, N1), asked(rig, N2), voters(rig)], [["look"], ["look"], []]);
+  assertEquals([arbiterRequests(rig, N1), arbiterRequests(rig, N2), voters(rig)], [["look"], [
+    "look",
+  ], []]);
   assert(rig.effects(N1, "askArbiter").length <= 21);
 });
 
 Deno.test("the active node gets the arbiter's vote without downtime if the standby crashes", () => {
   const rig = settled();
   rig.crash(N2);
-  assert(goesOn(rig, N1, 5 * TTL));
+  assert(keepsRunning(rig, N1, 5 * TTL));
   assertEquals(voters(rig), [N1]);
 });
 
 Deno.test("the active node gets the arbiter's vote without downtime if the standby shuts down", () => {
   const rig = settled();
-  rig.tell(N2, { kind: "leave" });
-  assert(goesOn(rig, N1, 5 * TTL));
+  rig.sendInput(N2, { kind: "leave" });
+  assert(keepsRunning(rig, N1, 5 * TTL));
   assertEquals(voters(rig), [N1]);
 });
 
@@ -71,18 +73,18 @@ Deno.test("the standby gets the arbiter's vote and takes over after deadtime if 
 
 Deno.test("the active node keeps its resources in a network partition, and releases the arbiter's vote afterwards", () => {
   const rig = settled();
-  const mend = cutBetween(rig);
-  assert(goesOn(rig, N1, 5 * TTL));
+  const repair = partition(rig);
+  assert(keepsRunning(rig, N1, 5 * TTL));
   assertEquals([rig.runsOn(N2), voters(rig)], [[], [N1]]);
-  mend();
-  assert(goesOn(rig, N1, 5 * TTL));
+  repair();
+  assert(keepsRunning(rig, N1, 5 * TTL));
   assertEquals(voters(rig), [], "the vote is released");
 });
 
 Deno.test("a node that reaches neither its peer nor the arbiter stops its resources before the peer takes over", () => {
   const rig = settled();
-  rig.outside.arbiter.unreachedBy.add(N1);
-  cutBetween(rig);
+  rig.external.arbiter.unreachableFrom.add(N1);
+  partition(rig);
   const released = rig.until(() => rig.runsOn(N1).length === 0, DEADTIME);
   const taken = rig.until(() => rig.runsOn(N2).length > 0, DEADTIME);
   assert(released !== null && taken !== null && taken > 0, `${released} ${taken}`);
@@ -90,17 +92,17 @@ Deno.test("a node that reaches neither its peer nor the arbiter stops its resour
 
 Deno.test("while the arbiter is down, two connected nodes keep quorum but a single node does not", () => {
   const rig = settled();
-  rig.outside.arbiter.isUp = false;
-  assert(goesOn(rig, N1, 5 * TTL));
+  rig.external.arbiter.isUp = false;
+  assert(keepsRunning(rig, N1, 5 * TTL));
   rig.crash(N2);
   assert(rig.until(() => rig.runsOn(N1).length === 0, DEADTIME) !== null);
-  rig.outside.arbiter.isUp = true;
+  rig.external.arbiter.isUp = true;
   assert(rig.until(() => rig.runsOn(N1).length > 0, 2 * TTL) !== null);
 });
 
 Deno.test("a standby whose heartbeats are lost takes over after the active node stops for lack of the arbiter", () => {
   const rig = settled();
-  rig.outside.arbiter.unreachedBy.add(N1);
+  rig.external.arbiter.unreachableFrom.add(N1);
   rig.network.cut(N2, N1);
   assert(rig.until(() => rig.runsOn(N2).length > 0, 2 * DEADTIME) !== null);
   assertEquals([rig.runsOn(N1), voters(rig)], [[], [N2]]);
@@ -110,22 +112,22 @@ Deno.test("if two of four nodes survive, the one that reaches the arbiter become
   const rig = Rig.settled({ nodes: 4, ...WEB, more: ARBITER });
   rig.run(2 * TTL);
   const [, , N3, N4] = rig.names as [NodeName, NodeName, NodeName, NodeName];
-  rig.outside.arbiter.unreachedBy.add(N1);
+  rig.external.arbiter.unreachableFrom.add(N1);
   rig.crash(N3);
   rig.crash(N4);
   rig.run(4 * DEADTIME);
   assertEquals([voters(rig), rig.daemons.get(N1)?.node.snapshot(rig.now).coordinator], [[N2], N2]);
-  assert(goesOn(rig, N1, 5 * TTL) || goesOn(rig, N2, 5 * TTL));
+  assert(keepsRunning(rig, N1, 5 * TTL) || keepsRunning(rig, N2, 5 * TTL));
 });
 
 for (const policy of ["freeze", "ignore"]) {
   Deno.test(`with no_quorum = ${policy}, a node still acquires the vote of an arbiter that returns late`, () => {
     const cluster = [`no_quorum = "${policy}"`];
     const rig = Rig.settled({ nodes: 2, ...WEB, more: ARBITER, cluster });
-    rig.outside.arbiter.isUp = false;
+    rig.external.arbiter.isUp = false;
     rig.crash(N2);
     rig.run(4 * DEADTIME);
-    rig.outside.arbiter.isUp = true;
+    rig.external.arbiter.isUp = true;
     assert(rig.until(() => voters(rig).includes(N1), 2 * TTL) !== null);
   });
 }

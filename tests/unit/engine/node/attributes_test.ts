@@ -13,18 +13,18 @@ const [N1, N2, N3] = nodes(3) as [
 const settled = () => Rig.settled({ nodes: 3, alone: ["db"] });
 
 /** Returns the attributes of `node` in the snapshot of `observer`. */
-const known = (rig: Rig, asked: typeof N1, node: typeof N1) =>
-  rig.daemons.get(asked)!.node.snapshot(rig.now).nodes.find(({ name }) => name === node)!
+const known = (rig: Rig, observer: typeof N1, node: typeof N1) =>
+  rig.daemons.get(observer)!.node.snapshot(rig.now).nodes.find(({ name }) => name === node)!
     .attributes;
 
 function set(
   rig: Rig,
-  asked: typeof N1,
+  observer: typeof N1,
   node: typeof N1,
   value: string | null,
   scope: "reboot" | "forever" | "utilization" = "reboot",
 ): string | null {
-  return rig.ask(asked, { kind: "attribute", node, name: "master-db", value, scope });
+  return rig.sendRequest(observer, { kind: "attribute", node, name: "master-db", value, scope });
 }
 
 Deno.test("a node's own attribute is immediately visible locally, and soon on the other nodes", () => {
@@ -51,7 +51,7 @@ Deno.test("an attribute for another node is immediately visible locally, and is 
   assertEquals(known(rig, N3, N2).transient, { "master-db": "5" });
   rig.steps.length = 0;
   rig.run(1000);
-  assertEquals(rig.said(N1).filter(({ kind }) => kind === "write"), []);
+  assertEquals(rig.messagesSentBy(N1).filter(({ kind }) => kind === "write"), []);
 });
 
 Deno.test("attribute writes to another node are applied in the order in which they were made", () => {
@@ -86,7 +86,7 @@ Deno.test("transient attributes survive a daemon restart but not a reboot", () =
 Deno.test("a clean shutdown clears the node's transient attributes", () => {
   const rig = settled();
   set(rig, N1, N1, "100");
-  rig.tell(N1, { kind: "leave" });
+  rig.sendInput(N1, { kind: "leave" });
   rig.run(1000);
   assertEquals(rig.host(N1).disk.saved?.attributes, {});
   rig.start(N1);
@@ -110,7 +110,7 @@ Deno.test("permanent attributes, utilization and cluster properties reach every 
   const rig = settled();
   set(rig, N1, N2, "sync", "forever");
   set(rig, N1, N2, "8", "utilization");
-  rig.ask(N1, { kind: "property", name: "db_REPL_INFO", value: "n1|file|4" });
+  rig.sendRequest(N1, { kind: "property", name: "db_REPL_INFO", value: "n1|file|4" });
   rig.run(10);
   const { permanent, utilization } = known(rig, N3, N2);
   assertEquals([permanent, utilization], [{ "master-db": "sync" }, { "master-db": "8" }]);
@@ -122,7 +122,7 @@ Deno.test("permanent attributes, utilization and cluster properties reach every 
 Deno.test("invalid or oversized attribute names and values are refused", () => {
   const rig = settled();
   const ask = (name: string, value: string, scope: "reboot" | "forever") =>
-    rig.ask(N1, { kind: "attribute", node: N1, name, value, scope }) === null;
+    rig.sendRequest(N1, { kind: "attribute", node: N1, name, value, scope }) === null;
   assertEquals(ask("constructor", "1", "reboot"), false);
   assertEquals(ask("x".repeat(256), "1", "reboot"), false);
   assertEquals(ask("x", "v".repeat(4097), "reboot"), false);
@@ -143,14 +143,14 @@ Deno.test("invalid or oversized attribute names and values are refused", () => {
       assertEquals(ask("x", value, scope), true, JSON.stringify(value));
     }
   }
-  assertEquals(rig.ask(N1, { kind: "property", name: "a\nb", value: "1" }) === null, false);
+  assertEquals(rig.sendRequest(N1, { kind: "property", name: "a\nb", value: "1" }) === null, false);
 });
 
 /** Each character takes three bytes in UTF-8, so five such values fit within a node's limit. */
 const DENSE = "€".repeat(4096);
 
 const setNamed = (rig: Rig, node: typeof N1, name: string, value: string | null) =>
-  rig.ask(N1, { kind: "attribute", node, name, value, scope: "reboot" });
+  rig.sendRequest(N1, { kind: "attribute", node, name, value, scope: "reboot" });
 
 Deno.test("the total encoded size of a node's attributes is limited", () => {
   const rig = settled();
@@ -204,7 +204,7 @@ Deno.test("saved or received attributes that exceed the size limit are dropped a
   for (const from of [N1, N2]) {
     for (let at = 0; at < 9; at++) {
       const name = `${from}-${at}`;
-      rig.ask(from, {
+      rig.sendRequest(from, {
         kind: "attribute",
         node: N3,
         name,
@@ -228,8 +228,10 @@ Deno.test("a report contains only the attribute that has changed", () => {
   rig.run(10);
   setNamed(rig, N1, "x4", null);
   rig.run(10);
-  const told = rig.said(N1).flatMap((one) => one.kind === "report" ? [one.report.attributes] : []);
-  assertEquals(told, [{ x3: "new" }, { x4: null }]);
+  const reported = rig.messagesSentBy(N1).flatMap((one) =>
+    one.kind === "report" ? [one.report.attributes] : []
+  );
+  assertEquals(reported, [{ x3: "new" }, { x4: null }]);
   assertEquals(known(rig, N2, N1).transient["x3"], "new");
   assertEquals(Object.keys(known(rig, N2, N1).transient).length, 9);
 });

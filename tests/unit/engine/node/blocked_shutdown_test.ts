@@ -14,7 +14,7 @@ const order = (first: string, then: string, ...more: readonly string[]): string 
 
 /** Returns the duration of the shutdown. */
 function shutDown(rig: Rig, name: NodeName, timeout = 20_000): number {
-  rig.tell(name, { kind: "leave" });
+  rig.sendInput(name, { kind: "leave" });
   const took = rig.until(() => !rig.daemons.has(name), timeout);
   assert(took !== null, `${name} still runs ${rig.runsOn(name).join(", ")}`);
   return took;
@@ -26,7 +26,7 @@ const logOf = (rig: Rig, name: NodeName): string =>
 Deno.test("a shutdown leaves a resource whose stop fails running, along with the group members before it", () => {
   for (const nodes of [2, 3]) {
     const rig = Rig.settled({ nodes, groups: ["web: vip app proxy prefer n1"] });
-    rig.host(n1).mishaps.set("stop app", "fails");
+    rig.host(n1).agentFaults.set("stop app", "fails");
     assert(shutDown(rig, n1) < 1000);
     assertMatch(logOf(rig, n1), /failed stop: app may still be running.*keep running.*: vip\b/);
     assertEquals(rig.effects(n1, "exit").map(({ code }) => code), [1]);
@@ -47,7 +47,7 @@ Deno.test("a shutdown leaves a resource running if the stop of its dependent res
     resource: { disk: ON_N1, app: ON_N1, cron: ON_N1 },
     more: [order("disk", "app")],
   });
-  rig.host(n1).mishaps.set("stop app", "fails");
+  rig.host(n1).agentFaults.set("stop app", "fails");
   shutDown(rig, n1);
   rig.run(3000);
   assertEquals([rig.runsOn(n1), rig.runsOn(n2)], [["disk", "app"], ["cron"]]);
@@ -75,7 +75,13 @@ Deno.test("the last node stops an address whose order constraints cannot be sati
       order("dbs:demote", "front:stop", "symmetrical = false"),
     ],
   });
-  rig.ask(n1, { kind: "attribute", node: n1, name: "master-db", value: "10", scope: "reboot" });
+  rig.sendRequest(n1, {
+    kind: "attribute",
+    node: n1,
+    name: "master-db",
+    value: "10",
+    scope: "reboot",
+  });
   rig.run(2000);
   assert(rig.host(n1).running.has(resourceId("front")));
   shutDown(rig, n2);

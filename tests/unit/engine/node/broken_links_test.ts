@@ -6,10 +6,10 @@ import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import type { NodeName } from "../../../../src/model/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
-import { Lossy } from "./lossy.ts";
+import { LossyRig } from "./lossy.ts";
 
 const started = (nodes: number) =>
-  Lossy.started(
+  LossyRig.started(
     clusterConfig({ nodes, groups: ["web: vip"], defaults: ['monitor = "1s"'] }),
     4000,
   );
@@ -22,26 +22,26 @@ for (const [one, other] of LINKS) {
     Deno.test(`a cold start of ${what} runs the resource once without a link between ${one} and ${other}`, () => {
       const shape = { nodes: 3, groups: ["web: vip"] };
       const node = { n3: ["witness = true"] };
-      const rig = new Lossy(clusterConfig(witness ? { ...shape, node } : shape), 1);
-      rig.cutBoth(one, other);
+      const rig = new LossyRig(clusterConfig(witness ? { ...shape, node } : shape), 1);
+      rig.partition(one, other);
       for (const name of rig.names) rig.start(name);
       rig.run(60_000);
-      assertEquals(rig.holders("vip").length, 1);
+      assertEquals(rig.activeNodesOf("vip").length, 1);
     });
   }
 
   Deno.test(`a link failure between ${one} and ${other} moves nothing, and a failed resource is still restarted`, () => {
     const rig = started(3);
     rig.steps.length = 0;
-    rig.cutBoth(one, other);
+    rig.partition(one, other);
     rig.run(20_000);
     const done = rig.names.flatMap((name) => rig.effects(name, "runAgent"))
       .map(({ operation }) => operation.action);
     assertEquals(done.filter((action) => action !== "monitor"), []);
-    const [holder] = rig.holders("vip") as [NodeName];
-    rig.host(holder).running.clear();
+    const [activeNode] = rig.activeNodesOf("vip") as [NodeName];
+    rig.host(activeNode).running.clear();
     rig.run(5000);
-    assertEquals(rig.holders("vip").length, 1);
+    assertEquals(rig.activeNodesOf("vip").length, 1);
   });
 }
 
@@ -52,36 +52,36 @@ for (const [nodes, ways] of [[4, "both"], [4, "one"], [5, "both"]] as const) {
     rig.place("web", coordinator);
     const [, ...others] = rig.names.filter((name) => name !== coordinator);
     for (const name of others) {
-      if (ways === "both") rig.cutBoth(coordinator, name);
+      if (ways === "both") rig.partition(coordinator, name);
       else rig.network.cut(coordinator, name);
     }
-    assertEquals(rig.doubles(() => rig.run(60_000)), []);
-    assertEquals(rig.holders("vip").length, 1);
+    assertEquals(rig.splitBrainsDuring(() => rig.run(60_000)), []);
+    assertEquals(rig.activeNodesOf("vip").length, 1);
   });
 }
 
 Deno.test("a standby command takes effect on a node that has no direct link to the DC", () => {
   const rig = started(3);
   const coordinator = rig.leader;
-  const holder = rig.names.find((name) => name !== coordinator)!;
-  rig.place("web", holder);
-  rig.cutBoth(coordinator, holder);
+  const activeNode = rig.names.find((name) => name !== coordinator)!;
+  rig.place("web", activeNode);
+  rig.partition(coordinator, activeNode);
   rig.run(10_000);
-  rig.ask(holder, { kind: "standby", node: holder, on: true });
+  rig.sendRequest(activeNode, { kind: "standby", node: activeNode, on: true });
   rig.run(5000);
-  const on = rig.holders("vip");
-  assertEquals([on.length, on.includes(holder)], [1, false]);
+  const on = rig.activeNodesOf("vip");
+  assertEquals([on.length, on.includes(activeNode)], [1, false]);
 });
 
 Deno.test("a resource moves off a node that receives no messages, without a split brain", () => {
   const rig = started(3);
   const coordinator = rig.leader;
-  const holder = rig.names.find((name) => name !== coordinator)!;
-  rig.place("web", holder);
-  for (const name of rig.names) if (name !== holder) rig.network.cut(name, holder);
-  assertEquals(rig.doubles(() => rig.run(30_000)), []);
-  const on = rig.holders("vip");
-  assertEquals([on.length, on.includes(holder)], [1, false]);
+  const activeNode = rig.names.find((name) => name !== coordinator)!;
+  rig.place("web", activeNode);
+  for (const name of rig.names) if (name !== activeNode) rig.network.cut(name, activeNode);
+  assertEquals(rig.splitBrainsDuring(() => rig.run(30_000)), []);
+  const on = rig.activeNodesOf("vip");
+  assertEquals([on.length, on.includes(activeNode)], [1, false]);
 });
 
 Deno.test("a failed resource is restarted for any combination of link failures on one of four nodes", () => {
@@ -94,6 +94,10 @@ Deno.test("a failed resource is restarted for any combination of link failures o
     rig.run(8000);
     for (const { running } of rig.hosts.values()) running.clear();
     rig.run(6000);
-    assertEquals(rig.holders("vip").length, 1, `cut ${cut.map((way) => way.join(">")).join(" ")}`);
+    assertEquals(
+      rig.activeNodesOf("vip").length,
+      1,
+      `cut ${cut.map((way) => way.join(">")).join(" ")}`,
+    );
   }
 });

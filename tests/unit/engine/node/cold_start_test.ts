@@ -12,7 +12,7 @@ Deno.test("a cold start of 16 nodes needs only a few report requests and reports
   assertEquals(rig.names.flatMap((name) => rig.runsOn(name)).sort(), ["nginx", "vip"]);
   const sent = (says: string) =>
     rig.steps.flatMap(({ effects }) => effects)
-      .filter((effect) => effect.kind === "send" && effect.says === says).length;
+      .filter((effect) => effect.kind === "send" && effect.messageKind === says).length;
   assertLess(sent("want"), nodes * 8);
   assertLess(sent("report"), nodes * 20);
 });

@@ -3,7 +3,7 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import type { NodeName } from "../../../../src/model/mod.ts";
 import type { Request } from "../../../../src/engine/node/mod.ts";
 import { engineOf, hb, isolate, submit } from "../../cli/simulated_cluster.ts";
-import { clusterConfig, nodes, type Shape } from "../../../support/cluster_config.ts";
+import { clusterConfig, type ClusterShape, nodes } from "../../../support/cluster_config.ts";
 import { Rig, WEB } from "./rig.ts";
 
 const [N1, N2, N3] = nodes(3) as [NodeName, NodeName, NodeName];
@@ -19,7 +19,7 @@ const onlyOn = (node: NodeName): Request & { kind: "ban" } => ({
 });
 
 const send = (rig: Rig, node: NodeName): void =>
-  void rig.tell(node, {
+  void rig.sendInput(node, {
     kind: "request",
     id: 9,
     request: onlyOn(node),
@@ -91,7 +91,7 @@ Deno.test("a handler's promotion ban survives the removal and rollback of its cl
   const plain = { nodes: 2, alone: ["drbd"] };
   const cloned = { ...plain, more: ['[[clone]]\nname = "disk"\nof = "drbd"\npromotable = true'] };
   const rig = Rig.settled(cloned);
-  const load = (shape: Shape): void => {
+  const load = (shape: ClusterShape): void => {
     for (const node of rig.names) rig.reload(node, clusterConfig(shape));
     rig.run(1500);
   };

@@ -1,22 +1,22 @@
 /** Test helpers that change a cluster's configuration and record downtime and split brains. */
 import type { ClusterConfig, NodeName } from "../../../../src/model/mod.ts";
-import { clusterConfig, type Shape } from "../../../support/cluster_config.ts";
+import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
 import { Rig } from "./rig.ts";
 
-export type Change = (config: ClusterConfig) => ClusterConfig;
+export type ConfigEdit = (config: ClusterConfig) => ClusterConfig;
 
 /** A simulated cluster whose resources are watched during configuration changes. */
-export class Cast {
+export class ReconfigurationRig {
   readonly rig: Rig;
   /** The node that initially runs the resource. */
-  readonly holder: NodeName;
+  readonly activeNode: NodeName;
   readonly others: readonly NodeName[];
   /** The times at which the resource ran on more than one node. */
-  readonly doubles: string[] = [];
+  readonly splitBrains: string[] = [];
   /** The number of steps after the initial start in which no node ran the resource. */
-  #nobody = 0;
+  #stepsWithoutService = 0;
 
-  constructor(shape: Shape, up: number = shape.nodes, file?: Change) {
+  constructor(shape: ClusterShape, up: number = shape.nodes, file?: ConfigEdit) {
     const config = clusterConfig(shape);
     this.rig = new Rig(config);
     const started = this.rig.names.slice(0, up);
@@ -25,18 +25,20 @@ export class Cast {
       this.rig.start(name);
     }
     this.rig.run(4000);
-    this.holder = started.find((name) => this.rig.runsOn(name).length > 0)!;
-    this.others = started.filter((name) => name !== this.holder);
+    this.activeNode = started.find((name) => this.rig.runsOn(name).length > 0)!;
+    this.others = started.filter((name) => name !== this.activeNode);
     this.rig.steps.length = 0;
     this.rig.afterStep = () => {
-      const holders = this.rig.names.filter((name) => this.rig.runsOn(name).length > 0);
-      if (holders.length > 1) this.doubles.push(`${holders.join(" ")} at ${this.rig.now}`);
-      if (holders.length === 0) this.#nobody += 1;
+      const activeNodes = this.rig.names.filter((name) => this.rig.runsOn(name).length > 0);
+      if (activeNodes.length > 1) {
+        this.splitBrains.push(`${activeNodes.join(" ")} at ${this.rig.now}`);
+      }
+      if (activeNodes.length === 0) this.#stepsWithoutService += 1;
     };
   }
 
   get wasStopped(): boolean {
-    return this.#nobody > 0;
+    return this.#stepsWithoutService > 0;
   }
 
   get config(): ClusterConfig {
@@ -51,14 +53,14 @@ export class Cast {
     }
   }
 
-  cutOffHolder(): void {
-    for (const other of this.rig.names.filter((name) => name !== this.holder)) {
-      this.rig.network.break(this.holder, other);
-      this.rig.network.break(other, this.holder);
+  isolateActiveNode(): void {
+    for (const other of this.rig.names.filter((name) => name !== this.activeNode)) {
+      this.rig.network.break(this.activeNode, other);
+      this.rig.network.break(other, this.activeNode);
     }
   }
 
-  isInForce(file: ClusterConfig, ...names: readonly NodeName[]): boolean {
+  isActiveOn(file: ClusterConfig, ...names: readonly NodeName[]): boolean {
     return names.every((name) => this.rig.host(name).disk.config?.inForce === file);
   }
 }

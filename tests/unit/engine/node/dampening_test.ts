@@ -9,13 +9,13 @@ const DELAY: Millis = 5000;
 
 function set(rig: Rig, node: NodeName, value: string | null, delay?: Millis, via = node): void {
   const attribute = { node, name: "pingd", value, delay };
-  assertEquals(rig.ask(via, { kind: "attribute", scope: "reboot", ...attribute }), null);
+  assertEquals(rig.sendRequest(via, { kind: "attribute", scope: "reboot", ...attribute }), null);
   rig.run(50);
 }
 
 /** The values of n1, n2 and n3 in the planner's input on `node`. */
 const scheduled = (rig: Rig, node: NodeName = N1): string =>
-  rig.daemons.get(node)!.node.picture(rig.now).nodes
+  rig.daemons.get(node)!.node.clusterState(rig.now).nodes
     .map(({ attributes }) => attributes.pingd ?? "-").join(" ");
 
 function connected(): Rig {

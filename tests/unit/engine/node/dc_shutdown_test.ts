@@ -11,7 +11,7 @@ const quorumChanges = (rig: Rig, name: NodeName): readonly boolean[] =>
 function stopDc(rig: Rig, members: readonly NodeName[]): readonly NodeName[] {
   const dc = rig.daemons.get(members[0]!)?.node.snapshot(rig.now).coordinator;
   assert(dc);
-  rig.tell(dc, { kind: "leave" });
+  rig.sendInput(dc, { kind: "leave" });
   return members.filter((name) => name !== dc);
 }
 

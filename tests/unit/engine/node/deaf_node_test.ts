@@ -23,7 +23,7 @@ function pair(...more: readonly string[]): Rig {
 }
 
 function losePing(rig: Rig, ...names: readonly NodeName[]): void {
-  for (const name of names) rig.outside.silentPings.add(`10.0.0.1<${name}`);
+  for (const name of names) rig.external.unreachablePings.add(`10.0.0.1<${name}`);
 }
 
 function dropInput(rig: Rig, name: NodeName): void {
@@ -33,7 +33,7 @@ function dropInput(rig: Rig, name: NodeName): void {
 
 function repair(rig: Rig): void {
   rig.network.heal();
-  rig.outside.mend();
+  rig.external.repair();
 }
 
 function reboot(rig: Rig, name: NodeName): void {
@@ -128,7 +128,7 @@ Deno.test("a node that regains only its ping node waits for its peer to stop", (
   const rig = pair(PING);
   dropInput(rig, N2);
   keepsServing(rig, N1);
-  rig.outside.mend();
+  rig.external.repair();
   rig.run(1200);
   assertStringIncludes(warnings(rig, N2), "Takeover held back: this node was isolated");
   takesOver(rig, N2);
@@ -171,7 +171,7 @@ Deno.test("if peer and ping node fail together, an operator's confirmation ends 
   losePing(rig, N2);
   rig.run(LONG);
   assertEquals(active(rig), []);
-  assertEquals(rig.ask(N2, { kind: "fenceConfirm", node: N1 }), null);
+  assertEquals(rig.sendRequest(N2, { kind: "fenceConfirm", node: N1 }), null);
   takesOver(rig, N2);
   keepsServing(rig, N2);
 });
@@ -205,14 +205,16 @@ function record(rig: Rig): (duration: number) => void {
   dropInput(rig, N1);
   rig.run(LONG);
   repair(rig);
-  const recording = rig.effects(N1, "send").filter(({ says }) => says === "keepalive");
+  const recording = rig.effects(N1, "send").filter(({ messageKind }) =>
+    messageKind === "keepalive"
+  );
   const [link] = rig.config.links;
   let next = 0;
   return (duration) => {
     for (let time = 0; time < duration; time += 200) {
       const sent = recording[next++ % recording.length];
       assert(sent !== undefined && link !== undefined);
-      rig.tell(N2, { kind: "datagram", link: link.name, bytes: sent.datagram });
+      rig.sendInput(N2, { kind: "datagram", link: link.name, bytes: sent.datagram });
       rig.run(200);
     }
   };
@@ -239,7 +241,7 @@ for (const isConfirmed of [false, true]) {
     reboot(rig, N2);
     replay(7000);
     assertEquals(active(rig), []);
-    if (isConfirmed) assertEquals(rig.ask(N2, { kind: "fenceConfirm", node: N1 }), null);
+    if (isConfirmed) assertEquals(rig.sendRequest(N2, { kind: "fenceConfirm", node: N1 }), null);
     replay(isConfirmed ? 1000 : LONG);
     assertEquals(active(rig), [N2]);
   });

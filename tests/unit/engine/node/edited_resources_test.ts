@@ -2,18 +2,22 @@
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import type { NodeName } from "../../../../src/model/mod.ts";
-import { clusterConfig, nodes, type Shape } from "../../../support/cluster_config.ts";
+import { clusterConfig, type ClusterShape, nodes } from "../../../support/cluster_config.ts";
 import { Rig } from "./rig.ts";
 
 const [N1, N2] = nodes(2) as [NodeName, NodeName];
-const EMPTY: Shape = { nodes: 2 };
-const DB: Shape = { nodes: 2, alone: ["db"] };
+const EMPTY: ClusterShape = { nodes: 2 };
+const DB: ClusterShape = { nodes: 2, alone: ["db"] };
 
 /**
  * Reloads the configuration. @returns the starts and stops that follow, and their completions, in
  * order.
  */
-function load(rig: Rig, shape: Shape, names: readonly NodeName[] = rig.names): readonly string[] {
+function load(
+  rig: Rig,
+  shape: ClusterShape,
+  names: readonly NodeName[] = rig.names,
+): readonly string[] {
   rig.steps.length = 0;
   const config = clusterConfig(shape);
   for (const name of names) rig.reload(name, config);
@@ -60,13 +64,13 @@ Deno.test("removed resources stop in the order of their former group and constra
 Deno.test("a new resource does not inherit the runtime settings of a removed one", () => {
   for (const online of [[N1, N2], [N1]]) {
     const rig = Rig.settled(DB);
-    assertEquals(rig.ask(N1, { kind: "target", name: "db", role: "stopped" }), null);
+    assertEquals(rig.sendRequest(N1, { kind: "target", name: "db", role: "stopped" }), null);
     const scope = { nodes: [N1, N2], except: false, promoted: false };
-    assertEquals(rig.ask(N1, { kind: "ban", name: "db", id: "both", ...scope }), null);
+    assertEquals(rig.sendRequest(N1, { kind: "ban", name: "db", id: "both", ...scope }), null);
     rig.run(1000);
     if (!online.includes(N2)) rig.kill(N2);
     rig.run(4000);
-    assertEquals(rig.ask(N1, { kind: "manage", name: "db", on: false }), null);
+    assertEquals(rig.sendRequest(N1, { kind: "manage", name: "db", on: false }), null);
     load(rig, EMPTY, online);
     assertEquals(load(rig, DB, online), ["start db", "done"]);
   }
@@ -75,7 +79,7 @@ Deno.test("a new resource does not inherit the runtime settings of a removed one
 Deno.test("a resource stays disabled if only one node's file omits it", () => {
   for (const node of [N1, N2]) {
     const rig = Rig.settled(DB);
-    rig.ask(N1, { kind: "target", name: "db", role: "stopped" });
+    rig.sendRequest(N1, { kind: "target", name: "db", role: "stopped" });
     rig.run(1000);
     assertEquals([...load(rig, EMPTY, [node]), ...load(rig, DB, [node])], []);
   }
@@ -91,9 +95,9 @@ Deno.test("grouping, extending a group and cloning restart nothing", () => {
       });
       assertEquals(load(rig, { nodes: 2, groups: ["g: a b"] }, names), []);
       assertEquals(load(rig, { nodes: 2, groups: ["g: a b c"] }, names), ["start c", "done"]);
-      const group: Shape = { nodes: 2, groups: ["g: a c"] };
+      const group: ClusterShape = { nodes: 2, groups: ["g: a c"] };
       assertEquals(load(rig, group, names), ["stop b", "done"]);
-      const cloned: Shape = { ...group, more: ['[[clone]]\nname = "all"\nof = "g"'] };
+      const cloned: ClusterShape = { ...group, more: ['[[clone]]\nname = "all"\nof = "g"'] };
       assertEquals(load(rig, cloned, names), ["start a", "done", "start c", "done"]);
       assertEquals(load(rig, group, names), ["stop c", "done", "stop a", "done"]);
       const events = names.flatMap((name) => rig.reports(name)).map(({ kind }) => kind);
@@ -105,7 +109,7 @@ Deno.test("grouping, extending a group and cloning restart nothing", () => {
 
 Deno.test("a new resource disturbs no other while the nodes load the file in turn", () => {
   const clone = '[[clone]]\nname = "all"\nof = "g"';
-  const cases: readonly (readonly [Partial<Shape>, Partial<Shape>])[] = [
+  const cases: readonly (readonly [Partial<ClusterShape>, Partial<ClusterShape>])[] = [
     [{}, { groups: ["g: a b c"] }],
     [{}, { alone: ["c"], more: ['[[colocation]]\nresource = "c"\nwith = "g"'] }],
     [{ more: [clone] }, { groups: ["g: a b c"] }],
@@ -113,9 +117,9 @@ Deno.test("a new resource disturbs no other while the nodes load the file in tur
   ];
   for (const [initial, change] of cases) {
     for (const names of [[N1, N2], [N2, N1]]) {
-      const before: Shape = { nodes: 2, groups: ["g: a b prefer n2"], ...initial };
+      const before: ClusterShape = { nodes: 2, groups: ["g: a b prefer n2"], ...initial };
       const rig = Rig.settled(before);
-      const inTurn = (shape: Shape): ReadonlySet<string> =>
+      const inTurn = (shape: ClusterShape): ReadonlySet<string> =>
         new Set(names.flatMap((name) => load(rig, shape, [name])));
       const context = JSON.stringify([initial, change, names]);
       for (let round = 0; round < 2; round++) {

@@ -18,9 +18,9 @@ Deno.test("a chunk of events is one encrypted datagram, which the receiver only 
     wall: 1_800_000_000_000,
   };
   const events = rig.reports(n2).length;
-  rig.tell(n1, { kind: "sendTransfer", to: n2, message });
+  rig.sendInput(n1, { kind: "sendTransfer", to: n2, message });
   rig.run(100);
-  const sent = rig.effects(n1, "send").filter(({ says }) => says === "events");
+  const sent = rig.effects(n1, "send").filter(({ messageKind }) => messageKind === "events");
   assertEquals(sent.map(({ datagram }) => new TextDecoder().decode(datagram).includes("AAAA")), [
     false,
   ]);

@@ -42,7 +42,7 @@ Deno.test("a node that fails again restarts failback_delay", () => {
 Deno.test("a failover and a standby do not wait for failback_delay", () => {
   const faults = [
     (rig: ServiceRig) => rig.crash(n2),
-    (rig: ServiceRig) => rig.ask(n2, { kind: "standby", node: n2, on: true }),
+    (rig: ServiceRig) => rig.sendRequest(n2, { kind: "standby", node: n2, on: true }),
   ];
   for (const inject of faults) {
     const rig = failedOver();
@@ -59,7 +59,7 @@ Deno.test("only an attribute that a location rule reads restarts failback_delay"
     rig.start(n1);
     rig.during(MINUTE / 2);
     assertEquals(
-      rig.ask(n1, { kind: "attribute", node: n1, scope: "reboot", name, value: "1" }),
+      rig.sendRequest(n1, { kind: "attribute", node: n1, scope: "reboot", name, value: "1" }),
       null,
     );
     assertEquals(rig.during(MINUTE / 2 + 2000), [...expected]);

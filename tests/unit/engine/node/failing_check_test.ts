@@ -9,12 +9,12 @@ import {
   unitName,
 } from "../../../../src/model/mod.ts";
 import type { Request } from "../../../../src/engine/node/mod.ts";
-import { firstInput, forecast } from "../../../../src/engine/scheduler/mod.ts";
-import { explain } from "../../../../src/views/simulation/explain.ts";
+import { forecast, initialScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
+import { explainPlacement } from "../../../../src/views/simulation/explain.ts";
 import { headlineOf } from "../../../../src/views/status/headline.ts";
 import { healthy } from "../../../../src/views/status/http/health_endpoints.ts";
-import { clusterConfig, type Shape } from "../../../support/cluster_config.ts";
-import { exited } from "../../../sim/world.ts";
+import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
+import { exitOutcome } from "../../../sim/world.ts";
 import { MINUTE, n1, n2, n3, ServiceRig } from "./service_rig.ts";
 
 const BAD_GATEWAY: CheckResult = { verdict: "failed", cause: "status", detail: "HTTP status 502" };
@@ -24,7 +24,7 @@ const EXPIRED: CheckResult = { verdict: "failed", cause: "tls", detail: "certifi
 const AGENT = 'agent = "ocf:heartbeat:Dummy"';
 const CHECK = 'check = { http = "http://127.0.0.1/", interval = "1s" }';
 const TIMEOUT = 'timeouts = { start = "30s", promote = "30s" }';
-const SHAPE: Shape = {
+const SHAPE: ClusterShape = {
   nodes: 2,
   groups: ["web: vip nginx prefer n1"],
   defaults: [TIMEOUT],
@@ -37,7 +37,8 @@ const move = (from: NodeName, to: NodeName) => [
   `start vip ${to}`,
   `start nginx ${to}`,
 ];
-const cluster = (shape: Partial<Shape> = {}) => new ServiceRig({ ...SHAPE, ...shape }).boot();
+const cluster = (shape: Partial<ClusterShape> = {}) =>
+  new ServiceRig({ ...SHAPE, ...shape }).boot();
 const failOn = (rig: ServiceRig, nodes: readonly NodeName[], result = BAD_GATEWAY) => {
   rig.check = (node) => nodes.includes(node) ? result : null;
 };
@@ -53,7 +54,7 @@ Deno.test("a check that fails on the active node moves the service within three 
       /^CLUSTER WARN.*check of nginx on n1 failed.* hb cleanup nginx/,
     );
     failOn(rig, []);
-    rig.ask(n1, { kind: "cleanup", resource: null, node: null });
+    rig.sendRequest(n1, { kind: "cleanup", resource: null, node: null });
     assertEquals(rig.during(3000), move(n2, n1));
   }
 });
@@ -94,8 +95,8 @@ Deno.test("hb explain names a failed check as the reason against a preferred nod
   const rig = cluster({ cluster: ["auto_failback = true"] });
   failOn(rig, [n1]);
   rig.during(5000);
-  const { graph } = forecast(firstInput(rig.daemons.get(n1)!.node.picture(rig.now)));
-  const place = explain(graph, "vip")[0]?.places.find(({ node }) => node === n1);
+  const { graph } = forecast(initialScheduleInput(rig.daemons.get(n1)!.node.clusterState(rig.now)));
+  const place = explainPlacement(graph, "vip")[0]?.places.find(({ node }) => node === n1);
   assertEquals([place?.against, place?.takes], [
     ["n1 is a last resort after a failed health check or start"],
     ["hb cleanup, after the cause is fixed"],
@@ -141,7 +142,7 @@ Deno.test("a standby whose start failed earlier gets one attempt when the check 
     const rig = new ServiceRig(SHAPE);
     const isBroken = (node: NodeName, { action, resource }: Operation) =>
       node === n1 && action === "start" && resource.id === nginx;
-    rig.agent = (node, operation) => isBroken(node, operation) ? exited(1) : null;
+    rig.agent = (node, operation) => isBroken(node, operation) ? exitOutcome(1) : null;
     rig.boot().during(5000);
     if (isRepaired) rig.agent = () => null;
     failOn(rig, [n2]);
@@ -172,14 +173,14 @@ Deno.test("an expired certificate does not make dependent resources wait", () =>
 Deno.test("the last node restarts a frozen service once, and leaves a responding one running", () => {
   for (const result of [BAD_GATEWAY, FROZEN]) {
     const rig = cluster();
-    rig.ask(n1, { kind: "standby", node: n2, on: true });
+    rig.sendRequest(n1, { kind: "standby", node: n2, on: true });
     failOn(rig, [n1], result);
     const expected = result === FROZEN ? ["stop nginx n1", "start nginx n1"] : [];
     assertEquals(rig.during(2 * MINUTE), expected);
     rig.kill(n1);
     rig.start(n1);
     assertEquals(rig.during(MINUTE), [], "a daemon restart repeats nothing");
-    rig.ask(n1, { kind: "standby", node: n2, on: false });
+    rig.sendRequest(n1, { kind: "standby", node: n2, on: false });
     assertEquals(rig.during(3000), move(n1, n2));
   }
 });
@@ -198,7 +199,7 @@ Deno.test("a slow start gets its timeout, also on a node that failed earlier", (
     const rig = cluster();
     failOn(rig, [n1], result);
     rig.during(5000);
-    assertEquals(rig.ask(n1, { kind: "move", unit: unitName("web"), to: n1 }), null);
+    assertEquals(rig.sendRequest(n1, { kind: "move", unit: unitName("web"), to: n1 }), null);
     assertEquals(rig.during(25_000), move(n2, n1));
     failOn(rig, []);
     assertEquals(rig.during(MINUTE), []);
@@ -209,11 +210,11 @@ Deno.test("a service that usually starts quickly moves on if it responds with er
   const restarted = cluster();
   failOn(restarted, [n1]);
   restarted.host(n1).running.delete(nginx);
-  restarted.tell(n1, { kind: "processEnded", resource: nginx });
+  restarted.sendInput(n1, { kind: "processEnded", resource: nginx });
   assertEquals(restarted.during(5000), ["stop nginx n1", "start nginx n1", ...move(n1, n2)]);
   const moved = cluster();
   failOn(moved, [n2]);
-  moved.ask(n1, { kind: "move", unit: unitName("web"), to: n2 });
+  moved.sendRequest(n1, { kind: "move", unit: unitName("web"), to: n2 });
   assertEquals(moved.during(5000), [...move(n1, n2), ...move(n2, n1)]);
 });
 
@@ -222,11 +223,11 @@ Deno.test("a service that always responds with errors while it starts gets its t
   assertEquals(rig.during(15_000), []);
   failOn(rig, [n2]);
   rig.during(2000);
-  rig.ask(n1, { kind: "move", unit: unitName("web"), to: n2 });
+  rig.sendRequest(n1, { kind: "move", unit: unitName("web"), to: n2 });
   assertEquals(rig.during(25_000), move(n1, n2));
 });
 
-function waitingOnN1(shape: Partial<Shape> = {}): ServiceRig {
+function waitingOnN1(shape: Partial<ClusterShape> = {}): ServiceRig {
   const rig = new ServiceRig({ ...SHAPE, ...shape });
   failOn(rig, [n1]);
   assertEquals(rig.boot().runsOn(n1), ["vip", "nginx"]);
@@ -244,8 +245,8 @@ Deno.test("a move, a standby, a ban or a shutdown ends the wait for the first ch
   ];
   for (const request of requests) {
     const rig = waitingOnN1();
-    if (request === null) rig.tell(n1, { kind: "leave" });
-    else assertEquals(rig.ask(n2, request), null);
+    if (request === null) rig.sendInput(n1, { kind: "leave" });
+    else assertEquals(rig.sendRequest(n2, request), null);
     assertEquals(rig.during(1000), move(n1, n2), JSON.stringify(request));
   }
 });
@@ -254,7 +255,7 @@ Deno.test("the death of the service ends the wait for the first check", () => {
   for (const isNoticed of [true, false]) {
     const rig = waitingOnN1();
     rig.host(n1).running.delete(nginx);
-    if (isNoticed) rig.tell(n1, { kind: "processEnded", resource: nginx });
+    if (isNoticed) rig.sendInput(n1, { kind: "processEnded", resource: nginx });
     assertEquals(rig.during(isNoticed ? 500 : 10_000), move(n1, n2));
   }
 });
@@ -290,7 +291,7 @@ Deno.test("a virtual IP stays with an unmanaged service that fails its check", (
     const shape of [{}, { groups: ["front: vip prefer n1", "web: nginx"], more: [colocation] }]
   ) {
     const rig = cluster(shape);
-    assertEquals(rig.ask(n1, { kind: "manage", name: "nginx", on: false }), null);
+    assertEquals(rig.sendRequest(n1, { kind: "manage", name: "nginx", on: false }), null);
     rig.during(1000);
     failOn(rig, [n1]);
     assertEquals(rig.during(10_000), []);
@@ -316,7 +317,13 @@ Deno.test("the promoted role leaves a failing node, but only for an eligible ins
   for (const score of ["5", "-1"]) {
     const rig = cluster({ groups: [], alone: ["nginx"], more: [`${CLONE}\npromotable = true`] });
     for (const [node, value] of [[n1, "10"], [n2, score]] as const) {
-      rig.ask(node, { kind: "attribute", node, name: "master-nginx", value, scope: "reboot" });
+      rig.sendRequest(node, {
+        kind: "attribute",
+        node,
+        name: "master-nginx",
+        value,
+        scope: "reboot",
+      });
       assertEquals(rig.during(1000), node === n1 ? ["promote nginx n1"] : []);
     }
     failOn(rig, [n1]);

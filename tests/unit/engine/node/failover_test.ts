@@ -13,7 +13,7 @@ import { renderMetrics } from "../../../../src/views/status/metrics/metrics.ts";
 import { alertOf, nagios, type StatusDocument } from "../../../../src/views/status/mod.ts";
 import { engineOf } from "../../cli/simulated_cluster.ts";
 import { fakeWorld } from "../../cli/fake_world.ts";
-import type { Shape } from "../../../support/cluster_config.ts";
+import type { ClusterShape } from "../../../support/cluster_config.ts";
 import { documentOf, n1, n2, n3, web } from "../../views/status/documents.ts";
 import { Rig, WEB } from "./rig.ts";
 import { ServiceRig } from "./service_rig.ts";
@@ -21,7 +21,7 @@ import { ServiceRig } from "./service_rig.ts";
 const FENCING = '[[fence]]\nname = "power"\nagent = "command"\ncommand = ["/usr/local/bin/power"]';
 const ARBITER = '[arbiter]\nkind = "etcd"\nendpoints = ["http://192.0.2.1:2379"]\nttl = "4s"';
 const PING = '[[ping]]\naddress = "10.0.0.1"';
-const DATABASE: Partial<Shape> = {
+const DATABASE: Partial<ClusterShape> = {
   groups: [],
   alone: ["pg", "vip"],
   more: [
@@ -31,7 +31,7 @@ const DATABASE: Partial<Shape> = {
   ],
 };
 
-function cluster(shape: Partial<Shape> = {}): Rig {
+function cluster(shape: Partial<ClusterShape> = {}): Rig {
   const rig = Rig.settled({ nodes: 2, ...WEB, ...shape });
   rig.readiness.enable();
   rig.run(1000);
@@ -39,7 +39,7 @@ function cluster(shape: Partial<Shape> = {}): Rig {
 }
 
 function request(rig: Rig, what: Request, node: NodeName = n1): void {
-  assertEquals(rig.ask(node, what), null);
+  assertEquals(rig.sendRequest(node, what), null);
   rig.run(1500);
 }
 
@@ -54,9 +54,9 @@ function database(): Rig {
 }
 
 function failStartOn(rig: Rig, node: NodeName): void {
-  rig.host(node).mishaps.set("start nginx", "fails");
+  rig.host(node).agentFaults.set("start nginx", "fails");
   request(rig, { kind: "move", unit: web, to: node });
-  rig.host(node).mishaps.clear();
+  rig.host(node).agentFaults.clear();
   assertEquals(rig.runsOn(n1), ["vip", "nginx"]);
 }
 
@@ -110,7 +110,7 @@ const CASES: readonly Case[] = [
   {
     name: "the peer has shut down cleanly",
     make: cluster,
-    fault: (rig) => rig.tell(n2, { kind: "leave" }),
+    fault: (rig) => rig.sendInput(n2, { kind: "leave" }),
     warning: /because n2 is offline; .*systemctl status hb/,
   },
   {
@@ -136,19 +136,19 @@ const CASES: readonly Case[] = [
   {
     name: "the witness has shut down",
     make: () => cluster({ nodes: 3, node: { n3: ["witness = true"] } }),
-    fault: (rig) => rig.tell(n3, { kind: "leave" }),
+    fault: (rig) => rig.sendInput(n3, { kind: "leave" }),
     warning: /no quorum \(1 of 3 votes\); bring n3 back online/,
   },
   {
     name: "the arbiter is unreachable",
     make: () => cluster({ more: [ARBITER] }),
-    fault: (rig) => void (rig.outside.arbiter.isUp = false),
+    fault: (rig) => void (rig.external.arbiter.isUp = false),
     warning: /no quorum \(1 of 3 votes\); bring the arbiter back online/,
   },
   {
     name: "only the active node of two reaches the ping node",
     make: () => cluster({ more: [PING] }),
-    fault: (rig) => void rig.outside.silentPings.add("10.0.0.1<n2"),
+    fault: (rig) => void rig.external.unreachablePings.add("10.0.0.1<n2"),
     warning: /the remaining node reaches no ping node/,
   },
   {
@@ -164,7 +164,7 @@ const CASES: readonly Case[] = [
     name: "the only standby instance of a promotable clone has failed",
     make: database,
     fault: (rig) => {
-      rig.host(n2).mishaps.set("start pg", "fails");
+      rig.host(n2).agentFaults.set("start pg", "fails");
       rig.host(n2).running.delete(resourceId("pg"));
     },
     warning:
@@ -195,7 +195,7 @@ for (const { name, make, fault, warning } of CASES) {
     assertMatch(headline(document), warning ? /no node is ready to take over$/ : /n\d is ready/);
     assertMatch(renderMetrics(document), RegExp(`^hb_failover_ready.* ${warning ? 0 : 1}$`, "m"));
     const resources = rig.runsOn(n1);
-    rig.lose(n1);
+    rig.crashPermanently(n1);
     rig.run(30_000);
     const successors = rig.names.filter((node) =>
       node !== n1 && resources.every((id) => rig.runsOn(node).includes(id))
@@ -245,10 +245,10 @@ Deno.test("a last-resort node with a failed verification or without a link is no
 
 Deno.test("a ping node that both nodes have lost does not prevent a failover", () => {
   const rig = cluster({ more: [PING] });
-  for (const node of rig.names) rig.outside.silentPings.add(`10.0.0.1<${node}`);
+  for (const node of rig.names) rig.external.unreachablePings.add(`10.0.0.1<${node}`);
   rig.run(15_000);
   assertEquals(states(status(rig)), ["web ready n2"]);
-  rig.lose(n1);
+  rig.crashPermanently(n1);
   rig.run(10_000);
   assertEquals(rig.runsOn(n2), ["vip", "nginx"]);
 });
@@ -274,7 +274,7 @@ Deno.test("a node on which the health check has failed is not ready until hb cle
 });
 
 const location = (where: string): string => `[[location]]\nresource = "web"\n${where}`;
-const QUIET: readonly (readonly [string, Partial<Shape>, Request?])[] = [
+const QUIET: readonly (readonly [string, Partial<ClusterShape>, Request?])[] = [
   ["a cluster of one node", { nodes: 1 }],
   ["a pinned resource", { more: [location('node = "n2"\nscore = "-INFINITY"')] }],
   ["a pinned resource whose peer is in standby", {
@@ -306,7 +306,7 @@ Deno.test("a planned move causes no assessment while it runs, and no warning on 
   const trackers = rig.names.map((node) => [node, new FailoverTracker()] as const);
   for (const [node, tracker] of trackers) status(rig, node, tracker);
   const before = trackers[0]![1].view;
-  rig.ask(n1, { kind: "move", unit: web, to: n2 });
+  rig.sendRequest(n1, { kind: "move", unit: web, to: n2 });
   for (let time = 0; time < 500; time++) {
     for (const [node, tracker] of trackers) {
       assertNotMatch(nagios(status(rig, node, tracker)).line, /Failover/);
@@ -329,7 +329,7 @@ Deno.test("only a lasting change of failover readiness raises an alert, and its 
   const rig = cluster();
   const tracker = new FailoverTracker();
   const alerts = (on: boolean, seconds: number): readonly string[] => {
-    rig.ask(n1, { kind: "standby", node: n2, on });
+    rig.sendRequest(n1, { kind: "standby", node: n2, on });
     const events: Event[] = [];
     for (let second = 0; second < seconds; second++) {
       rig.run(1000);

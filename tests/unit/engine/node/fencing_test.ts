@@ -5,14 +5,14 @@ import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import { type Event, fenceDeviceName, type NodeName, nodeName } from "../../../../src/model/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
-import type { Behaviour } from "../../../sim/power.ts";
+import type { FenceBehaviour } from "../../../sim/power.ts";
 import { Rig, WEB } from "./rig.ts";
 
 const N1 = nodeName("n1");
 const N2 = nodeName("n2");
 const N3 = nodeName("n3");
 const POWER = fenceDeviceName("power");
-const SEEN = ["vip", "nginx"];
+const WEB_RESOURCES = ["vip", "nginx"];
 
 /** A cluster with the fencing action `off`, so a fenced node stays off until it is powered on. */
 const fenced = (nodes: number, prefer = "n1", cluster: readonly string[] = []): Rig =>
@@ -27,8 +27,8 @@ const fenced = (nodes: number, prefer = "n1", cluster: readonly string[] = []): 
     ],
   });
 
-const behaviour = (rig: Rig, behaviour: Behaviour) =>
-  rig.outside.devices.behaviours.set(POWER, behaviour);
+const behaviour = (rig: Rig, behaviour: FenceBehaviour) =>
+  rig.external.devices.behaviours.set(POWER, behaviour);
 
 const cut = (rig: Rig, one: NodeName, other: NodeName) => {
   rig.network.cut(one, other);
@@ -39,7 +39,7 @@ const calls = (rig: Rig, target: NodeName): number =>
   rig.names.flatMap((name) => rig.effects(name, "runFence"))
     .filter(({ operation }) => operation.target === target).length;
 
-const told = <Kind extends Event["kind"]>(rig: Rig, name: NodeName, kind: Kind) =>
+const reported = <Kind extends Event["kind"]>(rig: Rig, name: NodeName, kind: Kind) =>
   rig.reports(name).filter((event): event is Event & { kind: Kind } => event.kind === kind);
 
 /** Makes every stop on this host fail until it reboots. */
@@ -59,7 +59,7 @@ Deno.test("an unreachable node is fenced before its resources are taken over", (
   assert(rig.until(() => calls(rig, N1) > 0, 5000) !== null);
   assertEquals(rig.runsOn(N2), []);
   rig.run(1000);
-  assertEquals(rig.runsOn(N2), SEEN);
+  assertEquals(rig.runsOn(N2), WEB_RESOURCES);
 });
 
 Deno.test("a rebooted node is not fenced again if other nodes see it before the DC does", () => {
@@ -73,7 +73,7 @@ Deno.test("a rebooted node is not fenced again if other nodes see it before the 
   const [lost, other] = rig.names.filter((name) => name !== coordinator) as [NodeName, NodeName];
   rig.crash(lost);
   rig.network.cut(lost, coordinator);
-  const isBack = () => told(rig, other, "peerAlive").some(({ node }) => node === lost);
+  const isBack = () => reported(rig, other, "peerAlive").some(({ node }) => node === lost);
   assert(rig.until(isBack, 60_000) !== null);
   rig.run(10);
   rig.network.heal();
@@ -85,7 +85,9 @@ Deno.test("in a two-node partition, one node is fenced and the other runs all re
   const rig = fenced(2);
   cut(rig, N1, N2);
   rig.run(10_000);
-  assertEquals(rig.names.map((name) => rig.runsOn(name)).filter((ids) => ids.length > 0), [SEEN]);
+  assertEquals(rig.names.map((name) => rig.runsOn(name)).filter((ids) => ids.length > 0), [
+    WEB_RESOURCES,
+  ]);
 });
 
 Deno.test("failed fencing is retried until it succeeds, and nothing starts meanwhile", () => {
@@ -99,7 +101,7 @@ Deno.test("failed fencing is retried until it succeeds, and nothing starts meanw
   assert(web?.blocked?.includes("the device refuses"));
   behaviour(rig, "works");
   rig.run(61_000);
-  assertEquals(rig.runsOn(N2), SEEN);
+  assertEquals(rig.runsOn(N2), WEB_RESOURCES);
 });
 
 Deno.test("every node reports an unreachable node as unclean until it is confirmed off", () => {
@@ -112,7 +114,7 @@ Deno.test("every node reports an unreachable node as unclean until it is confirm
   rig.crash(N1);
   rig.run(5000);
   assertEquals([told(N2), told(N3)], [[N1], [N1]]);
-  assertEquals(rig.ask(N2, { kind: "fenceConfirm", node: N1 }), null);
+  assertEquals(rig.sendRequest(N2, { kind: "fenceConfirm", node: N1 }), null);
   rig.run(1000);
   assertEquals([told(N2), told(N3)], [[], []]);
 });
@@ -121,14 +123,16 @@ Deno.test("a manual confirmation replaces fencing, but is refused for a node tha
   const rig = fenced(2);
   behaviour(rig, "fails");
   assert(
-    rig.ask(N2, { kind: "fenceConfirm", node: N1 })?.includes("it is still sending heartbeats"),
+    rig.sendRequest(N2, { kind: "fenceConfirm", node: N1 })?.includes(
+      "it is still sending heartbeats",
+    ),
   );
   rig.crash(N1);
   rig.run(10_000);
   assertEquals(rig.runsOn(N2), []);
-  assertEquals(rig.ask(N2, { kind: "fenceConfirm", node: N1 }), null);
+  assertEquals(rig.sendRequest(N2, { kind: "fenceConfirm", node: N1 }), null);
   rig.run(1000);
-  assertEquals(rig.runsOn(N2), SEEN);
+  assertEquals(rig.runsOn(N2), WEB_RESOURCES);
 });
 
 Deno.test("a confirmation that no quorum acted on is lost when the daemon that received it restarts", () => {
@@ -139,7 +143,7 @@ Deno.test("a confirmation that no quorum acted on is lost when the daemon that r
   rig.run(3000);
   // Without quorum no node acts on the confirmation, and then the only daemon that knows it is
   // killed.
-  rig.ask(N2, { kind: "fenceConfirm", node: N1 });
+  rig.sendRequest(N2, { kind: "fenceConfirm", node: N1 });
   rig.kill(N2);
   rig.start(N2);
   rig.start(N3);
@@ -150,10 +154,10 @@ Deno.test("a confirmation that no quorum acted on is lost when the daemon that r
 Deno.test("a node is fenced if a stop fails on it", () => {
   const rig = fenced(3);
   stopsFail(rig, N1);
-  rig.ask(N1, { kind: "standby", node: N1, on: true });
+  rig.sendRequest(N1, { kind: "standby", node: N1, on: true });
   rig.run(5000);
   assertEquals(rig.host(N1).powered, false);
-  assertEquals(rig.runsOn(N2), SEEN);
+  assertEquals(rig.runsOn(N2), WEB_RESOURCES);
 });
 
 Deno.test("a node that fences the DC for a failed stop does not fence it again as the new DC", () => {
@@ -161,28 +165,32 @@ Deno.test("a node that fences the DC for a failed stop does not fence it again a
   const [coordinator] = rig.names.filter((name) => rig.daemons.get(name)?.node.lastPlan);
   assertEquals(coordinator, N2);
   stopsFail(rig, N2);
-  rig.ask(N2, { kind: "standby", node: N2, on: true });
+  rig.sendRequest(N2, { kind: "standby", node: N2, on: true });
   rig.run(8000);
   assertEquals(calls(rig, N2), 1);
-  assertEquals(rig.runsOn(N1), SEEN);
+  assertEquals(rig.runsOn(N1), WEB_RESOURCES);
 });
 
 Deno.test("a fence device that reports success without effect is detected, and nothing is taken over", () => {
   const rig = fenced(2);
-  rig.outside.devices.course = () => ({ actsAfter: null, endsAfter: 1, answer: { kind: "done" } });
-  rig.ask(N2, { kind: "fence", node: N1, action: "off" });
+  rig.external.devices.planCall = () => ({
+    actsAfter: null,
+    endsAfter: 1,
+    answer: { kind: "done" },
+  });
+  rig.sendRequest(N2, { kind: "fence", node: N1, action: "off" });
   rig.run(3000);
-  assertEquals(told(rig, N2, "stillThere").map(({ node }) => node), [N1]);
-  assertEquals(rig.runsOn(N1), SEEN);
+  assertEquals(reported(rig, N2, "stillThere").map(({ node }) => node), [N1]);
+  assertEquals(rig.runsOn(N1), WEB_RESOURCES);
   assertEquals(rig.runsOn(N2), []);
 });
 
 Deno.test("a manual fence off causes an immediate failover, and fence on brings the node back", () => {
   const rig = fenced(2);
-  assertEquals(rig.ask(N2, { kind: "fence", node: N1, action: "off" }), null);
+  assertEquals(rig.sendRequest(N2, { kind: "fence", node: N1, action: "off" }), null);
   rig.run(1500);
-  assertEquals(rig.runsOn(N2), SEEN);
-  rig.ask(N2, { kind: "fence", node: N1, action: "on" });
+  assertEquals(rig.runsOn(N2), WEB_RESOURCES);
+  rig.sendRequest(N2, { kind: "fence", node: N1, action: "on" });
   rig.run(5000);
   assertEquals(rig.daemons.get(N2)!.node.snapshot(rig.now).nodes.map(({ standing }) => standing), [
     "online",
@@ -197,23 +205,23 @@ Deno.test("a manual fence off that times out is not followed by a reboot", () =>
   ];
   const rig = Rig.settled({ nodes: 2, ...WEB, groups: ["web: vip nginx prefer n1"], more });
   // Restarting n1 makes n2 the DC.
-  rig.tell(N1, { kind: "leave" });
+  rig.sendInput(N1, { kind: "leave" });
   rig.run(3000);
   rig.start(N1);
   rig.run(5000);
-  const { course } = rig.outside.devices;
+  const { planCall } = rig.external.devices;
   let isFirst = true;
-  rig.outside.devices.course = (operation, by) => {
-    const usual = course.call(rig.outside.devices, operation, by);
+  rig.external.devices.planCall = (operation, by) => {
+    const usual = planCall.call(rig.external.devices, operation, by);
     if (!isFirst || operation.action !== "off") return usual;
     isFirst = false;
     return { ...usual, answer: { kind: "failed", why: "timed out" } };
   };
-  rig.ask(N2, { kind: "fence", node: N1, action: "off" });
+  rig.sendRequest(N2, { kind: "fence", node: N1, action: "off" });
   rig.run(20_000);
   const acts = rig.effects(N2, "runFence").map(({ operation }) => operation.action);
   assertEquals([acts.includes("off"), acts.includes("reboot")], [true, false]);
-  assertEquals([rig.host(N1).powered, rig.runsOn(N2)], [false, SEEN]);
+  assertEquals([rig.host(N1).powered, rig.runsOn(N2)], [false, WEB_RESOURCES]);
 });
 
 Deno.test("with no_quorum = ignore, the last node fences each of the others once", () => {
@@ -221,15 +229,15 @@ Deno.test("with no_quorum = ignore, the last node fences each of the others once
   rig.crash(N2);
   rig.crash(N3);
   rig.run(20_000);
-  assertEquals([calls(rig, N2), calls(rig, N3), rig.runsOn(N1)], [1, 1, SEEN]);
+  assertEquals([calls(rig, N2), calls(rig, N3), rig.runsOn(N1)], [1, 1, WEB_RESOURCES]);
 });
 
 Deno.test("a node that shuts down cleanly is not fenced", () => {
   const rig = fenced(2);
-  rig.tell(N1, { kind: "leave" });
+  rig.sendInput(N1, { kind: "leave" });
   rig.run(10_000);
   assertEquals(calls(rig, N1), 0);
-  assertEquals(rig.runsOn(N2), SEEN);
+  assertEquals(rig.runsOn(N2), WEB_RESOURCES);
 });
 
 Deno.test("a node that boots alone waits for its peer or for a manual confirmation", () => {
@@ -240,9 +248,9 @@ Deno.test("a node that boots alone waits for its peer or for a manual confirmati
   assertEquals(rig.runsOn(N1), []);
   const { quorum } = rig.daemons.get(N1)!.node.snapshot(rig.now);
   assertEquals(quorum.waitsFor, [N2]);
-  assertEquals(rig.ask(N1, { kind: "fenceConfirm", node: N2 }), null);
+  assertEquals(rig.sendRequest(N1, { kind: "fenceConfirm", node: N2 }), null);
   rig.run(5000);
-  assertEquals(rig.runsOn(N1), SEEN);
+  assertEquals(rig.runsOn(N1), WEB_RESOURCES);
 });
 
 Deno.test("without wait_for_all, a node that boots alone fences its unseen peer and then starts resources", () => {
@@ -252,7 +260,7 @@ Deno.test("without wait_for_all, a node that boots alone fences its unseen peer 
   assertEquals(calls(rig, N2), 0);
   rig.run(4000);
   assertEquals(calls(rig, N2), 1);
-  assertEquals(rig.runsOn(N1), SEEN);
+  assertEquals(rig.runsOn(N1), WEB_RESOURCES);
 });
 
 Deno.test("a hanging device monitor does not delay fencing", () => {
@@ -264,22 +272,22 @@ Deno.test("a hanging device monitor does not delay fencing", () => {
       'monitor = "1s"\ntimeout = "60s"',
     ],
   });
-  const { course } = rig.outside.devices;
-  rig.outside.devices.course = (operation, by) =>
+  const { planCall } = rig.external.devices;
+  rig.external.devices.planCall = (operation, by) =>
     operation.action === "monitor"
       ? { actsAfter: null, endsAfter: 60_000, answer: { kind: "failed", why: "hung" } }
-      : course.call(rig.outside.devices, operation, by);
+      : planCall.call(rig.external.devices, operation, by);
   rig.run(15_000);
   rig.crash(N1);
   rig.run(5000);
-  assertEquals(rig.runsOn(N2), SEEN);
+  assertEquals(rig.runsOn(N2), WEB_RESOURCES);
 });
 
 Deno.test("every node reports the pending fencing target and the device's error", () => {
   const rig = fenced(3);
   behaviour(rig, "fails");
   stopsFail(rig, N1);
-  rig.ask(N1, { kind: "standby", node: N1, on: true });
+  rig.sendRequest(N1, { kind: "standby", node: N1, on: true });
   rig.run(9000);
   for (const name of rig.names) {
     const { pending } = rig.daemons.get(name)!.node.snapshot(rig.now).fencing;
@@ -306,6 +314,6 @@ Deno.test("the status and messages expose no agent parameters or fence command a
   assertEquals(agents.map((agent) => agent.class === "heartbeat" ? agent.args : []), [
     ...[[], [], ["a", "user=x,password=****"]],
   ]);
-  const told = rig.names.flatMap((name) => rig.said(name));
+  const told = rig.names.flatMap((name) => rig.messagesSentBy(name));
   assertEquals(JSON.stringify([snapshot, told]).includes("hush"), false);
 });

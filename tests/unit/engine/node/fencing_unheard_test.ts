@@ -19,7 +19,7 @@ const [N1, N2, N3, N4, N5] = ["n1", "n2", "n3", "n4", "n5"].map(nodeName) as [
  * n2 runs the group, and is partitioned in both directions from n1 and n4, one of which becomes the
  * DC.
  */
-function partlyUnheard(requireQuorum: boolean): Rig {
+function partlyPartitioned(requireQuorum: boolean): Rig {
   const rig = Rig.settled({
     nodes: 5,
     ...WEB,
@@ -44,7 +44,7 @@ function cutFromN2(rig: Rig, names: readonly NodeName[]): void {
 /**
  * Returns the resources that run on n2 and another host simultaneously during the next `length` ms.
  */
-function doubledIn(rig: Rig, length: number): readonly string[] {
+function splitBrainsDuring(rig: Rig, length: number): readonly string[] {
   const found = new Set<string>();
   rig.afterStep = () => {
     for (const id of rig.runsOn(N2)) {
@@ -60,11 +60,11 @@ const coordinatorOf = (rig: Rig): NodeName =>
 
 for (const requireQuorum of [true, false]) {
   Deno.test(`watchdog fencing waits while any member receives the target's heartbeats (require_quorum = ${requireQuorum})`, () => {
-    const rig = partlyUnheard(requireQuorum);
-    rig.ask(N1, { kind: "fence", node: N2, action: "off" });
-    assertEquals(doubledIn(rig, 10_000), []);
+    const rig = partlyPartitioned(requireQuorum);
+    rig.sendRequest(N1, { kind: "fence", node: N2, action: "off" });
+    assertEquals(splitBrainsDuring(rig, 10_000), []);
     cutFromN2(rig, [N3, N5]);
-    assertEquals(doubledIn(rig, 15_000), []);
+    assertEquals(splitBrainsDuring(rig, 15_000), []);
     // By now n2 has stopped its resources or was reset, and another node has taken over.
     assertEquals(rig.runsOn(N2), []);
     assertEquals(rig.names.filter((name) => rig.runsOn(name).length > 0).length, 1);
@@ -72,24 +72,24 @@ for (const requireQuorum of [true, false]) {
 }
 
 Deno.test("a manual confirmation is refused while any member is known to receive the node's heartbeats", () => {
-  const rig = partlyUnheard(false);
+  const rig = partlyPartitioned(false);
   for (const name of [N1, N4]) {
-    const problem = rig.ask(name, { kind: "fenceConfirm", node: N2 });
+    const problem = rig.sendRequest(name, { kind: "fenceConfirm", node: N2 });
     assert(problem?.includes("it is still sending heartbeats"), `${name}: ${problem}`);
   }
-  assertEquals(doubledIn(rig, 10_000), []);
+  assertEquals(splitBrainsDuring(rig, 10_000), []);
 });
 
 Deno.test("a manual confirmation causes no split brain if the DC learns only later that the node is alive", () => {
-  const rig = partlyUnheard(false);
+  const rig = partlyPartitioned(false);
   // The DC receives the confirmation while it has no messages from the nodes that reach n2.
   const coordinator = coordinatorOf(rig);
   for (const name of [N3, N5]) rig.network.cut(name, coordinator);
   rig.run(3000);
-  rig.ask(coordinator, { kind: "fenceConfirm", node: N2 });
+  rig.sendRequest(coordinator, { kind: "fenceConfirm", node: N2 });
   rig.network.heal();
   cutFromN2(rig, [N1, N4]);
-  assertEquals(doubledIn(rig, 10_000), []);
+  assertEquals(splitBrainsDuring(rig, 10_000), []);
 });
 
 Deno.test("watchdog fencing allows for the kernel's last watchdog reset when a hung daemon is killed", () => {
@@ -102,9 +102,9 @@ Deno.test("watchdog fencing allows for the kernel's last watchdog reset when a h
   const daemon = rig.daemons.get(N2)!;
   rig.daemons.delete(N2);
   rig.run(rig.host(N2).resetAt! - rig.now - 100);
-  rig.outside.feed(N2, daemon);
+  rig.external.feed(N2, daemon);
   cutFromN2(rig, [N1, N3]);
-  assertEquals(doubledIn(rig, 20_000), []);
+  assertEquals(splitBrainsDuring(rig, 20_000), []);
   assertEquals([...rig.runsOn(N1), ...rig.runsOn(N3)], ["vip", "nginx"]);
 });
 
@@ -116,7 +116,7 @@ for (const fencing of [[], ['[[fence]]\nname = "operator"\nagent = "manual"']]) 
     rig.run(5000);
     rig.start(N1);
     rig.run(rig.config.initdead + 5000);
-    assertEquals(rig.ask(N1, { kind: "fenceConfirm", node: N2 }), null);
+    assertEquals(rig.sendRequest(N1, { kind: "fenceConfirm", node: N2 }), null);
     rig.run(5000);
     for (const name of [N1, N3]) {
       const { nodes } = rig.daemons.get(name)!.node.snapshot(rig.now);

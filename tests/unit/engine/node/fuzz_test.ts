@@ -12,9 +12,9 @@ import type { SavedState } from "../../../../src/engine/node/mod.ts";
 import { statusApp } from "../../../../src/views/status/mod.ts";
 import { type Message, sealEnvelope } from "../../../../src/engine/wire/mod.ts";
 import { nodes } from "../../../support/cluster_config.ts";
-import { mutated, mutatedData, runs } from "../../../support/fuzz.ts";
-import { KEYS, LINK } from "../../../sim/cluster.ts";
-import { Stranger } from "../../../sim/stranger.ts";
+import { fuzzRuns, mutatedData, mutatedText } from "../../../support/fuzz.ts";
+import { TEST_KEYS, TEST_LINK } from "../../../sim/cluster.ts";
+import { MessageSniffer } from "../../../sim/stranger.ts";
 import { documentOf, WALL } from "../../views/status/documents.ts";
 import { anyMessage } from "../wire/arbitrary_message.ts";
 import { Rig } from "./rig.ts";
@@ -30,17 +30,31 @@ const settled = () =>
   Rig.settled({ nodes: 3, groups: ["web: vip nginx prefer n1"], alone: ["db"], more: FENCED });
 
 /** Returns sample messages that the nodes of a small cluster have sent. */
-function saidOnce(): readonly Message[] {
+function sampleMessages(): readonly Message[] {
   const rig = new Rig(settled().config);
   for (const name of rig.names) rig.start(name);
   rig.run(1000);
-  rig.ask(N1, { kind: "attribute", node: N2, name: "master-db", value: "5", scope: "reboot" });
-  rig.ask(N1, { kind: "attribute", node: N1, name: "master-db", value: "5", scope: "forever" });
-  rig.ask(N1, { kind: "standby", node: N1, on: true });
-  rig.ask(N1, { kind: "fence", node: N2, action: "off" });
+  rig.sendRequest(N1, {
+    kind: "attribute",
+    node: N2,
+    name: "master-db",
+    value: "5",
+    scope: "reboot",
+  });
+  rig.sendRequest(N1, {
+    kind: "attribute",
+    node: N1,
+    name: "master-db",
+    value: "5",
+    scope: "forever",
+  });
+  rig.sendRequest(N1, { kind: "standby", node: N1, on: true });
+  rig.sendRequest(N1, { kind: "fence", node: N2, action: "off" });
   rig.run(3000);
   const kinds = new Map(
-    rig.names.flatMap((name) => rig.said(name)).map((one) => [JSON.stringify(one).length, one]),
+    rig.names.flatMap((name) => rig.messagesSentBy(name)).map((
+      one,
+    ) => [JSON.stringify(one).length, one]),
   );
   return [...kinds.values()];
 }
@@ -49,7 +63,7 @@ function saidOnce(): readonly Message[] {
 const HEADER = { level: 1, to: null, at: 1000 };
 
 /** Serializes a message, and makes `from` the author of any report in it. */
-const saidBy = (from: NodeName, message: unknown): string =>
+const serializeAs = (from: NodeName, message: unknown): string =>
   (typeof message === "string" ? message : JSON.stringify(withHeader(message))).replace(
     /"report":\{"node":"n\d"/,
     `"report":{"node":"${from}"`,
@@ -58,7 +72,7 @@ const saidBy = (from: NodeName, message: unknown): string =>
 const withHeader = (message: unknown): unknown =>
   typeof message === "object" && message !== null ? { ...HEADER, ...message } : message;
 
-const key = KEYS[0];
+const key = TEST_KEYS[0];
 const utf8 = new TextEncoder();
 
 /** Builds a signed datagram from the current generation of `from`. */
@@ -72,10 +86,10 @@ function forged(rig: Rig, from: NodeName, seq: number, text: string): Uint8Array
  * Asserts that the node is running, that its messages can be parsed, and that its status pages
  * render.
  */
-async function assertWell(rig: Rig, name: NodeName): Promise<void> {
+async function assertHealthy(rig: Rig, name: NodeName): Promise<void> {
   const daemon = rig.daemons.get(name);
   assert(daemon !== undefined, "the daemon has exited");
-  const stranger = new Stranger();
+  const stranger = new MessageSniffer();
   for (const { datagram } of rig.effects(name, "send")) {
     assert(stranger.read(datagram) !== null, "a sent datagram cannot be parsed");
   }
@@ -88,13 +102,13 @@ async function assertWell(rig: Rig, name: NodeName): Promise<void> {
   }
 }
 
-const messages = saidOnce();
+const messages = sampleMessages();
 /** Picks each message kind with equal probability, regardless of how often it was sent. */
-const anySaid = fc.oneof(
+const anySample = fc.oneof(
   ...Map.groupBy(messages, ({ kind }) => kind).values().map((some) => fc.constantFrom(...some)),
 );
 /** Names that exist in the cluster, and one that does not. */
-const WORDS = [
+const KNOWN_NAMES = [
   "n1",
   "n2",
   "n3",
@@ -109,12 +123,12 @@ const WORDS = [
 ];
 
 Deno.test("a node stays healthy after any correctly signed message", async () => {
-  let [said, read] = [0, 0];
+  let [sent, read] = [0, 0];
   const data = fc.oneof(
-    { weight: 4, arbitrary: anySaid.chain((one) => mutatedData(one, WORDS)) },
+    { weight: 4, arbitrary: anySample.chain((one) => mutatedData(one, KNOWN_NAMES)) },
     { weight: 1, arbitrary: anyMessage as fc.Arbitrary<unknown> },
   );
-  const texts = anySaid.chain((one) => mutated(JSON.stringify({ ...HEADER, ...one })));
+  const texts = anySample.chain((one) => mutatedText(JSON.stringify({ ...HEADER, ...one })));
   const bodies = fc.oneof({ weight: 9, arbitrary: data }, { weight: 1, arbitrary: texts });
   await fc.assert(
     fc.asyncProperty(fc.boolean(), fc.array(bodies, { minLength: 10, maxLength: 30 }), async (
@@ -124,37 +138,49 @@ Deno.test("a node stays healthy after any correctly signed message", async () =>
       const rig = settled();
       const [from, to] = fromCoordinator ? [N1, N2] : [N2, N1];
       for (const [at, body] of bodies.entries()) {
-        const bytes = forged(rig, from, 1_000_000 + at * 10, saidBy(from, body));
-        rig.tell(to, { kind: "datagram", link: LINK, bytes });
+        const bytes = forged(rig, from, 1_000_000 + at * 10, serializeAs(from, body));
+        rig.sendInput(to, { kind: "datagram", link: TEST_LINK, bytes });
         rig.run(5);
         // A signed message can legitimately get the node fenced. A crash would throw and fail the
         // test.
         if (!rig.daemons.has(to)) return;
       }
-      said += bodies.length;
+      sent += bodies.length;
       const { counters } = rig.daemons.get(to)!.node.snapshot(rig.now);
       read += bodies.length - (counters["junk.malformed"] ?? 0);
       rig.run(700);
-      if (rig.daemons.has(to)) await assertWell(rig, to);
+      if (rig.daemons.has(to)) await assertHealthy(rig, to);
     }),
-    runs(40),
+    fuzzRuns(40),
   );
-  assert(read > said / 4, `of ${said} messages only ${read} were well-formed`);
+  assert(read > sent / 4, `of ${sent} messages only ${read} were well-formed`);
 });
 
 Deno.test("any saved state is either rejected or starts a healthy node", async () => {
   const rig = settled();
-  rig.ask(N1, { kind: "attribute", node: N1, name: "master-db", value: "5", scope: "reboot" });
-  rig.ask(N1, { kind: "attribute", node: N1, name: "master-db", value: "5", scope: "forever" });
-  rig.ask(N1, { kind: "cleanup", resource: null, node: null });
-  rig.ask(N1, { kind: "fence", node: N2, action: "off" });
+  rig.sendRequest(N1, {
+    kind: "attribute",
+    node: N1,
+    name: "master-db",
+    value: "5",
+    scope: "reboot",
+  });
+  rig.sendRequest(N1, {
+    kind: "attribute",
+    node: N1,
+    name: "master-db",
+    value: "5",
+    scope: "forever",
+  });
+  rig.sendRequest(N1, { kind: "cleanup", resource: null, node: null });
+  rig.sendRequest(N1, { kind: "fence", node: N2, action: "off" });
   rig.run(3000);
   const text = printSavedState(rig.host(N1).disk.saved as SavedState);
-  const words = [...WORDS, "attribute/n1/x", "fence/n2", "confirmed/n9", "move/web", "off 1"];
+  const names = [...KNOWN_NAMES, "attribute/n1/x", "fence/n2", "confirmed/n9", "move/web", "off 1"];
   const states = fc.oneof(
-    mutated(text),
+    mutatedText(text),
     ...[1, 2, 3].map(() =>
-      mutatedData(JSON.parse(text), words).map((state) => JSON.stringify(state))
+      mutatedData(JSON.parse(text), names).map((state) => JSON.stringify(state))
     ),
   );
   let good = 0;
@@ -168,9 +194,9 @@ Deno.test("any saved state is either rejected or starts a healthy node", async (
       next.start(N1);
       next.start(N2);
       next.run(2000);
-      await assertWell(next, N1);
+      await assertHealthy(next, N1);
     }),
-    runs(200),
+    fuzzRuns(200),
   );
   assert(good > 0);
 });

@@ -8,12 +8,12 @@ Deno.test("a cleanup of a unique clone's resource clears the failed stops of its
   const n1 = nodeName("n1");
   const clone = '[[clone]]\nname = "workers"\nof = "worker"\nunique = true\nmax = 2\nnode_max = 2';
   const rig = Rig.settled({ nodes: 1, alone: ["worker"], more: [clone] });
-  rig.host(n1).mishaps.set("stop worker", "fails");
-  rig.ask(n1, { kind: "standby", node: n1, on: true });
+  rig.host(n1).agentFaults.set("stop worker", "fails");
+  rig.sendRequest(n1, { kind: "standby", node: n1, on: true });
   rig.run(3000);
   assertEquals(rig.runsOn(n1).length, 2);
-  rig.host(n1).mishaps.clear();
-  rig.ask(n1, { kind: "cleanup", resource: resourceId("worker"), node: null });
+  rig.host(n1).agentFaults.clear();
+  rig.sendRequest(n1, { kind: "cleanup", resource: resourceId("worker"), node: null });
   rig.run(3000);
   assertEquals(rig.runsOn(n1), []);
 });

@@ -1,29 +1,29 @@
 /** Key rotation in a running cluster, which must not disturb any resource. */
 import "../../../support/pure.ts";
 import { assertEquals, assertStringIncludes } from "@std/assert";
-import { type Keys, type NodeName } from "../../../../src/model/mod.ts";
+import { type ClusterKeys, type NodeName } from "../../../../src/model/mod.ts";
 import { sealEnvelope } from "../../../../src/engine/wire/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
-import { KEYS, LINK } from "../../../sim/cluster.ts";
+import { TEST_KEYS, TEST_LINK } from "../../../sim/cluster.ts";
 import { Rig, WEB } from "./rig.ts";
 
-const [OLD] = KEYS;
+const [OLD] = TEST_KEYS;
 const NEW = { id: "new", secret: new Uint8Array(32).fill(9) };
 
 /** The steps of a rotation: append the new key, move it to the top, remove the old key. */
-const STEPS: readonly Keys[] = [[OLD, NEW], [NEW, OLD], [NEW]];
+const STEPS: readonly ClusterKeys[] = [[OLD, NEW], [NEW, OLD], [NEW]];
 
 const SHAPE = { nodes: 3, ...WEB, alone: ["db"] };
 
-function take(rig: Rig, name: NodeName, keys: Keys, config = rig.config): void {
-  rig.tell(name, { kind: "reconfigure", config, keys, agents: new Map(), text: "" });
+function loadKeys(rig: Rig, name: NodeName, keys: ClusterKeys, config = rig.config): void {
+  rig.sendInput(name, { kind: "reconfigure", config, keys, agents: new Map(), text: "" });
 }
 
 Deno.test("rotating keys node by node restarts no resource and reports no configuration mismatch", () => {
   const rig = Rig.settled(SHAPE);
   for (const keys of STEPS) {
     for (const name of rig.names) {
-      take(rig, name, keys);
+      loadKeys(rig, name, keys);
       rig.run(500);
     }
   }
@@ -39,17 +39,17 @@ Deno.test("rotating keys node by node restarts no resource and reports no config
 Deno.test("a node whose file has only the new key signs with the old one until all nodes have the new key", () => {
   const rig = Rig.settled(SHAPE);
   const [first, ...others] = rig.names as [NodeName, ...NodeName[]];
-  const news = (name: NodeName) =>
+  const keyEvents = (name: NodeName) =>
     rig.reports(name).map(({ kind }) => kind).filter((kind) => kind.startsWith("keys"));
-  take(rig, first, [NEW]);
+  loadKeys(rig, first, [NEW]);
   rig.run(10_000);
-  assertEquals(news(first), []);
+  assertEquals(keyEvents(first), []);
   const { keyless } = rig.daemons.get(first)!.node.snapshot(rig.now).config;
   assertEquals(keyless, others);
-  for (const name of others) take(rig, name, [NEW]);
+  for (const name of others) loadKeys(rig, name, [NEW]);
   rig.run(4000);
   for (const name of rig.names) {
-    assertEquals(news(name), ["keysTurned", "keysDropped"]);
+    assertEquals(keyEvents(name), ["keysTurned", "keysDropped"]);
     const begun = rig.effects(name, "runAgent").map(({ operation }) => operation.action);
     assertEquals(begun.filter((action) => action !== "monitor"), []);
     const bad = rig.reports(name).filter(({ kind }) => kind === "junk" || kind === "peerLate");
@@ -61,7 +61,7 @@ Deno.test("a key with the same id and a different secret is rotated like a new k
   const rig = Rig.settled(SHAPE);
   const other = { id: OLD.id, secret: new Uint8Array(32).fill(3) };
   for (const name of rig.names) {
-    take(rig, name, [other]);
+    loadKeys(rig, name, [other]);
     rig.run(500);
   }
   rig.run(4000);
@@ -77,17 +77,17 @@ Deno.test("a key rotation does not wait for an offline node", () => {
   const [first, second, third] = rig.names as [NodeName, NodeName, NodeName];
   rig.crash(third);
   rig.run(4000);
-  for (const name of [first, second]) take(rig, name, [NEW]);
+  for (const name of [first, second]) loadKeys(rig, name, [NEW]);
   rig.run(4000);
   assertEquals(rig.reports(first).some(({ kind }) => kind === "keysDropped"), true);
 });
 
 Deno.test("a changed resource definition is still detected after a key rotation", () => {
   const rig = Rig.settled(SHAPE);
-  for (const keys of STEPS) for (const name of rig.names) take(rig, name, keys);
+  for (const keys of STEPS) for (const name of rig.names) loadKeys(rig, name, keys);
   rig.run(1000);
   const resource = { db: ['agent = "ocf:heartbeat:Dummy"', 'params = { x = "1" }'] };
-  for (const name of rig.names) take(rig, name, [NEW], clusterConfig({ ...SHAPE, resource }));
+  for (const name of rig.names) loadKeys(rig, name, [NEW], clusterConfig({ ...SHAPE, resource }));
   rig.run(1000);
   const begun = rig.names.flatMap((name) => rig.effects(name, "runAgent"))
     .map(({ operation: { action, resource } }) => `${action} ${resource.id}`)
@@ -99,18 +99,18 @@ Deno.test("the status warns of a wrong key while an offline peer sends datagrams
   const rig = Rig.settled({ nodes: 2, ...WEB });
   const [n1, n2] = rig.names as [NodeName, NodeName];
   const warnings = () => rig.daemons.get(n1)!.node.snapshot(rig.now).warnings.join();
-  const speak = (key: typeof OLD) => {
+  const sendSignedWith = (key: typeof OLD) => {
     const sign = { cluster: rig.config.name, from: n2, generation: 1, seq: 1, part: 0, parts: 1 };
     const bytes = sealEnvelope({ ...sign, body: new Uint8Array(9) }, key);
-    rig.tell(n1, { kind: "datagram", link: LINK, bytes });
+    rig.sendInput(n1, { kind: "datagram", link: TEST_LINK, bytes });
     return warnings();
   };
-  assertEquals(speak(NEW), "", "no node is offline");
+  assertEquals(sendSignedWith(NEW), "", "no node is offline");
   rig.kill(n2);
   rig.run(5000);
   assertEquals(warnings(), "");
-  assertStringIncludes(speak(NEW), "signed with an unknown key");
-  assertStringIncludes(speak({ ...NEW, id: OLD.id }), "have an invalid signature");
+  assertStringIncludes(sendSignedWith(NEW), "signed with an unknown key");
+  assertStringIncludes(sendSignedWith({ ...NEW, id: OLD.id }), "have an invalid signature");
   rig.run(5000);
   assertEquals(warnings(), "");
 });

@@ -2,13 +2,13 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import type { NodeName, UnitName } from "../../../../src/model/mod.ts";
-import { LINK } from "../../../sim/cluster.ts";
-import { Stranger } from "../../../sim/stranger.ts";
+import { TEST_LINK } from "../../../sim/cluster.ts";
+import { MessageSniffer } from "../../../sim/stranger.ts";
 import { Rig, WEB } from "./rig.ts";
 
 /** The datagrams with orders that `from` has sent to `to`. */
 function ordersTo(rig: Rig, from: NodeName, to: NodeName): readonly Uint8Array[] {
-  const stranger = new Stranger();
+  const stranger = new MessageSniffer();
   return rig.effects(from, "send").filter((sent) =>
     stranger.read(sent.datagram)?.message?.kind === "instruct" && sent.to === to
   ).map(({ datagram }) => datagram);
@@ -18,19 +18,19 @@ Deno.test("a node that rejoins ignores an order from before it was declared dead
   const rig = Rig.settled({ nodes: 3, ...WEB });
   const coordinator = rig.names.find((name) => rig.daemons.get(name)?.node.lastPlan)!;
   const target = rig.names.find((name) => name !== coordinator && rig.runsOn(name).length === 0)!;
-  const holder = () => rig.names.find((name) => rig.runsOn(name).length === 2);
-  rig.ask(coordinator, { kind: "move", unit: "web" as UnitName, to: target });
+  const activeNode = () => rig.names.find((name) => rig.runsOn(name).length === 2);
+  rig.sendRequest(coordinator, { kind: "move", unit: "web" as UnitName, to: target });
   rig.pause(target);
   assert(rig.until(() => ordersTo(rig, coordinator, target).length > 0, 1000) !== null, "no order");
   const [late] = ordersTo(rig, coordinator, target);
-  assert(rig.until(() => holder() !== undefined, 5000) !== null, "no node takes over");
+  assert(rig.until(() => activeNode() !== undefined, 5000) !== null, "no node takes over");
   // Drop the queued datagrams, so that the order arrives only after the node has rejoined.
   rig.daemons.get(target)?.waiting.splice(0);
   rig.resume(target);
   rig.run(2000);
   assertEquals(rig.daemons.get(target)?.node.snapshot(rig.now).phase, "joined");
   rig.steps.length = 0;
-  rig.tell(target, { kind: "datagram", link: LINK, bytes: late! });
+  rig.sendInput(target, { kind: "datagram", link: TEST_LINK, bytes: late! });
   rig.run(1000);
   const begun = rig.effects(target, "runAgent").map(({ operation }) => operation.action);
   assertEquals(begun.filter((action) => action === "start"), []);

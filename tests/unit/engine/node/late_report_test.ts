@@ -2,15 +2,15 @@
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import type { NodeName } from "../../../../src/model/mod.ts";
-import { clusterConfig, type Shape } from "../../../support/cluster_config.ts";
-import { Lossy } from "./lossy.ts";
+import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
+import { LossyRig } from "./lossy.ts";
 
 const DB_THEN_APP = [
   '[[order]]\nname = "o"\nfirst = "db"\nthen = "app"',
   '[[colocation]]\nname = "c"\nresource = "app"\nwith = "db"\nscore = "-INFINITY"',
 ];
 
-const CASES: Readonly<Record<string, Omit<Shape, "nodes">>> = {
+const CASES: Readonly<Record<string, Omit<ClusterShape, "nodes">>> = {
   "a dependent resource on another node": { alone: ["db", "app"], more: DB_THEN_APP },
   "the instances of a clone with max = 2": {
     alone: ["web"],
@@ -21,7 +21,7 @@ const CASES: Readonly<Record<string, Omit<Shape, "nodes">>> = {
 for (const [what, shape] of Object.entries(CASES)) {
   Deno.test(`a lost report causes no action on ${what}`, () => {
     const config = clusterConfig({ nodes: 3, defaults: ['monitor = "off"'], ...shape });
-    const rig = Lossy.started(config, 6000);
+    const rig = LossyRig.started(config, 6000);
     const coordinator = rig.leader;
     const isMember = (name: NodeName) => name !== coordinator && rig.runsOn(name).length > 0;
     if (!rig.names.some(isMember)) rig.place("db", rig.names.find((one) => one !== coordinator)!);
@@ -34,7 +34,13 @@ for (const [what, shape] of Object.entries(CASES)) {
       lost += 1;
       return true;
     };
-    rig.ask(member, { kind: "attribute", node: member, name: "load", value: "1", scope: "reboot" });
+    rig.sendRequest(member, {
+      kind: "attribute",
+      node: member,
+      name: "load",
+      value: "1",
+      scope: "reboot",
+    });
     rig.run(3000);
     assertEquals(lost, 1);
     assertEquals(rig.names.flatMap((name) => rig.effects(name, "runAgent")), []);

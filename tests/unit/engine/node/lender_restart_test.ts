@@ -3,7 +3,7 @@ import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { nodeName } from "../../../../src/model/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
-import { Lossy } from "./lossy.ts";
+import { LossyRig } from "./lossy.ts";
 
 const ARBITER = '[arbiter]\nkind = "etcd"\nendpoints = ["http://10.0.0.9:2379"]';
 const PLACEMENTS = [["n1", "n2"], ["n1", "n1"], ["n2", "n2"]];
@@ -16,14 +16,14 @@ for (const role of ["lender", "borrower"]) {
       )
     ) {
       const groups = [`web: vip prefer ${web}`, `mail: smtp prefer ${mail}`];
-      const rig = Lossy.started(
+      const rig = LossyRig.started(
         clusterConfig({ nodes: 3, groups, more: [ARBITER] }),
         3000,
         downtime,
       );
-      rig.lose(nodeName("n3"));
+      rig.crashPermanently(nodeName("n3"));
       rig.run(5000);
-      const { holder } = rig.outside.arbiter;
+      const { holder } = rig.external.arbiter;
       const name = rig.names.find((name) => (name === holder) === (role === "lender"))!;
       rig.steps.length = 0;
       rig.kill(name);

@@ -32,13 +32,13 @@ const view = (rig: Rig, name: NodeName) => rig.daemons.get(name)?.node.snapshot(
 
 /** Whether `node` is in standby according to each running daemon. */
 const standbyOf = (rig: Rig, node: NodeName) =>
-  [...rig.daemons.keys()].map((asked) =>
-    view(rig, asked)?.nodes.find(({ name }) => name === node)?.standby
+  [...rig.daemons.keys()].map((observer) =>
+    view(rig, observer)?.nodes.find(({ name }) => name === node)?.standby
   );
 
 Deno.test("a timed standby expires on all nodes, and each reports the remaining time", () => {
   const rig = settled();
-  assertEquals(rig.ask(N2, standby(N1, MINUTE / 2)), null);
+  assertEquals(rig.sendRequest(N2, standby(N1, MINUTE / 2)), null);
   rig.run(10_000);
   assertEquals(rig.runsOn(N1), []);
   for (const name of [N1, N2, N3]) {
@@ -50,8 +50,8 @@ Deno.test("a timed standby expires on all nodes, and each reports the remaining 
   assertEquals(standbyOf(rig, N1), [true, true, true]);
   rig.run(200);
   assertEquals(standbyOf(rig, N1), [false, false, false]);
-  const told = rig.reports(N3).flatMap((event) => event.kind === "setting" ? event.what : []);
-  assertEquals(told.slice(-2).toSorted(), [
+  const logged = rig.reports(N3).flatMap((event) => event.kind === "setting" ? event.what : []);
+  assertEquals(logged.slice(-2).toSorted(), [
     "n1 is online",
     "standby of n1 has expired",
   ]);
@@ -59,7 +59,7 @@ Deno.test("a timed standby expires on all nodes, and each reports the remaining 
 
 Deno.test("a timed standby expires even if the node that accepted the command has crashed", () => {
   const rig = settled();
-  rig.ask(N2, standby(N1, MINUTE / 2));
+  rig.sendRequest(N2, standby(N1, MINUTE / 2));
   rig.run(10_000);
   rig.crash(N2);
   rig.run(19_900);
@@ -70,7 +70,7 @@ Deno.test("a timed standby expires even if the node that accepted the command ha
 
 Deno.test("a timed standby expires on time after all daemons restart", () => {
   const rig = settled();
-  rig.ask(N2, standby(N1, MINUTE / 2));
+  rig.sendRequest(N2, standby(N1, MINUTE / 2));
   rig.run(10_000);
   for (const name of [N1, N2, N3]) rig.kill(name);
   for (const name of [N1, N2, N3]) rig.start(name);
@@ -88,15 +88,15 @@ Deno.test("a later command replaces the time limit of an earlier one", () => {
     on: true,
     lasts,
   });
-  rig.ask(N2, standby(N1, MINUTE / 4));
-  rig.ask(N2, maintenance(MINUTE / 4));
+  rig.sendRequest(N2, standby(N1, MINUTE / 4));
+  rig.sendRequest(N2, maintenance(MINUTE / 4));
   rig.run(1000);
-  rig.ask(N3, standby(N1));
-  rig.ask(N3, maintenance());
+  rig.sendRequest(N3, standby(N1));
+  rig.sendRequest(N3, maintenance());
   rig.run(MINUTE / 2);
   assertEquals(standbyOf(rig, N1), [true, true, true]);
   assertEquals(view(rig, N1)?.maintenance, true);
-  rig.ask(N3, maintenance(MINUTE / 4));
+  rig.sendRequest(N3, maintenance(MINUTE / 4));
   rig.run(MINUTE / 2);
   assertEquals(view(rig, N1)?.maintenance, false);
 });
@@ -115,10 +115,10 @@ Deno.test("clock skew affects an expiry only if the node that accepted the comma
   const key = standbyKey(N3);
   const settings = setTimeLimit(setStandby({}, N3, true, N1, 1000), key, MINUTE, N1, 1000);
   const endOf = (ahead: number, members: readonly NodeName[]) => {
-    const lifetimes = follower(settings, ahead, members);
-    lifetimes.view(instant(0));
+    const expiry = follower(settings, ahead, members);
+    expiry.view(instant(0));
     for (let now = 0; now <= 2 * MINUTE; now += 1000) {
-      if (lifetimes.end(instant(now)) !== settings) return now;
+      if (expiry.end(instant(now)) !== settings) return now;
     }
     return null;
   };
@@ -131,8 +131,8 @@ Deno.test("clock skew affects an expiry only if the node that accepted the comma
 
 Deno.test("a time limit does not apply to a setting that an older hb has since rewritten", () => {
   const timed = setTimeLimit(setStandby({}, N3, true, N1, 1000), standbyKey(N3), MINUTE, N1, 1000);
-  const anew = setStandby(setStandby(timed, N3, false, N2, 1010), N3, true, N2, 1020);
-  assertEquals(follower(anew, 0, [N2]).view(instant(0)), []);
+  const rewritten = setStandby(setStandby(timed, N3, false, N2, 1010), N3, true, N2, 1020);
+  assertEquals(follower(rewritten, 0, [N2]).view(instant(0)), []);
   const other = setOverride(
     timed,
     { kind: "nodeMaintenance", node: nodeName("n3"), value: true },

@@ -2,35 +2,35 @@
 import type { ClusterConfig, NodeName } from "../../../../src/model/mod.ts";
 import type { Input } from "../../../../src/engine/node/mod.ts";
 import type { Message } from "../../../../src/engine/wire/mod.ts";
-import type { Daemon } from "../../../sim/daemon.ts";
-import { Stranger } from "../../../sim/stranger.ts";
+import type { SimulatedDaemon } from "../../../sim/daemon.ts";
+import { MessageSniffer } from "../../../sim/stranger.ts";
 import { Rig } from "./rig.ts";
 
 /** Returns true if the message must be dropped. */
-export type Loses = (from: NodeName, to: NodeName, message: Message | null) => boolean;
+export type MessageLossFilter = (from: NodeName, to: NodeName, message: Message | null) => boolean;
 
-export class Lossy extends Rig {
-  loses: Loses = () => false;
-  readonly #stranger = new Stranger();
+export class LossyRig extends Rig {
+  loses: MessageLossFilter = () => false;
+  readonly #stranger = new MessageSniffer();
 
-  static started(config: ClusterConfig, settle: number, seed = 1): Lossy {
-    const rig = new Lossy(config, seed);
+  static started(config: ClusterConfig, settle: number, seed = 1): LossyRig {
+    const rig = new LossyRig(config, seed);
     for (const name of rig.names) rig.start(name);
     rig.run(settle);
     return rig;
   }
 
-  override give(name: NodeName, daemon: Daemon, input: Input): void {
+  override deliver(name: NodeName, daemon: SimulatedDaemon, input: Input): void {
     if (input.kind === "datagram") {
       const read = this.#stranger.read(input.bytes);
       if (read !== null && this.loses(read.from, name, read.message)) return;
     }
-    super.give(name, daemon, input);
+    super.deliver(name, daemon, input);
   }
 
-  cutBoth(one: string, other: string): () => void {
-    const mends = [this.network.cut(one, other), this.network.cut(other, one)];
-    return () => mends.forEach((mend) => mend());
+  partition(one: string, other: string): () => void {
+    const repairs = [this.network.cut(one, other), this.network.cut(other, one)];
+    return () => repairs.forEach((repair) => repair());
   }
 
   get leader(): NodeName {
@@ -39,11 +39,11 @@ export class Lossy extends Rig {
 
   /** Moves the unit to the node `at`, and waits for the cluster to settle. */
   place(unit: string, at: NodeName): void {
-    this.ask(this.leader, { kind: "move", unit: unit as never, to: at });
+    this.sendRequest(this.leader, { kind: "move", unit: unit as never, to: at });
     this.run(2000);
   }
 
-  holders(id: string): readonly NodeName[] {
+  activeNodesOf(id: string): readonly NodeName[] {
     return [...this.hosts].filter(([, host]) => host.running.has(id as never)).map(([name]) =>
       name
     );
@@ -53,12 +53,12 @@ export class Lossy extends Rig {
    * Runs `play` and returns every period in which a resource ran on several hosts, such as `vip on
    * n1 and n3 for 1500 ms`.
    */
-  doubles(play: () => void): readonly string[] {
+  splitBrainsDuring(play: () => void): readonly string[] {
     const since = new Map<string, number>();
     const found: string[] = [];
     this.afterStep = () => {
       for (const { id } of this.config.resources) {
-        const on = this.holders(id);
+        const on = this.activeNodesOf(id);
         const what = `${id} on ${on.join(" and ")}`;
         if (on.length > 1 && !since.has(what)) since.set(what, this.now);
         for (const [key, from] of since) {

@@ -3,7 +3,7 @@ import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import { instant, type NodeName, resourceId } from "../../../../src/model/mod.ts";
 import { LocalStop, type Request } from "../../../../src/engine/node/mod.ts";
-import { nodes, type Shape } from "../../../support/cluster_config.ts";
+import { type ClusterShape, nodes } from "../../../support/cluster_config.ts";
 import { Rig } from "./rig.ts";
 
 const [n1, n2, n3] = nodes(3) as [NodeName, NodeName, NodeName];
@@ -15,7 +15,7 @@ const nodesRunning = (rig: Rig, id: string): readonly NodeName[] =>
   rig.names.filter((name) => rig.runsOn(name).includes(id));
 
 function command(rig: Rig, request: Request, wait = 100, on = n2): void {
-  assertEquals(rig.ask(on, request), null);
+  assertEquals(rig.sendRequest(on, request), null);
   rig.run(wait);
 }
 
@@ -26,7 +26,7 @@ function isolate(rig: Rig, name: NodeName): void {
   }
 }
 
-const ordered = (kind: string): Omit<Shape, "nodes"> => ({
+const ordered = (kind: string): Omit<ClusterShape, "nodes"> => ({
   alone: ["fs", "db", "web"],
   resource: { fs: ON_N1, db: ON_N1, web: ON_N1 },
   more: [`[[order]]\nfirst = "fs"\nthen = "db"\nkind = "${kind}"`],
@@ -39,11 +39,11 @@ const DEPENDENCIES = [
 ] as const;
 
 const STOPS: Readonly<Record<string, (rig: Rig) => void>> = {
-  "a shutdown": (rig) => rig.tell(n1, { kind: "leave" }),
+  "a shutdown": (rig) => rig.sendInput(n1, { kind: "leave" }),
   "a loss of quorum": (rig) => isolate(rig, n1),
   "a shutdown without a DC": (rig) => {
     isolate(rig, n1);
-    rig.tell(n1, { kind: "leave" });
+    rig.sendInput(n1, { kind: "leave" });
   },
 };
 
@@ -64,7 +64,7 @@ for (const [dependency, shape, expected] of DEPENDENCIES) {
 
 Deno.test("a loss of quorum does not stop the group members that precede a failed stop", () => {
   const rig = Rig.settled({ nodes: 3, groups: ["store: fs db web prefer n1"] });
-  rig.host(n1).mishaps.set("stop db", "fails");
+  rig.host(n1).agentFaults.set("stop db", "fails");
   command(rig, { kind: "standby", node: n1, on: true }, 1000);
   isolate(rig, n1);
   rig.run(LONG);
@@ -126,7 +126,7 @@ for (
 for (const event of ["shuts down", "crashes", "reboots"]) {
   Deno.test(`a manual move is adopted when the node in maintenance ${event}`, () => {
     const rig = movedManually([n1]);
-    if (event === "shuts down") rig.tell(n1, { kind: "leave" });
+    if (event === "shuts down") rig.sendInput(n1, { kind: "leave" });
     else if (event === "crashes") rig.crash(n1);
     else rig.reset(n1, "the test");
     rig.run(LONG);
@@ -161,7 +161,7 @@ for (const [from, to] of [[n1, n3], [n3, n1]] as const) {
       rig.afterStep = () => assertEquals(nodesRunning(rig, "db"), [to]);
       for (const node of end) command(rig, maintenance(node, false), 1);
       rig.run(LONG);
-      const picture = rig.daemons.get(n2)!.node.picture(rig.now);
+      const picture = rig.daemons.get(n2)!.node.clusterState(rig.now);
       assertEquals(picture.nodes.map(({ resources }) => resources?.[DB]?.failcount), [0, 0, 0]);
       const settings = Object.keys(rig.host(n2).runtime.saved!.settings);
       assertEquals(settings.filter((key) => key.startsWith("splitBrain")), []);

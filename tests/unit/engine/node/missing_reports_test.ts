@@ -3,23 +3,24 @@ import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import { type NodeName, nodeName } from "../../../../src/model/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
-import { Lossy } from "./lossy.ts";
+import { LossyRig } from "./lossy.ts";
 
 const [N1, N2, N3] = [nodeName("n1"), nodeName("n2"), nodeName("n3")];
 const RESOURCES = [..."abcdef"];
 
 /** Starts three nodes with a limited MTU on the given paths. */
-function started(mtu: number, ...paths: readonly (readonly [NodeName, NodeName])[]): Lossy {
-  const rig = new Lossy(clusterConfig({ nodes: 3, alone: RESOURCES }));
+function started(mtu: number, ...paths: readonly (readonly [NodeName, NodeName])[]): LossyRig {
+  const rig = new LossyRig(clusterConfig({ nodes: 3, alone: RESOURCES }));
   for (const [from, to] of paths) rig.network.limitMtu(from, to, mtu);
   for (const name of rig.names) rig.start(name);
   return rig;
 }
 
-const instances = (rig: Lossy): readonly number[] => RESOURCES.map((id) => rig.holders(id).length);
-const warnings = (rig: Lossy, name: NodeName): readonly string[] =>
+const instances = (rig: LossyRig): readonly number[] =>
+  RESOURCES.map((id) => rig.activeNodesOf(id).length);
+const warnings = (rig: LossyRig, name: NodeName): readonly string[] =>
   rig.daemons.get(name)!.node.snapshot(rig.now).warnings;
-const epoch = (rig: Lossy): number | undefined =>
+const epoch = (rig: LossyRig): number | undefined =>
   rig.daemons.get(N1)!.node.snapshot(rig.now).epoch?.counter;
 
 Deno.test("a cluster starts its resources with an MTU of 1280", () => {
@@ -50,18 +51,18 @@ Deno.test("every node warns about missing reports until they arrive", () => {
 
 Deno.test("a node that has all reports replaces a DC that receives none", () => {
   // The DC is elected while the third node is off, and starts nothing because of maintenance mode.
-  const rig = new Lossy(clusterConfig({ nodes: 3, alone: RESOURCES }));
+  const rig = new LossyRig(clusterConfig({ nodes: 3, alone: RESOURCES }));
   for (const name of [N1, N2]) rig.start(name);
-  rig.ask(N1, { kind: "maintenance", node: null, on: true });
+  rig.sendRequest(N1, { kind: "maintenance", node: null, on: true });
   rig.run(8000);
   const dc = rig.leader;
   for (const name of rig.names) rig.network.limitMtu(name, dc, 1000);
   rig.start(N3);
   rig.run(1000);
-  rig.ask(dc, { kind: "maintenance", node: null, on: false });
+  rig.sendRequest(dc, { kind: "maintenance", node: null, on: false });
   rig.run(2000);
   assertEquals([rig.leader, instances(rig)], [dc, [0, 0, 0, 0, 0, 0]]);
-  assertEquals(rig.doubles(() => rig.run(6000)), []);
+  assertEquals(rig.splitBrainsDuring(() => rig.run(6000)), []);
   assertEquals(instances(rig), [1, 1, 1, 1, 1, 1]);
   const settled = epoch(rig);
   rig.run(12_000);

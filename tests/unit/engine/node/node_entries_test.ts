@@ -6,7 +6,7 @@ import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { hashOfText } from "../../../../src/config/mod.ts";
 import { later, type NodeName } from "../../../../src/model/mod.ts";
-import { textOf } from "../../../sim/given_file.ts";
+import { configTextOf } from "../../../sim/given_file.ts";
 import { configOf, FENCING, FULL, n1, n2, n3, RecordRig } from "./record_rig.ts";
 
 const MANUAL = ['[[fence]]\nname = "admin"\nagent = "manual"'];
@@ -47,7 +47,7 @@ for (const nodes of [2, 3]) {
 
     Deno.test(`a confirmation for one of ${nodes} nodes still holds after ${how}`, () => {
       const rig = RecordRig.of({ nodes, more: MANUAL });
-      rig.lose(n1);
+      rig.crashPermanently(n1);
       rig.settle();
       assertEquals(rig.command(n2, { kind: "fenceConfirm", node: n1 }).problem, null);
       rig.run(1000);
@@ -59,7 +59,9 @@ for (const nodes of [2, 3]) {
 }
 
 Deno.test("a node that is recorded as shut down is not declared dead after initdead", () => {
-  for (const [end, expected] of [["shutDown", "peerLeft"], ["lose", "peerDead"]] as const) {
+  for (
+    const [end, expected] of [["shutDown", "peerLeft"], ["crashPermanently", "peerDead"]] as const
+  ) {
     const rig = RecordRig.of({ nodes: 3, more: FENCING });
     rig[end](n1);
     rig.settle();
@@ -91,7 +93,7 @@ function rejoin(rig: RecordRig): void {
  * Hangs n1 while it runs the resource, power-cycles the other hosts, and asserts that n1 is fenced.
  */
 function assertFencedAfterHang(rig: RecordRig, others: readonly NodeName[]): void {
-  const doubles = rig.doubles(() => {
+  const doubles = rig.splitBrainsDuring(() => {
     rig.pause(n1);
     rig.powerCycle(...others);
   });
@@ -109,7 +111,7 @@ Deno.test("a shutdown entry is not trusted if its only source missed the node's 
 Deno.test("full disks neither delay a returning node nor keep its outdated entry", () => {
   const rig = RecordRig.of({ nodes: 3, more: FENCING });
   rig.shutDown(n1);
-  for (const name of [n2, n3]) rig.host(name).disk.refuses = FULL;
+  for (const name of [n2, n3]) rig.host(name).disk.writeError = FULL;
   rejoin(rig);
   assertFencedAfterHang(rig, [n2, n3]);
 });
@@ -120,7 +122,7 @@ Deno.test("a returning node gets no resources until a peer has saved its return"
   rig.host(n2).disk.busyUntil = later(rig.now, 60_000);
   rig.host(n3).disk.busyUntil = later(rig.now, 20_000);
   rig.startAll(n1);
-  for (const node of [n2, n3]) rig.ask(node, { kind: "standby", node, on: true });
+  for (const node of [n2, n3]) rig.sendRequest(node, { kind: "standby", node, on: true });
   rig.run(5000);
   assertEquals(rig.runsOn(n1), []);
   rig.settle();
@@ -130,7 +132,7 @@ Deno.test("a returning node gets no resources until a peer has saved its return"
 Deno.test("fencing that causes a loss of quorum is not reported as ineffective", () => {
   const rig = RecordRig.of({ nodes: 3, more: FENCING });
   rig.shutDown(n3);
-  rig.ask(n1, { kind: "fence", node: n2, action: "off" });
+  rig.sendRequest(n1, { kind: "fence", node: n2, action: "off" });
   rig.settle();
   const alarms = rig.reports(n1).filter(({ kind }) => kind === "stillThere");
   assertEquals([rig.fenced, alarms], [[n2], []]);
@@ -152,11 +154,11 @@ Deno.test("a node that missed the addition of a node fences it when it hangs", (
   rig.startAll(n1, n2);
   rig.shutDown(n1);
   rig.start(n3);
-  const refusal = rig.ask(n2, {
+  const refusal = rig.sendRequest(n2, {
     kind: "changeConfig",
     id: "add",
-    text: textOf(three!),
-    base: hashOfText(textOf(two!)),
+    text: configTextOf(three!),
+    base: hashOfText(configTextOf(two!)),
     what: "add n3",
     login: null,
     force: false,
@@ -165,7 +167,7 @@ Deno.test("a node that missed the addition of a node fences it when it hangs", (
   rig.settle();
   rig.place("db", n3);
   assertEquals([refusal, rig.active], [null, [n3]]);
-  const doubles = rig.doubles(() => {
+  const doubles = rig.splitBrainsDuring(() => {
     rig.pause(n3);
     rig.run(5000);
     rig.startAll(n1);
@@ -186,7 +188,7 @@ Deno.test("an added node that has never started is not fenced, even after restar
 
 Deno.test("wait_for_all does not wait again for a peer that was confirmed off in this boot", () => {
   const rig = RecordRig.of({ nodes: 2, cluster: ["wait_for_all = true"], more: MANUAL });
-  rig.lose(n1);
+  rig.crashPermanently(n1);
   rig.settle();
   rig.command(n2, { kind: "fenceConfirm", node: n1 });
   rig.shutDown(n2);

@@ -10,8 +10,8 @@ import {
 } from "../../../../src/model/mod.ts";
 import { Node } from "../../../../src/engine/node/mod.ts";
 import { clusterConfig, nodes } from "../../../support/cluster_config.ts";
-import { KEYS, randomOf, RELEASE } from "../../../sim/cluster.ts";
-import { textOf } from "../../../sim/given_file.ts";
+import { CURRENT_RELEASE, randomForGeneration, TEST_KEYS } from "../../../sim/cluster.ts";
+import { configTextOf } from "../../../sim/given_file.ts";
 import { Rig, WEB } from "./rig.ts";
 
 const [N1, N2, N3] = nodes(3) as [NodeName, NodeName, NodeName];
@@ -21,7 +21,7 @@ const DEADTIME = 2000;
 const reconfigure = (shape: Parameters<typeof clusterConfig>[0]) => ({
   kind: "reconfigure" as const,
   config: clusterConfig(shape),
-  keys: KEYS,
+  keys: TEST_KEYS,
   agents: new Map(),
   text: "",
 });
@@ -30,8 +30,8 @@ const reconfigure = (shape: Parameters<typeof clusterConfig>[0]) => ({
 function watch(rig: Rig): void {
   rig.afterStep = () => {
     for (const { id } of rig.config.resources) {
-      const holders = rig.names.filter((name) => rig.host(name).running.has(id));
-      assert(holders.length < 2, `${id} runs on ${holders}`);
+      const activeNodes = rig.names.filter((name) => rig.host(name).running.has(id));
+      assert(activeNodes.length < 2, `${id} runs on ${activeNodes}`);
     }
   };
 }
@@ -42,24 +42,24 @@ Deno.test("a node is deterministic: the same inputs produce the same effects", (
   rig.run(3000);
   rig.host(N1).running.delete(VIP);
   rig.run(3000);
-  rig.ask(N2, { kind: "standby", node: N1, on: true });
+  rig.sendRequest(N2, { kind: "standby", node: N1, on: true });
   rig.run(1000);
   for (const self of rig.names) {
     const node = new Node({
-      text: textOf(rig.config),
+      text: configTextOf(rig.config),
       config: rig.config,
       number: 0,
       next: null,
       self,
       generation: 1,
-      keys: KEYS,
-      release: RELEASE,
+      keys: TEST_KEYS,
+      release: CURRENT_RELEASE,
       processors: 2,
       saved: null,
       lease: null,
       boot: "boot 0",
       agents: new Map(),
-      random: randomOf(self, 1),
+      random: randomForGeneration(self, 1),
       now: instant(1000),
       wall: 1000,
     });
@@ -73,7 +73,7 @@ Deno.test("a clean shutdown hands resources over without waiting for deadtime an
   const rig = Rig.settled({ nodes: 2, ...WEB });
   assertEquals(rig.runsOn(N1), ["vip", "nginx"]);
   watch(rig);
-  rig.tell(N1, { kind: "leave" });
+  rig.sendInput(N1, { kind: "leave" });
   const took = rig.until(() => rig.runsOn(N2).length === 2, DEADTIME);
   assert(took !== null && took < 300, `${took} ms`);
   rig.run(500);
@@ -82,9 +82,9 @@ Deno.test("a clean shutdown hands resources over without waiting for deadtime an
 
 Deno.test("a node that shuts down sends exactly three final heartbeats", () => {
   const rig = Rig.settled({ nodes: 2, ...WEB });
-  rig.tell(N1, { kind: "leave" });
+  rig.sendInput(N1, { kind: "leave" });
   rig.run(1000);
-  const phases = rig.said(N1).flatMap((message) =>
+  const phases = rig.messagesSentBy(N1).flatMap((message) =>
     message.kind === "keepalive" ? message.phase : []
   );
   assertEquals(phases.filter((phase) => phase === "left").length, 3);
@@ -93,7 +93,7 @@ Deno.test("a node that shuts down sends exactly three final heartbeats", () => {
 
 Deno.test("the only node of a cluster stops all its resources when it shuts down", () => {
   const rig = Rig.settled({ nodes: 1, ...WEB });
-  rig.tell(N1, { kind: "leave" });
+  rig.sendInput(N1, { kind: "leave" });
   rig.run(500);
   assertEquals([rig.runsOn(N1), rig.daemons.size], [[], 0]);
 });
@@ -112,15 +112,18 @@ Deno.test("a node that resumes after a long pause stops its resources before it 
   rig.pause(N1);
   rig.run(3 * DEADTIME);
   assertEquals(rig.runsOn(N2), ["vip", "nginx"]);
-  const spoke: number[] = [];
+  const runningAtSend: number[] = [];
   rig.afterStep = () => {
     const step = rig.steps.at(-1)!;
     const sends = step.name === N1 && step.effects.some(({ kind }) => kind === "send");
-    if (sends) spoke.push(rig.runsOn(N1).length);
+    if (sends) runningAtSend.push(rig.runsOn(N1).length);
   };
   rig.resume(N1);
   rig.run(1000);
-  assert(spoke.length > 0 && spoke.every((running) => running === 0), `${spoke}`);
+  assert(
+    runningAtSend.length > 0 && runningAtSend.every((running) => running === 0),
+    `${runningAtSend}`,
+  );
   assertEquals([rig.runsOn(N1), rig.runsOn(N2)], [[], ["vip", "nginx"]]);
 });
 
@@ -137,7 +140,11 @@ Deno.test("a pause shorter than the lease stops no resource", () => {
 Deno.test("an impossible request is refused with the reason and the alternatives", () => {
   const rig = Rig.settled({ nodes: 2, ...WEB, alone: ["db"] });
   const move = (unit: string, to: string | null) =>
-    rig.ask(N1, { kind: "move", unit: unitName(unit), to: to === null ? null : nodeName(to) });
+    rig.sendRequest(N1, {
+      kind: "move",
+      unit: unitName(unit),
+      to: to === null ? null : nodeName(to),
+    });
   assertEquals(
     move("nope", "n2"),
     "There is no resource, group or clone nope; the configured names are web, vip, nginx, db",
@@ -145,14 +152,14 @@ Deno.test("an impossible request is refused with the reason and the alternatives
   assertEquals(move("web", "n9"), "Cannot move web: there is no node n9; the nodes are n1, n2");
   assertEquals(move("nginx", "n1"), "Cannot move web: it already runs on n1");
   assertEquals(
-    rig.ask(N1, { kind: "standby", node: nodeName("n9"), on: true }),
+    rig.sendRequest(N1, { kind: "standby", node: nodeName("n9"), on: true }),
     "There is no node n9; the nodes are n1, n2",
   );
   assertEquals(
-    rig.ask(N1, { kind: "cleanup", resource: resourceId("nope"), node: null }),
+    rig.sendRequest(N1, { kind: "cleanup", resource: resourceId("nope"), node: null }),
     "There is no resource, group or clone nope; the configured names are web, vip, nginx, db",
   );
-  assertEquals(rig.ask(N1, { kind: "standby", node: N2, on: true }), null);
+  assertEquals(rig.sendRequest(N1, { kind: "standby", node: N2, on: true }), null);
   rig.run(1000);
   assertEquals(move("web", "n2"), "Cannot move web: n2 is in standby; first run: hb online n2");
   assertEquals(move("web", null), "Cannot move web: no other node is online");
@@ -164,7 +171,7 @@ Deno.test("an impossible request is refused with the reason and the alternatives
 Deno.test("with auto_failback, a move away from the preferred node is refused", () => {
   const rig = Rig.settled({ nodes: 2, ...WEB, cluster: ["auto_failback = true"] });
   assertEquals(
-    rig.ask(N1, { kind: "move", unit: unitName("web"), to: N2 }),
+    rig.sendRequest(N1, { kind: "move", unit: unitName("web"), to: N2 }),
     "Cannot move web: auto_failback = true would immediately move it back to its preferred " +
       "node, n1; set auto_failback = false, or run: hb standby n1",
   );
@@ -180,7 +187,7 @@ Deno.test("with auto_failback, a move overrides infinite stickiness and the reso
     });
     watch(rig);
     assertEquals(rig.runsOn(N1), ["vip", "nginx"]);
-    assertEquals(rig.ask(N1, { kind: "move", unit: unitName("web"), to }), null);
+    assertEquals(rig.sendRequest(N1, { kind: "move", unit: unitName("web"), to }), null);
     rig.run(10_000);
     assertEquals(rig.runsOn(N2), ["vip", "nginx"]);
   }
@@ -188,13 +195,17 @@ Deno.test("with auto_failback, a move overrides infinite stickiness and the reso
 
 Deno.test("a move to a node on which the resource has failed is refused with a cleanup hint", () => {
   const rig = Rig.settled({ nodes: 2, ...WEB });
-  const move = (to: typeof N1 | null) => rig.ask(N2, { kind: "move", unit: unitName("web"), to });
+  const move = (to: typeof N1 | null) =>
+    rig.sendRequest(N2, { kind: "move", unit: unitName("web"), to });
   rig.host(N1).running.delete(resourceId("nginx"));
   rig.run(4000);
   assertEquals(rig.runsOn(N2), ["vip", "nginx"]);
   const why = "Cannot move web: nginx has failed on n1 once; first run: hb cleanup nginx --node n1";
   assertEquals([move(N1), move(null)], [why, why]);
-  assertEquals(rig.ask(N2, { kind: "cleanup", resource: resourceId("nginx"), node: N1 }), null);
+  assertEquals(
+    rig.sendRequest(N2, { kind: "cleanup", resource: resourceId("nginx"), node: N1 }),
+    null,
+  );
   rig.run(1000);
   assertEquals(move(N1), null);
 });
@@ -206,7 +217,7 @@ Deno.test("a changed definition restarts the resource after every node has loade
     nodes: 2,
     resource: { nginx: ['agent = "ocf:heartbeat:Dummy"', 'params = { x = "1" }'] },
   };
-  for (const name of rig.names) rig.tell(name, reconfigure(changed));
+  for (const name of rig.names) rig.sendInput(name, reconfigure(changed));
   rig.run(1000);
   const begun = rig.effects(N1, "runAgent").map(({ operation: { action, resource } }) =>
     `${action} ${resource.id} ${resource.params["x"] ?? ""}`.trim()
@@ -218,7 +229,7 @@ Deno.test("a reload stops removed resources, starts added ones and leaves the ot
   const rig = Rig.settled({ nodes: 2, ...WEB, alone: ["db"] });
   assertEquals(rig.runsOn(N2), ["db"]);
   for (const name of rig.names) {
-    rig.tell(name, reconfigure({ nodes: 2, ...WEB, alone: ["mail"] }));
+    rig.sendInput(name, reconfigure({ nodes: 2, ...WEB, alone: ["mail"] }));
   }
   rig.run(1000);
   assertEquals([rig.runsOn(N1), rig.runsOn(N2)], [["vip", "nginx"], ["mail"]]);
@@ -226,12 +237,12 @@ Deno.test("a reload stops removed resources, starts added ones and leaves the ot
 
 Deno.test("a peer's different configuration is logged, and the cluster converges once the files match", () => {
   const rig = Rig.settled({ nodes: 2, ...WEB });
-  rig.tell(N2, reconfigure({ nodes: 2, ...WEB, alone: ["mail"] }));
+  rig.sendInput(N2, reconfigure({ nodes: 2, ...WEB, alone: ["mail"] }));
   rig.run(1000);
   const differs = { kind: "configDiffers", node: N2 } as const;
   assertEquals(rig.reports(N1).filter(({ kind }) => kind === "configDiffers"), [differs]);
   assertEquals(rig.runsOn(N1), ["vip", "nginx"]);
-  rig.tell(N1, reconfigure({ nodes: 2, ...WEB, alone: ["mail"] }));
+  rig.sendInput(N1, reconfigure({ nodes: 2, ...WEB, alone: ["mail"] }));
   rig.run(1000);
   assertEquals(rig.reports(N1).at(-1)?.kind === "configDiffers", false);
   assertEquals([...rig.runsOn(N1), ...rig.runsOn(N2)].toSorted(), ["mail", "nginx", "vip"]);
@@ -243,9 +254,9 @@ Deno.test("an idle cluster saves nothing and sends only heartbeats", () => {
   for (const name of rig.names) {
     assertEquals(rig.effects(name, "persist").length, 0);
     assertEquals(rig.reports(name), []);
-    const said = rig.said(name);
-    assert(said.every(({ kind }) => kind === "keepalive"));
-    assert(said.length <= 301, `${said.length} keepalives in 300 intervals`);
+    const sent = rig.messagesSentBy(name);
+    assert(sent.every(({ kind }) => kind === "keepalive"));
+    assert(sent.length <= 301, `${sent.length} keepalives in 300 intervals`);
   }
 });
 
@@ -295,7 +306,9 @@ Deno.test("an idle cluster sends no reports, but a node without peers repeats it
   const reportsIn = (length: number) => {
     rig.steps.length = 0;
     rig.run(length);
-    return rig.names.flatMap((name) => rig.said(name)).filter(({ kind }) => kind === "report")
+    return rig.names.flatMap((name) => rig.messagesSentBy(name)).filter(({ kind }) =>
+      kind === "report"
+    )
       .length;
   };
   assertEquals(reportsIn(5000), 0);

@@ -7,7 +7,7 @@ import { clusterConfig } from "../../../support/cluster_config.ts";
 import { Rig, WEB } from "./rig.ts";
 
 /** Returns the resources that ran on two hosts simultaneously while `play` ran. */
-function doubledIn(rig: Rig, play: () => void): readonly string[] {
+function splitBrainsDuring(rig: Rig, play: () => void): readonly string[] {
   const found = new Set<string>();
   rig.afterStep = () => {
     for (const { id } of rig.config.resources) {
@@ -26,17 +26,17 @@ function doubledIn(rig: Rig, play: () => void): readonly string[] {
 function coordinatorComesBack(silence: number): readonly string[] {
   const rig = Rig.settled({ nodes: 3, ...WEB });
   const coordinator = rig.names.find((name) => rig.daemons.get(name)?.node.lastPlan)!;
-  const holder = rig.names.find((name) => rig.runsOn(name).length > 0)!;
-  const third = rig.names.find((name) => name !== coordinator && name !== holder);
+  const activeNode = rig.names.find((name) => rig.runsOn(name).length > 0)!;
+  const third = rig.names.find((name) => name !== coordinator && name !== activeNode);
   if (third === undefined) throw new Error("the holder coordinates");
-  return doubledIn(rig, () => {
-    rig.network.cut(holder, coordinator);
-    for (const name of [holder, third]) rig.network.cut(coordinator, name);
+  return splitBrainsDuring(rig, () => {
+    rig.network.cut(activeNode, coordinator);
+    for (const name of [activeNode, third]) rig.network.cut(coordinator, name);
     rig.run(silence);
     rig.network.heal();
     for (const name of [coordinator, third]) {
-      rig.network.cut(holder, name);
-      rig.network.cut(name, holder);
+      rig.network.cut(activeNode, name);
+      rig.network.cut(name, activeNode);
     }
     rig.run(5000);
   });
@@ -47,30 +47,30 @@ function coordinatorComesBack(silence: number): readonly string[] {
  * the third node receives them again, but the DC now receives nothing from the third node, so its
  * view of that node is stale.
  */
-function memberHearsHolderAgain(silence: number): readonly string[] {
+function memberRegainsActiveNode(silence: number): readonly string[] {
   const rig = Rig.settled({ nodes: 3, ...WEB });
   const coordinator = rig.names.find((name) => rig.daemons.get(name)?.node.lastPlan)!;
-  const holder = rig.names.find((name) => rig.runsOn(name).length > 0)!;
-  const third = rig.names.find((name) => name !== coordinator && name !== holder);
+  const activeNode = rig.names.find((name) => rig.runsOn(name).length > 0)!;
+  const third = rig.names.find((name) => name !== coordinator && name !== activeNode);
   if (third === undefined) throw new Error("the holder coordinates");
-  return doubledIn(rig, () => {
-    rig.network.cut(holder, third);
+  return splitBrainsDuring(rig, () => {
+    rig.network.cut(activeNode, third);
     rig.run(5000);
-    rig.network.cut(holder, coordinator);
+    rig.network.cut(activeNode, coordinator);
     rig.run(silence);
     rig.network.heal();
-    for (const name of [holder, third]) rig.network.cut(name, coordinator);
+    for (const name of [activeNode, third]) rig.network.cut(name, coordinator);
     rig.run(5000);
   });
 }
 
 /** Breaks and restores single link directions at random, many times within one deadtime. */
-function flicker(seed: number): readonly string[] {
+function flapLinks(seed: number): readonly string[] {
   const random = new Random(seed);
   const rig = new Rig(clusterConfig({ nodes: random.pick([3, 3, 4, 5]), ...WEB }), seed);
   for (const name of rig.names) rig.start(name);
   rig.run(3000);
-  return doubledIn(rig, () => {
+  return splitBrainsDuring(rig, () => {
     for (let change = 0; change < 12; change += 1) {
       if (random.chance(0.5)) rig.network.heal();
       for (const from of rig.names) {
@@ -89,14 +89,14 @@ Deno.test("a DC that regains contact with only one member does not take over too
 
 Deno.test("a member's stale report that the active node is dead does not allow a takeover", () => {
   for (let silence = 100; silence <= 2000; silence += 100) {
-    assertEquals(memberHearsHolderAgain(silence), [], `after ${silence} ms`);
+    assertEquals(memberRegainsActiveNode(silence), [], `after ${silence} ms`);
   }
 });
 
 Deno.test("links that flap in one direction never cause a split brain", () => {
   const found = [77, 616, 1024, 1187];
   for (const seed of [...Array.from({ length: 30 }, (_, index) => index + 1), ...found]) {
-    assertEquals(flicker(seed), [], `seed ${seed}`);
+    assertEquals(flapLinks(seed), [], `seed ${seed}`);
   }
 });
 
@@ -105,12 +105,12 @@ Deno.test("links that flap in one direction never cause a split brain", () => {
  * service back. The DC's daemon then restarts, forgets that return, and forms a majority with the
  * third node.
  */
-function cameBackUnheard(deafness: number): readonly string[] {
+function returnDuringPartition(outage: number): readonly string[] {
   const rig = Rig.settled({ nodes: 3, ...WEB });
   const [n1, n2, n3] = rig.names as [NodeName, NodeName, NodeName];
-  rig.tell(n1, { kind: "leave" });
+  rig.sendInput(n1, { kind: "leave" });
   rig.run(2000);
-  return doubledIn(rig, () => {
+  return splitBrainsDuring(rig, () => {
     for (const name of [n1, n2]) {
       rig.network.cut(n3, name);
       rig.network.cut(name, n3);
@@ -123,15 +123,15 @@ function cameBackUnheard(deafness: number): readonly string[] {
     rig.kill(n2);
     rig.run(100);
     rig.start(n2);
-    rig.run(deafness);
+    rig.run(outage);
     rig.network.heal();
     rig.run(5000);
   });
 }
 
 Deno.test("a node that shut down and returned during a partition is not assumed to be offline", () => {
-  for (const deafness of [100, 200, 300, 400, 500, 600]) {
-    assertEquals(cameBackUnheard(deafness), [], `unreachable for ${deafness} ms`);
+  for (const outage of [100, 200, 300, 400, 500, 600]) {
+    assertEquals(returnDuringPartition(outage), [], `unreachable for ${outage} ms`);
   }
 });
 

@@ -14,12 +14,12 @@ Deno.test("a prerequisite keeps running while a failed stop blocks the rest of i
     action === "stop" && resource.id === "web"
       ? { kind: "exited", status: 1, output: "", notes: [] }
       : null;
-  rig.ask(n1, { kind: "standby", node: n1, on: true });
+  rig.sendRequest(n1, { kind: "standby", node: n1, on: true });
   assertEquals(rig.during(15_000), ["stop web n1"]);
   assertStringIncludes(rig.nagios(), "web still runs on n1 and depends on db");
 
   rig.agent = () => null;
-  rig.ask(n1, { kind: "cleanup", resource: null, node: null });
+  rig.sendRequest(n1, { kind: "cleanup", resource: null, node: null });
   assertEquals(
     rig.during(15_000).filter((action) => action.startsWith("stop")),
     ["stop web n1", "stop vip n1", "stop db n1", "stop fs n1"],

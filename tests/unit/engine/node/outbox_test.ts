@@ -13,9 +13,9 @@ import {
 } from "../../../../src/model/mod.ts";
 import type {
   AddressedMessage,
+  DispatchedAction,
   Message,
   MessageCodec,
-  Order,
 } from "../../../../src/engine/wire/mod.ts";
 import { Outbox } from "../../../../src/engine/node/messaging/outbox.ts";
 import type { OwnState } from "../../../../src/engine/node/messaging/own_state.ts";
@@ -41,10 +41,10 @@ const LONG = {
  * Returns an outbox whose messages are limited to `maxLength` characters, and the messages that it
  * sends.
  */
-function speaker(longest: number, delay = 0) {
+function limitedOutbox(maxLength: number, delay = 0) {
   const said: Message[] = [];
   const write = ({ message }: AddressedMessage) => {
-    if (JSON.stringify(message).length > longest) return null;
+    if (JSON.stringify(message).length > maxLength) return null;
     said.push(message);
     return [new Uint8Array()];
   };
@@ -65,7 +65,7 @@ function speaker(longest: number, delay = 0) {
   return { said, made };
 }
 
-const SPEECH = {
+const OWN_STATE = {
   self: N1,
   generation: 1,
   configDigest: "d",
@@ -87,8 +87,8 @@ const ordersOf = (message: Message): readonly number[] =>
   message.kind === "instruct" ? message.orders.map(({ serial }) => serial) : [];
 
 Deno.test("orders that exceed one message are split across several, in order", () => {
-  const { said, made } = speaker(500);
-  const order = (serial: number): Order => ({
+  const { said, made } = limitedOutbox(500);
+  const order = (serial: number): DispatchedAction => ({
     serial,
     resource: resourceId("vip"),
     action: "start",
@@ -102,17 +102,17 @@ Deno.test("orders that exceed one message are split across several, in order", (
 });
 
 Deno.test("an oversized report is sent without its history, and is logged if it still does not fit", () => {
-  const enough = speaker(5000);
-  enough.made.reportAll(SPEECH, null, NOW);
+  const enough = limitedOutbox(5000);
+  enough.made.sendFullReport(OWN_STATE, null, NOW);
   assertEquals(enough.said.length, 1);
   assertEquals(enough.made.tooLong(N1, NOW), []);
-  const short = speaker(1500);
-  short.made.reportAll(SPEECH, null, NOW);
-  const [told] = short.said;
-  const vip = told?.kind === "report" ? told.report.resources[resourceId("vip")] : undefined;
+  const short = limitedOutbox(1500);
+  short.made.sendFullReport(OWN_STATE, null, NOW);
+  const [message] = short.said;
+  const vip = message?.kind === "report" ? message.report.resources[resourceId("vip")] : undefined;
   assertEquals([vip?.history, vip?.lastFailure, vip?.state], [[], null, "stopped"]);
-  const none = speaker(10);
-  assertEquals(none.made.reportAll(SPEECH, null, NOW), []);
+  const none = limitedOutbox(10);
+  assertEquals(none.made.sendFullReport(OWN_STATE, null, NOW), []);
   assertEquals(none.made.tooLong(N1, NOW), [{
     kind: "excess",
     what: "report",
@@ -125,13 +125,13 @@ Deno.test("twenty nodes that start simultaneously do not reply to each other ind
   const rig = new Rig(clusterConfig({ nodes: 20 }));
   for (const name of rig.names) rig.start(name);
   rig.run(300);
-  assert(rig.said(N1).length < 80, `${rig.said(N1).length} messages`);
+  assert(rig.messagesSentBy(N1).length < 80, `${rig.messagesSentBy(N1).length} messages`);
 });
 
 Deno.test("a missing report is requested only once it can no longer be in transit", () => {
-  const { said, made } = speaker(500, 600);
+  const { said, made } = limitedOutbox(500, 600);
   const asked = (at: number): number => {
-    made.missReport(N2, 200, instant(at));
+    made.noteMissingReport(N2, 200, instant(at));
     return said.length;
   };
   assertEquals([asked(0), asked(200), asked(599), asked(600), asked(800)], [0, 0, 0, 1, 1]);
@@ -141,7 +141,7 @@ Deno.test("a missing report is requested only once it can no longer be in transi
 });
 
 Deno.test("a fast operation is reported only when it ends, and a slow one also when it begins", () => {
-  const stopsToldOf = (slowest: number): number => {
+  const reportedPendingStops = (slowest: number): number => {
     const temper = { slowestStart: slowest, slowestStop: slowest, startFails: 0 };
     const rig = new Rig(clusterConfig({ nodes: 2, ...WEB }), 1, temper);
     for (const name of rig.names) rig.start(name);
@@ -151,16 +151,16 @@ Deno.test("a fast operation is reported only when it ends, and a slow one also w
     assertEquals(rig.runsOn(N1), ["vip", "nginx"]);
     rig.steps.length = 0;
     const dc = rig.daemons.get(N1)!.node.snapshot(rig.now).coordinator;
-    assertEquals(rig.ask(N1, { kind: "move", unit: unitName("web"), to: N2 }), null);
+    assertEquals(rig.sendRequest(N1, { kind: "move", unit: unitName("web"), to: N2 }), null);
     // On the DC, the first stop begins in the step that reports the move.
     if (dc === N1) rig.steps.length = 0;
     rig.run(1000);
     assertEquals(rig.runsOn(N2), ["vip", "nginx"]);
-    return rig.said(N1).filter((message) =>
+    return rig.messagesSentBy(N1).filter((message) =>
       message.kind === "report" &&
       Object.values(message.report.resources).some(({ busy }) => busy === "stop")
     ).length;
   };
-  assertEquals(stopsToldOf(3), 0);
-  assert(stopsToldOf(50) > 0);
+  assertEquals(reportedPendingStops(3), 0);
+  assert(reportedPendingStops(50) > 0);
 });

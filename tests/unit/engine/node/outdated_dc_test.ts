@@ -3,13 +3,16 @@ import "../../../support/pure.ts";
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { hashOfText } from "../../../../src/config/mod.ts";
 import type { NodeName } from "../../../../src/model/mod.ts";
-import { textOf } from "../../../sim/given_file.ts";
+import { configTextOf } from "../../../sim/given_file.ts";
 import { configOf, n1, n2, n3, RecordRig } from "./record_rig.ts";
 
 function commit(rig: RecordRig, text: string): void {
-  const base = hashOfText(textOf(rig.config));
+  const base = hashOfText(configTextOf(rig.config));
   const change = { id: "test", text, base, what: "test", login: null, force: false };
-  assertEquals(rig.ask(n2, { kind: "changeConfig", ...change, withoutQuorum: false }), null);
+  assertEquals(
+    rig.sendRequest(n2, { kind: "changeConfig", ...change, withoutQuorum: false }),
+    null,
+  );
   rig.settle();
 }
 
@@ -22,7 +25,7 @@ function withOutdatedN1(nodes: number): RecordRig {
     nodes,
     resource: { postgres: ['agent = "ocf:heartbeat:Dummy"', 'target_role = "stopped"'] },
   });
-  commit(rig, textOf(disabled));
+  commit(rig, configTextOf(disabled));
   assertEquals(rig.active, []);
   return rig;
 }
@@ -52,7 +55,7 @@ Deno.test("a survivor takes over if the revision that it cannot install changes 
   const rig = RecordRig.of({ nodes: 2 });
   rig.shutDown(n1);
   rig.host(n1).isConfigReadOnly = true;
-  commit(rig, `# A comment\n${textOf(rig.config)}`);
+  commit(rig, `# A comment\n${configTextOf(rig.config)}`);
   rig.startAll(n1);
   assertEquals(rig.snapshot(n1).revisions?.installs[0]?.state, "failed");
   rig.crash(n2);

@@ -2,30 +2,33 @@
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { nodeName } from "../../../../src/model/mod.ts";
-import { textOf } from "../../../sim/given_file.ts";
-import { Story } from "./transaction_story.ts";
+import { configTextOf } from "../../../sim/given_file.ts";
+import { TransactionRig } from "./transaction_story.ts";
 
 const [n1, n2, n3] = [nodeName("n1"), nodeName("n2"), nodeName("n3")];
 
 /** The preferred node n1 is offline during a change, and the group has no other node. */
-function missedChange(): Story {
-  const story = new Story();
-  const { rig, rig: { config } } = story;
-  story.stop(n1);
+function missedChange(): TransactionRig {
+  const cluster = new TransactionRig();
+  const { rig, rig: { config } } = cluster;
+  cluster.stop(n1);
   const resources = config.resources.map((one) => ({ ...one, params: { ...one.params, a: "1" } }));
-  assertEquals(story.change(n2, 0, { text: textOf({ ...config, resources }) }), "committed");
-  for (const node of [n2, n3]) rig.ask(n2, { kind: "standby", node, on: true });
+  assertEquals(
+    cluster.change(n2, 0, { text: configTextOf({ ...config, resources }) }),
+    "committed",
+  );
+  for (const node of [n2, n3]) rig.sendRequest(n2, { kind: "standby", node, on: true });
   rig.run(2000);
   rig.host(n1).running.clear();
   rig.steps.length = 0;
-  return story;
+  return cluster;
 }
 
 Deno.test("a returning member installs the revision before it starts a resource", () => {
-  const story = missedChange();
-  const { rig } = story;
+  const cluster = missedChange();
+  const { rig } = cluster;
   rig.host(n1).isConfigReadOnly = true;
-  story.start(n1);
+  cluster.start(n1);
   assertEquals(rig.runsOn(n1), []);
   rig.host(n1).isConfigReadOnly = false;
   rig.run(8000);
@@ -33,35 +36,35 @@ Deno.test("a returning member installs the revision before it starts a resource"
 });
 
 Deno.test("a resource starts elsewhere if its preferred node cannot install the revision", () => {
-  const story = missedChange();
-  const { rig } = story;
+  const cluster = missedChange();
+  const { rig } = cluster;
   rig.host(n1).isConfigReadOnly = true;
-  story.start(n1);
-  rig.ask(n2, { kind: "standby", node: n3, on: false });
+  cluster.start(n1);
+  rig.sendRequest(n2, { kind: "standby", node: n3, on: false });
   rig.run(3000);
   assertEquals([rig.runsOn(n1), rig.runsOn(n3)], [[], ["vip", "nginx"]]);
 });
 
 Deno.test("a returning member logs no mismatch while it installs the revision", () => {
-  const story = missedChange();
-  story.start(n1);
-  const events = story.rig.names.flatMap((name) => story.rig.reports(name));
+  const cluster = missedChange();
+  cluster.start(n1);
+  const events = cluster.rig.names.flatMap((name) => cluster.rig.reports(name));
   assertEquals(events.filter(({ kind }) => kind === "configDiffers"), []);
 });
 
 Deno.test("an administrator can force the edited file of the last node, which then takes over", () => {
-  const story = new Story(2);
-  const { rig } = story;
+  const cluster = new TransactionRig(2);
+  const { rig } = cluster;
   const edited = { ...rig.config, autoFailback: !rig.config.autoFailback };
-  story.stop(n2);
-  const text = textOf({ ...rig.config, retryFailed: false });
-  assertEquals(story.change(n1, 0, { text }), "committed");
+  cluster.stop(n2);
+  const text = configTextOf({ ...rig.config, retryFailed: false });
+  assertEquals(cluster.change(n1, 0, { text }), "committed");
   rig.host(n2).file = edited;
-  story.start(n2);
-  rig.lose(n1);
+  cluster.start(n2);
+  rig.crashPermanently(n1);
   rig.run(20_000);
   assertEquals(rig.runsOn(n2), []);
-  assertEquals(story.change(n2, 0, { text: textOf(edited), force: true }), "committed");
+  assertEquals(cluster.change(n2, 0, { text: configTextOf(edited), force: true }), "committed");
   rig.run(20_000);
   assertEquals(rig.runsOn(n2), ["vip", "nginx"]);
 });

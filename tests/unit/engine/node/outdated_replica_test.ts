@@ -3,14 +3,14 @@ import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/as
 import type { NodeName } from "../../../../src/model/mod.ts";
 import { promotedOn } from "../../../../src/views/status/queries.ts";
 import { engineOf, hb, isolate } from "../../cli/simulated_cluster.ts";
-import { clusterConfig, nodes, type Shape } from "../../../support/cluster_config.ts";
+import { clusterConfig, type ClusterShape, nodes } from "../../../support/cluster_config.ts";
 import { Rig } from "./rig.ts";
 
 const [PRIMARY, SECONDARY] = nodes(2) as [NodeName, NodeName];
 const FENCING = '[[fence]]\nname = "power"\nagent = "command"\ncommand = ["/usr/local/bin/power"]';
 const ARBITER = '[arbiter]\nkind = "etcd"\nendpoints = ["http://192.0.2.1:2379"]\nttl = "4s"';
 
-const shapeOf = (clone: string, more: readonly string[] = [], volume = "r0"): Shape => ({
+const shapeOf = (clone: string, more: readonly string[] = [], volume = "r0"): ClusterShape => ({
   nodes: 3,
   alone: ["drbd"],
   resource: { drbd: ['agent = "ocf:linbit:drbd"', `params = { drbd_resource = "${volume}" }`] },
@@ -38,13 +38,13 @@ const unfencePeer = (rig: Rig, clone = "disk"): Promise<string> =>
 /** The agent of an outdated secondary still sets a promotion score. */
 function promotesSecondary(rig: Rig): boolean {
   const score = { name: "master-drbd", value: "1000", scope: "reboot" } as const;
-  assertEquals(rig.ask(SECONDARY, { kind: "attribute", node: SECONDARY, ...score }), null);
+  assertEquals(rig.sendRequest(SECONDARY, { kind: "attribute", node: SECONDARY, ...score }), null);
   rig.run(20_000);
   const snapshot = engineOf(rig, SECONDARY).snapshot(rig.now);
   return snapshot.units.some((unit) => promotedOn(unit, snapshot).includes(SECONDARY));
 }
 
-function load(rig: Rig, shape: Shape): void {
+function load(rig: Rig, shape: ClusterShape): void {
   for (const node of rig.names) rig.reload(node, clusterConfig(shape));
   rig.run(1500);
 }
@@ -93,15 +93,15 @@ Deno.test("lifting a ban during a network partition does not remove the next ban
     const step = engine.step.bind(engine);
     const versions = new Set<string>();
     engine.step = (input, now) => {
-      versions.add(JSON.stringify(engine.picture(now).bans));
+      versions.add(JSON.stringify(engine.clusterState(now).bans));
       const effects = step(input, now);
-      const version = JSON.stringify(engine.picture(now).bans);
+      const version = JSON.stringify(engine.clusterState(now).bans);
       if (!versions.has(version) && versions.size === lost) isolate(rig, SECONDARY);
       return effects;
     };
     // The request that lifts the ban must not win because of its later clock.
-    const tell = rig.tell.bind(rig);
-    rig.tell = (node, input) =>
+    const tell = rig.sendInput.bind(rig);
+    rig.sendInput = (node, input) =>
       tell(node, node === SECONDARY && input.kind === "request" ? { ...input, wall: 2e12 } : input);
     assertMatch(await unfencePeer(rig), /^\[124\]/);
     engine.step = step;

@@ -18,13 +18,13 @@ function settled(nodes: number, seed: number, temper?: typeof SLOW): Rig {
   return rig;
 }
 
-const holderOf = (rig: Rig): NodeName => rig.names.find((name) => rig.runsOn(name).length > 0)!;
+const activeNodeOf = (rig: Rig): NodeName => rig.names.find((name) => rig.runsOn(name).length > 0)!;
 
 /**
  * Returns the starts during `play` of resources that were also active on another node, unless that
  * node was paused or stopping them.
  */
-function startedBeside(rig: Rig, play: () => void): readonly string[] {
+function duplicateStartsDuring(rig: Rig, play: () => void): readonly string[] {
   const found: string[] = [];
   const keeps = (name: NodeName) => {
     const daemon = rig.daemons.get(name);
@@ -44,13 +44,13 @@ function startedBeside(rig: Rig, play: () => void): readonly string[] {
 Deno.test("after a long pause and slow stops, one of two nodes starts nothing that its peer runs", () => {
   for (let seed = 1; seed <= 10; seed += 1) {
     const rig = settled(2, seed, SLOW);
-    const sleeper = holderOf(rig);
-    rig.pause(sleeper);
+    const pausedNode = activeNodeOf(rig);
+    rig.pause(pausedNode);
     rig.run(10_000);
-    const found = startedBeside(rig, () => {
-      rig.resume(sleeper);
+    const found = duplicateStartsDuring(rig, () => {
+      rig.resume(pausedNode);
       assert(
-        rig.until(() => rig.runsOn(sleeper).length === 0, 20_000) !== null,
+        rig.until(() => rig.runsOn(pausedNode).length === 0, 20_000) !== null,
         "it has not stopped its resources",
       );
       rig.run(10_000);
@@ -61,39 +61,42 @@ Deno.test("after a long pause and slow stops, one of two nodes starts nothing th
 
 Deno.test("a lone node of two that was paused for almost initdead stops its resources immediately", () => {
   const rig = settled(2, 1);
-  const sleeper = holderOf(rig);
-  const other = rig.names.find((name) => name !== sleeper)!;
+  const pausedNode = activeNodeOf(rig);
+  const other = rig.names.find((name) => name !== pausedNode)!;
   rig.crash(other);
   rig.run(5000);
-  rig.pause(sleeper);
+  rig.pause(pausedNode);
   rig.run(50);
   rig.start(other);
   // The peer takes over after initdead (5 s), and the paused node sent its last heartbeat before
   // the peer started.
   rig.run(4500);
   rig.steps.length = 0;
-  rig.resume(sleeper);
-  assert(rig.reports(sleeper).some(({ kind }) => kind === "releasing"), "it keeps its resources");
+  rig.resume(pausedNode);
+  assert(
+    rig.reports(pausedNode).some(({ kind }) => kind === "releasing"),
+    "it keeps its resources",
+  );
 });
 
 Deno.test("a lone node of two keeps its resources after a short pause", () => {
   const rig = settled(2, 1);
-  const sleeper = holderOf(rig);
-  rig.crash(rig.names.find((name) => name !== sleeper)!);
+  const pausedNode = activeNodeOf(rig);
+  rig.crash(rig.names.find((name) => name !== pausedNode)!);
   rig.run(5000);
-  rig.pause(sleeper);
+  rig.pause(pausedNode);
   rig.run(2500);
   rig.steps.length = 0;
-  rig.resume(sleeper);
+  rig.resume(pausedNode);
   rig.run(1000);
-  assertEquals(rig.reports(sleeper).filter(({ kind }) => kind === "releasing"), []);
+  assertEquals(rig.reports(pausedNode).filter(({ kind }) => kind === "releasing"), []);
 });
 
 /** Pauses nodes and breaks and restores links at random, several times within one deadtime. */
-function sleepsAndCuts(seed: number): readonly string[] {
+function randomPausesAndLinkFailures(seed: number): readonly string[] {
   const random = new Random(seed);
   const rig = settled(random.pick([3, 3, 4, 5]), seed);
-  return startedBeside(rig, () => {
+  return duplicateStartsDuring(rig, () => {
     for (let change = 0; change < 15; change += 1) {
       for (const name of rig.names) {
         if (random.chance(0.25)) rig.pause(name);
@@ -110,6 +113,6 @@ function sleepsAndCuts(seed: number): readonly string[] {
 
 Deno.test("with three or more nodes, random pauses and link failures never start a resource that an unpaused node keeps", () => {
   for (let seed = 1; seed <= 60; seed += 1) {
-    assertEquals(sleepsAndCuts(seed), [], `seed ${seed}`);
+    assertEquals(randomPausesAndLinkFailures(seed), [], `seed ${seed}`);
   }
 });

@@ -6,16 +6,18 @@ import { LoadThrottle } from "../../../../src/engine/node/load_throttle.ts";
 
 const CONFIG = { keepalive: 200, deadtime: 1000, options: DEFAULT_OPTIONS };
 
-const note = (pace: LoadThrottle, late: number, now: number) =>
-  pace.note(late, CONFIG, instant(now)).map((event) => event.kind === "heldUp" ? event.by : event);
-const atOnce = (pace: LoadThrottle, now: number) =>
-  pace.agentsAtOnce("ready", CONFIG, instant(now));
+const note = (throttle: LoadThrottle, late: number, now: number) =>
+  throttle.note(late, CONFIG, instant(now)).map((event) =>
+    event.kind === "heldUp" ? event.by : event
+  );
+const concurrencyLimit = (throttle: LoadThrottle, now: number) =>
+  throttle.agentsAtOnce("ready", CONFIG, instant(now));
 
 Deno.test("the concurrency limit is twice the number of processors, unless node_action_limit is set", () => {
-  const pace = new LoadThrottle(4);
-  assertEquals(atOnce(pace, 0), 8);
+  const throttle = new LoadThrottle(4);
+  assertEquals(concurrencyLimit(throttle, 0), 8);
   const options = { ...DEFAULT_OPTIONS, nodeActionLimit: 3 };
-  assertEquals(pace.agentsAtOnce("ready", { ...CONFIG, options }, instant(0)), 3);
+  assertEquals(throttle.agentsAtOnce("ready", { ...CONFIG, options }, instant(0)), 3);
 });
 
 Deno.test("a local stop has no concurrency limit", () => {
@@ -23,31 +25,35 @@ Deno.test("a local stop has no concurrency limit", () => {
 });
 
 Deno.test("each delay halves the concurrency limit, which recovers when the delays end", () => {
-  const pace = new LoadThrottle(2);
-  note(pace, 60, 1000);
-  assertEquals(atOnce(pace, 1000), 2);
-  note(pace, 60, 1100);
-  assertEquals(atOnce(pace, 1100), 2, "at most once per keepalive interval");
-  note(pace, 60, 1200);
-  note(pace, 60, 1400);
-  assertEquals(atOnce(pace, 1400), 1, "never below one");
-  assertEquals([atOnce(pace, 2399), atOnce(pace, 2400), atOnce(pace, 3400)], [1, 2, 4]);
+  const throttle = new LoadThrottle(2);
+  note(throttle, 60, 1000);
+  assertEquals(concurrencyLimit(throttle, 1000), 2);
+  note(throttle, 60, 1100);
+  assertEquals(concurrencyLimit(throttle, 1100), 2, "at most once per keepalive interval");
+  note(throttle, 60, 1200);
+  note(throttle, 60, 1400);
+  assertEquals(concurrencyLimit(throttle, 1400), 1, "never below one");
+  assertEquals([
+    concurrencyLimit(throttle, 2399),
+    concurrencyLimit(throttle, 2400),
+    concurrencyLimit(throttle, 3400),
+  ], [1, 2, 4]);
 });
 
 Deno.test("delays that peers may notice are logged at most once a minute, with the worst value", () => {
-  const pace = new LoadThrottle(2);
-  assertEquals(note(pace, 100, 1000), []);
-  assertEquals(note(pace, 101, 2000), [101]);
-  assertEquals(note(pace, 400, 3000), []);
-  assertEquals(note(pace, 150, 61_999), []);
-  assertEquals(note(pace, 120, 62_000), [400]);
+  const throttle = new LoadThrottle(2);
+  assertEquals(note(throttle, 100, 1000), []);
+  assertEquals(note(throttle, 101, 2000), [101]);
+  assertEquals(note(throttle, 400, 3000), []);
+  assertEquals(note(throttle, 150, 61_999), []);
+  assertEquals(note(throttle, 120, 62_000), [400]);
 });
 
 Deno.test("the worst delay is remembered for one to two days", () => {
-  const pace = new LoadThrottle(2);
-  note(pace, 300, 0);
-  note(pace, 40, 1000);
-  const worst = (now: number) => pace.view("ready", CONFIG, instant(now)).worstLateness;
+  const throttle = new LoadThrottle(2);
+  note(throttle, 300, 0);
+  note(throttle, 40, 1000);
+  const worst = (now: number) => throttle.view("ready", CONFIG, instant(now)).worstLateness;
   const day = 86_400_000;
   assertEquals([worst(1000), worst(1.5 * day), worst(3 * day)], [300, 300, 0]);
 });

@@ -8,8 +8,8 @@ const n2 = nodeName("n2");
 
 function withFailedWrite() {
   const rig = Rig.settled({ ...WEB, nodes: 2 });
-  rig.host(n2).disk.refuses = "No space left on device";
-  assertEquals(rig.ask(n2, { kind: "standby", node: n2, on: true }), null);
+  rig.host(n2).disk.writeError = "No space left on device";
+  assertEquals(rig.sendRequest(n2, { kind: "standby", node: n2, on: true }), null);
   rig.run(3000);
   return rig;
 }
@@ -21,7 +21,7 @@ Deno.test("a failed write of the state is repeated without a further change", ()
   const rig = withFailedWrite();
   const { disk, runtime } = rig.host(n2);
   assert(disk.saved!.settings !== runtime.saved!.settings);
-  disk.refuses = null;
+  disk.writeError = null;
   rig.run(6000);
   assertEquals(disk.saved, runtime.saved);
   assertEquals(saveEvents(rig), ["stateNotSaved", "stateSaved"]);
@@ -43,13 +43,13 @@ Deno.test("the other nodes warn of a full disk until it has free space again", (
   const rig = Rig.settled({ ...WEB, nodes: 2 });
   const n1 = nodeName("n1");
   const warnings = () => rig.daemons.get(n1)!.node.snapshot(rig.now).warnings;
-  rig.host(n2).disk.refuses = "No space left on device";
-  assertEquals(rig.ask(n1, { kind: "standby", node: n1, on: true }), null);
+  rig.host(n2).disk.writeError = "No space left on device";
+  assertEquals(rig.sendRequest(n1, { kind: "standby", node: n1, on: true }), null);
   rig.run(3000);
   assertEquals(warnings(), [
     "Cannot save the state on n2: No space left on device",
   ]);
-  rig.host(n2).disk.refuses = null;
+  rig.host(n2).disk.writeError = null;
   rig.run(6000);
   assertEquals(warnings(), []);
 });

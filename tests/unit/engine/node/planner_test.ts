@@ -5,18 +5,18 @@ import { Planner } from "../../../../src/engine/coordinator/planner.ts";
 import { instant, later, NEVER, nodeName, unitName } from "../../../../src/model/mod.ts";
 import type { Node } from "../../../../src/engine/node/mod.ts";
 import { schedule, type Transition } from "../../../../src/engine/scheduler/mod.ts";
-import { readStory } from "../scheduler/story.ts";
+import { parseScheduleScenario } from "../scheduler/story.ts";
 import { Rig, WEB } from "./rig.ts";
 
 const NOW = instant(1000);
 const LONG_AFTER = later(NOW, 1000);
-const LITTLE = readStory(["resource vip prefer n1", "n1:", "n2:"]);
-const SOME = readStory([
+const SMALL = parseScheduleScenario(["resource vip prefer n1", "n1:", "n2:"]);
+const MEDIUM = parseScheduleScenario([
   ...Array.from({ length: 50 }, (_, index) => `resource r${index}`),
   "n1:",
   "n2:",
 ]);
-const MUCH = readStory([
+const LARGE = parseScheduleScenario([
   ...Array.from({ length: 1000 }, (_, index) => `resource r${index}`),
   "n1:",
   "n2:",
@@ -24,7 +24,9 @@ const MUCH = readStory([
 
 function finish(planner: Planner, basis: readonly unknown[]): { plan: Transition; steps: number } {
   for (let steps = 1; steps < 100; steps += 1) {
-    const plan = planner.goOn(LONG_AFTER) ? null : planner.plan(basis, () => MUCH, LONG_AFTER);
+    const plan = planner.continuePlanning(LONG_AFTER)
+      ? null
+      : planner.plan(basis, () => LARGE, LONG_AFTER);
     if (plan !== null) return { plan, steps };
   }
   throw new Error("the plan is never finished");
@@ -32,10 +34,10 @@ function finish(planner: Planner, basis: readonly unknown[]): { plan: Transition
 
 Deno.test("a small plan is computed immediately, and is reused while its input is unchanged", () => {
   const planner = new Planner();
-  const plan = planner.plan([1], () => LITTLE, NOW);
-  assertEquals(plan, schedule(LITTLE));
-  assertStrictEquals(planner.plan([1], () => LITTLE, NOW), plan);
-  assert(planner.plan([2], () => LITTLE, LONG_AFTER) !== plan);
+  const plan = planner.plan([1], () => SMALL, NOW);
+  assertEquals(plan, schedule(SMALL));
+  assertStrictEquals(planner.plan([1], () => SMALL, NOW), plan);
+  assert(planner.plan([2], () => SMALL, LONG_AFTER) !== plan);
 });
 
 Deno.test("a large plan is computed over several steps, with the same result", () => {
@@ -43,62 +45,62 @@ Deno.test("a large plan is computed over several steps, with the same result", (
   const { plan, steps } = finish(planner, [1]);
   assert(steps > 5, `${steps} steps`);
   assertEquals(planner.deadline(LONG_AFTER), NEVER);
-  assertEquals(plan, schedule(MUCH));
+  assertEquals(plan, schedule(LARGE));
 });
 
 Deno.test("progress during a staged plan does not discard it, but schedules another plan", () => {
   const planner = new Planner();
-  assertEquals(planner.plan([1], () => MUCH, NOW), null);
+  assertEquals(planner.plan([1], () => LARGE, NOW), null);
   assertEquals(planner.deadline(NOW), later(NOW, 1));
-  while (planner.goOn(NOW));
-  assertEquals(planner.plan([2], () => MUCH, NOW), schedule(MUCH));
+  while (planner.continuePlanning(NOW));
+  assertEquals(planner.plan([2], () => LARGE, NOW), schedule(LARGE));
   const due = planner.deadline(NOW);
   assert(due > NOW && due < NEVER);
-  assert(planner.goOn(NOW));
+  assert(planner.continuePlanning(NOW));
 });
 
 Deno.test("an external change restarts a staged plan, but only a limited number of times", () => {
   const planner = new Planner();
-  const gone = (round: number) => ({ ...MUCH, quorum: round % 2 === 0 });
+  const gone = (round: number) => ({ ...LARGE, quorum: round % 2 === 0 });
   assertEquals(planner.plan([0], () => gone(0), NOW), null);
   for (let round = 1; round < 5; round += 1) {
-    while (planner.goOn(NOW));
+    while (planner.continuePlanning(NOW));
     assertEquals(planner.plan([round], () => gone(round), NOW), null);
   }
-  while (planner.goOn(NOW));
+  while (planner.continuePlanning(NOW));
   assert(planner.plan([5], () => gone(5), NOW) !== null);
 });
 
 Deno.test("the previous plan is reused if a change is reverted", () => {
   const planner = new Planner();
   const { plan } = finish(planner, [1]);
-  assertEquals(planner.plan([2], () => MUCH, later(LONG_AFTER, 1000)), null);
-  while (planner.goOn(later(LONG_AFTER, 1000)));
-  assertStrictEquals(planner.plan([1], () => MUCH, later(LONG_AFTER, 1000)), plan);
+  assertEquals(planner.plan([2], () => LARGE, later(LONG_AFTER, 1000)), null);
+  while (planner.continuePlanning(later(LONG_AFTER, 1000)));
+  assertStrictEquals(planner.plan([1], () => LARGE, later(LONG_AFTER, 1000)), plan);
   assertEquals(planner.deadline(LONG_AFTER), NEVER);
 });
 
 Deno.test("changes within a few milliseconds of a plan are batched into one new plan", () => {
   const planner = new Planner();
-  const plan = planner.plan([1], () => SOME, NOW);
-  assertEquals(planner.plan([2], () => SOME, later(NOW, 1)), null);
-  assertEquals(planner.plan([3], () => SOME, later(NOW, 4)), null);
+  const plan = planner.plan([1], () => MEDIUM, NOW);
+  assertEquals(planner.plan([2], () => MEDIUM, later(NOW, 1)), null);
+  assertEquals(planner.plan([3], () => MEDIUM, later(NOW, 4)), null);
   const due = planner.deadline(later(NOW, 4));
   assertEquals(due, later(NOW, 5));
-  assert(planner.plan([3], () => SOME, due) !== plan);
+  assert(planner.plan([3], () => MEDIUM, due) !== plan);
   assertEquals(planner.deadline(due), NEVER);
 });
 
 Deno.test("an isolated change is planned immediately", () => {
   const planner = new Planner();
-  planner.plan([1], () => SOME, NOW);
-  assert(planner.plan([2], () => SOME, later(NOW, 5)) !== null);
+  planner.plan([1], () => MEDIUM, NOW);
+  assert(planner.plan([2], () => MEDIUM, later(NOW, 5)) !== null);
 });
 
 Deno.test("a small cluster is planned immediately after every change", () => {
   const planner = new Planner();
-  planner.plan([1], () => LITTLE, NOW);
-  assert(planner.plan([2], () => LITTLE, NOW) !== null);
+  planner.plan([1], () => SMALL, NOW);
+  assert(planner.plan([2], () => SMALL, NOW) !== null);
 });
 
 Deno.test("continuous changes are planned at a limited rate", () => {
@@ -106,7 +108,7 @@ Deno.test("continuous changes are planned at a limited rate", () => {
   let plans = 0;
   let last: Transition | null = null;
   for (let time = 0; time < 2000; time += 1) {
-    const plan = planner.plan([time], () => SOME, later(NOW, time));
+    const plan = planner.plan([time], () => MEDIUM, later(NOW, time));
     if (plan !== null && plan !== last) plans += 1;
     last = plan ?? last;
   }
@@ -118,7 +120,7 @@ Deno.test("the DC plans after each result, but not when an order begins", () => 
   const rig = Rig.settled({ nodes: 2, ...WEB });
   const [coordinator] = [...rig.daemons.values()].filter(({ node }) => node.lastPlan !== null);
   const made = new Set<Node["lastPlan"]>();
-  rig.ask(nodeName("n1"), { kind: "move", unit: unitName("web"), to: nodeName("n2") });
+  rig.sendRequest(nodeName("n1"), { kind: "move", unit: unitName("web"), to: nodeName("n2") });
   rig.until(() => {
     made.add(coordinator?.node.lastPlan ?? null);
     return false;

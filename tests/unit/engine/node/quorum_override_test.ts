@@ -2,23 +2,23 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { type NodeName, nodeName } from "../../../../src/model/mod.ts";
-import { clusterConfig, type Shape } from "../../../support/cluster_config.ts";
-import { Lossy } from "./lossy.ts";
+import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
+import { LossyRig } from "./lossy.ts";
 
 const [N1, N2, N3] = [nodeName("n1"), nodeName("n2"), nodeName("n3")];
 const [N4, N5] = [nodeName("n4"), nodeName("n5")];
 const FENCE = '[[fence]]\nname = "pdu"\nagent = "fence_test"\nmonitor = "off"';
 const ARBITER = '[arbiter]\nkind = "etcd"\nendpoints = ["http://10.0.0.9:2379"]';
-const THREE: Shape = { nodes: 3 };
-const WITNESS: Shape = { nodes: 3, node: { n3: ["witness = true"] } };
-const WITH_ARBITER: Shape = { nodes: 2, more: [ARBITER] };
+const THREE: ClusterShape = { nodes: 3 };
+const WITNESS: ClusterShape = { nodes: 3, node: { n3: ["witness = true"] } };
+const WITH_ARBITER: ClusterShape = { nodes: 2, more: [ARBITER] };
 
 /** All hosts lose power, the arbiter becomes unreachable, and only `returning` boot again. */
-function afterPowerLoss(shape: Shape, returning = [N1], uptime = 2100): Lossy {
-  const rig = Lossy.started(clusterConfig({ groups: ["web: vip nginx"], ...shape }), 5000);
+function afterPowerLoss(shape: ClusterShape, returning = [N1], uptime = 2100): LossyRig {
+  const rig = LossyRig.started(clusterConfig({ groups: ["web: vip nginx"], ...shape }), 5000);
   for (const name of rig.names) {
     rig.crash(name);
-    rig.outside.arbiter.unreachedBy.add(name);
+    rig.external.arbiter.unreachableFrom.add(name);
   }
   rig.run(20_000);
   for (const name of returning) rig.start(name);
@@ -27,30 +27,30 @@ function afterPowerLoss(shape: Shape, returning = [N1], uptime = 2100): Lossy {
   return rig;
 }
 
-const absent = (rig: Lossy): NodeName[] => rig.names.filter((name) => !rig.daemons.has(name));
+const absent = (rig: LossyRig): NodeName[] => rig.names.filter((name) => !rig.daemons.has(name));
 
-const override = (rig: Lossy, nodes = absent(rig), on = N1): string | null =>
-  rig.ask(on, { kind: "overrideQuorum", nodes });
+const override = (rig: LossyRig, nodes = absent(rig), on = N1): string | null =>
+  rig.sendRequest(on, { kind: "overrideQuorum", nodes });
 
-function overridden(shape: Shape, returning = [N1]): Lossy {
+function overridden(shape: ClusterShape, returning = [N1]): LossyRig {
   const rig = afterPowerLoss(shape, returning);
   assertEquals(override(rig), null);
   rig.run(1000);
-  assertEquals(rig.holders("nginx").length, 1);
+  assertEquals(rig.activeNodesOf("nginx").length, 1);
   rig.steps.length = 0;
   return rig;
 }
 
-const quorumOf = (rig: Lossy, name = N1) => rig.daemons.get(name)!.node.snapshot(rig.now).quorum;
+const quorumOf = (rig: LossyRig, name = N1) => rig.daemons.get(name)!.node.snapshot(rig.now).quorum;
 
-function assertUndisturbed(rig: Lossy): void {
+function assertUndisturbed(rig: LossyRig): void {
   const actions = rig.names.flatMap((name) => rig.effects(name, "runAgent"))
     .map(({ operation }) => operation.action);
   assertEquals(actions.filter((action) => action === "stop" || action === "start"), []);
-  assertEquals(rig.holders("nginx").length, 1);
+  assertEquals(rig.activeNodesOf("nginx").length, 1);
 }
 
-function restart(rig: Lossy, name = N1): void {
+function restart(rig: LossyRig, name = N1): void {
   rig.kill(name);
   rig.run(300);
   rig.start(name);
@@ -59,7 +59,7 @@ function restart(rig: Lossy, name = N1): void {
 const SHAPES = { "three nodes": THREE, "a witness": WITNESS, "an arbiter": WITH_ARBITER };
 
 for (const [name, base] of Object.entries(SHAPES)) {
-  const variants: Readonly<Record<string, Shape>> = {
+  const variants: Readonly<Record<string, ClusterShape>> = {
     "no fencing": base,
     "fencing": { ...base, more: [...base.more ?? [], FENCE] },
     "wait_for_all": { ...base, cluster: ["wait_for_all = true"] },
@@ -89,7 +89,9 @@ for (const [name, base] of Object.entries(SHAPES)) {
 
 Deno.test("confirmations alone do not override quorum", () => {
   const rig = afterPowerLoss(THREE);
-  for (const node of [N2, N3]) assertEquals(rig.ask(N1, { kind: "fenceConfirm", node }), null);
+  for (const node of [N2, N3]) {
+    assertEquals(rig.sendRequest(N1, { kind: "fenceConfirm", node }), null);
+  }
   rig.run(20_000);
   assertEquals(rig.runsOn(N1), []);
   assertEquals(quorumOf(rig), { held: false, votes: 1, of: 3, waitsFor: [] });
@@ -101,7 +103,7 @@ Deno.test("an override must name every unreachable node, but a witness only for 
   assertMatch(override(rig, [N3]) ?? "", /must also name n2/);
   assertEquals(override(rig, [N2]), null);
   rig.run(1000);
-  assertEquals(rig.holders("nginx"), [N1]);
+  assertEquals(rig.activeNodesOf("nginx"), [N1]);
   const heavy = afterPowerLoss({ nodes: 3, node: { n3: ["witness = true", "votes = 2"] } });
   assertMatch(override(heavy, [N2]) ?? "", /must also name n3/);
 });
@@ -118,9 +120,9 @@ Deno.test("an override is refused while a named node may be running", () => {
   assertMatch(override(oneWay, [N2, N3]) ?? "", /n2 .* sends heartbeats but does not receive/);
 
   const split = afterPowerLoss(WITH_ARBITER, [N2]);
-  split.outside.arbiter.mend();
+  split.external.arbiter.repair();
   split.run(20_000);
-  split.cutBoth(N1, N2);
+  split.partition(N1, N2);
   split.start(N1);
   split.run(10_000);
   assertMatch(override(split, [N2]) ?? "", /n2 has the arbiter's vote/);
@@ -132,7 +134,7 @@ Deno.test("an override is refused while a named node may be running", () => {
 
 Deno.test("an override ends when the arbiter returns", () => {
   const rig = overridden(WITH_ARBITER);
-  rig.outside.arbiter.mend();
+  rig.external.arbiter.repair();
   rig.run(20_000);
   assertEquals(quorumOf(rig).override, undefined);
   assertUndisturbed(rig);
@@ -143,7 +145,7 @@ Deno.test("a peer of the overriding node keeps its resources if it reaches the r
   rig.loses = (from, to) => from !== N1 && to === N2;
   for (const name of absent(rig)) rig.start(name);
   rig.run(800);
-  assertEquals([quorumOf(rig).override, rig.holders("nginx")], [undefined, [N2]]);
+  assertEquals([quorumOf(rig).override, rig.activeNodesOf("nginx")], [undefined, [N2]]);
   rig.loses = () => false;
   rig.run(5000);
   assertUndisturbed(rig);
@@ -153,13 +155,13 @@ Deno.test("an override does not resume if quorum returns and is lost again", () 
   const rig = overridden(THREE);
   rig.start(N2);
   rig.run(1000);
-  const doubles = rig.doubles(() => {
-    for (const peer of [N2, N3]) rig.cutBoth(N1, peer);
+  const doubles = rig.splitBrainsDuring(() => {
+    for (const peer of [N2, N3]) rig.partition(N1, peer);
     restart(rig);
     rig.start(N3);
     rig.run(20_000);
   });
-  assertEquals([doubles, rig.runsOn(N1), rig.holders("nginx").length], [[], [], 1]);
+  assertEquals([doubles, rig.runsOn(N1), rig.activeNodesOf("nginx").length], [[], [], 1]);
 });
 
 Deno.test("a returning node that does not restore quorum removes only its own vote from the override", () => {
@@ -174,9 +176,9 @@ Deno.test("a returning node that does not restore quorum removes only its own vo
 });
 
 Deno.test("a reboot, a clean shutdown and a long stall end an override", () => {
-  const ends: readonly ((rig: Lossy) => void)[] = [
+  const ends: readonly ((rig: LossyRig) => void)[] = [
     (rig) => rig.crash(N1),
-    (rig) => rig.tell(N1, { kind: "leave" }),
+    (rig) => rig.sendInput(N1, { kind: "leave" }),
     (rig) => rig.pause(N1),
   ];
   for (const end of ends) {
@@ -196,18 +198,18 @@ Deno.test("a peer of the overriding node runs resources only while it has that n
     assertEquals(override(rig), null);
     if (isConcurrent) assertEquals(override(rig, absent(rig), N2), null);
     rig.run(3000);
-    assertEquals(rig.holders("nginx"), [N2]);
+    assertEquals(rig.activeNodesOf("nginx"), [N2]);
     rig.steps.length = 0;
     for (const name of [N1, N2]) {
       restart(rig, name);
       rig.run(10_000);
     }
     assertUndisturbed(rig);
-    const doubles = rig.doubles(() => {
-      rig.cutBoth(N1, N2);
+    const doubles = rig.splitBrainsDuring(() => {
+      rig.partition(N1, N2);
       rig.run(20_000);
     });
-    assertEquals([doubles, rig.holders("nginx"), quorumOf(rig, N2).held], [[], [N1], false]);
+    assertEquals([doubles, rig.activeNodesOf("nginx"), quorumOf(rig, N2).held], [[], [N1], false]);
   }
 });
 
@@ -215,23 +217,23 @@ Deno.test("a DC cannot use overridden votes to declare a peer of the overriding 
   const rig = afterPowerLoss({ nodes: 7, groups: ["web: vip prefer n2"] }, [N1, N2, N3], 6000);
   assertEquals(override(rig, absent(rig), N3), null);
   rig.run(3000);
-  assertEquals([rig.leader, rig.holders("vip")], [N1, [N2]]);
-  const doubles = rig.doubles(() => {
+  assertEquals([rig.leader, rig.activeNodesOf("vip")], [N1, [N2]]);
+  const doubles = rig.splitBrainsDuring(() => {
     rig.loses = (from, to) => [from, to].includes(N1) && [from, to].includes(N2);
     rig.run(20_000);
   });
-  assertEquals([doubles, rig.holders("vip")], [[], [N2]]);
+  assertEquals([doubles, rig.activeNodesOf("vip")], [[], [N2]]);
 });
 
 Deno.test("contact with a separate majority ends the override and the split brain", () => {
   const rig = overridden(THREE);
-  const mends = [N2, N3].map((peer) => rig.cutBoth(N1, peer));
+  const repairs = [N2, N3].map((peer) => rig.partition(N1, peer));
   for (const name of [N2, N3]) rig.start(name);
   rig.run(10_000);
-  assertEquals(rig.holders("nginx").length, 2);
-  for (const mend of mends) mend();
+  assertEquals(rig.activeNodesOf("nginx").length, 2);
+  for (const repair of repairs) repair();
   rig.run(5000);
-  assertEquals([rig.holders("nginx").length, quorumOf(rig).override], [1, undefined]);
+  assertEquals([rig.activeNodesOf("nginx").length, quorumOf(rig).override], [1, undefined]);
   assert(rig.reports(N1).some((event) => event.kind === "quorumOverride" && !event.nodes.length));
 });
 

@@ -10,7 +10,7 @@ import {
 import type { Request } from "../../../../src/engine/node/mod.ts";
 import { renderMetrics } from "../../../../src/views/status/metrics/metrics.ts";
 import { alertOf, nagios, type StatusDocument } from "../../../../src/views/status/mod.ts";
-import type { Shape } from "../../../support/cluster_config.ts";
+import type { ClusterShape } from "../../../support/cluster_config.ts";
 import { documentOf, n1, n2, web } from "../../views/status/documents.ts";
 import { Rig, WEB } from "./rig.ts";
 
@@ -37,7 +37,7 @@ function verify(rig: Rig): Rig {
   return rig;
 }
 
-function cluster(shape: Partial<Shape>, ...broken: readonly NodeName[]): Rig {
+function cluster(shape: Partial<ClusterShape>, ...broken: readonly NodeName[]): Rig {
   const rig = Rig.settled({ nodes: 2, ...WEB, ...shape });
   for (const node of broken) rig.readiness.breakOn(node, "nginx");
   return verify(rig);
@@ -45,7 +45,7 @@ function cluster(shape: Partial<Shape>, ...broken: readonly NodeName[]): Rig {
 
 function command(rig: Rig, request: Request, node: NodeName = n1): string {
   rig.steps.length = 0;
-  rig.tell(node, { kind: "request", id: 7, request, confirm: true, wall: rig.now });
+  rig.sendInput(node, { kind: "request", id: 7, request, confirm: true, wall: rig.now });
   rig.run(5000);
   const [reply] = rig.effects(node, "reply");
   assert(reply !== undefined);
@@ -76,7 +76,7 @@ Deno.test("readiness: an unchanged result sends no report", () => {
   const rig = cluster({}, n2);
   rig.steps.length = 0;
   assertEquals(verify(rig).effects(n2, "verifyReadiness").length, 1);
-  assertEquals(rig.effects(n2, "send").filter(({ says }) => says === "report"), []);
+  assertEquals(rig.effects(n2, "send").filter(({ messageKind }) => messageKind === "report"), []);
 });
 
 for (const request of [MOVE, { ...MOVE, to: null }, STANDBY, BAN]) {
@@ -105,7 +105,7 @@ Deno.test("readiness: a pending or unsupported verification neither warns nor re
   for (const verifying of [[n1], [n1, n2]]) {
     const rig = Rig.settled({ nodes: 2, ...WEB });
     rig.readiness.duration = 60_000;
-    for (const node of verifying) rig.tell(node, { kind: "readinessDue" });
+    for (const node of verifying) rig.sendInput(node, { kind: "readinessDue" });
     assertEquals([command(rig, STANDBY), rig.runsOn(n2)], ["accepted", ALL]);
     assertEquals(nagios(status(rig)).code, 0);
   }
@@ -194,7 +194,7 @@ Deno.test("readiness: an active node without a carrier fails over to an unready 
 
 const banned = (name: string): string =>
   `[[location]]\nresource = "${name}"\nnode = "n2"\nscore = "-INFINITY"`;
-const NO_ALARM: Readonly<Record<string, Partial<Shape>>> = {
+const NO_ALARM: Readonly<Record<string, Partial<ClusterShape>>> = {
   "a witness": { nodes: 3, node: { n2: ["witness = true"] } },
   "a banned node": { more: [banned("web")] },
   "a ban through a colocation": { ...COLOCATED, more: [...COLOCATED.more, banned("front")] },

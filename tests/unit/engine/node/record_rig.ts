@@ -2,8 +2,8 @@
 import type { ClusterConfig, NodeName } from "../../../../src/model/mod.ts";
 import { nodeName } from "../../../../src/model/mod.ts";
 import type { Effect, Request, Snapshot } from "../../../../src/engine/node/mod.ts";
-import { clusterConfig, type Shape } from "../../../support/cluster_config.ts";
-import { Lossy } from "./lossy.ts";
+import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
+import { LossyRig } from "./lossy.ts";
 
 export const [n1, n2, n3] = [nodeName("n1"), nodeName("n2"), nodeName("n3")];
 export const FULL = "No space left on device";
@@ -13,11 +13,11 @@ export const FENCING = [
 ];
 
 /** The group `db` prefers n1. */
-export const configOf = (shape: Shape): ClusterConfig =>
+export const configOf = (shape: ClusterShape): ClusterConfig =>
   clusterConfig({ groups: ["db: postgres prefer n1"], ...shape });
 
-export class RecordRig extends Lossy {
-  static of(shape: Shape): RecordRig {
+export class RecordRig extends LossyRig {
+  static of(shape: ClusterShape): RecordRig {
     const rig = new RecordRig(configOf(shape));
     rig.startAll(...rig.names);
     return rig;
@@ -35,7 +35,7 @@ export class RecordRig extends Lossy {
 
   shutDown(...names: readonly NodeName[]): void {
     for (const name of names) {
-      this.tell(name, { kind: "leave" });
+      this.sendInput(name, { kind: "leave" });
       this.run(3000);
     }
   }
@@ -50,7 +50,7 @@ export class RecordRig extends Lossy {
   command(name: NodeName, request: Request): Effect & { kind: "reply" } {
     const id = this.steps.length;
     const reply = () => this.effects(name, "reply").find((effect) => effect.id === id);
-    this.tell(name, { kind: "request", id, request, confirm: true, wall: this.now });
+    this.sendInput(name, { kind: "request", id, request, confirm: true, wall: this.now });
     for (let waited = 0; waited < 10_000 && reply() === undefined; waited += 50) this.run(50);
     return reply()!;
   }
@@ -66,6 +66,6 @@ export class RecordRig extends Lossy {
   }
 
   get active(): readonly NodeName[] {
-    return this.holders("postgres");
+    return this.activeNodesOf("postgres");
   }
 }

@@ -3,18 +3,18 @@
  */
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
-import { type NodeName, nodeName, REQUEST_BYTES } from "../../../../src/model/mod.ts";
+import { MAX_REQUEST_BYTES, type NodeName, nodeName } from "../../../../src/model/mod.ts";
 import { COMMITTED } from "../../../../src/engine/reconfiguration/records.ts";
 import { warnOfRevisions } from "../../../../src/views/status/warnings/revisions.ts";
-import { KEYS } from "../../../sim/cluster.ts";
-import { textOf } from "../../../sim/given_file.ts";
-import { Cast } from "./config_cast.ts";
+import { TEST_KEYS } from "../../../sim/cluster.ts";
+import { configTextOf } from "../../../sim/given_file.ts";
+import { ReconfigurationRig } from "./config_cast.ts";
 import { WEB } from "./rig.ts";
-import { Story } from "./transaction_story.ts";
+import { TransactionRig } from "./transaction_story.ts";
 
 const [n1, n2, n3] = [nodeName("n1"), nodeName("n2"), nodeName("n3")];
 
-class Rollout extends Story {
+class Rollout extends TransactionRig {
   /** Returns a file that needs no joint consensus, so each node activates it immediately. */
   override file(version: number) {
     const { config } = this.rig;
@@ -37,8 +37,14 @@ class Rollout extends Story {
 
   reloadWithComment(name: NodeName, comment: string): void {
     const config = this.file(1);
-    const text = textOf(config) + comment;
-    this.rig.tell(name, { kind: "reconfigure", config, keys: KEYS, agents: new Map(), text });
+    const text = configTextOf(config) + comment;
+    this.rig.sendInput(name, {
+      kind: "reconfigure",
+      config,
+      keys: TEST_KEYS,
+      agents: new Map(),
+      text,
+    });
     this.rig.run(2000);
   }
 
@@ -150,11 +156,11 @@ Deno.test("a file that is reloaded without quorum is committed when quorum retur
 
 Deno.test("a full disk delays the commit but not the reload", () => {
   const story = new Rollout();
-  story.rig.host(n2).disk.refuses = "no space left on device";
+  story.rig.host(n2).disk.writeError = "no space left on device";
   story.reload(1, n1, n2, n3);
   assertEquals([story.numbers, story.committed()], [[2, 2, 2], undefined]);
   assertMatch(story.warnings(), /not committed.* n2 .*no space left on device$/);
-  story.rig.host(n2).disk.refuses = null;
+  story.rig.host(n2).disk.writeError = null;
   story.rig.run(35_000);
   assertEquals([story.committed(n2), story.warnings()], [2, ""]);
 });
@@ -168,7 +174,7 @@ Deno.test("files that differ in a comment are kept, and the status reports them"
 
 Deno.test("a file that is too large is loaded, and the status reports it", () => {
   const story = new Rollout(2);
-  for (const name of [n1, n2]) story.reloadWithComment(name, "#\n".repeat(REQUEST_BYTES / 2));
+  for (const name of [n1, n2]) story.reloadWithComment(name, "#\n".repeat(MAX_REQUEST_BYTES / 2));
   assertEquals([story.numbers, story.committed()], [[2, 2], undefined]);
   assertMatch(story.warnings(), /not committed.* too large/);
 });
@@ -185,18 +191,18 @@ Deno.test("a transaction logs no mismatch, but a reload on one node does", () =>
 });
 
 Deno.test("adding a third vote while the peer is offline causes a warning until the peer has the change", () => {
-  const cast = new Cast(
+  const cluster = new ReconfigurationRig(
     { ...WEB, nodes: 3 },
     2,
     (all) => ({ ...all, nodes: all.nodes.slice(0, 2) }),
   );
-  const { rig, config } = cast;
+  const { rig, config } = cluster;
   const warnings = (name: NodeName) =>
     warnOfRevisions(rig.daemons.get(name)!.node.snapshot(rig.now)).map(({ text }) => text).join();
-  rig.tell(n2, { kind: "leave" });
+  rig.sendInput(n2, { kind: "leave" });
   rig.run(3000);
   rig.start(n3);
-  cast.reload(config, n1);
+  cluster.reload(config, n1);
   rig.run(5000);
   rig.kill(n1);
   rig.start(n1);

@@ -2,11 +2,11 @@
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { resourceId } from "../../../../src/model/mod.ts";
-import { clusterConfig, type Shape } from "../../../support/cluster_config.ts";
-import { exited } from "../../../sim/world.ts";
+import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
+import { exitOutcome } from "../../../sim/world.ts";
 import { n1, n2, ServiceRig } from "./service_rig.ts";
 
-const shape = (name: string, node: string): Shape => ({
+const shape = (name: string, node: string): ClusterShape => ({
   nodes: 2,
   groups: [`data: disk ${name} app prefer ${node}`],
   resource: { [name]: ['agent = "ocf:heartbeat:Dummy"', 'params = { state = "/run/db" }'] },
@@ -17,14 +17,14 @@ Deno.test("a renamed resource keeps running, in any order of the nodes' reloads"
     for (const order of [[n1, n2], [n2, n1]]) {
       for (const maintenance of [false, true]) {
         const rig = new ServiceRig(shape("db", active)).boot();
-        rig.ask(n1, { kind: "maintenance", node: null, on: maintenance });
+        rig.sendRequest(n1, { kind: "maintenance", node: null, on: maintenance });
         rig.during(1000);
         rig.host(active).running.add(resourceId("pg"));
         const actions = order.flatMap((name) => {
           rig.reload(name, clusterConfig(shape("pg", active)));
           return rig.during(5000);
         });
-        rig.ask(n1, { kind: "maintenance", node: null, on: false });
+        rig.sendRequest(n1, { kind: "maintenance", node: null, on: false });
         const context = JSON.stringify({ active, order, maintenance });
         assertEquals([...actions, ...rig.during(15_000)], [], context);
       }
@@ -36,7 +36,7 @@ Deno.test("if the agent does not find the service under the new name, the old na
   const rig = new ServiceRig(shape("db", n1)).boot();
   rig.agent = (node, { action, resource }) =>
     action === "start" && resource.id === "pg" && rig.runsOn(node).includes("db")
-      ? exited(1)
+      ? exitOutcome(1)
       : null;
   for (const name of rig.names) rig.reload(name, clusterConfig(shape("pg", n1)));
   const actions = rig.during(5000).filter((action) => / (db|pg) /.test(action));

@@ -3,29 +3,36 @@ import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import { nodeName } from "../../../../src/model/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
-import { Lossy } from "./lossy.ts";
+import { LossyRig } from "./lossy.ts";
 import { Rig } from "./rig.ts";
 
 const [N1, N2, N3] = [nodeName("n1"), nodeName("n2"), nodeName("n3")];
 const alone = Array.from({ length: 20 }, (_, index) => `r${index}`);
 const config = (nodes: number) => clusterConfig({ nodes, alone, defaults: ['monitor = "off"'] });
 
-const wholeReports = (rig: Rig, name = N1) =>
-  rig.said(name).filter((message) => message.kind === "report" && message.base === 0).length;
+const fullReports = (rig: Rig, name = N1) =>
+  rig.messagesSentBy(name).filter((message) => message.kind === "report" && message.base === 0)
+    .length;
 
 const setAttribute = (rig: Rig, value: number) =>
-  rig.ask(N1, { kind: "attribute", node: N1, name: "a", value: `${value}`, scope: "reboot" });
+  rig.sendRequest(N1, {
+    kind: "attribute",
+    node: N1,
+    name: "a",
+    value: `${value}`,
+    scope: "reboot",
+  });
 
 /** n2 misses one partial report of n1, while `delay` milliseconds of later ones wait in its queue. */
-function missOneReport(delay: number, isAnswerLost = false): Lossy {
-  const rig = Lossy.started(config(2), 3000);
-  rig.network.carry = (from) => [from === N1 ? delay : 1];
+function missOneReport(delay: number, isAnswerLost = false): LossyRig {
+  const rig = LossyRig.started(config(2), 3000);
+  rig.network.deliveryDelays = (from) => [from === N1 ? delay : 1];
   rig.run(1000);
   rig.steps.length = 0;
-  rig.network.carry = (from) => from === N1 ? [] : [1];
+  rig.network.deliveryDelays = (from) => from === N1 ? [] : [1];
   setAttribute(rig, 0);
-  rig.network.carry = (from) => {
-    const isAnswer = from === N1 && isAnswerLost && wholeReports(rig) === 1;
+  rig.network.deliveryDelays = (from) => {
+    const isAnswer = from === N1 && isAnswerLost && fullReports(rig) === 1;
     const isSameStep = rig.steps.at(-1)?.effects.filter(({ kind }) => kind === "send").length! > 2;
     return isAnswer && isSameStep ? [] : [from === N1 ? delay : 1];
   };
@@ -38,24 +45,25 @@ function missOneReport(delay: number, isAnswerLost = false): Lossy {
 }
 
 const attributeOnN2 = (rig: Rig) =>
-  rig.daemons.get(N2)!.node.picture(rig.now).nodes.find(({ name }) => name === N1)?.attributes.a;
+  rig.daemons.get(N2)!.node.clusterState(rig.now).nodes.find(({ name }) => name === N1)?.attributes
+    .a;
 
 Deno.test("report requests that were sent while a full report was in transit are not answered again", () => {
   const rig = missOneReport(250);
-  assert(rig.said(N2).filter(({ kind }) => kind === "want").length > 2);
-  assertEquals([wholeReports(rig), attributeOnN2(rig)], [1, "30"]);
+  assert(rig.messagesSentBy(N2).filter(({ kind }) => kind === "want").length > 2);
+  assertEquals([fullReports(rig), attributeOnN2(rig)], [1, "30"]);
 });
 
 Deno.test("a lost full report is sent again", () => {
   const rig = missOneReport(250, true);
-  assertEquals([wholeReports(rig), attributeOnN2(rig)], [2, "30"]);
+  assertEquals([fullReports(rig), attributeOnN2(rig)], [2, "30"]);
 });
 
 Deno.test("a node sends no report before a peer can accept it", () => {
   const rig = new Rig(config(3));
   rig.start(N1);
   rig.run(3000);
-  assertEquals(new Set(rig.said(N1).map(({ kind }) => kind)), new Set(["keepalive"]));
+  assertEquals(new Set(rig.messagesSentBy(N1).map(({ kind }) => kind)), new Set(["keepalive"]));
   rig.start(N2);
   rig.start(N3);
   rig.run(3000);

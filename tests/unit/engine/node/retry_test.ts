@@ -6,24 +6,24 @@ import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import type { Outcome } from "../../../../src/engine/executor/mod.ts";
 import type { NodeName } from "../../../../src/model/mod.ts";
-import { clusterConfig, type Shape } from "../../../support/cluster_config.ts";
-import { exited } from "../../../sim/world.ts";
+import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
+import { exitOutcome } from "../../../sim/world.ts";
 import { MINUTE, n1, n2, ServiceRig } from "./service_rig.ts";
 
 const AGENT = 'agent = "ocf:heartbeat:Dummy"';
-const WEB: Shape = {
+const WEB: ClusterShape = {
   nodes: 2,
   groups: ["web: vip nginx prefer n1"],
   resource: { vip: ['agent = "hb:vip"', 'params = { address = "10.0.0.9/24" }'] },
 };
-const LONE: Shape = { nodes: 2, groups: ["web: nginx prefer n1"] };
+const LONE: ClusterShape = { nodes: 2, groups: ["web: nginx prefer n1"] };
 const MISSING: Outcome = { kind: "notSpawned", why: "the agent does not exist" };
 
 function failOn(
   rig: ServiceRig,
   nodes: readonly NodeName[],
   action = "start",
-  outcome = exited(1),
+  outcome = exitOutcome(1),
 ) {
   rig.agent = (node, operation) =>
     nodes.includes(node) && operation.resource.id === "nginx" && operation.action === action
@@ -32,7 +32,7 @@ function failOn(
   return rig;
 }
 
-const failing = (shape: Shape) => failOn(new ServiceRig(shape), [n1, n2]).boot();
+const failing = (shape: ClusterShape) => failOn(new ServiceRig(shape), [n1, n2]).boot();
 const starts = (actions: readonly string[]) => actions.filter((one) => /^start nginx/.test(one));
 
 Deno.test("a resource that has failed on all nodes starts on whichever is repaired", () => {
@@ -75,7 +75,7 @@ Deno.test("retry_failed = false, on_fail and a ban each prevent retries", () => 
   const onFail = [AGENT, '[[resource.operation]]\nname = "start"\non_fail = "stop"'];
   const banned = failing(LONE);
   const scope = { nodes: [n1, n2], except: false, promoted: false };
-  assertEquals(banned.ask(n1, { kind: "ban", name: "web", id: "both", ...scope }), null);
+  assertEquals(banned.sendRequest(n1, { kind: "ban", name: "web", id: "both", ...scope }), null);
   banned.during(500);
   for (
     const rig of [
@@ -92,7 +92,7 @@ Deno.test("retry_failed = false, on_fail and a ban each prevent retries", () => 
 Deno.test("a failed stop stays blocked after failure_timeout and a new definition", () => {
   const shape = { ...LONE, defaults: ['failure_timeout = "5s"'] };
   const rig = failOn(new ServiceRig(shape).boot(), [n1], "stop", MISSING);
-  rig.ask(n1, { kind: "standby", node: n1, on: true });
+  rig.sendRequest(n1, { kind: "standby", node: n1, on: true });
   rig.during(1000);
   const changed = { ...shape, resource: { nginx: [AGENT, 'params = { fake = "1" }'] } };
   for (const name of rig.names) rig.reload(name, clusterConfig(changed));
@@ -121,10 +121,12 @@ Deno.test("a new definition clears the failures, also if it arrives while the da
 });
 
 Deno.test("a failed probe is repeated instead of a start, until the agent works", () => {
-  const rig = failOn(new ServiceRig(LONE), [n1, n2], "probe", exited(5)).boot();
+  const rig = failOn(new ServiceRig(LONE), [n1, n2], "probe", exitOutcome(5)).boot();
   assertEquals(rig.during(5 * MINUTE), []);
   assertMatch(rig.nagios(), /probe returned "not installed", next attempt at/);
-  assertEquals(failOn(rig, [n1], "probe", exited(5)).during(MINUTE + 1000), ["start nginx n2"]);
+  assertEquals(failOn(rig, [n1], "probe", exitOutcome(5)).during(MINUTE + 1000), [
+    "start nginx n2",
+  ]);
 });
 
 Deno.test("a failed start triggers a verification, so that its repair clears the ban", () => {
@@ -157,7 +159,7 @@ Deno.test("a verification that passes again clears the standby's failed probe", 
 Deno.test("a service that failed to start without its virtual IP starts when the carrier returns", () => {
   const rig = failing(WEB);
   const setCarrier = (node: NodeName, value: string | null) =>
-    rig.ask(node, { kind: "attribute", node, name: "cable-vip", value, scope: "reboot" });
+    rig.sendRequest(node, { kind: "attribute", node, name: "cable-vip", value, scope: "reboot" });
   for (const node of [n1, n2]) setCarrier(node, "out");
   // The next retry is half a minute away.
   rig.during(1.5 * MINUTE);

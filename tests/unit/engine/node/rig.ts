@@ -3,11 +3,11 @@ import { Random } from "../../../../src/base/mod.ts";
 import type { ClusterConfig, Event, Instant, NodeName } from "../../../../src/model/mod.ts";
 import type { Effect, Input, Request } from "../../../../src/engine/node/mod.ts";
 import type { Message } from "../../../../src/engine/wire/mod.ts";
-import { clusterConfig, type Shape } from "../../../support/cluster_config.ts";
-import { Cluster, type Daemon, KEYS } from "../../../sim/cluster.ts";
-import { Stranger } from "../../../sim/stranger.ts";
+import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
+import { SimulatedCluster, type SimulatedDaemon, TEST_KEYS } from "../../../sim/cluster.ts";
+import { MessageSniffer } from "../../../sim/stranger.ts";
 
-export interface Step {
+export interface RecordedStep {
   readonly name: NodeName;
   readonly input: Input;
   readonly now: Instant;
@@ -15,25 +15,25 @@ export interface Step {
 }
 
 /** Start and stop take at most 50 ms, a datagram at most 1 ms. */
-const TEMPER = { slowestStart: 50, slowestStop: 50, startFails: 0 };
-const WEATHER = { loss: 0, doubling: 0, slowest: 1 };
+const AGENT_TIMING = { slowestStart: 50, slowestStop: 50, startFails: 0 };
+const RELIABLE_NETWORK = { loss: 0, doubling: 0, slowest: 1 };
 
 /** A group of two resources that prefers n1. */
-export const WEB: Omit<Shape, "nodes"> = {
+export const WEB: Omit<ClusterShape, "nodes"> = {
   groups: ["web: vip nginx prefer n1"],
   defaults: ['monitor = "1s"', "migration_threshold = 1"],
 };
 
-export class Rig extends Cluster {
-  readonly steps: Step[] = [];
-  readonly #watched = new WeakSet<Daemon>();
+export class Rig extends SimulatedCluster {
+  readonly steps: RecordedStep[] = [];
+  readonly #watched = new WeakSet<SimulatedDaemon>();
 
-  constructor(config: ClusterConfig, seed = 1, temper = TEMPER) {
-    super(config, new Random(seed), WEATHER, temper);
+  constructor(config: ClusterConfig, seed = 1, temper = AGENT_TIMING) {
+    super(config, new Random(seed), RELIABLE_NETWORK, temper);
   }
 
   /** Starts all nodes, and runs the cluster for three seconds. */
-  static settled(shape: Shape, seed = 1): Rig {
+  static settled(shape: ClusterShape, seed = 1): Rig {
     const rig = new Rig(clusterConfig(shape), seed);
     for (const name of rig.names) rig.start(name);
     rig.run(3000);
@@ -41,7 +41,7 @@ export class Rig extends Cluster {
     return rig;
   }
 
-  override give(name: NodeName, daemon: Daemon, input: Input): void {
+  override deliver(name: NodeName, daemon: SimulatedDaemon, input: Input): void {
     if (!this.#watched.has(daemon)) {
       this.#watched.add(daemon);
       const step = daemon.node.step.bind(daemon.node);
@@ -51,20 +51,20 @@ export class Rig extends Cluster {
         return effects;
       };
     }
-    super.give(name, daemon, input);
+    super.deliver(name, daemon, input);
   }
 
   /** Delivers an input to the daemon on the node `name`. */
-  tell(name: NodeName, input: Input): void {
+  sendInput(name: NodeName, input: Input): void {
     const daemon = this.daemons.get(name);
     if (daemon === undefined) throw new Error(`no daemon on ${name}`);
-    this.give(name, daemon, input);
+    this.deliver(name, daemon, input);
   }
 
   /** Submits a request. Returns null if it is accepted, or else the reason for the refusal. */
-  ask(name: NodeName, request: Request, by?: string): string | null {
+  sendRequest(name: NodeName, request: Request, by?: string): string | null {
     const who = by === undefined ? {} : { by };
-    this.tell(name, { kind: "request", id: 1, request, ...who, wall: this.now });
+    this.sendInput(name, { kind: "request", id: 1, request, ...who, wall: this.now });
     const reply = this.steps.at(-1)?.effects.find(({ kind }) => kind === "reply");
     if (reply?.kind !== "reply") throw new Error("no reply");
     return reply.problem;
@@ -88,8 +88,8 @@ export class Rig extends Cluster {
   }
 
   /** Returns the messages that a node has sent, decoded from its datagrams. */
-  said(name: NodeName, keys = KEYS): readonly Message[] {
-    const stranger = new Stranger(keys);
+  messagesSentBy(name: NodeName, keys = TEST_KEYS): readonly Message[] {
+    const stranger = new MessageSniffer(keys);
     return this.effects(name, "send").flatMap(({ datagram }) =>
       stranger.read(datagram)?.message ?? []
     );
@@ -99,9 +99,9 @@ export class Rig extends Cluster {
    * Runs the cluster in 1 ms steps until `condition` is true. Returns the elapsed time, or null
    * after `timeout`.
    */
-  until(holds: () => boolean, longest: number): number | null {
-    for (let waited = 0; waited <= longest; waited += 1) {
-      if (holds()) return waited;
+  until(condition: () => boolean, timeout: number): number | null {
+    for (let waited = 0; waited <= timeout; waited += 1) {
+      if (condition()) return waited;
       this.run(1);
     }
     return null;

@@ -9,15 +9,15 @@ import type { NodeName } from "../../../../src/model/mod.ts";
 import { Node } from "../../../../src/engine/node/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
 import { HostClock } from "../../../sim/clock.ts";
-import { KEYS, randomOf, RELEASE } from "../../../sim/cluster.ts";
-import { Host } from "../../../sim/world.ts";
-import { Lossy } from "./lossy.ts";
+import { CURRENT_RELEASE, randomForGeneration, TEST_KEYS } from "../../../sim/cluster.ts";
+import { SimulatedHost } from "../../../sim/world.ts";
+import { LossyRig } from "./lossy.ts";
 
-const TEMPER = { slowestStart: 50, slowestStop: 50, startFails: 0 };
+const AGENT_TIMING = { slowestStart: 50, slowestStop: 50, startFails: 0 };
 
-const started = () => Lossy.started(clusterConfig({ nodes: 3, groups: ["web: vip"] }), 4000);
+const started = () => LossyRig.started(clusterConfig({ nodes: 3, groups: ["web: vip"] }), 4000);
 
-const life = (rig: Lossy, name: NodeName, generation: number, boot: string) =>
+const createNode = (rig: LossyRig, name: NodeName, generation: number, boot: string) =>
   new Node({
     text: "",
     config: rig.config,
@@ -25,14 +25,14 @@ const life = (rig: Lossy, name: NodeName, generation: number, boot: string) =>
     next: null,
     self: name,
     generation,
-    keys: KEYS,
-    release: RELEASE,
+    keys: TEST_KEYS,
+    release: CURRENT_RELEASE,
     saved: null,
     lease: null,
     boot,
     agents: new Map(),
     processors: 2,
-    random: randomOf(name, generation),
+    random: randomForGeneration(name, generation),
     now: rig.host(name).clock.at(1000 as never),
     wall: 1000,
   });
@@ -50,86 +50,86 @@ const daemonOf = (node: Node) => ({
  * Adds a second host that receives the same datagrams as the node `name`, and sends under that
  * name.
  */
-function join(rig: Lossy, name: NodeName, node: Node, running: Iterable<never>): NodeName {
+function join(rig: LossyRig, name: NodeName, node: Node, running: Iterable<never>): NodeName {
   const clone = `${name}-clone` as NodeName;
-  const host = new Host(new Random(9), TEMPER, new HostClock());
+  const host = new SimulatedHost(new Random(9), AGENT_TIMING, new HostClock());
   for (const id of running) host.running.add(id);
   rig.hosts.set(clone, host);
   const daemon = daemonOf(node) as never;
-  const give = rig.give.bind(rig);
-  rig.give = (to, receiver, input) => {
+  const give = rig.deliver.bind(rig);
+  rig.deliver = (to, receiver, input) => {
     give(to, receiver, input);
     if (to === name && input.kind === "datagram") give(clone, daemon, input);
   };
   rig.daemons.set(clone, daemon);
-  rig.give(clone, daemon, { kind: "wake" });
+  rig.deliver(clone, daemon, { kind: "wake" });
   return clone;
 }
 
 Deno.test("a clone of the active node is not admitted, runs nothing, and causes warnings", () => {
   const rig = started();
   const coordinator = rig.leader;
-  const holder = rig.names.find((name) => name !== coordinator)!;
-  rig.place("web", holder);
-  const found = rig.doubles(() => {
-    join(rig, holder, life(rig, holder, 1000, "boot of the clone"), []);
+  const activeNode = rig.names.find((name) => name !== coordinator)!;
+  rig.place("web", activeNode);
+  const found = rig.splitBrainsDuring(() => {
+    join(rig, activeNode, createNode(rig, activeNode, 1000, "boot of the clone"), []);
     rig.run(20_000);
   });
-  assertEquals([found, rig.holders("vip")], [[], [holder]]);
-  const tellers = rig.log.filter(({ what }) =>
+  assertEquals([found, rig.activeNodesOf("vip")], [[], [activeNode]]);
+  const warnings = rig.log.filter(({ what }) =>
     typeof what !== "string" && what.kind === "sameName"
   );
-  assert(tellers.length >= 2, `${tellers.length} warnings`);
+  assert(warnings.length >= 2, `${warnings.length} warnings`);
 });
 
 Deno.test("a host that reboots within deadtime rejoins without a split brain", () => {
   const rig = started();
-  const [holder] = rig.holders("vip") as [NodeName];
-  const found = rig.doubles(() => {
-    rig.crash(holder);
+  const [activeNode] = rig.activeNodesOf("vip") as [NodeName];
+  const found = rig.splitBrainsDuring(() => {
+    rig.crash(activeNode);
     rig.run(300);
-    rig.start(holder);
+    rig.start(activeNode);
     rig.run(10_000);
   });
-  assertEquals([found, rig.holders("vip").length], [[], 1]);
-  const other = rig.names.find((name) => name !== holder)!;
+  assertEquals([found, rig.activeNodesOf("vip").length], [[], 1]);
+  const other = rig.names.find((name) => name !== activeNode)!;
   const seen = rig.daemons.get(other)?.node.snapshot(rig.now).nodes
-    .find(({ name }) => name === holder);
+    .find(({ name }) => name === activeNode);
   assertEquals(seen?.standing, "online");
 });
 
 Deno.test("a virtual machine detects a snapshot rollback, stops its resources and rejoins", () => {
   const rig = started();
-  const [holder] = rig.holders("vip") as [NodeName];
-  const twin = life(rig, holder, 1, rig.host(holder).boot);
+  const [activeNode] = rig.activeNodesOf("vip") as [NodeName];
+  const copy = createNode(rig, activeNode, 1, rig.host(activeNode).boot);
   const at = rig.now;
-  for (const { name, input, now } of rig.steps) if (name === holder) twin.step(input, now);
-  const running = [...rig.host(holder).running];
+  for (const { name, input, now } of rig.steps) if (name === activeNode) copy.step(input, now);
+  const running = [...rig.host(activeNode).running];
   rig.run(60_000);
-  rig.crash(holder);
+  rig.crash(activeNode);
   rig.run(5000);
-  for (const id of running) rig.host(holder).running.add(id);
-  rig.host(holder).clock.stand(rig.now - at);
-  const daemon = daemonOf(twin) as never;
-  rig.daemons.set(holder, daemon);
-  rig.give(holder, daemon, { kind: "wake" });
-  const alone = rig.until(() => rig.holders("vip").length === 1, 2000);
+  for (const id of running) rig.host(activeNode).running.add(id);
+  rig.host(activeNode).clock.pauseFor(rig.now - at);
+  const daemon = daemonOf(copy) as never;
+  rig.daemons.set(activeNode, daemon);
+  rig.deliver(activeNode, daemon, { kind: "wake" });
+  const alone = rig.until(() => rig.activeNodesOf("vip").length === 1, 2000);
   assert(alone !== null && alone < 500, `two hold it for ${alone} ms`);
   rig.run(20_000);
-  const { phase, coordinator } = rig.daemons.get(holder)!.node.snapshot(rig.now);
-  assertEquals([phase, coordinator !== null, rig.holders("vip").length], ["joined", true, 1]);
+  const { phase, coordinator } = rig.daemons.get(activeNode)!.node.snapshot(rig.now);
+  assertEquals([phase, coordinator !== null, rig.activeNodesOf("vip").length], ["joined", true, 1]);
 });
 
 Deno.test("if a running virtual machine is copied with its memory, only one copy keeps the resource", () => {
   const rig = started();
-  const [holder] = rig.holders("vip") as [NodeName];
-  const twin = life(rig, holder, 1, rig.host(holder).boot);
-  for (const { name, input, now } of rig.steps) if (name === holder) twin.step(input, now);
-  join(rig, holder, twin, [...rig.host(holder).running] as never[]);
-  const alone = rig.until(() => rig.holders("vip").length < 2, 20_000);
+  const [activeNode] = rig.activeNodesOf("vip") as [NodeName];
+  const copy = createNode(rig, activeNode, 1, rig.host(activeNode).boot);
+  for (const { name, input, now } of rig.steps) if (name === activeNode) copy.step(input, now);
+  join(rig, activeNode, copy, [...rig.host(activeNode).running] as never[]);
+  const alone = rig.until(() => rig.activeNodesOf("vip").length < 2, 20_000);
   // The limit is generous, because the simulated copies send identical messages for a while, unlike
   // real hosts.
   assert(alone !== null && alone < 10_000, `two hold it for ${alone} ms`);
-  assertEquals(rig.doubles(() => rig.run(20_000)), []);
-  assertEquals(rig.holders("vip").length, 1);
+  assertEquals(rig.splitBrainsDuring(() => rig.run(20_000)), []);
+  assertEquals(rig.activeNodesOf("vip").length, 1);
 });

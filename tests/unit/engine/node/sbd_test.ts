@@ -17,9 +17,9 @@ const STOPPED = { ...READY, problem: "sbd is not running" };
 
 function pairAfter(states: readonly (readonly SbdReport[])[], more: readonly string[] = []): Rig {
   const rig = Rig.settled({ nodes: 2, ...WEB, more: [...SBD, ...more] });
-  rig.tell(N2, { kind: "sbd", reports: [{ ...READY, slot: "n2" }] });
+  rig.sendInput(N2, { kind: "sbd", reports: [{ ...READY, slot: "n2" }] });
   for (const reports of states) {
-    rig.tell(N1, { kind: "sbd", reports });
+    rig.sendInput(N1, { kind: "sbd", reports });
     rig.run(500);
   }
   return rig;
@@ -53,7 +53,7 @@ for (const [name, reports] of Object.entries(UNTRUSTED)) {
     const before = warnings(rig);
     assertEquals(takenOver(rig), []);
     assertStringIncludes(before, "SBD not ready: pill cannot fence n1");
-    assertEquals(rig.ask(N2, { kind: "fenceConfirm", node: N1 }), null);
+    assertEquals(rig.sendRequest(N2, { kind: "fenceConfirm", node: N1 }), null);
     rig.run(1000);
     assertEquals(rig.runsOn(N2), ["vip", "nginx"]);
   });

@@ -2,7 +2,7 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import { Executor } from "../../../../src/engine/executor/mod.ts";
-import { Digests } from "../../../../src/config/mod.ts";
+import { ConfigDigests } from "../../../../src/config/mod.ts";
 import {
   carrierAttribute,
   instant,
@@ -13,25 +13,25 @@ import {
 } from "../../../../src/model/mod.ts";
 import type { Input } from "../../../../src/engine/node/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
-import { dummy, ExecutorRig } from "../executor/executor_rig.ts";
-import { type Daemon, LINK } from "../../../sim/cluster.ts";
+import { dummyResource, ExecutorRig } from "../executor/executor_rig.ts";
+import { type SimulatedDaemon, TEST_LINK } from "../../../sim/cluster.ts";
 import { Rig, WEB } from "./rig.ts";
 
 const [N1, N2] = [nodeName("n1"), nodeName("n2")];
 
 /** Delivers the results of 100 ms as one batch. */
 class BatchingRig extends Rig {
-  readonly #results = new Map<Daemon, Input[]>();
+  readonly #results = new Map<SimulatedDaemon, Input[]>();
 
-  override give(name: NodeName, daemon: Daemon, input: Input): void {
-    if (input.kind !== "agentFinished") return super.give(name, daemon, input);
+  override deliver(name: NodeName, daemon: SimulatedDaemon, input: Input): void {
+    if (input.kind !== "agentFinished") return super.deliver(name, daemon, input);
     const inputs = this.#results.get(daemon) ?? [];
     this.#results.set(daemon, inputs);
     if (inputs.push(input) > 1) return;
     this.onHost(
       name,
       100,
-      () => super.give(name, daemon, { kind: "batch", inputs: inputs.splice(0) }),
+      () => super.deliver(name, daemon, { kind: "batch", inputs: inputs.splice(0) }),
     );
   }
 }
@@ -54,7 +54,7 @@ Deno.test("a lost carrier moves more virtual IPs than the attribute limit, with 
     wall: rig.now,
     request: { ...attribute, name: carrierAttribute(resourceId(id)) },
   }));
-  rig.tell(N1, { kind: "batch", inputs });
+  rig.sendInput(N1, { kind: "batch", inputs });
   const plans = new Set<unknown>();
   for (let time = 0; time < 1000; time += 1) {
     rig.run(1);
@@ -64,7 +64,7 @@ Deno.test("a lost carrier moves more virtual IPs than the attribute limit, with 
   assert(plans.size > 1 && plans.size <= 6, `${plans.size} plans`);
   const writes = rig.names.flatMap((name) => rig.effects(name, "persist")).length;
   assert(writes <= 8, `${writes} writes of the state file`);
-  assertEquals(rig.ask(N1, { ...attribute, name: "other" }), null);
+  assertEquals(rig.sendRequest(N1, { ...attribute, name: "other" }), null);
 });
 
 /** Counts the steps in which the engine visits its resources. */
@@ -90,7 +90,7 @@ Deno.test("a discarded datagram does not make the engine visit its resources", (
   const datagrams = [N1, N2].flatMap((name) => rig.effects(name, "send"));
   const replay = () => {
     for (const { datagram: bytes } of datagrams) {
-      rig.tell(N1, { kind: "datagram", link: LINK, bytes });
+      rig.sendInput(N1, { kind: "datagram", link: TEST_LINK, bytes });
     }
   };
   // The first replay is logged.
@@ -101,7 +101,7 @@ Deno.test("a discarded datagram does not make the engine visit its resources", (
 });
 
 Deno.test("an incremental report before the first probe contains no resources", () => {
-  const { executor } = new ExecutorRig([dummy("a")]);
+  const { executor } = new ExecutorRig([dummyResource("a")]);
   assertEquals(Object.keys(executor.changesSince(0, instant(0)).resources), ["a"]);
   assertEquals(executor.changesSince(executor.version, instant(0)).resources, {});
 });
@@ -116,15 +116,17 @@ Deno.test("relaying a fragment does not make the engine visit its resources", ()
   const from = rig.effects(N2, "send").length;
   for (let at = 0; at < 20; at += 1) {
     const [name, value] = [`a${at}`, "x".repeat(200)];
-    rig.ask(N2, { kind: "attribute", node: N2, name, value, scope: "forever" });
+    rig.sendRequest(N2, { kind: "attribute", node: N2, name, value, scope: "forever" });
   }
-  const datagrams = rig.effects(N2, "send").slice(from).filter(({ says }) => says === "report");
+  const datagrams = rig.effects(N2, "send").slice(from).filter(({ messageKind }) =>
+    messageKind === "report"
+  );
   // Only the last fragment of a report completes a message, and all others are full.
   const full = Math.max(...datagrams.map(({ datagram }) => datagram.length));
   const first = datagrams.find(({ datagram }) => datagram.length === full);
   const before = rig.effects(N1, "send").length;
   const visits = countVisits(() =>
-    rig.tell(N1, { kind: "datagram", link: LINK, bytes: first!.datagram })
+    rig.sendInput(N1, { kind: "datagram", link: TEST_LINK, bytes: first!.datagram })
   );
   assertEquals(rig.effects(N1, "send").slice(before).map(({ to }) => to), [N3]);
   assertEquals(visits, 0);
@@ -132,9 +134,9 @@ Deno.test("relaying a fragment does not make the engine visit its resources", ()
 
 Deno.test("gaining quorum does not recompute the configuration's digests", () => {
   const rig = new Rig(clusterConfig({ nodes: 2, ...WEB }));
-  const { ofResource } = Digests.prototype;
-  const used = new Set<Digests>();
-  Digests.prototype.ofResource = function (resource) {
+  const { ofResource } = ConfigDigests.prototype;
+  const used = new Set<ConfigDigests>();
+  ConfigDigests.prototype.ofResource = function (resource) {
     used.add(this);
     return ofResource.call(this, resource);
   };
@@ -142,7 +144,7 @@ Deno.test("gaining quorum does not recompute the configuration's digests", () =>
     for (const name of rig.names) rig.start(name);
     rig.run(3000);
   } finally {
-    Digests.prototype.ofResource = ofResource;
+    ConfigDigests.prototype.ofResource = ofResource;
   }
   assertEquals(rig.runsOn(N1), ["vip", "nginx"]);
   assertEquals(used.size, rig.names.length);

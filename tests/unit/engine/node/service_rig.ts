@@ -3,8 +3,8 @@ import type { Operation, Outcome } from "../../../../src/engine/executor/mod.ts"
 import { type CheckResult, type NodeName, nodeName } from "../../../../src/model/mod.ts";
 import { FailoverTracker, type Input } from "../../../../src/engine/node/mod.ts";
 import { nagios, type StatusDocument } from "../../../../src/views/status/mod.ts";
-import { clusterConfig, type Shape } from "../../../support/cluster_config.ts";
-import type { Daemon } from "../../../sim/cluster.ts";
+import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
+import type { SimulatedDaemon } from "../../../sim/cluster.ts";
 import { documentOf } from "../../views/status/documents.ts";
 import { Rig } from "./rig.ts";
 
@@ -19,7 +19,7 @@ export class ServiceRig extends Rig {
   /** The recorded starts, stops, promotions and demotions, such as `start nginx n1`. */
   readonly actions: string[] = [];
 
-  constructor(shape: Shape) {
+  constructor(shape: ClusterShape) {
     super(clusterConfig(shape));
     for (const name of this.names) {
       const host = this.host(name);
@@ -47,13 +47,13 @@ export class ServiceRig extends Rig {
     return [...this.actions];
   }
 
-  override give(name: NodeName, daemon: Daemon, input: Input): void {
-    if (input.kind !== "agentFinished") return super.give(name, daemon, input);
+  override deliver(name: NodeName, daemon: SimulatedDaemon, input: Input): void {
+    if (input.kind !== "agentFinished") return super.deliver(name, daemon, input);
     const { outcome } = input;
     const checkResult = outcome.kind === "exited" && outcome.checkResult?.verdict === "passed" &&
       this.check(name);
     const replaced = checkResult ? { ...outcome, checkResult } : outcome;
-    super.give(name, daemon, { ...input, outcome: replaced, wall: this.now });
+    super.deliver(name, daemon, { ...input, outcome: replaced, wall: this.now });
   }
 
   nodesRunning(id: string): readonly NodeName[] {

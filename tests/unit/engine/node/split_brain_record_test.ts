@@ -5,19 +5,23 @@ import type { Input } from "../../../../src/engine/node/mod.ts";
 import { renderMetrics } from "../../../../src/views/status/metrics/metrics.ts";
 import { nagios } from "../../../../src/views/status/mod.ts";
 import { activeOn, engineOf, hb, isolate } from "../../cli/simulated_cluster.ts";
-import { clusterConfig, type Shape } from "../../../support/cluster_config.ts";
-import type { Daemon } from "../../../sim/cluster.ts";
+import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
+import type { SimulatedDaemon } from "../../../sim/cluster.ts";
 import { documentOf, n1, n2, web } from "../../views/status/documents.ts";
 import { Rig, WEB } from "./rig.ts";
 
 /** The simulator's agents report no time of day, which would reset the engine's wall clock. */
 class RigWithWallClock extends Rig {
-  override give(name: NodeName, daemon: Daemon, input: Input): void {
-    super.give(name, daemon, input.kind === "agentFinished" ? { ...input, wall: this.now } : input);
+  override deliver(name: NodeName, daemon: SimulatedDaemon, input: Input): void {
+    super.deliver(
+      name,
+      daemon,
+      input.kind === "agentFinished" ? { ...input, wall: this.now } : input,
+    );
   }
 }
 
-function settled(shape: Shape): Rig {
+function settled(shape: ClusterShape): Rig {
   const rig = new RigWithWallClock(clusterConfig(shape));
   for (const node of rig.names) rig.start(node);
   rig.run(3000);
@@ -44,16 +48,22 @@ function partition(rig: Rig): Rig {
   return rig;
 }
 
-const database = (promotedMax: number): Shape => ({
+const database = (promotedMax: number): ClusterShape => ({
   nodes: 2,
   alone: ["pg"],
   more: [`[[clone]]\nname = "db"\nof = "pg"\npromotable = true\npromoted_max = ${promotedMax}`],
 });
 
-function promoted(shape: Shape): Rig {
+function promoted(shape: ClusterShape): Rig {
   const rig = settled(shape);
   for (const node of rig.names) {
-    rig.ask(node, { kind: "attribute", node, name: "master-pg", value: "10", scope: "reboot" });
+    rig.sendRequest(node, {
+      kind: "attribute",
+      node,
+      name: "master-pg",
+      value: "10",
+      scope: "reboot",
+    });
   }
   rig.run(2000);
   return rig;
@@ -127,7 +137,7 @@ Deno.test("a split brain of many resources needs a bounded number of records", a
 Deno.test("no split brain is recorded for a move, a failover, a partition with quorum or a lower promoted_max", () => {
   const three = partition(settled({ nodes: 3, ...WEB }));
   const two = settled({ nodes: 2, ...WEB });
-  two.ask(n1, { kind: "move", unit: web, to: n2 });
+  two.sendRequest(n1, { kind: "move", unit: web, to: n2 });
   two.run(2000);
   two.crash(n2);
   two.run(5000);

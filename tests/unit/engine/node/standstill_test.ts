@@ -3,24 +3,24 @@ import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import { type NodeName, nodeName } from "../../../../src/model/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
-import { Lossy } from "./lossy.ts";
+import { LossyRig } from "./lossy.ts";
 
 const MEMBERS = ["fs", "server", "ip"];
 const NODES = ["n1", "n2", "n3"].map(nodeName);
 
 /** Stops are slow, so the DC sees each intermediate state. */
-function cluster(preferred: NodeName, seed: number): Lossy {
+function cluster(preferred: NodeName, seed: number): LossyRig {
   const groups = [`nfs: ${MEMBERS.join(" ")} prefer ${preferred}`];
   const agents = { slowestStart: 40, slowestStop: 900, startFails: 0 };
-  const rig = new Lossy(clusterConfig({ nodes: 3, groups }), seed, agents);
+  const rig = new LossyRig(clusterConfig({ nodes: 3, groups }), seed, agents);
   for (const name of NODES) rig.start(name);
   return rig;
 }
 
-const instanceCounts = (rig: Lossy): readonly number[] =>
-  MEMBERS.map((id) => rig.holders(id).length);
+const instanceCounts = (rig: LossyRig): readonly number[] =>
+  MEMBERS.map((id) => rig.activeNodesOf(id).length);
 
-const orderedStops = (rig: Lossy): readonly string[] =>
+const orderedStops = (rig: LossyRig): readonly string[] =>
   NODES.flatMap((name) => rig.reports(name)).flatMap((event) =>
     event.kind === "action" && event.action === "stop" ? `${event.resource} on ${event.node}` : []
   );
@@ -30,7 +30,7 @@ Deno.test("a group restarts after a partition that outlasts the lease but not de
     for (const fraction of [0.72, 0.8, 0.88]) {
       const rig = cluster(active, 2);
       rig.run(4000);
-      for (const peer of NODES) if (peer !== active) rig.cutBoth(active, peer);
+      for (const peer of NODES) if (peer !== active) rig.partition(active, peer);
       rig.run(rig.config.deadtime * fraction);
       rig.network.heal();
       rig.run(8000);
@@ -40,12 +40,12 @@ Deno.test("a group restarts after a partition that outlasts the lease but not de
 });
 
 /** The second member has failed to start on every node, and the cause has been fixed since. */
-function failedEverywhere(preferred: NodeName): Lossy {
+function failedEverywhere(preferred: NodeName): LossyRig {
   const rig = cluster(preferred, 1);
-  for (const name of NODES) rig.host(name).mishaps.set("start server", "fails");
+  for (const name of NODES) rig.host(name).agentFaults.set("start server", "fails");
   rig.run(12_000);
   assertEquals(instanceCounts(rig), [1, 0, 0]);
-  for (const name of NODES) rig.host(name).mishaps.clear();
+  for (const name of NODES) rig.host(name).agentFaults.clear();
   rig.steps.length = 0;
   return rig;
 }
@@ -56,7 +56,7 @@ Deno.test("a cleanup starts the rest of a group without stopping its running mem
   for (const preferred of NODES) {
     for (const requestedOn of NODES) {
       const rig = failedEverywhere(preferred);
-      assertEquals(rig.ask(requestedOn, CLEANUP), null);
+      assertEquals(rig.sendRequest(requestedOn, CLEANUP), null);
       rig.run(1000);
       const context = `prefers ${preferred}, cleanup on ${requestedOn}`;
       assertEquals([orderedStops(rig), instanceCounts(rig)], [[], [1, 1, 1]], context);
@@ -66,22 +66,22 @@ Deno.test("a cleanup starts the rest of a group without stopping its running mem
 
 Deno.test("a node that never receives a cleanup does not block the group", () => {
   const rig = NODES.values().map(failedEverywhere)
-    .find((each) => each.holders("fs")[0] !== each.leader);
+    .find((each) => each.activeNodesOf("fs")[0] !== each.leader);
   assert(rig !== undefined, "the DC is always the active node");
-  const [active] = rig.holders("fs");
+  const [active] = rig.activeNodesOf("fs");
   rig.loses = (_from, to, message) =>
     to === active && (message === null || message.kind === "report");
-  rig.ask(rig.leader, CLEANUP);
+  rig.sendRequest(rig.leader, CLEANUP);
   rig.run(rig.config.deadtime + 3000);
   assertEquals(instanceCounts(rig), [1, 1, 1]);
-  assert(rig.holders("server")[0] !== active);
+  assert(rig.activeNodesOf("server")[0] !== active);
 });
 
 Deno.test("a stop that was ordered before a cleanup is not mistaken for an action cycle", () => {
   const rig = failedEverywhere(nodeName("n1"));
-  rig.ask(rig.leader, { ...CLEANUP, node: nodeName("n1") });
+  rig.sendRequest(rig.leader, { ...CLEANUP, node: nodeName("n1") });
   assert(rig.until(() => orderedStops(rig).length > 0, 1000) !== null);
-  rig.ask(rig.leader, CLEANUP);
+  rig.sendRequest(rig.leader, CLEANUP);
   rig.run(4000);
   assertEquals(instanceCounts(rig), [1, 1, 1]);
 });

@@ -6,7 +6,7 @@ import "../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { type NodeName, resourceId } from "../../../../src/model/mod.ts";
 import type { Request } from "../../../../src/engine/node/mod.ts";
-import { clusterConfig, nodes, type Shape } from "../../../support/cluster_config.ts";
+import { clusterConfig, type ClusterShape, nodes } from "../../../support/cluster_config.ts";
 import { Rig } from "./rig.ts";
 
 const [N1, N2, N3] = nodes(3) as [NodeName, NodeName, NodeName];
@@ -23,14 +23,14 @@ const hostsOf = (rig: Rig, id = "db") => rig.names.filter((name) => rig.runsOn(n
 const snapshot = (rig: Rig, name: NodeName) => rig.daemons.get(name)!.node.snapshot(rig.now);
 
 /** A running cluster that throws as soon as db runs on two hosts. */
-function cluster(shape: Partial<Shape> = {}) {
+function cluster(shape: Partial<ClusterShape> = {}) {
   const rig = Rig.settled({ ...SHAPE, ...shape });
   rig.afterStep = () => assert(hostsOf(rig).length < 2, `split brain at ${rig.now}`);
   return rig;
 }
 
 function command(rig: Rig, name: NodeName, request: Request, wait = 100) {
-  assertEquals(rig.ask(name, request), null);
+  assertEquals(rig.sendRequest(name, request), null);
   rig.run(wait);
 }
 
@@ -42,7 +42,7 @@ function isolate(rig: Rig, name: NodeName) {
 }
 
 function stopDaemons(rig: Rig, ...names: NodeName[]) {
-  for (const name of names) rig.tell(name, { kind: "leave" });
+  for (const name of names) rig.sendInput(name, { kind: "leave" });
   assert(rig.until(() => names.every((name) => !rig.daemons.has(name)), LONG) !== null);
 }
 
@@ -61,7 +61,7 @@ for (const after of [0, 5, 50]) {
 
 Deno.test("a lease that expires during the first probe still stops the resource", () => {
   const rig = cluster();
-  rig.host(N1).mishaps.set("probe db", "hangs");
+  rig.host(N1).agentFaults.set("probe db", "hangs");
   isolate(rig, N1);
   rig.kill(N1);
   rig.start(N1);
@@ -157,8 +157,8 @@ for (const count of [2, 3]) {
   }
 }
 
-for (const deafFor of [10, 6000]) {
-  Deno.test(`a probe from before maintenance does not prove a stop, ${deafFor} ms into a one-way partition`, () => {
+for (const outage of [10, 6000]) {
+  Deno.test(`a probe from before maintenance does not prove a stop, ${outage} ms into a one-way partition`, () => {
     const rig = cluster({ more: POWER });
     const dc = snapshot(rig, N1).coordinator;
     const host = dc === N2 ? N3 : N2;
@@ -166,7 +166,7 @@ for (const deafFor of [10, 6000]) {
     rig.host(N1).running.delete(DB);
     rig.host(host).running.add(DB);
     for (const name of rig.names) rig.network.cut(name, host);
-    rig.run(deafFor);
+    rig.run(outage);
     command(rig, N1, maintenance(false), LONG);
     assertEquals(hostsOf(rig), [host]);
   });
@@ -175,10 +175,10 @@ for (const deafFor of [10, 6000]) {
 Deno.test("maintenance protects no resource unless an isolated standby has acknowledged it", () => {
   const rig = cluster({ nodes: 2, more: ['[[ping]]\naddress = "10.0.0.1"'] });
   rig.network.cut(N1, N2);
-  rig.outside.silentPings.add("10.0.0.1<n2");
+  rig.external.unreachablePings.add("10.0.0.1<n2");
   rig.run(5000);
   command(rig, N1, maintenance(true), 1000);
-  rig.outside.mend();
+  rig.external.repair();
   rig.run(LONG);
   assertEquals(hostsOf(rig), [N2]);
 });
@@ -266,7 +266,7 @@ for (const node of [null, N1]) {
 
 Deno.test("a failed stop still blocks the resource after its node becomes unreachable", () => {
   const rig = cluster();
-  rig.host(N1).mishaps.set("stop db", "fails");
+  rig.host(N1).agentFaults.set("stop db", "fails");
   command(rig, N2, { kind: "standby", node: N1, on: true }, 1000);
   isolate(rig, N1);
   rig.run(LONG);
@@ -294,7 +294,7 @@ Deno.test("a new resource does not start before all nodes have probed it, even i
   const dc = snapshot(rig, N1).coordinator!;
   const host = rig.names.find((name) => name !== dc)!;
   rig.host(host).running.add(DB);
-  rig.host(dc).mishaps.set("probe db", "fails");
+  rig.host(dc).agentFaults.set("probe db", "fails");
   const file = clusterConfig({ ...SHAPE, groups: ["web: vip", "data: db"] });
   for (const name of rig.names) if (name !== host) rig.reload(name, file);
   rig.run(5000);

@@ -29,7 +29,7 @@ const logged = (rig: Rig, name: NodeName): readonly string[] =>
 
 function scan(rig: Rig, name: NodeName, findings: readonly Stray[], times = 2): void {
   for (let round = 0; round < times; round += 1) {
-    rig.tell(name, { kind: "hostScanned", findings });
+    rig.sendInput(name, { kind: "hostScanned", findings });
     rig.run(100);
   }
 }
@@ -72,7 +72,7 @@ Deno.test("the active node reports only units that are enabled at boot as strays
 Deno.test("scans that overlap with moves report no stray", () => {
   const rig = pair();
   for (const node of [n2, n1, n2]) {
-    assertEquals(rig.ask(n1, { kind: "move", unit: web, to: node }), null);
+    assertEquals(rig.sendRequest(n1, { kind: "move", unit: web, to: node }), null);
     rig.run(1000);
     assertEquals(rig.runsOn(node), ["vip", "nginx"]);
     // The scan began before the stop.
@@ -83,13 +83,13 @@ Deno.test("scans that overlap with moves report no stray", () => {
 
 Deno.test("a unit that another start activates as its dependency is no stray", () => {
   const rig = pair();
-  rig.ask(n1, { kind: "move", unit: web, to: n2 });
+  rig.sendRequest(n1, { kind: "move", unit: web, to: n2 });
   rig.until(
     () => rig.effects(n2, "runAgent").some((one) => one.operation.action === "start"),
     1000,
   );
   for (let round = 0; round < 2; round += 1) {
-    rig.tell(n2, { kind: "hostScanned", findings: [UNIT] });
+    rig.sendInput(n2, { kind: "hostScanned", findings: [UNIT] });
   }
   assertEquals(logged(rig, n2), []);
 });
@@ -97,7 +97,7 @@ Deno.test("a unit that another start activates as its dependency is no stray", (
 Deno.test("a move to the node ends the warning without another scan", () => {
   const rig = pair();
   scan(rig, n2, [UNIT]);
-  rig.ask(n1, { kind: "move", unit: web, to: n2 });
+  rig.sendRequest(n1, { kind: "move", unit: web, to: n2 });
   rig.run(1000);
   assertEquals(logged(rig, n1), ["strayFound", "strayCleared"]);
 });
@@ -111,7 +111,7 @@ Deno.test("no stray is reported in maintenance mode or for an unmanaged resource
   for (const request of requests) {
     const rig = pair();
     scan(rig, n2, [UNIT, ENABLED]);
-    assertEquals(rig.ask(n1, request), null);
+    assertEquals(rig.sendRequest(n1, request), null);
     scan(rig, n2, [UNIT, ENABLED], 3);
     assertEquals(logged(rig, n1), ["strayFound", "strayFound", "strayCleared", "strayCleared"]);
   }

@@ -2,13 +2,13 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import { nodeName } from "../../../../src/model/mod.ts";
-import { clusterConfig, type Shape } from "../../../support/cluster_config.ts";
-import { Lossy } from "./lossy.ts";
+import { clusterConfig, type ClusterShape } from "../../../support/cluster_config.ts";
+import { LossyRig } from "./lossy.ts";
 
 const [N1, N2] = [nodeName("n1"), nodeName("n2")];
 const FENCE = '[[fence]]\nname = "pdu"\nagent = "fence_test"\nmonitor = "off"';
 
-const SETUPS: Readonly<Record<string, Partial<Shape>>> = {
+const SETUPS: Readonly<Record<string, Partial<ClusterShape>>> = {
   "no safeguards": {},
   "wait_for_all": { cluster: ["wait_for_all = true"] },
   "no_quorum = fence": { cluster: ['no_quorum = "fence"'] },
@@ -19,10 +19,13 @@ const SETUPS: Readonly<Record<string, Partial<Shape>>> = {
 };
 
 /** n1 runs the group. n2 was shut down or has lost power, and does not return. */
-function survivor(setup: Partial<Shape>, end: "shutdown" | "power loss" = "shutdown"): Lossy {
+function survivor(
+  setup: Partial<ClusterShape>,
+  end: "shutdown" | "power loss" = "shutdown",
+): LossyRig {
   const config = clusterConfig({ nodes: 2, groups: ["web: vip nginx prefer n1"], ...setup });
-  const rig = Lossy.started(config, 5000);
-  if (end === "shutdown") rig.tell(N2, { kind: "leave" });
+  const rig = LossyRig.started(config, 5000);
+  if (end === "shutdown") rig.sendInput(N2, { kind: "leave" });
   else rig.crash(N2);
   rig.host(N2).isLost = true;
   rig.run(30_000);
@@ -31,13 +34,13 @@ function survivor(setup: Partial<Shape>, end: "shutdown" | "power loss" = "shutd
   return rig;
 }
 
-function restart(rig: Lossy, downtime: number): void {
+function restart(rig: LossyRig, downtime: number): void {
   rig.kill(N1);
   rig.run(downtime);
   rig.start(N1);
 }
 
-function assertUndisturbed(rig: Lossy): void {
+function assertUndisturbed(rig: LossyRig): void {
   const actions = rig.effects(N1, "runAgent").map(({ operation }) => operation.action);
   assertEquals(actions.filter((action) => action === "stop" || action === "start"), []);
   assertEquals(rig.runsOn(N1), ["vip", "nginx"]);
@@ -57,8 +60,11 @@ for (const [name, setup] of Object.entries(SETUPS)) {
   }
 }
 
-const pair = (setup: Partial<Shape>): Lossy =>
-  Lossy.started(clusterConfig({ nodes: 2, groups: ["web: vip nginx prefer n1"], ...setup }), 5000);
+const pair = (setup: Partial<ClusterShape>): LossyRig =>
+  LossyRig.started(
+    clusterConfig({ nodes: 2, groups: ["web: vip nginx prefer n1"], ...setup }),
+    5000,
+  );
 
 for (const name of ["no safeguards", "a ping node"]) {
   Deno.test(`a restart shortly after the peer's crash keeps the resources, with ${name}`, () => {
@@ -80,7 +86,7 @@ for (const name of ["no safeguards", "wait_for_all", "a ping node", "manual fenc
     for (const delays of [[900], [1400], [1700], [1950], [500, 1000], [1700, 3000]]) {
       const rig = pair(SETUPS[name]!);
       rig.steps.length = 0;
-      rig.lose(N2);
+      rig.crashPermanently(N2);
       for (const delay of delays) {
         rig.run(delay);
         restart(rig, 500);
@@ -93,7 +99,7 @@ for (const name of ["no safeguards", "wait_for_all", "a ping node", "manual fenc
 
 Deno.test("a restarted node yields to a late peer that returns over a one-way link", () => {
   const rig = pair({});
-  const doubles = rig.doubles(() => {
+  const doubles = rig.splitBrainsDuring(() => {
     rig.network.cut(N1, N2);
     const repair = rig.network.cut(N2, N1);
     rig.run(1200);
@@ -101,24 +107,24 @@ Deno.test("a restarted node yields to a late peer that returns over a one-way li
     restart(rig, 200);
     rig.run(10_000);
   });
-  assertEquals([doubles, rig.holders("vip")], [[], [N2]]);
+  assertEquals([doubles, rig.activeNodesOf("vip")], [[], [N2]]);
 });
 
 Deno.test("a restart does not hide a one-way link or an isolation that has just begun", () => {
   for (const isIsolated of [false, true]) {
     for (const delay of [0, 500, 1000, 1300]) {
       const rig = pair(SETUPS[isIsolated ? "a ping node" : "no safeguards"]!);
-      const doubles = rig.doubles(() => {
+      const doubles = rig.splitBrainsDuring(() => {
         rig.network.cut(N1, N2);
         if (isIsolated) {
           rig.network.cut(N2, N1);
-          rig.outside.silentPings.add(`${rig.config.pings[0]!.name}<${N1}`);
+          rig.external.unreachablePings.add(`${rig.config.pings[0]!.name}<${N1}`);
         }
         rig.run(delay);
         restart(rig, 200);
         rig.run(10_000);
       });
-      assertEquals([doubles, rig.holders("vip")], [[], [N2]], `${isIsolated} ${delay}`);
+      assertEquals([doubles, rig.activeNodesOf("vip")], [[], [N2]], `${isIsolated} ${delay}`);
     }
   }
 });
@@ -149,7 +155,7 @@ for (const after of [0, 300, 3000, 4900]) {
 
 Deno.test("a restarted survivor stops in time for a returning peer that receives nothing", () => {
   const rig = survivor({}, "power loss");
-  const doubles = rig.doubles(() => {
+  const doubles = rig.splitBrainsDuring(() => {
     restart(rig, 500);
     rig.host(N2).isLost = false;
     rig.start(N2);
@@ -158,12 +164,12 @@ Deno.test("a restarted survivor stops in time for a returning peer that receives
     restart(rig, 500);
     rig.run(20_000);
   });
-  assertEquals([doubles, rig.holders("vip")], [[], [N2]]);
+  assertEquals([doubles, rig.activeNodesOf("vip")], [[], [N2]]);
 });
 
 Deno.test("the survivor's lease does not count in a cluster that has gained a third node", () => {
   const { lease } = survivor({}).host(N1).runtime;
-  const rig = new Lossy(clusterConfig({ nodes: 3, groups: ["web: vip"] }));
+  const rig = new LossyRig(clusterConfig({ nodes: 3, groups: ["web: vip"] }));
   rig.host(N1).runtime.lease = lease;
   for (const { id } of rig.config.resources) rig.host(N1).running.add(id);
   rig.start(N1);

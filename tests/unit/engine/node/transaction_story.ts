@@ -1,12 +1,12 @@
 /** A test helper that changes a simulated cluster's configuration by command and by reload. */
 import { hashOfText } from "../../../../src/config/mod.ts";
 import type { ClusterConfig, NodeName } from "../../../../src/model/mod.ts";
-import type { ChangeRequest, Snapshot } from "../../../../src/engine/node/mod.ts";
+import type { ConfigChangeRequest, Snapshot } from "../../../../src/engine/node/mod.ts";
 import { ACCEPTED } from "../../../../src/engine/reconfiguration/records.ts";
-import { textOf } from "../../../sim/given_file.ts";
+import { configTextOf } from "../../../sim/given_file.ts";
 import { Rig, WEB } from "./rig.ts";
 
-export class Story {
+export class TransactionRig {
   readonly rig: Rig;
 
   constructor(nodes = 3) {
@@ -36,12 +36,12 @@ export class Story {
     return this.rig.names.map((name) => this.snapshot(name).revisions!.loaded.number);
   }
 
-  submit(name: NodeName, version: number, more: Partial<ChangeRequest> = {}): string | null {
-    return this.rig.ask(name, {
+  submit(name: NodeName, version: number, more: Partial<ConfigChangeRequest> = {}): string | null {
+    return this.rig.sendRequest(name, {
       kind: "changeConfig",
       id: "test",
-      text: textOf(this.file(version)),
-      base: hashOfText(textOf(this.#fileOf(name))),
+      text: configTextOf(this.file(version)),
+      base: hashOfText(configTextOf(this.#fileOf(name))),
       what: "set cluster.initdead",
       login: "alice",
       force: false,
@@ -54,7 +54,11 @@ export class Story {
     return this.snapshot(name).revisions?.changes.at(-1)?.state;
   }
 
-  change(name: NodeName, version: number, more: Partial<ChangeRequest> = {}): string | undefined {
+  change(
+    name: NodeName,
+    version: number,
+    more: Partial<ConfigChangeRequest> = {},
+  ): string | undefined {
     const refusal = this.submit(name, version, more);
     this.rig.run(2000);
     return refusal ?? this.outcome(name);

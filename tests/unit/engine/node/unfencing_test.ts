@@ -5,7 +5,7 @@ import { Random } from "../../../../src/base/mod.ts";
 import { fenceDeviceName, type NodeName, nodeName } from "../../../../src/model/mod.ts";
 import { warnOfSafeguards } from "../../../../src/views/status/warnings/safeguards.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
-import { PLAIN } from "../../../sim/cluster.ts";
+import { IDEAL_HARDWARE } from "../../../sim/cluster.ts";
 import { Rig, WEB } from "./rig.ts";
 
 const [N1, N2, N3] = [nodeName("n1"), nodeName("n2"), nodeName("n3")];
@@ -19,7 +19,7 @@ const POWER = '[[fence]]\nname = "power"\nagent = "command"\ncommand = ["/bin/po
 function start(nodes: number, more = [DISK], cluster: string[] = [], seed = 1): Rig {
   const rig = new Rig(clusterConfig({ nodes, ...WEB, cluster, more }), seed);
   const random = new Random(seed);
-  rig.outside.devices.duration = () => random.between(20, 300);
+  rig.external.devices.duration = () => random.between(20, 300);
   const unfenced = new Set<string>();
   const boot = (name: NodeName) => `${name} ${rig.host(name).boots}`;
   rig.onEffect = (name, effect) => {
@@ -46,7 +46,7 @@ function settled(...args: Parameters<typeof start>): Rig {
   return rig;
 }
 
-const keys = (rig: Rig): readonly NodeName[] => [...rig.outside.disk.keys].toSorted();
+const keys = (rig: Rig): readonly NodeName[] => [...rig.external.disk.keys].toSorted();
 const writers = (rig: Rig) => keys(rig).filter((name) => rig.runsOn(name).includes("nginx"));
 const stops = (rig: Rig, name: NodeName) =>
   rig.effects(name, "runAgent").filter(({ operation }) => operation.action === "stop").length;
@@ -91,11 +91,11 @@ Deno.test("a victim that reboots behind the partition needs an administrator's c
   isolate(rig, N1);
   rig.run(6000);
   rig.reset(N1, "the test");
-  rig.run(PLAIN.boot + 20_000);
+  rig.run(IDEAL_HARDWARE.boot + 20_000);
   assertEquals([keys(rig), rig.runsOn(N1)], [[N2], []]);
   assertStringIncludes(warnings(rig, N1), "n2 is unreachable and may be using the storage");
   rig.crash(N2);
-  assertEquals(rig.ask(N1, { kind: "fenceConfirm", node: N2 }), null);
+  assertEquals(rig.sendRequest(N1, { kind: "fenceConfirm", node: N2 }), null);
   rig.run(3000);
   assertEquals(writers(rig), [N1]);
 });
@@ -130,11 +130,11 @@ Deno.test("a node without quorum does not unfence itself", () => {
 
 Deno.test("a failed unfencing is reported and retried, and resources start elsewhere", () => {
   const rig = start(2);
-  rig.outside.devices.unreached.add("disk<n1");
+  rig.external.devices.unreachable.add("disk<n1");
   rig.run(6000);
   assertEquals(writers(rig), [N2]);
   assertStringIncludes(warnings(rig, N2), "Node not unfenced: n1 cannot start resources");
-  rig.outside.mend();
+  rig.external.repair();
   rig.run(10_000);
   assertEquals([keys(rig), warnings(rig, N2)], [[N1, N2], "[]"]);
 });
@@ -149,7 +149,7 @@ Deno.test("a restarted daemon keeps its access and its resources", () => {
 
 Deno.test("a missing reservation key does not confirm fencing if the disk has lost all reservations", () => {
   const rig = settled(2);
-  rig.outside.disk.keys.clear();
+  rig.external.disk.keys.clear();
   rig.pause(N1);
   rig.run(10_000);
   assertEquals([keys(rig), rig.runsOn(N2)], [[], []]);
@@ -159,7 +159,7 @@ Deno.test("a failed stop blocks the resource unless a level has a power device",
   for (const [more, expected] of [[[], []], [[`${POWER}\nlevel = 2`], ALL]] as const) {
     const rig = settled(2, [DISK, ...more]);
     failStops(rig, N1);
-    assertEquals(rig.ask(N1, { kind: "standby", node: N1, on: true }), null);
+    assertEquals(rig.sendRequest(N1, { kind: "standby", node: N1, on: true }), null);
     rig.run(8000);
     assertEquals(rig.runsOn(N2), expected);
     assert(rig.reports(N1).every(({ kind }) => kind !== "storageAccessLost"));
@@ -176,7 +176,7 @@ Deno.test("a level with both storage and power devices does not restore the vict
 
 Deno.test("hb fence makes a reachable node stop its resources and unfence itself again", () => {
   const rig = settled(2);
-  assertEquals(rig.ask(N2, { kind: "fence", node: N1, action: "reboot" }), null);
+  assertEquals(rig.sendRequest(N2, { kind: "fence", node: N1, action: "reboot" }), null);
   rig.run(8000);
   assertEquals(rig.reports(N1).filter(({ kind }) => kind === "storageAccessLost").length, 1);
   assertEquals([keys(rig), writers(rig).length, stops(rig, N1)], [[N1, N2], 1, 2]);
@@ -192,27 +192,27 @@ Deno.test("adding a device restarts the resources once, after unfencing", () => 
 
 Deno.test("storage fencing does not take over resources in maintenance mode", () => {
   const rig = settled(3);
-  assertEquals(rig.ask(N1, { kind: "maintenance", node: null, on: true }), null);
+  assertEquals(rig.sendRequest(N1, { kind: "maintenance", node: null, on: true }), null);
   rig.run(1000);
   isolate(rig, N1);
   rig.run(4000);
-  assertEquals(rig.ask(N2, { kind: "maintenance", node: null, on: false }), null);
+  assertEquals(rig.sendRequest(N2, { kind: "maintenance", node: null, on: false }), null);
   rig.run(5000);
   assertEquals([keys(rig), rig.runsOn(N1), writers(rig)], [[N2, N3], ALL, []]);
   rig.crash(N1);
-  assertEquals(rig.ask(N2, { kind: "fenceConfirm", node: N1 }), null);
+  assertEquals(rig.sendRequest(N2, { kind: "fenceConfirm", node: N1 }), null);
   rig.run(2000);
   assertEquals(writers(rig), [N2]);
 });
 
 Deno.test("an administrator can unfence a node whose peer has shut down", () => {
   const rig = settled(2, [`${DISK}\nmonitor = "1s"`]);
-  rig.tell(N2, { kind: "leave" });
+  rig.sendInput(N2, { kind: "leave" });
   rig.run(3000);
-  rig.outside.disk.keys.clear();
+  rig.external.disk.keys.clear();
   rig.run(3000);
   assertEquals([keys(rig), rig.runsOn(N1)], [[], []]);
-  assertEquals(rig.ask(N1, { kind: "fenceConfirm", node: N2 }), null);
+  assertEquals(rig.sendRequest(N1, { kind: "fenceConfirm", node: N2 }), null);
   rig.run(3000);
   assertEquals(writers(rig), [N1]);
 });
@@ -221,15 +221,15 @@ Deno.test("a start that reaches a node whose unfencing fails moves to another no
   const rig = Rig.settled({ nodes: 2, ...WEB, more: [POWER] });
   const dc = rig.names.find((name) => rig.daemons.get(name)?.node.lastPlan)!;
   const member = dc === N1 ? N2 : N1;
-  for (const node of rig.names) rig.ask(dc, { kind: "standby", node, on: true });
+  for (const node of rig.names) rig.sendRequest(dc, { kind: "standby", node, on: true });
   rig.run(2000);
   rig.steps.length = 0;
-  rig.ask(dc, { kind: "standby", node: member, on: false });
+  rig.sendRequest(dc, { kind: "standby", node: member, on: false });
   assert(rig.reports(dc).some((event) => event.kind === "action" && event.node === member));
-  rig.outside.devices.unreached.add(`disk<${member}`);
+  rig.external.devices.unreachable.add(`disk<${member}`);
   const config = clusterConfig({ nodes: 2, ...WEB, more: [POWER, DISK] });
   for (const name of rig.names) rig.reload(name, config);
-  rig.ask(dc, { kind: "standby", node: dc, on: false });
+  rig.sendRequest(dc, { kind: "standby", node: dc, on: false });
   rig.run(8000);
   assertEquals([rig.runsOn(member), rig.runsOn(dc)], [[], ALL]);
 });
@@ -244,8 +244,8 @@ const FAULTS: readonly ((rig: Rig, name: NodeName, random: Random) => void)[] = 
   (rig, name) => rig.resume(name),
   (rig, name) => (rig.kill(name), rig.start(name)),
   (rig, _, random) =>
-    rig.outside.devices.behaviours.set(fenceDeviceName("disk"), random.pick(["fails", "mute"])),
-  (rig) => rig.outside.mend(),
+    rig.external.devices.behaviours.set(fenceDeviceName("disk"), random.pick(["fails", "mute"])),
+  (rig) => rig.external.repair(),
 ];
 
 Deno.test("random faults never produce two writers, and the cluster recovers", () => {
@@ -257,7 +257,7 @@ Deno.test("random faults never produce two writers, and the cluster recovers", (
       rig.run(random.between(0, 2500));
     }
     rig.network.heal();
-    rig.outside.mend();
+    rig.external.repair();
     for (const name of rig.names) rig.resume(name);
     rig.run(20_000);
     const active = rig.names.filter((name) => rig.runsOn(name).length > 0);

@@ -2,7 +2,7 @@
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import {
-  NO_WISHES,
+  NO_OVERRIDES,
   nodeName,
   type ResourceId,
   type ResourceReport,
@@ -15,7 +15,7 @@ import { STOPPED } from "../scheduler/story.ts";
 const STARTED: ResourceReport = { ...STOPPED, state: "started" };
 
 /** @param here each node's resources. They are started, unless the given fields override that. */
-function holdersBy(
+function activeNodesFor(
   clone: readonly string[],
   here: Readonly<Record<string, Readonly<Record<string, Partial<ResourceReport>>>>>,
 ) {
@@ -31,7 +31,7 @@ function holdersBy(
   const [unit] = viewUnits({
     config,
     units: unitsOf(config),
-    wishes: NO_WISHES,
+    wishes: NO_OVERRIDES,
     resources: new Map(reports),
     left: new Map(),
     blocked: [],
@@ -44,15 +44,15 @@ function holdersBy(
 const cloned = (...lines: readonly string[]) => ['[[clone]]\nname = "webs"\nof = "web"', ...lines];
 
 Deno.test("a node is active for a group if all members are started there and none is stopping", () => {
-  assertEquals(holdersBy([], { n1: { vip: {} }, n2: { vip: {}, nginx: {} } }), "n2");
-  assertEquals(holdersBy([], { n2: { vip: {}, nginx: { busy: "stop" } } }), "");
+  assertEquals(activeNodesFor([], { n1: { vip: {} }, n2: { vip: {}, nginx: {} } }), "n2");
+  assertEquals(activeNodesFor([], { n2: { vip: {}, nginx: { busy: "stop" } } }), "");
 });
 
 Deno.test("a node is active for a clone if it runs a complete instance, matched by number in a unique clone", () => {
   const both = { vip: {}, nginx: {} };
-  assertEquals(holdersBy(cloned(), { n1: both, n3: both }), "n1 n3");
+  assertEquals(activeNodesFor(cloned(), { n1: both, n3: both }), "n1 n3");
   const numbered = { n1: { "vip:0": {}, "nginx:1": {} }, n2: { "vip:2": {}, "nginx:2": {} } };
-  assertEquals(holdersBy(cloned("unique = true"), numbered), "n2");
+  assertEquals(activeNodesFor(cloned("unique = true"), numbered), "n2");
 });
 
 Deno.test("a node is active for a promotable clone if it is promoted and not being demoted", () => {
@@ -63,5 +63,5 @@ Deno.test("a node is active for a promotable clone if it is promoted and not bei
     n2: { vip: promoted, nginx: promoted },
     n3: { vip: promoted, nginx: { promoted: true, busy: "demote" } },
   } as const;
-  assertEquals(holdersBy(clone, all), "n2");
+  assertEquals(activeNodesFor(clone, all), "n2");
 });

@@ -2,9 +2,9 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import type { Event, NodeName } from "../../../../src/model/mod.ts";
-import { LEVELS, sealEnvelope } from "../../../../src/engine/wire/mod.ts";
+import { PROTOCOL_LEVELS, sealEnvelope } from "../../../../src/engine/wire/mod.ts";
 import { clusterConfig, nodes } from "../../../support/cluster_config.ts";
-import { KEYS, LINK } from "../../../sim/cluster.ts";
+import { TEST_KEYS, TEST_LINK } from "../../../sim/cluster.ts";
 import { Rig, WEB } from "./rig.ts";
 
 const [N1, N2] = nodes(2) as [NodeName, NodeName];
@@ -12,7 +12,7 @@ const DEADTIME = 2000;
 const LATER = { version: "7.0.0", lowest: 7, highest: 8 };
 
 /** Kills n2's daemon, and sends forged messages to n1 in its name. */
-class Ghost {
+class FakePeer {
   readonly rig = Rig.settled({ nodes: 2, ...WEB });
   readonly #generation: number;
   #seq = 50_000;
@@ -25,14 +25,19 @@ class Ghost {
   /**
    * Sends a message as n2. @param late the age of the message. @param generation n2's generation.
    */
-  say(word: Readonly<Record<string, unknown>>, late = 0, life = this.#generation): void {
+  send(message: Readonly<Record<string, unknown>>, late = 0, generation = this.#generation): void {
     const at = Math.round(this.rig.now) - late;
-    const text = JSON.stringify({ level: 1, to: null, at, ...word });
+    const text = JSON.stringify({ level: 1, to: null, at, ...message });
     this.#seq += 1;
-    const envelope = { cluster: this.rig.config.name, from: N2, generation: life, seq: this.#seq };
+    const envelope = {
+      cluster: this.rig.config.name,
+      from: N2,
+      generation: generation,
+      seq: this.#seq,
+    };
     const body = new TextEncoder().encode(text);
-    const bytes = sealEnvelope({ ...envelope, part: 0, parts: 1, body }, KEYS[0]);
-    this.rig.tell(N1, { kind: "datagram", link: LINK, bytes });
+    const bytes = sealEnvelope({ ...envelope, part: 0, parts: 1, body }, TEST_KEYS[0]);
+    this.rig.sendInput(N1, { kind: "datagram", link: TEST_LINK, bytes });
   }
 
   get view() {
@@ -40,80 +45,81 @@ class Ghost {
     return { ...snapshot, peer: snapshot.nodes.find(({ name }) => name === N2)! };
   }
 
-  told(kind: Event["kind"]): number {
+  countEvents(kind: Event["kind"]): number {
     return this.rig.reports(N1).filter((event) => event.kind === kind).length;
   }
 }
 
 for (
-  const [junk, word] of [
+  const [reason, word] of [
     ["unknownKind", { kind: "song" }],
     ["unknownLevel", { level: 7, kind: "keepalive", release: LATER }],
     ["malformed", { kind: "keepalive" }],
   ] as const
 ) {
-  Deno.test(`an unparsable message keeps its sender alive, counts as ${junk} and is logged once`, () => {
-    const ghost = new Ghost();
+  Deno.test(`an unparsable message keeps its sender alive, counts as ${reason} and is logged once`, () => {
+    const fakePeer = new FakePeer();
     for (let time = 0; time < 3 * DEADTIME; time += 200) {
-      ghost.rig.run(200);
-      ghost.say(word);
+      fakePeer.rig.run(200);
+      fakePeer.send(word);
     }
-    const { peer, counters } = ghost.view;
-    assertEquals([peer.because, ghost.told("peerDead")], ["heard", 0]);
-    assertEquals(counters[`junk.${junk}`], 30);
-    const events = ghost.rig.reports(N1).filter((event) => event.kind === "junk");
-    assertEquals(events.map((event) => event.kind === "junk" && event.junk), [junk]);
-    ghost.rig.run(DEADTIME);
-    assertEquals(ghost.told("peerDead"), 1);
+    const { peer, counters } = fakePeer.view;
+    assertEquals([peer.because, fakePeer.countEvents("peerDead")], ["heard", 0]);
+    assertEquals(counters[`junk.${reason}`], 30);
+    const events = fakePeer.rig.reports(N1).filter((event) => event.kind === "junk");
+    assertEquals(events.map((event) => event.kind === "junk" && event.junk), [reason]);
+    fakePeer.rig.run(DEADTIME);
+    assertEquals(fakePeer.countEvents("peerDead"), 1);
   });
 }
 
 Deno.test("a delayed unparsable message does not keep its sender alive", () => {
-  const ghost = new Ghost();
+  const fakePeer = new FakePeer();
   for (let time = 0; time < 2 * DEADTIME; time += 200) {
-    ghost.rig.run(200);
-    ghost.say({ kind: "song" }, time + 200);
+    fakePeer.rig.run(200);
+    fakePeer.send({ kind: "song" }, time + 200);
   }
-  assertEquals(ghost.told("peerDead"), 1);
+  assertEquals(fakePeer.countEvents("peerDead"), 1);
 });
 
 Deno.test("unparsable messages do not renew the lease, so the node stops its resources", () => {
-  const ghost = new Ghost();
-  assertEquals(ghost.rig.runsOn(N1), ["vip", "nginx"]);
+  const fakePeer = new FakePeer();
+  assertEquals(fakePeer.rig.runsOn(N1), ["vip", "nginx"]);
   for (let time = 0; time < DEADTIME; time += 200) {
-    ghost.rig.run(200);
-    ghost.say({ kind: "song" });
+    fakePeer.rig.run(200);
+    fakePeer.send({ kind: "song" });
   }
-  ghost.rig.run(200);
-  assertEquals(ghost.rig.runsOn(N1), []);
+  fakePeer.rig.run(200);
+  assertEquals(fakePeer.rig.runsOn(N1), []);
 });
 
 Deno.test("a peer without a common protocol level is logged and shown, but does not join", () => {
-  const ghost = new Ghost();
-  const nextLife = Date.UTC(2026, 1);
-  const say = () => ghost.say({ level: 7, kind: "keepalive", release: LATER }, 0, nextLife);
+  const fakePeer = new FakePeer();
+  const nextGeneration = Date.UTC(2026, 1);
+  const say = () =>
+    fakePeer.send({ level: 7, kind: "keepalive", release: LATER }, 0, nextGeneration);
   for (let time = 0; time < 3 * DEADTIME; time += 200) {
-    ghost.rig.run(200);
+    fakePeer.rig.run(200);
     say();
   }
-  const { peer } = ghost.view;
+  const { peer } = fakePeer.view;
   assertEquals([peer.because, peer.hb], ["silent", { ...LATER, understood: false }]);
-  const events = ghost.rig.reports(N1).filter((event) => event.kind === "notUnderstood");
-  const own = { version: "0.1.0", ...LEVELS };
+  const events = fakePeer.rig.reports(N1).filter((event) => event.kind === "notUnderstood");
+  const own = { version: "0.1.0", ...PROTOCOL_LEVELS };
   assertEquals(events, [{ kind: "notUnderstood", node: N2, release: LATER, own }]);
-  assertEquals(ghost.rig.runsOn(N1), ["vip", "nginx"]);
-  ghost.rig.run(DEADTIME);
-  assertEquals(ghost.view.peer.hb, null, "the peer is no longer shown");
-  ghost.rig.run(60_000);
+  assertEquals(fakePeer.rig.runsOn(N1), ["vip", "nginx"]);
+  fakePeer.rig.run(DEADTIME);
+  assertEquals(fakePeer.view.peer.hb, null, "the peer is no longer shown");
+  fakePeer.rig.run(60_000);
   say();
-  assertEquals(ghost.told("notUnderstood"), 2);
+  assertEquals(fakePeer.countEvents("notUnderstood"), 2);
 });
 
 Deno.test("the snapshot shows the version that each node advertises", () => {
   const rig = Rig.settled({ nodes: 3, ...WEB });
   const { nodes, level } = rig.daemons.get(N1)!.node.snapshot(rig.now);
-  const hb = { version: "0.1.0", ...LEVELS, understood: true };
-  assertEquals([level, ...nodes.map((node) => node.hb)], [LEVELS.highest, hb, hb, hb]);
+  const hb = { version: "0.1.0", ...PROTOCOL_LEVELS, understood: true };
+  assertEquals([level, ...nodes.map((node) => node.hb)], [PROTOCOL_LEVELS.highest, hb, hb, hb]);
 });
 
 Deno.test("a setting that only a newer hb knows is kept, saved and replicated", () => {

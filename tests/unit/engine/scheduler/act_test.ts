@@ -14,11 +14,11 @@ import type { GraphAction } from "../../../../src/engine/scheduler/state/action.
 import type { Primitive } from "../../../../src/engine/scheduler/state/resource.ts";
 import { unpack } from "../../../../src/engine/scheduler/unpack/mod.ts";
 import type { WorkingSet } from "../../../../src/engine/scheduler/state/working_set.ts";
-import { aCluster, aFact, aNode, aPrimitive, OPTIONS } from "./small_cluster.ts";
+import { aCluster, aFact, aNode, aPrimitive, DEFAULT_CLUSTER_OPTIONS } from "./small_cluster.ts";
 
 const TWO = [aNode("n1"), aNode("n2")];
 const MONITOR = { name: "monitor", interval: 10_000, role: null };
-const FENCING = { ...OPTIONS, fencingEnabled: true, watchdogFencing: true };
+const FENCING = { ...DEFAULT_CLUSTER_OPTIONS, fencingEnabled: true, watchdogFencing: true };
 
 /** Creates the actions with resource `r` assigned to `place`, or unassigned if that is null. */
 function act(input: SchedulerInput, place: string | null): WorkingSet {
@@ -33,7 +33,7 @@ function act(input: SchedulerInput, place: string | null): WorkingSet {
   return working;
 }
 
-const tell = ({ task, interval, node, pseudo, runnable, expects }: GraphAction): string =>
+const describeAction = ({ task, interval, node, pseudo, runnable, expects }: GraphAction): string =>
   [
     interval === 0 ? task : `${task}=${interval}`,
     node?.name,
@@ -43,7 +43,7 @@ const tell = ({ task, interval, node, pseudo, runnable, expects }: GraphAction):
   ].filter((part) => part).join(" ");
 
 const needed = (working: WorkingSet): readonly string[] =>
-  working.actions.filter((a) => !a.optional).map(tell);
+  working.actions.filter((a) => !a.optional).map(describeAction);
 
 Deno.test("a stopped resource is probed on unprobed nodes, then started and monitored", () => {
   const input = aCluster(TWO, [aPrimitive("r", {}, [MONITOR])], [

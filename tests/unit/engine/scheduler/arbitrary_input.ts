@@ -17,8 +17,14 @@ import {
   type ScheduleInput,
 } from "../../../../src/engine/scheduler/mod.ts";
 import { nodes } from "../../../support/cluster_config.ts";
-import { configOf, fencingOf, member, STOPPED, withWitnesses } from "./story.ts";
-import { DEFAULT_NODE, DEFAULT_PICTURE } from "./default_picture.ts";
+import {
+  aResourceConfig,
+  configWithUnits,
+  fencingConfigFor,
+  STOPPED,
+  withWitnesses,
+} from "./story.ts";
+import { DEFAULT_CLUSTER_STATE, DEFAULT_NODE } from "./default_picture.ts";
 
 const units = (names: readonly NodeName[]): fc.Arbitrary<readonly Unit[]> =>
   fc.array(fc.tuple(fc.integer({ min: 1, max: 3 }), fc.shuffledSubarray([...names])), {
@@ -48,7 +54,7 @@ const units = (names: readonly NodeName[]): fc.Arbitrary<readonly Unit[]> =>
         clone: null,
         prefer,
         members: changes.map((change, part) =>
-          member(part === 0 ? `vip${index}` : `r${index}x${part}`, change)
+          aResourceConfig(part === 0 ? `vip${index}` : `r${index}x${part}`, change)
         ),
       }))
     ))
@@ -123,21 +129,21 @@ const perhapsUnclean = (known: ClusterNodeState): fc.Arbitrary<ClusterNodeState>
   );
 };
 
-const perhapsFar = (known: ClusterNodeState): fc.Arbitrary<ClusterNodeState> =>
+const withArbitraryPingReach = (known: ClusterNodeState): fc.Arbitrary<ClusterNodeState> =>
   fc.constantFrom(null, null, 0, 1, 2).map((reach) => ({ ...known, reach }));
 
 /**
  * With `calm`, no resource has a pending operation, a failed stop or an unknown state, and no node
  * is pending.
  */
-export const arbitraryInput = (calm: boolean): fc.Arbitrary<ScheduleInput> =>
+export const arbitraryScheduleInput = (calm: boolean): fc.Arbitrary<ScheduleInput> =>
   fc.integer({ min: 1, max: 4 }).map(nodes).chain((names) =>
     units(names).chain((all) => {
       const ids = all.flatMap((unit) => unit.members.map(({ id }) => id));
       const reports = calm ? report : obstructed;
       const seen = names.map((name) => node(name, ids, reports));
       const joined = calm ? seen : seen.map((each) => each.chain(perhapsPending));
-      const known = joined.map((each) => each.chain(perhapsUnclean).chain(perhapsFar));
+      const known = joined.map((each) => each.chain(perhapsUnclean).chain(withArbitraryPingReach));
       return fc.record({
         nodes: fc.tuple(...known),
         fenced: fc.option(fc.shuffledSubarray([...names]), { nil: null }),
@@ -158,7 +164,7 @@ export const arbitraryInput = (calm: boolean): fc.Arbitrary<ScheduleInput> =>
         keeps: fc.nat(),
       }).map((drawn): ScheduleInput => {
         const { moves, keeps, noQuorum, autoFailback, fenced, lastHolders, ...more } = drawn;
-        const placed = configOf(all, names);
+        const placed = configWithUnits(all, names);
         const kept = all.flatMap((unit) => {
           const isSeveral = isMultipleActive(unit, more.nodes, { ...more, config: placed });
           const holders = isSeveral ? activeNodesOf(unit, more.nodes) : [];
@@ -167,12 +173,12 @@ export const arbitraryInput = (calm: boolean): fc.Arbitrary<ScheduleInput> =>
             : [[unit.name, holders[keeps % holders.length]!] as const];
         });
         return withWitnesses({
-          ...DEFAULT_PICTURE,
+          ...DEFAULT_CLUSTER_STATE,
           ...more,
           units: all,
           config: {
             ...placed,
-            fencing: fenced === null ? NO_FENCING : fencingOf(fenced),
+            fencing: fenced === null ? NO_FENCING : fencingConfigFor(fenced),
             noQuorum: noQuorum as ScheduleInput["config"]["noQuorum"],
             autoFailback,
           },
@@ -190,52 +196,53 @@ export const arbitraryInput = (calm: boolean): fc.Arbitrary<ScheduleInput> =>
  * Clusters in which each unit is either stopped or complete on one node, and no two nodes have
  * equal scores.
  */
-export const tidyInput: fc.Arbitrary<ScheduleInput> = arbitraryInput(true).chain((input) =>
-  fc.tuple(...input.units.map(() =>
-    fc.record({
-      at: fc.nat({ max: input.nodes.length }),
-      prefer: fc.shuffledSubarray([...input.nodes.map(({ name }) => name)], {
-        minLength: input.nodes.length,
-      }),
-    })
-  )).map((places) => ({
-    places,
-    units: input.units.map((unit, index) => ({
-      ...unit,
-      prefer: places[index]!.prefer,
-      members: unit.members.map((each) => ({ ...each, stickiness: 7, meta: {} })),
-    })),
-  })).map(({ places, units }): ScheduleInput => ({
-    ...input,
-    config: {
-      ...configOf(units, input.nodes.map(({ name }) => name)),
-      noQuorum: input.config.noQuorum,
-      autoFailback: true,
-    },
-    moves: {},
-    kept: {},
-    announce: [],
-    lastHolders: {},
-    units,
-    nodes: input.nodes.map((node) => ({
-      ...node,
-      standing: node.standing === "unclean" ? "offline" as const : node.standing,
-      unclean: null,
-      reach: null,
-    })).map((each, place) => ({
-      ...each,
-      resources: each.standing === "offline" || each.standing === "witness"
-        ? {}
-        : Object.fromEntries(
-          input.units.flatMap((unit, index) =>
-            unit.members.map(({ id }) => [
-              id,
-              places[index]!.at === place
-                ? { ...STOPPED, state: "started" as const, definition: "new" }
-                : STOPPED,
-            ])
+export const arbitraryHealthyInput: fc.Arbitrary<ScheduleInput> = arbitraryScheduleInput(true)
+  .chain((input) =>
+    fc.tuple(...input.units.map(() =>
+      fc.record({
+        at: fc.nat({ max: input.nodes.length }),
+        prefer: fc.shuffledSubarray([...input.nodes.map(({ name }) => name)], {
+          minLength: input.nodes.length,
+        }),
+      })
+    )).map((places) => ({
+      places,
+      units: input.units.map((unit, index) => ({
+        ...unit,
+        prefer: places[index]!.prefer,
+        members: unit.members.map((each) => ({ ...each, stickiness: 7, meta: {} })),
+      })),
+    })).map(({ places, units }): ScheduleInput => ({
+      ...input,
+      config: {
+        ...configWithUnits(units, input.nodes.map(({ name }) => name)),
+        noQuorum: input.config.noQuorum,
+        autoFailback: true,
+      },
+      moves: {},
+      kept: {},
+      announce: [],
+      lastHolders: {},
+      units,
+      nodes: input.nodes.map((node) => ({
+        ...node,
+        standing: node.standing === "unclean" ? "offline" as const : node.standing,
+        unclean: null,
+        reach: null,
+      })).map((each, place) => ({
+        ...each,
+        resources: each.standing === "offline" || each.standing === "witness"
+          ? {}
+          : Object.fromEntries(
+            input.units.flatMap((unit, index) =>
+              unit.members.map(({ id }) => [
+                id,
+                places[index]!.at === place
+                  ? { ...STOPPED, state: "started" as const, definition: "new" }
+                  : STOPPED,
+              ])
+            ),
           ),
-        ),
-    })),
-  }))
-);
+      })),
+    }))
+  );

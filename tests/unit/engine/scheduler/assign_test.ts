@@ -14,7 +14,7 @@ import type { SchedulerInput } from "../../../../src/engine/scheduler/input.ts";
 import { unpack } from "../../../../src/engine/scheduler/unpack/mod.ts";
 import type { WorkingSet } from "../../../../src/engine/scheduler/state/working_set.ts";
 import { aClone, aColocation, aGroup, aLocation, withConstraints } from "./input_builder.ts";
-import { aCluster, aFact, aNode, aPrimitive, OPTIONS } from "./small_cluster.ts";
+import { aCluster, aFact, aNode, aPrimitive, DEFAULT_CLUSTER_OPTIONS } from "./small_cluster.ts";
 
 const THREE = [aNode("n1"), aNode("n2"), aNode("n3")];
 
@@ -143,7 +143,9 @@ Deno.test("utilization places a resource on a node with capacity for its mandato
   const utilization = new Map([["cpu", 2]]);
   const resources = ["a", "b"].map((id) => aPrimitive(id, {}, [], { utilization }));
   const input = withConstraints(
-    aCluster(nodes, resources, [], { options: { ...OPTIONS, placementStrategy: "utilization" } }),
+    aCluster(nodes, resources, [], {
+      options: { ...DEFAULT_CLUSTER_OPTIONS, placementStrategy: "utilization" },
+    }),
     { colocations: [aColocation("b", "a", INFINITY)] },
   );
   assertEquals(places(assigned(input)), ["a n2", "b n2"]);
@@ -203,20 +205,20 @@ Deno.test("with exclusive resource-discovery, a resource runs only on a node tha
 
 Deno.test("a resource leaves a node whose health is red, unless it has allow-unhealthy-nodes", () => {
   const nodes = [aNode("n1", { attributes: new Map([["#health-disk", "red"]]) }), aNode("n2")];
-  const nodeHealth = { ...OPTIONS.nodeHealth, strategy: "migrate-on-red" as const };
+  const nodeHealth = { ...DEFAULT_CLUSTER_OPTIONS.nodeHealth, strategy: "migrate-on-red" as const };
   const at = (allowUnhealthyNodes: boolean) =>
     places(assigned(aCluster(
       nodes,
       [aPrimitive("a", { allowUnhealthyNodes, stickiness: 1 })],
       [aFact("a", "n1")],
-      { options: { ...OPTIONS, nodeHealth } },
+      { options: { ...DEFAULT_CLUSTER_OPTIONS, nodeHealth } },
     )));
   assertEquals(at(false), ["a n2"]);
   assertEquals(at(true), ["a n1"]);
 });
 
 Deno.test("in an asymmetric cluster, a resource runs only where a location constraint allows it", () => {
-  const asymmetric = { ...OPTIONS, symmetric: false };
+  const asymmetric = { ...DEFAULT_CLUSTER_OPTIONS, symmetric: false };
   const input = withConstraints(
     aCluster(THREE, [aPrimitive("a"), aPrimitive("b")], [], { options: asymmetric }),
     { locations: [aLocation("a", "n3", 0)] },

@@ -3,22 +3,22 @@ import { assertEquals } from "@std/assert";
 import { LastActiveNodes } from "../../../../src/engine/coordinator/active_nodes.ts";
 import type { ClusterNodeState, OrderAction, ResourceReport } from "../../../../src/model/mod.ts";
 import {
-  type Action,
-  allBefore,
-  type MadePlan,
-  nextInput,
+  nextScheduleInput,
+  type PlannedAction,
+  prerequisitesOf,
+  type PreviousPlan,
   schedule,
   type ScheduleInput,
   type Transition,
 } from "../../../../src/engine/scheduler/mod.ts";
-import { STOPPED, tellPlan } from "./story.ts";
-import { verify } from "./verify.ts";
+import { formatPlan, STOPPED } from "./story.ts";
+import { planViolations } from "./verify.ts";
 
 /** The resource's report after a successful action. */
 function done(
-  { kind, resource }: Action,
+  { kind, resource }: PlannedAction,
   before: ResourceReport,
-  plan: readonly Action[],
+  plan: readonly PlannedAction[],
 ): ResourceReport {
   switch (kind) {
     case "start":
@@ -43,8 +43,8 @@ function done(
 /** The cluster after these ready actions of plan number `serial` have succeeded. */
 function after(
   input: ScheduleInput,
-  actions: readonly Action[],
-  plan: readonly Action[],
+  actions: readonly PlannedAction[],
+  plan: readonly PlannedAction[],
   serial: number,
 ): ScheduleInput {
   const instruction = { epoch: { counter: 1, node: "n1", generation: 1 }, serial, finished: true };
@@ -65,7 +65,7 @@ function after(
 }
 
 /** The cluster while these actions are dispatched but not finished. */
-const during = (input: ScheduleInput, actions: readonly Action[]): ScheduleInput => ({
+const during = (input: ScheduleInput, actions: readonly PlannedAction[]): ScheduleInput => ({
   ...input,
   nodes: input.nodes.map((node) => ({
     ...node,
@@ -81,54 +81,54 @@ const during = (input: ScheduleInput, actions: readonly Action[]): ScheduleInput
 const ROUNDS = 80;
 
 /** Hooks that a test runs around each plan. */
-export interface Beside {
+export interface PlanHooks {
   /** Adjusts the input before each plan, for example to add requested moves. */
-  readonly asked: (input: ScheduleInput) => ScheduleInput;
+  readonly beforePlan: (input: ScheduleInput) => ScheduleInput;
   readonly planned: (transition: Transition) => void;
 }
 
-const NOTHING: Beside = { asked: (input) => input, planned: () => {} };
+const NO_HOOKS: PlanHooks = { beforePlan: (input) => input, planned: () => {} };
 
 /**
  * Executes plans until the cluster is idle. `picks` selects the one ready action to execute before
  * each replanning; if it is empty, each plan is executed completely.
  * @throws {Error} if the plans do not converge.
  */
-export function carryOut(
+export function executeUntilIdle(
   first: ScheduleInput,
   picks: readonly number[],
-  beside = NOTHING,
+  hooks = NO_HOOKS,
 ): ScheduleInput {
-  const holders = new LastActiveNodes();
+  const lastActive = new LastActiveNodes();
   let input = first;
-  let last: MadePlan | null = null;
-  const told: string[] = [];
+  let last: PreviousPlan | null = null;
+  const planTexts: string[] = [];
   const planNext = (known: ScheduleInput): Transition => {
-    const given = nextInput(last, {
-      ...beside.asked(known),
-      lastHolders: Object.fromEntries(holders.byResource),
+    const given = nextScheduleInput(last, {
+      ...hooks.beforePlan(known),
+      lastHolders: Object.fromEntries(lastActive.byResource),
     });
     const transition = schedule(given);
-    assertEquals(verify(transition, given), []);
+    assertEquals(planViolations(transition, given), []);
     last = { input: given, transition };
-    beside.planned(transition);
+    hooks.planned(transition);
     return transition;
   };
   for (let round = 0; round < ROUNDS; round += 1) {
-    holders.see(input.nodes, input.config as never, new Set());
+    lastActive.observe(input.nodes, input.config as never, new Set());
     const plan = planNext(input);
     const actions = plan.actions.filter(({ kind }) => kind !== "notify");
-    told.push(tellPlan({ ...plan, actions }));
+    planTexts.push(formatPlan({ ...plan, actions }));
     if (actions.length === 0) return input;
     const pick = picks[round % picks.length] ?? 0;
     const byId = new Map(plan.actions.map((action) => [action.id, action]));
     const ready = actions.filter((action) =>
-      allBefore(action, byId).isDisjointFrom(new Set(actions.map(({ id }) => id)))
+      prerequisitesOf(action, byId).isDisjointFrom(new Set(actions.map(({ id }) => id)))
     );
-    const begun = picks.length === 0 ? actions : [ready[pick % ready.length] as Action];
-    holders.begin(begun);
+    const begun = picks.length === 0 ? actions : [ready[pick % ready.length] as PlannedAction];
+    lastActive.begin(begun);
     if (picks.length > 0) planNext(during(input, begun));
     input = after(input, begun, plan.actions, round + 1);
   }
-  throw new Error(`it does not end: ${told.slice(-4).join("\n")}`);
+  throw new Error(`it does not end: ${planTexts.slice(-4).join("\n")}`);
 }

@@ -2,12 +2,12 @@
 import { assertEquals } from "@std/assert";
 import { INFINITY, reasonText } from "../../../../src/model/mod.ts";
 import { schedule, type ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
-import { verify } from "./verify.ts";
-import { readStory } from "./story.ts";
+import { planViolations } from "./verify.ts";
+import { parseScheduleScenario } from "./story.ts";
 
 /** A cluster in which the cache has a mandatory colocation with the group web. */
 function tied(...lines: readonly string[]): ScheduleInput {
-  const story = readStory(["group web: vip nginx", "resource cache", ...lines]);
+  const story = parseScheduleScenario(["group web: vip nginx", "resource cache", ...lines]);
   return {
     ...story,
     config: {
@@ -28,7 +28,7 @@ function tied(...lines: readonly string[]): ScheduleInput {
 
 function planOf(input: ScheduleInput) {
   const transition = schedule(input);
-  assertEquals(verify(transition, input), []);
+  assertEquals(planViolations(transition, input), []);
   const { actions, blocked } = transition;
   return {
     starts: actions.flatMap(({ kind, id }) => kind === "start" ? id : []),

@@ -11,16 +11,16 @@ import {
   unitsOf,
 } from "../../../../src/model/mod.ts";
 import { schedule, type ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
-import { runs } from "../../../support/fuzz.ts";
-import { drawCluster } from "./drawn_cluster.ts";
-import { carryOut } from "./carry_out.ts";
-import { member, readStory, STOPPED } from "./story.ts";
+import { fuzzRuns } from "../../../support/fuzz.ts";
+import { randomCluster } from "./drawn_cluster.ts";
+import { executeUntilIdle } from "./carry_out.ts";
+import { aResourceConfig, parseScheduleScenario, STOPPED } from "./story.ts";
 
 /** Asserts that the random cluster for `seed` converges. */
-function comeToRest(seed: number, picks: readonly number[]): void {
-  const cluster = drawCluster(seed);
+function assertConverges(seed: number, picks: readonly number[]): void {
+  const cluster = randomCluster(seed);
   fc.pre(cluster !== null);
-  if (cluster !== null) carryOut(cluster, picks);
+  if (cluster !== null) executeUntilIdle(cluster, picks);
 }
 
 /** Seeds are not shrunk, because a smaller seed does not produce a smaller cluster. */
@@ -31,23 +31,23 @@ const picks = fc.array(fc.nat({ max: 5 }), { minLength: 1, maxLength: 5 });
 const PICKS: readonly (readonly number[])[] = [[], [0], [1], [2], [0, 1, 2]];
 
 Deno.test("plans converge if each is executed completely", () => {
-  fc.assert(fc.property(cluster, (seed) => comeToRest(seed, [])), runs(100));
+  fc.assert(fc.property(cluster, (seed) => assertConverges(seed, [])), fuzzRuns(100));
 });
 
 Deno.test("plans converge if the DC replans after every action", () => {
-  fc.assert(fc.property(cluster, picks, comeToRest), runs(100));
+  fc.assert(fc.property(cluster, picks, assertConverges), fuzzRuns(100));
 });
 
-const FOUND = [
+const REGRESSION_SEEDS = [
   [302, "an instance whose score depends on where it runs"],
   [745, "alternating starts and stops"],
   [1021, "unique instances that swap nodes"],
   [1233, "a promotion without a preceding start"],
 ] as const;
 
-for (const [seed, what] of FOUND) {
+for (const [seed, what] of REGRESSION_SEEDS) {
   Deno.test(`plans converge for regression seed ${seed}: ${what}`, () => {
-    for (const picks of PICKS) comeToRest(seed, picks);
+    for (const picks of PICKS) assertConverges(seed, picks);
   });
 }
 
@@ -56,7 +56,7 @@ for (const [seed, what] of FOUND) {
  * promoted.
  */
 function chainOfPromotions(): ScheduleInput {
-  const resources = ["a", "b", "c"].map((id) => member(id));
+  const resources = ["a", "b", "c"].map((id) => aResourceConfig(id));
   const clones = resources.map(({ id }): CloneConfig => ({
     name: unitName(`all-${id}`),
     of: id,
@@ -76,7 +76,7 @@ function chainOfPromotions(): ScheduleInput {
       requireAll: true,
     };
   });
-  const story = readStory(["n1: a"]);
+  const story = parseScheduleScenario(["n1: a"]);
   const config = {
     ...story.config,
     resources,
@@ -116,5 +116,5 @@ Deno.test("a resource that the next plan would stop is not started, and is repor
     ) => [reasonText(reason), passing]),
     [["c would have to be stopped again", false]],
   );
-  carryOut(input, []);
+  executeUntilIdle(input, []);
 });

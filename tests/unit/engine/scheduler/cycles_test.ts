@@ -4,21 +4,21 @@ import { assert, assertEquals, assertMatch } from "@std/assert";
 import { Planner } from "../../../../src/engine/coordinator/planner.ts";
 import { instant, later, NEVER, reasonText } from "../../../../src/model/mod.ts";
 import {
-  isPaused,
-  nextInput,
+  isPausedByCycle,
+  nextScheduleInput,
   type ScheduleInput,
   type Transition,
 } from "../../../../src/engine/scheduler/mod.ts";
-import { readStory } from "./story.ts";
+import { parseScheduleScenario } from "./story.ts";
 
 const GROUP = "group web: vip nginx prefer n1";
-const BASE = readStory([GROUP, "n1:", "n2:"]);
+const BASE = parseScheduleScenario([GROUP, "n1:", "n2:"]);
 
 /** The nodes never report the wanted definition of nginx, so every restart calls for another one. */
 const stateOf = (...nodes: readonly string[]): ScheduleInput => ({
   ...BASE,
   definitions: Object.fromEntries([["nginx", "unreachable"]]),
-  nodes: readStory([GROUP, ...nodes]).nodes,
+  nodes: parseScheduleScenario([GROUP, ...nodes]).nodes,
 });
 const WHOLE = stateOf("n1: vip nginx", "n2:");
 const HALF = stateOf("n1: vip", "n2:");
@@ -29,7 +29,7 @@ const planThrough = (
   planner = new Planner(),
   now = instant(0),
 ): Transition =>
-  states.map((state) => planner.plan([state], () => nextInput(planner.last, state), now))
+  states.map((state) => planner.plan([state], () => nextScheduleInput(planner.last, state), now))
     .at(-1) as Transition;
 
 Deno.test("a cycle pauses in the state with the most running resources, and the reason suggests a cleanup", () => {
@@ -41,7 +41,7 @@ Deno.test("a cycle pauses in the state with the most running resources, and the 
 });
 
 Deno.test("a cycle is detected even if a node's report is briefly missing", () => {
-  assert(isPaused(planThrough([WHOLE, stateOf("n1 silent", "n2:"), HALF, WHOLE])));
+  assert(isPausedByCycle(planThrough([WHOLE, stateOf("n1 silent", "n2:"), HALF, WHOLE])));
 });
 
 Deno.test("a lost node, a failure or an unplanned stop is not part of a cycle", () => {
@@ -59,8 +59,8 @@ Deno.test("the pause doubles with each retry, and an external change resets it",
   let now = instant(0);
   planThrough([WHOLE], planner);
   for (const pause of [30_000, 60_000, 120_000]) {
-    assert(isPaused(planThrough([HALF, WHOLE], planner, now)));
-    assert(isPaused(planThrough([{ ...WHOLE }, WHOLE], planner, later(now, pause - 1))));
+    assert(isPausedByCycle(planThrough([HALF, WHOLE], planner, now)));
+    assert(isPausedByCycle(planThrough([{ ...WHOLE }, WHOLE], planner, later(now, pause - 1))));
     assertEquals(planner.deadline(now), later(now, pause));
     now = later(now, pause);
     assertEquals(planThrough([WHOLE], planner, now).actions[0]?.id, "stop nginx on n1");
@@ -72,7 +72,7 @@ Deno.test("the pause doubles with each retry, and an external change resets it",
 
 Deno.test("retryNow ends a cycle pause early", () => {
   const planner = new Planner();
-  assert(isPaused(planThrough([WHOLE, HALF, WHOLE], planner)));
+  assert(isPausedByCycle(planThrough([WHOLE, HALF, WHOLE], planner)));
   planner.retryNow(instant(0));
   assert(planThrough([WHOLE], planner).actions.length > 0);
 });

@@ -1,20 +1,20 @@
 /** Defaults for the fields of a `ScheduleInput` that most tests do not set. */
-import { NO_WISHES } from "../../../../src/model/mod.ts";
-import { NO_HISTORY } from "../../../../src/engine/scheduler/planner/input/schedule_input.ts";
+import { NO_OVERRIDES } from "../../../../src/model/mod.ts";
+import { EMPTY_PLAN_HISTORY } from "../../../../src/engine/scheduler/planner/input/schedule_input.ts";
 
-export const DEFAULT_PICTURE = {
+export const DEFAULT_CLUSTER_STATE = {
   coordinator: null,
   quorum: true,
   hadQuorum: false,
   now: 0,
   definitions: {},
-  wishes: NO_WISHES,
+  wishes: NO_OVERRIDES,
   moves: {},
   kept: {},
   announce: [],
   lastHolders: {},
   targets: [],
-  history: NO_HISTORY,
+  history: EMPTY_PLAN_HISTORY,
   shortLived: [],
 } as const;
 

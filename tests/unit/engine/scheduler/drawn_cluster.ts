@@ -2,21 +2,21 @@
  * Generates planner inputs from the simulator's random configurations, with some resources already
  * running.
  */
-import { instancesOf } from "../../../../src/engine/executor/mod.ts";
+import { resourceInstancesOf } from "../../../../src/engine/executor/mod.ts";
 import { parseConfig } from "../../../../src/config/mod.ts";
 import { Random } from "../../../../src/base/mod.ts";
 import { type ClusterNodeState, type ResourceReport, unitsOf } from "../../../../src/model/mod.ts";
 import type { ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
-import { drawMixture, withOverlaps } from "../../../sim/draw_mixture.ts";
+import { generateMixtureToml, withOverlaps } from "../../../sim/draw_mixture.ts";
 import { STOPPED } from "./story.ts";
-import { DEFAULT_NODE, DEFAULT_PICTURE } from "./default_picture.ts";
+import { DEFAULT_CLUSTER_STATE, DEFAULT_NODE } from "./default_picture.ts";
 
 const STARTED: ResourceReport = { ...STOPPED, state: "started", definition: "new" };
 
 /**
  * Returns null if the generated configuration is rejected, because a resource could run on no node.
  */
-export function drawCluster(seed: number): ScheduleInput | null {
+export function randomCluster(seed: number): ScheduleInput | null {
   const random = new Random(seed);
   const shape = {
     nodes: random.between(2, 4),
@@ -26,13 +26,16 @@ export function drawCluster(seed: number): ScheduleInput | null {
     failback: random.chance(0.3),
   };
   const names = Array.from({ length: shape.nodes }, (_, index) => `n${index + 1}`);
-  const { config: read } = parseConfig(drawMixture(random, shape, names).join("\n"), "drawn.toml");
+  const { config: read } = parseConfig(
+    generateMixtureToml(random, shape, names).join("\n"),
+    "drawn.toml",
+  );
   if (read === null) return null;
   const config = seed % 3 === 0
     ? withOverlaps(read, random, ["address", "overlap", "plain"])
     : read;
   const units = unitsOf(config);
-  const instances = instancesOf(config);
+  const instances = resourceInstancesOf(config);
   const lone = new Set(
     units.flatMap(({ clone, members }) => clone ? [] : members).map(({ id }) => id),
   );
@@ -62,5 +65,5 @@ export function drawCluster(seed: number): ScheduleInput | null {
     };
   });
   const definitions = Object.fromEntries(instances.map(([{ id }]) => [id, "new"]));
-  return { ...DEFAULT_PICTURE, config, units, nodes, definitions };
+  return { ...DEFAULT_CLUSTER_STATE, config, units, nodes, definitions };
 }

@@ -2,7 +2,7 @@
 import { assertEquals } from "@std/assert";
 import { type OrderConstraint, resourceId } from "../../../../src/model/mod.ts";
 import { schedule } from "../../../../src/engine/scheduler/mod.ts";
-import { readStory } from "./story.ts";
+import { parseScheduleScenario } from "./story.ts";
 
 const order = (first: string, then: string): OrderConstraint => ({
   id: `${first}-${then}`,
@@ -17,7 +17,7 @@ const order = (first: string, then: string): OrderConstraint => ({
 
 /** The actions that begin immediately if n1 keeps everything and n2 runs `duplicates`. */
 function firstActions(duplicates: string): readonly string[] {
-  const input = readStory([
+  const input = parseScheduleScenario([
     ...["disk", "db", "app"].flatMap((name) => [`resource ${name}`, `kept ${name} n1`]),
     "n1: disk db app",
     `n2: ${duplicates}`,
@@ -29,7 +29,13 @@ function firstActions(duplicates: string): readonly string[] {
 }
 
 Deno.test("a planned stop waits for the stop of a duplicate that depends on it", () => {
-  const input = readStory(["resource disk", "resource db", "kept db n1", "n1: db", "n2: disk db"]);
+  const input = parseScheduleScenario([
+    "resource disk",
+    "resource db",
+    "kept db n1",
+    "n1: db",
+    "n2: disk db",
+  ]);
   const config = { ...input.config, orders: [order("disk", "db")] };
   const wishes = { ...input.wishes, targetRoles: { disk: "stopped" as const } };
   const stop = schedule({ ...input, config, wishes }).actions.find(({ resource }) =>
@@ -40,7 +46,7 @@ Deno.test("a planned stop waits for the stop of a duplicate that depends on it",
 
 Deno.test("the stop of a duplicate waits for the planned stop of its dependent", () => {
   for (const db of ["db", "db=busy stop"]) {
-    const input = readStory([
+    const input = parseScheduleScenario([
       "resource disk",
       "resource db",
       "kept disk n1",

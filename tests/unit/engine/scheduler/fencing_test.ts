@@ -10,11 +10,11 @@ import {
   unitsOf,
 } from "../../../../src/model/mod.ts";
 import { schedule, type ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
-import { verify } from "./verify.ts";
+import { planViolations } from "./verify.ts";
 import { simulateLive, simulationLines } from "../../../../src/views/simulation/mod.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
-import { fencingOf, STOPPED } from "./story.ts";
-import { DEFAULT_NODE, DEFAULT_PICTURE } from "./default_picture.ts";
+import { fencingConfigFor, STOPPED } from "./story.ts";
+import { DEFAULT_CLUSTER_STATE, DEFAULT_NODE } from "./default_picture.ts";
 
 const CLONE = (name: string, of: string, ...more: readonly string[]) =>
   [`[[clone]]`, `name = "${name}"`, `of = "${of}"`, ...more].join("\n");
@@ -23,16 +23,16 @@ const RUNS: ResourceReport = { ...STOPPED, state: "started" };
 const PROMOTED: ResourceReport = { ...RUNS, promoted: true };
 
 /** Each node's state and its running resources. All other resources are stopped. */
-type Told = readonly (readonly [
+type NodeSpecs = readonly (readonly [
   ClusterNodeState["standing"],
   Readonly<Record<string, ResourceReport>>,
 ])[];
 
-function cluster(config: ClusterConfig, told: Told): ScheduleInput {
+function cluster(config: ClusterConfig, told: NodeSpecs): ScheduleInput {
   const names = config.nodes.map(({ name }) => name);
   return {
-    ...DEFAULT_PICTURE,
-    config: { ...config, fencing: fencingOf(names) },
+    ...DEFAULT_CLUSTER_STATE,
+    config: { ...config, fencing: fencingConfigFor(names) },
     units: unitsOf(config),
     nodes: told.map(([standing, runs], index): ClusterNodeState => ({
       ...DEFAULT_NODE,
@@ -49,7 +49,7 @@ function cluster(config: ClusterConfig, told: Told): ScheduleInput {
 
 function plan(input: ScheduleInput): readonly string[] {
   const { actions, fences } = schedule(input);
-  assertEquals(verify({ ...schedule(input) }, input), []);
+  assertEquals(planViolations({ ...schedule(input) }, input), []);
   return [...fences.map(({ node }) => `fence ${node}`), ...actions.map(({ id }) => id)];
 }
 

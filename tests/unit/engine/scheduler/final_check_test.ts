@@ -2,31 +2,35 @@
 import "../../../support/pure.ts";
 import { assertEquals, assertStrictEquals } from "@std/assert";
 import { nodeName } from "../../../../src/model/mod.ts";
-import { finalCheck } from "../../../../src/engine/scheduler/planner/output/final_check.ts";
-import { liveInput } from "../../../../src/engine/scheduler/planner/input/scheduler_input.ts";
-import { type Action, schedule, type ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
-import { readStory } from "./story.ts";
-import { verify } from "./verify.ts";
+import { withholdUnsafeActions } from "../../../../src/engine/scheduler/planner/output/final_check.ts";
+import { liveSchedulerInput } from "../../../../src/engine/scheduler/planner/input/scheduler_input.ts";
+import {
+  type PlannedAction,
+  schedule,
+  type ScheduleInput,
+} from "../../../../src/engine/scheduler/mod.ts";
+import { parseScheduleScenario } from "./story.ts";
+import { planViolations } from "./verify.ts";
 
 const cluster = (...lines: readonly string[]): ScheduleInput =>
-  readStory(["group web: vip nginx prefer n2", ...lines]);
+  parseScheduleScenario(["group web: vip nginx prefer n2", ...lines]);
 
 const IDLE = cluster("n1:", "n2:");
 const MOVING = cluster("n1 standby: vip nginx", "n2:");
 
 /** Asserts that the check fires in a way that the simulator notices, and returns the remaining actions. */
-function remaining(actions: readonly Action[], input: ScheduleInput): readonly string[] {
+function remaining(actions: readonly PlannedAction[], input: ScheduleInput): readonly string[] {
   const plan = { actions, fences: [], blocked: [], placements: [] };
-  const checked = finalCheck(plan, liveInput(input), input);
+  const checked = withholdUnsafeActions(plan, liveSchedulerInput(input), input);
   assertEquals(checked.blocked.map(({ reason }) => reason.kind), ["unsafePlan"]);
-  assertEquals(verify(checked, input).length, 1);
+  assertEquals(planViolations(checked, input).length, 1);
   return checked.actions.map(({ id }) => id);
 }
 
 Deno.test("the final check returns a safe plan unchanged", () => {
   const plan = schedule(MOVING);
   assertEquals(plan.actions.length, 4);
-  assertStrictEquals(finalCheck(plan, liveInput(MOVING), MOVING), plan);
+  assertStrictEquals(withholdUnsafeActions(plan, liveSchedulerInput(MOVING), MOVING), plan);
 });
 
 Deno.test("a start that does not wait for the stop is withheld with its dependents", () => {

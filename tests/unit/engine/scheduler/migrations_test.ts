@@ -9,8 +9,8 @@ import {
   unitName,
 } from "../../../../src/model/mod.ts";
 import { schedule, type ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
-import { verify } from "./verify.ts";
-import { readStory, STOPPED } from "./story.ts";
+import { planViolations } from "./verify.ts";
+import { parseScheduleScenario, STOPPED } from "./story.ts";
 
 const VM = resourceId("vm");
 const N1 = nodeName("n1");
@@ -24,7 +24,7 @@ const RUNS: ResourceReport = { ...STOPPED, state: "started", startedFor: 1000 };
  * their reports.
  */
 function moved(here: ResourceReport, there: ResourceReport): ScheduleInput {
-  const input = readStory(["resource vm", "n1", "n2", "n3", "move vm n2"]);
+  const input = parseScheduleScenario(["resource vm", "n1", "n2", "n3", "move vm n2"]);
   const migrating = { allowMigrate: true };
   const given = (meta: object) => ({ ...meta, ...migrating });
   return {
@@ -104,7 +104,7 @@ Deno.test("after a failed migrate_from, the resource stops on both nodes before 
 Deno.test("after a failed migration to a node that already runs the resource, each node gets one stop", () => {
   const input = moved({ ...LEFT, state: "failed" }, RUNS);
   const kept = { ...input, kept: { [unitName("vm")]: N1 } };
-  assertEquals(verify(schedule(kept), kept), []);
+  assertEquals(planViolations(schedule(kept), kept), []);
   assertEquals(plan(kept), ["stop n2", "stop n1", "start n1 after 2"]);
 });
 
@@ -122,7 +122,13 @@ Deno.test("a migrated resource is stopped on the source if the target has since 
 
 Deno.test("a resource restarts instead of migrating if its prerequisite needs its capacity", () => {
   const input = moved(RUNS, STOPPED);
-  const story = readStory(["resource vm", "resource web: web prefer n1", "n1", "n2", "move vm n2"]);
+  const story = parseScheduleScenario([
+    "resource vm",
+    "resource web: web prefer n1",
+    "n1",
+    "n2",
+    "move vm n2",
+  ]);
   const cpu = { cpu: 2 };
   const full = (one: ResourceConfig): ResourceConfig => ({ ...one, utilization: cpu });
   const { config } = input;
@@ -151,7 +157,7 @@ Deno.test("a resource restarts instead of migrating if its prerequisite needs it
     })),
   };
   const transition = schedule(tight);
-  assertEquals(verify(transition, tight), []);
+  assertEquals(planViolations(transition, tight), []);
   assertEquals(transition.actions.map(({ id, after }) => [id, ...after].join(" after ")), [
     "stop vm on n1",
     "start web on n1 after stop vm on n1",

@@ -5,17 +5,23 @@
 import "../../../support/pure.ts";
 import fc from "fast-check";
 import { assert, assertEquals } from "@std/assert";
-import { endMoves, settleMoves } from "../../../../src/engine/coordinator/moves_and_restarts.ts";
+import {
+  endImpossibleMoves,
+  settleMoves,
+} from "../../../../src/engine/coordinator/moves_and_restarts.ts";
 import type { ClusterNodeState, NodeName, Settings, Unit } from "../../../../src/model/mod.ts";
 import type { ScheduleInput, Transition } from "../../../../src/engine/scheduler/mod.ts";
-import { askMove, pendingMoves } from "../../../../src/engine/settings/mod.ts";
-import { runs } from "../../../support/fuzz.ts";
-import { carryOut } from "./carry_out.ts";
-import { drawCluster } from "./drawn_cluster.ts";
-import { readStory } from "./story.ts";
+import { pendingMoves, requestMove } from "../../../../src/engine/settings/mod.ts";
+import { fuzzRuns } from "../../../support/fuzz.ts";
+import { executeUntilIdle } from "./carry_out.ts";
+import { randomCluster } from "./drawn_cluster.ts";
+import { parseScheduleScenario } from "./story.ts";
 
 /** The node on which all members of the unit are started, and promoted if it is a clone. */
-const placeOf = ({ members, clone }: Unit, nodes: readonly ClusterNodeState[]): NodeName | null =>
+const activeNodeOf = (
+  { members, clone }: Unit,
+  nodes: readonly ClusterNodeState[],
+): NodeName | null =>
   nodes.find(({ resources }) =>
     members.every(({ id }) =>
       resources?.[id]?.state === "started" &&
@@ -28,42 +34,42 @@ const placeOf = ({ members, clone }: Unit, nodes: readonly ClusterNodeState[]): 
  * null if it has none.
  */
 function afterMove(
-  rested: ScheduleInput,
+  idleCluster: ScheduleInput,
   unit: Unit,
   to: NodeName,
   picks: readonly number[],
 ): NodeName | null {
-  const self = rested.nodes[0]?.name as NodeName;
-  let { nodes } = rested;
-  let settings: Settings = askMove({}, unit.name, to, self, 1);
+  const self = idleCluster.nodes[0]?.name as NodeName;
+  let { nodes } = idleCluster;
+  let settings: Settings = requestMove({}, unit.name, to, self, 1);
   const asked = (input: ScheduleInput): ScheduleInput => {
     nodes = input.nodes;
-    settings = endMoves(settings, { ...rested, self }, nodes);
+    settings = endImpossibleMoves(settings, { ...idleCluster, self }, nodes);
     const moves = pendingMoves(settings).map((move) => [move.unit, { to: move.to }]);
     return { ...input, moves: Object.fromEntries(moves) };
   };
   const planned = (transition: Transition) => {
-    settings = settleMoves(settings, transition, { ...rested, self }, nodes);
+    settings = settleMoves(settings, transition, { ...idleCluster, self }, nodes);
   };
   // Further plans may follow the one that ends the move.
-  const arrived = carryOut(rested, picks, { asked, planned });
-  return placeOf(unit, carryOut(arrived, picks, { asked, planned }).nodes);
+  const arrived = executeUntilIdle(idleCluster, picks, { beforePlan: asked, planned });
+  return activeNodeOf(unit, executeUntilIdle(arrived, picks, { beforePlan: asked, planned }).nodes);
 }
 
 /** Returns whether the unit arrived. Constraints or a standby target can forbid a move. */
 function arrives(seed: number, which: number, picks: readonly number[]): boolean {
-  const drawn = drawCluster(seed);
+  const drawn = randomCluster(seed);
   fc.pre(drawn !== null);
-  const rested = carryOut(drawn, []);
-  const movable = rested.units.filter(({ clone }) => clone === null || clone.meta.promotable);
+  const idleCluster = executeUntilIdle(drawn, []);
+  const movable = idleCluster.units.filter(({ clone }) => clone === null || clone.meta.promotable);
   const unit = movable[which % movable.length];
-  const from = unit === undefined ? null : placeOf(unit, rested.nodes);
+  const from = unit === undefined ? null : activeNodeOf(unit, idleCluster.nodes);
   fc.pre(unit !== undefined && from !== null);
-  const others = rested.nodes.filter(({ name }) => name !== from);
+  const others = idleCluster.nodes.filter(({ name }) => name !== from);
   const to = others[which % others.length];
   assert(to !== undefined);
-  if (afterMove(rested, unit, to.name, []) !== to.name) return false;
-  assertEquals(afterMove(rested, unit, to.name, picks), to.name, `${unit.name} from ${from}`);
+  if (afterMove(idleCluster, unit, to.name, []) !== to.name) return false;
+  assertEquals(afterMove(idleCluster, unit, to.name, picks), to.name, `${unit.name} from ${from}`);
   return true;
 }
 
@@ -72,7 +78,7 @@ const SEEDS = fc.noShrink(fc.integer({ min: 1, max: 2 ** 31 }));
 
 Deno.test("a move that succeeds with whole plans also succeeds with replanning after each action", () => {
   let arrived = 0;
-  const options = runs(100);
+  const options = fuzzRuns(100);
   fc.assert(
     fc.property(SEEDS, fc.nat({ max: 20 }), PICKS, (seed, which, picks) => {
       if (arrives(seed, which, picks)) arrived += 1;
@@ -83,7 +89,7 @@ Deno.test("a move that succeeds with whole plans also succeeds with replanning a
 });
 
 Deno.test("a move to an online node always succeeds if no constraint forbids it", () => {
-  const cluster = readStory([
+  const cluster = parseScheduleScenario([
     "group web: vip fs nginx prefer n1",
     "resource db prefer n2",
     "n1: vip fs nginx",

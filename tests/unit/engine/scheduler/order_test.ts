@@ -14,8 +14,8 @@ import type {
   SchedulerInput,
 } from "../../../../src/engine/scheduler/input.ts";
 import {
+  addInternalConstraints,
   applyOrderings,
-  internalConstraints,
   markPlan,
   unpackOrders,
 } from "../../../../src/engine/scheduler/order/mod.ts";
@@ -66,7 +66,7 @@ const cluster = (
 function plan(input: SchedulerInput, places: Record<string, string>): WorkingSet {
   const working = unpack(input);
   unpackOrders(working);
-  internalConstraints(working);
+  addInternalConstraints(working);
   applyConfigChanges(working);
   for (const resource of working.byId.values()) {
     const node = working.nodeByName.get(places[resource.id] ?? "") ?? null;

@@ -3,12 +3,12 @@ import { assert, assertEquals } from "@std/assert";
 import { parseConfig } from "../../../../src/config/mod.ts";
 import { nodeName, resourceId, STOPPED_REPORT } from "../../../../src/model/mod.ts";
 import {
-  firstInput,
   forecast,
+  initialScheduleInput,
   schedule,
   type ScheduleInput,
 } from "../../../../src/engine/scheduler/mod.ts";
-import { DEFAULT_NODE, DEFAULT_PICTURE } from "./default_picture.ts";
+import { DEFAULT_CLUSTER_STATE, DEFAULT_NODE } from "./default_picture.ts";
 
 /** The state of the check on a node. With "booting", the virtual IP is not probed either. */
 type Check = "booting" | "unprobed" | "stopped" | "starting" | "0" | "1";
@@ -62,7 +62,7 @@ function cluster(
     },
   }));
   const lastHolders = Object.fromEntries(active === null ? [] : [["vip", nodeName(active)]]);
-  return firstInput({ ...DEFAULT_PICTURE, config, nodes, lastHolders });
+  return initialScheduleInput({ ...DEFAULT_CLUSTER_STATE, config, nodes, lastHolders });
 }
 
 const vipActions = (...given: Parameters<typeof cluster>): readonly string[] =>

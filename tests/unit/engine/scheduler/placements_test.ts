@@ -2,10 +2,10 @@
 import { assertEquals } from "@std/assert";
 import { schedule } from "../../../../src/engine/scheduler/mod.ts";
 import type { NodeName } from "../../../../src/model/mod.ts";
-import { readStory } from "./story.ts";
+import { parseScheduleScenario } from "./story.ts";
 
 Deno.test('a [[location]] named "move" is not mistaken for an administrator\'s move', () => {
-  const story = readStory(["resource web", "n1: web", "n2:"]);
+  const story = parseScheduleScenario(["resource web", "n1: web", "n2:"]);
   const { placements } = schedule({
     ...story,
     config: {
@@ -28,12 +28,12 @@ Deno.test('a [[location]] named "move" is not mistaken for an administrator\'s m
 });
 
 Deno.test("a virtual IP moves to a node with carrier, and stays if no node has carrier", () => {
-  const story = readStory(["group web: vip nginx", "n1: vip nginx", "n2:"]);
-  const placeWithout = (...cables: readonly string[]) =>
+  const story = parseScheduleScenario(["group web: vip nginx", "n1: vip nginx", "n2:"]);
+  const placeWithout = (...withoutCarrier: readonly string[]) =>
     schedule({
       ...story,
       nodes: story.nodes.map((node) =>
-        cables.includes(node.name) ? { ...node, attributes: { "cable-vip": "out" } } : node
+        withoutCarrier.includes(node.name) ? { ...node, attributes: { "cable-vip": "out" } } : node
       ),
     }).placements[0]?.node as string | null | undefined;
   assertEquals(placeWithout(), "n1");
@@ -43,7 +43,7 @@ Deno.test("a virtual IP moves to a node with carrier, and stays if no node has c
 });
 
 Deno.test("a virtual IP prefers a node with a default route, then one without a route, then one without carrier", () => {
-  const story = readStory(["group web: vip nginx", "n1: vip nginx", "n2:"]);
+  const story = parseScheduleScenario(["group web: vip nginx", "n1: vip nginx", "n2:"]);
   const placeWith = (...attributes: readonly Record<string, string>[]) =>
     schedule({
       ...story,

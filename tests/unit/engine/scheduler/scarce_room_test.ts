@@ -1,15 +1,20 @@
 /** Tests that with scarce capacity, replanning halfway gives the capacity to the same resource. */
 import { assertEquals } from "@std/assert";
 import { schedule, type ScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
-import { verify } from "./verify.ts";
-import { readStory } from "./story.ts";
+import { planViolations } from "./verify.ts";
+import { parseScheduleScenario } from "./story.ts";
 
 /**
  * A node has capacity for either `big` or `fresh`. `chat` is anti-colocated with `fresh`, so
  * `fresh` is assigned first.
  */
 function crowded(...lines: readonly string[]): ScheduleInput {
-  const story = readStory(["resource chat", "resource big", "resource fresh", ...lines]);
+  const story = parseScheduleScenario([
+    "resource chat",
+    "resource big",
+    "resource fresh",
+    ...lines,
+  ]);
   const { config } = story;
   return {
     ...story,
@@ -37,7 +42,7 @@ function crowded(...lines: readonly string[]): ScheduleInput {
 
 const ids = (input: ScheduleInput): readonly string[] => {
   const transition = schedule(input);
-  assertEquals(verify(transition, input), []);
+  assertEquals(planViolations(transition, input), []);
   return transition.actions.map(({ id }) => id);
 };
 

@@ -4,30 +4,30 @@ import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import {
   type ClusterNodeState,
-  isAddress,
-  overlappingIn,
+  isIpAddressAgent,
+  overlappingMembersOf,
   type ResourceReport,
 } from "../../../../src/model/mod.ts";
 import {
-  type Action,
-  type FenceNeed,
   isMultipleActive,
+  type PlannedAction,
+  type PlannedFencing,
   schedule,
   type ScheduleInput,
   type Transition,
 } from "../../../../src/engine/scheduler/mod.ts";
 import {
-  copiesIn,
+  overlapCopiesIn,
   overlappingUnits,
 } from "../../../../src/engine/scheduler/planner/rules/overlap.ts";
-import { verify } from "./verify.ts";
-import { arbitraryInput, tidyInput } from "./arbitrary_input.ts";
-import { STOPPED, tellPlan } from "./story.ts";
+import { planViolations } from "./verify.ts";
+import { arbitraryHealthyInput, arbitraryScheduleInput } from "./arbitrary_input.ts";
+import { formatPlan, STOPPED } from "./story.ts";
 
 const RUNS = { numRuns: 500 };
 
 /** The resource's report after a successful action. */
-function done(action: Action, before: ResourceReport): ResourceReport {
+function done(action: PlannedAction, before: ResourceReport): ResourceReport {
   switch (action.kind) {
     case "start":
       return { ...before, state: "started", definition: "new" };
@@ -41,8 +41,8 @@ function done(action: Action, before: ResourceReport): ResourceReport {
 /** The cluster state that the DC would see after `actions` and `fences` have succeeded. */
 function after(
   input: ScheduleInput,
-  actions: readonly Action[],
-  fences: readonly FenceNeed[] = [],
+  actions: readonly PlannedAction[],
+  fences: readonly PlannedFencing[] = [],
 ): ScheduleInput {
   const nodes = input.nodes.map((node): ClusterNodeState => {
     if (fences.some((fence) => fence.node === node.name)) {
@@ -73,8 +73,8 @@ function after(
 const sizeOf = (record: object): number => Object.keys(record).length;
 
 /** A valid partial execution of a plan. `picks` selects the next ready action at each step. */
-function prefix({ actions }: Transition, picks: readonly number[]): readonly Action[] {
-  const begun: Action[] = [];
+function prefix({ actions }: Transition, picks: readonly number[]): readonly PlannedAction[] {
+  const begun: PlannedAction[] = [];
   for (const pick of picks) {
     const ready = actions.filter((action) =>
       !begun.includes(action) && action.after.every((id) => begun.some((each) => each.id === id))
@@ -100,8 +100,8 @@ function withoutMovesDone(input: ScheduleInput): ScheduleInput {
 
 Deno.test("every plan passes the plan checker", () => {
   fc.assert(
-    fc.property(arbitraryInput(false), (input) => {
-      assertEquals(verify(schedule(input), input), []);
+    fc.property(arbitraryScheduleInput(false), (input) => {
+      assertEquals(planViolations(schedule(input), input), []);
     }),
     RUNS,
   );
@@ -109,16 +109,16 @@ Deno.test("every plan passes the plan checker", () => {
 
 Deno.test("a group member stops only after the later members on its node", () => {
   fc.assert(
-    fc.property(arbitraryInput(false), (input) => {
+    fc.property(arbitraryScheduleInput(false), (input) => {
       const plan = schedule(input);
       for (const { kind, resource, node, after, id } of plan.actions) {
         if (kind !== "stop") continue;
         const unit = input.units.find(({ members }) => members.some((one) => one.id === resource));
         const index = unit?.members.findIndex((one) => one.id === resource) ?? 0;
         const agent = unit?.members[index]?.agent;
-        const isSpared = agent !== undefined && isAddress(agent);
+        const isSpared = agent !== undefined && isIpAddressAgent(agent);
         // A unit with `overlap` may briefly run without its virtual IPs.
-        if (unit && isSpared && overlappingIn(unit, input.config).length > 0) continue;
+        if (unit && isSpared && overlappingMembersOf(unit, input.config).length > 0) continue;
         const needing = unit?.members.slice(index + 1).findLast((one) => {
           const report = input.nodes.find(({ name }) => name === node)?.resources?.[one.id];
           return report?.state === "started" || report?.state === "failed";
@@ -136,7 +136,7 @@ Deno.test("a group member stops only after the later members on its node", () =>
 Deno.test("after fencing, executing one plan completely leaves nothing to do", () => {
   const picks = fc.array(fc.nat(), { minLength: 60, maxLength: 60 });
   fc.assert(
-    fc.property(arbitraryInput(true), picks, (first, order) => {
+    fc.property(arbitraryScheduleInput(true), picks, (first, order) => {
       const input = withFencesDone(first);
       // After a move or a split brain, a unit may move again to a better node.
       const better = input.config.autoFailback || input.nodes.some(({ reach }) => reach !== null);
@@ -145,16 +145,18 @@ Deno.test("after fencing, executing one plan completely leaves nothing to do", (
       fc.pre(sizeOf(input.kept) === 0 || sizeOf(input.moves) === 0);
       // The scheduler sees a copy as a start, which can wait for a node that cannot be fenced. The
       // group then needs a second plan. The next test checks that the plans converge.
-      const hasCopies = copiesIn(input, overlappingUnits(input)).length > 0;
+      const hasCopies = overlapCopiesIn(input, overlappingUnits(input)).length > 0;
       fc.pre(!hasCopies || input.nodes.every(({ standing }) => standing !== "unclean"));
       const plan = schedule(input);
       const actions = prefix(plan, order);
       assertEquals(actions.length, plan.actions.length);
-      const rest = withoutMovesDone(after(input, actions));
-      const again = schedule(rest);
+      const finalState = withoutMovesDone(after(input, actions));
+      const again = schedule(finalState);
       const left = again.actions.filter(({ kind }) => kind !== "announce");
-      assertEquals(left, [], tellPlan(plan) + tellPlan(again));
-      assert(!rest.units.some((unit) => isMultipleActive(unit, rest.nodes, rest)));
+      assertEquals(left, [], formatPlan(plan) + formatPlan(again));
+      assert(
+        !finalState.units.some((unit) => isMultipleActive(unit, finalState.nodes, finalState)),
+      );
     }),
     RUNS,
   );
@@ -174,18 +176,18 @@ Deno.test("plans stay valid and converge wherever their execution is interrupted
     maxLength: 60,
   });
   fc.assert(
-    fc.property(arbitraryInput(true), rounds, (first, rounds) => {
+    fc.property(arbitraryScheduleInput(true), rounds, (first, rounds) => {
       let input = first;
-      const told: string[] = [];
+      const planTexts: string[] = [];
       for (const picks of rounds) {
         const plan = schedule(input);
-        told.push(tellPlan(plan));
-        assertEquals(verify(plan, input), []);
+        planTexts.push(formatPlan(plan));
+        assertEquals(planViolations(plan, input), []);
         if (plan.actions.length + plan.fences.length === 0) return;
         const fenced = plan.actions.length === 0 || picks.length === 1 ? plan.fences : [];
         input = withoutMovesDone(after(input, prefix(plan, picks), fenced));
       }
-      throw new Error(`it does not end: ${told.slice(-3).join("\n")}`);
+      throw new Error(`it does not end: ${planTexts.slice(-3).join("\n")}`);
     }),
     RUNS,
   );
@@ -193,15 +195,15 @@ Deno.test("plans stay valid and converge wherever their execution is interrupted
 
 Deno.test("in a healthy cluster, all members of a unit run on its target node and nowhere else", () => {
   fc.assert(
-    fc.property(tidyInput, (input) => {
+    fc.property(arbitraryHealthyInput, (input) => {
       const plan = schedule(input);
-      const rest = after(input, plan.actions);
+      const finalState = after(input, plan.actions);
       for (const unit of input.units) {
         const at = plan.placements.find((each) => each.unit === unit.name)?.node ?? null;
-        for (const { name, resources } of rest.nodes) {
+        for (const { name, resources } of finalState.nodes) {
           const states = unit.members.map(({ id }) => resources?.[id]?.state ?? "stopped");
           const expected = name === at ? "started" : "stopped";
-          assert(states.every((state) => state === expected), tellPlan(plan));
+          assert(states.every((state) => state === expected), formatPlan(plan));
         }
       }
     }),
@@ -215,7 +217,7 @@ Deno.test("the order of nodes and units does not affect the plan if there are no
     places: placements.map(({ unit, node }) => `${unit} on ${node}`).sort(),
   });
   fc.assert(
-    fc.property(tidyInput, (input) => {
+    fc.property(arbitraryHealthyInput, (input) => {
       const units = input.units.toReversed();
       const nodes = input.nodes.toReversed();
       const turned = {

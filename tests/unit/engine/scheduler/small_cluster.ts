@@ -9,7 +9,7 @@ import type {
   SchedulerInput,
 } from "../../../../src/engine/scheduler/input.ts";
 
-export const OPTIONS: ClusterOptions = {
+export const DEFAULT_CLUSTER_OPTIONS: ClusterOptions = {
   clusterName: null,
   noQuorumPolicy: "stop",
   symmetric: true,
@@ -96,7 +96,7 @@ export const aCluster = (
   changes: Partial<SchedulerInput> = {},
 ): SchedulerInput => ({
   now: 1_000_000,
-  options: OPTIONS,
+  options: DEFAULT_CLUSTER_OPTIONS,
   quorum: true,
   nodes,
   resources,

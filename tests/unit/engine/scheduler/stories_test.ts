@@ -1,13 +1,13 @@
 /** Golden tests for the planner. Each file in tests/golden/scheduler is one scenario. */
 import { assertEquals } from "@std/assert";
 import { schedule } from "../../../../src/engine/scheduler/mod.ts";
-import { verify } from "./verify.ts";
-import { replay } from "../../../support/replay.ts";
-import { readStory, tellPlan } from "./story.ts";
+import { planViolations } from "./verify.ts";
+import { replayGoldenCases } from "../../../support/replay.ts";
+import { formatPlan, parseScheduleScenario } from "./story.ts";
 
-replay("golden/scheduler", (given) => {
-  const input = readStory(given);
+replayGoldenCases("golden/scheduler", (given) => {
+  const input = parseScheduleScenario(given);
   const plan = schedule(input);
-  assertEquals(verify(plan, input), []);
-  return tellPlan(plan);
+  assertEquals(planViolations(plan, input), []);
+  return formatPlan(plan);
 });

@@ -26,13 +26,13 @@ import {
   type FencingConfig,
   formatScore,
   INFINITY,
-  type Move,
   NO_FENCING,
   type NodeName,
   nodeName,
   type NodeState,
   type NoQuorumPolicy,
   parseAgentRef,
+  type PendingMove,
   reasonText,
   type ResourceConfig,
   type ResourceId,
@@ -45,7 +45,7 @@ import {
 } from "../../../../src/model/mod.ts";
 import { fenceDevice } from "../../../support/fence_device.ts";
 import { type ScheduleInput, type Transition } from "../../../../src/engine/scheduler/mod.ts";
-import { DEFAULT_PICTURE } from "./default_picture.ts";
+import { DEFAULT_CLUSTER_STATE } from "./default_picture.ts";
 import { clusterConfig } from "../../../support/cluster_config.ts";
 
 export const STOPPED: ResourceReport = {
@@ -64,7 +64,10 @@ export const STOPPED: ResourceReport = {
   remark: null,
 };
 
-export function member(name: string, changes: Partial<ResourceConfig> = {}): ResourceConfig {
+export function aResourceConfig(
+  name: string,
+  changes: Partial<ResourceConfig> = {},
+): ResourceConfig {
   const agent = parseAgentRef(name.startsWith("vip") ? "hb:vip" : `ocf:heartbeat:${name}`);
   if (!agent.ok) throw new Error(agent.problem);
   return {
@@ -84,10 +87,10 @@ export function member(name: string, changes: Partial<ResourceConfig> = {}): Res
   };
 }
 
-export function readStory(lines: readonly string[]): ScheduleInput {
+export function parseScheduleScenario(lines: readonly string[]): ScheduleInput {
   const units: Unit[] = [];
   const told: { name: NodeName; words: string[]; runs: string }[] = [];
-  const moves = new Map<UnitName, Move>();
+  const moves = new Map<UnitName, PendingMove>();
   const kept = new Map<UnitName, NodeName>();
   const announce = new Set<UnitName>();
   const lastHolders = new Map<ResourceId, NodeName>();
@@ -194,12 +197,12 @@ export function readStory(lines: readonly string[]): ScheduleInput {
   const names = nodes.map(({ name }) => name);
   return withWitnesses({
     config: {
-      ...configOf(changed, names),
-      fencing: fenced === null ? NO_FENCING : fencingOf(fenced.length > 0 ? fenced : names),
+      ...configWithUnits(changed, names),
+      fencing: fenced === null ? NO_FENCING : fencingConfigFor(fenced.length > 0 ? fenced : names),
       autoFailback,
       noQuorum,
     },
-    ...DEFAULT_PICTURE,
+    ...DEFAULT_CLUSTER_STATE,
     units: changed,
     coordinator,
     nodes,
@@ -223,7 +226,7 @@ export const withWitnesses = (input: ScheduleInput): ScheduleInput => {
 };
 
 /** A fencing configuration with one device that covers these nodes. */
-export const fencingOf = (names: readonly string[]): FencingConfig => ({
+export const fencingConfigFor = (names: readonly string[]): FencingConfig => ({
   ...NO_FENCING,
   priorityDelay: 5000,
   devices: [
@@ -231,15 +234,15 @@ export const fencingOf = (names: readonly string[]): FencingConfig => ({
   ],
 });
 
-const WHOLE = clusterConfig({ nodes: 1, alone: ["any"] });
+const BASE_CONFIG = clusterConfig({ nodes: 1, alone: ["any"] });
 
 /** A configuration that contains these units, which must be groups or ungrouped resources. */
-export function configOf(
+export function configWithUnits(
   units: readonly Unit[],
   names: readonly NodeName[],
 ): ScheduleInput["config"] {
   return {
-    ...WHOLE,
+    ...BASE_CONFIG,
     name: "story",
     autoFailback: false,
     noQuorum: "stop",
@@ -281,7 +284,7 @@ function readUnit(line: string): Unit {
     isGroup: kind === "group",
     clone: null,
     prefer: words(prefer).map(nodeName),
-    members: words(members).map((each) => member(each)),
+    members: words(members).map((each) => aResourceConfig(each)),
   };
 }
 
@@ -349,7 +352,7 @@ function readReport(text: string): readonly [ResourceId, ResourceReport] {
   }];
 }
 
-export function tellPlan({ actions, fences, blocked, placements }: Transition): string {
+export function formatPlan({ actions, fences, blocked, placements }: Transition): string {
   const lines = placements.flatMap(({ unit, node, candidates }) => [
     `${unit} → ${node ?? "nowhere"}`,
     ...candidates.map(({ node, room, total, parts, against }) => {

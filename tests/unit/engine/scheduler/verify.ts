@@ -2,35 +2,39 @@
  * Checks the invariants of a running cluster's plans, independently of how they are computed. The
  * simulator and the scheduler's tests apply it to every plan.
  */
-import { instancesOf } from "../../../../src/engine/executor/mod.ts";
+import { resourceInstancesOf } from "../../../../src/engine/executor/mod.ts";
 import {
   type ClusterNodeState,
+  configPartsByName,
+  effectiveMeta,
   INFINITY,
   isMember,
-  isQuorumBound,
-  metaOf,
   type NodeName,
-  overlappingIn,
-  partsOf,
+  overlappingMembersOf,
   type ResourceConfig,
   type ResourceId,
   type ResourceMeta,
-  stripNumber,
+  stopsWithoutQuorum,
+  stripInstanceSuffix,
   type Unit,
 } from "../../../../src/model/mod.ts";
-import { isActive, lastHolderOf, statusOn } from "../../../../src/engine/scheduler/planner/mod.ts";
 import {
-  type Action,
+  isActiveStatus,
+  onlyPossibleNodeOf,
+  resourceStatusOn,
+} from "../../../../src/engine/scheduler/planner/mod.ts";
+import {
   type ActionId,
-  allBefore,
-  type FenceNeed,
-  instancesIn,
+  configuredInstancesOf,
+  type PlannedAction,
+  type PlannedFencing,
+  prerequisitesOf,
   type ScheduleInput,
   type Transition,
 } from "../../../../src/engine/scheduler/mod.ts";
 
 /** Returns one message for each violated invariant. Empty for a valid plan. */
-export function verify(transition: Transition, input: ScheduleInput): readonly string[] {
+export function planViolations(transition: Transition, input: ScheduleInput): readonly string[] {
   const plan = new Plan(transition.actions);
   return [
     ...transition.blocked.flatMap(({ reason }) =>
@@ -41,11 +45,13 @@ export function verify(transition: Transition, input: ScheduleInput): readonly s
     ...transition.actions.flatMap((action) => dangling(action, plan)),
     ...(isCyclic(plan) ? ["the actions wait for each other in a circle"] : []),
     ...transition.actions.flatMap((action) => misplaced(action, input)),
-    ...transition.actions.flatMap((action) => secondPlace(action, plan, input)),
-    ...tooMany(transition.actions, input),
-    ...transition.actions.flatMap((action) => besideNothing(action, transition.actions, input)),
-    ...transition.actions.flatMap((action) => tooEarly(action, input)),
-    ...transition.fences.flatMap((fence) => unfounded(fence, plan, input)),
+    ...transition.actions.flatMap((action) => duplicateStartViolations(action, plan, input)),
+    ...instanceLimitViolations(transition.actions, input),
+    ...transition.actions.flatMap((action) =>
+      colocationViolations(action, transition.actions, input)
+    ),
+    ...transition.actions.flatMap((action) => unfencedStartViolations(action, input)),
+    ...transition.fences.flatMap((fence) => fencingViolations(fence, plan, input)),
     ...transition.actions.flatMap((action) => outOfGroupOrder(action, plan, input)),
     ...transition.actions.flatMap((action) => outOfOrder(action, plan, input)),
   ];
@@ -62,25 +68,25 @@ function falseCycles({ blocked }: Transition, { config }: ScheduleInput): readon
 }
 
 class Plan {
-  readonly byId: ReadonlyMap<ActionId, Action>;
+  readonly byId: ReadonlyMap<ActionId, PlannedAction>;
 
-  constructor(readonly actions: readonly Action[]) {
+  constructor(readonly actions: readonly PlannedAction[]) {
     this.byId = new Map(actions.map((action) => [action.id, action]));
   }
 
   /** All direct and indirect prerequisites of the action. */
-  before(action: Action): readonly Action[] {
-    return [...allBefore(action, this.byId)].flatMap((id) => this.byId.get(id) ?? []);
+  before(action: PlannedAction): readonly PlannedAction[] {
+    return [...prerequisitesOf(action, this.byId)].flatMap((id) => this.byId.get(id) ?? []);
   }
 
-  holds(kind: Action["kind"], resource: string, node: NodeName): boolean {
+  holds(kind: PlannedAction["kind"], resource: string, node: NodeName): boolean {
     return this.actions.some((one) =>
       one.kind === kind && one.resource as string === resource && one.node === node
     );
   }
 }
 
-const dangling = (action: Action, { byId }: Plan): readonly string[] =>
+const dangling = (action: PlannedAction, { byId }: Plan): readonly string[] =>
   action.after.filter((id) => !byId.has(id)).map((id) => `${action.id} waits for no-one: ${id}`);
 
 function isCyclic({ byId }: Plan): boolean {
@@ -102,38 +108,46 @@ function isCyclic({ byId }: Plan): boolean {
   return done < byId.size;
 }
 
-const GIVES: ReadonlySet<Action["kind"]> = new Set(["start", "promote", "migrate_from"]);
+const ACTIVATIONS: ReadonlySet<PlannedAction["kind"]> = new Set([
+  "start",
+  "promote",
+  "migrate_from",
+]);
 
 /**
  * Checks that actions go only to members that can run them, and that starts have quorum if they
  * need it.
  */
-function misplaced(action: Action, input: ScheduleInput): readonly string[] {
+function misplaced(action: PlannedAction, input: ScheduleInput): readonly string[] {
   const { nodes, quorum, config } = input;
   const node = nodes.find(({ name }) => name === action.node);
   if (node === undefined || !isMember(node)) return [`${action.id}: the node takes no orders`];
   if (node.standing === "witness") return [`${action.id}: the node is a witness`];
   if (node.standing === "maintenance") return [`${action.id}: the node is in maintenance`];
-  if (!GIVES.has(action.kind)) return [];
+  if (!ACTIVATIONS.has(action.kind)) return [];
   if (node.standing !== "online") return [`${action.id}: the node is ${node.standing}`];
   // With no_quorum = "demote", unpromoted instances of a promotable clone may start.
   const demoted = config.noQuorum === "demote" && action.kind === "start" &&
-    instancesIn(config).some(({ resource, limit }) =>
+    configuredInstancesOf(config).some(({ resource, limit }) =>
       resource.id === action.resource && limit.promoted > 0
     );
   const unasked = metaIn(action.resource, input).requires === "nothing";
-  const fine = quorum || demoted || unasked || !isQuorumBound(config);
+  const fine = quorum || demoted || unasked || !stopsWithoutQuorum(config);
   return fine ? [] : [`${action.id}: there is no quorum`];
 }
 
 const overlaps = (resource: ResourceId, unit: Unit, { config }: ScheduleInput): boolean =>
-  overlappingIn(unit, config).some(({ id }) => id === resource);
+  overlappingMembersOf(unit, config).some(({ id }) => id === resource);
 
 /**
  * Checks that a started resource is stopped on all other nodes, or that the plan stops it there
  * first.
  */
-function secondPlace(action: Action, plan: Plan, input: ScheduleInput): readonly string[] {
+function duplicateStartViolations(
+  action: PlannedAction,
+  plan: Plan,
+  input: ScheduleInput,
+): readonly string[] {
   const unit = unitOf(action.resource, input);
   if (action.kind !== "start" || unit === undefined || unit.clone !== null) return [];
   const freed = new Set(
@@ -144,10 +158,10 @@ function secondPlace(action: Action, plan: Plan, input: ScheduleInput): readonly
   const isOverlapping = overlaps(action.resource, unit, input);
   return input.nodes.flatMap((node) => {
     if (freed.has(node.name) || node.standing === "unclean") return [];
-    if (isOverlapping && isActive(statusOn(node, { id: action.resource }))) return [];
-    const { state, busy } = statusOn(node, { id: action.resource });
+    if (isOverlapping && isActiveStatus(resourceStatusOn(node, { id: action.resource }))) return [];
+    const { state, busy } = resourceStatusOn(node, { id: action.resource });
     if (state === "off" && !busy) return [];
-    const elsewhere = (lastHolderOf(action.resource, input) ?? node.name) !== node.name;
+    const elsewhere = (onlyPossibleNodeOf(action.resource, input) ?? node.name) !== node.name;
     if (state === "unknown" && elsewhere) return [];
     return [`${action.id}: it is ${busy ? "busy" : state} on ${node.name}`];
   });
@@ -157,11 +171,11 @@ function secondPlace(action: Action, plan: Plan, input: ScheduleInput): readonly
  * Checks that a start waits for the fencing of unclean nodes that may run the resource, unless
  * `requires` exempts it.
  */
-function tooEarly(action: Action, input: ScheduleInput): readonly string[] {
-  if (!GIVES.has(action.kind) || isUnderWay(action, input)) return [];
+function unfencedStartViolations(action: PlannedAction, input: ScheduleInput): readonly string[] {
+  if (!ACTIVATIONS.has(action.kind) || isUnderWay(action, input)) return [];
   const { requires } = metaIn(action.resource, input);
   if (requires === "quorum" || requires === "nothing") return [];
-  const last = lastHolderOf(action.resource, input);
+  const last = onlyPossibleNodeOf(action.resource, input);
   const held = requires !== "fencing" && unitOf(action.resource, input)?.clone === null;
   return input.nodes.flatMap(({ name, standing }) => {
     if (standing !== "unclean" || (held && last !== undefined && last !== name)) return [];
@@ -173,7 +187,11 @@ function tooEarly(action: Action, input: ScheduleInput): readonly string[] {
  * Checks that fencing has a reason, that this partition may fence, and that no resource starts on
  * the target.
  */
-function unfounded({ node: name }: FenceNeed, plan: Plan, input: ScheduleInput): readonly string[] {
+function fencingViolations(
+  { node: name }: PlannedFencing,
+  plan: Plan,
+  input: ScheduleInput,
+): readonly string[] {
   const { config, quorum } = input;
   const node = input.nodes.find((one) => one.name === name);
   if (node === undefined || !config.fencing.enabled) return [`fence ${name}: nobody may`];
@@ -181,7 +199,7 @@ function unfounded({ node: name }: FenceNeed, plan: Plan, input: ScheduleInput):
   const failed = Object.entries(node.resources ?? {}).some(([id, { state }]) =>
     (state === "stopFailed" || state === "failed") && metaIn(id, input).managed !== false
   );
-  const begun = plan.actions.filter(({ kind, node }) => GIVES.has(kind) && node === name);
+  const begun = plan.actions.filter(({ kind, node }) => ACTIVATIONS.has(kind) && node === name);
   return [
     ...(node.standing === "unclean" || lost || failed ? [] : [`fence ${name}: for no reason`]),
     ...(quorum || config.noQuorum === "ignore" || node.standing !== "unclean"
@@ -192,20 +210,24 @@ function unfounded({ node: name }: FenceNeed, plan: Plan, input: ScheduleInput):
 }
 
 /** Whether an earlier plan already dispatched the action, so that it was checked then. */
-const isUnderWay = ({ resource, node, waits }: Action, { nodes }: ScheduleInput): boolean =>
-  waits && nodes.some((one) => one.name === node && statusOn(one, { id: resource }).busy);
+const isUnderWay = ({ resource, node, waits }: PlannedAction, { nodes }: ScheduleInput): boolean =>
+  waits && nodes.some((one) => one.name === node && resourceStatusOn(one, { id: resource }).busy);
 
 /**
  * Checks that a group member starts only on a node where the previous member runs or is started
  * first.
  */
-function outOfGroupOrder(action: Action, plan: Plan, input: ScheduleInput): readonly string[] {
+function outOfGroupOrder(
+  action: PlannedAction,
+  plan: Plan,
+  input: ScheduleInput,
+): readonly string[] {
   if (action.kind !== "start" || isUnderWay(action, input)) return [];
   const unit = unitOf(action.resource, input);
   const index = unit?.members.findIndex(({ id }) => id === action.resource) ?? 0;
   const earlier = unit?.members[index - 1];
   const node = input.nodes.find(({ name }) => name === action.node);
-  if (earlier === undefined || node === undefined || isLeftAlone(earlier, input)) return [];
+  if (earlier === undefined || node === undefined || isUnmanaged(earlier, input)) return [];
   if (unit !== undefined && overlaps(action.resource, unit, input)) return [];
   return runsOrStarts(earlier, node, action, plan)
     ? []
@@ -213,7 +235,7 @@ function outOfGroupOrder(action: Action, plan: Plan, input: ScheduleInput): read
 }
 
 /** Checks that the first resource of a mandatory order is running or is started first. */
-function outOfOrder(action: Action, plan: Plan, input: ScheduleInput): readonly string[] {
+function outOfOrder(action: PlannedAction, plan: Plan, input: ScheduleInput): readonly string[] {
   if (action.kind !== "start" || isUnderWay(action, input)) return [];
   const unit = unitOf(action.resource, input);
   return input.config.orders.flatMap((order) => {
@@ -223,7 +245,7 @@ function outOfOrder(action: Action, plan: Plan, input: ScheduleInput): readonly 
       order.firstAction === "start" && order.thenAction === "start";
     if (!named || !plain || first === undefined || first.clone !== null) return [];
     const late = first.members.filter((member) =>
-      !isLeftAlone(member, input) &&
+      !isUnmanaged(member, input) &&
       !input.nodes.some((node) => runsOrStarts(member, node, action, plan))
     );
     return late.map(({ id }) => `${action.id}: ${id} (${order.id}) does not run before`);
@@ -231,21 +253,21 @@ function outOfOrder(action: Action, plan: Plan, input: ScheduleInput): readonly 
 }
 
 /** Whether the resource is unmanaged. As in Pacemaker, it then satisfies any dependency. */
-const isLeftAlone = ({ id }: ResourceConfig, input: ScheduleInput): boolean =>
+const isUnmanaged = ({ id }: ResourceConfig, input: ScheduleInput): boolean =>
   metaIn(id, input).managed === false;
 
 function metaIn(id: string, { config, wishes }: ScheduleInput): ResourceMeta {
-  const part = partsOf(config).get(stripNumber(id));
-  return part === undefined ? {} : metaOf(part, config.defaults, wishes);
+  const part = configPartsByName(config).get(stripInstanceSuffix(id));
+  return part === undefined ? {} : effectiveMeta(part, config.defaults, wishes);
 }
 
 function runsOrStarts(
   member: ResourceConfig,
   node: ClusterNodeState,
-  action: Action,
+  action: PlannedAction,
   plan: Plan,
 ): boolean {
-  const { state, busy } = statusOn(node, member);
+  const { state, busy } = resourceStatusOn(node, member);
   // A failed resource that the plan does not stop counts as running.
   const runs = (state === "on" || state === "failed") && !plan.holds("stop", member.id, node.name);
   // An action that waits for a running operation is planned again when that operation ends.
@@ -260,8 +282,11 @@ const unitOf = (resource: string, { units }: ScheduleInput): Unit | undefined =>
   units.find(({ members }) => members.some(({ id }) => id as string === resource));
 
 /** Checks that the plan does not exceed the limits for active and promoted instances. */
-const tooMany = (actions: readonly Action[], input: ScheduleInput): readonly string[] =>
-  instancesOf(input.config).flatMap(([{ id }, clone]) => {
+const instanceLimitViolations = (
+  actions: readonly PlannedAction[],
+  input: ScheduleInput,
+): readonly string[] =>
+  resourceInstancesOf(input.config).flatMap(([{ id }, clone]) => {
     const end = endOf(id, actions, input);
     const unit = unitOf(id, input);
     // An overlapping resource is stopped on its old node when that node accepts actions again.
@@ -277,22 +302,22 @@ const tooMany = (actions: readonly Action[], input: ScheduleInput): readonly str
   });
 
 /** The numbers of active and promoted instances after the plan, and whether the plan adds any. */
-function endOf(id: ResourceId, actions: readonly Action[], input: ScheduleInput) {
+function endOf(id: ResourceId, actions: readonly PlannedAction[], input: ScheduleInput) {
   const mine = actions.filter(({ resource }) => resource === id);
-  const does = (node: NodeName, ...kinds: readonly Action["kind"][]) =>
+  const does = (node: NodeName, ...kinds: readonly PlannedAction["kind"][]) =>
     mine.some((one) => one.node === node && kinds.includes(one.kind));
   let [active, promoted] = [0, 0];
   for (const node of input.nodes) {
     const { name } = node;
-    const fact = statusOn(node, { id });
+    const fact = resourceStatusOn(node, { id });
     const starts = does(name, "start", "migrate_from");
-    if (starts || (isActive(fact) && !does(name, "stop", "migrate_to"))) active += 1;
+    if (starts || (isActiveStatus(fact) && !does(name, "stop", "migrate_to"))) active += 1;
     const stays = fact.promoted && !does(name, "demote", "stop");
     if (does(name, "promote") || stays) promoted += 1;
   }
   // Waiting actions are checked in the next plan, and running actions were checked in an earlier
   // one.
-  const adds = (...kinds: readonly Action["kind"][]) =>
+  const adds = (...kinds: readonly PlannedAction["kind"][]) =>
     mine.some((one) => kinds.includes(one.kind) && !one.waits && !isBegun(one, input));
   return { active, promoted, started: adds("start", "migrate_from"), promoting: adds("promote") };
 }
@@ -301,17 +326,18 @@ function endOf(id: ResourceId, actions: readonly Action[], input: ScheduleInput)
  * Whether the previous group member already runs on the node, so that the action completes an
  * instance instead of adding one.
  */
-function isBegun({ resource, node }: Action, { units, nodes }: ScheduleInput): boolean {
+function isBegun({ resource, node }: PlannedAction, { units, nodes }: ScheduleInput): boolean {
   const unit = units.find((one) => one.members.some(({ id }) => id === resource));
   const earlier = unit?.members[unit.members.findIndex(({ id }) => id === resource) - 1];
   const here = nodes.find(({ name }) => name === node);
-  return earlier !== undefined && here !== undefined && isActive(statusOn(here, earlier));
+  return earlier !== undefined && here !== undefined &&
+    isActiveStatus(resourceStatusOn(here, earlier));
 }
 
 /** Checks that a start satisfies the mandatory colocations after the plan has run. */
-function besideNothing(
-  { id, kind, resource, node }: Action,
-  actions: readonly Action[],
+function colocationViolations(
+  { id, kind, resource, node }: PlannedAction,
+  actions: readonly PlannedAction[],
   { config, units, nodes }: ScheduleInput,
 ): readonly string[] {
   const unit = units.find(({ members }) => members.some((one) => one.id === resource));
@@ -332,11 +358,15 @@ function besideNothing(
 }
 
 /** Whether the unit's first member is active on the node after the plan has run. */
-function isThere({ members }: Unit, node: ClusterNodeState, actions: readonly Action[]): boolean {
+function isThere(
+  { members }: Unit,
+  node: ClusterNodeState,
+  actions: readonly PlannedAction[],
+): boolean {
   const first = members[0];
   if (first === undefined) return false;
-  const does = (kind: Action["kind"]) =>
+  const does = (kind: PlannedAction["kind"]) =>
     actions.some((one) => one.kind === kind && one.resource === first.id && one.node === node.name);
   return does("start") || does("migrate_from") ||
-    (isActive(statusOn(node, first)) && !does("stop") && !does("migrate_to"));
+    (isActiveStatus(resourceStatusOn(node, first)) && !does("stop") && !does("migrate_to"));
 }

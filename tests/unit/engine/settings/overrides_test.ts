@@ -2,29 +2,29 @@
 import "../../../support/pure.ts";
 import { assertEquals, assertStrictEquals } from "@std/assert";
 import {
-  NO_WISHES,
+  NO_OVERRIDES,
   nodeName,
   resourceId,
   type Settings,
   unitName,
 } from "../../../../src/model/mod.ts";
 import {
-  askCleanup,
-  askFence,
-  askMove,
-  confirmOff,
+  clearMove,
+  confirmNodeOff,
   describeSetting,
   dueCleanups,
-  endMove,
   isInMaintenance,
   isStandby,
   type Override,
   overridesIn,
   pendingMoves,
-  restartsAt,
-  setNodeFact,
+  requestCleanup,
+  requestFence,
+  requestMove,
+  restartNodeOf,
+  setClusterProperty,
   setOverride,
-  setProperty,
+  setPermanentNodeValue,
   setStandby,
   setTimeLimit,
   standbyKey,
@@ -34,8 +34,8 @@ const N1 = nodeName("n1");
 const N2 = nodeName("n2");
 const WEB = unitName("web");
 const VIP = resourceId("vip");
-const wishing = (settings: Settings, ...wishes: readonly Override[]): Settings =>
-  wishes.reduce((all, wish) => setOverride(all, wish, N1, 5), settings);
+const withOverrides = (settings: Settings, ...overrides: readonly Override[]): Settings =>
+  overrides.reduce((all, override) => setOverride(all, override, N1, 5), settings);
 
 Deno.test("standby can be set and cleared for one node", () => {
   const on = setStandby({}, N2, true, N1, 5);
@@ -44,46 +44,52 @@ Deno.test("standby can be set and cleared for one node", () => {
 });
 
 Deno.test("a move is pending until it is cleared", () => {
-  const asked = askMove({}, WEB, null, N1, 5);
+  const asked = requestMove({}, WEB, null, N1, 5);
   assertEquals(pendingMoves(asked), [{ unit: WEB, to: null }]);
-  const chosen = askMove(asked, WEB, N2, N1, 0);
+  const chosen = requestMove(asked, WEB, N2, N1, 0);
   assertEquals(pendingMoves(chosen), [{ unit: WEB, to: N2 }]);
-  assertEquals(pendingMoves(endMove(chosen, WEB, N1, 0)), []);
+  assertEquals(pendingMoves(clearMove(chosen, WEB, N1, 0)), []);
 });
 
 Deno.test("a cleanup is due once per request, and only on its target node", () => {
-  const asked = askCleanup({}, [VIP], N1, N2, 5);
+  const asked = requestCleanup({}, [VIP], N1, N2, 5);
   assertEquals(dueCleanups(asked, N2, {}), []);
   const [due] = dueCleanups(asked, N1, {});
   assertEquals(due?.resource, VIP);
   const done = { [due!.key]: due!.counter };
   assertEquals(dueCleanups(asked, N1, done), []);
-  assertEquals(dueCleanups(askCleanup(asked, [VIP], N1, N2, 5), N1, done).length, 1, "once more");
+  assertEquals(
+    dueCleanups(requestCleanup(asked, [VIP], N1, N2, 5), N1, done).length,
+    1,
+    "once more",
+  );
 });
 
 Deno.test("a cleanup of all resources on all nodes is a single setting", () => {
-  const asked = askCleanup({}, null, null, N1, 5);
+  const asked = requestCleanup({}, null, null, N1, 5);
   assertEquals(Object.keys(asked).length, 1);
   assertEquals(dueCleanups(asked, N2, {}).map(({ resource }) => resource), [null]);
 });
 
 Deno.test("standby, moves, cleanups and unknown settings have a log text, but a finished move has none", () => {
-  const said = (settings: ReturnType<typeof askMove>) =>
+  const described = (settings: ReturnType<typeof requestMove>) =>
     Object.entries(settings).map(([key, { value }]) => describeSetting(key, value));
-  assertEquals(said(setStandby({}, N2, true, N1, 5)), ["n2 is in standby"]);
-  assertEquals(said(setStandby({}, N2, false, N1, 5)), ["n2 is online"]);
-  assertEquals(said(askMove({}, WEB, N2, N1, 5)), ["move web to n2"]);
-  assertEquals(said(askMove({}, WEB, null, N1, 5)), ["move web elsewhere"]);
-  assertEquals(said(endMove({}, WEB, N1, 5)), [null]);
-  assertEquals(said(askCleanup({}, [VIP], N2, N1, 5)), ["cleanup of vip on n2"]);
-  assertEquals(said(askCleanup({}, null, null, N1, 5)), ["cleanup of everything on every node"]);
+  assertEquals(described(setStandby({}, N2, true, N1, 5)), ["n2 is in standby"]);
+  assertEquals(described(setStandby({}, N2, false, N1, 5)), ["n2 is online"]);
+  assertEquals(described(requestMove({}, WEB, N2, N1, 5)), ["move web to n2"]);
+  assertEquals(described(requestMove({}, WEB, null, N1, 5)), ["move web elsewhere"]);
+  assertEquals(described(clearMove({}, WEB, N1, 5)), [null]);
+  assertEquals(described(requestCleanup({}, [VIP], N2, N1, 5)), ["cleanup of vip on n2"]);
+  assertEquals(described(requestCleanup({}, null, null, N1, 5)), [
+    "cleanup of everything on every node",
+  ]);
   const later = "pinned/web (a setting of a newer hb version) is";
   assertEquals(describeSetting("pinned/web", "n1"), `${later} n1`);
   assertEquals(describeSetting("pinned/web", null), `${later} not set`);
 });
 
 Deno.test("each override is read back as written, and a null value removes it", () => {
-  const all = wishing(
+  const all = withOverrides(
     {},
     { kind: "target", name: "web", value: "stopped" },
     { kind: "target", name: "db", value: "started" },
@@ -99,8 +105,8 @@ Deno.test("each override is read back as written, and a null value removes it", 
     maintenance: true,
   });
   assertEquals([isInMaintenance(all, N1), isInMaintenance(all, N2)], [false, true]);
-  assertEquals(restartsAt(all, "app"), N2);
-  const none = wishing(
+  assertEquals(restartNodeOf(all, "app"), N2);
+  const none = withOverrides(
     all,
     { kind: "target", name: "web", value: null },
     { kind: "target", name: "db", value: null },
@@ -109,14 +115,17 @@ Deno.test("each override is read back as written, and a null value removes it", 
     { kind: "maintenance", value: null },
     { kind: "nodeMaintenance", node: N2, value: null },
   );
-  assertEquals(overridesIn(none), NO_WISHES);
+  assertEquals(overridesIn(none), NO_OVERRIDES);
   assertEquals(isInMaintenance(none, N2), false);
 });
 
 Deno.test("a repeated command gets a new stamp", () => {
-  assertStrictEquals(wishing({}, { kind: "maintenance", value: null })["maintenance"]?.value, null);
-  const once = wishing({}, { kind: "target", name: "web", value: "stopped" });
-  const twice = wishing(once, { kind: "target", name: "web", value: "stopped" });
+  assertStrictEquals(
+    withOverrides({}, { kind: "maintenance", value: null })["maintenance"]?.value,
+    null,
+  );
+  const once = withOverrides({}, { kind: "target", name: "web", value: "stopped" });
+  const twice = withOverrides(once, { kind: "target", name: "web", value: "stopped" });
   assertEquals([once, twice].map((one) => one["target/web"]?.stamp.counter), [5, 6]);
 });
 
@@ -129,20 +138,24 @@ Deno.test("setting values from a newer hb version are ignored", () => {
       "managed/web": strange("perhaps"),
       maintenance: strange("soon"),
     }),
-    NO_WISHES,
+    NO_OVERRIDES,
   );
 });
 
 Deno.test("setting or removing an override has the expected log text", () => {
-  const said = (wish: Override) =>
-    Object.entries(wishing({}, wish)).map(([key, { value }]) => describeSetting(key, value));
-  assertEquals(said({ kind: "target", name: "web", value: "stopped" }), [
+  const described = (override: Override) =>
+    Object.entries(withOverrides({}, override)).map(([key, { value }]) =>
+      describeSetting(key, value)
+    );
+  assertEquals(described({ kind: "target", name: "web", value: "stopped" }), [
     "web has target role stopped",
   ]);
-  assertEquals(said({ kind: "managed", name: "web", value: false }), ["web is unmanaged"]);
-  assertEquals(said({ kind: "restart", name: "web", value: "*" }), ["restart web"]);
-  assertEquals(said({ kind: "maintenance", value: true }), ["the cluster is in maintenance"]);
-  assertEquals(said({ kind: "nodeMaintenance", node: N2, value: true }), ["n2 is in maintenance"]);
+  assertEquals(described({ kind: "managed", name: "web", value: false }), ["web is unmanaged"]);
+  assertEquals(described({ kind: "restart", name: "web", value: "*" }), ["restart web"]);
+  assertEquals(described({ kind: "maintenance", value: true }), ["the cluster is in maintenance"]);
+  assertEquals(described({ kind: "nodeMaintenance", node: N2, value: true }), [
+    "n2 is in maintenance",
+  ]);
   assertEquals(
     ["target/web", "managed/web", "restart/web", "maintenance", "maintenance/n2"]
       .map((key) => describeSetting(key, null)),
@@ -158,25 +171,30 @@ Deno.test("setting or removing an override has the expected log text", () => {
 
 Deno.test("setting keys and values keep the format that every hb version reads", () => {
   const n1 = { node: N1, generation: 7 };
-  const said = { kind: "attribute", node: N2, name: "a/b", value: "x" } as const;
+  const described = { kind: "attribute", node: N2, name: "a/b", value: "x" } as const;
   const facts = [
-    setNodeFact({}, said, N1, 5),
-    setNodeFact({}, { ...said, kind: "utilization", name: "cpu", value: "4" }, N1, 5),
-    setProperty({}, "priority", "9", N1, 5),
+    setPermanentNodeValue({}, described, N1, 5),
+    setPermanentNodeValue(
+      {},
+      { ...described, kind: "utilization", name: "cpu", value: "4" },
+      N1,
+      5,
+    ),
+    setClusterProperty({}, "priority", "9", N1, 5),
   ].map((fact) => fact.ok ? fact.value : {});
   const written = [
     setStandby({}, N2, true, N1, 5),
-    askMove({}, WEB, null, N1, 5),
-    askMove({}, WEB, N2, N1, 5),
-    askCleanup({}, [VIP], N2, N1, 5),
-    askCleanup({}, null, null, N1, 5),
-    wishing({}, { kind: "target", name: "web", value: "stopped" }),
-    wishing({}, { kind: "managed", name: "web", value: false }),
-    wishing({}, { kind: "restart", name: "web", value: "*" }),
-    wishing({}, { kind: "maintenance", value: true }),
-    wishing({}, { kind: "nodeMaintenance", node: N2, value: true }),
-    askFence({}, { node: N2, action: "off" }, n1, 5),
-    confirmOff({}, { node: N2, generation: 9 }, n1, 5),
+    requestMove({}, WEB, null, N1, 5),
+    requestMove({}, WEB, N2, N1, 5),
+    requestCleanup({}, [VIP], N2, N1, 5),
+    requestCleanup({}, null, null, N1, 5),
+    withOverrides({}, { kind: "target", name: "web", value: "stopped" }),
+    withOverrides({}, { kind: "managed", name: "web", value: false }),
+    withOverrides({}, { kind: "restart", name: "web", value: "*" }),
+    withOverrides({}, { kind: "maintenance", value: true }),
+    withOverrides({}, { kind: "nodeMaintenance", node: N2, value: true }),
+    requestFence({}, { node: N2, action: "off" }, n1, 5),
+    confirmNodeOff({}, { node: N2, generation: 9 }, n1, 5),
     setTimeLimit(setStandby({}, N2, true, N1, 5), standbyKey(N2), 60_000, N1, 5),
     ...facts,
   ];

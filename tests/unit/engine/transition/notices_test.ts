@@ -8,19 +8,19 @@ import {
   resourceId,
   type ResourceReport,
 } from "../../../../src/model/mod.ts";
-import type { Action, Transition } from "../../../../src/engine/scheduler/mod.ts";
-import { Notices } from "../../../../src/engine/transition/mod.ts";
+import type { PlannedAction, Transition } from "../../../../src/engine/scheduler/mod.ts";
+import { CloneNotifications } from "../../../../src/engine/transition/mod.ts";
 import { STOPPED } from "../scheduler/story.ts";
 
 const [N1, N2] = [nodeName("n1"), nodeName("n2")] as const;
 const DB = resourceId("db");
 
-function action(id: string, ...after: readonly string[]): Action {
+function action(id: string, ...after: readonly string[]): PlannedAction {
   const [kind = "", ...rest] = id.split(" ");
   const notice = kind === "notify" ? (rest.shift() ?? "").split("-") : [];
   return {
     id,
-    kind: kind as Action["kind"],
+    kind: kind as PlannedAction["kind"],
     resource: DB,
     node: nodeName(rest.at(-1) ?? ""),
     after,
@@ -33,7 +33,7 @@ function action(id: string, ...after: readonly string[]): Action {
   };
 }
 
-const plan = (...actions: readonly Action[]): Transition => ({
+const plan = (...actions: readonly PlannedAction[]): Transition => ({
   actions,
   fences: [],
   blocked: [],
@@ -48,7 +48,7 @@ const PROMOTION = plan(
 );
 
 class Cluster {
-  readonly notices = new Notices();
+  readonly notices = new CloneNotifications();
   readonly underWay = new Set<string>();
   readonly reports = new Map<NodeName, Record<ResourceId, ResourceReport>>([
     [N1, { [DB]: { ...STOPPED, state: "started" } }],
@@ -147,7 +147,7 @@ Deno.test("a pre-notification is sent again if its content changes", () => {
   const cluster = new Cluster();
   cluster.next(PROMOTION);
   cluster.end(N1);
-  const [first, ...rest] = PROMOTION.actions as [Action, ...Action[]];
+  const [first, ...rest] = PROMOTION.actions as [PlannedAction, ...PlannedAction[]];
   const other = { ...first, meta: { ...first.meta, notify_promote_uname: "n3" } };
   assertEquals(cluster.next(plan(other, ...rest)), ["notify pre-promote db on n1"]);
 });

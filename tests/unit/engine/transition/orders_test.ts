@@ -1,7 +1,7 @@
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { type Epoch, nodeName, resourceId } from "../../../../src/model/mod.ts";
-import type { Action, Transition } from "../../../../src/engine/scheduler/mod.ts";
+import type { PlannedAction, Transition } from "../../../../src/engine/scheduler/mod.ts";
 import { InFlightActions } from "../../../../src/engine/transition/mod.ts";
 import { STOPPED } from "../scheduler/story.ts";
 
@@ -11,12 +11,12 @@ const EPOCH: Epoch = { counter: 3, node: N1, generation: 1 };
 
 /** Builds a plan from descriptions such as `start vip on n1 after stop vip on n2`. */
 function plan(...texts: readonly string[]): Transition {
-  const actions = texts.map((text): Action => {
+  const actions = texts.map((text): PlannedAction => {
     const [id = "", after] = text.split(" after ");
     const [kind, resource = "", , node = ""] = id.split(" ");
     return {
       id,
-      kind: kind as Action["kind"],
+      kind: kind as PlannedAction["kind"],
       resource: resourceId(resource),
       node: nodeName(node),
       after: after === undefined ? [] : [after],
@@ -29,7 +29,7 @@ function plan(...texts: readonly string[]): Transition {
 }
 
 const begun = (orders: InFlightActions, ...texts: readonly string[]) =>
-  orders.release(plan(...texts)).map(({ id }) => id);
+  orders.dispatch(plan(...texts)).map(({ id }) => id);
 
 /** A node's report that names its latest order for vip. */
 const report = (serial: number, finished: boolean, counter = 3) => ({
@@ -39,7 +39,7 @@ const report = (serial: number, finished: boolean, counter = 3) => ({
   },
 });
 
-const untaken = (orders: InFlightActions, node = N1) =>
+const unacknowledgedSerials = (orders: InFlightActions, node = N1) =>
   orders.unacknowledged(node).map(({ serial }) => serial);
 
 Deno.test("only actions without pending prerequisites are dispatched", () => {
@@ -73,13 +73,13 @@ Deno.test("an order is resent until it is acknowledged, and ends when it is repo
   begun(orders, "start vip on n1");
   orders.confirm(N1, {});
   orders.confirm(N1, { [resourceId("vip")]: STOPPED });
-  assertEquals(untaken(orders), [1]);
+  assertEquals(unacknowledgedSerials(orders), [1]);
   orders.confirm(N1, report(1, false));
-  assertEquals([untaken(orders), [...orders.underWay(N1).keys()]], [[], ["vip"]]);
+  assertEquals([unacknowledgedSerials(orders), [...orders.underWay(N1).keys()]], [[], ["vip"]]);
   orders.confirm(N1, report(1, true));
   assertEquals([...orders.underWay(N1).keys()], []);
   begun(orders, "stop vip on n1");
-  assertEquals(untaken(orders), [2], "the next has a serial of its own");
+  assertEquals(unacknowledgedSerials(orders), [2], "the next has a serial of its own");
 });
 
 Deno.test("a result for another order, epoch or node does not acknowledge an order", () => {
@@ -90,7 +90,7 @@ Deno.test("a result for another order, epoch or node does not acknowledge an ord
   orders.confirm(N1, report(1, true));
   orders.confirm(N1, report(2, true, 2));
   orders.confirm(N2, report(2, true));
-  assertEquals(untaken(orders), [2]);
+  assertEquals(unacknowledgedSerials(orders), [2]);
 });
 
 Deno.test("an order ends if the node reports a later order or epoch", () => {
@@ -107,5 +107,5 @@ Deno.test("dropping a node ends its orders and keeps those of other nodes", () =
   const orders = new InFlightActions(EPOCH);
   begun(orders, "start vip on n1", "start db on n2");
   orders.drop(N1);
-  assertEquals([untaken(orders), untaken(orders, N2)], [[], [2]]);
+  assertEquals([unacknowledgedSerials(orders), unacknowledgedSerials(orders, N2)], [[], [2]]);
 });

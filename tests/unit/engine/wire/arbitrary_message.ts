@@ -1,6 +1,6 @@
 /** Generators of every message kind, for property tests. */
 import fc from "fast-check";
-import type { AddressedMessage, Message, SentMessage } from "../../../../src/engine/wire/mod.ts";
+import type { AddressedMessage, Message, WireMessage } from "../../../../src/engine/wire/mod.ts";
 
 /** Names that cluster.toml allows, including some that are hazardous as object keys. */
 const name = fc.oneof(
@@ -214,16 +214,16 @@ export const messages: Readonly<Record<Message["kind"], fc.Arbitrary<Message>>> 
 };
 
 /** Generators of all messages on the wire, including short heartbeats. */
-export const sentMessages: Readonly<Record<SentMessage["kind"], fc.Arbitrary<SentMessage>>> = {
+export const sentMessages: Readonly<Record<WireMessage["kind"], fc.Arbitrary<WireMessage>>> = {
   ...messages,
-  beat: beat as unknown as fc.Arbitrary<SentMessage>,
+  beat: beat as unknown as fc.Arbitrary<WireMessage>,
 };
 
-const life = fc.record({ node: name, generation: counter });
+const nodeGeneration = fc.record({ node: name, generation: counter });
 
 /** Generates a message together with its header. */
-export const letterOf = <Kind extends SentMessage>(message: fc.Arbitrary<Kind>) =>
-  fc.record({ to: maybe(life), at: whole, message }) as unknown as fc.Arbitrary<
+export const addressedMessageOf = <Kind extends WireMessage>(message: fc.Arbitrary<Kind>) =>
+  fc.record({ to: maybe(nodeGeneration), at: whole, message }) as unknown as fc.Arbitrary<
     AddressedMessage<Kind>
   >;
 

@@ -1,7 +1,7 @@
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { nodeName } from "../../../../src/model/mod.ts";
-import { Assembler } from "../../../../src/engine/wire/assembler.ts";
+import { FragmentAssembler } from "../../../../src/engine/wire/assembler.ts";
 
 /** Fragment number `part` of a message that has `parts` fragments and begins at `seq`. */
 const piece = (seq: number, part: number, parts: number) => ({
@@ -15,13 +15,13 @@ const piece = (seq: number, part: number, parts: number) => ({
 });
 
 Deno.test("the assembler ignores duplicate fragments and joins the rest in order", () => {
-  const assembler = new Assembler(10);
+  const assembler = new FragmentAssembler(10);
   for (const part of [2, 0, 2, 0]) assertEquals(assembler.add(piece(5, part, 3)), null);
   assertEquals(assembler.add(piece(5, 1, 3)), new Uint8Array([0, 1, 2]));
 });
 
 Deno.test("the assembler evicts the oldest message when its fragment limit is reached", () => {
-  const assembler = new Assembler(10);
+  const assembler = new FragmentAssembler(10);
   for (let part = 0; part < 6; part++) assembler.add(piece(100, part, 7));
   for (let part = 0; part < 6; part++) assembler.add(piece(200, part, 7));
   assertEquals(assembler.add(piece(100, 6, 7)), null, "it was given up");
@@ -29,7 +29,7 @@ Deno.test("the assembler evicts the oldest message when its fragment limit is re
 });
 
 Deno.test("a flood of incomplete messages does not keep a later message from completing", () => {
-  const assembler = new Assembler(10);
+  const assembler = new FragmentAssembler(10);
   for (let seq = 0; seq < 100_000; seq += 10) assembler.add(piece(seq, 0, 9));
   for (let part = 0; part < 8; part++) assertEquals(assembler.add(piece(1e6, part, 9)), null);
   assertEquals(assembler.add(piece(1e6, 8, 9))?.length, 9);

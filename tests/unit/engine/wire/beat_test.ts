@@ -2,14 +2,14 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertLess } from "@std/assert";
 import fc from "fast-check";
-import { type Keys, linkName, nodeName } from "../../../../src/model/mod.ts";
-import { type Heartbeat, LEVELS, MessageCodec } from "../../../../src/engine/wire/mod.ts";
+import { type ClusterKeys, linkName, nodeName } from "../../../../src/model/mod.ts";
+import { type Heartbeat, MessageCodec, PROTOCOL_LEVELS } from "../../../../src/engine/wire/mod.ts";
 import { messages } from "./arbitrary_message.ts";
 
-const KEYS: Keys = [{ id: "key", secret: new Uint8Array(32).fill(1) }];
+const KEYS: ClusterKeys = [{ id: "key", secret: new Uint8Array(32).fill(1) }];
 const [A, B] = [nodeName("a"), nodeName("b")];
 const LINK = linkName("bcast:eth0");
-const RELEASE = { version: "0.1.0", ...LEVELS };
+const RELEASE = { version: "0.1.0", ...PROTOCOL_LEVELS };
 /** Longer than the interval between full heartbeats. */
 const LATER = 6000;
 
@@ -26,15 +26,15 @@ class Pair {
     for (const datagram of this.#write(this.b, { ...sample, release: RELEASE })) {
       this.a.read(datagram, LINK);
     }
-    assertEquals(this.a.level, LEVELS.highest);
+    assertEquals(this.a.level, PROTOCOL_LEVELS.highest);
   }
 
-  say(message: Heartbeat): readonly Uint8Array[] {
+  send(message: Heartbeat): readonly Uint8Array[] {
     return this.#write(this.a, message);
   }
 
   /** Delivers the datagrams to b, and returns its result for the last one. */
-  hear(datagrams: readonly Uint8Array[]) {
+  receive(datagrams: readonly Uint8Array[]) {
     const read = datagrams.map((datagram) => this.b.read(datagram, LINK)).at(-1);
     assert(read?.ok && read.value !== null);
     return read.value;
@@ -66,40 +66,40 @@ const lengthOf = (datagrams: readonly Uint8Array[]): number =>
 Deno.test("an unchanged heartbeat is sent in short form and decoded as a full one", () => {
   fc.assert(fc.property(keepalives, fc.nat({ max: 500 }), (first, by) => {
     const pair = new Pair();
-    const whole = pair.say(first);
-    assertEquals(pair.hear(whole).message, first);
+    const full = pair.send(first);
+    assertEquals(pair.receive(full).message, first);
     const second = next(first, by);
-    const again = pair.say(second);
-    assertLess(lengthOf(again), lengthOf(whole));
-    assertEquals(pair.hear(again).message, second);
+    const again = pair.send(second);
+    assertLess(lengthOf(again), lengthOf(full));
+    assertEquals(pair.receive(again).message, second);
   }));
 });
 
 Deno.test("a heartbeat is sent in full after a change, periodically, and if the caller requires it", () => {
   const [message] = fc.sample(keepalives, 1) as [Heartbeat];
   const pair = new Pair();
-  const whole = lengthOf(pair.say(message));
-  const isShort = (said: Heartbeat) => lengthOf(pair.say(said)) < whole / 2;
+  const full = lengthOf(pair.send(message));
+  const isShort = (heartbeat: Heartbeat) => lengthOf(pair.send(heartbeat)) < full / 2;
   assert(isShort(message));
   assert(!isShort({ ...message, report: message.report + 1 }));
   assert(isShort({ ...message, report: message.report + 1 }));
   pair.now += LATER;
   assert(!isShort({ ...message, report: message.report + 1 }));
   const unreferred = pair.a.write({ to: null, at: pair.now, message });
-  assertLess(whole / 2, lengthOf(unreferred ?? []));
+  assertLess(full / 2, lengthOf(unreferred ?? []));
 });
 
 Deno.test("a short heartbeat triggers the retransmission of a lost full one, and then decodes", () => {
   fc.assert(fc.property(keepalives, fc.nat(), (message, lost) => {
     const pair = new Pair();
-    const whole = pair.say(message);
-    const which = lost % whole.length;
-    for (const datagram of whole.toSpliced(which, 1)) pair.b.read(datagram, LINK);
-    const unclear = pair.hear(pair.say(message));
+    const full = pair.send(message);
+    const which = lost % full.length;
+    for (const datagram of full.toSpliced(which, 1)) pair.b.read(datagram, LINK);
+    const unclear = pair.receive(pair.send(message));
     assertEquals([unclear.message, unclear.first], [null, true]);
     assertEquals(unclear.lacks.length, 1);
-    assertEquals(pair.hear(pair.a.again(unclear.lacks) ?? []).message, message);
-    const clear = pair.hear(pair.say(next(message, 0)));
+    assertEquals(pair.receive(pair.a.datagramsToResend(unclear.lacks) ?? []).message, message);
+    const clear = pair.receive(pair.send(next(message, 0)));
     assertEquals([clear.message?.kind, clear.lacks], ["keepalive", []]);
   }));
 });
@@ -107,18 +107,18 @@ Deno.test("a short heartbeat triggers the retransmission of a lost full one, and
 Deno.test("a short heartbeat that arrives after a newer full one requests no retransmission", () => {
   const [message] = fc.sample(keepalives, 1) as [Heartbeat];
   const pair = new Pair();
-  pair.hear(pair.say(message));
-  const late = pair.say(message);
-  pair.hear(pair.say({ ...message, report: message.report + 1 }));
-  const { message: said, lacks, first } = pair.hear(late);
-  assertEquals([said, lacks, first], [null, [], true]);
+  pair.receive(pair.send(message));
+  const late = pair.send(message);
+  pair.receive(pair.send({ ...message, report: message.report + 1 }));
+  const { message: heartbeat, lacks, first } = pair.receive(late);
+  assertEquals([heartbeat, lacks, first], [null, [], true]);
 });
 
 Deno.test("short heartbeats are not sent while a peer's protocol level is unknown", () => {
   const [message] = fc.sample(keepalives, 1) as [Heartbeat];
   const pair = new Pair();
   pair.a.configure(KEYS, new Set([B, nodeName("c")]), false);
-  const [first, second] = [pair.say(message), pair.say(message)];
+  const [first, second] = [pair.send(message), pair.send(message)];
   assertEquals(lengthOf(first), lengthOf(second));
 });
 
@@ -126,10 +126,10 @@ Deno.test("a short heartbeat can refer to the heartbeat that verified its sender
   const [message] = fc.sample(keepalives, 1) as [Heartbeat];
   const pair = new Pair();
   pair.b.begin(2);
-  const proof = pair.say(message).map((datagram) => pair.b.read(datagram, LINK)).at(-1);
-  assert(proof?.ok && proof.value?.proven === false);
+  const proof = pair.send(message).map((datagram) => pair.b.read(datagram, LINK)).at(-1);
+  assert(proof?.ok && proof.value?.verified === false);
   pair.b.admit(A, 1, proof.value.seq);
-  const { message: said, lacks } = pair.hear(pair.say(message));
-  assert(pair.a.isBeat);
-  assertEquals([said?.kind, lacks], ["keepalive", []]);
+  const { message: heartbeat, lacks } = pair.receive(pair.send(message));
+  assert(pair.a.wasShortHeartbeat);
+  assertEquals([heartbeat?.kind, lacks], ["keepalive", []]);
 });

@@ -1,41 +1,46 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertNotEquals } from "@std/assert";
 import fc from "fast-check";
-import { type Keys, linkName, NO_FENCING_REPORT, nodeName } from "../../../../src/model/mod.ts";
+import {
+  type ClusterKeys,
+  linkName,
+  NO_FENCING_REPORT,
+  nodeName,
+} from "../../../../src/model/mod.ts";
 import {
   DATAGRAM_LIMIT,
   encodeMessage,
-  handOn,
-  LEVELS,
   type Message,
   MessageCodec,
   type NodeGeneration,
-  type Received,
+  PROTOCOL_LEVELS,
+  type ReceivedDatagram,
   type ReportMessage,
   sealEnvelope,
+  wrapForRelay,
 } from "../../../../src/engine/wire/mod.ts";
 import { anyMessage } from "./arbitrary_message.ts";
 
 const key = (id: string, fill: number) => ({ id, secret: new Uint8Array(32).fill(fill) });
 const OLD = key("old", 1);
 const NEW = key("new", 2);
-const KEYS: Keys = [OLD];
+const KEYS: ClusterKeys = [OLD];
 const A = nodeName("a");
 const B = nodeName("b");
 const ETH0 = linkName("bcast:eth0");
 const ETH1 = linkName("ucast:eth1");
 const WANT: Message = { kind: "want", lost: [] };
-const RELEASE = { version: "0.1.0", ...LEVELS };
+const RELEASE = { version: "0.1.0", ...PROTOCOL_LEVELS };
 
-const post = (self = A, generation = 1, keys = KEYS, cluster = "web") =>
+const codecOf = (self = A, generation = 1, keys = KEYS, cluster = "web") =>
   new MessageCodec(cluster, self, generation, keys, new Set(self === A ? [B] : [A]), RELEASE);
 
-const secretPost = (): MessageCodec =>
+const encryptingCodec = (): MessageCodec =>
   new MessageCodec("web", A, 1, KEYS, new Set([B]), RELEASE, true);
 
 /** The codec of b, which has verified generation 1 of a. */
-const believing = (keys = KEYS): MessageCodec => {
-  const receiver = post(B, 1, keys);
+const receiverTrustingA = (keys = KEYS): MessageCodec => {
+  const receiver = codecOf(B, 1, keys);
   receiver.admit(A, 1, 0);
   return receiver;
 };
@@ -88,38 +93,41 @@ function long(parts: number, mark = "x"): ReportMessage {
 
 Deno.test("any message survives a round trip through the codec, with or without encryption", () => {
   fc.assert(fc.property(anyMessage, fc.boolean(), (message, isSecret) => {
-    const receiver = believing();
-    const read = written(isSecret ? secretPost() : post(), message).map((datagram) =>
+    const receiver = receiverTrustingA();
+    const read = written(isSecret ? encryptingCodec() : codecOf(), message).map((datagram) =>
       receiver.read(datagram, ETH0)
     );
-    const brought = read.map((each) => each.ok ? each.value?.message ?? null : each.problem);
-    assertEquals(brought.at(-1), message);
-    assert(brought.slice(0, -1).every((each) => each === null));
+    const results = read.map((each) => each.ok ? each.value?.message ?? null : each.problem);
+    assertEquals(results.at(-1), message);
+    assert(results.slice(0, -1).every((each) => each === null));
   }));
 });
 
 Deno.test("an encrypted body looks random and differs each time the same message is sent", () => {
-  const sender = secretPost();
+  const sender = encryptingCodec();
   const [first, second] = [one(sender, long(1, "~")), one(sender, long(1, "~"))] as const;
   const ends = [first, second].map((datagram) => datagram.slice(-1000));
   assert(ends.every((end) => new Set(end).size > 200), "no byte stands out");
   assertNotEquals(ends[0], ends[1]);
   assertEquals(
-    one(secretPost(), long(1, "~")),
+    one(encryptingCodec(), long(1, "~")),
     first,
     "a restored snapshot repeats the ciphertext only for the same body",
   );
 });
 
 for (
-  const [kind, datagram] of [["signed", one(post())], ["encrypted", one(secretPost())]] as const
+  const [kind, datagram] of [["signed", one(codecOf())], [
+    "encrypted",
+    one(encryptingCodec()),
+  ]] as const
 ) {
   Deno.test(`a datagram is rejected if any byte is changed, removed or appended: ${kind}`, () =>
     checkEachByte(datagram));
 }
 
 function checkEachByte(datagram: Uint8Array): void {
-  const receiver = believing();
+  const receiver = receiverTrustingA();
   for (let at = 0; at < datagram.length; at += 1) {
     for (const flip of [0x01, 0x80, 0xff]) {
       const forged = datagram.slice();
@@ -133,7 +141,7 @@ function checkEachByte(datagram: Uint8Array): void {
 }
 
 Deno.test("the codec rejects random bytes without throwing", () => {
-  const receiver = post(B);
+  const receiver = codecOf(B);
   const garbage = fc.uint8Array({ maxLength: 400 });
   fc.assert(fc.property(garbage, (bytes) => assert(!receiver.read(bytes, ETH0).ok)));
   const almost = garbage.map((bytes) => Uint8Array.of(0x48, 0x42, 1, ...bytes));
@@ -141,20 +149,20 @@ Deno.test("the codec rejects random bytes without throwing", () => {
 });
 
 Deno.test("each kind of invalid datagram is rejected with its own reason", () => {
-  const receiver = post(B);
-  assertEquals(problem(receiver, one(post(A, 1, KEYS, "other"))), "foreignCluster");
-  assertEquals(problem(receiver, one(post(A, 1, [NEW]))), "unknownKey");
-  assertEquals(problem(receiver, one(post(A, 1, [key("old", 9)]))), "badSignature");
-  assertEquals(problem(receiver, one(post(nodeName("c")))), "unknownNode");
+  const receiver = codecOf(B);
+  assertEquals(problem(receiver, one(codecOf(A, 1, KEYS, "other"))), "foreignCluster");
+  assertEquals(problem(receiver, one(codecOf(A, 1, [NEW]))), "unknownKey");
+  assertEquals(problem(receiver, one(codecOf(A, 1, [key("old", 9)]))), "badSignature");
+  assertEquals(problem(receiver, one(codecOf(nodeName("c")))), "unknownNode");
   assertEquals(problem(receiver, new Uint8Array(DATAGRAM_LIMIT + 1)), "oversized");
-  assertEquals(problem(receiver, one(post()).slice(0, 60)), "truncated");
+  assertEquals(problem(receiver, one(codecOf()).slice(0, 60)), "truncated");
   assertEquals(problem(receiver, new TextEncoder().encode("###\nt=status\n")), "foreignProtocol");
   assertEquals(problem(receiver, new Uint8Array(0)), "foreignProtocol");
 });
 
 Deno.test("a repeated datagram on the same link is rejected as a replay, even much later", () => {
-  const sender = post();
-  const receiver = believing();
+  const sender = codecOf();
+  const receiver = receiverTrustingA();
   const first = one(sender);
   assertEquals(problem(receiver, first), null);
   assertEquals(problem(receiver, first), "replayed");
@@ -163,13 +171,20 @@ Deno.test("a repeated datagram on the same link is rejected as a replay, even mu
 });
 
 const PLAIN = { refused: null, isTwin: false, lacks: [] };
-const SIGN = { from: A, generation: 1, seq: 1, proven: true, hops: 0, ...PLAIN } satisfies Partial<
-  Received
+const SIGN = {
+  from: A,
+  generation: 1,
+  seq: 1,
+  verified: true,
+  hops: 0,
+  ...PLAIN,
+} satisfies Partial<
+  ReceivedDatagram
 >;
 
 Deno.test("a duplicate on a second link is accepted once, without its message", () => {
-  const receiver = believing();
-  const datagram = one(post());
+  const receiver = receiverTrustingA();
+  const datagram = one(codecOf());
   assertEquals(receiver.read(datagram, ETH0), {
     ok: true,
     value: { ...SIGN, at: 7, message: WANT, first: true },
@@ -182,12 +197,12 @@ Deno.test("a duplicate on a second link is accepted once, without its message", 
 });
 
 Deno.test("a generation's datagrams are marked unverified until it is admitted", () => {
-  const receiver = post(B);
-  const sender = post();
+  const receiver = codecOf(B);
+  const sender = codecOf();
   const first = one(sender);
   for (let time = 0; time < 2; time += 1) {
     const read = receiver.read(first, ETH0);
-    assertEquals(read.ok && read.value?.proven, false, "as often as it comes");
+    assertEquals(read.ok && read.value?.verified, false, "as often as it comes");
   }
   assertEquals(written(sender, long(2)).map((part) => problem(receiver, part)), [
     "unproven",
@@ -201,65 +216,65 @@ Deno.test("a generation's datagrams are marked unverified until it is admitted",
   const { lastSeq } = sender;
   receiver.admit(A, 1, lastSeq);
   const next = receiver.read(one(sender), ETH0);
-  assertEquals(next.ok && next.value?.proven, true);
+  assertEquals(next.ok && next.value?.verified, true);
   assertEquals(problem(receiver, first), "unproven", "earlier datagrams are rejected");
 });
 
 Deno.test("only the generation admitted last is verified, even if it is the older one", () => {
-  const receiver = post(B);
-  const [earlier, later] = [post(A, 1), post(A, 2)];
-  const isBelieved = (sender: MessageCodec) => {
+  const receiver = codecOf(B);
+  const [earlier, later] = [codecOf(A, 1), codecOf(A, 2)];
+  const isVerified = (sender: MessageCodec) => {
     const read = receiver.read(one(sender), ETH0);
-    return read.ok && read.value?.proven === true;
+    return read.ok && read.value?.verified === true;
   };
   receiver.admit(A, 2, 0);
-  assertEquals([isBelieved(earlier), isBelieved(later)], [false, true]);
+  assertEquals([isVerified(earlier), isVerified(later)], [false, true]);
   receiver.admit(A, 1, 1);
-  assertEquals([isBelieved(earlier), isBelieved(later)], [true, false]);
+  assertEquals([isVerified(earlier), isVerified(later)], [true, false]);
 });
 
 Deno.test("a message to another generation yields its timestamp but no content", () => {
-  const receiver = believing();
-  const sender = post();
-  const lives = [{ node: B, generation: 1 }, { node: B, generation: 2 }, {
+  const receiver = receiverTrustingA();
+  const sender = codecOf();
+  const recipients = [{ node: B, generation: 1 }, { node: B, generation: 2 }, {
     node: A,
     generation: 1,
   }];
-  const brought = lives.map((to) => {
+  const results = recipients.map((to) => {
     const [datagram] = written(sender, WANT, to);
     const read = receiver.read(datagram as Uint8Array, ETH0);
     return read.ok ? [read.value?.message, read.value?.at] : read.problem;
   });
-  assertEquals(brought, [[WANT, 7], [null, 7], [null, 7]]);
+  assertEquals(results, [[WANT, 7], [null, 7], [null, 7]]);
 });
 
 Deno.test("a signed message that cannot be decoded is still accepted as a sign of life", () => {
   const read = (receiver: MessageCodec, text: string, seq: number) => {
     const body = new TextEncoder().encode(text);
     const envelope = { cluster: "web", from: A, generation: 1, seq, part: 0, parts: 1, body };
-    const brought = receiver.read(sealEnvelope(envelope, OLD), ETH0);
-    assert(brought.ok && brought.value !== null);
-    const { refused, first, proven, at, message } = brought.value;
-    return [refused?.why, first, proven, at, message];
+    const results = receiver.read(sealEnvelope(envelope, OLD), ETH0);
+    assert(results.ok && results.value !== null);
+    const { refused, first, verified, at, message } = results.value;
+    return [refused?.why, first, verified, at, message];
   };
   const song = '{"level":1,"to":null,"at":9,"kind":"song"}';
-  const later = song.replace("1", String(LEVELS.highest + 1));
-  const receiver = believing();
+  const later = song.replace("1", String(PROTOCOL_LEVELS.highest + 1));
+  const receiver = receiverTrustingA();
   assertEquals(read(receiver, song, 5), ["unknownKind", true, true, 9, null]);
   assertEquals(read(receiver, later, 6), ["unknownLevel", true, true, 9, null]);
   assertEquals(read(receiver, "la la", 7), ["malformed", true, true, null, null]);
   assertEquals(
-    read(post(B), later, 5),
+    read(codecOf(B), later, 5),
     ["unknownLevel", true, false, 9, null],
     "unverified sender",
   );
 });
 
 Deno.test("a relayed datagram yields its hop count and the original message", () => {
-  const receiver = believing();
-  const datagram = one(post());
-  const once = handOn(datagram);
-  const read = receiver.read(handOn(once), ETH0);
+  const receiver = receiverTrustingA();
+  const datagram = one(codecOf());
+  const once = wrapForRelay(datagram);
+  const read = receiver.read(wrapForRelay(once), ETH0);
   assertEquals(read.ok && [read.value?.hops, read.value?.message], [2, WANT]);
   const copy = receiver.read(datagram, ETH0);
   assertEquals(copy.ok && [copy.value?.hops, copy.value?.first], [0, false]);
@@ -267,16 +282,16 @@ Deno.test("a relayed datagram yields its hop count and the original message", ()
 });
 
 Deno.test("a node ignores its own datagrams, and treats those of its other generations as unverified", () => {
-  const self = post();
+  const self = codecOf();
   assertEquals(self.read(one(self), ETH0), { ok: true, value: null });
-  assertEquals(self.read(handOn(one(self)), ETH0), { ok: true, value: null });
-  const read = post(A, 2).read(one(self), ETH0);
-  assertEquals(read.ok && read.value?.proven, false);
+  assertEquals(self.read(wrapForRelay(one(self)), ETH0), { ok: true, value: null });
+  const read = codecOf(A, 2).read(one(self), ETH0);
+  assertEquals(read.ok && read.value?.verified, false);
 });
 
 Deno.test("key rotation loses no message, because the first key signs and all keys verify", () => {
-  const stages: readonly Keys[] = [[OLD], [OLD, NEW], [NEW, OLD], [NEW]];
-  const [a, b] = [post(A), believing()];
+  const stages: readonly ClusterKeys[] = [[OLD], [OLD, NEW], [NEW, OLD], [NEW]];
+  const [a, b] = [codecOf(A), receiverTrustingA()];
   const peers = (self: typeof A) => new Set([self === A ? B : A]);
   for (const keys of stages) {
     a.configure(keys, peers(A), false);
@@ -284,11 +299,11 @@ Deno.test("key rotation loses no message, because the first key signs and all ke
     b.configure(keys, peers(B), false);
     assertEquals([problem(b, one(a)), problem(a, one(b))], [null, null]);
   }
-  assertEquals(problem(b, one(post(A, 2, [OLD]))), "unknownKey");
+  assertEquals(problem(b, one(codecOf(A, 2, [OLD]))), "unknownKey");
 });
 
 Deno.test("a long message is reassembled from reordered, duplicated and interleaved fragments", () => {
-  const sender = post();
+  const sender = codecOf();
   const two = [long(2, "x"), long(3, "y")] as const;
   const parts = two.map((message) => written(sender, message));
   assertEquals(parts.map((each) => each.length), [2, 3]);
@@ -296,10 +311,10 @@ Deno.test("a long message is reassembled from reordered, duplicated and interlea
   fc.assert(fc.property(
     fc.shuffledSubarray([...parts.flat(), ...parts.flat()], { minLength: 10 }),
     (order) => {
-      const receiver = believing();
+      const receiver = receiverTrustingA();
       const read = order.map((datagram) => receiver.read(datagram.slice(), ETH0));
-      const brought = read.flatMap((each) => each.ok ? each.value?.message ?? [] : []);
-      const byLength = brought.toSorted((one, other) =>
+      const results = read.flatMap((each) => each.ok ? each.value?.message ?? [] : []);
+      const byLength = results.toSorted((one, other) =>
         JSON.stringify(one).length - JSON.stringify(other).length
       );
       assertEquals(byLength, [...two]);
@@ -319,14 +334,16 @@ Deno.test("an encrypted, relayed IPv6 packet fits an MTU of 1280 with names of a
       RELEASE,
       true,
     );
-    const packets = written(sender, long(3)).map((datagram) => 40 + 8 + handOn(datagram).length);
+    const packets = written(sender, long(3)).map((datagram) =>
+      40 + 8 + wrapForRelay(datagram).length
+    );
     assertEquals(Math.max(...packets), 1280);
   }
 });
 
 Deno.test("the 1200-byte fragments of earlier versions are still accepted", () => {
   const whole = encodeMessage({ to: null, at: 7, message: long(2) }, 1);
-  const receiver = believing();
+  const receiver = receiverTrustingA();
   const read = [whole.subarray(0, 1200), whole.subarray(1200)].map((body, part) => {
     const envelope = {
       cluster: "web",
@@ -343,8 +360,8 @@ Deno.test("the 1200-byte fragments of earlier versions are still accepted", () =
 });
 
 Deno.test("a lost fragment does not keep later messages from being reassembled", () => {
-  const sender = post();
-  const receiver = believing();
+  const sender = codecOf();
+  const receiver = receiverTrustingA();
   const [first] = written(sender, long(2));
   assertEquals(problem(receiver, first as Uint8Array), null);
   for (let count = 0; count < 20; count += 1) {
@@ -354,18 +371,18 @@ Deno.test("a lost fragment does not keep later messages from being reassembled",
 });
 
 Deno.test("the fragments of one message may arrive over different links", () => {
-  const receiver = believing();
-  const [first, second] = written(post(), long(2)) as [Uint8Array, Uint8Array];
+  const receiver = receiverTrustingA();
+  const [first, second] = written(codecOf(), long(2)) as [Uint8Array, Uint8Array];
   assertEquals(problem(receiver, first, ETH0), null);
   const read = receiver.read(second, ETH1);
   assertEquals(read.ok && read.value?.message?.kind, "report");
 });
 
 Deno.test("an oversized message is not written and uses no sequence number", () => {
-  const sender = post();
+  const sender = codecOf();
   assertEquals(sender.write({ to: null, at: 7, message: long(20_000) }), null);
   assertEquals(sender.lastSeq, 0);
-  assertEquals(problem(post(B), one(sender)), null);
+  assertEquals(problem(codecOf(B), one(sender)), null);
 });
 
 Deno.test("a datagram is rejected if its generation or sequence number is out of range", () => {
@@ -378,15 +395,15 @@ Deno.test("a datagram is rejected if its generation or sequence number is out of
   };
   for (const [generation, seq] of [[2 ** 60, 1], [1, 2 ** 60]] as const) {
     assertEquals(
-      problem(post(B), sealEnvelope({ ...envelope, generation, seq }, OLD)),
+      problem(codecOf(B), sealEnvelope({ ...envelope, generation, seq }, OLD)),
       "malformed",
     );
   }
 });
 
 Deno.test("a cloned host is detected by two different datagrams with the same sequence number", () => {
-  const receiver = believing();
-  const [one, other] = [post(), post()];
+  const receiver = receiverTrustingA();
+  const [one, other] = [codecOf(), codecOf()];
   const first = written(one, WANT)[0] as Uint8Array;
   const second = written(other, WANT, { node: B, generation: 1 })[0] as Uint8Array;
   receiver.read(first, ETH0);

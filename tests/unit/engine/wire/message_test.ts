@@ -4,13 +4,13 @@ import fc from "fast-check";
 import {
   decodeMessage,
   encodeMessage,
-  LEVELS,
   type Message,
+  PROTOCOL_LEVELS,
 } from "../../../../src/engine/wire/mod.ts";
-import { withMore } from "../../../support/with_more.ts";
-import { anyMessage, letterOf, messages, sentMessages } from "./arbitrary_message.ts";
+import { withUnknownFields } from "../../../support/with_more.ts";
+import { addressedMessageOf, anyMessage, messages, sentMessages } from "./arbitrary_message.ts";
 
-const decoded = (text: string, levels = LEVELS) =>
+const decoded = (text: string, levels = PROTOCOL_LEVELS) =>
   decodeMessage(new TextEncoder().encode(text), levels);
 /** The reason why the message cannot be decoded, or null if it can. */
 const refusal = (text: string) => {
@@ -19,15 +19,15 @@ const refusal = (text: string) => {
 };
 const HEADER = { level: 1, to: null, at: 5 };
 const readMessage = (text: string) => {
-  const letter = decoded(JSON.stringify({ ...HEADER, ...JSON.parse(text) }));
-  return letter.ok ? letter.value.message : null;
+  const addressed = decoded(JSON.stringify({ ...HEADER, ...JSON.parse(text) }));
+  return addressed.ok ? addressed.value.message : null;
 };
 
 for (const [kind, arbitrary] of Object.entries(sentMessages)) {
   Deno.test(`a ${kind} message survives a round trip at every protocol level`, () => {
-    const level = fc.integer({ min: LEVELS.lowest, max: LEVELS.highest });
-    fc.assert(fc.property(letterOf(arbitrary), level, (addressed, written) => {
-      assertEquals(decodeMessage(encodeMessage(addressed, written), LEVELS), {
+    const level = fc.integer({ min: PROTOCOL_LEVELS.lowest, max: PROTOCOL_LEVELS.highest });
+    fc.assert(fc.property(addressedMessageOf(arbitrary), level, (addressed, written) => {
+      assertEquals(decodeMessage(encodeMessage(addressed, written), PROTOCOL_LEVELS), {
         ok: true,
         value: addressed,
       });
@@ -41,7 +41,7 @@ const onWire = (message: Message): Record<string, unknown> =>
 
 Deno.test("unknown fields are ignored at every depth, so that a newer hb can add some", () => {
   fc.assert(fc.property(anyMessage, (message) => {
-    const more = decoded(JSON.stringify(withMore(onWire(message))));
+    const more = decoded(JSON.stringify(withUnknownFields(onWire(message))));
     assertEquals(more, { ok: true, value: { to: null, at: 5, message } });
   }));
 });
@@ -50,12 +50,12 @@ Deno.test("a newer hb's report with extra fields is decoded while it lists an un
   fc.assert(fc.property(messages.report, (message) => {
     assert(message.kind === "report");
     const report = { ...message.report, unreachable: { n1: 3 } };
-    assertEquals(refusal(JSON.stringify(withMore(onWire({ ...message, report })))), null);
+    assertEquals(refusal(JSON.stringify(withUnknownFields(onWire({ ...message, report })))), null);
   }));
 });
 
 /** The fields that an older hb omits, with their defaults. */
-const LATER = {
+const OPTIONAL_DEFAULTS = {
   isolated: false,
   lent: null,
   terms: null,
@@ -66,13 +66,13 @@ const LATER = {
 
 Deno.test("heartbeat fields that an older hb omits get their default values", () => {
   fc.assert(fc.property(messages.keepalive, (message) => {
-    const { lost: _, ...unsaid } = LATER;
-    const none = Object.fromEntries(Object.keys(unsaid).map((key) => [key, undefined]));
+    const { lost: _, ...defaults } = OPTIONAL_DEFAULTS;
+    const none = Object.fromEntries(Object.keys(defaults).map((key) => [key, undefined]));
     const less = { ...onWire(message), ...none };
     const read = decoded(JSON.stringify(less));
     assertEquals(read, {
       ok: true,
-      value: { to: null, at: 5, message: { ...message, ...unsaid } },
+      value: { to: null, at: 5, message: { ...message, ...defaults } },
     });
   }));
 });
@@ -80,7 +80,7 @@ Deno.test("heartbeat fields that an older hb omits get their default values", ()
 Deno.test("a message is rejected if a required field is missing", () => {
   fc.assert(fc.property(anyMessage, fc.nat(), (message, which) => {
     const whole = onWire(message);
-    const keys = Object.keys(whole).filter((key) => !(key in LATER));
+    const keys = Object.keys(whole).filter((key) => !(key in OPTIONAL_DEFAULTS));
     const { [keys[which % keys.length] ?? ""]: _, ...less } = whole;
     assertEquals(refusal(JSON.stringify(less)), "malformed");
   }));
@@ -100,13 +100,17 @@ Deno.test("a message with an unknown enum value is rejected, so a new value need
 Deno.test("a message is decoded only if its protocol level is supported", () => {
   const known = { lowest: 2, highest: 4 };
   fc.assert(
-    fc.property(letterOf(anyMessage), fc.integer({ min: 1, max: 6 }), (addressed, level) => {
-      const read = decodeMessage(encodeMessage(addressed, level), known);
-      assertEquals(
-        read.ok ? null : read.problem.why,
-        level < 2 || level > 4 ? "unknownLevel" : null,
-      );
-    }),
+    fc.property(
+      addressedMessageOf(anyMessage),
+      fc.integer({ min: 1, max: 6 }),
+      (addressed, level) => {
+        const read = decodeMessage(encodeMessage(addressed, level), known);
+        assertEquals(
+          read.ok ? null : read.problem.why,
+          level < 2 || level > 4 ? "unknownLevel" : null,
+        );
+      },
+    ),
   );
   assertEquals(refusal(JSON.stringify({ ...HEADER, kind: "want", level: 0 })), "malformed");
 });
@@ -141,7 +145,7 @@ Deno.test("the decoder never throws on arbitrary JSON", () => {
   }));
   assertEquals(readMessage('{"kind":"want"} '), { kind: "want", lost: [] });
   assertEquals(refusal("[".repeat(20_000)), "malformed");
-  const noText = decodeMessage(Uint8Array.of(0xff, 0xfe), LEVELS);
+  const noText = decodeMessage(Uint8Array.of(0xff, 0xfe), PROTOCOL_LEVELS);
   assertEquals(noText, { ok: false, problem: { why: "malformed", at: null, release: null } });
 });
 

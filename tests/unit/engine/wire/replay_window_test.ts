@@ -21,23 +21,23 @@ const near = fc.nat({ max: 3 * ReplayWindow.SIZE });
 const seqs = fc.oneof(near, fc.nat({ max: 8 }), near.map((seq) => seq * ReplayWindow.SIZE));
 
 Deno.test("the replay window agrees with a reference implementation on any sequence", () => {
-  fc.assert(fc.property(fc.integer({ min: -1, max: 6 }), fc.array(seqs), (floor, heard) => {
+  fc.assert(fc.property(fc.integer({ min: -1, max: 6 }), fc.array(seqs), (floor, arrivals) => {
     const window = new ReplayWindow(floor);
     const naive = new NaiveWindow(floor);
-    for (const seq of heard) assertEquals(window.accept(seq), naive.accept(seq));
+    for (const seq of arrivals) assertEquals(window.accept(seq), naive.accept(seq));
   }));
 });
 
 Deno.test("the replay window reports a conflict only for a different datagram with the same number", () => {
   const markOf = (seq: number) => seq % 7919;
-  fc.assert(fc.property(fc.array(seqs), (heard) => {
+  fc.assert(fc.property(fc.array(seqs), (arrivals) => {
     const window = new ReplayWindow();
-    for (const seq of heard) window.accept(seq, markOf(seq));
-    for (const seq of heard) assertEquals(window.isTwin(seq, markOf(seq)), false);
+    for (const seq of arrivals) window.accept(seq, markOf(seq));
+    for (const seq of arrivals) assertEquals(window.conflictsWithSeen(seq, markOf(seq)), false);
   }));
   const window = new ReplayWindow();
   for (const seq of [5000, 5000 - ReplayWindow.MARKED]) window.accept(seq, seq);
-  assertEquals([5000, 6].map((mark) => window.isTwin(5000, mark)), [false, true]);
+  assertEquals([5000, 6].map((mark) => window.conflictsWithSeen(5000, mark)), [false, true]);
 });
 
 Deno.test("the oldest number inside the replay window is accepted, and the one before it is rejected", () => {

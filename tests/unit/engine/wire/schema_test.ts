@@ -1,14 +1,23 @@
 /** Compares the message schemas with their golden files, to catch incompatible changes. */
 import { assertEquals } from "@std/assert";
-import { LEVELS } from "../../../../src/engine/wire/levels.ts";
+import { PROTOCOL_LEVELS } from "../../../../src/engine/wire/levels.ts";
 import { MESSAGE } from "../../../../src/engine/wire/message.ts";
-import { assertSchema, breaksOf, goldenSchemas } from "../../../support/schema_golden.ts";
+import {
+  assertSchema,
+  breakingSchemaChanges,
+  goldenSchemas,
+} from "../../../support/schema_golden.ts";
 
 const kinds = MESSAGE.options.map((schema) => ({ schema, kind: schema.entries.kind.literal }));
 
 for (const { kind, schema } of kinds) {
   Deno.test(`a message schema changes only with the protocol level or by optional fields: ${kind}`, () =>
-    assertSchema(`message_${kind}`, `the message "${kind}"`, `level ${LEVELS.highest}`, schema));
+    assertSchema(
+      `message_${kind}`,
+      `the message "${kind}"`,
+      `level ${PROTOCOL_LEVELS.highest}`,
+      schema,
+    ));
 }
 
 Deno.test("the golden schemas match the set of message kinds", () => {
@@ -18,7 +27,7 @@ Deno.test("the golden schemas match the set of message kinds", () => {
 
 Deno.test("the schema comparison flags incompatible changes and accepts new optional fields", () => {
   const before = ['kind: "want"', "list[].word: one of a b", "old?.more: string"];
-  const breaks = (...now: string[]) => breaksOf(before, now).length;
+  const breaks = (...now: string[]) => breakingSchemaChanges(before, now).length;
   assertEquals(breaks(...before), 0);
   assertEquals(breaks(...before, "new?: string, or null"), 0);
   assertEquals(breaks(...before, "list[].new?: number"), 0);

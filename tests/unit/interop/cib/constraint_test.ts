@@ -1,14 +1,20 @@
 /** Tests how constraints resolve templates, tags, patterns and sets to resources. */
 import { assertEquals } from "@std/assert";
-import { dummy, history, meta, online, read } from "./small_cib.ts";
+import {
+  dummyPrimitiveXml,
+  historyXml,
+  metaAttributesXml,
+  onlineNodeXml,
+  readSmallCib,
+} from "./small_cib.ts";
 
 const RESOURCES = `<template id="T" class="ocf" provider="pacemaker" type="Dummy"/>
-  <primitive id="a" template="T"/><primitive id="b" template="T"/>${dummy("c")}
-  <clone id="cl">${meta("interleave=true")}${dummy("i")}</clone>`;
+  <primitive id="a" template="T"/><primitive id="b" template="T"/>${dummyPrimitiveXml("c")}
+  <clone id="cl">${metaAttributesXml("interleave=true")}${dummyPrimitiveXml("i")}</clone>`;
 const TAGS = '<tags><tag id="tag"><obj_ref id="b"/><obj_ref id="c"/></tag></tags>';
 
 const constraintsOf = (constraints: string, status = "") =>
-  read({ resources: RESOURCES, sections: TAGS, constraints, status }).constraints;
+  readSmallCib({ resources: RESOURCES, sections: TAGS, constraints, status }).constraints;
 
 Deno.test("a location on a template or tag applies to each of its resources", () => {
   const { locations } = constraintsOf(
@@ -91,5 +97,5 @@ Deno.test("the id of a cloned primitive resolves to its clone only if it appears
   const named = (status: string) =>
     constraintsOf(location, status).locations.map(({ resource }) => resource);
   assertEquals(named(""), []);
-  assertEquals(named(online(1, history("i", { task: "start" }))), ["cl"]);
+  assertEquals(named(onlineNodeXml(1, historyXml("i", { task: "start" }))), ["cl"]);
 });

@@ -8,8 +8,8 @@ import {
   simulationDocument,
   simulationLines,
 } from "../../../../src/views/simulation/mod.ts";
-import { mutated, runs } from "../../../support/fuzz.ts";
-import { document, dummy, meta } from "./small_cib.ts";
+import { fuzzRuns, mutatedText } from "../../../support/fuzz.ts";
+import { cibXml, dummyPrimitiveXml, metaAttributesXml } from "./small_cib.ts";
 
 const RULE = '<rule id="r" boolean-op="or" score="INFINITY"><expression id="e" attribute="a" ' +
   'operation="gt" value="1" type="number"/><date_expression id="d" operation="in_range" ' +
@@ -21,15 +21,20 @@ const OPERATION = 'operation_key="a_start_0" operation="start" crm-debug-origin=
   'interval="0" call-id="5" last-rc-change="1700000000" exec-time="10" queue-time="0"';
 
 const CIBS: readonly string[] = [
-  document({
+  cibXml({
     properties: "stonith-enabled=true no-quorum-policy=freeze cluster-recheck-interval=PT5M",
     nodes: '<node id="1" uname="node1"><instance_attributes id="na"><nvpair id="n1a" name="a" ' +
       'value="5"/></instance_attributes><utilization id="u"><nvpair id="uc" name="cpu" value="8"/>' +
       '</utilization></node><node id="2" uname="node2"/>',
-    resources: `<group id="g">${dummy("a")}${dummy("b", meta("migration-threshold=2"))}</group>` +
-      `<clone id="c">${meta("clone-max=3 clone-node-max=2 globally-unique=true promotable=true")}` +
+    resources:
+      `<group id="g">${dummyPrimitiveXml("a")}${
+        dummyPrimitiveXml("b", metaAttributesXml("migration-threshold=2"))
+      }</group>` +
+      `<clone id="c">${
+        metaAttributesXml("clone-max=3 clone-node-max=2 globally-unique=true promotable=true")
+      }` +
       `${
-        dummy(
+        dummyPrimitiveXml(
           "p",
           '<operations><op id="o" name="monitor" interval="PT10S" timeout="20s" role="Promoted"/>' +
             "</operations>",
@@ -41,7 +46,9 @@ const CIBS: readonly string[] = [
       '<resource_ref id="p"/></resource_set><resource_set id="s2"><resource_ref id="x"/>' +
       '</resource_set></rsc_order><rsc_colocation id="col" rsc="x" with-rsc="c" score="-INFINITY" ' +
       'with-rsc-role="Promoted"/><rsc_ticket id="ti" rsc="x" ticket="T" loss-policy="fence"/>',
-    sections: `<rsc_defaults>${meta("resource-stickiness=100 failure-timeout=1h")}</rsc_defaults>`,
+    sections: `<rsc_defaults>${
+      metaAttributesXml("resource-stickiness=100 failure-timeout=1h")
+    }</rsc_defaults>`,
     status: '<node_state id="1" uname="node1" in_ccm="true" crmd="online" join="member" ' +
       'expected="member"><transient_attributes id="1"><instance_attributes id="ta"><nvpair id="f" ' +
       'name="fail-count-a#monitor_10000" value="2"/><nvpair id="m" name="master-p" value="10"/>' +
@@ -51,10 +58,12 @@ const CIBS: readonly string[] = [
       `<lrm_rsc_op id="p_last_0" ${OPERATION.replaceAll("a_start", "p_start")}/></lrm_resource>` +
       "</lrm_resources></lrm></node_state>",
   }),
-  document({
+  cibXml({
     schema: "pacemaker-1.2",
     properties: "default-resource-stickiness=5 stonith_enabled=false",
-    resources: `<master id="m">${meta("master-max=1 clone-max=2")}${dummy("q")}</master>`,
+    resources: `<master id="m">${metaAttributesXml("master-max=1 clone-max=2")}${
+      dummyPrimitiveXml("q")
+    }</master>`,
     constraints: '<rsc_colocation id="col"><resource_set id="s1"><resource_ref id="q"/>' +
       "</resource_set></rsc_colocation>",
   }),
@@ -63,7 +72,7 @@ const CIBS: readonly string[] = [
 Deno.test("readCib either rejects a mutated CIB with reasons or returns input that can be simulated", () => {
   let good = 0;
   const texts = fc.oneof(
-    ...CIBS.map(mutated),
+    ...CIBS.map(mutatedText),
     fc.string({ unit: "binary", maxLength: 300 }),
   );
   fc.assert(
@@ -77,7 +86,7 @@ Deno.test("readCib either rejects a mutated CIB with reasons or returns input th
       assert(simulationLines(simulation, { date: null }).length > 0);
       JSON.stringify(simulationDocument(simulation));
     }),
-    runs(300),
+    fuzzRuns(300),
   );
   assert(good > 0);
 });

@@ -1,12 +1,15 @@
 /** Tests how resource facts change when simulated actions are appended to the history. */
 import { assertEquals } from "@std/assert";
-import { dummy, history, online, read } from "./small_cib.ts";
+import { dummyPrimitiveXml, historyXml, onlineNodeXml, readSmallCib } from "./small_cib.ts";
 
 const agent = { class: "ocf", provider: "pacemaker", type: "Dummy" };
 
 Deno.test("a simulated successful start or stop clears an earlier start failure", () => {
-  const failed = history("a", { task: "start", exit: 1, id: "a_last_failure_0" });
-  const { histories } = read({ resources: dummy("a"), status: online(1, failed) });
+  const failed = historyXml("a", { task: "start", exit: 1, id: "a_last_failure_0" });
+  const { histories } = readSmallCib({
+    resources: dummyPrimitiveXml("a"),
+    status: onlineNodeXml(1, failed),
+  });
   const done = (task: string) =>
     histories?.after([{
       kind: "done",
@@ -22,9 +25,9 @@ Deno.test("a simulated successful start or stop clears an earlier start failure"
 });
 
 Deno.test("simulated fencing removes a node's facts without changing the original history", () => {
-  const { histories } = read({
-    resources: dummy("a"),
-    status: online(1, history("a", { task: "start" })),
+  const { histories } = readSmallCib({
+    resources: dummyPrimitiveXml("a"),
+    status: onlineNodeXml(1, historyXml("a", { task: "start" })),
   });
   assertEquals(histories?.after([{ kind: "fenced", node: "node1" }]).facts(), []);
   assertEquals(histories?.facts().length, 1);

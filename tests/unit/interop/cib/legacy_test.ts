@@ -1,14 +1,14 @@
 /** Tests the upgrade of CIBs with older schemas. */
 import { assertEquals } from "@std/assert";
-import { dummy, meta, read } from "./small_cib.ts";
+import { dummyPrimitiveXml, metaAttributesXml, readSmallCib } from "./small_cib.ts";
 
 const SCHEMA = { schema: "pacemaker-1.2" };
 
 Deno.test("legacy properties become resource defaults, and underscores in their names are accepted", () => {
-  const { options, resources } = read({
+  const { options, resources } = readSmallCib({
     ...SCHEMA,
     properties: "stonith_enabled=false no_quorum_policy=freeze default-resource-stickiness=100",
-    resources: dummy("a"),
+    resources: dummyPrimitiveXml("a"),
   });
   assertEquals([options.fencingEnabled, options.noQuorumPolicy], [false, "freeze"]);
   assertEquals(resources[0]?.defaults, { stickiness: 100 });
@@ -17,16 +17,21 @@ Deno.test("legacy properties become resource defaults, and underscores in their 
 Deno.test("legacy failure stickiness and an operation's requires become meta attributes", () => {
   const operation =
     '<operations><op id="o" name="start" interval="0" requires="nothing"/></operations>';
-  const [a] = read({
+  const [a] = readSmallCib({
     ...SCHEMA,
-    resources: dummy("a", meta("resource-failure-stickiness=-INFINITY") + operation),
+    resources: dummyPrimitiveXml(
+      "a",
+      metaAttributesXml("resource-failure-stickiness=-INFINITY") + operation,
+    ),
   }).resources;
   assertEquals(a?.meta, { migrationThreshold: 1, requires: "nothing" });
 });
 
 Deno.test("a master element is read as a promotable clone, and master-max as promoted-max", () => {
-  const [clone] = read({
-    resources: `<master id="ms">${meta("master-max=2 clone-max=3")}${dummy("a")}</master>`,
+  const [clone] = readSmallCib({
+    resources: `<master id="ms">${metaAttributesXml("master-max=2 clone-max=3")}${
+      dummyPrimitiveXml("a")
+    }</master>`,
   }).resources;
   assertEquals([clone?.kind, clone?.meta], ["clone", {
     promotedMax: 2,
@@ -36,9 +41,9 @@ Deno.test("a master element is read as a promotable clone, and master-max as pro
 });
 
 Deno.test("legacy properties are ignored in a CIB with a current schema", () => {
-  const { resources } = read({
+  const { resources } = readSmallCib({
     properties: "stonith-enabled=false default-resource-stickiness=100",
-    resources: dummy("a"),
+    resources: dummyPrimitiveXml("a"),
   });
   assertEquals(resources[0]?.defaults, {});
 });
@@ -47,11 +52,11 @@ Deno.test("names of Object.prototype members, such as toString, are not treated 
   const words = "toString=default __proto__=default constructor=default";
   const cib = {
     properties: words,
-    resources: dummy("a", meta(words)),
+    resources: dummyPrimitiveXml("a", metaAttributesXml(words)),
     constraints: '<rsc_location id="l" rsc-pattern="[[:toString:]b]" node="n1" score="1"/>',
   };
   for (const schema of ["pacemaker-1.2", "pacemaker-3.0"]) {
-    const { resources } = read({ ...cib, schema });
+    const { resources } = readSmallCib({ ...cib, schema });
     assertEquals([resources[0]?.meta, resources[0]?.defaults], [{}, {}]);
   }
 });

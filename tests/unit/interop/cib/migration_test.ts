@@ -1,14 +1,28 @@
 /** Tests the interpretation of incomplete live migrations. */
 import { assertEquals } from "@std/assert";
-import { dummy, history, meta, online, type Operation, read } from "./small_cib.ts";
+import {
+  dummyPrimitiveXml,
+  type HistoryOperation,
+  historyXml,
+  metaAttributesXml,
+  onlineNodeXml,
+  readSmallCib,
+} from "./small_cib.ts";
 
 const ENDS = 'migrate_source="node1" migrate_target="node2"';
-const LEFT: Operation = { task: "migrate_to", more: ENDS };
+const LEFT: HistoryOperation = { task: "migrate_to", more: ENDS };
 
-function migrating(there: readonly Operation[], afterwards: readonly Operation[] = []) {
-  const here = history("a", { task: "start" }, LEFT, ...afterwards);
-  const status = online(1, here) + online(2, there.length === 0 ? "" : history("a", ...there));
-  const fact = read({ resources: dummy("a", meta("allow-migrate=true")), status }).facts[0];
+function migrating(
+  there: readonly HistoryOperation[],
+  afterwards: readonly HistoryOperation[] = [],
+) {
+  const here = historyXml("a", { task: "start" }, LEFT, ...afterwards);
+  const status = onlineNodeXml(1, here) +
+    onlineNodeXml(2, there.length === 0 ? "" : historyXml("a", ...there));
+  const fact = readSmallCib({
+    resources: dummyPrimitiveXml("a", metaAttributesXml("allow-migrate=true")),
+    status,
+  }).facts[0];
   return [fact?.role, fact?.migrating];
 }
 
@@ -32,6 +46,6 @@ Deno.test("a resource may be active on both nodes if migrate_from failed", () =>
 });
 
 Deno.test("a migration is complete once the source has stopped the resource", () => {
-  const arrived: Operation = { task: "migrate_from", more: ENDS };
+  const arrived: HistoryOperation = { task: "migrate_from", more: ENDS };
   assertEquals(migrating([arrived], [{ task: "stop" }]), ["stopped", undefined]);
 });

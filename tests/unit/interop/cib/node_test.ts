@@ -1,9 +1,9 @@
 /** Tests how a node's status is derived from its `node_state`. */
 import { assertEquals } from "@std/assert";
-import { nodeState, online, read } from "./small_cib.ts";
+import { nodeState, onlineNodeXml, readSmallCib } from "./small_cib.ts";
 
 function node1(state: string, properties = "stonith-enabled=true", transient = "") {
-  const [node] = read({ properties, status: nodeState(1, state, "", transient) }).nodes;
+  const [node] = readSmallCib({ properties, status: nodeState(1, state, "", transient) }).nodes;
   const { online, unclean, pending, standby, shutdown } = node as NonNullable<typeof node>;
   return { online, unclean, pending, standby, shutdown };
 }
@@ -41,12 +41,12 @@ Deno.test("transient attributes put a node into shutdown or standby, or request 
 
 Deno.test("a node without node_state is unclean unless startup-fencing is false", () => {
   const unclean = (properties: string) =>
-    read({ properties, status: online(1) }).nodes.map((node) => node.unclean);
+    readSmallCib({ properties, status: onlineNodeXml(1) }).nodes.map((node) => node.unclean);
   assertEquals(unclean("stonith-enabled=true"), [null, "node is unclean"]);
   assertEquals(unclean("stonith-enabled=true startup-fencing=false"), [null, null]);
 });
 
 Deno.test("nodes are sorted by name, ignoring case and comparing numbers numerically", () => {
   const nodes = ["n10", "n2", "N1"].map((name) => `<node id="${name}" uname="${name}"/>`).join("");
-  assertEquals(read({ nodes }).nodes.map(({ name }) => name), ["N1", "n2", "n10"]);
+  assertEquals(readSmallCib({ nodes }).nodes.map(({ name }) => name), ["N1", "n2", "n10"]);
 });

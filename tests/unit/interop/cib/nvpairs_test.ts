@@ -1,13 +1,13 @@
 /** Tests the precedence of name-value pairs in attribute sets. */
 import { assertEquals } from "@std/assert";
-import { dummy, read } from "./small_cib.ts";
+import { dummyPrimitiveXml, readSmallCib } from "./small_cib.ts";
 
 const set = (content: string, more = "") =>
   `<instance_attributes id="s${content.length}${more.length}" ${more}>${content}</instance_attributes>`;
 const pair = (value: string) => `<nvpair id="n-${value}" name="x" value="${value}"/>`;
 
 function paramOf(content: string): string | undefined {
-  const [a] = read({ resources: dummy("a", content) }).resources;
+  const [a] = readSmallCib({ resources: dummyPrimitiveXml("a", content) }).resources;
   return a?.kind === "primitive" ? a.params.get("x") : undefined;
 }
 
@@ -30,9 +30,9 @@ Deno.test("#default removes a value, and id-ref copies the value of another nvpa
 });
 
 Deno.test("a group member inherits the group's meta attributes and the defaults for its own agent", () => {
-  const [group] = read({
+  const [group] = readSmallCib({
     resources: `<group id="g"><meta_attributes id="gm"><nvpair id="gp" name="priority" value="5"/>
-      </meta_attributes>${dummy("a")}</group>`,
+      </meta_attributes>${dummyPrimitiveXml("a")}</group>`,
     sections: `<rsc_defaults><meta_attributes id="d"><rule id="r"><rsc_expression id="e"
       class="ocf" provider="pacemaker" type="Dummy"/></rule>
       <nvpair id="dp" name="resource-stickiness" value="7"/></meta_attributes></rsc_defaults>`,

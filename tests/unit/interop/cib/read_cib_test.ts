@@ -1,8 +1,16 @@
 /** Tests which CIBs are rejected, and which elements are ignored with a warning. */
 import { assertEquals, assertMatch } from "@std/assert";
-import { type CibParts, document, dummy, meta, online, problemsOf, read } from "./small_cib.ts";
+import {
+  type CibParts,
+  cibProblemsOf,
+  cibXml,
+  dummyPrimitiveXml,
+  metaAttributesXml,
+  onlineNodeXml,
+  readSmallCib,
+} from "./small_cib.ts";
 
-const texts = (xml: string) => problemsOf(xml).map(({ text }) => text);
+const texts = (xml: string) => cibProblemsOf(xml).map(({ text }) => text);
 
 Deno.test("malformed XML is rejected with line and column", () => {
   assertEquals(texts("<cib>\n  <nodes></node>\n</cib>"), [
@@ -16,12 +24,12 @@ Deno.test("malformed XML is rejected with line and column", () => {
 });
 
 Deno.test("predefined and numeric XML entities are decoded, and undefined entities are rejected", () => {
-  const resources = dummy(
+  const resources = dummyPrimitiveXml(
     "a",
     '<instance_attributes id="p"><nvpair id="n" name="x" ' +
       'value="&lt;&quot;&amp;&#65;&#x42;"/></instance_attributes>',
   );
-  const [a] = read({ resources }).resources;
+  const [a] = readSmallCib({ resources }).resources;
   assertEquals(a?.kind === "primitive" && a.params.get("x"), '<"&AB');
   assertEquals(texts('<cib a="&evil;"/>'), [
     "Cannot read the CIB: line 1:15: undefined entity",
@@ -36,8 +44,8 @@ Deno.test("a document without <cib> or <configuration> is rejected", () => {
 });
 
 Deno.test("elements with unknown references are ignored with a warning, as in Pacemaker", () => {
-  const { resources, warnings } = read({
-    resources: '<primitive id="t" template="none"/>' + dummy("a"),
+  const { resources, warnings } = readSmallCib({
+    resources: '<primitive id="t" template="none"/>' + dummyPrimitiveXml("a"),
     constraints: '<rsc_location id="l" rsc="ghost" node="node1" score="1"/>',
   });
   assertEquals(resources.map(({ id }) => id), ["a"]);
@@ -56,52 +64,61 @@ Deno.test("elements with unknown references are ignored with a warning, as in Pa
 });
 
 Deno.test("markup inside an XML comment is ignored", () => {
-  const xml = document({ resources: dummy("a"), status: online(1) });
-  assertEquals(problemsOf(xml.replace("<status>", "<!-- <nodes> --><status>")), []);
+  const xml = cibXml({ resources: dummyPrimitiveXml("a"), status: onlineNodeXml(1) });
+  assertEquals(cibProblemsOf(xml.replace("<status>", "<!-- <nodes> --><status>")), []);
 });
 
 Deno.test("a CIB is rejected if it exceeds the limit on nesting depth or clone instances", () => {
   const groups = '<group id="g">'.repeat(20_000) + "</group>".repeat(20_000);
   assertMatch(
-    texts(document({ resources: groups })).join(),
+    texts(cibXml({ resources: groups })).join(),
     /^Cannot read the CIB: line \d+:\d+: elements are nested more than 100 levels deep$/,
   );
   const clone = (max: number, id = "c") =>
-    `<clone id="${id}">${meta(`clone-max=${max}`)}${dummy(`p-${id}`)}</clone>`;
-  assertEquals(problemsOf(document({ resources: clone(2_000_000_000) })), [{
+    `<clone id="${id}">${metaAttributesXml(`clone-max=${max}`)}${
+      dummyPrimitiveXml(`p-${id}`)
+    }</clone>`;
+  assertEquals(cibProblemsOf(cibXml({ resources: clone(2_000_000_000) })), [{
     where: "clone c",
     text: "Cannot use clone-max 2000000000 of c: the total of 2000000000 clone instances " +
       "exceeds the limit of 10000",
   }]);
-  assertEquals(problemsOf(document({ resources: clone(6_000) + clone(6_000, "d") })).length, 1);
+  assertEquals(cibProblemsOf(cibXml({ resources: clone(6_000) + clone(6_000, "d") })).length, 1);
 });
 
 Deno.test("bundles, remote and guest nodes, duplicate nodes and promotable LSB agents are rejected", () => {
-  const told = (parts: CibParts) => problemsOf(document(parts)).map(({ text }) => text);
-  const set = (pairs: string) => dummy("a", meta(pairs));
-  assertEquals(told({ resources: '<bundle id="b"/>' + set("remote-node=r") }), [
+  const messages = (parts: CibParts) => cibProblemsOf(cibXml(parts)).map(({ text }) => text);
+  const set = (pairs: string) => dummyPrimitiveXml("a", metaAttributesXml(pairs));
+  assertEquals(messages({ resources: '<bundle id="b"/>' + set("remote-node=r") }), [
     "is a bundle, which hb does not support",
     "defines a guest node, which hb does not support",
   ]);
-  assertEquals(told({ nodes: '<node id="r" uname="r" type="remote"/><node id="1" uname="a"/>' }), [
-    "is a remote node, which hb does not support",
-  ]);
-  assertEquals(told({ nodes: '<node id="1" uname="a"/><node id="2" uname="A"/>' }), [
+  assertEquals(
+    messages({ nodes: '<node id="r" uname="r" type="remote"/><node id="1" uname="a"/>' }),
+    [
+      "is a remote node, which hb does not support",
+    ],
+  );
+  assertEquals(messages({ nodes: '<node id="1" uname="a"/><node id="2" uname="A"/>' }), [
     "is defined twice: a has the same id or name",
   ]);
   const init = '<primitive id="l" class="lsb" type="x"/>';
-  assertEquals(told({ resources: `<clone id="c">${meta("promotable=true")}${init}</clone>` }), [
-    "cannot be in the promotable clone c: lsb agents do not support promotion",
-  ]);
-  assertEquals(told({ resources: `<clone id="c">${init}</clone>` }), []);
+  assertEquals(
+    messages({ resources: `<clone id="c">${metaAttributesXml("promotable=true")}${init}</clone>` }),
+    [
+      "cannot be in the promotable clone c: lsb agents do not support promotion",
+    ],
+  );
+  assertEquals(messages({ resources: `<clone id="c">${init}</clone>` }), []);
 });
 
 Deno.test("schema violations are rejected, but only duplicate ids if validate-with is none", () => {
   const parts = {
-    resources: dummy("a") + dummy("a") + '<gizmo id="g"/><primitive id="b" colour="red"/>',
+    resources: dummyPrimitiveXml("a") + dummyPrimitiveXml("a") +
+      '<gizmo id="g"/><primitive id="b" colour="red"/>',
     constraints: '<rsc_location id="l" rsc="a" node="node1" score="lots"/>',
   };
-  assertEquals(problemsOf(document(parts)), [
+  assertEquals(cibProblemsOf(cibXml(parts)), [
     {
       where: "primitive a",
       text: "has an id that is already used by primitive a",
@@ -120,5 +137,5 @@ Deno.test("schema violations are rejected, but only duplicate ids if validate-wi
       text: 'has the invalid score value "lots"',
     },
   ]);
-  assertEquals(problemsOf(document({ ...parts, schema: "none" })).length, 1);
+  assertEquals(cibProblemsOf(cibXml({ ...parts, schema: "none" })).length, 1);
 });

@@ -1,8 +1,8 @@
 /** Tests the evaluation of attribute and date rules. */
 import { assert, assertEquals } from "@std/assert";
-import { readTime } from "../../../../src/interop/cib/mod.ts";
+import { readIsoTime } from "../../../../src/interop/cib/mod.ts";
 import type { AttributeRule, DateRule } from "../../../../src/model/mod.ts";
-import { holds } from "../../../../src/engine/scheduler/mod.ts";
+import { evaluateRule } from "../../../../src/engine/scheduler/mod.ts";
 
 const NOW = Date.UTC(2023, 10, 14, 22, 13, 20) / 1000;
 const attributes = new Map([["n", "10"], ["v", "1.10"], ["s", "Text"]]);
@@ -16,7 +16,7 @@ const attribute = (text: string, type?: AttributeRule["type"]): boolean => {
     ...(value === undefined ? {} : { value }),
     ...(type === undefined ? {} : { type }),
   };
-  return holds(rule, { now: NOW, attributes });
+  return evaluateRule(rule, { now: NOW, attributes });
 };
 
 Deno.test("gt compares numerically and eq as text, unless the expression has a type", () => {
@@ -36,12 +36,12 @@ Deno.test("attribute rules compare versions, ignore case and handle undefined at
 
 Deno.test("an attribute rule is false if there is no node to evaluate it on", () => {
   const rule: AttributeRule = { kind: "attribute", attribute: "x", operation: "not_defined" };
-  assert(!holds(rule, { now: NOW, attributes: null }));
+  assert(!evaluateRule(rule, { now: NOW, attributes: null }));
 });
 
 Deno.test("date rules evaluate gt, in_range and date_spec against the current time", () => {
   const date = (rule: Omit<DateRule, "kind">) =>
-    holds({ kind: "date", ...rule }, { now: NOW, attributes: null });
+    evaluateRule({ kind: "date", ...rule }, { now: NOW, attributes: null });
   assert(date({ operation: "gt", start: NOW - 1 }) && !date({ operation: "gt", start: NOW }));
   assert(date({ operation: "in_range", start: NOW, end: NOW }));
   assert(!date({ operation: "in_range" }));
@@ -53,9 +53,9 @@ Deno.test("date rules evaluate gt, in_range and date_spec against the current ti
 Deno.test("ISO 8601 calendar, ordinal and week dates are parsed, with optional time and zone", () => {
   const day = Date.UTC(2023, 10, 14) / 1000;
   for (const text of ["2023-11-14", "20231114", "2023-318", "2023-W46-2"]) {
-    assertEquals(readTime(text), day, text);
+    assertEquals(readIsoTime(text), day, text);
   }
-  assertEquals(readTime("2023-11-14T12:30:05+02:00"), day + 10.5 * 3600 + 5);
-  assertEquals(readTime("2023-11-14 12:30Z"), day + 12.5 * 3600);
-  assertEquals(readTime("soon"), null);
+  assertEquals(readIsoTime("2023-11-14T12:30:05+02:00"), day + 10.5 * 3600 + 5);
+  assertEquals(readIsoTime("2023-11-14 12:30Z"), day + 12.5 * 3600);
+  assertEquals(readIsoTime("soon"), null);
 });

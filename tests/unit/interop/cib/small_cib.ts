@@ -24,13 +24,13 @@ export const nvpairs = (pairs: string): string =>
     return `<nvpair id="nv${ids++}" name="${name}" value="${value}"/>`;
   }).join("");
 
-export const meta = (pairs: string): string =>
+export const metaAttributesXml = (pairs: string): string =>
   `<meta_attributes id="set${ids++}">${nvpairs(pairs)}</meta_attributes>`;
 
-export const dummy = (id: string, content = ""): string =>
+export const dummyPrimitiveXml = (id: string, content = ""): string =>
   `<primitive id="${id}" class="ocf" provider="pacemaker" type="Dummy">${content}</primitive>`;
 
-export const document = (parts: CibParts): string =>
+export const cibXml = (parts: CibParts): string =>
   `<cib validate-with="${parts.schema ?? "pacemaker-3.7"}" crm_feature_set="3.16.1"
       have-quorum="1" dc-uuid="1" execution-date="${NOW}">
     <configuration>
@@ -45,18 +45,18 @@ export const document = (parts: CibParts): string =>
     <status>${parts.status ?? ""}</status>
   </cib>`;
 
-export function read(parts: CibParts): CibInput {
-  const result = readCib(document(parts));
+export function readSmallCib(parts: CibParts): CibInput {
+  const result = readCib(cibXml(parts));
   if (!result.ok) throw new Error(JSON.stringify(result.problem));
   return result.value;
 }
 
-export function problemsOf(xml: string): readonly CibProblem[] {
+export function cibProblemsOf(xml: string): readonly CibProblem[] {
   const result = readCib(xml);
   return result.ok ? [] : result.problem;
 }
 
-export interface Operation {
+export interface HistoryOperation {
   readonly task: string;
   /** The interval in milliseconds. Defaults to 0. */
   readonly interval?: number;
@@ -73,12 +73,12 @@ export interface Operation {
 }
 
 /** Builds the `lrm_resource` of one resource from its operations in chronological order. */
-export const history = (resource: string, ...operations: readonly Operation[]): string =>
+export const historyXml = (resource: string, ...operations: readonly HistoryOperation[]): string =>
   `<lrm_resource id="${resource}" class="ocf" provider="pacemaker" type="Dummy">${
     operations.map((one, index) => entry(resource, one, index + 1)).join("")
   }</lrm_resource>`;
 
-function entry(resource: string, operation: Operation, call: number): string {
+function entry(resource: string, operation: HistoryOperation, call: number): string {
   const { task, interval = 0, exit = 0, execution = 0, ago = 60, more = "" } = operation;
   const probe = task === "monitor" && interval === 0;
   const expected = operation.expected ?? (probe ? 7 : 0);
@@ -99,7 +99,7 @@ export const EMPTY_DIGEST = "f2317cad3d54cec5d7d7aa7d0bf35cf8";
 /**
  * Builds the `node_state` of an online node, with its resource histories and transient attributes.
  */
-export const online = (node: number, histories = "", transient = ""): string =>
+export const onlineNodeXml = (node: number, histories = "", transient = ""): string =>
   nodeState(
     node,
     'in_ccm="true" crmd="online" join="member" expected="member"',
@@ -121,13 +121,14 @@ export const nodeState = (
   </node_state>`;
 
 /** Returns the fact that the reader derives from a history of resource "a" on node1. */
-export function factOf(
+export function factFromHistory(
   resources: string,
-  operations: readonly Operation[],
+  operations: readonly HistoryOperation[],
   parts: CibParts & { readonly transient?: string } = {},
 ): ResourceFact {
-  const status = online(1, history("a", ...operations), parts.transient) + online(2);
-  const fact = read({ resources, status, ...parts }).facts[0];
+  const status = onlineNodeXml(1, historyXml("a", ...operations), parts.transient) +
+    onlineNodeXml(2);
+  const fact = readSmallCib({ resources, status, ...parts }).facts[0];
   if (fact === undefined) throw new Error("no fact has been read");
   return fact;
 }

@@ -2,14 +2,18 @@
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { parseConfig } from "../../../../src/config/mod.ts";
-import { type Conversion, convert, type OldFile } from "../../../../src/interop/convert/mod.ts";
-import { DIRECTIVES } from "../../../../src/interop/convert/heartbeat/ha_cf.ts";
-import { mutated, runs } from "../../../support/fuzz.ts";
+import {
+  type Conversion,
+  convertConfigFiles,
+  type InputFile,
+} from "../../../../src/interop/convert/mod.ts";
+import { HA_CF_DIRECTIVES } from "../../../../src/interop/convert/heartbeat/ha_cf.ts";
+import { fuzzRuns, mutatedText } from "../../../support/fuzz.ts";
 
 const FOLDER = new URL("../../../golden/convert/", import.meta.url);
 
 /** The Heartbeat input files of each golden test. */
-const sets = [...Deno.readDirSync(FOLDER)].map(({ name }): readonly OldFile[] => {
+const sets = [...Deno.readDirSync(FOLDER)].map(({ name }): readonly InputFile[] => {
   const [, ...parts] = Deno.readTextFileSync(new URL(name, FOLDER)).split(/^=== (.+)\n/m);
   return parts.flatMap((title, at) =>
     at % 2 === 0 && /^(ha\.cf|haresources|authkeys)$/.test(title)
@@ -18,22 +22,22 @@ const sets = [...Deno.readDirSync(FOLDER)].map(({ name }): readonly OldFile[] =>
   );
 });
 
-const converted = (files: readonly OldFile[]): Conversion =>
-  convert(files, (count) => new Uint8Array(count).fill(7), null);
+const converted = (files: readonly InputFile[]): Conversion =>
+  convertConfigFiles(files, (count) => new Uint8Array(count).fill(7), null);
 
 /**
  * Returns the non-comment lines that neither the new file nor a remark cites, in the form
  * `ha.cf:12`.
  */
-function lost(files: readonly OldFile[], { config, remarks }: Conversion): readonly string[] {
-  const told = new Set([
+function lost(files: readonly InputFile[], { config, remarks }: Conversion): readonly string[] {
+  const cited = new Set([
     ...[...config.matchAll(/\b(ha\.cf|haresources|authkeys):\d+/g)].map(([place]) => place),
     ...remarks.map(({ statement: { file, line } }) => `${file}:${line}`),
   ]);
   return files.flatMap(({ name, text }) =>
     text.split("\n").flatMap((line, index) => {
       const place = `${name}:${index + 1}`;
-      return /^\s*[^\s#\\]/.test(line) && !told.has(place) ? [place] : [];
+      return /^\s*[^\s#\\]/.test(line) && !cited.has(place) ? [place] : [];
     })
   );
 }
@@ -46,7 +50,7 @@ Deno.test("every line of the golden Heartbeat configurations is cited in the out
 });
 
 Deno.test("the converter has a rule for every ha.cf directive", () => {
-  for (const name of DIRECTIVES) {
+  for (const name of HA_CF_DIRECTIVES) {
     for (const value of ["1", "on", "eth0 10.0.0.1", "/dev/x", "a b c d e"]) {
       const files = [{ name: "ha.cf", text: `node n1 n2\nbcast eth9\n${name} ${value}\n` }];
       const made = converted(files);
@@ -59,7 +63,7 @@ Deno.test("mutated Heartbeat files convert to well-formed TOML without losing a 
   const anyFiles = fc.constantFrom(...sets).chain((files) =>
     fc.tuple(
       ...files.map(({ name, text }) =>
-        mutated(text).map((other) => ({ name, text: other.toWellFormed() }))
+        mutatedText(text).map((other) => ({ name, text: other.toWellFormed() }))
       ),
     )
   );
@@ -76,7 +80,7 @@ Deno.test("mutated Heartbeat files convert to well-formed TOML without losing a 
       assertEquals(broken, []);
       good += config === null ? 0 : 1;
     }),
-    runs(300),
+    fuzzRuns(300),
   );
   assert(good > 0);
 });

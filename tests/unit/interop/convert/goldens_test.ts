@@ -4,7 +4,7 @@
  * the remarks. `deno test -A tests/unit/interop/convert -- --rewrite` regenerates the last two.
  */
 import { assertEquals } from "@std/assert";
-import { convert, type Remark } from "../../../../src/interop/convert/mod.ts";
+import { type ConversionRemark, convertConfigFiles } from "../../../../src/interop/convert/mod.ts";
 
 const FOLDER = new URL("../../../golden/convert/", import.meta.url);
 const MADE = ["cluster.toml", "told"];
@@ -18,18 +18,22 @@ for (const name of names) {
     const files = parts.flatMap((title, at) =>
       at % 2 === 0 && !MADE.includes(title) ? [{ name: title, text: parts[at + 1] ?? "" }] : []
     );
-    const { config, remarks, open } = convert(files, (count) => new Uint8Array(count), null);
-    const told = [...Map.groupBy(remarks, ({ fate }) => fate)]
+    const { config, remarks, open } = convertConfigFiles(
+      files,
+      (count) => new Uint8Array(count),
+      null,
+    );
+    const remarkLines = [...Map.groupBy(remarks, ({ fate }) => fate)]
       .map(([fate, those]) => `${fate}: ${those.map(placeOf).join(" ")}`);
     const text = [
       about.trimEnd(),
       ...files.flatMap((file) => [`=== ${file.name}`, file.text.trimEnd()]),
-      ...["=== cluster.toml", config, "=== told", ...told, ...open, ""],
+      ...["=== cluster.toml", config, "=== told", ...remarkLines, ...open, ""],
     ].join("\n");
     if (Deno.args.includes("--rewrite")) return Deno.writeTextFileSync(path, text);
     assertEquals(whole, text, `${name} differs; see --rewrite`);
   });
 }
 
-const placeOf = ({ statement: { file, line, column } }: Remark): string =>
+const placeOf = ({ statement: { file, line, column } }: ConversionRemark): string =>
   `${file}:${line}:${column}`;

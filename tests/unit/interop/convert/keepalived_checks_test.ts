@@ -3,12 +3,12 @@
  */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { parseConfig } from "../../../../src/config/mod.ts";
-import { Draft } from "../../../../src/interop/convert/draft.ts";
+import { ConfigDraft } from "../../../../src/interop/convert/draft.ts";
 import { convertKeepalived } from "../../../../src/interop/convert/keepalived/keepalived.ts";
-import { Account } from "../../../../src/interop/convert/statement.ts";
+import { OutcomeLedger } from "../../../../src/interop/convert/statement.ts";
 import { STOPPED_REPORT } from "../../../../src/model/mod.ts";
-import { firstInput, forecast } from "../../../../src/engine/scheduler/mod.ts";
-import { DEFAULT_NODE, DEFAULT_PICTURE } from "../../engine/scheduler/default_picture.ts";
+import { forecast, initialScheduleInput } from "../../../../src/engine/scheduler/mod.ts";
+import { DEFAULT_CLUSTER_STATE, DEFAULT_NODE } from "../../engine/scheduler/default_picture.ts";
 
 /** Converts hosts a (priority 110) and b (100), which track the check c. A comma ends a line. */
 function converted(kind: string, definition: string, onB = definition) {
@@ -17,8 +17,8 @@ function converted(kind: string, definition: string, onB = definition) {
     text: (`${text}, vrrp_instance V { interface eth0, virtual_router_id 1, priority ${priority},` +
       `virtual_ipaddress { 10.0.0.9/24 }, track_${kind} { c } }`).replaceAll(",", "\n"),
   }));
-  const account = new Account();
-  const draft = new Draft(account);
+  const account = new OutcomeLedger();
+  const draft = new ConfigDraft(account);
   convertKeepalived({ files, draft, account, randomBytes: (count) => new Uint8Array(count) });
   const { config, problems } = parseConfig(draft.lines.join("\n"), "");
   assert(config !== null, JSON.stringify(problems));
@@ -33,7 +33,7 @@ function converted(kind: string, definition: string, onB = definition) {
         V: { ...STOPPED_REPORT, state: name === active ? "started" : "stopped" },
       } as const,
     }));
-    return forecast(firstInput({ ...DEFAULT_PICTURE, config, nodes })).outcome.nodes
+    return forecast(initialScheduleInput({ ...DEFAULT_CLUSTER_STATE, config, nodes })).outcome.nodes
       .filter(({ resources }) =>
         Object.entries(resources ?? {}).some(([id, { state }]) => id === "V" && state === "started")
       )

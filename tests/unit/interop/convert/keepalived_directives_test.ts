@@ -2,10 +2,10 @@
 import "../../../support/pure.ts";
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { parseConfig } from "../../../../src/config/mod.ts";
-import { convert } from "../../../../src/interop/convert/mod.ts";
-import { KEYWORDS } from "./keepalived_keywords.ts";
+import { convertConfigFiles } from "../../../../src/interop/convert/mod.ts";
+import { KEEPALIVED_KEYWORDS } from "./keepalived_keywords.ts";
 
-type Section = keyof typeof KEYWORDS;
+type Section = keyof typeof KEEPALIVED_KEYWORDS;
 type Additions = Partial<Record<Section | "vip" | "nic", string>>;
 
 const fileOf = (more: Additions, priority: number): string =>
@@ -32,7 +32,7 @@ function converted(first: Additions, second: Additions = first, ...others: reado
     name: `n${index + 1}/keepalived.conf`,
     text: fileOf(more, 150 - index),
   }));
-  const made = convert(files, (count) => new Uint8Array(count), null);
+  const made = convertConfigFiles(files, (count) => new Uint8Array(count), null);
   const reported = made.remarks.filter(({ fate }) => fate === "left" || fate === "refused");
   const problems = [...reported.map(({ text }) => text), ...made.open];
   const { config } = parseConfig(made.config, "");
@@ -71,11 +71,11 @@ const NO_EFFECT: readonly RegExp[] = [
   /^(vrrp_script|vrrp_track_process|(vrrp_)?track_file|bfd_instance)$/,
 ];
 
-for (const section of Object.keys(KEYWORDS) as Section[]) {
+for (const section of Object.keys(KEEPALIVED_KEYWORDS) as Section[]) {
   Deno.test(`no keyword in ${section} is dropped silently`, () => {
     const baseline = JSON.stringify(converted({}));
     assertEquals(converted({}).problems, []);
-    const dropped = [...KEYWORDS[section].trim().split(/\s+/), "unknown_keyword"]
+    const dropped = [...KEEPALIVED_KEYWORDS[section].trim().split(/\s+/), "unknown_keyword"]
       .filter((keyword) => !NO_EFFECT.some((pattern) => pattern.test(keyword)))
       .flatMap((keyword) => [keyword, `${keyword} 7`, `${keyword} { 192.0.2.7 }`])
       .filter((line) => JSON.stringify(converted({ [section]: line })) === baseline);

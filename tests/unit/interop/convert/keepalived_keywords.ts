@@ -1,5 +1,5 @@
 /** The keywords of keepalived.conf(5), version 2.2.7, by the block that contains them. */
-export const KEYWORDS = {
+export const KEEPALIVED_KEYWORDS = {
   top: `
     linkbeat_interfaces track_group static_ipaddress static_routes static_rules track_file
     vrrp_track_file vrrp_track_process bfd_instance vrrp_script garp_group

@@ -6,12 +6,12 @@ import "../../../support/pure.ts";
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import fc from "fast-check";
 import { parseConfig } from "../../../../src/config/mod.ts";
-import { Draft } from "../../../../src/interop/convert/draft.ts";
+import { ConfigDraft } from "../../../../src/interop/convert/draft.ts";
 import { convertKeepalived } from "../../../../src/interop/convert/keepalived/keepalived.ts";
-import { Account } from "../../../../src/interop/convert/statement.ts";
-import type { Host } from "../../../../src/interop/convert/task.ts";
+import { OutcomeLedger } from "../../../../src/interop/convert/statement.ts";
+import type { LocalHostFacts } from "../../../../src/interop/convert/task.ts";
 import type { ClusterConfig } from "../../../../src/model/mod.ts";
-import { mutated, runs } from "../../../support/fuzz.ts";
+import { fuzzRuns, mutatedText } from "../../../support/fuzz.ts";
 
 const FOLDER = new URL("../../../golden/convert/", import.meta.url);
 
@@ -24,16 +24,19 @@ const SOURCES = [...Deno.readDirSync(FOLDER)].map(({ name }) => name).toSorted()
   );
 
 interface Converted {
-  readonly account: Account;
+  readonly account: OutcomeLedger;
   readonly toml: string;
   readonly errors: readonly string[];
   readonly config: ClusterConfig | null;
 }
 
 /** @param texts the contents of the input files, by file name. */
-function converted(texts: Readonly<Record<string, string>>, here: Host | null = null): Converted {
-  const account = new Account();
-  const draft = new Draft(account);
+function converted(
+  texts: Readonly<Record<string, string>>,
+  here: LocalHostFacts | null = null,
+): Converted {
+  const account = new OutcomeLedger();
+  const draft = new ConfigDraft(account);
   const files = Object.entries(texts).map(([name, text]) => ({ name, text }));
   const task = { files, draft, account, randomBytes: (count: number) => new Uint8Array(count) };
   convertKeepalived(task, here);
@@ -61,7 +64,7 @@ function pair(more: string, outside = ""): Converted {
   });
 }
 
-const toldOf = ({ account }: Converted, fate: string): readonly string[] =>
+const remarksWithOutcome = ({ account }: Converted, fate: string): readonly string[] =>
   account.remarks.filter((remark) => remark.fate === fate)
     .map(({ statement, text }) => `${statement.line}: ${statement.text}: ${text}`);
 
@@ -88,7 +91,7 @@ Deno.test("host names are derived from the part in which the file paths differ",
 });
 
 Deno.test("a file gets the local host name only if its source address is local", () => {
-  const here = (address: string): Host => ({
+  const here = (address: string): LocalHostFacts => ({
     hostname: "lb7",
     interfaces: [{ name: "eth0", up: true, broadcast: true, addresses: [`${address}/24`] }],
     fileExists: () => false,
@@ -193,12 +196,12 @@ Deno.test("tracked processes, files and interfaces convert to check resources", 
 });
 
 Deno.test("a tracked interface that only one host has affects only that host", () => {
-  const host = (card: string, priority: number) =>
+  const host = (nic: string, priority: number) =>
     `vrrp_instance V {
-    interface ${card}
+    interface ${nic}
     priority ${priority}
     virtual_ipaddress { 10.0.0.9/24 }
-    track_interface { ${card}b }
+    track_interface { ${nic}b }
   }`;
   const { config, errors, toml } = converted({ a: host("eth0", 9), b: host("ens3", 8) });
   assertEquals(errors, []);
@@ -215,7 +218,7 @@ Deno.test("a tracked interface that only one host has affects only that host", (
 Deno.test("nopreempt disables failback, except with state MASTER, where keepalived ignores it", () => {
   const asMaster = pair("nopreempt");
   assertEquals(asMaster.config?.autoFailback, true);
-  assertStringIncludes(toldOf(asMaster, "refused").join(), "with state MASTER");
+  assertStringIncludes(remarksWithOutcome(asMaster, "refused").join(), "with state MASTER");
   const text = "vrrp_instance V { interface eth0\nstate BACKUP\nnopreempt\npriority 9\n" +
     "virtual_ipaddress { 10.0.0.9 }\n}";
   const asBackup = converted({ a: text, b: text.replace("9\n", "8\n") });
@@ -238,7 +241,7 @@ Deno.test("a shared file with @host conditions is evaluated separately for each 
       virtual_ipaddress { $VIP }
     }`,
   });
-  assertEquals([errors, account.forgotten], [[], []]);
+  assertEquals([errors, account.unhandled], [[], []]);
   assertEquals(config?.resources[0]?.prefer.join(), "n1");
   assertEquals(config?.links[0]?.kind, "ucast");
 });
@@ -249,7 +252,7 @@ Deno.test("all errors are reported with their lines, and the rest of the file is
       track_script { nosuch }
       priority 300`);
   assertEquals(found.errors, []);
-  const told = toldOf(found, "refused").join("\n");
+  const messages = remarksWithOutcome(found, "refused").join("\n");
   for (
     const part of [
       "did you mean advert_int?",
@@ -258,11 +261,11 @@ Deno.test("all errors are reported with their lines, and the rest of the file is
       "between 1 and 255",
     ]
   ) {
-    assertStringIncludes(told, part);
+    assertStringIncludes(messages, part);
   }
   const open = converted({ a: "vrrp_instance A {\n interface eth0\nvrrp_instance B {\n}\n" });
   assertStringIncludes(
-    toldOf(open, "refused").join(),
+    remarksWithOutcome(open, "refused").join(),
     "1: vrrp_instance A: the closing } is missing before line 3",
   );
 });
@@ -271,21 +274,21 @@ Deno.test("auth_pass never appears in the output or the remarks", () => {
   const { toml, account } = pair(
     "authentication { auth_type PASS\nauth_pass s3cret\n}\nauth_pass s3cret",
   );
-  const told = account.remarks.map(({ statement, text }) => `${statement.text} ${text}`).join();
-  assertEquals(`${toml}${told}`.includes("s3cret"), false);
+  const messages = account.remarks.map(({ statement, text }) => `${statement.text} ${text}`).join();
+  assertEquals(`${toml}${messages}`.includes("s3cret"), false);
 });
 
 Deno.test("mutated keepalived files convert without an exception, and every line has an outcome", () => {
-  const sources = SOURCES.map(mutated);
+  const sources = SOURCES.map(mutatedText);
   fc.assert(
     fc.property(fc.oneof(...sources), fc.option(fc.oneof(...sources)), (first, second) => {
       const { account } = converted({
         "a/keepalived.conf": first,
         ...second === null ? {} : { "b/keepalived.conf": second },
       });
-      assertEquals(account.forgotten.map(({ line, text }) => `${line}: ${text}`), []);
+      assertEquals(account.unhandled.map(({ line, text }) => `${line}: ${text}`), []);
       assert(account.statements.every(({ line, column }) => line >= 1 && column >= 1));
     }),
-    runs(300),
+    fuzzRuns(300),
   );
 });

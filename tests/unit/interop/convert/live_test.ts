@@ -6,7 +6,7 @@ import {
   readCrmArguments,
   readCrmScript,
 } from "../../../../src/interop/convert/edit/crm_changes.ts";
-import { xml } from "../../../../src/interop/convert/edit/translate.ts";
+import { xmlElement } from "../../../../src/interop/convert/edit/translate.ts";
 import { ok } from "../../../../src/base/mod.ts";
 
 const BASE = `# The shop
@@ -171,7 +171,7 @@ Deno.test("deleting a location deletes all of its rules", () => {
 });
 
 Deno.test("op-set and op-remove update both the monitor key and the operation tables", () => {
-  const op = xml("op", { name: "monitor", interval: "60", timeout: "30" });
+  const op = xmlElement("op", { name: "monitor", interval: "60", timeout: "30" });
   const update: Step = { kind: "op-set", id: "web", op };
   assertEquals(at(after(update), "resource/web/operation"), [{
     name: "monitor",

@@ -2,7 +2,7 @@
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { parseConfig } from "../../../../src/config/mod.ts";
 import {
-  agentOf,
+  agentOfPcsCommand,
   applyPcs,
   configuredProperties,
   findSubcommand,
@@ -23,7 +23,7 @@ interface = "eth0"
 
 function apply(line: string, text: string) {
   const command = findSubcommand(PCS_EDITS, parseCommandLine(line.split(" ")))!;
-  const name = agentOf(command, null) ?? "";
+  const name = agentOfPcsCommand(command, null) ?? "";
   return applyPcs(command, new Map([[name, [{ name, metadata: null }]]]), text, true);
 }
 

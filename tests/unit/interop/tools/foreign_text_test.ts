@@ -1,9 +1,9 @@
 /** What is kept in attributes is told by Pacemaker's tools on one line, and not obeyed. */
 import { assertEquals, assertNotMatch } from "@std/assert";
 import fc from "fast-check";
-import { type Outcome, runTool, TOOL_NAMES } from "../../../../src/interop/tools/mod.ts";
+import { runTool, TOOL_NAMES, type ToolOutcome } from "../../../../src/interop/tools/mod.ts";
 import { ok } from "../../../../src/base/mod.ts";
-import { CONTROL, foreignText } from "../../model/foreign_text.ts";
+import { CONTROL_CHARACTERS, hostileText } from "../../model/foreign_text.ts";
 import { documentOf, ownView, peerView } from "../../views/status/documents.ts";
 import { call, CONFIG } from "./desk.ts";
 
@@ -11,7 +11,7 @@ import { call, CONFIG } from "./desk.ts";
 const TABS_OF_CRM_MON = /\t\(\S+\):\t|\t: /;
 
 interface Said {
-  readonly status: Outcome | null;
+  readonly status: ToolOutcome | null;
   readonly lines: readonly string[];
 }
 
@@ -47,10 +47,10 @@ const CALLS: readonly (readonly string[])[] = [
 
 Deno.test("no tool says a control code, nor a line more for it", () => {
   return fc.assert(
-    fc.asyncProperty(foreignText, async (text) => {
+    fc.asyncProperty(hostileText, async (text) => {
       for (const [name = "", ...args] of CALLS) {
         const { status, lines } = await run(name, args, text);
-        for (const line of lines) assertNotMatch(line, CONTROL);
+        for (const line of lines) assertNotMatch(line, CONTROL_CHARACTERS);
         const plain = await run(name, args, "xx");
         assertEquals([status, lines.length], [plain.status, plain.lines.length], `${name} ${args}`);
       }
@@ -63,10 +63,10 @@ Deno.test("what is typed is not obeyed either", () => {
   return fc.assert(fc.asyncProperty(
     fc.constantFrom(...TOOL_NAMES),
     fc.constantFrom("", "-n", "-N", "-r", "--"),
-    foreignText,
+    hostileText,
     async (name, option, text) => {
       const { lines } = await run(name, [option, text, `--${text}`].filter(Boolean), "x");
-      for (const line of lines) assertNotMatch(line, CONTROL);
+      for (const line of lines) assertNotMatch(line, CONTROL_CHARACTERS);
     },
   ));
 });

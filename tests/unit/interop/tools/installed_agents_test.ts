@@ -4,7 +4,7 @@ import { statOf } from "../../../../src/host/file/stat.ts";
 import { AGENT_TOOLS, isRefusal } from "../../../../src/interop/tools/mod.ts";
 import { call } from "./desk.ts";
 import { extractCalls } from "./extract_calls.ts";
-import { readPage, section } from "../../../contracts/docs/markdown.ts";
+import { readPage, sectionText } from "../../../contracts/docs/markdown.ts";
 
 const ROOT: string = Deno.env.get("OCF_ROOT") ?? "/usr/lib/ocf";
 
@@ -30,7 +30,7 @@ function sourceOf(path: string): string {
 
 /** The table under "Unsupported calls": the first column has calls, and the second has agents. */
 function documentedCalls(): readonly AgentCall[] {
-  const table = section(readPage("docs/operate/resources.md"), "### Unsupported calls");
+  const table = sectionText(readPage("docs/operate/resources.md"), "### Unsupported calls");
   const codeIn = (cell = ""): string[] => cell.split("`").filter((_, index) => index % 2 === 1);
   return table.split("\n").map((row) => row.split("|")).flatMap(([, calls, agents]) =>
     codeIn(calls).flatMap((one) =>

@@ -6,7 +6,7 @@ import { parseConfig } from "../../../../src/config/mod.ts";
 import type { PcsAgent } from "../../../../src/interop/convert/pcs/agents.ts";
 import { type EditRequest, type HbCommands, runTool } from "../../../../src/interop/tools/mod.ts";
 import { ok, refuse } from "../../../../src/base/mod.ts";
-import { type ClusterConfig, NO_WISHES, nodeName } from "../../../../src/model/mod.ts";
+import { type ClusterConfig, NO_OVERRIDES, nodeName } from "../../../../src/model/mod.ts";
 import { parseXml } from "../../../../src/base/xml/mod.ts";
 import { documentOf } from "../../views/status/documents.ts";
 import { CONFIG, SCENE } from "./desk.ts";
@@ -185,7 +185,7 @@ Deno.test("parameter values stay text, and stay out of the history", async () =>
 
 Deno.test("a meta attribute ends the runtime setting that would hide it", async () => {
   const cluster = new Cluster();
-  cluster.scene = { ...SCENE, wishes: { ...NO_WISHES, targetRoles: { vip: "stopped" } } };
+  cluster.scene = { ...SCENE, wishes: { ...NO_OVERRIDES, targetRoles: { vip: "stopped" } } };
   await cluster.pcs("resource meta vip target-role=Started");
   assertMatch(cluster.effects.join("; "), /^run pcs resource meta vip; start vip/);
 });

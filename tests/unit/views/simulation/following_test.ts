@@ -4,27 +4,27 @@ import { assertEquals } from "@std/assert";
 import { simulate, simulationLines } from "../../../../src/views/simulation/mod.ts";
 import {
   type CibParts,
-  dummy,
-  history,
-  meta,
+  dummyPrimitiveXml,
+  historyXml,
+  metaAttributesXml,
   nodeState,
   NOW,
-  online,
-  read,
+  onlineNodeXml,
+  readSmallCib,
 } from "../../interop/cib/small_cib.ts";
 
 /** What is said of the resources now, then what is to be done. */
 function told(parts: CibParts): readonly string[] {
-  const text = simulationLines(simulate(read(parts))).join("\n").replaceAll(/[ \t]+/g, " ");
+  const text = simulationLines(simulate(readSmallCib(parts))).join("\n").replaceAll(/[ \t]+/g, " ");
   const [, now = ""] = text.split("Full List of Resources:\n");
   return now.split("Revised Cluster Status")[0]?.match(/(?<=^ \* ).+/gm) ?? [];
 }
 
-const stopped = history("a", { task: "stop" })
+const stopped = historyXml("a", { task: "stop" })
   .replace("<lrm_resource", `<lrm_resource shutdown-lock="${NOW - 60}"`);
 const status = nodeState(1, 'in_ccm="false" crmd="offline" join="down" expected="down"', stopped) +
-  online(2, history("a", { task: "monitor", exit: 7 }));
-const resources = dummy("a");
+  onlineNodeXml(2, historyXml("a", { task: "monitor", exit: 7 }));
+const resources = dummyPrimitiveXml("a");
 
 Deno.test("what ran on a node that was shut down waits for it, so long as it is to", () => {
   const properties = "stonith-enabled=false shutdown-lock=true";
@@ -42,15 +42,17 @@ Deno.test("what ran on a node that was shut down waits for it, so long as it is 
 });
 
 Deno.test("restart-type says whether an optional order restarts what comes after", () => {
-  const runs = history("b", { task: "start" });
-  const failed = history("a", { task: "start" }, { task: "monitor", interval: 10_000, exit: 1 });
+  const runs = historyXml("b", { task: "start" });
+  const failed = historyXml("a", { task: "start" }, { task: "monitor", interval: 10_000, exit: 1 });
   const parts = (type: string): CibParts => ({
-    resources: dummy("a") + dummy("b", meta(`restart-type=${type} resource-stickiness=100`)),
+    resources: dummyPrimitiveXml("a") +
+      dummyPrimitiveXml("b", metaAttributesXml(`restart-type=${type} resource-stickiness=100`)),
     constraints: '<rsc_order id="o" first="a" then="b" kind="Optional"/>',
-    status: online(1, failed + runs) +
-      online(
+    status: onlineNodeXml(1, failed + runs) +
+      onlineNodeXml(
         2,
-        history("a", { task: "monitor", exit: 7 }) + history("b", { task: "monitor", exit: 7 }),
+        historyXml("a", { task: "monitor", exit: 7 }) +
+          historyXml("b", { task: "monitor", exit: 7 }),
       ),
   });
   const restarted = (type: string) => told(parts(type)).filter((line) => /^Re.* b /.test(line));
@@ -59,16 +61,18 @@ Deno.test("restart-type says whether an optional order restarts what comes after
 });
 
 Deno.test("what fails inside a container restarts that, unless its on-fail says otherwise", () => {
-  const runs = history("vm", { task: "start" });
-  const failed = history("a", { task: "start" }, { task: "monitor", interval: 10_000, exit: 1 });
+  const runs = historyXml("vm", { task: "start" });
+  const failed = historyXml("a", { task: "start" }, { task: "monitor", interval: 10_000, exit: 1 });
   const changes = (more: string) =>
     told({
-      resources: dummy("vm") + dummy(
+      resources: dummyPrimitiveXml("vm") + dummyPrimitiveXml(
         "a",
-        `${meta("container=vm")}<operations><op id="m" name="monitor" interval="10s" ${more}/>` +
+        `${
+          metaAttributesXml("container=vm")
+        }<operations><op id="m" name="monitor" interval="10s" ${more}/>` +
           "</operations>",
       ),
-      status: online(1, runs + failed),
+      status: onlineNodeXml(1, runs + failed),
       nodes: '<node id="1" uname="node1"/>',
     }).filter((line) => /^Re[a-z]* /.test(line) && line.endsWith(")"));
   const both = ["Restart vm ( node1 )", "Recover a ( node1 )"];

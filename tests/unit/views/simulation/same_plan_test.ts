@@ -3,23 +3,23 @@ import "../../../support/pure.ts";
 import fc from "fast-check";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { knownBy } from "../../../../src/cli/inspect/cluster_source.ts";
-import { type ClusterNodeState, stripNumber } from "../../../../src/model/mod.ts";
+import { type ClusterNodeState, stripInstanceSuffix } from "../../../../src/model/mod.ts";
 import {
-  allBefore,
-  instancesIn,
+  configuredInstancesOf,
+  prerequisitesOf,
   schedule,
   type ScheduleInput,
 } from "../../../../src/engine/scheduler/mod.ts";
 import {
-  explain,
+  explainPlacement,
   type Simulation,
   simulationDocument,
   simulationLines,
 } from "../../../../src/views/simulation/mod.ts";
-import { runs } from "../../../support/fuzz.ts";
-import { arbitraryInput } from "../../engine/scheduler/arbitrary_input.ts";
-import { drawCluster } from "../../engine/scheduler/drawn_cluster.ts";
-import { readStory, STOPPED } from "../../engine/scheduler/story.ts";
+import { fuzzRuns } from "../../../support/fuzz.ts";
+import { arbitraryScheduleInput } from "../../engine/scheduler/arbitrary_input.ts";
+import { randomCluster } from "../../engine/scheduler/drawn_cluster.ts";
+import { parseScheduleScenario, STOPPED } from "../../engine/scheduler/story.ts";
 
 const simulated = (input: ScheduleInput): Simulation => knownBy(input).simulate([], true);
 
@@ -32,9 +32,9 @@ function daemonOrder(input: ScheduleInput): readonly string[] {
   const byId = new Map(actions.map((action) => [action.id, action]));
   const name = (id: string): string => {
     const { kind, resource, node } = byId.get(id)!;
-    return `${kind} ${stripNumber(resource)} on ${node}`;
+    return `${kind} ${stripInstanceSuffix(resource)} on ${node}`;
   };
-  return actions.map((one) => line(name(one.id), [...allBefore(one, byId)].map(name))).sort();
+  return actions.map((one) => line(name(one.id), [...prerequisitesOf(one, byId)].map(name))).sort();
 }
 
 /** The same from the JSON output. Nodes run their monitors without orders. */
@@ -46,7 +46,7 @@ function simulatedOrder(simulation: Simulation): readonly string[] {
       const all = new Set(after.flatMap((one) => [one, ...earlier.get(one)!]));
       earlier.set(id, all);
       if (pseudo || resource === null || task === "monitor" || task === "cancel") return [];
-      names.set(id, `${task.replace("-agent", "")} ${stripNumber(resource)} on ${node}`);
+      names.set(id, `${task.replace("-agent", "")} ${stripInstanceSuffix(resource)} on ${node}`);
       return line(names.get(id)!, [...all].flatMap((one) => names.get(one) ?? []));
     },
   ).sort();
@@ -77,7 +77,7 @@ function assertSamePlan(input: ScheduleInput, known = input): number {
   }
   assertEquals(simulatedOrder(simulation), daemonOrder(known));
   for (const { id, resource, node } of actions.filter(({ kind }) => kind === "start")) {
-    const explained = explain(simulation.plan, resource);
+    const explained = explainPlacement(simulation.plan, resource);
     assert(
       explained.some((one) => one.node === node && one.change !== null),
       `hb explain lacks: ${id}`,
@@ -92,10 +92,10 @@ function forDrawnClusters(count: number, compare: (input: ScheduleInput) => numb
   let actions = 0;
   fc.assert(
     fc.property(drawn, (seed) => {
-      const input = drawCluster(seed);
+      const input = randomCluster(seed);
       if (input !== null) actions += compare(input);
     }),
-    runs(count),
+    fuzzRuns(count),
   );
   assert(actions > count, `only ${actions} actions were compared`);
 }
@@ -107,7 +107,7 @@ Deno.test("the same plan with random clones and constraints", () => {
 Deno.test("the same plan for a configuration without a state", () => {
   forDrawnClusters(100, (input) => {
     const resources = Object.fromEntries(
-      instancesIn(input.config).map(({ resource }) => [resource.id, STOPPED]),
+      configuredInstancesOf(input.config).map(({ resource }) => [resource.id, STOPPED]),
     );
     return assertSamePlan(
       withNodes(input, () => ({ resources: {} })),
@@ -117,7 +117,7 @@ Deno.test("the same plan for a configuration without a state", () => {
 });
 
 Deno.test("the same plan after a node is fenced", () => {
-  const { fencing } = readStory(["fencing", "n1:", "n2:", "n3:", "n4:"]).config;
+  const { fencing } = parseScheduleScenario(["fencing", "n1:", "n2:", "n3:", "n4:"]).config;
   const lost = { standing: "unclean", unclean: { kind: "silent" } } as const;
   forDrawnClusters(
     100,
@@ -130,18 +130,22 @@ Deno.test("the same plan after a node is fenced", () => {
 });
 
 Deno.test("the same plan with failures, duplicates and running operations", () => {
-  fc.assert(fc.property(arbitraryInput(false), (input) => void assertSamePlan(input)), runs(300));
+  fc.assert(
+    fc.property(arbitraryScheduleInput(false), (input) => void assertSamePlan(input)),
+    fuzzRuns(300),
+  );
 });
 
 Deno.test("the same plan if the graph has an edge from an action that is not planned", () => {
-  assert(assertSamePlan(drawCluster(253788772)!) > 0);
+  assert(assertSamePlan(randomCluster(253788772)!) > 0);
 });
 
 const textOf = (...story: readonly string[]): string =>
-  simulationLines(simulated(readStory(["group web: vip nginx", ...story]))).join("\n").replaceAll(
-    /[ \t]+/g,
-    " ",
-  );
+  simulationLines(simulated(parseScheduleScenario(["group web: vip nginx", ...story]))).join("\n")
+    .replaceAll(
+      /[ \t]+/g,
+      " ",
+    );
 
 Deno.test("a resource with overlap starts first and stops last", () => {
   assertEquals(

@@ -2,9 +2,9 @@
 import { assert } from "@std/assert";
 import { readCib } from "../../../../src/interop/cib/mod.ts";
 import { simulate, simulationLines } from "../../../../src/views/simulation/mod.ts";
-import { replay } from "../../../support/replay.ts";
+import { replayGoldenCases } from "../../../support/replay.ts";
 
-replay("golden/simulation", (given) => {
+replayGoldenCases("golden/simulation", (given) => {
   const read = readCib(given.join("\n"), { now: 1_600_000_000 });
   assert(read.ok);
   return `${simulationLines(simulate(read.value)).join("\n")}\n`;

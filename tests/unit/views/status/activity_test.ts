@@ -1,6 +1,6 @@
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
-import { type Activity, withLook } from "../../../../src/views/status/mod.ts";
+import { type ActivityHistory, recordActivity } from "../../../../src/views/status/mod.ts";
 import { documentOf, n1, n2, on, peerView, unit, WALL, webOn } from "./documents.ts";
 
 const PATIENCE = 30_000;
@@ -17,10 +17,10 @@ const runsOn = (node: typeof n1 | null) =>
     ],
   }).snapshot;
 
-const look = (before: Activity, snapshot: ReturnType<typeof runsOn>, seconds: number) =>
-  withLook(before, snapshot, WALL + seconds * 1000, PATIENCE);
+const look = (before: ActivityHistory, snapshot: ReturnType<typeof runsOn>, seconds: number) =>
+  recordActivity(before, snapshot, WALL + seconds * 1000, PATIENCE);
 
-const spans = (activity: Activity) =>
+const spans = (activity: ActivityHistory) =>
   activity[0]?.spans.map(({ from, to, on }) => [(from - WALL) / 1000, (to - WALL) / 1000, on]);
 
 Deno.test("a span lasts while nothing changes, and the next one follows without a gap", () => {

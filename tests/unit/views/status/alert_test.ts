@@ -2,8 +2,13 @@
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { nodeName, resourceId } from "../../../../src/model/mod.ts";
 import type { Event } from "../../../../src/engine/node/mod.ts";
-import { type Alert, alertOf, mailOf, webhookBody } from "../../../../src/views/status/mod.ts";
-import { dummy, ExecutorRig, exited } from "../../engine/executor/executor_rig.ts";
+import {
+  type Alert,
+  alertOf,
+  formatAlertMail,
+  webhookBody,
+} from "../../../../src/views/status/mod.ts";
+import { dummyResource, ExecutorRig, exited } from "../../engine/executor/executor_rig.ts";
 import { resource } from "../../engine/executor/agents.ts";
 import { documentOf, n1, n2, ownView, peerView } from "./documents.ts";
 
@@ -67,7 +72,7 @@ Deno.test("a failed monitor's alert has its interval and OCF exit status", () =>
   ]] as const;
   const monitors = [{ interval: 5000, depth: 0, role: null }];
   for (const [name, status, rc] of cases) {
-    const rig = new ExecutorRig([dummy("db", { agent: resource(name).agent, monitors })]);
+    const rig = new ExecutorRig([dummyResource("db", { agent: resource(name).agent, monitors })]);
     rig.tick().end(exited(0)).tick(10_000).end(exited(status));
     const alerts = rig.events.flatMap((event) => alertOf(event, snapshot) ?? []);
     assertEquals(alerts.map(({ facts }) => [facts.rc, facts.target_rc, facts.interval]), [[
@@ -100,7 +105,9 @@ Deno.test("a webhook gets the facts and a text that calls nobody", () => {
 });
 
 Deno.test("a mail says what has happened, where, when, and what to run", () => {
-  const [head = "", body = ""] = mailOf(TOLD, ["a@example.org", "root"]).split(/\n\n([^]*)/);
+  const [head = "", body = ""] = formatAlertMail(TOLD, ["a@example.org", "root"]).split(
+    /\n\n([^]*)/,
+  );
   assertEquals(head.split("\n").slice(0, 3), [
     "To: a@example.org, root",
     "Subject: [shop] n1: monitor of web: <!channel> gr??er?",

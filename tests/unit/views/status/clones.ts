@@ -1,5 +1,5 @@
 /** Clones of each kind on three nodes, and what operators have left, for tests of the views. */
-import { NO_WISHES, resourceId, unitName } from "../../../../src/model/mod.ts";
+import { NO_OVERRIDES, resourceId, unitName } from "../../../../src/model/mod.ts";
 import type { CloneView, ResourceView, UnitView } from "../../../../src/engine/node/mod.ts";
 import type { StatusDocument } from "../../../../src/views/status/mod.ts";
 import { documentOf, n1, n2, n3, on, ownView, peerView, resource, unit } from "./documents.ts";
@@ -65,7 +65,7 @@ export const LEFT: StatusDocument = documentOf({
     peerView({ name: n3, standing: "maintenance", maintenance: true }),
   ],
   wishes: {
-    ...NO_WISHES,
+    ...NO_OVERRIDES,
     targetRoles: { web: "stopped", gone: "stopped" },
     managed: { pings: false },
   },

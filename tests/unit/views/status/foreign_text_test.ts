@@ -10,7 +10,7 @@ import {
 } from "../../../../src/model/mod.ts";
 import { nagios, renderFencing, renderHtml, statusApp } from "../../../../src/views/status/mod.ts";
 import type { StatusDocument } from "../../../../src/views/status/mod.ts";
-import { CONTROL, foreignText } from "../../model/foreign_text.ts";
+import { CONTROL_CHARACTERS, hostileText } from "../../model/foreign_text.ts";
 import {
   documentOf,
   FAILED_MONITOR,
@@ -82,12 +82,12 @@ const ALL = {
 
 /** Line by line no control codes, and as many lines as with a harmless text. */
 function assertPlain(text: string, harmless: string): void {
-  for (const line of text.split("\n")) assertNotMatch(line, CONTROL);
+  for (const line of text.split("\n")) assertNotMatch(line, CONTROL_CHARACTERS);
   assertEquals(text.split("\n").length, harmless.split("\n").length);
 }
 
 Deno.test("the screen: no control codes but hb's own colours, no forged lines", () => {
-  fc.assert(fc.property(foreignText, (text) => {
+  fc.assert(fc.property(hostileText, (text) => {
     for (const flags of [ALL, { ...ALL, byNode: true }]) {
       assertPlain(textOf(saying(text), flags), textOf(saying("x"), flags));
       const coloured = textOf(saying(text), flags, { colour: true });
@@ -104,23 +104,23 @@ Deno.test("the screen: no control codes but hb's own colours, no forged lines", 
 
 Deno.test("the page: no control codes, and no more elements than there are", () => {
   const tags = (page: string) => page.match(/<\w+/g)?.length;
-  fc.assert(fc.property(foreignText, (text) => {
+  fc.assert(fc.property(hostileText, (text) => {
     const page = renderHtml(saying(text), "UTC");
-    for (const line of page.split("\n")) assertNotMatch(line, CONTROL);
+    for (const line of page.split("\n")) assertNotMatch(line, CONTROL_CHARACTERS);
     assertEquals(tags(page), tags(renderHtml(saying("x"), "UTC")));
   }));
 });
 
 Deno.test("Nagios gets one line, with hb's own figures alone", () => {
-  fc.assert(fc.property(foreignText, (text) => {
+  fc.assert(fc.property(hostileText, (text) => {
     const { line } = nagios(saying(text));
-    assertNotMatch(line, CONTROL);
+    assertNotMatch(line, CONTROL_CHARACTERS);
     assertEquals(line.split("|").length, 2);
   }));
 });
 
 Deno.test("Prometheus gets as many lines as there are figures, and each label whole", () => {
-  return fc.assert(fc.asyncProperty(foreignText, async (text) => {
+  return fc.assert(fc.asyncProperty(hostileText, async (text) => {
     const metrics = async (said: string) =>
       await (await statusApp(() => saying(said)).request("/metrics")).text();
     const told = await metrics(text);
@@ -139,14 +139,14 @@ Deno.test("every path of the status port answers in plain text or in JSON that s
   const paths = ["/", "/readyz?verbose", "/health", "/cluster", "/active", "/standby", "/nowhere"];
   const data = ["/api/v1/status", "/api/v1/events", "/api/v1/version"];
   return fc.assert(
-    fc.asyncProperty(foreignText, async (text) => {
+    fc.asyncProperty(hostileText, async (text) => {
       const body = async (said: string, path: string) =>
         await (await statusApp(() => saying(said)).request(path)).text();
       for (const path of paths) assertPlain(await body(text, path), await body("x", path));
       const named = `/active/${encodeURIComponent(text.toWellFormed())}`;
       assertPlain(await body(text, `${named}?`), await body("x", "/active/x"));
       assertPlain(await body("y", `${named}?`), await body("y", "/active/x"));
-      for (const path of data) assertNotMatch(await body(text, path), CONTROL);
+      for (const path of data) assertNotMatch(await body(text, path), CONTROL_CHARACTERS);
       const status = JSON.parse(await body(text, "/api/v1/status"));
       assertEquals(status.snapshot, JSON.parse(JSON.stringify(saying(text).snapshot)));
     }),

@@ -2,11 +2,11 @@
 import "../../../support/pure.ts";
 import { assert } from "@std/assert";
 import fc from "fast-check";
-import { NOBODY } from "../../../../src/daemon/http/server.ts";
-import { withTools } from "../../../../src/daemon/http/tool_endpoint.ts";
+import { UNKNOWN_CALLER } from "../../../../src/daemon/http/server.ts";
+import { withToolEndpoint } from "../../../../src/daemon/http/tool_endpoint.ts";
 import { TOOL_NAMES } from "../../../../src/interop/tools/mod.ts";
 import { controlApp, statusApp } from "../../../../src/views/status/mod.ts";
-import { mutated, mutatedData, ODD, runs } from "../../../support/fuzz.ts";
+import { fuzzRuns, mutatedData, mutatedText, TRICKY_STRINGS } from "../../../support/fuzz.ts";
 import { documentOf } from "./documents.ts";
 
 const document = documentOf();
@@ -16,10 +16,10 @@ const control = controlApp(() => document, (request) => {
   return Promise.resolve(null);
 }, { config: () => "", picture: () => null, uid: null });
 const status = statusApp(() => document);
-const tools = withTools(control.fetch, () => document);
+const tools = withToolEndpoint(control.fetch, () => document);
 
 const words = fc.oneof(
-  fc.constantFrom(...ODD, "n1", "web", "vip", "x"),
+  fc.constantFrom(...TRICKY_STRINGS, "n1", "web", "vip", "x"),
   fc.string({ maxLength: 8 }),
 );
 const paths = fc.oneof(
@@ -35,7 +35,7 @@ const paths = fc.oneof(
       encodeURIComponent(word.toWellFormed())
     }`
   ),
-  mutated("/api/v1/status?verbose#x").map((path) => `/${path}`),
+  mutatedText("/api/v1/status?verbose#x").map((path) => `/${path}`),
   fc.constantFrom(
     "/%",
     "/active/%",
@@ -61,7 +61,7 @@ const bodies = fc.oneof(
   fc.constantFrom(...BODIES).chain((body) => mutatedData(body, ["n1", "web"])).map((body) =>
     JSON.stringify(body)
   ),
-  fc.constantFrom(...BODIES).chain((body) => mutated(JSON.stringify(body))),
+  fc.constantFrom(...BODIES).chain((body) => mutatedText(JSON.stringify(body))),
   fc.constantFrom("[".repeat(100_000), "", "null", "1", '"x"'),
 );
 
@@ -113,12 +113,12 @@ Deno.test("any request of any method, address and body is answered", async () =>
       for (const answer of [control.fetch, status.fetch, tools]) {
         const asked = requestOf(request);
         if (asked === null) return;
-        const given = await answer(asked, NOBODY);
+        const given = await answer(asked, UNKNOWN_CALLER);
         const text = await given.text();
         assert(given.status < 500 || given.status === 503, `${given.status} ${text}`);
       }
     }),
-    runs(500),
+    fuzzRuns(500),
   );
   assert(submitted.length > 0, "some of them were orders");
 });
@@ -172,9 +172,12 @@ Deno.test("any arguments of any tool are answered", async () => {
   await fc.assert(
     fc.asyncProperty(calls, async ([name, node, instance, args]) => {
       const body = [name, node, instance, ...args].join("\0");
-      const given = await tools(new Request("http://hb/tool", { method: "POST", body }), NOBODY);
+      const given = await tools(
+        new Request("http://hb/tool", { method: "POST", body }),
+        UNKNOWN_CALLER,
+      );
       assert([200, 404].includes(given.status), await given.text());
     }),
-    runs(1000),
+    fuzzRuns(1000),
   );
 });

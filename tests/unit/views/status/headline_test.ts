@@ -1,7 +1,7 @@
 /** The first sentence of the page, and the state that it shows by word, shape and colour. */
 import "../../../support/pure.ts";
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
-import { NO_WISHES } from "../../../../src/model/mod.ts";
+import { NO_OVERRIDES } from "../../../../src/model/mod.ts";
 import type { UnitFailover } from "../../../../src/engine/node/mod.ts";
 import { renderHtml, type StatusDocument } from "../../../../src/views/status/mod.ts";
 import { documentOf, n1, n2, on, ownView, peerView, unit, web, webOn } from "./documents.ts";
@@ -114,7 +114,7 @@ const CASES: readonly (readonly [string, StatusDocument, string, string])[] = [
   ],
   [
     "maintenance",
-    documentOf({ maintenance: true, wishes: { ...NO_WISHES, maintenance: true } }),
+    documentOf({ maintenance: true, wishes: { ...NO_OVERRIDES, maintenance: true } }),
     "maintenance",
     "maintenance mode: resource management is disabled; web runs on n1",
   ],

@@ -1,6 +1,6 @@
 /** What operators have stopped, left alone or put into maintenance, and clones, as every view tells them. */
 import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
-import { NO_WISHES, unitName } from "../../../../src/model/mod.ts";
+import { NO_OVERRIDES, unitName } from "../../../../src/model/mod.ts";
 import {
   nagios,
   renderHtml,
@@ -141,7 +141,7 @@ Deno.test("probes say what would not be taken over, and why", async () => {
   assertEquals(await probe(resting, "/readyz"), "503 this node is in maintenance");
   const all = documentOf({
     maintenance: true,
-    wishes: { ...NO_WISHES, maintenance: true },
+    wishes: { ...NO_OVERRIDES, maintenance: true },
     units: [elsewhere],
   });
   assertEquals(
@@ -153,7 +153,7 @@ Deno.test("probes say what would not be taken over, and why", async () => {
 Deno.test("what ends by itself is told with the time that is left", () => {
   const document = documentOf({
     maintenance: true,
-    wishes: { ...NO_WISHES, maintenance: true },
+    wishes: { ...NO_OVERRIDES, maintenance: true },
     nodes: [ownView(), peerView({ maintenance: true })],
     limited: [
       { wish: "maintenance", node: null, left: 90_000 },

@@ -19,7 +19,7 @@ import {
   web,
   webOn,
 } from "./documents.ts";
-import { NO_WISHES, unitName } from "../../../../src/model/mod.ts";
+import { NO_OVERRIDES, unitName } from "../../../../src/model/mod.ts";
 import { CLONES, LEFT, THREE } from "./clones.ts";
 import { FENCING } from "./fencing.ts";
 import { ALL_SAFEGUARDS, GUARDED } from "./guarded.ts";
@@ -265,7 +265,7 @@ const CASES: readonly Case[] = [
     flags: { inactive: true },
     document: documentOf({
       maintenance: true,
-      wishes: { ...NO_WISHES, maintenance: true },
+      wishes: { ...NO_OVERRIDES, maintenance: true },
       nodes: [ownView(), peerView({ standing: "standby", standby: true })],
       units: [unit(
         webOn(on(n1, "started"), on(n2, "stopped")).map((one) => ({

@@ -9,18 +9,18 @@ import {
   type ClusterNodeState,
   CONNECTIVITIES,
   connectivityOf,
-  failsBack,
   INFINITY,
+  isFailbackAllowed,
   type NodeName,
   type Role,
   type Score,
   type Unit,
 } from "../../../../model/mod.ts";
-import type { AimedLocation } from "../../input.ts";
-import { atNode, stickinessOf } from "./configured_input.ts";
+import type { PlannerLocation } from "../../input.ts";
+import { locationAtNode, stickinessOf } from "./configured_input.ts";
 import { lastActiveNode } from "./last_active.ts";
 import { bannedMembers } from "../rules/other_config.ts";
-import { isActive, statusOn } from "./resource_status.ts";
+import { isActiveStatus, resourceStatusOn } from "./resource_status.ts";
 import type { ScheduleInput } from "./schedule_input.ts";
 import { unfencingBans } from "../rules/unfencing.ts";
 
@@ -28,15 +28,15 @@ import { unfencingBans } from "../rules/unfencing.ts";
  * `obstructed` lists the resources that cannot start on any node now. `mayMove` identifies those
  * that may leave their node despite stickiness.
  */
-interface Marked {
+interface MoveConditions {
   readonly obstructed: ReadonlySet<string>;
   readonly mayMove: (id: string) => boolean;
 }
 
-export const addedLocations = (
+export const temporaryLocations = (
   input: ScheduleInput,
-  marked: Marked,
-): readonly AimedLocation[] => [
+  marked: MoveConditions,
+): readonly PlannerLocation[] => [
   ...input.units.flatMap((unit) => locationsOf(unit, input, marked)),
   ...bansOfUnknown(input),
   ...runtimeBans(input),
@@ -44,10 +44,10 @@ export const addedLocations = (
 ];
 
 /** The name of each constraint appears in explanations, so it includes the command that lifts it. */
-const runtimeBans = ({ bans = [], nodes }: ScheduleInput): readonly AimedLocation[] =>
+const runtimeBans = ({ bans = [], nodes }: ScheduleInput): readonly PlannerLocation[] =>
   bans.flatMap((ban) =>
     nodes.filter(({ name }) => bansNode(ban, name)).map(({ name }) => ({
-      ...atNode(`${ban.id} (${clearCommand(ban)})`, ban.resource, name, -INFINITY),
+      ...locationAtNode(`${ban.id} (${clearCommand(ban)})`, ban.resource, name, -INFINITY),
       role: ban.promoted ? "promoted" : null,
     }))
   );
@@ -55,22 +55,22 @@ const runtimeBans = ({ bans = [], nodes }: ScheduleInput): readonly AimedLocatio
 function locationsOf(
   unit: Unit,
   input: ScheduleInput,
-  { obstructed, mayMove }: Marked,
-): readonly AimedLocation[] {
+  { obstructed, mayMove }: MoveConditions,
+): readonly PlannerLocation[] {
   const kept = input.kept[unit.name];
   if (kept !== undefined) {
-    return [atNode("kept here while duplicates stop", unit.name, kept, INFINITY)];
+    return [locationAtNode("kept here while duplicates stop", unit.name, kept, INFINITY)];
   }
-  const holders = input.nodes.filter((node) =>
-    unit.members.some((member) => isActive(statusOn(node, member)))
+  const activeNodes = input.nodes.filter((node) =>
+    unit.members.some((member) => isActiveStatus(resourceStatusOn(node, member)))
   );
-  const stays = stayInDoubt(unit, holders, obstructed);
+  const stays = pinWhileStartBlocked(unit, activeNodes, obstructed);
   return [
     ...stays,
-    ...byPingNodes(unit, input, holders, stays.length > 0),
-    ...byCables(unit, input),
-    ...comeBack(unit, holders, input, mayMove),
-    ...byMove(unit, holders, input),
+    ...byPingNodes(unit, input, activeNodes, stays.length > 0),
+    ...byConnectivity(unit, input),
+    ...preferLastActiveNode(unit, activeNodes, input, mayMove),
+    ...byMove(unit, activeNodes, input),
   ];
 }
 
@@ -78,20 +78,25 @@ function locationsOf(
  * Pins a healthy unit to its node while its start elsewhere is blocked. A move that has already
  * begun continues.
  */
-function stayInDoubt(
+function pinWhileStartBlocked(
   unit: Unit,
-  holders: readonly ClusterNodeState[],
+  activeNodes: readonly ClusterNodeState[],
   obstructed: ReadonlySet<string>,
-): readonly AimedLocation[] {
-  const [holder] = holders;
-  if (unit.clone !== null || holder === undefined || holders.length > 1) return [];
+): readonly PlannerLocation[] {
+  const [activeNode] = activeNodes;
+  if (unit.clone !== null || activeNode === undefined || activeNodes.length > 1) return [];
   if (!unit.members.some(({ id }) => obstructed.has(id))) return [];
   const isWhole = unit.members.every((member) => {
-    const { state, busy } = statusOn(holder, member);
+    const { state, busy } = resourceStatusOn(activeNode, member);
     return state === "on" && !busy;
   });
   if (!isWhole) return [];
-  const stay = atNode("kept here until it can start elsewhere", unit.name, holder.name, INFINITY);
+  const stay = locationAtNode(
+    "kept here until it can start elsewhere",
+    unit.name,
+    activeNode.name,
+    INFINITY,
+  );
   return [{ ...stay, aim: "stay" }];
 }
 
@@ -99,20 +104,22 @@ function stayInDoubt(
  * Gives a restarting resource a preference for its last node, equal to its stickiness. Without it,
  * the plan that follows the stop could choose another node.
  */
-function comeBack(
+function preferLastActiveNode(
   { clone, members }: Unit,
-  holders: readonly ClusterNodeState[],
+  activeNodes: readonly ClusterNodeState[],
   input: ScheduleInput,
   mayMove: (id: string) => boolean,
-): readonly AimedLocation[] {
+): readonly PlannerLocation[] {
   if (clone !== null) return [];
   return members.flatMap((member) => {
     const node = lastActiveNode(member.id, input);
     if (node === undefined) return [];
-    if (holders.some((holder) => isActive(statusOn(holder, member)))) return [];
-    if (holders.length > 0 && !holders.some(({ name }) => name === node)) return [];
-    const score = stickinessOf(member, failsBack(input), mayMove);
-    return [atNode("last active node", member.id, node, score)];
+    if (activeNodes.some((activeNode) => isActiveStatus(resourceStatusOn(activeNode, member)))) {
+      return [];
+    }
+    if (activeNodes.length > 0 && !activeNodes.some(({ name }) => name === node)) return [];
+    const score = stickinessOf(member, isFailbackAllowed(input), mayMove);
+    return [locationAtNode("last active node", member.id, node, score)];
   });
 }
 
@@ -125,20 +132,20 @@ const MOVE_SCORE: Score = INFINITY / 2;
 /** The locations for an administrator's move, either to a node or away from the active node. */
 function byMove(
   unit: Unit,
-  holders: readonly ClusterNodeState[],
+  activeNodes: readonly ClusterNodeState[],
   { moves, nodes }: ScheduleInput,
-): readonly AimedLocation[] {
+): readonly PlannerLocation[] {
   const move = moves[unit.name];
   if (move === undefined) return [];
   // For a promotable clone, a move applies to the promoted role.
   const role: Role | null = unit.clone?.meta.promotable === true ? "promoted" : null;
-  const toNode = (name: NodeName): AimedLocation => ({
-    ...atNode("move", unit.name, name, MOVE_SCORE),
+  const toNode = (name: NodeName): PlannerLocation => ({
+    ...locationAtNode("move", unit.name, name, MOVE_SCORE),
     aim: "move",
     role,
   });
   if (move.to !== null) return [toNode(move.to)];
-  const from = holders.filter(({ resources }) =>
+  const from = activeNodes.filter(({ resources }) =>
     role === null || unit.members.some(({ id }) => resources?.[id]?.promoted === true)
   );
   // Prefer the other nodes instead of banning the active one, so that the unit stays if no other
@@ -149,10 +156,12 @@ function byMove(
   return role === null ? others : others.map((one) => ({ ...one, onlyIfEligible: true }));
 }
 
-const bansOfUnknown = (input: ScheduleInput): readonly AimedLocation[] =>
+const bansOfUnknown = (input: ScheduleInput): readonly PlannerLocation[] =>
   input.nodes.flatMap((node) =>
     input.units.flatMap((unit) => bannedMembers(unit, node, input))
-      .map((id) => atNode(`${node.name} has a different configuration`, id, node.name, -INFINITY))
+      .map((id) =>
+        locationAtNode(`${node.name} has a different configuration`, id, node.name, -INFINITY)
+      )
   );
 
 /**
@@ -163,48 +172,48 @@ const bansOfUnknown = (input: ScheduleInput): readonly AimedLocation[] =>
 function byPingNodes(
   unit: Unit,
   { nodes }: ScheduleInput,
-  holders: readonly ClusterNodeState[],
+  activeNodes: readonly ClusterNodeState[],
   stays: boolean,
-): readonly AimedLocation[] {
+): readonly PlannerLocation[] {
   const best = bestIn(nodes);
   const worst = worstIn(nodes, best.reach);
   if (worst === undefined || missingOn(worst, best.reach) === 0) return [];
   const roles: readonly (Role | null)[] = unit.clone?.meta.promotable ? [null, "promoted"] : [null];
   // A node that has not reported its ping results neither gains nor loses units because of them.
-  const isCompared = (node: ClusterNodeState) => node.reach !== null || holders.includes(node);
+  const isCompared = (node: ClusterNodeState) => node.reach !== null || activeNodes.includes(node);
   return nodes.filter((node) => node.standing === "online" && isCompared(node)).flatMap((node) => {
     const missing = missingOn(node, best.reach);
-    const more = A_PING_NODE * (missingOn(worst, best.reach) - missing);
+    const more = PING_NODE_SCORE * (missingOn(worst, best.reach) - missing);
     const isBanned = node.reach === 0 && missing > 0 && !stays;
     const none = `reaches no ping node, ${best.name} reaches ${best.reach}`;
     return roles.flatMap((role) => [
       ...more === 0 ? [] : [{
-        ...atNode(`reaches more ping nodes than ${worst.name}`, unit.name, node.name, more),
+        ...locationAtNode(`reaches more ping nodes than ${worst.name}`, unit.name, node.name, more),
         role,
       }],
-      ...isBanned ? [{ ...atNode(none, unit.name, node.name, -INFINITY), role }] : [],
+      ...isBanned ? [{ ...locationAtNode(none, unit.name, node.name, -INFINITY), role }] : [],
     ]);
   });
 }
 
 /** A virtual IP prefers the nodes with the best connectivity. If none of them can run it, it stays. */
-function byCables(unit: Unit, { nodes }: ScheduleInput): readonly AimedLocation[] {
-  const without = nodesWithoutCable(unit, nodes);
+function byConnectivity(unit: Unit, { nodes }: ScheduleInput): readonly PlannerLocation[] {
+  const without = nodesWithWorseConnectivity(unit, nodes);
   const [worse] = without;
   return worse === undefined
     ? []
     : nodes.filter(({ name }) => !without.has(name)).map(({ name }) =>
-      atNode(
+      locationAtNode(
         `the virtual IP's interface has lost connectivity on ${worse}`,
         unit.name,
         name,
-        MOST * A_PING_NODE,
+        MAX_PING_DIFFERENCE * PING_NODE_SCORE,
       )
     );
 }
 
 /** Online nodes on which the unit's virtual IPs have worse connectivity than on the best one. */
-export function nodesWithoutCable(
+export function nodesWithWorseConnectivity(
   { clone, members }: Unit,
   nodes: readonly ClusterNodeState[],
 ): ReadonlySet<NodeName> {
@@ -222,23 +231,24 @@ export function nodesWithoutCable(
 }
 
 /** Online nodes that reach fewer ping nodes than the best one. */
-export function nodesReachingFewer(nodes: readonly ClusterNodeState[]): ReadonlySet<NodeName> {
-  const { reach: most } = bestIn(nodes);
-  return new Set(nodes.flatMap((node) => missingOn(node, most) > 0 ? node.name : []));
+export function nodesWithFewerPingNodes(nodes: readonly ClusterNodeState[]): ReadonlySet<NodeName> {
+  const { reach: bestReach } = bestIn(nodes);
+  return new Set(nodes.flatMap((node) => missingOn(node, bestReach) > 0 ? node.name : []));
 }
 
 /**
  * The node that reaches the fewest ping nodes, if it reaches fewer than `target`. Otherwise null.
  */
-export function nodeReachingLess(
+export function worsePingNodeThan(
   target: string,
   nodes: readonly ClusterNodeState[],
 ): NodeName | null {
-  const { reach: most } = bestIn(nodes);
+  const { reach: bestReach } = bestIn(nodes);
   const node = nodes.find(({ name }) => name as string === target);
-  const worst = worstIn(nodes, most);
+  const worst = worstIn(nodes, bestReach);
   const isCompared = node !== undefined && node.standing === "online" && node.reach !== null;
-  return isCompared && worst !== undefined && missingOn(worst, most) > missingOn(node, most)
+  return isCompared && worst !== undefined &&
+      missingOn(worst, bestReach) > missingOn(node, bestReach)
     ? worst.name
     : null;
 }
@@ -247,8 +257,8 @@ export function nodeReachingLess(
  * The score for each additional reachable ping node. Four times this score exceeds all preferences,
  * but not an administrator's move.
  */
-const A_PING_NODE: Score = INFINITY / 10;
-const MOST = 4;
+const PING_NODE_SCORE: Score = INFINITY / 10;
+const MAX_PING_DIFFERENCE = 4;
 
 const bestIn = (nodes: readonly ClusterNodeState[]) =>
   nodes.reduce(
@@ -257,11 +267,14 @@ const bestIn = (nodes: readonly ClusterNodeState[]) =>
     { name: "", reach: 0 },
   );
 
-const worstIn = (nodes: readonly ClusterNodeState[], most: number): ClusterNodeState | undefined =>
-  nodes.toSorted((one, other) => missingOn(other, most) - missingOn(one, most))[0];
+const worstIn = (
+  nodes: readonly ClusterNodeState[],
+  bestReach: number,
+): ClusterNodeState | undefined =>
+  nodes.toSorted((one, other) => missingOn(other, bestReach) - missingOn(one, bestReach))[0];
 
 /**
  * How many fewer ping nodes the node reaches than the best node, capped at `MAX_PING_DIFFERENCE`.
  */
-const missingOn = ({ standing, reach }: ClusterNodeState, most: number): number =>
-  standing === "online" && reach !== null ? Math.min(MOST, most - reach) : 0;
+const missingOn = ({ standing, reach }: ClusterNodeState, bestReach: number): number =>
+  standing === "online" && reach !== null ? Math.min(MAX_PING_DIFFERENCE, bestReach - reach) : 0;

@@ -2,13 +2,14 @@
  * Converts cluster.toml, with the runtime settings applied, into the scheduler's resources,
  * constraints and options.
  */
-import { type CloneTraits, instancesOf } from "../../../executor/mod.ts";
+import { type CloneTraits, resourceInstancesOf } from "../../../executor/mod.ts";
 import {
   type AgentRef,
+  applyOverrides,
   type ClusterConfig,
-  fencesNodes,
   type GroupConfig,
   INFINITY,
+  isFencingEnabled,
   isWitness,
   type LocationConstraint,
   type NodeName,
@@ -19,20 +20,19 @@ import {
   type ResourceId,
   type ResourceMeta,
   type Score,
-  wishedMeta,
 } from "../../../../model/mod.ts";
 import type {
   AgentName,
-  AimedLocation,
   ClusterOptions,
   Constraints,
   GroupInput,
+  PlannerLocation,
   PrimitiveInput,
   ResourceInput,
 } from "../../input.ts";
 
 /** The number of nodes that may run a resource at the same time. */
-export interface Limit {
+export interface InstanceLimit {
   /** The limit for all roles together. Infinity if every node may run the resource. */
   readonly active: number;
   /** The limit for the promoted role. 0 if the resource is not promotable. */
@@ -42,16 +42,16 @@ export interface Limit {
 /**
  * A resource or unique clone instance, under the id that nodes use for it, such as `db` or `db:0`.
  */
-export interface Instance {
+export interface ConfiguredInstance {
   readonly resource: ResourceConfig;
-  readonly limit: Limit;
+  readonly limit: InstanceLimit;
 }
 
-export const instancesIn = (config: ClusterConfig): readonly Instance[] => {
+export const configuredInstancesOf = (config: ClusterConfig): readonly ConfiguredInstance[] => {
   const known = INSTANCES.get(config);
   if (known !== undefined) return known;
   const able = config.nodes.filter(({ name }) => !isWitness(config, name)).length;
-  const instances = instancesOf(config).map(([resource, clone]) => ({
+  const instances = resourceInstancesOf(config).map(([resource, clone]) => ({
     resource,
     limit: limitIn(clone, able),
   }));
@@ -60,27 +60,27 @@ export const instancesIn = (config: ClusterConfig): readonly Instance[] => {
 };
 
 /** A cache, because several stages of every plan need the instances. */
-const INSTANCES = new WeakMap<ClusterConfig, readonly Instance[]>();
+const INSTANCES = new WeakMap<ClusterConfig, readonly ConfiguredInstance[]>();
 
-const ONE: Limit = { active: 1, promoted: 0 };
+const ONE: InstanceLimit = { active: 1, promoted: 0 };
 
 /** @param able the number of nodes that can run resources. */
-const limitIn = (clone: CloneTraits | null, able: number): Limit =>
+const limitIn = (clone: CloneTraits | null, able: number): InstanceLimit =>
   clone === null ? ONE : {
     active: clone.unique ? 1 : clone.max < able ? clone.max : Infinity,
     promoted: clone.promoted?.max ?? 0,
   };
 
-export type LimitOf = (id: ResourceId) => Limit;
+export type InstanceLimitLookup = (id: ResourceId) => InstanceLimit;
 
 /** Returns a lookup of instance limits. An orphaned resource may be active on one node. */
-export function limitsOf(instances: readonly Instance[]): LimitOf {
+export function instanceLimitLookup(instances: readonly ConfiguredInstance[]): InstanceLimitLookup {
   const limits = new Map(instances.map(({ resource, limit }) => [resource.id, limit]));
   return (id) => limits.get(id) ?? ONE;
 }
 
 /** The runtime state that affects the resources' meta attributes. */
-export interface Circumstances {
+export interface ResourceInputContext {
   readonly wishes: Overrides;
   /** Whether the resource may leave its node despite its stickiness, as during `hb move`. */
   readonly mayMove: (id: string) => boolean;
@@ -89,9 +89,9 @@ export interface Circumstances {
 }
 
 /** The scheduler's resources: groups, then ungrouped resources, then clones, each in file order. */
-export function resourcesOf(
+export function resourceInputsOf(
   config: ClusterConfig,
-  circumstances: Circumstances,
+  circumstances: ResourceInputContext,
 ): readonly ResourceInput[] {
   const { wishes } = circumstances;
   const byId = new Map(config.resources.map((resource) => [resource.id as string, resource]));
@@ -105,7 +105,7 @@ export function resourcesOf(
     kind: "group",
     id: name,
     // Set here, or it would be inherited from the clone, whose `ordered` is about its instances.
-    meta: { ordered: true, ...wishedMeta(meta, [name, ...around], wishes) },
+    meta: { ordered: true, ...applyOverrides(meta, [name, ...around], wishes) },
     defaults: config.defaults,
     members: members.map((id) => primitive(id, [name, ...around])),
   });
@@ -122,7 +122,7 @@ export function resourcesOf(
       return {
         kind: "clone",
         id: name,
-        meta: wishedMeta(meta, [name], wishes),
+        meta: applyOverrides(meta, [name], wishes),
         defaults: config.defaults,
         child: cloned === undefined ? primitive(of, [name]) : group(cloned, [name]),
       };
@@ -134,11 +134,11 @@ function primitiveOf(
   resource: ResourceConfig,
   around: readonly string[],
   { autoFailback, defaults }: ClusterConfig,
-  { wishes, mayMove, requiresOf }: Circumstances,
+  { wishes, mayMove, requiresOf }: ResourceInputContext,
 ): PrimitiveInput {
   const { id, agent, migrationThreshold, failureTimeout } = resource;
   const stickiness = stickinessOf(resource, autoFailback, mayMove);
-  const meta = wishedMeta(resource.meta, [id, ...around], wishes);
+  const meta = applyOverrides(resource.meta, [id, ...around], wishes);
   return {
     kind: "primitive",
     id,
@@ -171,7 +171,7 @@ export const agentName = (agent: AgentRef): AgentName => ({
 export function stickinessOf(
   { id, stickiness }: ResourceConfig,
   autoFailback: boolean,
-  mayMove: Circumstances["mayMove"],
+  mayMove: ResourceInputContext["mayMove"],
 ): Score {
   // A minimum of 1 prevents a move to an equally good node.
   const usual = autoFailback ? stickiness || 1 : INFINITY;
@@ -207,12 +207,12 @@ const optional = <Fields extends object>(fields: Fields) =>
  */
 const LOW_STICKINESS: Score = 10_000;
 
-export function constraintsOf(
+export function schedulerConstraintsOf(
   config: ClusterConfig,
-  more: readonly AimedLocation[],
+  more: readonly PlannerLocation[],
 ): Constraints {
   const preferences = preferencesOf(config)
-    .map(({ resource, node, score }) => atNode("prefer", resource, node, score));
+    .map(({ resource, node, score }) => locationAtNode("prefer", resource, node, score));
   return {
     locations: [...preferences, ...config.locations, ...more],
     colocations: config.colocations,
@@ -224,7 +224,7 @@ export function constraintsOf(
 }
 
 /** A location constraint for one node. `hb explain` and the status show its score under `name`. */
-export const atNode = (
+export const locationAtNode = (
   name: string,
   resource: string,
   node: NodeName,
@@ -237,7 +237,7 @@ export const atNode = (
   discovery: "always",
 });
 
-export const optionsOf = (
+export const clusterOptionsOf = (
   config: ClusterConfig,
   wishes: Overrides,
 ): ClusterOptions => ({
@@ -248,7 +248,7 @@ export const optionsOf = (
   maintenanceMode: wishes.maintenance ?? config.options.maintenanceMode,
   // In a running cluster, each node schedules its own probes.
   enableStartupProbes: false,
-  fencingEnabled: fencesNodes(config.fencing),
+  fencingEnabled: isFencingEnabled(config.fencing),
   fencingAction: config.fencing.action,
   startupFencing: config.fencing.startup,
   concurrentFencing: true,
@@ -267,7 +267,10 @@ export const optionsOf = (
  * The given resources and units, plus all that are transitively connected to them by groups, clones
  * and colocations.
  */
-export function tiedTo(config: ClusterConfig, first: Iterable<string>): ReadonlySet<string> {
+export function colocationClosureOf(
+  config: ClusterConfig,
+  first: Iterable<string>,
+): ReadonlySet<string> {
   const pairs = [
     ...config.colocations.map((one) => [one.resource, one.with]),
     ...config.colocationSets.map(({ sets }) => sets.flatMap(({ resources }) => resources)),

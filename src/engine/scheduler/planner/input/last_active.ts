@@ -5,8 +5,8 @@
  * with the DC's epoch, so a new DC waits for every node whose state is unknown.
  */
 import type { ClusterState, NodeName, ResourceId, Unit } from "../../../../model/mod.ts";
-import type { Action } from "../../transition_plan.ts";
-import { instancesIn } from "./configured_input.ts";
+import type { PlannedAction } from "../../transition_plan.ts";
+import { configuredInstancesOf } from "./configured_input.ts";
 
 type Memory = Pick<ClusterState, "lastHolders">;
 
@@ -24,43 +24,43 @@ export const lastActiveNodes = ({ members }: Unit, memory: Memory): readonly Nod
 export const mayRunOn = (
   id: ResourceId,
   node: NodeName,
-  picture: Memory & Pick<ClusterState, "nodes">,
-): boolean => (lastHolderOf(id, picture) ?? node) === node;
+  clusterState: Memory & Pick<ClusterState, "nodes">,
+): boolean => (onlyPossibleNodeOf(id, clusterState) ?? node) === node;
 
 /**
  * The only node that may be running the resource, or undefined if any node may. After `migrate_to`
  * this is the migration target, even before `migrate_from` is dispatched.
  */
-export function lastHolderOf(
+export function onlyPossibleNodeOf(
   id: ResourceId,
-  picture: Memory & Pick<ClusterState, "nodes">,
+  clusterState: Memory & Pick<ClusterState, "nodes">,
 ): NodeName | undefined {
-  for (const { standing, resources } of picture.nodes) {
+  for (const { standing, resources } of clusterState.nodes) {
     if (standing === "offline") continue;
     const report = resources?.[id];
     if (report?.state === "stopped" && report.migration?.kind === "to") {
       return report.migration.node;
     }
   }
-  return lastActiveNode(id, picture);
+  return lastActiveNode(id, clusterState);
 }
 
 /** The last active nodes after these actions have been dispatched. */
-export function memoryAfter(
-  actions: readonly Action[],
-  picture: Memory & Pick<ClusterState, "config">,
+export function lastActiveNodesAfter(
+  actions: readonly PlannedAction[],
+  clusterState: Memory & Pick<ClusterState, "config">,
 ): Memory {
-  const lastHolders: Record<ResourceId, NodeName> = { ...picture.lastHolders };
+  const lastHolders: Record<ResourceId, NodeName> = { ...clusterState.lastHolders };
   const limits = new Map(
-    instancesIn(picture.config).map(({ resource, limit }) => [resource.id, limit]),
+    configuredInstancesOf(clusterState.config).map(({ resource, limit }) => [resource.id, limit]),
   );
   for (const { kind, resource, node } of actions) {
     const limit = limits.get(resource);
     if (limit === undefined) continue;
-    const isHolder = limit.promoted > 0
+    const becomesActiveNode = limit.promoted > 0
       ? kind === "promote" && limit.promoted === 1
       : limit.active === 1 && (kind === "start" || kind === "migrate_from");
-    if (isHolder) lastHolders[resource] = node;
+    if (becomesActiveNode) lastHolders[resource] = node;
   }
   return { lastHolders };
 }

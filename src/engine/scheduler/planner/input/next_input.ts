@@ -3,7 +3,7 @@
  * another node may score higher than before. The previous plan's targets therefore persist until
  * they are reached or an external change occurs.
  */
-import { baseOf } from "../../../executor/mod.ts";
+import { baseResourceId } from "../../../executor/mod.ts";
 import {
   type ClusterNodeState,
   type ClusterState,
@@ -12,13 +12,13 @@ import {
   type ResourceReport,
 } from "../../../../model/mod.ts";
 import type { Transition } from "../../transition_plan.ts";
-import { carriedOut, isIdle, placesOf } from "../prediction/state_after_plan.ts";
-import { continuedHistory, isPaused, newHistory } from "../rules/cycles.ts";
-import { firstInput, type ScheduleInput, type Target } from "./schedule_input.ts";
+import { currentTargetsOf, isIdlePlan, stateAfterActions } from "../prediction/state_after_plan.ts";
+import { continuedPlanHistory, isPausedByCycle, newPlanHistory } from "../rules/cycles.ts";
+import { initialScheduleInput, type ScheduleInput, type UnitTarget } from "./schedule_input.ts";
 import { readinessKey } from "../rules/unready_nodes.ts";
 
 /** A plan, and the input that it was made from. */
-export interface MadePlan {
+export interface PreviousPlan {
   readonly input: ScheduleInput;
   readonly transition: Transition;
 }
@@ -27,23 +27,28 @@ export interface MadePlan {
  * Combines the cluster state with the targets and history of the previous plan. `last` is null for
  * the first plan.
  */
-export function nextInput(last: MadePlan | null, picture: ClusterState): ScheduleInput {
-  const next = firstInput(picture);
-  if (last === null || hasChangedOutside(last.input, next)) {
-    return { ...next, history: newHistory(next) };
+export function nextScheduleInput(
+  last: PreviousPlan | null,
+  clusterState: ClusterState,
+): ScheduleInput {
+  const next = initialScheduleInput(clusterState);
+  if (last === null || hasExternalChange(last.input, next)) {
+    return { ...next, history: newPlanHistory(next) };
   }
   const { input, transition } = last;
-  const isResting = isIdle(transition);
+  const wasIdle = isIdlePlan(transition);
   // Only an external cause, such as a date rule, can end an idle state, so a new history begins.
-  const isNewStart = isResting && !isPaused(transition) && input.history.pending.length === 0;
+  const isNewStart = wasIdle && !isPausedByCycle(transition) && input.history.pending.length === 0;
   // Changed attributes discard the targets: a newly started instance may now be the best one to
   // promote.
-  const isJudgedAnew = isResting ||
+  const discardsTargets = wasIdle ||
     !input.nodes.every((node, at) => hasSameAttributes(node, next.nodes[at]));
   return {
     ...next,
-    targets: isJudgedAnew ? [] : targetsAfter(last),
-    history: isNewStart ? newHistory(next) : continuedHistory(input.history, transition, next),
+    targets: discardsTargets ? [] : targetsAfter(last),
+    history: isNewStart
+      ? newPlanHistory(next)
+      : continuedPlanHistory(input.history, transition, next),
   };
 }
 
@@ -54,16 +59,18 @@ const hasSameAttributes = (one: ClusterNodeState, other: ClusterNodeState | unde
  * The targets that a plan passes to the next. A unit that is temporarily blocked and has no node
  * gets no target.
  */
-function targetsAfter({ input, transition: { actions, blocked } }: MadePlan): readonly Target[] {
+function targetsAfter(
+  { input, transition: { actions, blocked } }: PreviousPlan,
+): readonly UnitTarget[] {
   const waiting = new Set(blocked.flatMap(({ unit, passing }) => passing ? unit : []));
-  const begun = placesOf(actions, carriedOut(actions, input))
+  const begun = currentTargetsOf(actions, stateAfterActions(actions, input))
     .filter(({ unit, nodes }) => nodes.size > 0 || !waiting.has(unit));
   const renewed = new Set(begun.map(({ unit }) => unit));
   return [...input.targets.filter(({ unit }) => !renewed.has(unit)), ...begun];
 }
 
 /** Whether anything has changed that hb's own actions cannot have caused. */
-export const hasChangedOutside = (before: ScheduleInput, now: ScheduleInput): boolean =>
+export const hasExternalChange = (before: ScheduleInput, now: ScheduleInput): boolean =>
   before.config !== now.config || before.quorum !== now.quorum ||
   before.nodes.length !== now.nodes.length ||
   Object.keys({ ...before.kept, ...now.kept }).length > 0 ||
@@ -85,7 +92,7 @@ function hasNodeChanged(before: ClusterNodeState, now: ClusterNodeState): boolea
     before.reach !== now.reach || before.unfencing !== now.unfencing ||
     readinessKey(before) !== readinessKey(now) ||
     hasOtherAttributes(before, now) ||
-    hasNews(before.resources ?? {}, now.resources ?? {});
+    hasUnplannedChange(before.resources ?? {}, now.resources ?? {});
 }
 
 /**
@@ -101,7 +108,7 @@ function hasOtherAttributes(before: ClusterNodeState, now: ClusterNodeState): bo
       const [old, report] = [before.resources?.[id], now.resources?.[id]];
       const isSame = old?.state === report?.state && old?.promoted === report?.promoted &&
         !old?.busy && !report?.busy;
-      return isSame ? [] : [`master-${id}`, `master-${baseOf(id)}`];
+      return isSame ? [] : [`master-${id}`, `master-${baseResourceId(id)}`];
     }),
   );
   const others = ({ attributes }: ClusterNodeState) =>
@@ -118,12 +125,17 @@ type Reports = Readonly<Record<string, ResourceReport>>;
  * Whether a failure has occurred, been cleared or become due for a retry, or a resource's state has
  * become unknown or known.
  */
-const hasNews = (before: Reports, now: Reports): boolean =>
+const hasUnplannedChange = (before: Reports, now: Reports): boolean =>
   Object.entries(now).some(([id, report]) => {
     const old = before[id];
     return old === undefined || old.failcount !== report.failcount ||
       old.retry?.stage !== report.retry?.stage || old.retry?.dueAt !== report.retry?.dueAt ||
-      (report.state !== old.state && (NEWS.has(report.state) || old.state === "unknown"));
+      (report.state !== old.state &&
+        (UNPLANNED_STATES.has(report.state) || old.state === "unknown"));
   });
 
-const NEWS: ReadonlySet<ResourceReport["state"]> = new Set(["failed", "stopFailed", "unknown"]);
+const UNPLANNED_STATES: ReadonlySet<ResourceReport["state"]> = new Set([
+  "failed",
+  "stopFailed",
+  "unknown",
+]);

@@ -1,25 +1,28 @@
 /** The resources whose actions can wait for each other. */
 import type { ClusterConfig } from "../../../../model/mod.ts";
-import { tiedTo } from "./configured_input.ts";
+import { colocationClosureOf } from "./configured_input.ts";
 
 /**
  * The given resources and units, plus all that constraints connect to them directly or indirectly.
  * With a placement strategy this includes every resource, because any of them may have to free
  * capacity.
  */
-export function relatedTo(config: ClusterConfig, names: Iterable<string>): ReadonlySet<string> {
-  const sharesRoom = config.options.placementStrategy !== "default";
+export function constraintClosureOf(
+  config: ClusterConfig,
+  names: Iterable<string>,
+): ReadonlySet<string> {
+  const sharesCapacity = config.options.placementStrategy !== "default";
   const orders = [
     ...config.orders.map(({ first, then }) => [first, then]),
     ...config.orderSets.map(({ sets }) => sets.flatMap(({ resources }) => resources)),
   ];
-  let related = tiedTo(config, [
+  let related = colocationClosureOf(config, [
     ...names,
-    ...sharesRoom ? config.resources.map(({ id }) => id) : [],
+    ...sharesCapacity ? config.resources.map(({ id }) => id) : [],
   ]);
   for (;;) {
     const ordered = new Set(orders.filter((order) => order.some((id) => related.has(id))).flat());
     if (ordered.isSubsetOf(related)) return related;
-    related = tiedTo(config, related.union(ordered));
+    related = colocationClosureOf(config, related.union(ordered));
   }
 }

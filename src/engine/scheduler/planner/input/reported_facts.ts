@@ -3,15 +3,15 @@
  * role for every resource, so this file also decides how to represent a state that is still
  * unknown.
  */
-import { baseOf } from "../../../executor/mod.ts";
+import { baseResourceId } from "../../../executor/mod.ts";
 import {
   type AgentAction,
   type ClusterNodeState,
   compareEpochs,
   INFINITY,
-  type InstructionId,
   isPending,
   type OnFail,
+  type OrderId,
   reasonText,
   type ResourceConfig,
   type ResourceId,
@@ -21,14 +21,18 @@ import {
 } from "../../../../model/mod.ts";
 import type {
   FailureInput,
+  FailureReaction,
   MigrationFact,
   NodeInput,
-  Reaction,
   ResourceFact,
 } from "../../input.ts";
-import { agentName, type Instance, type LimitOf } from "./configured_input.ts";
-import { type Fencing, isFencedWithoutQuorum } from "../rules/fencing.ts";
-import { isActive, statusOn } from "./resource_status.ts";
+import {
+  agentName,
+  type ConfiguredInstance,
+  type InstanceLimitLookup,
+} from "./configured_input.ts";
+import { type FencingRules, isFencedWithoutQuorum } from "../rules/fencing.ts";
+import { isActiveStatus, resourceStatusOn } from "./resource_status.ts";
 import type { ScheduleInput } from "./schedule_input.ts";
 
 export const nodeInputOf = (node: ClusterNodeState, input: ScheduleInput): NodeInput => {
@@ -60,23 +64,23 @@ const uncleanText = ({ unclean }: ClusterNodeState): string =>
 const WITHOUT_QUORUM = reasonText({ kind: "quorumLost" });
 
 /** The cluster-wide lookups needed to convert one node's reports. */
-export interface Known {
+export interface ReportContext {
   readonly byId: ReadonlyMap<string, ResourceConfig>;
-  readonly limitOf: LimitOf;
-  readonly fencing: Fencing;
+  readonly limitOf: InstanceLimitLookup;
+  readonly fencing: FencingRules;
   /** Whether another member of the resource's group is active on the node. */
   readonly isGroupOn: (id: string, node: ClusterNodeState) => boolean;
 }
 
-export function factsOf(
+export function resourceFactsOf(
   node: ClusterNodeState,
-  { byId, limitOf, fencing, isGroupOn }: Known,
+  { byId, limitOf, fencing, isGroupOn }: ReportContext,
   { definitions, nodes }: Pick<ScheduleInput, "definitions" | "nodes">,
 ): readonly ResourceFact[] {
   if (node.standing === "offline" || node.standing === "witness") return [];
   return Object.entries(node.resources ?? {}).flatMap(([key, report]): readonly ResourceFact[] => {
     const id = key as ResourceId;
-    const config = byId.get(baseOf(id));
+    const config = byId.get(baseResourceId(id));
     const active = report.state !== "stopped" && report.state !== "unknown";
     const pending = pendingOf(node.ordered[id] ?? null, report);
     const migration = migrationFrom(node, id, report, nodes);
@@ -101,7 +105,7 @@ export function factsOf(
       nextRole: reaction === "recover" && report.lastFailure?.action === "promote"
         ? "unpromoted"
         : null,
-      definition: active ? definitionOf(baseOf(id), report, definitions) : "same",
+      definition: active ? definitionChangeOf(baseResourceId(id), report, definitions) : "same",
       pending,
       ...migration === null ? {} : { migrating: migration.fact },
     }];
@@ -144,7 +148,7 @@ function reactionTo(
   { state, lastFailure }: ResourceReport,
   config: ResourceConfig | undefined,
   mayFence: boolean,
-): Reaction | null {
+): FailureReaction | null {
   if (state === "stopFailed") {
     const configured = config?.onFail.stop;
     if (configured === "ignore" || configured === "block") return configured;
@@ -193,7 +197,7 @@ function onFailOf(
  * Compares the running resource's definition with the configuration. Returns `same`, or whether the
  * change needs a `reload` or a `restart`.
  */
-export function definitionOf(
+export function definitionChangeOf(
   id: ResourceId,
   { definition, reloadsTo }: ResourceReport,
   definitions: ScheduleInput["definitions"],
@@ -214,7 +218,7 @@ const REMOVED: ResourceFact["agent"] = { class: "ocf", provider: null, type: "re
  * The node's fail counts. They have no time of failure, because the node itself expires them after
  * `failure_timeout`.
  */
-export const failuresOf = (node: ClusterNodeState): readonly FailureInput[] =>
+export const failureInputsOf = (node: ClusterNodeState): readonly FailureInput[] =>
   Object.entries(node.resources ?? {}).flatMap(([resource, { failcount }]) =>
     failcount === 0 ? [] : [{
       resource,
@@ -231,16 +235,16 @@ export const failuresOf = (node: ClusterNodeState): readonly FailureInput[] =>
  * it is already active elsewhere, because the scheduler would otherwise treat it as multiply
  * active.
  */
-export const uncleanFacts = (
+export const uncleanNodeFacts = (
   node: ClusterNodeState,
-  instances: readonly Instance[],
-  { limitOf, fencing }: Pick<Known, "limitOf" | "fencing">,
+  instances: readonly ConfiguredInstance[],
+  { limitOf, fencing }: Pick<ReportContext, "limitOf" | "fencing">,
   nodes: readonly ClusterNodeState[],
 ): readonly ResourceFact[] =>
   instances.flatMap(({ resource }): readonly ResourceFact[] => {
     const { id, agent } = resource;
     const isElsewhere = limitOf(id).active === 1 &&
-      nodes.some((other) => isActive(statusOn(other, resource)));
+      nodes.some((other) => isActiveStatus(resourceStatusOn(other, resource)));
     const role = isElsewhere || !fencing.isAwaited(id, node)
       ? "stopped"
       : lastRole(node, id, limitOf(id).promoted > 0);
@@ -323,7 +327,7 @@ function migrationFrom(
 /**
  * Whether the target has executed an action that was dispatched after the source's `migrate_to`.
  */
-function isLater(there: InstructionId | null, here: InstructionId | null): boolean {
+function isLater(there: OrderId | null, here: OrderId | null): boolean {
   if (there === null || here === null) return false;
   const epochs = compareEpochs(there.epoch, here.epoch);
   return epochs === 0 ? there.serial > here.serial : epochs > 0;

@@ -2,7 +2,7 @@
  * A summary of a resource's state on a node, which all planner stages use. It combines the node's
  * report with the actions that were dispatched to the node and are not finished.
  */
-import { baseOf } from "../../../executor/mod.ts";
+import { baseResourceId } from "../../../executor/mod.ts";
 import { stopEvidence } from "../../../../model/mod.ts";
 import type {
   AgentAction,
@@ -33,27 +33,29 @@ const UNCHANGING: ReadonlySet<AgentAction> = new Set(["monitor", "notify", "anno
 
 const IDLE = { promoted: false, busy: false, changing: false, migratedAway: false };
 
-export function statusOn(
+export function resourceStatusOn(
   node: ClusterNodeState,
   resource: Pick<ResourceConfig, "id">,
 ): ResourceStatus {
   const hasReport = node.standing !== "offline" && node.standing !== "witness" &&
     node.standing !== "unclean" && node.resources !== null;
   const report = hasReport ? node.resources[resource.id] : undefined;
-  const presumed = stopEvidence(node, resource.id) === null ? RESTING.unknown : RESTING.stopped;
+  const presumed = stopEvidence(node, resource.id) === null
+    ? IDLE_STATUS.unknown
+    : IDLE_STATUS.stopped;
   if (!hasReport) return presumed;
   const ordered = node.ordered[resource.id] ?? null;
   if (report === undefined) {
     const instances = instancesOn(node, resource.id);
-    return instances.length > 0 ? together(instances) : { ...presumed, ...workOf([ordered]) };
+    return instances.length > 0 ? combinedStatus(instances) : { ...presumed, ...workOf([ordered]) };
   }
-  const resting = report.state === "stopped" ? presumed : RESTING[report.state];
-  const isResting = ordered === null && report.busy === null && !report.promoted &&
+  const idleStatus = report.state === "stopped" ? presumed : IDLE_STATUS[report.state];
+  const isIdle = ordered === null && report.busy === null && !report.promoted &&
     report.migration === null;
-  if (isResting) return resting;
+  if (isIdle) return idleStatus;
   const promoting = report.busy === "promote" || ordered === "promote";
   return {
-    state: resting.state,
+    state: idleStatus.state,
     promoted: report.promoted || promoting,
     migratedAway: report.migration?.kind === "to" && report.state === "stopped" &&
       [ordered, report.busy].every((action) => action === null || action === "stop"),
@@ -65,7 +67,7 @@ export function statusOn(
  * Shared status objects for idle resources. They avoid allocations, because a plan queries each
  * status many times.
  */
-const RESTING: Readonly<Record<ResourceReport["state"], ResourceStatus>> = {
+const IDLE_STATUS: Readonly<Record<ResourceReport["state"], ResourceStatus>> = {
   unknown: { state: "unknown", ...IDLE },
   stopped: { state: "off", ...IDLE },
   started: { state: "on", ...IDLE },
@@ -86,10 +88,10 @@ function instancesOn(node: ClusterNodeState, base: ResourceId): readonly Resourc
   if (resources === null) return [];
   let byBase = instances.get(resources);
   if (byBase === undefined) {
-    byBase = Map.groupBy(Object.keys(resources) as ResourceId[], baseOf);
+    byBase = Map.groupBy(Object.keys(resources) as ResourceId[], baseResourceId);
     instances.set(resources, byBase);
   }
-  return (byBase.get(base) ?? []).map((id) => statusOn(node, { id }));
+  return (byBase.get(base) ?? []).map((id) => resourceStatusOn(node, { id }));
 }
 
 /**
@@ -99,10 +101,10 @@ function instancesOn(node: ClusterNodeState, base: ResourceId): readonly Resourc
 const instances = new WeakMap<object, ReadonlyMap<ResourceId, readonly ResourceId[]>>();
 
 /** The precedence of states when several instances are combined; the first has the highest. */
-const BY_WEIGHT = ["stopFailed", "failed", "on", "unknown", "off"] as const;
+const STATE_PRECEDENCE = ["stopFailed", "failed", "on", "unknown", "off"] as const;
 
-const together = (all: readonly ResourceStatus[]): ResourceStatus => ({
-  state: BY_WEIGHT.find((state) => all.some((one) => one.state === state)) ?? "off",
+const combinedStatus = (all: readonly ResourceStatus[]): ResourceStatus => ({
+  state: STATE_PRECEDENCE.find((state) => all.some((one) => one.state === state)) ?? "off",
   promoted: all.some(({ promoted }) => promoted),
   busy: all.some(({ busy }) => busy),
   changing: all.some(({ changing }) => changing),
@@ -110,7 +112,7 @@ const together = (all: readonly ResourceStatus[]): ResourceStatus => ({
 });
 
 /** Whether the resource is running, has failed, or is starting or stopping. */
-export const isActive = ({ state, changing, migratedAway }: ResourceStatus): boolean =>
+export const isActiveStatus = ({ state, changing, migratedAway }: ResourceStatus): boolean =>
   state === "on" || state === "failed" || state === "stopFailed" ||
   (changing && state !== "unknown" && !migratedAway);
 
@@ -126,5 +128,7 @@ export const activeNodesOf = (
   unit: Unit,
   nodes: readonly ClusterNodeState[],
 ): readonly NodeName[] =>
-  nodes.filter((node) => unit.members.some((member) => isActive(statusOn(node, member))))
+  nodes.filter((node) =>
+    unit.members.some((member) => isActiveStatus(resourceStatusOn(node, member)))
+  )
     .map((node) => node.name);

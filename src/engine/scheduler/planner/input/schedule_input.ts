@@ -8,24 +8,24 @@ import {
   type UnitName,
   unitsOf,
 } from "../../../../model/mod.ts";
-import type { Obstacle } from "../../input.ts";
-import type { Action } from "../../transition_plan.ts";
+import type { ActionObstacle } from "../../input.ts";
+import type { PlannedAction } from "../../transition_plan.ts";
 
 export interface ScheduleInput extends ClusterState {
   /** The groups, clones and ungrouped resources of the configuration. */
   readonly units: readonly Unit[];
   /** The nodes to which the previous plan was moving units. */
-  readonly targets: readonly Target[];
+  readonly targets: readonly UnitTarget[];
   readonly history: PlanHistory;
   /** Starts and promotions that are withheld because the next plan would undo them. */
-  readonly shortLived: readonly Obstacle[];
+  readonly shortLived: readonly ActionObstacle[];
 }
 
 /**
  * The nodes on which a unit, or one of its instances, should run even if another node scores
  * higher.
  */
-export interface Target {
+export interface UnitTarget {
   readonly unit: UnitName;
   /** The unit's name or, for a unique clone, the members of one instance. */
   readonly resources: readonly (UnitName | ResourceId)[];
@@ -57,22 +57,27 @@ export interface PlanHistory {
   /** The last reported state of each node. */
   readonly nodes: ReadonlyMap<NodeName, NodeSummary>;
   /** Actions that were planned within this history and may still be running. */
-  readonly pending: readonly Action[];
+  readonly pending: readonly PlannedAction[];
   /** The number of times that the plan was retried after a cycle. */
   readonly retries: number;
 }
 
-export const NO_HISTORY: PlanHistory = { states: [], nodes: new Map(), pending: [], retries: 0 };
+export const EMPTY_PLAN_HISTORY: PlanHistory = {
+  states: [],
+  nodes: new Map(),
+  pending: [],
+  retries: 0,
+};
 
 /** Maps each resource id to its unit. */
 export const unitsByMember = ({ units }: ScheduleInput): ReadonlyMap<string, Unit> =>
   new Map(units.flatMap((unit) => unit.members.map(({ id }) => [id as string, unit] as const)));
 
 /** The input for a plan that has no predecessor. */
-export const firstInput = (picture: ClusterState): ScheduleInput => ({
-  ...picture,
-  units: unitsOf(picture.config),
+export const initialScheduleInput = (clusterState: ClusterState): ScheduleInput => ({
+  ...clusterState,
+  units: unitsOf(clusterState.config),
   targets: [],
-  history: NO_HISTORY,
+  history: EMPTY_PLAN_HISTORY,
   shortLived: [],
 });

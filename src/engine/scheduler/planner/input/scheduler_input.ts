@@ -4,65 +4,74 @@
  */
 import {
   type ClusterNodeState,
-  failsBack,
+  isFailbackAllowed,
   isWitness,
   type ResourceConfig,
-  stripNumber,
+  stripInstanceSuffix,
 } from "../../../../model/mod.ts";
 import type { RecurringFact, ResourceFact, ResourceInput, SchedulerInput } from "../../input.ts";
-import { rank } from "../../state/resource.ts";
-import { addedLocations, nodesReachingFewer, nodesWithoutCable } from "./added_locations.ts";
+import { roleRank } from "../../state/resource.ts";
 import {
-  constraintsOf,
-  instancesIn,
-  type LimitOf,
-  limitsOf,
+  nodesWithFewerPingNodes,
+  nodesWithWorseConnectivity,
+  temporaryLocations,
+} from "./added_locations.ts";
+import {
+  clusterOptionsOf,
+  colocationClosureOf,
+  configuredInstancesOf,
+  type InstanceLimitLookup,
+  instanceLimitLookup,
   monitorOperationsOf,
-  optionsOf,
-  resourcesOf,
-  tiedTo,
+  resourceInputsOf,
+  schedulerConstraintsOf,
 } from "./configured_input.ts";
-import { eachPrimitive } from "../rules/corrected_input.ts";
-import { type Fencing, fencingIn, noQuorumIn } from "../rules/fencing.ts";
+import { mapPrimitives } from "../rules/corrected_input.ts";
+import { effectiveNoQuorumPolicy, type FencingRules, fencingRulesFor } from "../rules/fencing.ts";
 import { lastActiveNodes } from "./last_active.ts";
-import { lastResortsIn } from "../rules/last_resorts.ts";
+import { lastResortRanksOf } from "../rules/last_resorts.ts";
 import { withoutDuplicates } from "../rules/multiple_active.ts";
 import { obstaclesIn } from "../rules/obstacles.ts";
-import { factsOf, failuresOf, nodeInputOf, uncleanFacts } from "./reported_facts.ts";
-import { activeNodesOf, isActive, statusOn } from "./resource_status.ts";
+import {
+  failureInputsOf,
+  nodeInputOf,
+  resourceFactsOf,
+  uncleanNodeFacts,
+} from "./reported_facts.ts";
+import { activeNodesOf, isActiveStatus, resourceStatusOn } from "./resource_status.ts";
 import type { ScheduleInput } from "./schedule_input.ts";
 
-export interface LiveInput extends SchedulerInput {
-  readonly limitOf: LimitOf;
+export interface LiveSchedulerInput extends SchedulerInput {
+  readonly limitOf: InstanceLimitLookup;
   readonly byId: ReadonlyMap<string, ResourceConfig>;
-  readonly fencing: Fencing;
+  readonly fencing: FencingRules;
 }
 
-export function liveInput(input: ScheduleInput): LiveInput {
+export function liveSchedulerInput(input: ScheduleInput): LiveSchedulerInput {
   const { config, nodes, wishes } = input;
   const byId = new Map<string, ResourceConfig>(
     config.resources.map((resource) => [resource.id, resource]),
   );
-  const instances = instancesIn(config);
-  const limitOf = limitsOf(instances);
-  const fencing = fencingIn(input);
+  const instances = configuredInstancesOf(config);
+  const limitOf = instanceLimitLookup(instances);
+  const fencing = fencingRulesFor(input);
   const obstacles = obstaclesIn(input, instances, fencing);
   const obstructed = new Set(
     obstacles.flatMap(({ resource, node }) => node === null ? resource : []),
   );
   const mayMove = mayMoveIn(input);
-  const locations = addedLocations(input, { obstructed, mayMove });
-  const last = lastPlaces(input);
+  const locations = temporaryLocations(input, { obstructed, mayMove });
+  const last = lastOnlineNodes(input);
   const shown = withoutDuplicates(input);
   const known = { byId, limitOf, fencing, isGroupOn: groupsIn(input) };
   return {
     now: input.now,
-    options: optionsOf({ ...config, noQuorum: noQuorumIn(input) }, wishes),
+    options: clusterOptionsOf({ ...config, noQuorum: effectiveNoQuorumPolicy(input) }, wishes),
     quorum: input.quorum,
     nodes: nodes.filter((node) => !isWitness(config, node.name))
       .map((node) => nodeInputOf(node, input)),
     resources: runningFirst(
-      resourcesOf({ ...config, autoFailback: failsBack(input) }, {
+      resourceInputsOf({ ...config, autoFailback: isFailbackAllowed(input) }, {
         wishes,
         mayMove,
         requiresOf: fencing.requiresOf,
@@ -70,17 +79,17 @@ export function liveInput(input: ScheduleInput): LiveInput {
       input,
       last,
     ),
-    constraints: constraintsOf(config, locations),
-    lastResorts: lastResortsIn(input, locations),
+    constraints: schedulerConstraintsOf(config, locations),
+    lastResorts: lastResortRanksOf(input, locations),
     tickets: [],
     facts: shown.flatMap((node) =>
       node.standing === "unclean"
-        ? uncleanFacts(node, instances, known, shown)
-        : factsOf(node, known, { ...input, nodes: shown })
+        ? uncleanNodeFacts(node, instances, known, shown)
+        : resourceFactsOf(node, known, { ...input, nodes: shown })
     ),
-    failures: nodes.flatMap(failuresOf),
+    failures: nodes.flatMap(failureInputsOf),
     obstacles,
-    comesToRest: true,
+    ensureConvergence: true,
     ranOn: last,
     intended: new Map(
       input.targets.flatMap((target) => target.resources.map((name) => [name, target] as const)),
@@ -93,12 +102,12 @@ export function liveInput(input: ScheduleInput): LiveInput {
 }
 
 /** Adds probes and recurring monitors for display. In a running cluster each node schedules its own. */
-export function withMonitors(live: LiveInput, { config }: ScheduleInput): SchedulerInput {
+export function withMonitors(live: LiveSchedulerInput, { config }: ScheduleInput): SchedulerInput {
   return {
     ...live,
     options: { ...live.options, enableStartupProbes: config.options.enableStartupProbes },
     resources: live.resources.map((resource) =>
-      eachPrimitive(resource, (one) => ({
+      mapPrimitives(resource, (one) => ({
         ...one,
         operations: [
           ...one.operations,
@@ -108,7 +117,7 @@ export function withMonitors(live: LiveInput, { config }: ScheduleInput): Schedu
     ),
     facts: live.facts.map((fact) => ({
       ...fact,
-      recurring: monitorsOf(live.byId.get(stripNumber(fact.resource)), fact),
+      recurring: monitorsOf(live.byId.get(stripInstanceSuffix(fact.resource)), fact),
     })),
   };
 }
@@ -118,7 +127,7 @@ const monitorsOf = (
   config: ResourceConfig | undefined,
   { role }: ResourceFact,
 ): readonly RecurringFact[] =>
-  rank(role) <= rank("stopped") ? [] : (config?.monitors ?? [])
+  roleRank(role) <= roleRank("stopped") ? [] : (config?.monitors ?? [])
     .filter((monitor) => (monitor.role === "promoted") === (role === "promoted"))
     .map(({ interval }) => ({
       name: "monitor",
@@ -135,14 +144,17 @@ const monitorsOf = (
  */
 function mayMoveIn(input: ScheduleInput) {
   const { config, units, nodes, moves } = input;
-  const fewer = nodesReachingFewer(nodes);
-  const moving = failsBack(input) ? [] : units.filter((unit) => {
-    const holders = activeNodesOf(unit, nodes);
+  const fewer = nodesWithFewerPingNodes(nodes);
+  const moving = isFailbackAllowed(input) ? [] : units.filter((unit) => {
+    const activeNodes = activeNodesOf(unit, nodes);
     const last = lastActiveNodes(unit, input);
-    const worse = fewer.union(nodesWithoutCable(unit, nodes));
-    return holders.length > 1 || [...holders, ...last].some((name) => worse.has(name));
+    const worse = fewer.union(nodesWithWorseConnectivity(unit, nodes));
+    return activeNodes.length > 1 || [...activeNodes, ...last].some((name) => worse.has(name));
   });
-  const tied = tiedTo(config, [...Object.keys(moves), ...moving.map(({ name }) => name)]);
+  const tied = colocationClosureOf(config, [
+    ...Object.keys(moves),
+    ...moving.map(({ name }) => name),
+  ]);
   return (id: string): boolean => tied.has(id);
 }
 
@@ -163,7 +175,7 @@ function runningFirst(
 }
 
 /** The last active node of each group and ungrouped resource, if that node is online. */
-function lastPlaces(input: ScheduleInput): ReadonlyMap<string, string> {
+function lastOnlineNodes(input: ScheduleInput): ReadonlyMap<string, string> {
   const { units, nodes } = input;
   const online = new Set(nodes.flatMap(({ name, standing }) => standing === "online" ? name : []));
   return new Map(
@@ -183,6 +195,8 @@ function groupsIn({ units }: ScheduleInput): (id: string, node: ClusterNodeState
     ),
   );
   return (id, node) =>
-    groups.get(id)?.some((one) => one.id as string !== id && isActive(statusOn(node, one))) ===
+    groups.get(id)?.some((one) =>
+      one.id as string !== id && isActiveStatus(resourceStatusOn(node, one))
+    ) ===
       true;
 }

@@ -11,7 +11,7 @@
  * - no stopped resource is promoted;
  * - no unit starts in violation of a mandatory colocation or anti-colocation.
  */
-import { baseOf } from "../../../executor/mod.ts";
+import { baseResourceId } from "../../../executor/mod.ts";
 import {
   type ClusterNodeState,
   INFINITY,
@@ -23,38 +23,38 @@ import {
 } from "../../../../model/mod.ts";
 import type { BlockReason } from "../../input.ts";
 import {
-  type Action,
   type ActionId,
   actionId,
-  allBefore,
-  type Blocked,
+  type BlockedUnit,
+  type PlannedAction,
+  prerequisitesOf,
 } from "../../transition_plan.ts";
-import type { Limit } from "../input/configured_input.ts";
-import { type Fencing, uncleanOn } from "../rules/fencing.ts";
-import type { LiveInput } from "../input/scheduler_input.ts";
-import { operationOn, unknownOn } from "../rules/obstacles.ts";
-import { waitsForChecks } from "../rules/pending_checks.ts";
+import type { InstanceLimit } from "../input/configured_input.ts";
+import { type FencingRules, uncleanNodeBlock } from "../rules/fencing.ts";
+import type { LiveSchedulerInput } from "../input/scheduler_input.ts";
+import { pendingOperationBlock, unknownStateBlock } from "../rules/obstacles.ts";
+import { actionsAwaitingChecks } from "../rules/pending_checks.ts";
 import { probeAwaitedIn } from "../rules/pending_probes.ts";
-import { followersIn, type ReadPlan } from "./read_plan.ts";
+import { dependentActionsIn, type ExtractedPlan } from "./read_plan.ts";
 import { mayRunOn } from "../input/last_active.ts";
-import { isActive, type ResourceStatus, statusOn } from "../input/resource_status.ts";
+import { isActiveStatus, type ResourceStatus, resourceStatusOn } from "../input/resource_status.ts";
 import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
 
-export interface Filtered {
-  readonly actions: readonly Action[];
-  readonly blocked: readonly Blocked[];
+export interface FilteredActions {
+  readonly actions: readonly PlannedAction[];
+  readonly blocked: readonly BlockedUnit[];
   /**
    * The starts that colocations block, in the order found, because a unit may wait for another
    * blocked unit.
    */
-  readonly separated: readonly Separated[];
+  readonly separated: readonly ColocationBlock[];
 }
 
 /**
  * A unit whose start is blocked because its mandatory colocation or anti-colocation with `from`
  * would be violated.
  */
-export interface Separated {
+export interface ColocationBlock {
   readonly unit: UnitName;
   readonly from: UnitName;
   readonly reason: Reason;
@@ -62,30 +62,30 @@ export interface Separated {
 
 /** Removes the actions that break a rule, and all actions that depend on them. */
 export function filterActions(
-  actions: readonly Action[],
-  stalled: ReadPlan["stalled"],
-  { limitOf, fencing }: Pick<LiveInput, "limitOf" | "fencing">,
+  actions: readonly PlannedAction[],
+  stalled: ExtractedPlan["stalled"],
+  { limitOf, fencing }: Pick<LiveSchedulerInput, "limitOf" | "fencing">,
   input: ScheduleInput,
-): Filtered {
+): FilteredActions {
   const byId = new Map(actions.map((action) => [action.id, action]));
   const unitOf = unitsByMember(input);
   const awaitedProbe = probeAwaitedIn(input);
   const refused: ActionId[] = [];
-  const blocked: Blocked[] = [];
+  const blocked: BlockedUnit[] = [];
   for (const action of actions) {
     const reason = stalled.get(action.id);
     const why = reason
       ? { reason, passing: false }
-      : otherHolder(action, byId, limitOf(action.resource), fencing, input) ??
-        oneTooMany(action, byId, unitOf.get(baseOf(action.resource)), input) ??
-        stillNeeded(action, byId, unitOf.get(action.resource), input) ?? awaitedProbe(action);
+      : instanceLimitBlock(action, byId, limitOf(action.resource), fencing, input) ??
+        cloneNodeMaxBlock(action, byId, unitOf.get(baseResourceId(action.resource)), input) ??
+        laterMemberBlock(action, byId, unitOf.get(action.resource), input) ?? awaitedProbe(action);
     if (why === null) continue;
     refused.push(action.id);
-    const unit = unitOf.get(baseOf(action.resource));
+    const unit = unitOf.get(baseResourceId(action.resource));
     if (unit !== undefined) blocked.push({ unit: unit.name, ...why });
   }
   let { left, separated } = withoutRefused(actions, refused, unitOf, input);
-  const waits = waitsForChecks(left, input);
+  const waits = actionsAwaitingChecks(left, input);
   if (waits.length > 0) {
     const delayed = withoutRefused(left, waits.map(({ action }) => action.id), unitOf, input);
     const remaining = new Set(delayed.left.map(({ id }) => id));
@@ -97,7 +97,7 @@ export function filterActions(
     }
   }
   return {
-    actions: withoutNeedlessNotices(left, left.length < actions.length),
+    actions: withoutNeedlessNotifications(left, left.length < actions.length),
     blocked,
     separated,
   };
@@ -108,14 +108,14 @@ export function filterActions(
  * removal may violate another colocation.
  */
 function withoutRefused(
-  actions: readonly Action[],
+  actions: readonly PlannedAction[],
   refused: ActionId[],
   unitOf: ReadonlyMap<string, Unit>,
   input: ScheduleInput,
-): { readonly left: readonly Action[]; readonly separated: readonly Separated[] } {
-  const separated: Separated[] = [];
-  const wrongFor = wrongCompanyIn(input, unitOf);
-  const withFollowers = followersIn(actions);
+): { readonly left: readonly PlannedAction[]; readonly separated: readonly ColocationBlock[] } {
+  const separated: ColocationBlock[] = [];
+  const wrongFor = colocationCheckFor(input, unitOf);
+  const withFollowers = dependentActionsIn(actions);
   for (;;) {
     const out = withFollowers(refused);
     const left = actions.filter(({ id }) => !out.has(id));
@@ -126,7 +126,7 @@ function withoutRefused(
     if (wrong.length === 0) return { left, separated };
     for (const { action: { id, resource, node }, from } of wrong) {
       refused.push(id);
-      const unit = unitOf.get(baseOf(resource));
+      const unit = unitOf.get(baseResourceId(resource));
       if (unit === undefined || from === null) continue;
       separated.push({
         unit: unit.name,
@@ -143,21 +143,24 @@ function withoutRefused(
  * Removes the notifications for operations that will not run. Such an operation was either filtered
  * out or never planned, like a stop with `on_fail = "block"`.
  */
-function withoutNeedlessNotices(actions: readonly Action[], isLess: boolean): readonly Action[] {
+function withoutNeedlessNotifications(
+  actions: readonly PlannedAction[],
+  isLess: boolean,
+): readonly PlannedAction[] {
   const notices = actions.filter(({ kind }) => kind === "notify");
   if (notices.length === 0) return actions;
   const byId = new Map(actions.map((action) => [action.id, action]));
   const awaited = new Set(isLess ? actions.flatMap(({ after }) => after) : []);
-  const withFollowers = followersIn(actions);
+  const withFollowers = dependentActionsIn(actions);
   const followers = new Map<string, ReadonlySet<ActionId>>();
-  const isAfterAny = ({ id, after }: Action, operation: string): boolean => {
+  const isAfterAny = ({ id, after }: PlannedAction, operation: string): boolean => {
     if (after.some((before) => byId.get(before)?.kind === operation)) return true;
     const all = followers.get(operation) ??
       withFollowers(actions.flatMap((one) => one.kind === operation ? one.id : []));
     followers.set(operation, all);
     return all.has(id);
   };
-  const isNeedless = (notice: Action): boolean =>
+  const isNeedless = (notice: PlannedAction): boolean =>
     notice.meta["notify_type"] === "pre"
       ? isLess && !awaited.has(notice.id)
       : !isAfterAny(notice, notice.meta["notify_operation"] ?? "");
@@ -176,12 +179,15 @@ function withoutNeedlessNotices(actions: readonly Action[], isLess: boolean): re
  * this if the start waits for a colocated unit.
  */
 function isPromotionOfStopped(
-  { kind, resource, node }: Action,
-  plan: readonly Action[],
+  { kind, resource, node }: PlannedAction,
+  plan: readonly PlannedAction[],
   { nodes }: ScheduleInput,
 ): boolean {
   const here = nodes.find(({ name }) => name === node);
-  if (kind !== "promote" || here === undefined || isActive(statusOn(here, { id: resource }))) {
+  if (
+    kind !== "promote" || here === undefined ||
+    isActiveStatus(resourceStatusOn(here, { id: resource }))
+  ) {
     return false;
   }
   return !plan.some((one) =>
@@ -194,12 +200,15 @@ function isPromotionOfStopped(
  * The unit that blocks a start: a colocation primary that is absent, or an anti-colocation primary
  * that is present.
  */
-interface Company {
+interface ColocationConflict {
   readonly unit: UnitName;
   readonly isThere: boolean;
 }
 
-type WrongCompany = (start: Action, plan: readonly Action[]) => Company | null;
+type ColocationCheck = (
+  start: PlannedAction,
+  plan: readonly PlannedAction[],
+) => ColocationConflict | null;
 
 /**
  * Returns a function that checks a start against mandatory colocations. For example, a cache
@@ -207,10 +216,10 @@ type WrongCompany = (start: Action, plan: readonly Action[]) => Company | null;
  * started by the same plan. At -INFINITY the opposite applies. Pacemaker checks only where the
  * database is assigned.
  */
-function wrongCompanyIn(
+function colocationCheckFor(
   { config, units, nodes }: ScheduleInput,
   unitOf: ReadonlyMap<string, Unit>,
-): WrongCompany {
+): ColocationCheck {
   const mandatory = config.colocations.filter(({ score, resourceRole, withRole, nodeAttribute }) =>
     Math.abs(score) >= INFINITY && resourceRole === null && withRole === null &&
     nodeAttribute === "#uname"
@@ -219,19 +228,19 @@ function wrongCompanyIn(
   const byName = new Map<string, Unit>(units.map((unit) => [unit.name, unit]));
   const colocationsOf = Map.groupBy(mandatory, ({ resource }) => resource);
 
-  const isThere = ({ members: [first] }: Unit, name: NodeName, plan: readonly Action[]) => {
+  const isThere = ({ members: [first] }: Unit, name: NodeName, plan: readonly PlannedAction[]) => {
     const node = nodes.find((one) => one.name === name);
     if (first === undefined || node === undefined) return false;
-    const does = (...kinds: readonly Action["kind"][]) =>
+    const does = (...kinds: readonly PlannedAction["kind"][]) =>
       plan.some((one) =>
-        one.node === name && kinds.includes(one.kind) && baseOf(one.resource) === first.id
+        one.node === name && kinds.includes(one.kind) && baseResourceId(one.resource) === first.id
       );
     if (does("start", "migrate_from")) return true;
-    return isActive(statusOn(node, first)) && !does("stop", "migrate_to");
+    return isActiveStatus(resourceStatusOn(node, first)) && !does("stop", "migrate_to");
   };
   return ({ kind, resource, node }, plan) => {
     if (kind !== "start") return null;
-    const unit = unitOf.get(baseOf(resource));
+    const unit = unitOf.get(baseResourceId(resource));
     if (unit === undefined) return null;
     for (const { with: name, score } of colocationsOf.get(unit.name) ?? []) {
       const other = byName.get(name);
@@ -247,39 +256,45 @@ function wrongCompanyIn(
  * Blocks a start or promote if the resource may already be at its instance limit on other nodes,
  * and the plan does not stop or demote it there first.
  */
-function otherHolder(
-  action: Action,
-  byId: ReadonlyMap<ActionId, Action>,
-  limit: Limit,
-  { isAwaited }: Fencing,
+function instanceLimitBlock(
+  action: PlannedAction,
+  byId: ReadonlyMap<ActionId, PlannedAction>,
+  limit: InstanceLimit,
+  { isAwaited }: FencingRules,
   input: ScheduleInput,
 ): BlockReason | null {
   const promotes = action.kind === "promote";
   if (!promotes && action.kind !== "start" && action.kind !== "migrate_from") return null;
-  const most = promotes ? limit.promoted : limit.active;
-  if (most === Infinity) return null;
-  const holders = new Map<NodeName, BlockReason>();
+  const maxNodes = promotes ? limit.promoted : limit.active;
+  if (maxNodes === Infinity) return null;
+  const activeNodes = new Map<NodeName, BlockReason>();
   for (const node of input.nodes) {
     if (promotes && node.name === action.node) continue;
     const why = node.standing === "unclean"
-      ? isAwaited(action.resource, node) ? uncleanOn(node) : null
-      : holding(action.resource, statusOn(node, { id: action.resource }), promotes, node, input);
-    if (why !== null) holders.set(node.name, why);
+      ? isAwaited(action.resource, node) ? uncleanNodeBlock(node) : null
+      : activeOnNodeReason(
+        action.resource,
+        resourceStatusOn(node, { id: action.resource }),
+        promotes,
+        node,
+        input,
+      );
+    if (why !== null) activeNodes.set(node.name, why);
   }
-  if (holders.size < most) return null;
+  if (activeNodes.size < maxNodes) return null;
   const ends = promotes ? ["demote", "stop"] : ["stop", "migrate_to"];
-  for (const id of allBefore(action, byId)) {
+  for (const id of prerequisitesOf(action, byId)) {
     const one = byId.get(id);
-    if (one?.resource === action.resource && ends.includes(one.kind)) holders.delete(one.node);
+    if (one?.resource === action.resource && ends.includes(one.kind)) activeNodes.delete(one.node);
   }
-  return holders.size < most ? null : holders.values().next().value ?? null;
+  return activeNodes.size < maxNodes ? null : activeNodes.values().next().value ?? null;
 }
 
 /**
  * The reason why the resource may be active on the node, or promoted if `promotes` is set. Null if
  * it is not.
  */
-function holding(
+function activeOnNodeReason(
   id: ResourceId,
   { state, promoted, changing }: ResourceStatus,
   promotes: boolean,
@@ -287,11 +302,11 @@ function holding(
   input: ScheduleInput,
 ): BlockReason | null {
   if (state === "unknown") {
-    return mayRunOn(id, name, input) ? unknownOn(id, name) : null;
+    return mayRunOn(id, name, input) ? unknownStateBlock(id, name) : null;
   }
   if (promotes && !promoted) return null;
   if (state === "off" && !changing) return null;
-  if (changing) return operationOn(id, name);
+  if (changing) return pendingOperationBlock(id, name);
   const passing = state !== "stopFailed";
   return { reason: { kind: "active", resource: id, node: name }, passing };
 }
@@ -300,21 +315,24 @@ function holding(
  * Blocks a start if the node has reached clone-node-max and the plan stops no instance there first.
  * Pacemaker does not count a failed instance that is blocked (`on_fail = "block"`).
  */
-function oneTooMany(
-  action: Action,
-  byId: ReadonlyMap<ActionId, Action>,
+function cloneNodeMaxBlock(
+  action: PlannedAction,
+  byId: ReadonlyMap<ActionId, PlannedAction>,
   unit: Unit | undefined,
   { nodes }: ScheduleInput,
 ): BlockReason | null {
   const { kind, resource, node: name } = action;
   const node = nodes.find((one) => one.name === name);
   // Only unique clones can have several instances on one node.
-  if (kind !== "start" || !unit?.clone || node === undefined || baseOf(resource) === resource) {
+  if (
+    kind !== "start" || !unit?.clone || node === undefined || baseResourceId(resource) === resource
+  ) {
     return null;
   }
-  const before = allBefore(action, byId);
+  const before = prerequisitesOf(action, byId);
   const there = (Object.keys(node.resources ?? {}) as ResourceId[]).filter((id) =>
-    id !== resource && baseOf(id) === baseOf(resource) && isActive(statusOn(node, { id })) &&
+    id !== resource && baseResourceId(id) === baseResourceId(resource) &&
+    isActiveStatus(resourceStatusOn(node, { id })) &&
     !before.has(actionId("stop", id, name))
   );
   const [first] = there;
@@ -324,9 +342,9 @@ function oneTooMany(
 }
 
 /** Blocks a stop if a later member of the group runs on the node and the plan does not stop it. */
-function stillNeeded(
-  { kind, resource, node }: Action,
-  byId: ReadonlyMap<ActionId, Action>,
+function laterMemberBlock(
+  { kind, resource, node }: PlannedAction,
+  byId: ReadonlyMap<ActionId, PlannedAction>,
   unit: Unit | undefined,
   { nodes }: ScheduleInput,
 ): BlockReason | null {
@@ -334,7 +352,7 @@ function stillNeeded(
   if (kind !== "stop" || unit === undefined || here === undefined) return null;
   const later = unit.members.slice(unit.members.findIndex(({ id }) => id === resource) + 1);
   const needing = later.find((member) => {
-    const { state } = statusOn(here, member);
+    const { state } = resourceStatusOn(here, member);
     return (state === "on" || state === "failed") && !byId.has(actionId("stop", member.id, node));
   });
   if (needing === undefined) return null;

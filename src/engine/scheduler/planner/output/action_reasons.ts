@@ -4,7 +4,7 @@
 import {
   type ActionReason,
   bansAgainst,
-  lackingIn,
+  disabledDependencyFinder,
   type NodeName,
   type Reason,
   type ResourceId,
@@ -13,10 +13,10 @@ import {
   type UnitName,
 } from "../../../../model/mod.ts";
 import type { GraphAction } from "../../state/action.ts";
-import { type Primitive, type Resource, topOf } from "../../state/resource.ts";
+import { type Primitive, type Resource, topLevelOf } from "../../state/resource.ts";
 import type { Placement } from "../../transition_plan.ts";
-import { nodeReachingLess } from "../input/added_locations.ts";
-import { definitionOf } from "../input/reported_facts.ts";
+import { worsePingNodeThan } from "../input/added_locations.ts";
+import { definitionChangeOf } from "../input/reported_facts.ts";
 import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
 
 export class ActionReasons {
@@ -29,7 +29,7 @@ export class ActionReasons {
     placements: readonly Placement[],
   ) {
     this.#placements = new Map(placements.map((one) => [one.unit, one]));
-    this.#lacking = lackingIn(input.config, input.units, input.wishes);
+    this.#lacking = disabledDependencyFinder(input.config, input.units, input.wishes);
     this.#unitOf = unitsByMember(input);
   }
 
@@ -42,7 +42,7 @@ export class ActionReasons {
       case "start":
         return this.#whyStart(resource, node, action);
       case "promote":
-        return { kind: "bestToPromote", of: topOf(resource).id };
+        return { kind: "bestToPromote", of: topLevelOf(resource).id };
       case "demote":
         return this.#whyDemote(resource, node, action);
       case "notify":
@@ -50,7 +50,7 @@ export class ActionReasons {
           kind: "notice",
           when: action.meta.get("notify_type") ?? "",
           operation: action.meta.get("notify_operation") ?? "",
-          of: topOf(resource).id,
+          of: topLevelOf(resource).id,
         };
       case "reload-agent":
         return { kind: "reload", resource: resource.baseId };
@@ -65,7 +65,7 @@ export class ActionReasons {
     if (resource.orphan) {
       return resource.parent === null
         ? { kind: "removed" }
-        : { kind: "tooMany", of: topOf(resource).id };
+        : { kind: "tooMany", of: topLevelOf(resource).id };
     }
     const kept = this.#kept(resource);
     if (kept !== null && kept !== node) return { kind: "kept", by: kept };
@@ -107,7 +107,7 @@ export class ActionReasons {
       return { kind: "failed", resource: id, node: name, meaning };
     }
     if (report.state === "stopped") return { kind: "notRunning", resource: id, node: name };
-    const definition = definitionOf(id as ResourceId, report, this.input.definitions);
+    const definition = definitionChangeOf(id as ResourceId, report, this.input.definitions);
     return definition === "same" ? null : { kind: "redefined", resource: id };
   }
 
@@ -128,7 +128,7 @@ export class ActionReasons {
     if (fault?.kind === "failed") return fault;
     if (resource.nextRole === "stopped") return this.#whyStop(resource, node, action);
     return this.#ban(resource, node, true) ?? this.#objection(resource, node) ??
-      this.#checkFailure(resource, node) ?? { kind: "otherPromoted", of: topOf(resource).id };
+      this.#checkFailure(resource, node) ?? { kind: "otherPromoted", of: topLevelOf(resource).id };
   }
 
   /**
@@ -150,7 +150,7 @@ export class ActionReasons {
     if (stopped !== undefined) {
       return { kind: "operator", does: "has stopped", what: stopped.id };
     }
-    const lack = this.#lacking(topOf(resource).baseId as UnitName);
+    const lack = this.#lacking(topLevelOf(resource).baseId as UnitName);
     return lack === null ? null : { kind: "needs", what: lack };
   }
 
@@ -188,7 +188,7 @@ export class ActionReasons {
   }
 
   #moreReach(target: string | null): Reason | null {
-    const than = target === null ? null : nodeReachingLess(target, this.input.nodes);
+    const than = target === null ? null : worsePingNodeThan(target, this.input.nodes);
     return target === null || than === null ? null : { kind: "moreReach", node: target, than };
   }
 }

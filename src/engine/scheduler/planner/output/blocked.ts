@@ -1,26 +1,26 @@
 /** Finds the units that the plan cannot bring to their wanted state, with one reason for each. */
-import { baseOf } from "../../../executor/mod.ts";
-import { assert, own } from "../../../../base/mod.ts";
+import { baseResourceId } from "../../../executor/mod.ts";
+import { assert, getOwn } from "../../../../base/mod.ts";
 import {
+  disabledDependencyFinder,
   isPending,
-  lackingIn,
   type NoQuorumPolicy,
   type Reason,
   type ResourceId,
-  stripNumber,
+  stripInstanceSuffix,
   type Unit,
   type UnitName,
 } from "../../../../model/mod.ts";
-import type { BlockReason, Obstacle, ResourceFact, SchedulerInput } from "../../input.ts";
+import type { ActionObstacle, BlockReason, ResourceFact, SchedulerInput } from "../../input.ts";
 import type { GraphAction } from "../../state/action.ts";
-import { cloneOf, type Primitive, rank } from "../../state/resource.ts";
+import { cloneOf, type Primitive, roleRank } from "../../state/resource.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
-import type { Action, Blocked, Placement } from "../../transition_plan.ts";
-import { uncleanOn } from "../rules/fencing.ts";
-import { unknownOn } from "../rules/obstacles.ts";
-import { membersIn } from "./placements.ts";
-import { reportedAs } from "./read_plan.ts";
-import { isActive, statusOn } from "../input/resource_status.ts";
+import type { BlockedUnit, Placement, PlannedAction } from "../../transition_plan.ts";
+import { uncleanNodeBlock } from "../rules/fencing.ts";
+import { unknownStateBlock } from "../rules/obstacles.ts";
+import { unitPrimitivesIn } from "./placements.ts";
+import { reportedIdOf } from "./read_plan.ts";
+import { isActiveStatus, resourceStatusOn } from "../input/resource_status.ts";
 import { withNextAttempt } from "../rules/retries.ts";
 import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
 
@@ -30,9 +30,9 @@ export function blockedUnits(
   live: SchedulerInput,
   input: ScheduleInput,
   placements: readonly Placement[],
-  actions: readonly Action[],
-): readonly Blocked[] {
-  const lacking = lackingIn(input.config, input.units, input.wishes);
+  actions: readonly PlannedAction[],
+): readonly BlockedUnit[] {
+  const lacking = disabledDependencyFinder(input.config, input.units, input.wishes);
   const obstacles = live.obstacles ?? [];
   const isChanging = actions.length > 0 || obstacles.some(({ passing }) => passing);
   const waiting = actions.filter(({ waits }) => waits);
@@ -41,7 +41,7 @@ export function blockedUnits(
   const primitives = [...working.byId.values()].filter((one) => one.kind === "primitive");
   const instancesOf = Map.groupBy(primitives, ({ baseId }) => unitOf.get(baseId));
   const obstaclesOf = Map.groupBy(obstacles, ({ resource }) => unitOf.get(resource));
-  return input.units.flatMap((unit, index): readonly Blocked[] => {
+  return input.units.flatMap((unit, index): readonly BlockedUnit[] => {
     const placement = placements[index];
     assert(placement !== undefined, "a unit has no placement");
     const instances = instancesOf.get(unit) ?? [];
@@ -52,7 +52,7 @@ export function blockedUnits(
       ...notProbed(unit, placement, input),
       ...leftFailed(unit, live, input),
       ...afterOperation(waitingOf.get(unit) ?? []),
-      ...withoutPlace(working, unit, placement, input, lacking, isChanging),
+      ...noEligibleNode(working, unit, placement, input, lacking, isChanging),
     ];
     const lasting = all.find(({ passing }) => !passing) ?? all[0];
     // Report an unrunnable action only if there is no other reason and an administrator did not
@@ -84,7 +84,7 @@ const duplicatesOutOfReach = (
   unit.name in kept
     ? nodes.flatMap((node) => {
       if (!isPending(node) || node.name === kept[unit.name]) return [];
-      const active = unit.members.find((member) => isActive(statusOn(node, member)));
+      const active = unit.members.find((member) => isActiveStatus(resourceStatusOn(node, member)));
       return active === undefined ? [] : [outOfReach(active.id, node.name)];
     })
     : [];
@@ -94,13 +94,13 @@ const duplicatesOutOfReach = (
  */
 function heldByObstacles(
   instances: readonly Primitive[],
-  obstacles: readonly Obstacle[],
+  obstacles: readonly ActionObstacle[],
   placement: Placement,
 ): readonly BlockReason[] {
-  const stays = staysInDoubt(placement);
+  const stays = isPinnedByBlockedStart(placement);
   return obstacles.filter(({ resource, task, node }) =>
     stays && node === null ||
-    instances.some((one) => reportedAs(one) as string === resource && isHeld(one, task, node))
+    instances.some((one) => reportedIdOf(one) as string === resource && isHeld(one, task, node))
   ).map(({ reason, passing }) => ({ reason, passing }));
 }
 
@@ -111,13 +111,13 @@ const isHeld = (resource: Primitive, task: string, node: string | null): boolean
   );
 
 /** Whether the unit would move to a better node if its start there were not blocked. */
-function staysInDoubt({ node, candidates }: Placement): boolean {
-  const holder = candidates.find((one) => one.node === node);
-  if (!holder?.parts.some(({ kind }) => kind === "stay")) return false;
-  const own = holder.parts.filter(({ kind }) => kind !== "stay")
+function isPinnedByBlockedStart({ node, candidates }: Placement): boolean {
+  const currentCandidate = candidates.find((one) => one.node === node);
+  if (!currentCandidate?.parts.some(({ kind }) => kind === "stay")) return false;
+  const own = currentCandidate.parts.filter(({ kind }) => kind !== "stay")
     .reduce((sum, { score }) => sum + score, 0);
   return candidates.some(({ node: other, room, total }) =>
-    other !== node && room === holder.room && total > own
+    other !== node && room === currentCandidate.room && total > own
   );
 }
 
@@ -132,11 +132,11 @@ const leftFailed = (
 ): readonly BlockReason[] =>
   nodes.flatMap((node) =>
     unit.members.flatMap(({ id }): readonly BlockReason[] => {
-      const { state } = statusOn(node, { id });
+      const { state } = resourceStatusOn(node, { id });
       if (state !== "stopFailed" && state !== "failed") return [];
       const asksFor = (reaction: ResourceFact["reaction"]) =>
         facts.some((fact) =>
-          baseOf(fact.resource as ResourceId) === id && fact.node === node.name &&
+          baseResourceId(fact.resource as ResourceId) === id && fact.node === node.name &&
           fact.reaction === reaction
         );
       if (state === "failed" && !asksFor("block")) return [];
@@ -145,7 +145,7 @@ const leftFailed = (
         return [{ reason: { kind, resource: id, node: node.name }, passing: false }];
       }
       const kind = state === "failed" ? "failedThere" : "notStoppedThere";
-      return [uncleanOn(node, { kind, resource: id })];
+      return [uncleanNodeBlock(node, { kind, resource: id })];
     })
   );
 
@@ -160,8 +160,10 @@ const notProbed = (
 ): readonly BlockReason[] =>
   nodes.filter(({ name }) => name === placement.node).flatMap((node) =>
     unit.members.flatMap(({ id }): readonly BlockReason[] => {
-      if (statusOn(node, { id }).state !== "unknown") return [];
-      return [node.standing === "unclean" ? uncleanOn(node) : unknownOn(id, node.name)];
+      if (resourceStatusOn(node, { id }).state !== "unknown") return [];
+      return [
+        node.standing === "unclean" ? uncleanNodeBlock(node) : unknownStateBlock(id, node.name),
+      ];
     })
   );
 
@@ -169,13 +171,13 @@ const notProbed = (
  * A temporary reason for an action that waits for a running operation. hb plans again when that
  * operation ends.
  */
-const afterOperation = ([first]: readonly Action[]): readonly BlockReason[] => {
+const afterOperation = ([first]: readonly PlannedAction[]): readonly BlockReason[] => {
   if (first === undefined) return [];
   return [{ reason: { kind: "before", action: first.id }, passing: true }];
 };
 
 /** Returns a reason if the unit, or one of its members, cannot run on any node. */
-function withoutPlace(
+function noEligibleNode(
   working: WorkingSet,
   unit: Unit,
   { candidates }: Placement,
@@ -184,15 +186,15 @@ function withoutPlace(
   isChanging: boolean,
 ): readonly BlockReason[] {
   const { quorum, config } = input;
-  const all = membersIn(working, unit);
+  const all = unitPrimitivesIn(working, unit);
   // Members after one that an administrator has stopped are meant to be stopped too.
   const end = all.findIndex(({ meta }) => meta.targetRole === "stopped");
   const members = end < 0 ? all : all.slice(0, end);
-  const homeless = members.find((member) =>
+  const unplaced = members.find((member) =>
     member.managed && (member.assignedTo === null || member.nextRole === "stopped")
   );
   const isQuorumLost = !quorum && config.noQuorum !== "ignore";
-  if (homeless === undefined) {
+  if (unplaced === undefined) {
     const isStartHeld = members.some(({ managed, actions }) =>
       managed && actions.some(({ task, runnable }) => task === "start" && !runnable)
     );
@@ -209,7 +211,7 @@ function withoutPlace(
   // The block may be temporary, because a colocation primary may still be starting or being
   // promoted.
   const passing = isChanging && objections.some(({ kind }) => kind === "constraint");
-  return [{ reason: { kind: "nowhere", what: homeless.baseId, objections }, passing }];
+  return [{ reason: { kind: "nowhere", what: unplaced.baseId, objections }, passing }];
 }
 
 const withoutQuorum = (policy: NoQuorumPolicy): BlockReason => ({
@@ -247,7 +249,7 @@ function notRunnable(
 
 /** Whether the instance already has the role or gets it in this plan. */
 const hasRole = (one: Primitive, role: "started" | "promoted", task: string): boolean =>
-  rank(one.role) >= rank(role) && cloneOf(one) !== null ||
+  roleRank(one.role) >= roleRank(role) && cloneOf(one) !== null ||
   one.actions.some((action) => action.task === task && action.inPlan);
 
 const DONE: Readonly<Record<string, string>> = {
@@ -260,8 +262,8 @@ const DONE: Readonly<Record<string, string>> = {
 
 function awaitedBy({ reason, awaits }: GraphAction): Reason {
   if (awaits?.resource) {
-    const role = own(DONE, awaits.task) ?? awaits.task;
-    return { kind: "waitsUntil", resource: stripNumber(awaits.resource.id), role };
+    const role = getOwn(DONE, awaits.task) ?? awaits.task;
+    return { kind: "waitsUntil", resource: stripInstanceSuffix(awaits.resource.id), role };
   }
   return { kind: "told", text: reason ?? "a prerequisite action cannot run" };
 }

@@ -5,17 +5,22 @@
  * A violation is a bug in an earlier stage, and the tests and the simulator assert that none occurs. In
  * production the check withholds the action and reports the resource as blocked.
  */
-import { baseOf } from "../../../executor/mod.ts";
+import { baseResourceId } from "../../../executor/mod.ts";
 import type { ClusterNodeState, NodeName, OrderAction } from "../../../../model/mod.ts";
-import { type Action, allBefore, type Blocked, type Transition } from "../../transition_plan.ts";
+import {
+  type BlockedUnit,
+  type PlannedAction,
+  prerequisitesOf,
+  type Transition,
+} from "../../transition_plan.ts";
 import { overlappingUnits } from "../rules/overlap.ts";
-import type { LiveInput } from "../input/scheduler_input.ts";
-import { followersIn } from "./read_plan.ts";
+import type { LiveSchedulerInput } from "../input/scheduler_input.ts";
+import { dependentActionsIn } from "./read_plan.ts";
 import { mayRunOn } from "../input/last_active.ts";
-import { isActive, statusOn } from "../input/resource_status.ts";
+import { isActiveStatus, resourceStatusOn } from "../input/resource_status.ts";
 import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
 
-type Rules = Pick<LiveInput, "limitOf" | "fencing">;
+type Rules = Pick<LiveSchedulerInput, "limitOf" | "fencing">;
 
 /** For each action that adds an instance or a promoted instance, the actions that remove one. */
 const UNDONE_BY: Partial<Record<OrderAction, readonly OrderAction[]>> = {
@@ -25,21 +30,25 @@ const UNDONE_BY: Partial<Record<OrderAction, readonly OrderAction[]>> = {
 };
 
 interface Violation {
-  readonly action: Action;
+  readonly action: PlannedAction;
   /** A node on which the resource may be active, or promoted, when the action begins. */
   readonly node: NodeName;
 }
 
 /** Withholds unsafe actions and their dependents. Returns `plan` itself if it is safe. */
-export function finalCheck(plan: Transition, rules: Rules, input: ScheduleInput): Transition {
+export function withholdUnsafeActions(
+  plan: Transition,
+  rules: Rules,
+  input: ScheduleInput,
+): Transition {
   const violations = violationsIn(plan.actions, rules, input);
   if (violations.length === 0) return plan;
-  const withheld = followersIn(plan.actions)(violations.map(({ action }) => action.id));
+  const withheld = dependentActionsIn(plan.actions)(violations.map(({ action }) => action.id));
   const unitOf = unitsByMember(input);
   const blocked = new Map(plan.blocked.map((one) => [one.unit, one]));
   for (const { action, node } of violations) {
-    const unit = unitOf.get(baseOf(action.resource))?.name;
-    const reason: Blocked["reason"] = { kind: "unsafePlan", action: action.id, node };
+    const unit = unitOf.get(baseResourceId(action.resource))?.name;
+    const reason: BlockedUnit["reason"] = { kind: "unsafePlan", action: action.id, node };
     if (unit !== undefined) blocked.set(unit, { unit, reason, passing: false });
   }
   const actions = plan.actions.filter(({ id }) => !withheld.has(id));
@@ -47,7 +56,7 @@ export function finalCheck(plan: Transition, rules: Rules, input: ScheduleInput)
 }
 
 function violationsIn(
-  actions: readonly Action[],
+  actions: readonly PlannedAction[],
   rules: Rules,
   input: ScheduleInput,
 ): readonly Violation[] {
@@ -72,7 +81,7 @@ function violationsIn(
       mayConflict(action, node, overlapping.has(resource), rules, input)
     ).map(({ name }) => name);
     if (planned.length + present.length < limit) return [];
-    const freed = [...allBefore(action, byId)].flatMap((id) => {
+    const freed = [...prerequisitesOf(action, byId)].flatMap((id) => {
       const one = byId.get(id);
       return one?.resource === resource && UNDONE_BY[kind]?.includes(one.kind) ? one.node : [];
     });
@@ -86,14 +95,14 @@ function violationsIn(
  * another.
  */
 function mayConflict(
-  { kind, resource }: Action,
+  { kind, resource }: PlannedAction,
   node: ClusterNodeState,
   mayOverlap: boolean,
   { fencing }: Rules,
   input: ScheduleInput,
 ): boolean {
   if (node.standing === "unclean") return fencing.isAwaited(resource, node);
-  const status = statusOn(node, { id: resource });
+  const status = resourceStatusOn(node, { id: resource });
   if (status.state === "unknown") return mayRunOn(resource, node.name, input);
-  return kind === "promote" ? status.promoted : isActive(status) && !mayOverlap;
+  return kind === "promote" ? status.promoted : isActiveStatus(status) && !mayOverlap;
 }

@@ -2,18 +2,18 @@
 import {
   addScores,
   type ClusterNodeState,
-  failsBack,
+  type ExclusionReason,
   INFINITY,
+  isFailbackAllowed,
   type NodeName,
   type ResourceConfig,
   type ResourceReport,
   type Score,
-  type StandingReason,
   type Unit,
 } from "../../../../model/mod.ts";
 import type { Primitive, Resource } from "../../state/resource.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
-import type { Candidate, Placement, PlacementPart } from "../../transition_plan.ts";
+import type { CandidateNode, Placement, PlacementPart } from "../../transition_plan.ts";
 import { cannotStart } from "../rules/other_config.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
@@ -21,8 +21,10 @@ export const placementsOf = (working: WorkingSet, input: ScheduleInput): readonl
   input.units.map((unit) => {
     const instance = firstInstance(working, unit);
     const stickiness = stickinessName(input);
-    const candidates = input.nodes.map((node) => judge(unit, instance, node, stickiness));
-    const node = input.quorum ? placeOf(instance) : placeWithoutQuorum(instance);
+    const candidates = input.nodes.map((node) =>
+      evaluateCandidate(unit, instance, node, stickiness)
+    );
+    const node = input.quorum ? assignedNodeOf(instance) : nodeWithoutQuorum(instance);
     return { unit: unit.name, node, candidates };
   });
 
@@ -30,7 +32,7 @@ export const placementsOf = (working: WorkingSet, input: ScheduleInput): readonl
  * The unit's primitives in the working set. A clone is represented by one instance, preferably a
  * promoted one.
  */
-export function membersIn(working: WorkingSet, unit: Unit): readonly Primitive[] {
+export function unitPrimitivesIn(working: WorkingSet, unit: Unit): readonly Primitive[] {
   const instance = firstInstance(working, unit);
   if (instance === undefined || instance.kind === "clone") return [];
   return instance.kind === "group" ? instance.children : [instance];
@@ -40,36 +42,36 @@ function firstInstance(working: WorkingSet, unit: Unit): Resource | undefined {
   const top = working.byId.get(unit.name);
   if (top?.kind !== "clone") return top;
   const promoted = top.children.find((one) => one.nextRole === "promoted");
-  return promoted ?? top.children.find((one) => placeOf(one) !== null) ?? top.children[0];
+  return promoted ?? top.children.find((one) => assignedNodeOf(one) !== null) ?? top.children[0];
 }
 
 const firstMember = (instance: Resource | undefined): Resource | undefined =>
   instance?.kind === "group" ? instance.children[0] : instance;
 
-const placeOf = (instance: Resource | undefined): NodeName | null =>
+const assignedNodeOf = (instance: Resource | undefined): NodeName | null =>
   (firstMember(instance)?.assignedTo?.name ?? null) as NodeName | null;
 
 /** Without quorum, a unit has a node only if it already runs there and may keep running. */
-function placeWithoutQuorum(instance: Resource | undefined): NodeName | null {
+function nodeWithoutQuorum(instance: Resource | undefined): NodeName | null {
   const isHeld = firstMember(instance)?.actions.some(({ task, runnable }) =>
     task === "start" && !runnable
   );
-  return isHeld ? null : placeOf(instance);
+  return isHeld ? null : assignedNodeOf(instance);
 }
 
 function stickinessName(input: ScheduleInput): string {
-  if (failsBack(input)) return "stickiness";
+  if (isFailbackAllowed(input)) return "stickiness";
   return input.config.autoFailback ? "stays (failback_delay)" : "stays (auto_failback = false)";
 }
 
-function judge(
+function evaluateCandidate(
   unit: Unit,
   instance: Resource | undefined,
   node: ClusterNodeState,
   stickiness: string,
-): Candidate {
+): CandidateNode {
   const members = instance?.kind === "group" ? instance.children : instance ? [instance] : [];
-  let against: Candidate["against"] = null;
+  let against: CandidateNode["against"] = null;
   let room = 0;
   for (const member of unit.members) {
     const resource = members.find(({ baseId }) => baseId === member.id);
@@ -111,7 +113,7 @@ function objectionTo(
   member: ResourceConfig,
   resource: Resource | undefined,
   node: ClusterNodeState,
-): StandingReason | null {
+): ExclusionReason | null {
   const { name, standing } = node;
   if (standing !== "online") return { kind: "standing", node: name, standing };
   if (cannotStart(node, member.id)) return { kind: "otherConfig", node: name };
@@ -130,7 +132,7 @@ function failuresAgainst(
   { id: resource, migrationThreshold: threshold }: ResourceConfig,
   { failcount: count, lastFailure }: ResourceReport,
   node: NodeName,
-): StandingReason | null {
+): ExclusionReason | null {
   if (count === 0 || count < threshold) return null;
   if (count < INFINITY) return { kind: "failures", resource, node, count, threshold };
   const last = lastFailure && { action: lastFailure.action, meaning: lastFailure.meaning };

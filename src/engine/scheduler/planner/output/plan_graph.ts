@@ -6,26 +6,31 @@ import { assert } from "../../../../base/mod.ts";
 import { reasonText } from "../../../../model/mod.ts";
 import { GraphAction } from "../../state/action.ts";
 import { ORDER } from "../../state/ordering.ts";
-import { type Primitive, primitivesOf, topOf } from "../../state/resource.ts";
+import { type Primitive, primitivesOf, topLevelOf } from "../../state/resource.ts";
 import type { SchedulerNode } from "../../state/node.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
 import {
-  type Action,
   type ActionId,
-  allBefore,
-  type FenceNeed,
+  type PlannedAction,
+  type PlannedFencing,
+  prerequisitesOf,
   type Transition,
 } from "../../transition_plan.ts";
-import { idOf, isForNode, type NodeAction, reportedAs } from "./read_plan.ts";
-import { statusOn } from "../input/resource_status.ts";
+import {
+  actionIdOf,
+  type ExecutableAction,
+  isExecutableAction,
+  reportedIdOf,
+} from "./read_plan.ts";
+import { resourceStatusOn } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
 /** Changes the graph so that it has exactly the plan's resource actions and dependencies. */
 export function conformToPlan(graph: WorkingSet, plan: Transition, input: ScheduleInput): void {
   const planned = new Map(plan.actions.map((action) => [action.id, action]));
   const shown = new Map<ActionId, GraphAction>();
-  for (const action of graph.actions.filter(isForNode).filter(({ inPlan }) => inPlan)) {
-    const id = idOf(action);
+  for (const action of graph.actions.filter(isExecutableAction).filter(({ inPlan }) => inPlan)) {
+    const id = actionIdOf(action);
     if (planned.has(id) && !shown.has(id)) shown.set(id, action);
     else remove(action, plan, input);
   }
@@ -48,7 +53,7 @@ export function conformToPlan(graph: WorkingSet, plan: Transition, input: Schedu
  */
 export function prependFencing(
   graph: WorkingSet,
-  fences: readonly FenceNeed[],
+  fences: readonly PlannedFencing[],
   current: WorkingSet,
 ): void {
   const roots = graph.actions.filter(({ inPlan, before }) =>
@@ -111,13 +116,13 @@ function link(first: GraphAction, { before }: GraphAction): void {
   before.push({ action: first, given: type, type, state: "inPlan", seenFirst: -1, seenThen: -1 });
 }
 
-function remove(action: NodeAction, { blocked }: Transition, { nodes }: ScheduleInput): void {
+function remove(action: ExecutableAction, { blocked }: Transition, { nodes }: ScheduleInput): void {
   const { resource, task } = action;
   const node = nodes.find(({ name }) => name as string === action.node.name);
   // A resource with `overlap` may already run on its new node.
   const isDone = task === "start" && node !== undefined &&
     !resource.runningOn.includes(action.node) &&
-    statusOn(node, { id: reportedAs(resource) }).state === "on";
+    resourceStatusOn(node, { id: reportedIdOf(resource) }).state === "on";
   const removed = new Set<GraphAction>([action]);
   for (const one of removed) {
     one.inPlan = false;
@@ -130,17 +135,17 @@ function remove(action: NodeAction, { blocked }: Transition, { nodes }: Schedule
     }
   }
   if (isDone) return;
-  const why = blocked.find(({ unit }) => unit as string === topOf(resource).id);
+  const why = blocked.find(({ unit }) => unit as string === topLevelOf(resource).id);
   action.runnable = false;
   if (why !== undefined) action.reason = reasonText(why.reason);
 }
 
 function add(
   graph: WorkingSet,
-  { kind, resource: id, node: name, meta, because }: Action,
+  { kind, resource: id, node: name, meta, because }: PlannedAction,
 ): GraphAction {
   const node = graph.nodeByName.get(name);
-  const instances = graph.resources.flatMap(primitivesOf).filter((one) => reportedAs(one) === id);
+  const instances = graph.resources.flatMap(primitivesOf).filter((one) => reportedIdOf(one) === id);
   const isThere = (one: Primitive): boolean =>
     one.assignedTo === node || one.runningOn.some((on) => on === node);
   const resource = instances.find(isThere) ?? instances[0];
@@ -158,15 +163,15 @@ function add(
  * lacks.
  */
 function reorder(
-  action: Action,
-  planned: ReadonlyMap<ActionId, Action>,
+  action: PlannedAction,
+  planned: ReadonlyMap<ActionId, PlannedAction>,
   shown: ReadonlyMap<ActionId, GraphAction>,
 ): void {
   const then = shown.get(action.id) as GraphAction;
-  const allowed = allBefore(action, planned);
+  const allowed = prerequisitesOf(action, planned);
   const missing = new Set(action.after);
   for (const edge of then.before.filter(({ state }) => state === "inPlan")) {
-    const earlier = upToOrders(edge.action).filter(isForNode).map(idOf);
+    const earlier = backToExecutableActions(edge.action).filter(isExecutableAction).map(actionIdOf);
     if (earlier.some((id) => !allowed.has(id))) edge.state = "none";
     else earlier.forEach((id) => missing.delete(id));
   }
@@ -174,10 +179,10 @@ function reorder(
 }
 
 /** The action and its predecessors, as far back as the nearest actions that nodes execute. */
-function upToOrders(action: GraphAction): readonly GraphAction[] {
+function backToExecutableActions(action: GraphAction): readonly GraphAction[] {
   const found = new Set([action]);
   for (const one of found) {
-    if (isForNode(one)) continue;
+    if (isExecutableAction(one)) continue;
     for (const edge of one.before) if (edge.state === "inPlan") found.add(edge.action);
   }
   return [...found];

@@ -10,7 +10,7 @@ import type { SchedulerNode } from "../../state/node.ts";
 import { ORDER } from "../../state/ordering.ts";
 import { type Primitive, primitivesOf } from "../../state/resource.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
-import { type Action, type ActionId, actionId } from "../../transition_plan.ts";
+import { type ActionId, actionId, type PlannedAction } from "../../transition_plan.ts";
 
 /** Maps the scheduler's tasks to the actions that can be dispatched to nodes. */
 const KINDS: ReadonlyMap<string, OrderAction> = new Map([
@@ -28,38 +28,42 @@ const KINDS: ReadonlyMap<string, OrderAction> = new Map([
  * Whether an action must wait for a running or dispatched operation of the resource on the node.
  * `wanted` is the action's task, or null if the action belongs to another resource.
  */
-export type IsBusy = (resource: ResourceId, node: NodeName, wanted: string | null) => boolean;
+export type BusyPredicate = (
+  resource: ResourceId,
+  node: NodeName,
+  wanted: string | null,
+) => boolean;
 
-export interface ReadPlan {
+export interface ExtractedPlan {
   /** The actions in topological order. */
-  readonly actions: readonly Action[];
+  readonly actions: readonly PlannedAction[];
   /** The actions that wait for fencing. They and their dependents are not in `actions`. */
-  readonly postponed: readonly Postponed[];
+  readonly postponed: readonly PostponedAction[];
   /** Stops and demotions in `actions` that must not run, because a dependent cannot be stopped. */
   readonly stalled: ReadonlyMap<ActionId, Reason>;
 }
 
-export interface Postponed {
-  readonly action: Action;
+export interface PostponedAction {
+  readonly action: PlannedAction;
   /** The node that must be fenced first. */
   readonly fenced: NodeName;
 }
 
-export function readPlan(
+export function extractPlan(
   working: WorkingSet,
-  isBusy: IsBusy,
+  isBusy: BusyPredicate,
   reasonOf: (action: GraphAction) => Reason,
-): ReadPlan {
+): ExtractedPlan {
   const ids = new Map(
-    working.actions.filter(isForNode).filter(({ inPlan }) => inPlan)
-      .map((action) => [action, idOf(action)]),
+    working.actions.filter(isExecutableAction).filter(({ inPlan }) => inPlan)
+      .map((action) => [action, actionIdOf(action)]),
   );
-  const postponed: Postponed[] = [];
+  const postponed: PostponedAction[] = [];
   const stalled = new Map<ActionId, Reason>();
-  const all = [...ids].map(([action, id]): Action => {
-    const before = new Before(ids, isBusy);
+  const all = [...ids].map(([action, id]): PlannedAction => {
+    const before = new PrerequisiteCollector(ids, isBusy);
     before.collect(action);
-    const [resource, node] = [reportedAs(action.resource), action.node.name as NodeName];
+    const [resource, node] = [reportedIdOf(action.resource), action.node.name as NodeName];
     const order = {
       id,
       kind: KINDS.get(action.task) as OrderAction,
@@ -74,38 +78,38 @@ export function readPlan(
     const [dependent] = before.unstoppable;
     const [host] = dependent?.runningOn ?? [];
     if (dependent && host && (order.kind === "stop" || order.kind === "demote")) {
-      const by = reportedAs(dependent);
+      const by = reportedIdOf(dependent);
       stalled.set(id, { kind: "needed", resource, by, node: host.name as NodeName });
     }
     return order;
   });
-  const left = followersIn(all)(postponed.map(({ action }) => action.id));
-  return { actions: inOrder(all.filter(({ id }) => !left.has(id))), postponed, stalled };
+  const left = dependentActionsIn(all)(postponed.map(({ action }) => action.id));
+  return { actions: inTopologicalOrder(all.filter(({ id }) => !left.has(id))), postponed, stalled };
 }
 
 /** A graph action that a node executes, as opposed to a pseudo action or fencing. */
-export interface NodeAction extends GraphAction {
+export interface ExecutableAction extends GraphAction {
   readonly resource: Primitive;
   readonly node: SchedulerNode;
 }
 
-export const isForNode = (action: GraphAction): action is NodeAction =>
+export const isExecutableAction = (action: GraphAction): action is ExecutableAction =>
   KINDS.has(action.task) && !action.pseudo && action.node !== null &&
   action.resource?.kind === "primitive";
 
-export function idOf({ task, meta, resource, node }: NodeAction): ActionId {
+export function actionIdOf({ task, meta, resource, node }: ExecutableAction): ActionId {
   const operation = task === "notify"
     ? `notify ${meta.get("notify_type")}-${meta.get("notify_operation")}`
     : KINDS.get(task);
-  return actionId(operation as OrderAction, reportedAs(resource), node.name as NodeName);
+  return actionId(operation as OrderAction, reportedIdOf(resource), node.name as NodeName);
 }
 
 /**
  * Returns a function that extends a set of actions with all actions that transitively wait for
  * them.
  */
-export function followersIn(
-  actions: readonly Action[],
+export function dependentActionsIn(
+  actions: readonly PlannedAction[],
 ): (first: readonly ActionId[]) => ReadonlySet<ActionId> {
   let next: ReadonlyMap<ActionId, readonly ActionId[]> | null = null;
   return (first) => {
@@ -117,7 +121,7 @@ export function followersIn(
   };
 }
 
-function nextIn(actions: readonly Action[]): ReadonlyMap<ActionId, readonly ActionId[]> {
+function nextIn(actions: readonly PlannedAction[]): ReadonlyMap<ActionId, readonly ActionId[]> {
   const next = new Map<ActionId, ActionId[]>(actions.map(({ id }) => [id, []]));
   for (const { id, after } of actions) for (const before of after) next.get(before)?.push(id);
   return next;
@@ -126,13 +130,13 @@ function nextIn(actions: readonly Action[]): ReadonlyMap<ActionId, readonly Acti
 /**
  * Sorts the actions topologically, and removes transitively redundant entries from each `after`.
  */
-export function inOrder(actions: readonly Action[]): readonly Action[] {
+export function inTopologicalOrder(actions: readonly PlannedAction[]): readonly PlannedAction[] {
   const byId = new Map(actions.map((action) => [action.id, action]));
-  const placed = new Map<ActionId, Action>();
-  const earlier = new Map<ActionId, Earlier>();
-  const shared = new Map<string, Earlier>();
+  const placed = new Map<ActionId, PlannedAction>();
+  const earlier = new Map<ActionId, Prerequisites>();
+  const shared = new Map<string, Prerequisites>();
   const begun = new Set<ActionId>();
-  const earlierOf = ({ after }: Action): Earlier => {
+  const earlierOf = ({ after }: PlannedAction): Prerequisites => {
     const all = new Set<ActionId>();
     // Many prerequisites share one `Prerequisites` object, so read each object once.
     for (const one of new Set(after.map((id) => earlier.get(id)))) {
@@ -142,7 +146,7 @@ export function inOrder(actions: readonly Action[]): readonly Action[] {
     for (const id of after) all.add(id);
     return { all, direct };
   };
-  const place = (action: Action): void => {
+  const place = (action: PlannedAction): void => {
     // Actions in a dependency cycle never begin, so the cycle may be broken anywhere.
     if (begun.has(action.id)) return;
     begun.add(action.id);
@@ -164,7 +168,7 @@ export function inOrder(actions: readonly Action[]): readonly Action[] {
  * The transitive and direct prerequisites of an action. Actions with the same `after` share one
  * object.
  */
-interface Earlier {
+interface Prerequisites {
   readonly all: ReadonlySet<ActionId>;
   readonly direct: readonly ActionId[];
 }
@@ -173,11 +177,11 @@ interface Earlier {
  * The id that nodes use for a resource: `db` for an anonymous clone instance, and `db:1` for a
  * unique one.
  */
-export const reportedAs = (resource: Primitive): ResourceId =>
+export const reportedIdOf = (resource: Primitive): ResourceId =>
   (resource.unique ? resource.id : resource.baseId) as ResourceId;
 
 /** Collects the real operations that precede an action, searching through pseudo actions. */
-class Before {
+class PrerequisiteCollector {
   readonly ids = new Set<ActionId>();
   /** True if a running operation must end first. */
   waits = false;
@@ -189,8 +193,8 @@ class Before {
   readonly #seen = new Map<GraphAction, boolean>();
 
   constructor(
-    private readonly planned: ReadonlyMap<NodeAction, ActionId>,
-    private readonly isBusy: IsBusy,
+    private readonly planned: ReadonlyMap<ExecutableAction, ActionId>,
+    private readonly isBusy: BusyPredicate,
   ) {}
 
   /**
@@ -204,11 +208,11 @@ class Before {
       const seen = this.#seen.get(first);
       if (seen === true || seen === follows) continue;
       this.#seen.set(first, follows);
-      if (follows && isFencing(first)) this.fenced = first.node?.name as NodeName;
+      if (follows && isPlannedFencing(first)) this.fenced = first.node?.name as NodeName;
       if (follows) this.unstoppable.push(...blockersOf(first));
-      if (!isForNode(first)) this.collect(first, follows && first.inPlan);
+      if (!isExecutableAction(first)) this.collect(first, follows && first.inPlan);
       else if (!first.inPlan) {
-        this.waits ||= this.isBusy(reportedAs(first.resource), first.node.name as NodeName, null);
+        this.waits ||= this.isBusy(reportedIdOf(first.resource), first.node.name as NodeName, null);
       } else if (follows) {
         const id = this.planned.get(first);
         assert(id !== undefined, "an action of the plan is not in its list");
@@ -228,5 +232,5 @@ const blockersOf = ({ task, runnable, resource }: GraphAction): readonly Primiti
     : [];
 
 /** Whether this is a fencing action (not unfencing) in the plan. */
-export const isFencing = ({ task, inPlan, meta }: GraphAction): boolean =>
+export const isPlannedFencing = ({ task, inPlan, meta }: GraphAction): boolean =>
   task === "stonith" && inPlan && meta.get("stonith_action") !== "on";

@@ -7,13 +7,17 @@
  */
 import { type ClusterNodeState, isMember, STOPPED_REPORT } from "../../../../model/mod.ts";
 import type { SchedulerInput } from "../../input.ts";
-import { drain, runScheduler } from "../../run.ts";
+import { runScheduler, runToCompletion } from "../../run.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
-import type { FenceNeed } from "../../transition_plan.ts";
+import type { PlannedFencing } from "../../transition_plan.ts";
 import { unpack } from "../../unpack/mod.ts";
-import { carriedOut } from "./state_after_plan.ts";
-import { instancesIn } from "../input/configured_input.ts";
-import { type LiveInput, liveInput, withMonitors } from "../input/scheduler_input.ts";
+import { stateAfterActions } from "./state_after_plan.ts";
+import { configuredInstancesOf } from "../input/configured_input.ts";
+import {
+  type LiveSchedulerInput,
+  liveSchedulerInput,
+  withMonitors,
+} from "../input/scheduler_input.ts";
 import { withPassedChecks } from "../rules/pending_checks.ts";
 import { conformToPlan, prependFencing } from "../output/plan_graph.ts";
 import { checkedPlan } from "../schedule.ts";
@@ -31,37 +35,37 @@ export interface Forecast {
 
 export function forecast(input: ScheduleInput): Forecast {
   let state = afterProbes(input);
-  let plan = drain(checkedPlan(state));
-  const fenced = new Map<string, FenceNeed>();
+  let plan = runToCompletion(checkedPlan(state));
+  const fenced = new Map<string, PlannedFencing>();
   while (plan.fences.some(({ node }) => !fenced.has(node))) {
     for (const fence of plan.fences.toSorted((a, b) => Number(a.waits) - Number(b.waits))) {
       fenced.set(fence.node, fence);
     }
     const nodes = state.nodes.map((node) => fenced.has(node.name) ? poweredOff(node) : node);
     state = { ...state, nodes };
-    plan = drain(checkedPlan(state));
+    plan = runToCompletion(checkedPlan(state));
   }
   const checked = withPassedChecks(plan.actions, state);
   if (checked !== null) {
     state = checked;
-    plan = drain(checkedPlan(state));
+    plan = runToCompletion(checkedPlan(state));
   }
   const graph = runScheduler(withMonitors(withProbes(plan.schedulerInput, input), input), true);
   conformToPlan(graph, plan, state);
-  const described = describedState(input);
+  const described = currentSchedulerInput(input);
   // Clone instances are numbered in the order of the facts. Survivors must get the same numbers as in the plan.
   const facts = described.facts.toSorted((a, b) =>
     Number(fenced.has(a.node)) - Number(fenced.has(b.node))
   );
   const current = { ...described, facts };
   if (fenced.size > 0) prependFencing(graph, [...fenced.values()], unpack(current));
-  return { current, graph, outcome: carriedOut(plan.actions, state) };
+  return { current, graph, outcome: stateAfterActions(plan.actions, state) };
 }
 
 /** The current state as scheduler input, including duplicate instances. */
-export const describedState = (input: ScheduleInput): SchedulerInput =>
+export const currentSchedulerInput = (input: ScheduleInput): SchedulerInput =>
   withMonitors(
-    { ...liveInput(withTranslatedReports({ ...input, kept: {} })), obstacles: [] },
+    { ...liveSchedulerInput(withTranslatedReports({ ...input, kept: {} })), obstacles: [] },
     input,
   );
 
@@ -70,7 +74,7 @@ export const describedState = (input: ScheduleInput): SchedulerInput =>
  * one; a reported "unknown" stays unknown.
  */
 function afterProbes(input: ScheduleInput): ScheduleInput {
-  const ids = instancesIn(input.config).map(({ resource }) => resource.id);
+  const ids = configuredInstancesOf(input.config).map(({ resource }) => resource.id);
   const isUnprobed = (node: ClusterNodeState): boolean =>
     isMember(node) && node.standing !== "witness" && node.resources !== null &&
     ids.some((id) => node.resources?.[id] === undefined && !lacksDefinition(node, id));
@@ -83,7 +87,7 @@ function afterProbes(input: ScheduleInput): ScheduleInput {
 }
 
 /** Marks the facts that `afterProbes` has supplied. */
-function withProbes(live: LiveInput, { nodes }: ScheduleInput): LiveInput {
+function withProbes(live: LiveSchedulerInput, { nodes }: ScheduleInput): LiveSchedulerInput {
   const reports = new Map(nodes.map(({ name, resources }) => [name as string, resources ?? {}]));
   const facts = live.facts.map((fact) => ({
     ...fact,

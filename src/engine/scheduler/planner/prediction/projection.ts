@@ -1,10 +1,10 @@
 /** The DC's plan and its expected outcome, which the assessment of failover readiness uses. */
 import type { ClusterState } from "../../../../model/mod.ts";
 import type { Transition } from "../../transition_plan.ts";
-import { carriedOut } from "./state_after_plan.ts";
+import { stateAfterActions } from "./state_after_plan.ts";
 import { withPassedChecks } from "../rules/pending_checks.ts";
 import { scheduleInStages } from "../schedule.ts";
-import { firstInput } from "../input/schedule_input.ts";
+import { initialScheduleInput } from "../input/schedule_input.ts";
 
 export interface Projection {
   readonly transition: Transition;
@@ -13,10 +13,10 @@ export interface Projection {
 }
 
 /** Yields between the stages of planning, so that the caller can send heartbeats. */
-export function* projectInStages(picture: ClusterState): Generator<void, Projection> {
-  const first = firstInput(picture);
+export function* projectInStages(clusterState: ClusterState): Generator<void, Projection> {
+  const first = initialScheduleInput(clusterState);
   const planned = yield* scheduleInStages(first);
   const checked = withPassedChecks(planned.actions, first);
   const transition = checked === null ? planned : yield* scheduleInStages(checked);
-  return { transition, outcome: carriedOut(transition.actions, checked ?? first) };
+  return { transition, outcome: stateAfterActions(transition.actions, checked ?? first) };
 }

@@ -1,22 +1,24 @@
 /** Applies hypothetical events to a running cluster's state, as in `hb simulate --node-down n1`. */
 import {
   type ClusterNodeState,
-  fencesNodes,
   type HistoryEntry,
   INFINITY,
+  isFencingEnabled,
   type MonitorConfig,
   type ResourceConfig,
   type ResourceId,
   type ResourceReport,
 } from "../../../../model/mod.ts";
-import { baseOf } from "../../../executor/mod.ts";
-import type { Supposition } from "../../input.ts";
+import { baseResourceId } from "../../../executor/mod.ts";
+import type { SimulatedEvent } from "../../input.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
-export const suppose = (input: ScheduleInput, changes: readonly Supposition[]): ScheduleInput =>
-  changes.reduce(supposeOne, input);
+export const withSimulatedEvents = (
+  input: ScheduleInput,
+  changes: readonly SimulatedEvent[],
+): ScheduleInput => changes.reduce(withSimulatedEvent, input);
 
-function supposeOne(input: ScheduleInput, change: Supposition): ScheduleInput {
+function withSimulatedEvent(input: ScheduleInput, change: SimulatedEvent): ScheduleInput {
   const nodes = input.nodes.map((node) =>
     node.name === change.node ? changed(node, change, input) : node
   );
@@ -26,7 +28,7 @@ function supposeOne(input: ScheduleInput, change: Supposition): ScheduleInput {
 
 function changed(
   node: ClusterNodeState,
-  change: Supposition,
+  change: SimulatedEvent,
   input: ScheduleInput,
 ): ClusterNodeState {
   if (node.standing === "witness") return node;
@@ -43,7 +45,7 @@ function changed(
       const id = change.resource as ResourceId;
       const report = node.resources?.[id];
       if (report === undefined) return node;
-      const config = input.config.resources.find((one) => one.id === baseOf(id));
+      const config = input.config.resources.find((one) => one.id === baseResourceId(id));
       const resources = { ...node.resources, [id]: failed(report, config, input.now) };
       return { ...node, resources };
     }
@@ -53,7 +55,7 @@ function changed(
 /** The node after a sudden failure: unclean if fencing is enabled, and otherwise offline. */
 function lost(node: ClusterNodeState, { config }: ScheduleInput): ClusterNodeState {
   if (node.standing === "offline" || node.standing === "unclean") return node;
-  return fencesNodes(config.fencing)
+  return isFencingEnabled(config.fencing)
     ? { ...node, standing: "unclean", unclean: { kind: "silent" } }
     : { ...node, standing: "offline", resources: {} };
 }

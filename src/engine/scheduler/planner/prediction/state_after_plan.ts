@@ -1,5 +1,5 @@
 /** Predicts the cluster state after a plan has succeeded, as input for the following plan. */
-import { baseOf } from "../../../executor/mod.ts";
+import { baseResourceId } from "../../../executor/mod.ts";
 import type {
   AgentAction,
   ClusterNodeState,
@@ -8,21 +8,24 @@ import type {
   ResourceReport,
   UnitName,
 } from "../../../../model/mod.ts";
-import type { Action, Transition } from "../../transition_plan.ts";
-import { type Instance, instancesIn } from "../input/configured_input.ts";
-import { memoryAfter } from "../input/last_active.ts";
-import { isActive, type ResourceStatus, statusOn } from "../input/resource_status.ts";
-import type { ScheduleInput, Target } from "../input/schedule_input.ts";
+import type { PlannedAction, Transition } from "../../transition_plan.ts";
+import { type ConfiguredInstance, configuredInstancesOf } from "../input/configured_input.ts";
+import { lastActiveNodesAfter } from "../input/last_active.ts";
+import { isActiveStatus, type ResourceStatus, resourceStatusOn } from "../input/resource_status.ts";
+import type { ScheduleInput, UnitTarget } from "../input/schedule_input.ts";
 
 /** The cluster state after all pending operations and then these actions have succeeded. */
-export function carriedOut(actions: readonly Action[], input: ScheduleInput): ScheduleInput {
+export function stateAfterActions(
+  actions: readonly PlannedAction[],
+  input: ScheduleInput,
+): ScheduleInput {
   const nodes = input.nodes.map((node): ClusterNodeState => {
     if (node.resources === null) return { ...node, ordered: {} };
     const resources: Record<ResourceId, ResourceReport> = { ...node.resources };
     const carryOut = (id: ResourceId, kind: AgentAction) => {
       const report = resources[id];
       if (report === undefined) return;
-      resources[id] = reportAfter(kind, report, input.definitions[baseOf(id)]);
+      resources[id] = reportAfter(kind, report, input.definitions[baseResourceId(id)]);
     };
     for (const [id, { busy }] of Object.entries(node.resources) as [ResourceId, ResourceReport][]) {
       const underWay = node.ordered[id] ?? busy;
@@ -35,7 +38,7 @@ export function carriedOut(actions: readonly Action[], input: ScheduleInput): Sc
   });
   return {
     ...input,
-    ...memoryAfter(actions, input),
+    ...lastActiveNodesAfter(actions, input),
     nodes,
     moves: withDestinations(actions, input),
   };
@@ -46,7 +49,7 @@ export function carriedOut(actions: readonly Action[], input: ScheduleInput): Sc
  * again. The DC prevents that by storing the destination of the first plan, and so does this function.
  */
 function withDestinations(
-  actions: readonly Action[],
+  actions: readonly PlannedAction[],
   { moves, units }: ScheduleInput,
 ): ScheduleInput["moves"] {
   const result = { ...moves };
@@ -54,7 +57,7 @@ function withDestinations(
     if (moves[name]?.to !== null) continue;
     const arrivals = clone === null ? ["start", "migrate_from"] : ["promote"];
     const arrival = actions.find(({ kind, resource }) =>
-      arrivals.includes(kind) && baseOf(resource) === members[0]?.id
+      arrivals.includes(kind) && baseResourceId(resource) === members[0]?.id
     );
     if (arrival !== undefined) result[name] = { to: arrival.node };
   }
@@ -99,52 +102,60 @@ function reportAfter(
  * The current nodes of the units that these actions affect, as targets for the next plans. Each
  * instance of a unique clone gets its own target.
  */
-export function placesOf(
-  actions: readonly Action[],
+export function currentTargetsOf(
+  actions: readonly PlannedAction[],
   { config, units, nodes }: ScheduleInput,
-): readonly Target[] {
+): readonly UnitTarget[] {
   const touched = new Set<string>(
-    actions.filter((one) => !isNotice(one)).map(({ resource }) => baseOf(resource)),
+    actions.filter((one) => !isNotificationAction(one)).map(({ resource }) =>
+      baseResourceId(resource)
+    ),
   );
   const instances = Map.groupBy(
-    instancesIn(config).map(({ resource }) => resource.id),
-    baseOf,
+    configuredInstancesOf(config).map(({ resource }) => resource.id),
+    baseResourceId,
   );
   const nodesWhere = (
     ids: readonly ResourceId[],
     holds: (status: ResourceStatus) => boolean,
   ): ReadonlySet<NodeName> =>
     new Set(
-      nodes.flatMap((node) => ids.some((id) => holds(statusOn(node, { id }))) ? node.name : []),
+      nodes.flatMap((node) =>
+        ids.some((id) => holds(resourceStatusOn(node, { id }))) ? node.name : []
+      ),
     );
-  const placeOf = (
+  const targetOf = (
     unit: UnitName,
     ids: readonly ResourceId[],
-    resources: Target["resources"],
-  ): Target => ({
+    resources: UnitTarget["resources"],
+  ): UnitTarget => ({
     unit,
     resources,
-    nodes: nodesWhere(ids, isActive),
+    nodes: nodesWhere(ids, isActiveStatus),
     promoted: nodesWhere(ids, ({ promoted }) => promoted),
   });
   return units.filter(({ members }) => members.some(({ id }) => touched.has(id))).flatMap(
     ({ name, members }) => {
       const ids = members.map(({ id }) => id);
       const named = ids.flatMap((id) => instances.get(id) ?? []);
-      if (named.every((id) => baseOf(id) === id)) return placeOf(name, ids, [name]);
-      const byNumber = Map.groupBy(named, (id) => id.slice(baseOf(id).length));
-      return [...byNumber.values()].map((instance) => placeOf(name, instance, instance));
+      if (named.every((id) => baseResourceId(id) === id)) return targetOf(name, ids, [name]);
+      const byNumber = Map.groupBy(named, (id) => id.slice(baseResourceId(id).length));
+      return [...byNumber.values()].map((instance) => targetOf(name, instance, instance));
     },
   );
 }
 
 /** Whether the action is a notification or gratuitous ARP, which changes no resource state. */
-export const isNotice = ({ kind }: Action): boolean => kind === "notify" || kind === "announce";
+export const isNotificationAction = ({ kind }: PlannedAction): boolean =>
+  kind === "notify" || kind === "announce";
 
 /** Whether the plan changes nothing. */
-export const isIdle = ({ actions }: Transition): boolean => actions.every(isNotice);
+export const isIdlePlan = ({ actions }: Transition): boolean => actions.every(isNotificationAction);
 
 /** The number of resources that run on the node. A promoted instance counts twice. */
-export const servicesOn = (node: ClusterNodeState, instances: readonly Instance[]): number =>
-  instances.map(({ resource }) => statusOn(node, resource)).filter(isActive)
+export const serviceCountOn = (
+  node: ClusterNodeState,
+  instances: readonly ConfiguredInstance[],
+): number =>
+  instances.map(({ resource }) => resourceStatusOn(node, resource)).filter(isActiveStatus)
     .reduce((sum, { promoted }) => sum + (promoted ? 2 : 1), 0);

@@ -2,15 +2,20 @@
  * Detects two known flaws in plans that follow Pacemaker's rules. For each, it returns a corrected
  * input with which the scheduler runs again.
  */
-import { baseOf } from "../../../executor/mod.ts";
+import { baseResourceId } from "../../../executor/mod.ts";
 import { INFINITY, type NodeName } from "../../../../model/mod.ts";
-import type { AimedLocation, PrimitiveInput, ResourceInput, SchedulerInput } from "../../input.ts";
+import type {
+  PlannerLocation,
+  PrimitiveInput,
+  ResourceInput,
+  SchedulerInput,
+} from "../../input.ts";
 import type { GraphAction } from "../../state/action.ts";
-import { cloneOf, type Primitive, type Resource, topOf } from "../../state/resource.ts";
+import { cloneOf, type Primitive, type Resource, topLevelOf } from "../../state/resource.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
-import { allBefore } from "../../transition_plan.ts";
-import { atNode } from "../input/configured_input.ts";
-import { readPlan } from "../output/read_plan.ts";
+import { prerequisitesOf } from "../../transition_plan.ts";
+import { locationAtNode } from "../input/configured_input.ts";
+import { extractPlan } from "../output/read_plan.ts";
 
 /**
  * Corrects a plan that stops or demotes a resource for an instance that cannot start or be promoted
@@ -23,12 +28,12 @@ export function withoutWaitingInstances<Input extends SchedulerInput>(
   input: Input,
 ): Input | null {
   const waiting = working.actions.filter(isWaiting);
-  const forgone = working.actions.some(isRestart) ? waiting.flatMap(forgoneBy) : [];
-  const stays = working.actions.flatMap((action) => stayOf(action, waiting));
+  const forgone = working.actions.some(isRestart) ? waiting.flatMap(deferredInstanceOf) : [];
+  const stays = working.actions.flatMap((action) => promotedRolePinOf(action, waiting));
   if (forgone.length + stays.length === 0) return null;
   const { constraints } = input;
   const locations = [...constraints.locations, ...stays];
-  return { ...input, forgone, constraints: { ...constraints, locations } };
+  return { ...input, deferredInstances: forgone, constraints: { ...constraints, locations } };
 }
 
 /** Whether this is a required but unrunnable start or promote of an assigned clone instance. */
@@ -36,7 +41,7 @@ const isWaiting = ({ resource, node, task, optional, runnable }: GraphAction): b
   (task === "start" || task === "promote") && !optional && !runnable && node !== null &&
   resource?.kind === "primitive" && cloneOf(resource) !== null;
 
-const forgoneBy = ({ resource, node, task }: GraphAction) =>
+const deferredInstanceOf = ({ resource, node, task }: GraphAction) =>
   task === "start" && resource !== null && node !== null
     ? [{ resource: resource.id, node: node.name }]
     : [];
@@ -52,18 +57,18 @@ const startsOf = ({ actions }: Primitive): readonly GraphAction[] =>
  * Pins the promoted role to its node while the replacement cannot be promoted. A demote that has
  * already begun continues, because the new promotion waits only for that.
  */
-function stayOf(
+function promotedRolePinOf(
   { resource, node, task, inPlan }: GraphAction,
   waiting: readonly GraphAction[],
-): readonly AimedLocation[] {
+): readonly PlannerLocation[] {
   if (task !== "demote" || !inPlan || node === null || resource?.kind !== "primitive") return [];
   if (resource.pendingTask === "demote") return [];
-  const clone = topOf(resource);
+  const clone = topLevelOf(resource);
   const isForWaiting = waiting.some((one) =>
-    one.task === "promote" && one.node !== node && topOf(one.resource as Resource) === clone
+    one.task === "promote" && one.node !== node && topLevelOf(one.resource as Resource) === clone
   );
   const why = "kept here until it can be promoted elsewhere";
-  const stay = atNode(why, clone.id, node.name as NodeName, INFINITY);
+  const stay = locationAtNode(why, clone.id, node.name as NodeName, INFINITY);
   return isForWaiting ? [{ ...stay, aim: "stay", role: "promoted" }] : [];
 }
 
@@ -81,22 +86,22 @@ export function withoutCircularMigrations<Input extends SchedulerInput>(
   if (circular.size === 0) return null;
   const restarted = (one: PrimitiveInput): PrimitiveInput =>
     circular.has(one.id) ? { ...one, meta: { ...one.meta, allowMigrate: false } } : one;
-  return { ...input, resources: input.resources.map((one) => eachPrimitive(one, restarted)) };
+  return { ...input, resources: input.resources.map((one) => mapPrimitives(one, restarted)) };
 }
 
 const MIGRATES: ReadonlySet<string> = new Set(["migrate_to", "migrate_from"]);
 
 function circularMigrationsIn(working: WorkingSet): ReadonlySet<string> {
   if (!working.actions.some(({ task, inPlan }) => inPlan && MIGRATES.has(task))) return new Set();
-  const { actions } = readPlan(working, () => false, () => ({ kind: "plan" }));
+  const { actions } = extractPlan(working, () => false, () => ({ kind: "plan" }));
   const byId = new Map(actions.map((action) => [action.id, action]));
   const circular = actions.filter((action) =>
-    MIGRATES.has(action.kind) && allBefore(action, byId).has(action.id)
+    MIGRATES.has(action.kind) && prerequisitesOf(action, byId).has(action.id)
   );
-  return new Set(circular.map(({ resource }) => baseOf(resource)));
+  return new Set(circular.map(({ resource }) => baseResourceId(resource)));
 }
 
-export function eachPrimitive<Input extends ResourceInput>(
+export function mapPrimitives<Input extends ResourceInput>(
   resource: Input,
   change: (one: PrimitiveInput) => PrimitiveInput,
 ): Input {
@@ -106,6 +111,6 @@ export function eachPrimitive<Input extends ResourceInput>(
     case "group":
       return { ...resource, members: resource.members.map(change) };
     case "clone":
-      return { ...resource, child: eachPrimitive(resource.child, change) };
+      return { ...resource, child: mapPrimitives(resource.child, change) };
   }
 }

@@ -15,12 +15,12 @@ import {
   type ResourceId,
   type ResourceReport,
 } from "../../../../model/mod.ts";
-import { type Action, actionId, type Transition } from "../../transition_plan.ts";
-import { servicesOn } from "../prediction/state_after_plan.ts";
-import { type Instance, instancesIn } from "../input/configured_input.ts";
-import { statusOn } from "../input/resource_status.ts";
+import { actionId, type PlannedAction, type Transition } from "../../transition_plan.ts";
+import { serviceCountOn } from "../prediction/state_after_plan.ts";
+import { type ConfiguredInstance, configuredInstancesOf } from "../input/configured_input.ts";
+import { resourceStatusOn } from "../input/resource_status.ts";
 import {
-  NO_HISTORY,
+  EMPTY_PLAN_HISTORY,
   type NodeSummary,
   type PlanHistory,
   type ScheduleInput,
@@ -35,13 +35,14 @@ const FIRST_RETRY: Millis = 30_000;
 const MAX_RETRY: Millis = 86_400_000;
 
 /** A history that begins with the current state. */
-export const newHistory = (input: ScheduleInput): PlanHistory => withState(NO_HISTORY, input);
+export const newPlanHistory = (input: ScheduleInput): PlanHistory =>
+  withState(EMPTY_PLAN_HISTORY, input);
 
 /**
  * Extends the history with the state that followed `plan`. Begins a new history if the plan does
  * not explain that state.
  */
-export function continuedHistory(
+export function continuedPlanHistory(
   history: PlanHistory,
   plan: Transition,
   input: ScheduleInput,
@@ -67,7 +68,7 @@ export function continuedHistory(
   // nothing.
   const unreachable = new Set(input.nodes.filter(isPending).map(({ name }) => name));
   const mayHaveLostOrder = history.pending.some(({ node }) => unreachable.has(node));
-  if (!isExplained || hasRejoinedChanged || mayHaveLostOrder) return newHistory(input);
+  if (!isExplained || hasRejoinedChanged || mayHaveLostOrder) return newPlanHistory(input);
   const nodes = new Map(input.nodes.map((node) => [node.name, node]));
   const pending = [...planned.values()].filter((action) => mayBeRunning(action, nodes));
   return withState({ ...history, pending }, input);
@@ -90,14 +91,17 @@ function causesOf(
   return promoted ? ["promote"] : ["demote", "stop"];
 }
 
-function mayBeRunning(action: Action, nodes: ReadonlyMap<NodeName, ClusterNodeState>): boolean {
+function mayBeRunning(
+  action: PlannedAction,
+  nodes: ReadonlyMap<NodeName, ClusterNodeState>,
+): boolean {
   const node = nodes.get(action.node);
   if (node === undefined) return false;
-  return node.resources === null || statusOn(node, { id: action.resource }).busy;
+  return node.resources === null || resourceStatusOn(node, { id: action.resource }).busy;
 }
 
 /** Whether the cluster has completed a cycle and is in its state with the most running resources. */
-export function isBestOfCycle({ history: { states } }: ScheduleInput): boolean {
+export function isBestStateOfCycle({ history: { states } }: ScheduleInput): boolean {
   const now = states.at(-1);
   if (now === undefined) return false;
   const before = states.findLastIndex(({ hash }, at) =>
@@ -107,22 +111,22 @@ export function isBestOfCycle({ history: { states } }: ScheduleInput): boolean {
 }
 
 /** How long the cluster pauses before it tries the plan again. */
-export const retryDelay = ({ history }: ScheduleInput): Millis =>
+export const cycleRetryDelay = ({ history }: ScheduleInput): Millis =>
   Math.min(MAX_RETRY, FIRST_RETRY * 2 ** history.retries);
 
 /** Whether the plan withholds actions because of a cycle. */
-export const isPaused = ({ blocked }: Transition): boolean =>
+export const isPausedByCycle = ({ blocked }: Transition): boolean =>
   blocked.some(({ reason }) => reason.kind === "cycle");
 
 /** The input for another attempt, after which the same cycle would cause a longer pause. */
-export const retried = (input: ScheduleInput): ScheduleInput =>
-  isBestOfCycle(input)
-    ? { ...input, history: { ...newHistory(input), retries: input.history.retries + 1 } }
+export const inputForCycleRetry = (input: ScheduleInput): ScheduleInput =>
+  isBestStateOfCycle(input)
+    ? { ...input, history: { ...newPlanHistory(input), retries: input.history.retries + 1 } }
     : input;
 
 /** Appends the current state if it differs from the last. A node without a report counts as unchanged. */
 function withState(history: PlanHistory, input: ScheduleInput): PlanHistory {
-  const instances = instancesIn(input.config);
+  const instances = configuredInstancesOf(input.config);
   const nodes = new Map(input.nodes.map((node) => {
     const before = history.nodes.get(node.name);
     const summary = (node.resources === null ? before : undefined) ?? summaryOf(node, instances);
@@ -141,16 +145,16 @@ function withState(history: PlanHistory, input: ScheduleInput): PlanHistory {
 
 function summaryOf(
   node: ClusterNodeState,
-  instances: readonly Instance[],
+  instances: readonly ConfiguredInstance[],
 ): Omit<NodeSummary, "conditions"> {
-  const told = instances.map(({ resource: { id } }) => {
+  const descriptions = instances.map(({ resource: { id } }) => {
     const report = node.resources?.[id];
     return `${report?.state} ${report?.promoted} ${report?.migration?.kind} ${report?.definition}`;
   });
   return {
     resources: node.resources,
-    hash: hashOf([...told, JSON.stringify(node.attributes)]),
-    services: servicesOn(node, instances),
+    hash: hashOf([...descriptions, JSON.stringify(node.attributes)]),
+    services: serviceCountOn(node, instances),
   };
 }
 

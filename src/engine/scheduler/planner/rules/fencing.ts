@@ -2,15 +2,15 @@
  * Fencing in a running cluster: which failures require it, which starts wait for it, and which
  * nodes a finished plan fences.
  */
-import { baseOf } from "../../../executor/mod.ts";
+import { baseResourceId } from "../../../executor/mod.ts";
 import {
   type ClusterNodeState,
-  fencesNodes,
+  configPartsByName,
+  effectiveMeta,
+  isFencingEnabled,
   isMember,
-  metaOf,
   type Millis,
   type NodeName,
-  partsOf,
   powerDevicesOf,
   type Reason,
   type ResourceId,
@@ -18,13 +18,13 @@ import {
 } from "../../../../model/mod.ts";
 import type { BlockReason, SchedulerInput } from "../../input.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
-import type { Blocked, FenceNeed } from "../../transition_plan.ts";
-import { isFencing, type Postponed } from "../output/read_plan.ts";
+import type { BlockedUnit, PlannedFencing } from "../../transition_plan.ts";
+import { isPlannedFencing, type PostponedAction } from "../output/read_plan.ts";
 import { mayRunOn } from "../input/last_active.ts";
-import { isActive, statusOn } from "../input/resource_status.ts";
+import { isActiveStatus, resourceStatusOn } from "../input/resource_status.ts";
 import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
 
-export interface Fencing {
+export interface FencingRules {
   /** Whether a failure of the resource on the node may cause the node to be fenced. */
   readonly mayFenceFor: (id: ResourceId, node: ClusterNodeState) => boolean;
   /** Whether this unclean node must be fenced before any node may start or promote the resource. */
@@ -41,27 +41,28 @@ export interface Fencing {
  * for none (Pacemaker Explained, `requires`). By default it waits only for unclean nodes that may
  * be running the resource, except that clone instances wait for all.
  */
-export function fencingIn(input: ScheduleInput): Fencing {
+export function fencingRulesFor(input: ScheduleInput): FencingRules {
   const { config, wishes, nodes } = input;
   const clones = new Set<string>(config.clones.map(({ name }) => name));
-  const parts = partsOf(config);
+  const parts = configPartsByName(config);
   const metas = new Map(config.resources.map(({ id }) => {
     const part = parts.get(id);
-    const cloned = part?.around.some(({ name }) => clones.has(name)) ?? false;
-    const meta = part === undefined ? {} : metaOf(part, config.defaults, wishes);
+    const cloned = part?.parents.some(({ name }) => clones.has(name)) ?? false;
+    const meta = part === undefined ? {} : effectiveMeta(part, config.defaults, wishes);
     return [id, { ...meta, cloned }] as const;
   }));
   const unclean = nodes.filter(({ standing }) => standing === "unclean");
   const maintenance = wishes.maintenance ?? config.options.maintenanceMode;
   const isAwaited = (id: ResourceId, node: ClusterNodeState): boolean => {
-    const { requires, cloned } = metas.get(baseOf(id)) ?? { cloned: false };
+    const { requires, cloned } = metas.get(baseResourceId(id)) ?? { cloned: false };
     if (requires === "nothing" || requires === "quorum") return false;
     return requires === "fencing" || cloned || mayRunOn(id, node.name, input);
   };
   return {
     isAwaited,
     mayFenceFor: (id, node) => {
-      const { managed = true, maintenance: untouched = maintenance } = metas.get(baseOf(id)) ?? {};
+      const { managed = true, maintenance: untouched = maintenance } =
+        metas.get(baseResourceId(id)) ?? {};
       return managed && !untouched && node.standing !== "maintenance" &&
         isFenceable(input, node.name);
     },
@@ -75,26 +76,27 @@ export function fencingIn(input: ScheduleInput): Fencing {
 
 /** Whether the node has a power fencing device. Storage fencing does not stop a failed resource. */
 const isFenceable = ({ config: { fencing } }: ScheduleInput, name: NodeName): boolean =>
-  fencesNodes(fencing) && powerDevicesOf(fencing, name).length > 0;
+  isFencingEnabled(fencing) && powerDevicesOf(fencing, name).length > 0;
 
 /**
  * With `no_quorum = "fence"`, a partition that loses quorum fences its own members, the DC last. A
  * partition that never had quorum stops its resources instead.
  */
 export const isFencedWithoutQuorum = (node: ClusterNodeState, input: ScheduleInput): boolean =>
-  !input.quorum && noQuorumIn(input) === "fence" && node.standing !== "witness" && isMember(node);
+  !input.quorum && effectiveNoQuorumPolicy(input) === "fence" && node.standing !== "witness" &&
+  isMember(node);
 
 /**
  * The effective `no_quorum` policy. "fence" becomes "stop" if fencing is disabled or the partition
  * never had quorum.
  */
-export const noQuorumIn = ({ config, hadQuorum }: ScheduleInput) =>
-  config.noQuorum === "fence" && !(fencesNodes(config.fencing) && hadQuorum)
+export const effectiveNoQuorumPolicy = ({ config, hadQuorum }: ScheduleInput) =>
+  config.noQuorum === "fence" && !(isFencingEnabled(config.fencing) && hadQuorum)
     ? "stop"
     : config.noQuorum;
 
 /** The block reason for a resource that may be running on an unclean node. */
-export const uncleanOn = (
+export const uncleanNodeBlock = (
   { name, unclean, fenceProblem }: ClusterNodeState,
   because: Reason | null = unclean,
 ): BlockReason => ({
@@ -103,20 +105,20 @@ export const uncleanOn = (
 });
 
 /** The nodes that the plan fences. They are fenced concurrently, except that the DC goes last. */
-export const fencesOf = (
+export const plannedFencesOf = (
   working: WorkingSet,
   live: SchedulerInput,
   input: ScheduleInput,
-): readonly FenceNeed[] =>
-  working.actions.filter(isFencing).flatMap((action): readonly FenceNeed[] => {
+): readonly PlannedFencing[] =>
+  working.actions.filter(isPlannedFencing).flatMap((action): readonly PlannedFencing[] => {
     const node = input.nodes.find(({ name }) => name === action.node?.name);
     if (node === undefined) return [];
     return [{
       node: node.name,
       action: input.config.fencing.action,
       because: whyFenced(node, live),
-      delay: Number(action.meta.get("priority_fencing_delay") ?? 0) || halfDelay(node, input),
-      waits: action.before.some((edge) => edge.state === "inPlan" && isFencing(edge.action)),
+      delay: Number(action.meta.get("priority_fencing_delay") ?? 0) || evenSplitDelay(node, input),
+      waits: action.before.some((edge) => edge.state === "inPlan" && isPlannedFencing(edge.action)),
     }];
   });
 
@@ -139,20 +141,22 @@ function whyFenced({ name, unclean, resources }: ClusterNodeState, live: Schedul
  * after it succeeds.
  */
 export const blockedByFencing = (
-  postponed: readonly Postponed[],
+  postponed: readonly PostponedAction[],
   live: SchedulerInput,
   input: ScheduleInput,
-): readonly Blocked[] => {
+): readonly BlockedUnit[] => {
   const unitOf = unitsByMember(input);
-  return postponed.flatMap(({ action: { kind, resource, node }, fenced }): readonly Blocked[] => {
-    const unit = unitOf.get(resource);
-    const first = input.nodes.find(({ name }) => name === fenced);
-    const role = kind === "start" ? "started" : kind === "promote" ? "promoted" : null;
-    if (unit === undefined || first === undefined || role === null) return [];
-    const { reason: because, passing } = uncleanOn(first, whyFenced(first, live));
-    const reason = { kind: "unrunnable", resource, role, node, because } as const;
-    return [{ unit: unit.name, reason, passing }];
-  });
+  return postponed.flatMap(
+    ({ action: { kind, resource, node }, fenced }): readonly BlockedUnit[] => {
+      const unit = unitOf.get(resource);
+      const first = input.nodes.find(({ name }) => name === fenced);
+      const role = kind === "start" ? "started" : kind === "promote" ? "promoted" : null;
+      if (unit === undefined || first === undefined || role === null) return [];
+      const { reason: because, passing } = uncleanNodeBlock(first, whyFenced(first, live));
+      const reason = { kind: "unrunnable", resource, role, node, because } as const;
+      return [{ unit: unit.name, reason, passing }];
+    },
+  );
 };
 
 /**
@@ -161,7 +165,7 @@ export const blockedByFencing = (
  * the first node in the configuration survives. If resources have priorities, the scheduler
  * computes the delay instead (Pacemaker: priority-fencing-delay).
  */
-function halfDelay(target: ClusterNodeState, input: ScheduleInput): Millis {
+function evenSplitDelay(target: ClusterNodeState, input: ScheduleInput): Millis {
   const { nodes, config: { fencing: { priorityDelay } } } = input;
   const members = nodes.filter(isMember);
   const isHalf = members.length * 2 <= nodes.length && target.standing === "unclean";
@@ -183,5 +187,5 @@ const hasPriorities = ({ config: { defaults, resources, groups, clones } }: Sche
 const runningOn = (node: ClusterNodeState, { config }: ScheduleInput): number =>
   config.resources.filter((resource) => {
     const seen = node.standing === "unclean" ? { ...node, standing: "silent" as const } : node;
-    return isActive(statusOn(seen, resource));
+    return isActiveStatus(resourceStatusOn(seen, resource));
   }).length;

@@ -4,14 +4,14 @@
  * A resource whose health check fails moves to each node once per incident, and then stays on the
  * last of them. No rank forbids a node, so a check that fails everywhere never stops the resource.
  */
-import { baseOf } from "../../../executor/mod.ts";
+import { baseResourceId } from "../../../executor/mod.ts";
 import type { ClusterNodeState, NodeName, ResourceId, RetryStatus } from "../../../../model/mod.ts";
-import type { AimedLocation, SchedulerInput } from "../../input.ts";
-import { nodesReachingFewer, nodesWithoutCable } from "../input/added_locations.ts";
-import { tiedTo } from "../input/configured_input.ts";
+import type { PlannerLocation, SchedulerInput } from "../../input.ts";
+import { nodesWithFewerPingNodes, nodesWithWorseConnectivity } from "../input/added_locations.ts";
+import { colocationClosureOf } from "../input/configured_input.ts";
 import { lastActiveNode } from "../input/last_active.ts";
-import { isActive, statusOn } from "../input/resource_status.ts";
-import { cloneOf, retriesOn } from "./retries.ts";
+import { isActiveStatus, resourceStatusOn } from "../input/resource_status.ts";
+import { cloneConfigOf, retriesOn } from "./retries.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
 const RANK = {
@@ -27,9 +27,9 @@ const RANK = {
 } as const;
 
 /** @param locations hb's temporary locations. A rank never overrides one that pins a resource. */
-export function lastResortsIn(
+export function lastResortRanksOf(
   input: ScheduleInput,
-  locations: readonly AimedLocation[],
+  locations: readonly PlannerLocation[],
 ): NonNullable<SchedulerInput["lastResorts"]> {
   const ranks = new Map<string, Map<NodeName, number>>();
   const raise = (id: string, node: NodeName, rank: number): void => {
@@ -38,14 +38,14 @@ export function lastResortsIn(
   };
   for (const node of input.nodes) {
     for (const [id, retry] of retriesOn(node)) {
-      raise(baseOf(id), node.name, rankOf(id, retry, node, input));
+      raise(baseResourceId(id), node.name, rankOf(id, retry, node, input));
     }
   }
   if (ranks.size === 0) return ranks;
-  const affected = tiedTo(input.config, ranks.keys());
-  const reachingFewer = nodesReachingFewer(input.nodes);
+  const affected = colocationClosureOf(input.config, ranks.keys());
+  const reachingFewer = nodesWithFewerPingNodes(input.nodes);
   for (const unit of input.units.filter(({ name }) => affected.has(name))) {
-    for (const node of reachingFewer.union(nodesWithoutCable(unit, input.nodes))) {
+    for (const node of reachingFewer.union(nodesWithWorseConnectivity(unit, input.nodes))) {
       for (const { id } of unit.members) raise(id, node, RANK.disconnected);
     }
   }
@@ -59,17 +59,17 @@ function rankOf(
   node: ClusterNodeState,
   input: ScheduleInput,
 ): number {
-  const clone = cloneOf(id, input);
+  const clone = cloneConfigOf(id, input);
   const report = node.resources?.[id];
-  const status = statusOn(node, { id });
+  const status = resourceStatusOn(node, { id });
   if (cause !== "check") {
     // No rank is needed: either the fail count still bans the node, or the resource already runs
     // there.
-    if (report?.failcount !== 0 || isActive(status)) return RANK.healthy;
+    if (report?.failcount !== 0 || isActiveStatus(status)) return RANK.healthy;
     return stage === "overdue" ? RANK.retryOverdue : RANK.retry;
   }
   // An unpromoted instance of a promotable clone is running, but does not provide the service.
-  const serves = clone?.meta.promotable === true ? status.promoted : isActive(status);
+  const serves = clone?.meta.promotable === true ? status.promoted : isActiveStatus(status);
   if (report?.check?.state === "failing" || status.state === "failed") {
     return serves ? RANK.checkFailingHere : RANK.checkFailedRecently;
   }
@@ -86,9 +86,9 @@ function rankOf(
 /** Resources that an administrator's move, a split brain or a blocked start keeps on one node. */
 const pinnedIn = (
   { config, moves, kept }: ScheduleInput,
-  locations: readonly AimedLocation[],
+  locations: readonly PlannerLocation[],
 ): ReadonlySet<string> =>
-  tiedTo(config, [
+  colocationClosureOf(config, [
     ...Object.entries(moves).flatMap(([unit, { to }]) => to === null ? [] : unit),
     ...Object.keys(kept),
     ...locations.flatMap(({ aim, resource }) => aim === "stay" ? resource : []),

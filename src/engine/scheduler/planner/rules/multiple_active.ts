@@ -4,20 +4,25 @@
  * there. The duplicates on the other nodes are hidden from the scheduler, and their stops are added
  * to its plan.
  */
-import { baseOf, stopOrder, type StopStep } from "../../../executor/mod.ts";
+import { baseResourceId, stopOrder, type StopStep } from "../../../executor/mod.ts";
 import {
+  applyOverrides,
   type ClusterNodeState,
   type ClusterState,
   isMember,
   isVirtualIp,
   type NodeName,
-  overlappingIn,
+  overlappingMembersOf,
   type ResourceReport,
   type Unit,
-  wishedMeta,
 } from "../../../../model/mod.ts";
-import { type Action, type ActionId, actionId, allBefore } from "../../transition_plan.ts";
-import { activeNodesOf, type ResourceStatus, statusOn } from "../input/resource_status.ts";
+import {
+  type ActionId,
+  actionId,
+  type PlannedAction,
+  prerequisitesOf,
+} from "../../transition_plan.ts";
+import { activeNodesOf, type ResourceStatus, resourceStatusOn } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
 /**
@@ -34,7 +39,7 @@ export function isMultipleActive(
     activeNodesOf({ ...unit, members: [member] }, nodes).length > 1
   );
   if (twice.length === 0) return false;
-  const overlapping = quorum ? overlappingIn(unit, config) : [];
+  const overlapping = quorum ? overlappingMembersOf(unit, config) : [];
   return twice.some((member) => !overlapping.includes(member));
 }
 
@@ -46,13 +51,13 @@ export const withoutDuplicates = (input: ScheduleInput): readonly ClusterNodeSta
     const resources = { ...node.resources };
     for (const { id } of hidden.flatMap(({ members }) => members)) {
       const report = resources[id];
-      if (report !== undefined) resources[id] = asStopped(report);
+      if (report !== undefined) resources[id] = reportAsStopped(report);
     }
     return { ...node, resources };
   });
 
 /** The report as if the resource had been stopped. */
-export const asStopped = (report: ResourceReport): ResourceReport =>
+export const reportAsStopped = (report: ResourceReport): ResourceReport =>
   report.state === "unknown" ? report : { ...report, state: "stopped", busy: null };
 
 /**
@@ -62,14 +67,15 @@ export const asStopped = (report: ResourceReport): ResourceReport =>
 function isDuplicateOn(unit: Unit, node: ClusterNodeState, input: ScheduleInput): boolean {
   const keeper = input.kept[unit.name];
   const configured = unit.members.some(({ meta }) => meta.multipleActive !== undefined);
-  return keeper !== undefined && keeper !== node.name && !configured && mayStop(unit, node, input);
+  return keeper !== undefined && keeper !== node.name && !configured &&
+    mayStopUnit(unit, node, input);
 }
 
 /**
  * Whether hb may stop the unit on the node: the unit is managed, and neither the node nor the
  * cluster is in maintenance mode.
  */
-export function mayStop(
+export function mayStopUnit(
   unit: Unit,
   { standing }: ClusterNodeState,
   { config, wishes }: ScheduleInput,
@@ -78,14 +84,14 @@ export function mayStop(
     return false;
   }
   return unit.members.every(({ id, meta }) =>
-    wishedMeta(meta, [id, unit.name], wishes).managed !== false
+    applyOverrides(meta, [id, unit.name], wishes).managed !== false
   );
 }
 
-type Conditions = Pick<Action, "after" | "waits">;
+type Conditions = Pick<PlannedAction, "after" | "waits">;
 
 interface DuplicateStops {
-  readonly stops: readonly Action[];
+  readonly stops: readonly PlannedAction[];
   /** The stops of duplicates that each other stop or demotion on the node must wait for. */
   readonly awaited: readonly (readonly [ActionId, readonly ActionId[]])[];
 }
@@ -96,7 +102,7 @@ interface DuplicateStops {
  */
 function duplicateStopsOn(
   node: ClusterNodeState,
-  planned: readonly Action[],
+  planned: readonly PlannedAction[],
   input: ScheduleInput,
 ): DuplicateStops {
   const keepers = new Map(
@@ -104,16 +110,16 @@ function duplicateStopsOn(
       .flatMap(({ name, members }) => members.map(({ id }) => [id, input.kept[name]] as const)),
   );
   if (keepers.size === 0) return { stops: [], awaited: [] };
-  const stops = new Map<ActionId, Action>();
+  const stops = new Map<ActionId, PlannedAction>();
   const awaited: [ActionId, readonly ActionId[]][] = [];
   const byId = new Map(planned.map((action) => [action.id, action]));
   const plannedFor = Map.groupBy(
     planned,
-    ({ kind, resource, node }) => actionId(kind, baseOf(resource), node),
+    ({ kind, resource, node }) => actionId(kind, baseResourceId(resource), node),
   );
   // A start may wait for a duplicate's stop, so that stop must not wait for anything after a start.
-  const followsStart = (action: Action): boolean =>
-    [...allBefore(action, byId)].some((id) => byId.get(id)?.kind === "start");
+  const followsStart = (action: PlannedAction): boolean =>
+    [...prerequisitesOf(action, byId)].some((id) => byId.get(id)?.kind === "start");
   /** What the successors of each step wait for. A step without a stop passes its conditions on. */
   const conditions = new Map<StopStep, Conditions>();
   for (const step of stopOrder(input.config)) {
@@ -121,8 +127,9 @@ function duplicateStopsOn(
     const earlier = step.after.flatMap((each) => conditions.get(each) ?? []);
     const after = [...new Set(earlier.flatMap((each) => each.after))];
     const keeper = action === "stop" ? keepers.get(resource) : undefined;
-    const status = statusOn(node, { id: resource });
-    const waits = earlier.some((each) => each.waits) || (keeper !== undefined && isOpen(status));
+    const status = resourceStatusOn(node, { id: resource });
+    const waits = earlier.some((each) => each.waits) ||
+      (keeper !== undefined && mayTurnOutActive(status));
     if (keeper === undefined || (status.state !== "on" && status.state !== "failed")) {
       const own = plannedFor.get(actionId(action, resource, node.name)) ?? [];
       const duplicates = after.filter((id) => stops.has(id));
@@ -140,16 +147,16 @@ function duplicateStopsOn(
 }
 
 /** Whether the resource may still turn out to be running. */
-const isOpen = ({ state, busy }: ResourceStatus): boolean => busy || state === "unknown";
+const mayTurnOutActive = ({ state, busy }: ResourceStatus): boolean => busy || state === "unknown";
 
 /**
  * Adds the stops of duplicates to the plan, and orders any start of the same resource after them.
  * If the plan already has such a stop, as after a failed migration, it is replaced.
  */
 export function withDuplicateStops(
-  actions: readonly Action[],
+  actions: readonly PlannedAction[],
   input: ScheduleInput,
-): readonly Action[] {
+): readonly PlannedAction[] {
   const onNodes = input.nodes.filter(isMember).map((node) =>
     duplicateStopsOn(node, actions, input)
   );
@@ -168,9 +175,9 @@ export function withDuplicateStops(
 }
 
 /** Lists every action after those that it waits for. */
-function inExecutionOrder(actions: readonly Action[]): readonly Action[] {
+function inExecutionOrder(actions: readonly PlannedAction[]): readonly PlannedAction[] {
   const open = new Map(actions.map((action) => [action.id, action]));
-  const take = (id: ActionId): readonly Action[] => {
+  const take = (id: ActionId): readonly PlannedAction[] => {
     const action = open.get(id);
     open.delete(id);
     return action === undefined ? [] : [...action.after.flatMap(take), action];
@@ -182,25 +189,25 @@ function inExecutionOrder(actions: readonly Action[]): readonly Action[] {
  * Plans gratuitous ARP from the node that keeps a virtual IP after a split brain, because neighbors
  * may have cached the other node's MAC address.
  */
-export function announcements(
-  actions: readonly Action[],
+export function gratuitousArpActions(
+  actions: readonly PlannedAction[],
   input: ScheduleInput,
-): readonly Action[] {
+): readonly PlannedAction[] {
   const due = new Set(input.announce);
   const actionsOf = Map.groupBy(actions, ({ resource }) => resource);
   return input.units.filter(({ name }) => due.has(name)).flatMap((unit) => {
-    const keeper = input.kept[unit.name] ?? onlyHolder(unit, input);
+    const keeper = input.kept[unit.name] ?? onlyActiveNode(unit, input);
     const node = input.nodes.find(({ name }) => name === keeper);
     if (node === undefined) return [];
     if (!isMember(node) || node.standing === "maintenance") return [];
-    return unit.members.flatMap((member): readonly Action[] => {
+    return unit.members.flatMap((member): readonly PlannedAction[] => {
       if (!isVirtualIp(member.agent)) return [];
-      const { state, busy } = statusOn(node, member);
+      const { state, busy } = resourceStatusOn(node, member);
       const mine = actionsOf.get(member.id) ?? [];
       if (state !== "on" || busy || mine.some((one) => one.node === node.name)) return [];
       const stops = mine.filter(({ kind }) => kind === "stop");
       const isSoonAlone = input.nodes.every((other) =>
-        other === node || statusOn(other, member).state === "off" ||
+        other === node || resourceStatusOn(other, member).state === "off" ||
         stops.some((stop) => stop.node === other.name)
       );
       if (!isSoonAlone) return [];
@@ -218,9 +225,9 @@ export function announcements(
   });
 }
 
-function onlyHolder({ members }: Unit, { nodes }: ScheduleInput): NodeName | null {
+function onlyActiveNode({ members }: Unit, { nodes }: ScheduleInput): NodeName | null {
   const whole = nodes.filter((node) =>
-    members.every((member) => statusOn(node, member).state === "on")
+    members.every((member) => resourceStatusOn(node, member).state === "on")
   );
   return whole.length === 1 ? whole[0]?.name ?? null : null;
 }

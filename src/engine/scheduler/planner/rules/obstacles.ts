@@ -3,7 +3,7 @@
  * a resource does not start while another node may be running it. It waits for pending operations,
  * unfinished probes and unclean nodes.
  */
-import { baseOf } from "../../../executor/mod.ts";
+import { baseResourceId } from "../../../executor/mod.ts";
 import {
   type ClusterNodeState,
   isMember,
@@ -12,26 +12,26 @@ import {
   type ResourceId,
   type Unit,
 } from "../../../../model/mod.ts";
-import type { BlockReason, Obstacle } from "../../input.ts";
-import type { Instance } from "../input/configured_input.ts";
-import { type Fencing, uncleanOn } from "./fencing.ts";
+import type { ActionObstacle, BlockReason } from "../../input.ts";
+import type { ConfiguredInstance } from "../input/configured_input.ts";
+import { type FencingRules, uncleanNodeBlock } from "./fencing.ts";
 import { mayRunOn } from "../input/last_active.ts";
 import { lacksDefinition, outdatedObstacles } from "./other_config.ts";
-import { type ResourceStatus, statusOn } from "../input/resource_status.ts";
+import { type ResourceStatus, resourceStatusOn } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 import { unfencingObstacles } from "./unfencing.ts";
 
 export const obstaclesIn = (
   input: ScheduleInput,
-  instances: readonly Instance[],
-  fencing: Fencing,
-): readonly Obstacle[] => {
+  instances: readonly ConfiguredInstance[],
+  fencing: FencingRules,
+): readonly ActionObstacle[] => {
   const unknown = new Map(input.nodes.map((node) => [node.name, unknownInstancesOn(node)]));
   const own = instances.flatMap((instance) => obstaclesOf(instance, input, fencing, unknown));
   return [
     ...own,
-    ...input.units.flatMap((unit) => behindUnknown(unit, input)),
-    ...input.units.flatMap((unit) => withAll(unit, own)),
+    ...input.units.flatMap((unit) => groupProbeObstacles(unit, input)),
+    ...input.units.flatMap((unit) => notifyCloneObstacles(unit, own)),
     ...unfencingObstacles(input, instances),
     ...outdatedObstacles(input, instances),
     ...input.shortLived,
@@ -39,38 +39,40 @@ export const obstaclesIn = (
 };
 
 function obstaclesOf(
-  { resource, limit }: Instance,
+  { resource, limit }: ConfiguredInstance,
   input: ScheduleInput,
-  { isAwaited }: Fencing,
+  { isAwaited }: FencingRules,
   unknownOf: ReadonlyMap<NodeName, UnknownInstances>,
-): readonly Obstacle[] {
+): readonly ActionObstacle[] {
   const { id } = resource;
-  return input.nodes.flatMap((node): readonly Obstacle[] => {
+  return input.nodes.flatMap((node): readonly ActionObstacle[] => {
     if (node.standing === "unclean") {
       if (!isAwaited(id, node)) return [];
       const tasks = limit.promoted > 0 ? ["start", "promote"] : ["start"];
-      return tasks.map((task) => ({ resource: id, task, node: null, ...uncleanOn(node) }));
+      return tasks.map((task) => ({ resource: id, task, node: null, ...uncleanNodeBlock(node) }));
     }
-    const status = statusOn(node, resource);
-    const found: Obstacle[] = [];
+    const status = resourceStatusOn(node, resource);
+    const found: ActionObstacle[] = [];
     if (limit.active !== Infinity) {
-      const why = whyNowhere(id, status, status.changing && limit.active === 1, node, input);
+      const why = clusterWideBlock(id, status, status.changing && limit.active === 1, node, input);
       if (why !== null) found.push({ resource: id, task: "start", node: null, ...why });
     }
     if (limit.promoted > 0) {
-      const why = whyNowhere(id, status, status.changing && status.promoted, node, input);
+      const why = clusterWideBlock(id, status, status.changing && status.promoted, node, input);
       if (why !== null) found.push({ resource: id, task: "promote", node: null, ...why });
     }
     // The resource must be probed on this node. So must every instance of a unique clone, or the
     // start could exceed clone-node-max.
-    const other = baseOf(id) === id ? undefined : unknownOf.get(node.name)?.get(baseOf(id));
+    const other = baseResourceId(id) === id
+      ? undefined
+      : unknownOf.get(node.name)?.get(baseResourceId(id));
     const unknown = status.state === "unknown" ? id : other;
     if (unknown === undefined) return found;
     return [...found, {
       resource: id,
       task: "start",
       node: node.name,
-      ...unknownOn(unknown, node.name),
+      ...unknownStateBlock(unknown, node.name),
     }];
   });
 }
@@ -81,11 +83,11 @@ type UnknownInstances = ReadonlyMap<ResourceId, ResourceId>;
 const unknownInstancesOn = ({ resources }: ClusterNodeState): UnknownInstances => {
   const ids = Object.keys(resources ?? {}) as ResourceId[];
   const unknown = ids.filter((id) => resources?.[id]?.state === "unknown");
-  return new Map(unknown.toReversed().map((id) => [baseOf(id), id]));
+  return new Map(unknown.toReversed().map((id) => [baseResourceId(id), id]));
 };
 
 /** The reason why this node's state prevents the resource from starting on any node, or null. */
-function whyNowhere(
+function clusterWideBlock(
   id: ResourceId,
   { state }: ResourceStatus,
   changing: boolean,
@@ -96,20 +98,22 @@ function whyNowhere(
     if (!mayRunOn(id, node.name, input)) return null;
     return isMember(node) && lacksDefinition(node, id)
       ? { reason: { kind: "notConfigured", resource: id, node: node.name }, passing: true }
-      : unknownOn(id, node.name);
+      : unknownStateBlock(id, node.name);
   }
-  return changing ? operationOn(id, node.name) : null;
+  return changing ? pendingOperationBlock(id, node.name) : null;
 }
 
 /**
  * A group member waits until the earlier members have been probed on the same node. In a clone with
  * `notify` all members wait, because a partial plan would lack some notifications.
  */
-const behindUnknown = (unit: Unit, { nodes }: ScheduleInput): readonly Obstacle[] =>
+const groupProbeObstacles = (unit: Unit, { nodes }: ScheduleInput): readonly ActionObstacle[] =>
   nodes.flatMap((node) => {
-    const first = unit.members.findIndex((member) => statusOn(node, member).state === "unknown");
+    const first = unit.members.findIndex((member) =>
+      resourceStatusOn(node, member).state === "unknown"
+    );
     if (first < 0) return [];
-    const why = unknownOn((unit.members[first] as ResourceConfig).id, node.name);
+    const why = unknownStateBlock((unit.members[first] as ResourceConfig).id, node.name);
     const waiting = unit.clone?.meta.notify === true ? 0 : first + 1;
     return unit.members.slice(waiting).map(({ id }) => ({
       resource: id,
@@ -123,7 +127,10 @@ const behindUnknown = (unit: Unit, { nodes }: ScheduleInput): readonly Obstacle[
  * In a cloned group with `notify`, an unknown state that blocks one member on all nodes blocks
  * every member.
  */
-function withAll({ clone, members }: Unit, own: readonly Obstacle[]): readonly Obstacle[] {
+function notifyCloneObstacles(
+  { clone, members }: Unit,
+  own: readonly ActionObstacle[],
+): readonly ActionObstacle[] {
   if (clone?.meta.notify !== true) return [];
   const unknown = own.find(({ resource, task, node, reason }) =>
     task === "start" && node === null && reason.kind === "unknown" &&
@@ -132,12 +139,12 @@ function withAll({ clone, members }: Unit, own: readonly Obstacle[]): readonly O
   return unknown === undefined ? [] : members.map(({ id }) => ({ ...unknown, resource: id }));
 }
 
-export const operationOn = (id: ResourceId, node: NodeName): BlockReason => ({
+export const pendingOperationBlock = (id: ResourceId, node: NodeName): BlockReason => ({
   reason: { kind: "operation", resource: id, node },
   passing: true,
 });
 
-export const unknownOn = (id: ResourceId, node: NodeName): BlockReason => ({
+export const unknownStateBlock = (id: ResourceId, node: NodeName): BlockReason => ({
   reason: { kind: "unknown", resource: id, node },
   passing: true,
 });

@@ -8,7 +8,7 @@
  * A node that has not installed the committed revision starts nothing, because its definitions are
  * known to be superseded. Its running resources keep running.
  */
-import { baseOf } from "../../../executor/mod.ts";
+import { baseResourceId } from "../../../executor/mod.ts";
 import {
   type ClusterNodeState,
   type ResourceId,
@@ -17,10 +17,10 @@ import {
   STOPPED_REPORT,
   type Unit,
 } from "../../../../model/mod.ts";
-import type { Obstacle } from "../../input.ts";
-import type { Instance } from "../input/configured_input.ts";
+import type { ActionObstacle } from "../../input.ts";
+import type { ConfiguredInstance } from "../input/configured_input.ts";
 import { lastActiveNode } from "../input/last_active.ts";
-import { isActive, statusOn } from "../input/resource_status.ts";
+import { isActiveStatus, resourceStatusOn } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
 export const lacksDefinition = (
@@ -30,14 +30,15 @@ export const lacksDefinition = (
 
 /** Whether the node's configuration rules out a start of the resource until an administrator acts. */
 export const cannotStart = (node: ClusterNodeState, id: ResourceId): boolean =>
-  lacksDefinition(node, id) || (node.outdated === "failed" && !isActive(statusOn(node, { id })));
+  lacksDefinition(node, id) ||
+  (node.outdated === "failed" && !isActiveStatus(resourceStatusOn(node, { id })));
 
 export const outdatedObstacles = (
   { nodes }: ScheduleInput,
-  instances: readonly Instance[],
-): readonly Obstacle[] =>
+  instances: readonly ConfiguredInstance[],
+): readonly ActionObstacle[] =>
   nodes.flatMap(({ name: node, outdated }) =>
-    outdated === undefined ? [] : instances.map(({ resource }): Obstacle => ({
+    outdated === undefined ? [] : instances.map(({ resource }): ActionObstacle => ({
       resource: resource.id,
       task: "start",
       node,
@@ -77,7 +78,7 @@ function translate(
   for (
     const [id, report] of Object.entries(node.resources ?? {}) as [ResourceId, ResourceReport][]
   ) {
-    if (Object.hasOwn(definitions, baseOf(id))) {
+    if (Object.hasOwn(definitions, baseResourceId(id))) {
       // A restart would use the node's own definition again, so a difference must not cause one.
       reports[id] = { ...report, definition: null };
       continue;
@@ -107,11 +108,11 @@ export function bannedMembers(
   input: ScheduleInput,
 ): readonly ResourceId[] {
   if (node.sameConfig || node.resources === null) return [];
-  const runsHere = members.some((member) => isActive(statusOn(node, member)));
+  const runsHere = members.some((member) => isActiveStatus(resourceStatusOn(node, member)));
   const isEstablished = (id: ResourceId): boolean =>
     lastActiveNode(id, input) !== undefined ||
     (!runsHere && (node.outdated === "failed" || input.nodes.some((other) =>
-      isActive(statusOn(other, { id }))
+      isActiveStatus(resourceStatusOn(other, { id }))
     )));
   return members.map(({ id }) => id).filter((id) => cannotStart(node, id) && isEstablished(id));
 }

@@ -12,18 +12,18 @@
 import {
   type ClusterNodeState,
   type NodeName,
-  overlappingIn,
+  overlappingMembersOf,
   type ResourceConfig,
   type ResourceId,
   type Unit,
 } from "../../../../model/mod.ts";
-import { asStopped } from "./multiple_active.ts";
-import { definitionOf } from "../input/reported_facts.ts";
+import { reportAsStopped } from "./multiple_active.ts";
+import { definitionChangeOf } from "../input/reported_facts.ts";
 import { lastActiveNodes } from "../input/last_active.ts";
-import { activeNodesOf, isActive, statusOn } from "../input/resource_status.ts";
+import { activeNodesOf, isActiveStatus, resourceStatusOn } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
-export interface Copy {
+export interface OverlapCopy {
   readonly unit: Unit;
   readonly resource: ResourceId;
   readonly node: ClusterNodeState;
@@ -32,7 +32,7 @@ export interface Copy {
 }
 
 /** A unit and those of its members that allow `overlap`. */
-export interface Overlapping {
+export interface OverlappingUnit {
   readonly unit: Unit;
   readonly members: readonly ResourceConfig[];
 }
@@ -40,29 +40,29 @@ export interface Overlapping {
 /** The units that may use an overlapping move. Without quorum there are none. */
 export const overlappingUnits = (
   { units, config, kept, quorum }: ScheduleInput,
-): readonly Overlapping[] =>
+): readonly OverlappingUnit[] =>
   !quorum ? [] : units.flatMap((unit) => {
-    const members = overlappingIn(unit, config);
+    const members = overlappingMembersOf(unit, config);
     // After a split brain, one node keeps the unit and the others stop all of its members.
     return members.length === 0 || kept[unit.name] !== undefined ? [] : [{ unit, members }];
   });
 
-export const copiesIn = (
+export const overlapCopiesIn = (
   input: ScheduleInput,
-  overlapping: readonly Overlapping[],
-): readonly Copy[] =>
+  overlapping: readonly OverlappingUnit[],
+): readonly OverlapCopy[] =>
   overlapping.flatMap(({ unit, members }) => {
     const bound = unit.members.filter((member) => !members.includes(member));
-    const seats = activeNodesOf({ ...unit, members: bound }, input.nodes);
+    const primaryNodes = activeNodesOf({ ...unit, members: bound }, input.nodes);
     // This is a split brain, and the DC has yet to choose the node that keeps the unit.
-    if (seats.length > 1) return [];
-    const seat = seats[0] ?? seatOf(unit, input);
+    if (primaryNodes.length > 1) return [];
+    const primaryNode = primaryNodes[0] ?? primaryNodeOf(unit, input);
     return input.nodes.flatMap((node) =>
       members.filter((member) => {
-        if (!isActive(statusOn(node, member))) return false;
+        if (!isActiveStatus(resourceStatusOn(node, member))) return false;
         const before = unit.members.slice(0, unit.members.indexOf(member));
-        return node.name !== seat ||
-          before.some((one) => bound.includes(one) && statusOn(node, one).state !== "on");
+        return node.name !== primaryNode ||
+          before.some((one) => bound.includes(one) && resourceStatusOn(node, one).state !== "on");
       }).map((member) => ({
         unit,
         resource: member.id,
@@ -75,35 +75,38 @@ export const copiesIn = (
 
 function isGood(id: ResourceId, node: ClusterNodeState, { definitions }: ScheduleInput): boolean {
   const report = node.resources?.[id];
-  return report !== undefined && definitionOf(id, report, definitions) === "same" &&
-    statusOn(node, { id }).state === "on";
+  return report !== undefined && definitionChangeOf(id, report, definitions) === "same" &&
+    resourceStatusOn(node, { id }).state === "on";
 }
 
 /**
  * The unit's primary node if only overlapping members run. It prefers the unit's target, then its
  * last active node.
  */
-function seatOf(
+function primaryNodeOf(
   unit: Unit,
   input: ScheduleInput,
 ): NodeName | undefined {
   const { nodes, targets } = input;
-  const holders = activeNodesOf(unit, nodes);
+  const activeNodes = activeNodesOf(unit, nodes);
   const target = targets.find((one) => one.unit === unit.name);
   const last = lastActiveNodes(unit, input);
-  return holders.find((name) => target?.nodes.has(name)) ??
-    holders.find((name) => last.includes(name)) ?? holders[0];
+  return activeNodes.find((name) => target?.nodes.has(name)) ??
+    activeNodes.find((name) => last.includes(name)) ?? activeNodes[0];
 }
 
 /** The input for the scheduler, with all copies reported as stopped. */
-export function withoutCopies(input: ScheduleInput, copies: readonly Copy[]): ScheduleInput {
+export function withoutOverlapCopies(
+  input: ScheduleInput,
+  copies: readonly OverlapCopy[],
+): ScheduleInput {
   if (copies.length === 0) return input;
   const nodes = input.nodes.map((node): ClusterNodeState => {
     const hidden = new Set(copies.flatMap((copy) => copy.node === node ? copy.resource : []));
     if (hidden.size === 0 || node.resources === null) return node;
     const resources = Object.entries(node.resources).map((
       [id, report],
-    ) => [id, hidden.has(id as ResourceId) ? asStopped(report) : report]);
+    ) => [id, hidden.has(id as ResourceId) ? reportAsStopped(report) : report]);
     const ordered = Object.entries(node.ordered).filter(([id]) => !hidden.has(id as ResourceId));
     return {
       ...node,

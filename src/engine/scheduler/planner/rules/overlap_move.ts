@@ -11,26 +11,31 @@ import {
   type Unit,
 } from "../../../../model/mod.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
-import { type Action, type ActionId, actionId, allBefore } from "../../transition_plan.ts";
-import type { Copy, Overlapping } from "./overlap.ts";
-import { mayStop } from "./multiple_active.ts";
-import { inOrder } from "../output/read_plan.ts";
-import { statusOn } from "../input/resource_status.ts";
+import {
+  type ActionId,
+  actionId,
+  type PlannedAction,
+  prerequisitesOf,
+} from "../../transition_plan.ts";
+import type { OverlapCopy, OverlappingUnit } from "./overlap.ts";
+import { mayStopUnit } from "./multiple_active.ts";
+import { inTopologicalOrder } from "../output/read_plan.ts";
+import { resourceStatusOn } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
-export function withHandOvers(
-  actions: readonly Action[],
-  overlapping: readonly Overlapping[],
-  copies: readonly Copy[],
+export function withOverlappingMoves(
+  actions: readonly PlannedAction[],
+  overlapping: readonly OverlappingUnit[],
+  copies: readonly OverlapCopy[],
   input: ScheduleInput,
   working: WorkingSet,
-): readonly Action[] {
+): readonly PlannedAction[] {
   const changed = overlapping.reduce((plan, { unit, members }) => {
     const mine = copies.filter((copy) => copy.unit === unit);
-    const moved = handedOver(plan, unit, members, mine, input);
+    const moved = reorderedForOverlap(plan, unit, members, mine, input);
     return withStops(moved, members, mine, input, working);
   }, actions);
-  return changed === actions ? actions : inOrder(changed);
+  return changed === actions ? actions : inTopologicalOrder(changed);
 }
 
 /** The changes to the order of a unit's actions. */
@@ -46,36 +51,39 @@ interface Changes {
   readonly starts: readonly ActionId[];
 }
 
-function handedOver(
-  plan: readonly Action[],
+function reorderedForOverlap(
+  plan: readonly PlannedAction[],
   unit: Unit,
   members: readonly ResourceConfig[],
-  copies: readonly Copy[],
+  copies: readonly OverlapCopy[],
   input: ScheduleInput,
-): readonly Action[] {
+): readonly PlannedAction[] {
   const mine = plan.filter(({ resource }) => unit.members.some(({ id }) => id === resource));
   const changes = changesTo(mine, unit, members, copies, input);
   if (changes === null) return plan;
   const byId = new Map(plan.map((action) => [action.id, action]));
   const held = new Set(
-    [...changes.held].flatMap((id) => [id, ...allBefore(byId.get(id) as Action, byId)]),
+    [...changes.held].flatMap((
+      id,
+    ) => [id, ...prerequisitesOf(byId.get(id) as PlannedAction, byId)]),
   );
   return inNewOrder(plan, { ...changes, held }, new Set(mine.map(({ id }) => id)));
 }
 
 /** Classifies the unit's actions. Returns null if their order does not change. */
 function changesTo(
-  actions: readonly Action[],
+  actions: readonly PlannedAction[],
   { members: all }: Unit,
   members: readonly ResourceConfig[],
-  copies: readonly Copy[],
+  copies: readonly OverlapCopy[],
   { nodes }: ScheduleInput,
 ): Changes | null {
   const starts = actions.filter(({ kind }) => kind === "start");
   const to = starts[0]?.node;
   const stops = actions.filter(({ kind, node }) => kind === "stop" && node !== to);
   const from = nodes.find(({ name }) => name === stops[0]?.node);
-  const isWhole = from !== undefined && all.every((one) => statusOn(from, one).state === "on");
+  const isWhole = from !== undefined &&
+    all.every((one) => resourceStatusOn(from, one).state === "on");
   const [done, early] = [new Set<ActionId>(), new Set<ActionId>()];
   for (const { id, resource, node } of starts) {
     const copy = copies.find((one) => one.resource === resource && one.node.name === node);
@@ -83,7 +91,7 @@ function changesTo(
     else if (isWhole && members.some((member) => member.id === resource)) early.add(id);
   }
   if (to === undefined || done.size + early.size === 0) return null;
-  const isLate = ({ resource }: Action) => {
+  const isLate = ({ resource }: PlannedAction) => {
     const start = actionId("start", resource, to);
     return done.has(start) || early.has(start);
   };
@@ -97,20 +105,20 @@ function changesTo(
 }
 
 function inNewOrder(
-  plan: readonly Action[],
+  plan: readonly PlannedAction[],
   { done, early, late, held, starts }: Changes,
   own: ReadonlySet<ActionId>,
-): readonly Action[] {
+): readonly PlannedAction[] {
   const byId = new Map(plan.map((action) => [action.id, action]));
   /** An action's prerequisites, where removed or moved actions pass on their own prerequisites. */
-  const before = (action: Action): readonly ActionId[] =>
+  const before = (action: PlannedAction): readonly ActionId[] =>
     action.after.flatMap((id) => {
       const earlier = byId.get(id);
       const isPassed = done.has(id) || early.has(id) || (late.has(id) && own.has(action.id));
       if (earlier === undefined || !isPassed) return id;
       return [...early.has(id) ? [id] : [], ...before(earlier)];
     });
-  return plan.filter(({ id }) => !done.has(id)).map((action): Action => {
+  return plan.filter(({ id }) => !done.has(id)).map((action): PlannedAction => {
     const { id } = action;
     if (late.has(id)) return { ...action, after: [...new Set([...action.after, ...starts])] };
     const after = before(action);
@@ -123,17 +131,17 @@ function inNewOrder(
  * Adds stops for the copies that are not needed, ordered after the unit's starts on other nodes.
  */
 function withStops(
-  plan: readonly Action[],
+  plan: readonly PlannedAction[],
   members: readonly ResourceConfig[],
-  copies: readonly Copy[],
+  copies: readonly OverlapCopy[],
   input: ScheduleInput,
   working: WorkingSet,
-): readonly Action[] {
+): readonly PlannedAction[] {
   const needless = copies.filter(({ unit, resource, node, isGood }) => {
-    const { state } = statusOn(node, { id: resource });
-    const isNeeded = isGood && placeOf(resource, working) === node.name;
+    const { state } = resourceStatusOn(node, { id: resource });
+    const isNeeded = isGood && assignedNodeOf(resource, working) === node.name;
     return (state === "on" || state === "failed") && !isNeeded && isMember(node) &&
-      mayStop(unit, node, input);
+      mayStopUnit(unit, node, input);
   });
   if (needless.length === 0) return plan;
   const stops = needless.map((copy, index) =>
@@ -156,7 +164,7 @@ function withStops(
  */
 function comesBefore(
   copy: ResourceId,
-  { kind, resource }: Action,
+  { kind, resource }: PlannedAction,
   members: readonly ResourceConfig[],
 ): boolean {
   const placeIn = (id: ResourceId) => members.findIndex((member) => member.id === id);
@@ -165,12 +173,12 @@ function comesBefore(
 }
 
 function stopOf(
-  { unit, resource, node, isGood }: Copy,
-  others: readonly Copy[],
-  plan: readonly Action[],
+  { unit, resource, node, isGood }: OverlapCopy,
+  others: readonly OverlapCopy[],
+  plan: readonly PlannedAction[],
   input: ScheduleInput,
   working: WorkingSet,
-): Action {
+): PlannedAction {
   const mine = plan.filter((one) => unit.members.some(({ id }) => id === one.resource));
   const isLeft = mine.some((one) => one.kind === "stop" && one.node === node.name);
   // A copy that still provides the service keeps running until the unit has started elsewhere.
@@ -189,16 +197,16 @@ function stopOf(
     ],
     waits: isChanging(unit, input),
     meta: {},
-    because: { kind: "placed", node: placeOf(resource, working) },
+    because: { kind: "placed", node: assignedNodeOf(resource, working) },
   };
 }
 
 /** Whether a state-changing operation of the unit is running. Another start may follow it. */
 const isChanging = ({ members }: Unit, { nodes }: ScheduleInput): boolean =>
-  nodes.some((node) => members.some((member) => statusOn(node, member).changing));
+  nodes.some((node) => members.some((member) => resourceStatusOn(node, member).changing));
 
 /** The node to which the resource is assigned, or null if it should be stopped. */
-function placeOf(id: ResourceId, { byId }: WorkingSet): NodeName | null {
+function assignedNodeOf(id: ResourceId, { byId }: WorkingSet): NodeName | null {
   const resource = byId.get(id);
   if (resource?.kind !== "primitive" || resource.nextRole === "stopped") return null;
   return (resource.assignedTo?.name ?? null) as NodeName | null;

@@ -3,18 +3,23 @@
  * success or a failure, and move a resource to a broken node or off a healthy one. Those actions
  * therefore wait for the first result, which the check's start timeout bounds.
  */
-import { baseOf, checkAttribute, fileWeight, isCheckAgent } from "../../../executor/mod.ts";
+import {
+  baseResourceId,
+  checkAttributeName,
+  isCheckAgent,
+  trackedFileWeight,
+} from "../../../executor/mod.ts";
 import {
   attributesReadBy,
   type NodeName,
   type ResourceConfig,
   type Unit,
 } from "../../../../model/mod.ts";
-import type { Action, ActionId, Blocked } from "../../transition_plan.ts";
-import { unknownOn } from "./obstacles.ts";
-import { lastHolderOf } from "../input/last_active.ts";
+import type { ActionId, BlockedUnit, PlannedAction } from "../../transition_plan.ts";
+import { unknownStateBlock } from "./obstacles.ts";
+import { onlyPossibleNodeOf } from "../input/last_active.ts";
 import { willProbe } from "./other_config.ts";
-import { statusOn } from "../input/resource_status.ts";
+import { resourceStatusOn } from "../input/resource_status.ts";
 import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
 
 interface PendingCheck {
@@ -25,11 +30,14 @@ interface PendingCheck {
 }
 
 interface Wait extends Pick<PendingCheck, "start"> {
-  readonly action: Action;
-  readonly why: Blocked;
+  readonly action: PlannedAction;
+  readonly why: BlockedUnit;
 }
 
-export function waitsForChecks(plan: readonly Action[], input: ScheduleInput): readonly Wait[] {
+export function actionsAwaitingChecks(
+  plan: readonly PlannedAction[],
+  input: ScheduleInput,
+): readonly Wait[] {
   const pending = input.quorum ? pendingChecks(plan, input) : [];
   if (pending.length === 0) return [];
   const unitOf = unitsByMember(input);
@@ -37,8 +45,8 @@ export function waitsForChecks(plan: readonly Action[], input: ScheduleInput): r
   const usesCheck = ({ name, members }: Unit, { check }: PendingCheck): boolean =>
     !members.some(({ id }) => id === check.id) &&
     [name, ...members.map(({ id }) => id)].flatMap((one) => locations.get(one) ?? [])
-      .some((location) => attributesReadBy(location).includes(checkAttribute(check)));
-  const byUnit = Map.groupBy(plan, ({ resource }) => unitOf.get(baseOf(resource)));
+      .some((location) => attributesReadBy(location).includes(checkAttributeName(check)));
+  const byUnit = Map.groupBy(plan, ({ resource }) => unitOf.get(baseResourceId(resource)));
   return [...byUnit].flatMap(([unit, actions]) => {
     if (unit === undefined) return [];
     const used = pending.filter((one) => usesCheck(unit, one));
@@ -50,14 +58,15 @@ export function waitsForChecks(plan: readonly Action[], input: ScheduleInput): r
       const awaited = used.find(({ node }) =>
         isActivation(action)
           // The first placement compares all nodes. Otherwise the fastest check would win.
-          ? node === action.node || (isSingle && lastHolderOf(action.resource, input) === undefined)
+          ? node === action.node ||
+            (isSingle && onlyPossibleNodeOf(action.resource, input) === undefined)
           : (node === action.node || mayBeTarget(node)) && interruptsService(action, input)
       );
       if (awaited === undefined) return [];
       return [{
         action,
         start: awaited.start,
-        why: { unit: unit.name, ...unknownOn(awaited.check.id, awaited.node) },
+        why: { unit: unit.name, ...unknownStateBlock(awaited.check.id, awaited.node) },
       }];
     });
   });
@@ -65,45 +74,47 @@ export function waitsForChecks(plan: readonly Action[], input: ScheduleInput): r
 
 /** Assumes for a forecast that the pending checks pass. Returns null if there are none. */
 export function withPassedChecks(
-  plan: readonly Action[],
+  plan: readonly PlannedAction[],
   input: ScheduleInput,
 ): ScheduleInput | null {
   const pending = pendingChecks(plan, input);
   if (pending.length === 0) return null;
   const nodes = input.nodes.map((node) => {
     const results = pending.filter((one) => one.node === node.name)
-      .map(({ check }) => [checkAttribute(check), fileWeight(check.params) === 0 ? "1" : "0"]);
+      .map((
+        { check },
+      ) => [checkAttributeName(check), trackedFileWeight(check.params) === 0 ? "1" : "0"]);
     return { ...node, attributes: { ...node.attributes, ...Object.fromEntries(results) } };
   });
   return { ...input, nodes };
 }
 
 function pendingChecks(
-  plan: readonly Action[],
+  plan: readonly PlannedAction[],
   { config, nodes }: ScheduleInput,
 ): readonly PendingCheck[] {
   const online = nodes.filter((node) => node.standing === "online" && willProbe(node));
   return config.resources.filter(({ agent }) => isCheckAgent(agent)).flatMap((check) =>
     online.flatMap((node): readonly PendingCheck[] => {
-      if (Object.hasOwn(node.attributes, checkAttribute(check))) return [];
+      if (Object.hasOwn(node.attributes, checkAttributeName(check))) return [];
       // A start that keeps failing must not block other resources.
       if (node.resources?.[check.id]?.lastFailure?.action === "start") return [];
-      const { state, changing } = statusOn(node, check);
+      const { state, changing } = resourceStatusOn(node, check);
       if (state === "unknown" || changing) return [{ check, node: node.name }];
       return plan.filter((one) =>
-        one.kind === "start" && one.node === node.name && baseOf(one.resource) === check.id
+        one.kind === "start" && one.node === node.name && baseResourceId(one.resource) === check.id
       ).map(({ id }) => ({ check, node: node.name, start: id }));
     })
   );
 }
 
-const isActivation = ({ kind }: Action): boolean => kind === "start" || kind === "promote";
+const isActivation = ({ kind }: PlannedAction): boolean => kind === "start" || kind === "promote";
 
 function interruptsService(
-  { kind, resource, node: name }: Action,
+  { kind, resource, node: name }: PlannedAction,
   { nodes }: ScheduleInput,
 ): boolean {
   const node = nodes.find((one) => one.name === name);
   return (kind === "stop" || kind === "demote" || kind === "migrate_to") &&
-    node?.standing === "online" && statusOn(node, { id: resource }).state === "on";
+    node?.standing === "online" && resourceStatusOn(node, { id: resource }).state === "on";
 }

@@ -3,14 +3,14 @@
  * the resources that depend on it. After a daemon restart it is usually running. Those stops
  * therefore wait for the result of the probe.
  */
-import { baseOf } from "../../../executor/mod.ts";
+import { baseResourceId } from "../../../executor/mod.ts";
 import type { NodeName, ResourceId, ResourceSet, Unit } from "../../../../model/mod.ts";
 import type { BlockReason } from "../../input.ts";
-import type { Action } from "../../transition_plan.ts";
-import { unknownOn } from "./obstacles.ts";
+import type { PlannedAction } from "../../transition_plan.ts";
+import { unknownStateBlock } from "./obstacles.ts";
 import { mayRunOn } from "../input/last_active.ts";
 import { willProbe } from "./other_config.ts";
-import { isActive, statusOn } from "../input/resource_status.ts";
+import { isActiveStatus, resourceStatusOn } from "../input/resource_status.ts";
 import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
 
 interface Probe {
@@ -21,19 +21,23 @@ interface Probe {
 }
 
 /** Returns a function that names the probe for which an action must wait, or null. */
-export function probeAwaitedIn(input: ScheduleInput): (action: Action) => BlockReason | null {
+export function probeAwaitedIn(
+  input: ScheduleInput,
+): (action: PlannedAction) => BlockReason | null {
   let probes: ReadonlyMap<string, readonly Probe[]> | undefined;
   return ({ kind, resource, node: name }) => {
     if (!input.quorum || (kind !== "stop" && kind !== "demote" && kind !== "migrate_to")) {
       return null;
     }
     const node = input.nodes.find((one) => one.name === name);
-    if (node?.standing !== "online" || statusOn(node, { id: resource }).state !== "on") return null;
+    if (node?.standing !== "online" || resourceStatusOn(node, { id: resource }).state !== "on") {
+      return null;
+    }
     probes ??= probesByDependent(input);
-    const probe = probes.get(baseOf(resource))?.find((one) =>
+    const probe = probes.get(baseResourceId(resource))?.find((one) =>
       one.affectsAllNodes || one.node === name
     );
-    return probe === undefined ? null : unknownOn(probe.resource, probe.node);
+    return probe === undefined ? null : unknownStateBlock(probe.resource, probe.node);
   };
 }
 
@@ -59,12 +63,13 @@ function probesByDependent(input: ScheduleInput): ReadonlyMap<string, readonly P
 /** The unfinished probes that may find the unit running. */
 function probesOf({ members, clone }: Unit, input: ScheduleInput): readonly Probe[] {
   return members.flatMap(({ id }) => {
-    const isFound = input.nodes.map((node) => statusOn(node, { id }))
-      .some((status) => clone?.meta.promotable ? status.promoted : isActive(status));
+    const isFound = input.nodes.map((node) => resourceStatusOn(node, { id }))
+      .some((status) => clone?.meta.promotable ? status.promoted : isActiveStatus(status));
     const isCandidate = (name: NodeName): boolean =>
       clone !== null || (!isFound && mayRunOn(id, name, input));
     return input.nodes.filter((node) =>
-      willProbe(node) && statusOn(node, { id }).state === "unknown" && isCandidate(node.name)
+      willProbe(node) && resourceStatusOn(node, { id }).state === "unknown" &&
+      isCandidate(node.name)
     ).map(({ name }) => ({ resource: id, node: name, affectsAllNodes: !isFound }));
   });
 }

@@ -5,23 +5,23 @@
  * ended, and `last_resorts.ts` ranks that node behind the healthy ones. The node clears the count when
  * it begins the start. Bans, constraints and promotion scores apply as usual.
  */
-import { baseOf } from "../../../executor/mod.ts";
+import { baseResourceId } from "../../../executor/mod.ts";
 import { getOrInsertComputed } from "../../../../base/mod.ts";
 import {
   type CloneConfig,
   type ClusterNodeState,
   failsCheck,
   INFINITY,
-  isAddress,
+  isIpAddressAgent,
   type Reason,
   type ResourceId,
   type ResourceReport,
   type RetryStatus,
 } from "../../../../model/mod.ts";
-import { topOf } from "../../state/resource.ts";
+import { topLevelOf } from "../../state/resource.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
-import { tiedTo } from "../input/configured_input.ts";
-import { isActive, statusOn } from "../input/resource_status.ts";
+import { colocationClosureOf } from "../input/configured_input.ts";
+import { isActiveStatus, resourceStatusOn } from "../input/resource_status.ts";
 import { type ScheduleInput, unitsByMember } from "../input/schedule_input.ts";
 
 export function withRetries(input: ScheduleInput): ScheduleInput {
@@ -66,7 +66,7 @@ function isForbidden(
 ): boolean {
   const index = nodeByName.get(name)?.index ?? -1;
   const resource = byId.get(id) ?? byId.get(`${id}:0`);
-  return resource !== undefined && [...resource.locations, ...topOf(resource).locations]
+  return resource !== undefined && [...resource.locations, ...topLevelOf(resource).locations]
     .some(({ role, scores }) => role !== "promoted" && (scores.get(index) ?? 0) <= -INFINITY);
 }
 
@@ -90,11 +90,11 @@ function isDown(
   input: ScheduleInput,
   isUseless?: (copy: ResourceReport) => boolean,
 ): boolean {
-  const isPromotable = cloneOf(id, input)?.meta.promotable === true;
+  const isPromotable = cloneConfigOf(id, input)?.meta.promotable === true;
   return input.nodes.every((node) => {
-    const [status, report] = [statusOn(node, { id }), node.resources?.[id]];
+    const [status, report] = [resourceStatusOn(node, { id }), node.resources?.[id]];
     if (report !== undefined && isUseless?.(report)) return true;
-    return isPromotable ? !status.promoted && !status.changing : !isActive(status);
+    return isPromotable ? !status.promoted && !status.changing : !isActiveStatus(status);
   });
 }
 
@@ -104,14 +104,14 @@ function isDown(
  */
 function disturbs(id: ResourceId, target: ClusterNodeState, input: ScheduleInput): boolean {
   const { config, nodes } = input;
-  const tied = tiedTo(config, [baseOf(id)]);
-  const isReady = target.readiness?.failed[baseOf(id)] === undefined;
+  const tied = colocationClosureOf(config, [baseResourceId(id)]);
+  const isReady = target.readiness?.failed[baseResourceId(id)] === undefined;
   return config.resources.some((resource) => {
-    if (!tied.has(resource.id) || (isReady && isAddress(resource.agent))) return false;
-    const clone = cloneOf(resource.id, input);
+    if (!tied.has(resource.id) || (isReady && isIpAddressAgent(resource.agent))) return false;
+    const clone = cloneConfigOf(resource.id, input);
     return nodes.some((node) => {
-      const status = statusOn(node, resource);
-      return node !== target && (clone === null ? isActive(status) : status.promoted);
+      const status = resourceStatusOn(node, resource);
+      return node !== target && (clone === null ? isActiveStatus(status) : status.promoted);
     });
   });
 }
@@ -119,6 +119,7 @@ function disturbs(id: ResourceId, target: ClusterNodeState, input: ScheduleInput
 const UNITS = new WeakMap<object, ReturnType<typeof unitsByMember>>();
 
 /** The clone that the resource or instance belongs to; null if there is none. */
-export const cloneOf = (id: ResourceId, input: ScheduleInput): CloneConfig | null =>
-  getOrInsertComputed(UNITS, input.units, () => unitsByMember(input)).get(baseOf(id))?.clone ??
+export const cloneConfigOf = (id: ResourceId, input: ScheduleInput): CloneConfig | null =>
+  getOrInsertComputed(UNITS, input.units, () => unitsByMember(input)).get(baseResourceId(id))
+    ?.clone ??
     null;

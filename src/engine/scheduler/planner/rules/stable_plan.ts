@@ -3,12 +3,17 @@
  * can make each of two nodes look better than the other in turn. A healthy resource would then move
  * forever, so it is pinned to its node instead.
  */
-import type { Obstacle } from "../../input.ts";
-import type { Action, Transition } from "../../transition_plan.ts";
-import { carriedOut, isIdle, placesOf, servicesOn } from "../prediction/state_after_plan.ts";
-import { instancesIn } from "../input/configured_input.ts";
-import { isActive, statusOn } from "../input/resource_status.ts";
-import type { ScheduleInput, Target } from "../input/schedule_input.ts";
+import type { ActionObstacle } from "../../input.ts";
+import type { PlannedAction, Transition } from "../../transition_plan.ts";
+import {
+  currentTargetsOf,
+  isIdlePlan,
+  serviceCountOn,
+  stateAfterActions,
+} from "../prediction/state_after_plan.ts";
+import { configuredInstancesOf } from "../input/configured_input.ts";
+import { isActiveStatus, resourceStatusOn } from "../input/resource_status.ts";
+import type { ScheduleInput, UnitTarget } from "../input/schedule_input.ts";
 
 /** A cluster that is not idle after this many consecutive plans is considered not to converge. */
 const MAX_PLANS = 6;
@@ -19,26 +24,30 @@ type PlanInStages = (input: ScheduleInput) => Generator<void, Transition>;
  * Returns targets that pin the plan's moving units to their current nodes, if the plans would not
  * converge. Empty if the plan may proceed.
  */
-export function* targetsToStay(
+export function* targetsPinningUnstableMoves(
   plan: Transition,
   input: ScheduleInput,
   planOf: PlanInStages,
-): Generator<void, readonly Target[]> {
-  if (!isTied(input) || plan.fences.length > 0 || Object.keys(input.kept).length > 0) return [];
+): Generator<void, readonly UnitTarget[]> {
+  if (
+    !hasInterdependentUnits(input) || plan.fences.length > 0 || Object.keys(input.kept).length > 0
+  ) return [];
   const moves = plan.actions.filter((action) => isMove(action, input));
   if (moves.length === 0) return [];
   const untargeted = { ...input, targets: [] };
-  const now = carriedOut([], untargeted);
-  const then = carriedOut(plan.actions, untargeted);
-  if (yield* comesToRest(then, planOf)) return [];
+  const now = stateAfterActions([], untargeted);
+  const then = stateAfterActions(plan.actions, untargeted);
+  if (yield* converges(then, planOf)) return [];
   yield;
   // Allow a move that increases the number of running resources, if the result can be pinned. Such
   // moves cannot repeat forever.
   const isMore = servicesIn(then) > servicesIn(now);
-  if (isMore && isIdle(yield* planOf({ ...then, targets: placesOf(plan.actions, then) }))) {
+  if (
+    isMore && isIdlePlan(yield* planOf({ ...then, targets: currentTargetsOf(plan.actions, then) }))
+  ) {
     return [];
   }
-  return placesOf(moves, now);
+  return currentTargetsOf(moves, now);
 }
 
 /**
@@ -46,15 +55,15 @@ export function* targetsToStay(
  * Pacemaker starts a resource that is ordered after a promotion even if no instance can be
  * promoted, and then stops it.
  */
-export function* shortLivedIn(
+export function* shortLivedStartsIn(
   { actions }: Transition,
   input: ScheduleInput,
   planOf: PlanInStages,
-): Generator<void, readonly Obstacle[]> {
+): Generator<void, readonly ActionObstacle[]> {
   const isAfterPromotion = input.config.orders.some(({ firstAction }) => firstAction === "promote");
   const gains = actions.filter(({ kind }) => kind === "start" || kind === "promote");
   if (!isAfterPromotion || gains.length === 0) return [];
-  const then = carriedOut(actions, { ...input, targets: [] });
+  const then = stateAfterActions(actions, { ...input, targets: [] });
   yield;
   const next = yield* planOf(then);
   const undone = gains.filter(({ kind, resource, node }) =>
@@ -63,7 +72,7 @@ export function* shortLivedIn(
       one.kind === (kind === "start" ? "stop" : "demote")
     )
   );
-  if (undone.length === 0 || (yield* comesToRest(then, planOf))) return [];
+  if (undone.length === 0 || (yield* converges(then, planOf))) return [];
   return undone.map(({ kind, resource, node }) => ({
     resource,
     task: kind,
@@ -74,32 +83,32 @@ export function* shortLivedIn(
 }
 
 /** Whether executing successive plans completely leads to an idle plan within `MAX_PLANS`. */
-function* comesToRest(first: ScheduleInput, planOf: PlanInStages): Generator<void, boolean> {
+function* converges(first: ScheduleInput, planOf: PlanInStages): Generator<void, boolean> {
   let state = first;
   for (let round = 0; round < MAX_PLANS; round += 1) {
     yield;
     const next = yield* planOf(state);
-    if (isIdle(next)) return true;
-    state = carriedOut(next.actions, state);
+    if (isIdlePlan(next)) return true;
+    state = stateAfterActions(next.actions, state);
   }
   return false;
 }
 
 function servicesIn({ config, nodes }: ScheduleInput): number {
-  const instances = instancesIn(config);
-  return nodes.reduce((sum, node) => sum + servicesOn(node, instances), 0);
+  const instances = configuredInstancesOf(config);
+  return nodes.reduce((sum, node) => sum + serviceCountOn(node, instances), 0);
 }
 
 /** Only clones, colocations and shared capacity can make units move each other forever. */
-const isTied = ({ config }: ScheduleInput): boolean =>
+const hasInterdependentUnits = ({ config }: ScheduleInput): boolean =>
   config.clones.length + config.colocations.length + config.colocationSets.length > 0 ||
   config.options.placementStrategy !== "default";
 
 /** Whether the action stops, demotes or migrates a healthy resource. */
-function isMove({ kind, resource, node: name }: Action, { nodes }: ScheduleInput): boolean {
+function isMove({ kind, resource, node: name }: PlannedAction, { nodes }: ScheduleInput): boolean {
   if (kind !== "stop" && kind !== "demote" && kind !== "migrate_to") return false;
   const node = nodes.find((one) => one.name === name);
   if (node?.standing !== "online") return false;
-  const status = statusOn(node, { id: resource });
-  return isActive(status) && status.state !== "failed" && status.state !== "stopFailed";
+  const status = resourceStatusOn(node, { id: resource });
+  return isActiveStatus(status) && status.state !== "failed" && status.state !== "stopFailed";
 }

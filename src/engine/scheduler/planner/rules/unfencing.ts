@@ -1,19 +1,19 @@
 /** Keeps resources off the nodes that are not unfenced. */
 import { INFINITY } from "../../../../model/mod.ts";
-import type { AimedLocation, Obstacle } from "../../input.ts";
-import { atNode, type Instance } from "../input/configured_input.ts";
+import type { ActionObstacle, PlannerLocation } from "../../input.ts";
+import { type ConfiguredInstance, locationAtNode } from "../input/configured_input.ts";
 import { activeNodesOf } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
 export const unfencingObstacles = (
   { nodes }: ScheduleInput,
-  instances: readonly Instance[],
-): readonly Obstacle[] =>
+  instances: readonly ConfiguredInstance[],
+): readonly ActionObstacle[] =>
   nodes.flatMap(({ name: node, unfencing }) =>
     unfencing === undefined
       ? []
       : instances.flatMap(({ resource }) =>
-        ["start", "promote"].map((task): Obstacle => ({
+        ["start", "promote"].map((task): ActionObstacle => ({
           resource: resource.id,
           task,
           node,
@@ -27,10 +27,10 @@ export const unfencingObstacles = (
  * A stopped resource waits for a pending unfencing, so that it starts on its preferred node. A running
  * resource does not stop for such a node, and no resource waits for a blocked unfencing.
  */
-export const unfencingBans = ({ nodes, units }: ScheduleInput): readonly AimedLocation[] =>
+export const unfencingBans = ({ nodes, units }: ScheduleInput): readonly PlannerLocation[] =>
   nodes.flatMap(({ name, unfencing }) =>
     unfencing === undefined ? [] : units.filter((unit) => {
       const active = activeNodesOf(unit, nodes);
       return !active.includes(name) && (unfencing === "blocked" || active.length > 0);
-    }).map((unit) => atNode(`${name} is not unfenced`, unit.name, name, -INFINITY))
+    }).map((unit) => locationAtNode(`${name} is not unfenced`, unit.name, name, -INFINITY))
   );

@@ -7,28 +7,33 @@
  *
  * Clones are exempt. Their instances already run, and only the agent knows which one is safe to promote.
  */
-import { type ClusterNodeState, INFINITY, isHeld, type Unit } from "../../../../model/mod.ts";
-import type { AimedLocation } from "../../input.ts";
-import { runInStages } from "../../run.ts";
+import {
+  type ClusterNodeState,
+  INFINITY,
+  isFullyActive,
+  type Unit,
+} from "../../../../model/mod.ts";
+import type { PlannerLocation } from "../../input.ts";
+import { runSchedulerInStages } from "../../run.ts";
 import type { Primitive } from "../../state/resource.ts";
 import type { WorkingSet } from "../../state/working_set.ts";
-import { nodesReachingFewer, nodesWithoutCable } from "../input/added_locations.ts";
-import { atNode, tiedTo } from "../input/configured_input.ts";
-import type { LiveInput } from "../input/scheduler_input.ts";
-import { membersIn } from "../output/placements.ts";
+import { nodesWithFewerPingNodes, nodesWithWorseConnectivity } from "../input/added_locations.ts";
+import { colocationClosureOf, locationAtNode } from "../input/configured_input.ts";
+import type { LiveSchedulerInput } from "../input/scheduler_input.ts";
+import { unitPrimitivesIn } from "../output/placements.ts";
 import { lastActiveNode } from "../input/last_active.ts";
 import { activeNodesOf } from "../input/resource_status.ts";
 import type { ScheduleInput } from "../input/schedule_input.ts";
 
 /** Runs the scheduler. Returns its final input and the result. */
 export function* runAvoidingUnready(
-  live: LiveInput,
+  live: LiveSchedulerInput,
   input: ScheduleInput,
-): Generator<void, readonly [LiveInput, WorkingSet]> {
-  const plain = yield* runInStages(live, true);
+): Generator<void, readonly [LiveSchedulerInput, WorkingSet]> {
+  const plain = yield* runSchedulerInStages(live, true);
   if (input.nodes.every((node) => readinessKey(node) === "")) return [live, plain];
   // The administrator's choice of a node was checked, or forced, when the move was accepted.
-  const directed = tiedTo(
+  const directed = colocationClosureOf(
     input.config,
     Object.entries(input.moves).flatMap(([unit, { to }]) => to === null ? [] : unit),
   );
@@ -39,10 +44,10 @@ export function* runAvoidingUnready(
     yield;
     const locations = [...live.constraints.locations, ...bans];
     const restricted = { ...live, constraints: { ...live.constraints, locations } };
-    const trial = yield* runInStages(restricted, true);
+    const trial = yield* runSchedulerInStages(restricted, true);
     const harmed = [...degraded(plain, trial), ...stranded(plain, trial, input)];
     if (harmed.length === 0) return [restricted, trial];
-    const tied = tiedTo(input.config, harmed);
+    const tied = colocationClosureOf(input.config, harmed);
     const remaining = bans.filter(({ resource }) => !tied.has(resource));
     bans = remaining.length < bans.length ? remaining : [];
   }
@@ -60,31 +65,33 @@ function bansFor(
   unit: Unit,
   plain: WorkingSet,
   input: ScheduleInput,
-): readonly AimedLocation[] {
+): readonly PlannerLocation[] {
   const { nodes } = input;
-  const planned = membersIn(plain, unit);
+  const planned = unitPrimitivesIn(plain, unit);
   const wanted = unit.members.filter((_, index) => planned[index]?.assignedTo);
   const [first] = wanted;
   if (first === undefined) return [];
-  const holders = activeNodesOf(unit, nodes);
-  const current = holders.length > 0 ? holders : [lastActiveNode(first.id, input)];
+  const activeNodes = activeNodesOf(unit, nodes);
+  const current = activeNodes.length > 0 ? activeNodes : [lastActiveNode(first.id, input)];
   const others = nodes.filter(({ name }) => !current.includes(name));
   const target = others.find(({ name }) => name === planned[0]?.assignedTo?.name);
   const isHealthy = nodes.some(({ resources }) =>
-    isHeld(wanted.map(({ id }) => resources?.[id]), false)
+    isFullyActive(wanted.map(({ id }) => resources?.[id]), false)
   );
   // A failback waits for the first result of a node that has just started.
   if (isHealthy && target?.readiness?.state === "starting") {
     const why = `waiting for the readiness of ${target.name}`;
-    return others.map(({ name }) => atNode(why, first.id, name, -INFINITY));
+    return others.map(({ name }) => locationAtNode(why, first.id, name, -INFINITY));
   }
   return others.flatMap(({ name, readiness }) => {
     const failed = wanted.find(({ id }) => readiness?.failed[id] !== undefined);
-    return failed ? [atNode(`not ready to run ${failed.id}`, first.id, name, -INFINITY)] : [];
+    return failed
+      ? [locationAtNode(`not ready to run ${failed.id}`, first.id, name, -INFINITY)]
+      : [];
   });
 }
 
-const isViolated = ({ resource, where }: AimedLocation, { byId }: WorkingSet): boolean =>
+const isViolated = ({ resource, where }: PlannerLocation, { byId }: WorkingSet): boolean =>
   where.kind === "node" && byId.get(resource)?.assignedTo?.name === where.node;
 
 const stays = ({ assignedTo, runningOn }: Primitive): boolean =>
@@ -107,11 +114,11 @@ function stranded(
   trial: WorkingSet,
   { units, nodes, moves }: ScheduleInput,
 ): readonly string[] {
-  const disconnected: ReadonlySet<string> = nodesReachingFewer(nodes);
+  const disconnected: ReadonlySet<string> = nodesWithFewerPingNodes(nodes);
   return units.filter((unit) => {
-    const [[before], [after]] = [membersIn(plain, unit), membersIn(trial, unit)];
+    const [[before], [after]] = [unitPrimitivesIn(plain, unit), unitPrimitivesIn(trial, unit)];
     if (!after?.assignedTo || after.assignedTo.name === before?.assignedTo?.name) return false;
     return (unit.name in moves && stays(after)) ||
-      disconnected.union(nodesWithoutCable(unit, nodes)).has(after.assignedTo.name);
+      disconnected.union(nodesWithWorseConnectivity(unit, nodes)).has(after.assignedTo.name);
   }).map(({ name }) => name);
 }

@@ -3,19 +3,19 @@ import "../../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
 import { parseConfig } from "../../../../../src/config/mod.ts";
-import { convert, type OldFile } from "../../../../../src/interop/convert/mod.ts";
-import { Draft } from "../../../../../src/interop/convert/draft.ts";
+import { convertConfigFiles, type InputFile } from "../../../../../src/interop/convert/mod.ts";
+import { ConfigDraft } from "../../../../../src/interop/convert/draft.ts";
 import { convertPacemaker } from "../../../../../src/interop/convert/pacemaker/pacemaker.ts";
-import { Account } from "../../../../../src/interop/convert/statement.ts";
+import { OutcomeLedger } from "../../../../../src/interop/convert/statement.ts";
 import { randomCib } from "../../../../contracts/conformance/random_cib.ts";
-import { walk, writeTree } from "../../../../contracts/conformance/tree.ts";
-import { mutated, runs } from "../../../../support/fuzz.ts";
+import { formatXmlTree, walkXmlTree } from "../../../../contracts/conformance/tree.ts";
+import { fuzzRuns, mutatedText } from "../../../../support/fuzz.ts";
 
 const read = (path: string) => Deno.readTextFileSync(new URL(path, import.meta.url));
 
-function accountOf(name: string, text: string): Account {
-  const account = new Account();
-  const draft = new Draft(account);
+function accountOf(name: string, text: string): OutcomeLedger {
+  const account = new OutcomeLedger();
+  const draft = new ConfigDraft(account);
   const randomBytes = (count: number) => new Uint8Array(count);
   convertPacemaker({ files: [{ name, text }], draft, account, randomBytes });
   return account;
@@ -26,14 +26,14 @@ Deno.test("every attribute and nvpair of a random CIB is a statement with an out
     const cib = randomCib(seed);
     const configuration = cib.children.filter(({ name }) => name === "configuration");
     const count = configuration.flatMap(({ children }) => children)
-      .flatMap((section) => [...walk(section)])
+      .flatMap((section) => [...walkXmlTree(section)])
       .reduce(
         (sum, { name, attributes }) =>
           sum + (name === "nvpair" ? 1 : Object.keys(attributes).length),
         0,
       );
-    const account = accountOf("cib.xml", writeTree(cib));
-    assertEquals([account.statements.length, account.forgotten], [count, []], `seed ${seed}`);
+    const account = accountOf("cib.xml", formatXmlTree(cib));
+    assertEquals([account.statements.length, account.unhandled], [count, []], `seed ${seed}`);
   }
 });
 
@@ -41,7 +41,11 @@ Deno.test("unknown CIB attributes are reported as not converted", () => {
   const text = '<cib><configuration><resources><primitive id="a" class="ocf" provider="x" ' +
     'type="y" colour="red"/></resources><constraints><rsc_location id="l" rsc="a" node="n" ' +
     'score="1" mood="good"/></constraints><nodes><node id="n"/></nodes></configuration></cib>';
-  const { remarks } = convert([{ name: "cib.xml", text }], (count) => new Uint8Array(count), null);
+  const { remarks } = convertConfigFiles(
+    [{ name: "cib.xml", text }],
+    (count) => new Uint8Array(count),
+    null,
+  );
   const unknown = remarks.filter(({ text }) =>
     text === "hb convert does not recognize this setting"
   );
@@ -51,11 +55,11 @@ Deno.test("unknown CIB attributes are reported as not converted", () => {
 const COROSYNC = "totem {\n  cluster_name: a\n}\nnodelist {\n  node {\n    name: shop1\n" +
   "    ring0_addr: 10.0.0.1\n  }\n}\nquorum {\n  device {\n    model: net\n  }\n}\n";
 
-const FILES: readonly OldFile[] = [
+const FILES: readonly InputFile[] = [
   { name: "cib.xml", text: read("cibs/groups_and_rules.xml") },
   { name: "cib.xml", text: read("cibs/templates_in_sets.xml") },
-  { name: "cib.xml", text: writeTree(randomCib(11)).replace(/<status>.*/s, "</cib>") },
-  { name: "cib.xml", text: writeTree(randomCib(31)).replace(/<status>.*/s, "</cib>") },
+  { name: "cib.xml", text: formatXmlTree(randomCib(11)).replace(/<status>.*/s, "</cib>") },
+  { name: "cib.xml", text: formatXmlTree(randomCib(31)).replace(/<status>.*/s, "</cib>") },
   { name: "shop.crm", text: read("cibs/promotable_group.crm") },
   {
     name: "shop.crm",
@@ -67,12 +71,16 @@ const FILES: readonly OldFile[] = [
 
 Deno.test("mutated CIB, crm and corosync files convert to well-formed TOML with valid remarks", () => {
   const anyFile = fc.constantFrom(...FILES).chain(({ name, text }) =>
-    mutated(text).map((other) => ({ name, text: other.toWellFormed() }))
+    mutatedText(text).map((other) => ({ name, text: other.toWellFormed() }))
   );
   let good = 0;
   fc.assert(
     fc.property(anyFile, (file) => {
-      const { config, remarks } = convert([file], (count) => new Uint8Array(count).fill(7), null);
+      const { config, remarks } = convertConfigFiles(
+        [file],
+        (count) => new Uint8Array(count).fill(7),
+        null,
+      );
       assert(remarks.every(({ statement: { line }, text }) => line > 0 && text !== ""));
       const { config: parsed, problems } = parseConfig(config, "cluster.toml");
       // Input text must not break out of its comment or quotes, or create keys.
@@ -82,7 +90,7 @@ Deno.test("mutated CIB, crm and corosync files convert to well-formed TOML with 
       assertEquals(broken, []);
       good += parsed === null ? 0 : 1;
     }),
-    runs(300),
+    fuzzRuns(300),
   );
   assert(good > 0);
 });

@@ -2,7 +2,7 @@
 import "../../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { parseConfig } from "../../../../../src/config/mod.ts";
-import { type Conversion, convert } from "../../../../../src/interop/convert/mod.ts";
+import { type Conversion, convertConfigFiles } from "../../../../../src/interop/convert/mod.ts";
 import type { ClusterConfig } from "../../../../../src/model/mod.ts";
 
 const section = (name: string, ...lines: readonly string[]): string =>
@@ -15,7 +15,7 @@ function converted(text: string, nodes = TWO, crm = "primitive a Dummy"): Conver
   const members = nodes.map((lines, index) => section("node", `name: n${index + 1}`, lines));
   const file = [text, section("totem", "version: 2"), section("nodelist", ...members)].join("\n");
   const files = [{ name: "a.crm", text: crm }, { name: "corosync.conf", text: file }];
-  return convert(files, (count) => new Uint8Array(count), null);
+  return convertConfigFiles(files, (count) => new Uint8Array(count), null);
 }
 
 function configOf(text: string, nodes = TWO): ClusterConfig {

@@ -2,13 +2,13 @@
 import "../../../../support/pure.ts";
 import { assertEquals, assertMatch } from "@std/assert";
 import { parseConfig } from "../../../../../src/config/mod.ts";
-import { convert, type OldFile } from "../../../../../src/interop/convert/mod.ts";
+import { convertConfigFiles, type InputFile } from "../../../../../src/interop/convert/mod.ts";
 import type { ClusterConfig } from "../../../../../src/model/mod.ts";
 
 const NODES = "node 1: n1\nnode 2: n2\n";
 
-const made = (...files: readonly OldFile[]) =>
-  convert(files, (count) => new Uint8Array(count), null);
+const made = (...files: readonly InputFile[]) =>
+  convertConfigFiles(files, (count) => new Uint8Array(count), null);
 
 /** Returns the lines of the new file, without comments, nodes and links. */
 function linesOf(crm: string): readonly string[] {
@@ -19,18 +19,18 @@ function linesOf(crm: string): readonly string[] {
   return [...lines.filter((line) => /^no_quorum|^wait/.test(line)), ...rest];
 }
 
-function configOf(...files: readonly OldFile[]): ClusterConfig {
+function configOf(...files: readonly InputFile[]): ClusterConfig {
   const { config, problems } = parseConfig(made(...files).config, "cluster.toml");
   if (config === null) throw new Error(JSON.stringify(problems));
   return config;
 }
 
 /** Returns the remarks as `OUTCOME: TEXT`, except the one about the link that every CIB lacks. */
-const toldOf = (...files: readonly OldFile[]): readonly string[] =>
+const remarksOf = (...files: readonly InputFile[]): readonly string[] =>
   made(...files).remarks.filter(({ text }) => !text.includes("describe the cluster network"))
     .map(({ fate, text }) => `${fate}: ${text}`);
 
-const cib = (configuration: string): OldFile => ({
+const cib = (configuration: string): InputFile => ({
   name: "cib.xml",
   text: '<cib validate-with="pacemaker-3.7"><configuration><nodes><node id="1" uname="n1"/>' +
     `<node id="2" uname="n2"/></nodes>${configuration}</configuration></cib>`,
@@ -64,12 +64,12 @@ Deno.test("group members and monitors are attached to their resources regardless
 });
 
 Deno.test("invalid crm commands are reported with their line numbers", () => {
-  const told = made({
+  const reported = made({
     name: "a.crm",
     text: `${NODES}location l a 10: n1 now\nprimitve a Dummy\norder o\n`,
   })
     .remarks.filter(({ fate }) => fate === "refused");
-  assertEquals(told.map(({ statement: { line }, text }) => `${line}: ${text}`), [
+  assertEquals(reported.map(({ statement: { line }, text }) => `${line}: ${text}`), [
     "3: syntax error: unexpected now",
     "4: unknown crm configure command: primitve",
     "5: incomplete command: expected a resource",
@@ -117,14 +117,14 @@ Deno.test("fence devices keep their targets, levels and allowed nodes", () => {
 });
 
 Deno.test("each unsupported Pacemaker feature is reported once", () => {
-  const told = toldOf(cib(
+  const reported = remarksOf(cib(
     '<resources><bundle id="b"><docker image="x"/><primitive id="p" class="ocf" provider="x" ' +
       'type="y"/></bundle><primitive id="r" class="ocf" provider="pacemaker" type="remote"/>' +
       '<primitive id="d" class="upstart" type="x"/></resources><constraints><rsc_ticket id="t" ' +
       'ticket="T" rsc="b"/><rsc_location id="l" rsc="b" node="n1" score="1"/></constraints>' +
       '<alerts><alert id="a" path="/a"/></alerts><acls><acl_role id="o"/></acls>',
   )).filter((text) => text.startsWith("left"));
-  assertEquals(told.map((text) => text.slice(6).split(/[;:,]/)[0]), [
+  assertEquals(reported.map((text) => text.slice(6).split(/[;:,]/)[0]), [
     "hb does not support bundles",
     "hb does not support remote nodes",
     "hb does not support the agent class upstart",
@@ -150,11 +150,11 @@ Deno.test("#id and date rules are converted, and a rule that hb cannot express i
     'rule = "date in 2030-01-01 to 2030-02-01 or not_defined pingd"',
   );
   assertEquals(rule("date spec hours=9-16 moon=0"), "");
-  const unsaid = toldOf({
+  const unsupported = remarksOf({
     name: "a.crm",
     text: `${NODES}primitive a Dummy\nlocation l a rule 10: date spec moon=0\n`,
   });
-  assertEquals(unsaid.filter((text) => !text.startsWith("needless")).length, 1);
+  assertEquals(unsupported.filter((text) => !text.startsWith("needless")).length, 1);
 });
 
 Deno.test("id-ref is followed, and later attribute sets override earlier ones", () => {
@@ -200,10 +200,12 @@ Deno.test("links and the cluster name come from ha.cf or corosync.conf if one is
 Deno.test("an order that would promote a resource that is not promotable is reported", () => {
   const text = `${NODES}primitive db Stateful\nprimitive web Dummy\nms m db\n` +
     "order o inf: m:promote web";
-  const [told = ""] = toldOf({ name: "a.crm", text }).filter((one) => one.startsWith("left"));
-  assertMatch(told, /ignores this order because web is not promotable.*then_action = "start"/);
+  const [reported = ""] = remarksOf({ name: "a.crm", text }).filter((one) =>
+    one.startsWith("left")
+  );
+  assertMatch(reported, /ignores this order because web is not promotable.*then_action = "start"/);
   assertEquals(
-    toldOf({ name: "a.crm", text: `${text}:start` }).filter((one) => /left/.test(one)),
+    remarksOf({ name: "a.crm", text: `${text}:start` }).filter((one) => /left/.test(one)),
     [],
   );
 });
@@ -218,7 +220,7 @@ for (const type of ["fence_sbd", "external/sbd"]) {
     assertEquals(configOf(file).fencing.devices.map(({ agent }) => "name" in agent && agent.name), [
       type,
     ]);
-    const remarks = toldOf(file).join("\n");
+    const remarks = remarksOf(file).join("\n");
     assertMatch(remarks, /systemctl enable --now hb-sbd/);
     assertMatch(remarks, /left: sbd uses the watchdog/);
   });

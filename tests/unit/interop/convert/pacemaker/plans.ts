@@ -41,7 +41,7 @@ export function planOfCib(xml: string): readonly string[] {
     })),
     // Match cluster.toml, where fence devices are not resources and groups come first.
     hasFenceDevices: true,
-    comesToRest: true,
+    ensureConvergence: true,
     resources: up.resources.flatMap(withoutFences).toSorted((one, other) =>
       rank(one) - rank(other)
     ),

@@ -3,9 +3,13 @@
  * from Pacemaker's regression suite, each with its crmsh 4.4.1 output.
  */
 import { assert, assertEquals } from "@std/assert";
-import { convert } from "../../../../../src/interop/convert/mod.ts";
+import { convertConfigFiles } from "../../../../../src/interop/convert/mod.ts";
 import { randomCib } from "../../../../contracts/conformance/random_cib.ts";
-import { type Tree, walk, writeTree } from "../../../../contracts/conformance/tree.ts";
+import {
+  formatXmlTree,
+  walkXmlTree,
+  type XmlTree,
+} from "../../../../contracts/conformance/tree.ts";
 import { planOfCib, planOfConfig } from "./plans.ts";
 
 const FOLDER = new URL("cibs/", import.meta.url);
@@ -13,7 +17,7 @@ const NO_LINK = /does not describe the cluster network/;
 
 /** Returns the converted cluster.toml, or null if the conversion is incomplete. */
 function converted(name: string, text: string): string | null {
-  const { config, open, remarks } = convert(
+  const { config, open, remarks } = convertConfigFiles(
     [{ name, text }],
     (count) => new Uint8Array(count),
     null,
@@ -36,10 +40,10 @@ for (const name of names.filter((name) => name.endsWith(".xml")).toSorted()) {
 
 Deno.test("a converted random CIB gives the same plan as the original", () => {
   let compared = 0;
-  const most = Number(Deno.env.get("FUZZ") ?? 150);
-  for (let seed = 1; seed <= most; seed++) {
+  const seedCount = Number(Deno.env.get("FUZZ") ?? 150);
+  for (let seed = 1; seed <= seedCount; seed++) {
     const cib = randomCib(seed);
-    const xml = writeTree(cib);
+    const xml = formatXmlTree(cib);
     const config = isAboutFences(cib) ? null : converted("cib.xml", xml);
     if (config === null) continue;
     const plan = planOfCib(xml);
@@ -50,13 +54,15 @@ Deno.test("a converted random CIB gives the same plan as the original", () => {
     assertEquals(ours, plan, `seed ${seed}`);
     compared += 1;
   }
-  assert(compared > most / 10, `only ${compared} could be compared`);
+  assert(compared > seedCount / 10, `only ${compared} could be compared`);
 });
 
 /**
  * True if a constraint refers to the fence device, which cannot be converted because devices are
  * not resources in hb.
  */
-const isAboutFences = (cib: Tree): boolean =>
-  [...walk(cib)].filter(({ name }) => name === "constraints").flatMap((one) => [...walk(one)])
+const isAboutFences = (cib: XmlTree): boolean =>
+  [...walkXmlTree(cib)].filter(({ name }) => name === "constraints").flatMap((
+    one,
+  ) => [...walkXmlTree(one)])
     .some(({ attributes }) => Object.values(attributes).includes("fence"));

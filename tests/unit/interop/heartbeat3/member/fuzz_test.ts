@@ -3,8 +3,11 @@ import "../../../../support/pure.ts";
 import { Buffer } from "node:buffer";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
-import { Exchange, messageOf } from "../../../../../src/interop/heartbeat3/protocol/mod.ts";
-import { ODD, runs } from "../../../../support/fuzz.ts";
+import {
+  buildHeartbeatMessage,
+  ReliableChannel,
+} from "../../../../../src/interop/heartbeat3/protocol/mod.ts";
+import { fuzzRuns, TRICKY_STRINGS } from "../../../../support/fuzz.ts";
 import { HB_KEY, KEYS, N1, N2, Pair, pairConfig } from "./pair.ts";
 
 const TYPES = [
@@ -41,7 +44,7 @@ const WORDS: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** As it stands on the wire: a character for each byte. */
-const odd = fc.constantFrom(...ODD.filter((text) => text.length < 500))
+const odd = fc.constantFrom(...TRICKY_STRINGS.filter((text) => text.length < 500))
   .map((text) => Buffer.from(text, "latin1").toString("latin1"));
 
 const message = fc.record({
@@ -76,7 +79,7 @@ Deno.test("no message of another node, in whatever order, ends a member or silen
       fc.boolean(),
       (said, legacy) => {
         const pair = new Pair(pairConfig({ legacy }));
-        const other = new Exchange(N2, [N1], 7, KEYS);
+        const other = new ReliableChannel(N2, [N1], 7, KEYS);
         pair.start(N1);
         for (const { message, pause, deed } of said) {
           if (deed === "give" || deed === "take") {
@@ -87,7 +90,7 @@ Deno.test("no message of another node, in whatever order, ends a member or silen
           }
           if (deed === "mend") pair.failing.clear();
           if (deed === "reload") pair.tell(N1, RELOAD(pair));
-          const bytes = other.write(messageOf(message), 1_800_000_000_000);
+          const bytes = other.write(buildHeartbeatMessage(message), 1_800_000_000_000);
           pair.tell(N1, { kind: "datagram", link: "bcast:eth0" as never, bytes });
           pair.run(pause);
         }
@@ -99,6 +102,6 @@ Deno.test("no message of another node, in whatever order, ends a member or silen
         assertEquals(member.snapshot(pair.now).units.length, 3);
       },
     ),
-    runs(150),
+    fuzzRuns(150),
   );
 });

@@ -2,7 +2,10 @@
 import "../../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import fc from "fast-check";
-import { Exchange, messageOf } from "../../../../../src/interop/heartbeat3/protocol/mod.ts";
+import {
+  buildHeartbeatMessage,
+  ReliableChannel,
+} from "../../../../../src/interop/heartbeat3/protocol/mod.ts";
 import {
   type ClusterConfig,
   linkName,
@@ -11,7 +14,7 @@ import {
 } from "../../../../../src/model/mod.ts";
 import type { Input } from "../../../../../src/engine/node/mod.ts";
 import { MessageCodec } from "../../../../../src/engine/wire/mod.ts";
-import { runs } from "../../../../support/fuzz.ts";
+import { fuzzRuns } from "../../../../support/fuzz.ts";
 import { HB_KEY, KEYS, N1, N2, Pair, pairConfig, type PairOptions } from "./pair.ts";
 
 /** Heartbeat's own wait when two nodes start together, and what comes after. */
@@ -251,15 +254,15 @@ Deno.test("whatever happens, and whatever is lost, nothing runs twice, and in th
         for (const holder of Object.values(pair.holders())) assertMatch(holder, /^n[12]$/);
       },
     ),
-    runs(25),
+    fuzzRuns(25),
   );
 });
 
 Deno.test("a handover that Heartbeat has begun and passed over itself is not waited for", () => {
   const pair = new Pair(pairConfig({}));
-  const heartbeat = new Exchange(N2, [N1], 7, KEYS);
+  const heartbeat = new ReliableChannel(N2, [N1], 7, KEYS);
   const say = (fields: Readonly<Record<string, string>>) => {
-    const bytes = heartbeat.write(messageOf(fields), 1_800_000_000_000);
+    const bytes = heartbeat.write(buildHeartbeatMessage(fields), 1_800_000_000_000);
     pair.tell(N1, { kind: "datagram", link: linkName("bcast:eth0"), bytes });
   };
   const live = (length: number) => {

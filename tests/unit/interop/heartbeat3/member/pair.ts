@@ -5,10 +5,10 @@ import { parseConfig } from "../../../../../src/config/mod.ts";
 import type { AuthKeys } from "../../../../../src/interop/heartbeat3/protocol/mod.ts";
 import {
   type ClusterConfig,
+  type ClusterKey,
   type Event,
   type Instant,
   instant,
-  type Key,
   type Millis,
   type NodeName,
   nodeName,
@@ -20,7 +20,7 @@ export const KEYS: AuthKeys = { signs: 1, keys: new Map([[1, { method: "sha1", s
 export const [N1, N2] = [nodeName("n1"), nodeName("n2")];
 
 /** Of hb's own links. */
-export const HB_KEY: Key = { id: "1", secret: new Uint8Array(16) };
+export const HB_KEY: ClusterKey = { id: "1", secret: new Uint8Array(16) };
 
 const WALL = 1_800_000_000_000;
 const ON_THE_WAY: Millis = 1;

@@ -7,16 +7,16 @@ import {
   type AuthKey,
   type AuthKeys,
   FIELD_TYPES,
-  hexOf,
+  fieldValue,
+  hexField,
   type MessageForm,
   readDatagram,
-  sign,
-  valueOf,
+  signWithAuthkeys,
   writeDatagram,
 } from "../../../../../src/interop/heartbeat3/protocol/mod.ts";
 import { linkName, nodeName } from "../../../../../src/model/mod.ts";
 import { MessageCodec } from "../../../../../src/engine/wire/mod.ts";
-import { runs } from "../../../../support/fuzz.ts";
+import { fuzzRuns } from "../../../../support/fuzz.ts";
 
 const folder = new URL("captures/", import.meta.url);
 const CAPTURES = new Map(
@@ -52,8 +52,10 @@ Deno.test("every capture is read, and written again byte for byte", () => {
     forms.add(form);
     assertEquals(writeDatagram(message, form, keys), bytes, name);
     const [type = ""] = name.split(/[.-](?=[a-z_]+)/);
-    if (name !== "classic-text") assert(valueOf(message, "t")?.startsWith(type.slice(0, 7)), name);
-    assert((hexOf(message, "hg") ?? 0) > 0x6b000000, name);
+    if (name !== "classic-text") {
+      assert(fieldValue(message, "t")?.startsWith(type.slice(0, 7)), name);
+    }
+    assert((hexField(message, "hg") ?? 0) > 0x6b000000, name);
   }
   assertEquals([...forms].toSorted(), ["classic", "netstring", "text"]);
 });
@@ -119,14 +121,14 @@ Deno.test("any bytes in a field's value come through in each form", () => {
         assertEquals(read, { ok: true, value: { message, form } });
       },
     ),
-    runs(200),
+    fuzzRuns(200),
   );
 });
 
 /** Signed as it is, so that what is behind the signature's check is reached, too. */
 function signedAnew(text: string, keys: AuthKeys): Uint8Array {
   const cut = text.indexOf("%%%\n") + 4;
-  const signature = sign(text.slice(0, cut), keys);
+  const signature = signWithAuthkeys(text.slice(0, cut), keys);
   return Buffer.from(`${text.slice(0, cut)}${signature.length}:${signature},`, "latin1");
 }
 
@@ -152,7 +154,7 @@ Deno.test("garbage is refused with a reason, however it is made", () => {
         }
       },
     ),
-    runs(2000),
+    fuzzRuns(2000),
   );
   const long = [
     "###\n" + "1".repeat(60_000),

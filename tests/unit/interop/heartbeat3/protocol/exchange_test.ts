@@ -5,25 +5,25 @@ import fc from "fast-check";
 import {
   type AuthKey,
   type AuthKeys,
-  Exchange,
-  messageOf,
+  buildHeartbeatMessage,
+  fieldValue,
   parseAuthkeys,
   readDatagram,
-  valueOf,
+  ReliableChannel,
 } from "../../../../../src/interop/heartbeat3/protocol/mod.ts";
 import { instant, type NodeName, nodeName } from "../../../../../src/model/mod.ts";
-import { runs } from "../../../../support/fuzz.ts";
+import { fuzzRuns } from "../../../../support/fuzz.ts";
 
 const KEYS: AuthKeys = { signs: 1, keys: new Map([[1, { method: "sha1", secret: "s" }]]) };
 const [N1, N2] = [nodeName("n1"), nodeName("n2")];
 const WALL = 1_800_000_000_000;
 
 const talker = (self: NodeName, generation = 7) =>
-  new Exchange(self, [self === N1 ? N2 : N1], generation, KEYS);
+  new ReliableChannel(self, [self === N1 ? N2 : N1], generation, KEYS);
 
 const typeOf = (bytes: Uint8Array): string => {
   const read = readDatagram(bytes, KEYS);
-  return read.ok ? valueOf(read.value.message, "t") ?? "" : read.problem;
+  return read.ok ? fieldValue(read.value.message, "t") ?? "" : read.problem;
 };
 
 Deno.test("whatever the network does, each message comes, and once", () => {
@@ -40,11 +40,11 @@ Deno.test("whatever the network does, each message comes, and once", () => {
       const bring = (bytes: Uint8Array) => {
         const { heard: news, answers, junk } = other.read(bytes, now, WALL);
         assertEquals(junk, null);
-        if (news !== null) heard.push(valueOf(news.message, "number") ?? "");
+        if (news !== null) heard.push(fieldValue(news.message, "number") ?? "");
         return answers;
       };
       const say = (number: number) =>
-        one.write(messageOf({ t: "x", number: String(number) }), WALL);
+        one.write(buildHeartbeatMessage({ t: "x", number: String(number) }), WALL);
       bring(say(0));
       list.forEach((fate, index) => {
         now = instant(now + 50);
@@ -68,14 +68,14 @@ Deno.test("whatever the network does, each message comes, and once", () => {
       const all = Array.from({ length: list.length + 2 }, (_, number) => String(number));
       assertEquals(heard.toSorted((a, b) => Number(a) - Number(b)), all);
     }),
-    runs(100),
+    fuzzRuns(100),
   );
 });
 
 Deno.test("an earlier life, a stranger and this node's own words are no news", () => {
   const other = talker(N2);
   const now = instant(0);
-  const word = messageOf({ t: "status", st: "active" });
+  const word = buildHeartbeatMessage({ t: "status", st: "active" });
   assertEquals(other.read(talker(N1, 9).write(word, WALL), now, WALL).heard?.generation, 9);
   assertEquals(other.read(talker(N1, 8).write(word, WALL), now, WALL).junk, "replay");
   assertEquals(other.read(talker(nodeName("n3")).write(word, WALL), now, WALL).junk, "unknownNode");
@@ -89,14 +89,17 @@ Deno.test("an earlier life, a stranger and this node's own words are no news", (
 Deno.test("every tenth message is acknowledged, and what is kept no more is refused", () => {
   const [one, other] = [talker(N1), talker(N2)];
   const now = instant(0);
-  const answers = Array.from({ length: 300 }, () => one.write(messageOf({ t: "x" }), WALL))
+  const answers = Array.from(
+    { length: 300 },
+    () => one.write(buildHeartbeatMessage({ t: "x" }), WALL),
+  )
     .flatMap((bytes) => other.read(bytes, now, WALL).answers);
   assertEquals(answers.length, 30);
   assert(answers.every((bytes) => typeOf(bytes) === "NS_ackmsg"));
   const ask = (seq: string) =>
     one.read(
       talker(N2).write(
-        messageOf({ t: "NS_rexmit", dest: "n1", firstseq: seq, lastseq: seq }),
+        buildHeartbeatMessage({ t: "NS_rexmit", dest: "n1", firstseq: seq, lastseq: seq }),
         WALL,
       ),
       now,
