@@ -3,7 +3,20 @@
  *
  *     args ─► mod ─► arguments ─► Command ─► World ─► control socket · files · terminal
  *                └─► help
- *     crm_mon (a symlink to hb) ─► hb tool crm_mon ─► `legacy_commands`, which may run a Command
+ *     crm_mon (a symlink to hb) ─► hb tool crm_mon ─► `interop/tools`, which may run a Command
+ *
+ * The top level has the code that the commands share, and `hb run`, `hb tool` and `hb version`. The
+ * other commands are in these directories:
+ *
+ *     check/     check and agent: validate a configuration, its host and its agents
+ *     config/    apply, set, config and the commands that edit cluster.toml; convert, keygen
+ *     control/   move, ban, standby, start, stop, maintenance, cleanup, fence, drill and others
+ *     demo/      demo; lab/ runs clusters in network namespaces, also for the tests
+ *     help/      the text of hb help, the man pages and bash completion
+ *     inspect/   status, why, history, explain, simulate, failcount, node and resource lists
+ *     install/   install: the executable, systemd units, symlinks and firewall ports
+ *     report/    report: collects a diagnostic archive from all nodes
+ *     setup/     setup, node add, node remove, key rotate and pcs cluster, which work over SSH
  *
  * Invariants
  * - Usage, help and argument validation come from one table of commands, so they always agree.
@@ -143,11 +156,11 @@ export const allCommands = (): Promise<readonly ListedCommand[]> =>
     ),
   );
 
-/** Undefined: there is no command of that name. */
+/** Loads the named command, or returns undefined if it does not exist. */
 const commandOf = (name: string): Promise<Command> | undefined =>
   Object.hasOwn(COMMANDS, name) ? COMMANDS[name]?.() : undefined;
 
-/** @returns the exit status. */
+/** The entry point of the executable. Runs the command line and returns the exit status. */
 export async function main(
   args: readonly string[],
   outside: Outside = realWorld,
@@ -161,8 +174,9 @@ export async function main(
 }
 
 /**
- * An old command's name, as that of a symlink to hb, stands for `hb tool NAME`. Called `hb`, `hb-0.2`
- * or `deno` it looks no further: the daemon's first word would wait for that.
+ * If hb was invoked through a symlink such as crm_mon, rewrites the arguments to `hb tool NAME …`.
+ * Names such as `hb`, `hb-0.2` and `deno` skip the lookup, because loading the tool list would
+ * delay the daemon's first heartbeat.
  */
 async function withCalledName(
   args: readonly string[],
@@ -173,7 +187,7 @@ async function withCalledName(
   return TOOL_NAMES.includes(calledAs) ? ["tool", calledAs, ...args] : args;
 }
 
-/** One of hb's own. @returns the exit status. */
+/** Parses the arguments, runs the named hb command and returns its exit status. */
 async function runCommand(args: readonly string[], world: World): Promise<number> {
   const [name, ...rest] = joinSubcommand(spellOutName(args));
   if (name === undefined) {
@@ -190,7 +204,7 @@ async function runCommand(args: readonly string[], world: World): Promise<number
   const given = isForOthers(command, rest) ? ok(untouched(rest)) : parseArguments(command, rest);
   if (!given.ok) return reportUsageError(name, given.problem, world);
   if (given.value.flags.has("help")) return await explain(name, world);
-  // The daemon has its own way to end.
+  // The daemon handles its own uncaught errors.
   if (name !== "run") world.onStray((error) => reportBug(error, args, world));
   return await command.run(given.value, world, { all: allCommands, run: runCommand });
 }
@@ -214,7 +228,7 @@ const untouched = (operands: readonly string[]): ParsedArgs => ({
   lists: new Map(),
 });
 
-/** `hb --help` and `hb --version` are what people try first. */
+/** Accepts `hb --help` and `hb --version` as aliases of the commands. */
 function spellOutName(args: readonly string[]): readonly string[] {
   const [first, ...rest] = args;
   if (first === "--help" || first === "-h") return ["help", ...rest];

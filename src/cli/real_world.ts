@@ -1,4 +1,4 @@
-/** The world as it is. */
+/** The production implementation of the commands' I/O. */
 import { writeSync } from "node:fs";
 import { readlink, symlink, unlink } from "node:fs/promises";
 import process from "node:process";
@@ -76,7 +76,8 @@ export const realWorld: Outside = {
   createDraft,
   openRootShell,
   getText: (url) => fetchText(url, 5000),
-  // A first packet that was lost is sent again after a second: that is another try.
+  // The timeout is below TCP's first retransmission at 1 s, so a lost SYN counts as a failed
+  // attempt.
   answersOn: (address, port) => acceptsTcpConnection(address, port, 500),
   confirm: (question) => process.stdin.isTTY ? globalThis.confirm(question) : null,
   onInterrupt: (act) => {
@@ -96,7 +97,7 @@ export const realWorld: Outside = {
   runFence: (operation, cluster) => runFence(operation, fenceHost(cluster, nodeName(hostname()))),
 };
 
-/** The error's text has all paths, also those of files that nobody knows of. */
+/** Shortens common write errors, whose messages would name internal temporary files. */
 function whyNotWritten(error: unknown): string {
   const { code, message } = error as Error & { code?: string };
   if (code === "EEXIST") return "the files already exist";
@@ -104,8 +105,9 @@ function whyNotWritten(error: unknown): string {
 }
 
 /**
- * Nothing printed is a failure, as `hb keygen > FILE` on a full disk must show. Not console.log,
- * which keeps a closed pipe to itself: `hb status --watch | head` would never end.
+ * Writes a line and exits if that fails, so that `hb keygen > FILE` reports a full disk.
+ * console.log is unsuitable because it ignores a closed pipe, and `hb status --watch | head` would
+ * never end.
  */
 function print(text: string): void {
   const bytes = new TextEncoder().encode(`${text}\n`);

@@ -1,4 +1,4 @@
-/** `hb run`: the daemon. */
+/** `hb run`: runs the daemon in the foreground. */
 import { BUILD } from "./build_info.ts";
 import { type Command, CONFIG_FILE } from "./command.ts";
 import { reportUsageError } from "./exit_code.ts";

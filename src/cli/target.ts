@@ -1,4 +1,7 @@
-/** What an operator names: a resource, group or clone, or what is cloned, as a node sees it. */
+/**
+ * Resolves a command's RESOURCE operand (a resource, group, clone or cloned resource) in the
+ * status, and queries its state.
+ */
 import { isFullyActive, type NodeName, stripInstanceSuffix, type UnitName } from "../model/mod.ts";
 import type { ResourceView, UnitView } from "../engine/node/mod.ts";
 import {
@@ -12,13 +15,16 @@ import {
 
 export interface Target {
   readonly name: string;
-  /** What it is, or is in. */
+  /** The unit that the name refers to, or that contains the named resource. */
   readonly unit: UnitView;
-  /** All of the unit's, or some. */
+  /** The selected resources: all of the unit's, or only the named one and its instances. */
   readonly resources: readonly ResourceView[];
 }
 
-/** Null: there is nothing of that name; the engine says so with the names that there are. */
+/**
+ * Resolves a name, or returns null if it is unknown. The daemon reports that error, with the valid
+ * names.
+ */
 export function targetOf(name: string, { snapshot }: StatusDocument): Target | null {
   for (const unit of snapshot.units) {
     const whole = unit.name as string === name || unit.clone?.of as string | undefined === name;
@@ -29,7 +35,10 @@ export function targetOf(name: string, { snapshot }: StatusDocument): Target | n
   return null;
 }
 
-/** Nodes that are up and run all of it, promoted or not; of a unique clone, any of it. */
+/**
+ * Returns the online nodes that run all of the target's resources, in any role. For a unique clone,
+ * one instance is enough.
+ */
 export function runsOn(target: Target, { snapshot }: StatusDocument): readonly NodeName[] {
   const { unit: { clone }, resources } = target;
   const groups = clone?.unique === true ? resources.map((resource) => [resource]) : [resources];
@@ -38,7 +47,7 @@ export function runsOn(target: Target, { snapshot }: StatusDocument): readonly N
   );
 }
 
-/** Describes the first failed stop among the resources; null: there is none. */
+/** Describes the first failed stop among the resources, or returns null if there is none. */
 export function whyStuck({ resources }: Pick<Target, "resources">): string | null {
   const [stuck] = resources.flatMap(({ id, on }) =>
     on.filter(({ state, busy }) => state === "stopFailed" && busy === null)
@@ -47,7 +56,7 @@ export function whyStuck({ resources }: Pick<Target, "resources">): string | nul
   return stuck ?? null;
 }
 
-/** Operations on it that are not over: `start of nginx on n1`. */
+/** Lists the operations in progress on the resources, e.g. `start of nginx on n1`. */
 export function underWay(
   resources: readonly ResourceView[],
   { snapshot }: StatusDocument,
@@ -60,7 +69,10 @@ export function underWay(
   );
 }
 
-/** Why the cluster leaves it alone, and the command that ends that; null: it does not. */
+/**
+ * Explains why the target is unmanaged or in maintenance, with the command that ends this. Returns
+ * null if it is managed.
+ */
 export function whyLeftAlone(target: Target, { snapshot }: StatusDocument): string | null {
   const places = possiblyActiveOn(target, snapshot);
   const upkeep = upkeepOf(target.resources[0] ?? target.unit, places, snapshot);
@@ -73,13 +85,16 @@ export function whyLeftAlone(target: Target, { snapshot }: StatusDocument): stri
     : `${node.name} is in maintenance (hb maintenance off ${node.name})`;
 }
 
-/** ` (vip, nginx)`; nothing for a lone resource, which goes by its own name. */
+/**
+ * Lists the target's resources as a suffix, e.g. ` (vip, nginx)`. Returns an empty string if the
+ * target is a single resource.
+ */
 export function membersOf({ name, resources }: Target): string {
   const ids = [...new Set(resources.map(({ id }) => stripInstanceSuffix(id)))];
   return ids.length === 1 && ids[0] === name ? "" : ` (${ids.join(", ")})`;
 }
 
-/** Units by name that ran and do not any more, besides the target's. */
+/** Returns the other units that were running in `before` and are not running in `after`. */
 export function stoppedBesides(
   { unit }: Target,
   before: StatusDocument,

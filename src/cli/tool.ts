@@ -51,7 +51,7 @@ export const tool: Command = {
   },
 };
 
-/** Reports a refusal to the daemon's log. */
+/** Emulates a command for a resource agent, and reports a refusal to the daemon's log. */
 async function emulateForAgent(
   resource: string,
   given: ParsedArgs,
@@ -108,7 +108,10 @@ async function runInstead(
 /** Pacemaker's CRM_EX_DISCONNECT. */
 const DISCONNECTED = 102;
 
-/** The daemon is found by $HB_SOCKET, which agents have. */
+/**
+ * Builds the I/O of the emulated commands. They find the daemon through $HB_SOCKET, which is set
+ * for agents.
+ */
 const toolWorld = (given: ParsedArgs, world: World, commands: Commands): ToolWorld => ({
   print: (line) => world.tabulate([line]),
   complain: world.complain,
@@ -125,7 +128,7 @@ const toolWorld = (given: ParsedArgs, world: World, commands: Commands): ToolWor
     const taken = await postToDaemon("apply the change", path + query, body, given, world);
     return taken.ok ? null : taken.problem.text;
   },
-  // A terminal. Who wants no colours has what is printed once.
+  // Refresh continuously only on a color terminal. With NO_COLOR, the output is printed once.
   watched: world.colour,
   clock: world,
   describeAgents: async (config) => {
@@ -152,7 +155,7 @@ const toolWorld = (given: ParsedArgs, world: World, commands: Commands): ToolWor
   },
 });
 
-/** In MiB. A CIB is about ten times as large as its cluster.toml. */
+/** The read limit of a batch file in MiB. A CIB is about ten times as large as its cluster.toml. */
 const MAX_BATCH = 128;
 
 const reasonOnly = <Value>(answer: Result<Value, CommandFailure>): Result<Value, string> =>

@@ -1,4 +1,4 @@
-/** `hb version` */
+/** `hb version`: prints the version, commit and runtime. */
 import { BUILD } from "./build_info.ts";
 import type { Command } from "./command.ts";
 import { ExitCode } from "./exit_code.ts";

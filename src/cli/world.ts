@@ -1,4 +1,4 @@
-/** All that a command touches outside itself, so that tests can put something else in its place. */
+/** The interface through which commands do all their I/O, so that tests can replace it. */
 import type {
   AgentHost,
   AgentInquiry,
@@ -26,67 +26,83 @@ import {
 } from "../base/mod.ts";
 import type { FenceDeviceConfig, Millis, NodeName, ResourceConfig } from "../model/mod.ts";
 
-/** What a command says is made printable on its way out: see `withPrintableWords`. */
+/**
+ * The I/O that commands use. It escapes control characters in all output; see `withEscapedOutput`.
+ */
 export interface World extends Outside {
   readonly print: (lines: TextLines) => void;
   readonly complain: (lines: TextLines) => void;
-  /** Lines with colours of their own: what `renderText` and `renderFencing` give. */
+  /**
+   * Prints lines but preserves their color codes, for the output of `renderText` and
+   * `renderFencing`.
+   */
   readonly draw: (lines: TextLines) => void;
-  /** Lines with columns, as crm_simulate has them: their tabs stay. */
+  /** Prints lines but preserves their tabs, as in crm_simulate's output. */
   readonly tabulate: (lines: readonly string[]) => void;
-  /** Leaves an empty screen to print on. */
+  /** Clears the terminal. */
   readonly clear: () => void;
 }
 
 export interface Outside {
-  /** One text to standard output as it is, a line end added. */
+  /** Writes the text and a newline to standard output, without escaping. */
   readonly print: (text: string) => void;
-  /** The same to standard error. */
+  /** Writes the text and a newline to standard error, without escaping. */
   readonly complain: (text: string) => void;
-  /** Whether standard output is a terminal whose user has not asked for NO_COLOR. */
+  /** True if standard output is a terminal and NO_COLOR is not set. */
   readonly colour: boolean;
-  /** The name by which hb was called, without its directory: `hb`, or that of a symlink. */
+  /** The name under which hb was invoked, without its directory: `hb`, or the name of a symlink. */
   readonly calledAs: string;
-  /** What runs hb: `deno 2.9.6, v8 15.0`. */
+  /** The runtime versions, e.g. `deno 2.9.6, v8 15.0`. */
   readonly runtime: string;
-  /** Once something was thrown that nobody waited for: `tell` says it, and gives the exit status. */
+  /**
+   * Installs a handler for uncaught errors and unhandled rejections. `report` prints the error and
+   * returns the exit status.
+   */
   readonly onStray: (tell: (error: unknown) => number) => void;
   readonly environment: (name: string) => string | undefined;
-  /** This host's name, as uname -n gives it. */
+  /** The host name, as printed by uname -n. */
   readonly hostname: () => string;
-  /** Only for lengths of time. */
+  /** A monotonic clock, for measuring durations. */
   readonly now: () => Millis;
   /** Seconds since 1970. */
   readonly wallClock: () => number;
   readonly pause: (length: Millis) => Promise<void>;
   readonly randomBytes: (count: number) => Uint8Array;
-  /** The problem is the reason alone: `no such file`. */
+  /** Reads a text file. An error is only the reason, without the path, e.g. `no such file`. */
   readonly readFile: (path: string, largestMiB?: number) => Promise<Result<string, string>>;
-  /** The same for files of other systems, in whatever encoding they are. */
+  /** Like `readFile`, but for the files of other cluster software, which may not be in UTF-8. */
   readonly readOldFile: Outside["readFile"];
-  /** The names in a directory; refused where it is none. */
+  /** Lists the entries of a directory. Fails if the path is not a directory. */
   readonly namesIn: (directory: string) => Promise<Result<readonly string[], string>>;
-  /** All of them or none; `replace`: also where such files are. @returns why it could not; null: done. */
+  /**
+   * Writes all files or none, and overwrites existing files only if `replace` is true. Returns the
+   * error, or null on success.
+   */
   readonly writeFiles: (
     directory: string,
     files: readonly NewFile[],
     replace: boolean,
   ) => Promise<{ readonly why: string; readonly exists: boolean } | null>;
-  /** The problem is a reason alone, as in `readFile`. */
+  /**
+   * Compares a file to install with the one on disk. An error is only the reason, as in `readFile`.
+   */
   readonly whatIsInPlace: (file: InstalledFile) => Promise<Result<InstallState, string>>;
-  /** @returns why it could not; null: done. */
+  /** Installs a file. Returns the reason for a failure, or null. */
   readonly putInPlace: (file: InstalledFile) => Promise<string | null>;
-  /** The same. */
+  /** Removes a file. Returns the reason for a failure, or null. */
   readonly removeFile: (path: string) => Promise<string | null>;
   /** The target of a symlink, or null if the path is not a symlink. */
   readonly readLink: (path: string) => Promise<string | null>;
   /** Creates a symlink, but never replaces a file. @returns the reason for a failure, or null. */
   readonly createLink: (target: string, path: string) => Promise<string | null>;
-  /** Only the user may read the file, which replaces one of that name. @returns why it could not; null: done. */
+  /**
+   * Creates or replaces a file that only its owner can read. Returns the reason for a failure, or
+   * null.
+   */
   readonly writeBytes: (path: string, bytes: Uint8Array) => Promise<string | null>;
   /**
-   * A program of this host, run to its end; 127: it is not there.
-   * @param keptBytes of the end of its output; 4 KiB where nothing is said.
+   * Runs a program on this host and waits for it. The status is 127 if it is not installed.
+   * @param keptBytes the number of bytes to keep from the end of its output (default: 4 KiB).
    */
   readonly runTool: (
     argv: readonly [string, ...string[]],
@@ -94,15 +110,19 @@ export interface Outside {
   ) => Promise<ToolResult>;
   /** Connects by SSH, or to this host if the destination is null. May prompt for passwords. */
   readonly openRootShell: (destination: string | null) => Promise<Result<RootShell, string>>;
-  /** Creates a private temporary file for editing. The problem is the reason alone. */
+  /**
+   * Creates a private temporary file for editing. An error is only the reason, as in `readFile`.
+   */
   readonly createDraft: (name: string, text: string) => Promise<Result<EditorDraft, string>>;
-  /** The text at a URL, if it comes within a few seconds. The problem is a clause. */
+  /** Fetches a URL with a timeout of a few seconds. An error is a clause for a longer message. */
   readonly getText: (url: string) => Promise<Result<string, string>>;
-  /** Whether a TCP port takes a connection at once. */
+  /** True if the TCP port accepts a connection within a short timeout. */
   readonly answersOn: (address: string, port: number) => Promise<boolean>;
-  /** Asks whoever sits there; null: nobody does. */
+  /** Asks the user a yes/no question. Returns null if standard input is not a terminal. */
   readonly confirm: (question: string) => boolean | null;
-  /** From now on Ctrl-C does this instead of ending hb. @returns what makes it end hb again. */
+  /**
+   * Makes Ctrl-C call `act` instead of terminating hb. Returns a function that removes the handler.
+   */
   readonly onInterrupt: (act: () => void) => () => void;
   readonly hostFacts: (keysFile: string) => HostFacts;
   /** One HTTP request to a daemon's control socket. */
@@ -112,25 +132,28 @@ export interface Outside {
     path: string,
     body?: unknown,
   ) => Promise<Result<ControlResponse, ControlRequestError>>;
-  /** The daemon, until it ends. @returns its exit status. */
+  /** Runs the daemon until it exits, and returns its exit status. */
   readonly runDaemon: (options: DaemonOptions) => Promise<number>;
   readonly agentHost: (node: NodeName) => AgentHost;
   readonly runOperation: (operation: Operation, host: AgentHost) => Promise<Outcome>;
-  /** Null: agents of that class cannot be asked. */
+  /**
+   * Runs an agent's meta-data or validate-all action. Returns null if the agent's class does not
+   * support it.
+   */
   readonly runInquiry: (
     resource: ResourceConfig,
     inquiry: AgentInquiry,
     host: AgentHost,
     timeout: Millis,
   ) => Promise<Outcome | null>;
-  /** Why a file cannot be executed, as a clause; null: nothing speaks against it. */
+  /** Returns the reason why a file cannot be executed, or null if no problem is found. */
   readonly whyNotRun: (file: string) => Promise<string | null>;
-  /** What an agent of fence-agents says of itself; the problem is a clause. */
+  /** Queries a fence agent's metadata. An error is a clause for a longer message. */
   readonly queryFenceMetadata: (
     name: string,
     timeout: Millis,
   ) => Promise<Result<AgentMetadata, string>>;
-  /** By the real agent on this host. */
+  /** Runs a fencing operation with the real fence agent on this host. */
   readonly runFence: (operation: FenceOperation, cluster: string) => Promise<FenceOutcome>;
   /** Checks that a poison pill from the device would reset this host. */
   readonly checkSbd: (
@@ -139,14 +162,14 @@ export interface Outside {
   ) => Promise<Result<unknown, string>>;
 }
 
-/** ECMA-48: to the upper left corner, and erase what is below. */
+/** The ECMA-48 sequence that moves the cursor to the top left and erases the screen. */
 const CLEAR = "\x1b[H\x1b[J";
 
 const printableInColumns = (line: string): string => line.split("\t").map(printable).join("\t");
 
 /**
- * The border over which every word of a command leaves. Names, values and reasons in it come from
- * agents, peers, files and whoever typed them, and a terminal obeys what it is sent.
+ * Escapes control characters in all output. Names, values and reasons come from agents, peers,
+ * files and users, and a terminal would execute any escape sequence in them.
  */
 export const withPrintableWords = (outside: Outside): World => ({
   ...outside,

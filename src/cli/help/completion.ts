@@ -1,4 +1,4 @@
-/** `hb completion`: what a shell offers after `hb` and a tab. */
+/** `hb completion`: generates the bash completion script and the names that it offers. */
 import { CONSTRAINT_KINDS, isConstraint, listConfigObjects } from "../../config/mod.ts";
 import type { Command, CommandOption } from "../command.ts";
 import {
@@ -58,12 +58,15 @@ export const completion: Command = {
   },
 };
 
-/** compgen expands what it is given, as the shell does. */
+/** Only plain names are offered, because compgen applies shell expansion to its word list. */
 const HARMLESS = /^[\w.:-]+$/;
 
 const idOf = ({ id }: { readonly id: string }): string => id;
 
-/** A script for bash: all commands and options; nodes and resources are asked of the daemon. */
+/**
+ * Generates the bash completion script. Commands and options are built in; node and resource names
+ * come from the daemon.
+ */
 export function bashCompletion(commands: readonly Command[]): string {
   const firstWords = [...new Set(commands.map(({ name }) => name.replace(/ .*/, "")))];
   const caseOf = (typed: string): string => {
@@ -91,7 +94,7 @@ complete -o default -F _hb hb
 `;
 }
 
-/** The names that complete each operand. */
+/** Maps an operand's placeholder to the `hb completion` argument that lists its values. */
 const NAMES_FOR: Readonly<Record<string, string>> = {
   RESOURCE: "resources",
   GROUP: "resources",
@@ -102,7 +105,10 @@ const NAMES_FOR: Readonly<Record<string, string>> = {
 
 const spelled = ({ name }: CommandOption): string => `--${name}`;
 
-/** `RESOURCE [NODE]`: the daemon's names. `on|off [NODE]`: the words themselves. */
+/**
+ * Returns the completions for a usage string. A placeholder such as NODE queries the daemon, and
+ * keywords such as `on|off` are offered literally.
+ */
 function wordsFor(operands: string): readonly string[] {
   return operands.split(/[\s[\]|]+/).flatMap((word) => {
     if (word === "KIND") return CONSTRAINT_KINDS;

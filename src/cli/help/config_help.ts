@@ -1,4 +1,7 @@
-/** `hb help config`: the keys of cluster.toml, as the schema that reads the file has them. */
+/**
+ * `hb help config`: documents the keys of cluster.toml, generated from the schema that parses the
+ * file.
+ */
 import {
   configReference,
   foreignKeyHint,
@@ -9,13 +12,13 @@ import {
 import { didYouMean, ok, refuse, type Result } from "../../base/mod.ts";
 import { inLines } from "./help.ts";
 
-/** Every table and key. */
+/** Returns the help for all tables and keys. */
 export const helpOnKeys = (): readonly string[] =>
   configReference().flatMap((table) => ["", ...tableLines(table)]);
 
 /**
- * One table (`node`, `[[node]]`) or one key in each table that has it (`keepalive`, `node.votes`).
- * The problem is a sentence.
+ * Returns the help for one table (`node`, `[[node]]`), or for one key in every table that has it
+ * (`keepalive`, `node.votes`). An unknown topic yields an error message.
  */
 export function helpOnKey(topic: string): Result<readonly string[], string> {
   const wanted = nameOf(topic);
@@ -38,14 +41,19 @@ export function helpOnKey(topic: string): Result<readonly string[], string> {
   })));
 }
 
-/** What is to be said of a key, in sentences. */
+/**
+ * Returns a key's description, followed by its type and its default or the condition that requires
+ * it.
+ */
 export function sentencesOn({ about, form, usual, needed }: KeyReference): readonly string[] {
   const kind = `${form.slice(0, 1).toUpperCase()}${form.slice(1)}.`;
   if (needed !== null) return [about, `${kind} Required: ${needed}`];
   return [about, usual === null ? kind : `${kind} Default: ${usual.text}`];
 }
 
-/** The keys that an earlier table has explained, by that table. */
+/**
+ * Lists the table's keys that an earlier table already documents, grouped by that table's header.
+ */
 export function keysLike({ keys }: TableReference): readonly (readonly [string, string])[] {
   const headers = new Set(keys.flatMap(({ like }) => like ?? []));
   return [...headers].map((header) =>

@@ -1,4 +1,6 @@
-/** `hb help`: made of the commands themselves, so that it names all that exists and nothing else. */
+/**
+ * `hb help`: generated from the command definitions, so it always matches the commands that exist.
+ */
 import type { Command, CommandOption, ListedCommand } from "../command.ts";
 
 export const EXIT_STATUS: readonly string[] = [
@@ -12,7 +14,7 @@ export const groupByHeading = (
   ...Map.groupBy(commands, ({ heading }) => heading),
 ];
 
-/** Every command with one line. */
+/** Returns the overview, with a one-line summary of every command. */
 export function helpOnAll(
   commands: readonly ListedCommand[],
   oldNames: readonly string[],
@@ -38,7 +40,7 @@ export function helpOnAll(
   ];
 }
 
-/** One command in full. */
+/** Returns the full help of one command. */
 export function helpOn(command: Command): readonly string[] {
   const options = command.options.map((option) => [spellingOf(option), option.help] as const);
   return [
@@ -78,7 +80,7 @@ export function spellingOf({ name, letter, value }: CommandOption): string {
   return letter === undefined ? `    ${long}` : `-${letter}, ${long}`;
 }
 
-/** Each column as wide as its widest word; the last as it is. */
+/** Aligns rows as an indented table. Every column except the last is padded to its widest cell. */
 export function inColumns(rows: readonly (readonly string[])[]): readonly string[] {
   const widths =
     rows[0]?.slice(0, -1).map((_, column) =>
@@ -87,7 +89,7 @@ export function inColumns(rows: readonly (readonly string[])[]): readonly string
   return rows.map((row) => "  " + row.map((word, at) => word.padEnd(widths[at] ?? 0)).join("  "));
 }
 
-/** Words one after the other, in lines that a terminal shows whole. */
+/** Wraps words into indented lines of at most 78 characters. */
 export function inLines(words: readonly string[], indent = "  "): readonly string[] {
   const lines: string[] = [];
   for (const word of words) {

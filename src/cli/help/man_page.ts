@@ -1,6 +1,6 @@
 /**
- * hb(8), made of the commands themselves as `hb help` is, and cluster.toml(5), made of the schema that
- * reads the file. Source of their form: groff_man(7).
+ * Generates the man pages in groff_man(7) format: hb(8) from the command definitions, and
+ * cluster.toml(5) from the configuration schema.
  */
 import { configReference, type TableReference } from "../../config/mod.ts";
 import type { Command, ListedCommand } from "../command.ts";
@@ -78,6 +78,6 @@ const describe = (command: Command): readonly string[] => [
 
 const entry = (term: string, text: string): readonly string[] => [".TP", plain(term), plain(text)];
 
-/** Text that troff is to print as it is; a line must not look like a request. */
+/** Escapes text for troff, including a leading dot or apostrophe that would start a request. */
 const plain = (text: string): string =>
   text.replaceAll("\\", "\\e").replaceAll("-", "\\-").replace(/^(?=[.'])/, "\\&");

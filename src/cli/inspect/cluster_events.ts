@@ -22,10 +22,13 @@ export const TIMELINE_OPTIONS: readonly CommandOption[] = [
   SOCKET_OPTION,
 ];
 
-/** A smaller offset is corrected without a note. */
+/** A smaller clock offset is corrected without a notice. */
 const NOTABLE_OFFSET: Millis = 500;
 
-/** The problem, and each problem in `missing`, is a whole sentence. */
+/**
+ * Merges the local events with those of the reachable peers. An error, and each entry of `missing`,
+ * is a complete message.
+ */
 export async function readTimeline(
   given: ParsedArgs,
   world: World,
@@ -56,7 +59,7 @@ export async function readTimeline(
   );
 }
 
-/** Reports what the timeline lacks from `since` on, and the clocks that differ. */
+/** Warns of events that are missing from `since` on, and of clock offsets between the nodes. */
 export function reportCaveats({ sources, missing }: Timeline, since: WallTime, world: World): void {
   for (const { problem } of missing) world.complain(problem);
   for (const source of sources) {

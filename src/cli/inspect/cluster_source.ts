@@ -1,6 +1,6 @@
 /**
- * A cluster as a simulation takes it: by the daemon's own picture, or put together from a cluster.toml
- * and what `hb status --json` has said.
+ * Builds the input of a simulation, either from the daemon's cluster state or from a cluster.toml
+ * and the output of `hb status --json`.
  */
 import { ok, type Result, type TextLines } from "../../base/mod.ts";
 import {
@@ -27,10 +27,10 @@ import type { World } from "../world.ts";
 
 type NodeView = StatusDocument["snapshot"]["nodes"][number];
 
-/** A cluster as it is known, which can be asked what would be if. */
+/** A cluster state on which what-if simulations can run. */
 export interface KnownCluster {
   readonly input: SchedulerInput;
-  /** After changes, each of a node or resource that is there. */
+  /** Simulates the cluster after `changes`, which must refer to existing nodes and resources. */
   readonly simulate: (changes: readonly SimulatedEvent[], explain: boolean) => Simulation;
 }
 
@@ -42,7 +42,10 @@ export function knownBy(picture: ClusterState): KnownCluster {
   };
 }
 
-/** `document` null: all nodes are there, and nothing runs yet. */
+/**
+ * Builds the cluster from a configuration file and a status. If `document` is null, all nodes are
+ * online and no resource runs.
+ */
 export async function readCluster(
   file: string,
   document: StatusDocument | null,
@@ -52,7 +55,10 @@ export async function readCluster(
   return config.ok ? ok(knownBy(pictureFrom(config.value, document, world.wallClock()))) : config;
 }
 
-/** @param now seconds since 1970. */
+/**
+ * Reconstructs the planner's input from a configuration and a status. @param now seconds since
+ * 1970.
+ */
 export function pictureFrom(
   config: ClusterConfig,
   document: StatusDocument | null,
@@ -89,7 +95,10 @@ export function pictureFrom(
   };
 }
 
-/** What an earlier hb has said has no `state`. */
+/**
+ * Derives the state from `standing` if the status comes from an older hb, which has no `state`
+ * field.
+ */
 function stateOf(view: NodeView | undefined): NodeState {
   if (view === undefined) return "offline";
   return view.state ?? (view.standing === "pending" ? "joining" : view.standing);

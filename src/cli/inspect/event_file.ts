@@ -1,4 +1,7 @@
-/** The events that a node has kept, also where no daemon runs. */
+/**
+ * Reads a node's event history from its state directory, which also works if the daemon is not
+ * running.
+ */
 import { parseTime } from "../../config/mod.ts";
 import { ok, type Result } from "../../base/mod.ts";
 import { formatLocalTime, type NodeName, nodeName, type WallTime } from "../../model/mod.ts";
@@ -6,7 +9,7 @@ import { parseEvents, type StoredEvent } from "../../views/status/mod.ts";
 import type { CommandOption, ParsedArgs } from "../command.ts";
 import type { World } from "../world.ts";
 
-/** In MiB: that of one of the two files, and a little. */
+/** The read limit in MiB, slightly above the maximum size of each of the two history files. */
 const LARGEST = 8;
 
 export const STATE_DIR: CommandOption = {
@@ -16,7 +19,7 @@ export const STATE_DIR: CommandOption = {
 };
 
 /**
- * Oldest first. The problem is a whole sentence.
+ * Returns the stored events, oldest first, or a complete error message.
  * @param daemonState the state directory of the running daemon, if it is known.
  */
 export async function readEvents(
@@ -24,7 +27,7 @@ export async function readEvents(
   world: World,
   daemonState?: string,
 ): Promise<Result<readonly StoredEvent[], string>> {
-  // systemd gives several directories with colons between; the daemon takes the first, too.
+  // systemd separates several directories with colons. The daemon also uses the first one.
   const [ofUnit] = world.environment("STATE_DIRECTORY")?.split(":") ?? [];
   const state = values.get("state") ?? daemonState ?? (ofUnit || "/var/lib/hb");
   const path = `${state}/history.jsonl`;
@@ -38,11 +41,14 @@ export async function readEvents(
   return ok(parseEvents(lines));
 }
 
-/** Whose events these are. The daemon may have another name for this host than the host itself. */
+/** Returns the node that recorded the events. Its name can differ from the host name. */
 export const keeperOf = (events: readonly StoredEvent[], world: World): NodeName =>
   events.at(-1)?.node ?? nodeName(world.hostname());
 
-/** A length of time ago, a time of the last 24 hours, or a date; null: it is none of them. */
+/**
+ * Parses a duration ago, a time of day within the last 24 hours, or a date. Returns null for any
+ * other text.
+ */
 export function momentOf(typed: string, now: WallTime): WallTime | null {
   const ago = parseTime(typed);
   if (ago !== null) return now - ago;
@@ -55,6 +61,6 @@ export function momentOf(typed: string, now: WallTime): WallTime | null {
   return Number.isNaN(moment) ? null : moment;
 }
 
-/** `2026-12-23 03:12:04.120`, by this host's zone. */
+/** Formats a time in the local time zone, e.g. `2026-12-23 03:12:04.120`. */
 export const formatMoment = (at: WallTime): string =>
   formatLocalTime(at).replace("T", " ").slice(0, 23);

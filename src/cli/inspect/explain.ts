@@ -1,4 +1,7 @@
-/** `hb explain`: why a resource is to be where it is to be, why not elsewhere, what that would take. */
+/**
+ * `hb explain`: shows why a resource is placed on its node, and what must change for it to run on
+ * another.
+ */
 import { formatScore, type Role } from "../../model/mod.ts";
 import {
   explainPlacement as explainResource,

@@ -1,4 +1,4 @@
-/** `hb failcount`: how often what has failed where, since that was last forgotten. */
+/** `hb failcount`: shows the fail counts by resource, node and operation. */
 import { closestMatch } from "../../base/mod.ts";
 import { formatScore, stripInstanceSuffix } from "../../model/mod.ts";
 import {
@@ -86,7 +86,7 @@ function show(document: StatusDocument, given: ParsedArgs, world: World): number
   return ExitCode.done;
 }
 
-/** Null: it is not named, or is known. */
+/** Returns an error message if `name` is specified but is not among `known`, and null otherwise. */
 function unknown(name: string | null, known: readonly string[], what: string): string | null {
   if (name === null || known.includes(name)) return null;
   const meant = closestMatch(name, known);

@@ -1,4 +1,7 @@
-/** `hb simulate`: what a cluster would do now, and how it would stand afterwards; nothing is touched. */
+/**
+ * `hb simulate`: predicts the cluster's next actions and the resulting state, without changing
+ * anything.
+ */
 import { ok, refuse } from "../../base/mod.ts";
 import { allocationScores } from "../../engine/scheduler/mod.ts";
 import {
@@ -55,7 +58,9 @@ export const simulate: Command = {
   },
 };
 
-/** What is in force can be read as a file of that name. */
+/**
+ * Returns a `World` in which reading the file "running" yields the daemon's active configuration.
+ */
 const withRunning = (given: ParsedArgs, world: World): World => ({
   ...world,
   readFile: async (path, largest) => {

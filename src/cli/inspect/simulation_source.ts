@@ -1,4 +1,4 @@
-/** Where a cluster to be simulated comes from, and what is supposed of it. */
+/** Loads the cluster for `hb simulate` and `hb explain`, and applies the what-if options to it. */
 import { type CibProblem, readCib, readIsoTime } from "../../interop/cib/mod.ts";
 import { closestMatch, ok, refuse, type Result, type TextLines } from "../../base/mod.ts";
 import { stripInstanceSuffix } from "../../model/mod.ts";
@@ -17,7 +17,7 @@ import { ExitCode } from "../exit_code.ts";
 import { readState } from "./state_file.ts";
 import type { World } from "../world.ts";
 
-/** Options that say which cluster is meant. */
+/** The options that select the cluster state to simulate. */
 export const SOURCE: readonly CommandOption[] = [
   {
     name: "state",
@@ -36,7 +36,7 @@ export const SOURCE: readonly CommandOption[] = [
   },
 ];
 
-/** Options that change what is known of it. */
+/** The what-if options, which modify the cluster state before the simulation. */
 export const SUPPOSED: readonly CommandOption[] = [
   { name: "node-down", value: "NODE", many: true, help: "Assume that NODE has failed" },
   { name: "node-up", value: "NODE", many: true, help: "Assume that NODE is online" },
@@ -49,17 +49,22 @@ export const SUPPOSED: readonly CommandOption[] = [
   },
 ];
 
-/** In MiB. Ten thousand resources on 32 nodes have a CIB of 60 with all of its history. */
+/**
+ * The read limit in MiB. A CIB with 10,000 resources on 32 nodes and its full history has 60 MiB.
+ */
 export const MAX_CIB = 128;
 
 export interface SimulationSource {
-  /** `explain`: the named parts of every score are needed. */
+  /** Runs the simulation. If `explain` is true, it records the named components of every score. */
   readonly simulate: (explain: boolean) => Simulation;
-  /** What is said of the moment from which it is looked at; null: it is now. */
+  /** The notice about the simulation's effective time, or null if that is the current time. */
   readonly date: string | null;
 }
 
-/** `cluster`: the configuration, for a cluster that is not one of Pacemaker's; null: there must be a CIB. */
+/**
+ * Loads the CIB that --cib names, or else the hb cluster `cluster`. If `cluster` is null, --cib is
+ * required.
+ */
 export async function readSource(
   given: ParsedArgs,
   world: World,
@@ -93,7 +98,7 @@ export async function readSource(
 
 export interface ClusterSource {
   readonly file: string;
-  /** Without --state the daemon on this host is asked what it knows. */
+  /** If true and --state is not set, the cluster state comes from the local daemon. */
   readonly running: boolean;
 }
 
@@ -110,7 +115,7 @@ async function readOwn(
   return supposed.ok ? ok({ simulate: supposed.value, date: null }) : supposed;
 }
 
-/** By the daemon's own picture; where it has none, by its status. */
+/** Loads the cluster from the daemon's cluster state, or from its status if it has no planner. */
 async function askCluster(
   file: string,
   given: ParsedArgs,
@@ -124,7 +129,10 @@ async function askCluster(
   return await readCluster(file, document.value, world);
 }
 
-/** `--state`, or else with all nodes there and nothing running yet. */
+/**
+ * Loads the cluster from the file that --state names. Without --state, all nodes are online and no
+ * resource runs.
+ */
 async function readStated(
   file: string,
   given: ParsedArgs,
@@ -146,11 +154,14 @@ async function readStated(
 
 const wrong = (text: string) => refuse({ text, code: ExitCode.usage });
 
-/** So many of one kind are told in full. */
+/** Only this many problems of one kind are printed in full. */
 const FEW = 3;
 const MAX_NAMES = 10;
 
-/** A line each; of many of one kind the first few, and the names of others. */
+/**
+ * Formats one line per problem. After the first few of a kind, it lists only the names of the
+ * affected objects.
+ */
 function problemLines(file: string, problems: readonly CibProblem[]): readonly string[] {
   const kinds = Map.groupBy(problems, kindOf);
   return [...kinds.values()].flatMap((alike) => {
@@ -163,13 +174,19 @@ function problemLines(file: string, problems: readonly CibProblem[]): readonly s
   });
 }
 
-/** What a whole document lacks is a sentence of its own. */
+/**
+ * A capitalized problem, such as one about the whole document, is a complete sentence and needs no
+ * location.
+ */
 const sentenceOf = ({ where, text }: CibProblem): string =>
   /^[A-Z]/.test(text) ? text : `${where} ${text}`;
 
 const kindOf = ({ kind, text }: CibProblem): string => kind ?? text;
 
-/** In crm_simulate's words. */
+/**
+ * Returns crm_simulate's notice about the effective time, or null if the simulation uses the
+ * current time.
+ */
 function dateText(at: string | undefined, xml: string): string | null {
   if (at !== undefined) return `Setting effective cluster time: ${at}`;
   const found = /<cib\b[^>]*\sexecution-date="(\d+)"/.exec(xml)?.[1];
@@ -205,7 +222,10 @@ function suppose(
   return ok((explain) => simulate(changes, explain));
 }
 
-/** Instances that are alike are known by the name of what is cloned. */
+/**
+ * Finds the resource's running instance on `node`. Anonymous clone instances are recorded without
+ * their number.
+ */
 const runningFact = ({ facts }: SchedulerInput, resource: string, node: string) =>
   facts.find((fact) =>
     fact.node === node && [resource, stripInstanceSuffix(resource)].includes(fact.resource) &&
@@ -214,7 +234,7 @@ const runningFact = ({ facts }: SchedulerInput, resource: string, node: string) 
 
 const RUNNING: ReadonlySet<ResourceFact["role"]> = new Set(["started", "unpromoted", "promoted"]);
 
-/** Null: there is such a node. */
+/** Returns an error message with a suggestion if the node does not exist, and null otherwise. */
 export function unknownNode({ nodes }: SchedulerInput, name: string): string | null {
   const names = nodes.map((node) => node.name);
   if (names.includes(name)) return null;
@@ -223,7 +243,7 @@ export function unknownNode({ nodes }: SchedulerInput, name: string): string | n
   return `there is no node ${JSON.stringify(name)}; ${question}`;
 }
 
-/** What is wrong with the name of a resource. */
+/** Returns the error message for an unknown resource, with the closest name as a suggestion. */
 export function unknownResource({ byId }: WorkingSet, name: string): string {
   const meant = closestMatch(name, [...byId.keys()]);
   return `there is no such resource${meant === null ? "" : `; did you mean ${meant}?`}`;

@@ -1,4 +1,4 @@
-/** A file with what `hb status --json` has said: what is simulated from must have its form. */
+/** Validates saved output of `hb status --json` before a simulation uses it. */
 import * as v from "valibot";
 import {
   HISTORY_ENTRY,
@@ -10,7 +10,7 @@ import {
 import type { StatusDocument } from "../../views/status/mod.ts";
 import { parseStatusDocument } from "../daemon_client.ts";
 
-/** Null: it is not what `hb status --json` prints. */
+/** Parses the output of `hb status --json`. Returns null if the text has a different form. */
 export function readState(json: string): StatusDocument | null {
   const document = parseStatusDocument(json);
   return v.is(STATE, document) ? document : null;
@@ -50,7 +50,10 @@ const node = v.object({
   }),
 });
 
-/** As far as a simulation reads it, so that an earlier hb's status will do. */
+/**
+ * The schema covers only the fields that a simulation reads, so it also accepts the status of an
+ * older hb.
+ */
 const STATE = v.object({
   snapshot: v.object({
     coordinator: v.nullable(v.string()),

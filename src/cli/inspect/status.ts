@@ -1,4 +1,4 @@
-/** `hb status`: crm_mon's screen and letters. */
+/** `hb status`: shows the cluster status, with crm_mon's layout and short options. */
 import {
   CURRENT_STATUS_PATH,
   formatAge,
@@ -20,7 +20,7 @@ import { ExitCode } from "../exit_code.ts";
 import { jsonLines } from "../format.ts";
 import type { World } from "../world.ts";
 
-/** Between two screens of `--watch`, in milliseconds. */
+/** The refresh interval of `--watch`, in milliseconds. */
 const REFRESH = 1000;
 
 export const status: Command = {
@@ -72,7 +72,10 @@ async function showScreen(given: ParsedArgs, world: World): Promise<ExitCode> {
   return ExitCode.done;
 }
 
-/** What the daemon said before it ended, with its age on top: the cluster may have gone on without it. */
+/**
+ * Shows the last status that the daemon saved. Its age comes first, because the cluster may have
+ * changed since.
+ */
 async function showLast(given: ParsedArgs, world: World): Promise<void> {
   const text = await world.readFile(
     controlSocketPath(given, world).replace(/[^/]*$/, "status.json"),
@@ -94,7 +97,10 @@ async function showJson(given: ParsedArgs, world: World): Promise<ExitCode> {
   return ExitCode.done;
 }
 
-/** Anything is answered with a line, for monitoring understands nothing else. */
+/**
+ * Prints exactly one Nagios line, even on an error, because a monitoring system accepts no other
+ * output.
+ */
 async function showNagios(given: ParsedArgs, world: World): Promise<number> {
   const document = await fetchDaemonStatus(given, world, CURRENT_STATUS_PATH);
   const { code, line } = document.ok

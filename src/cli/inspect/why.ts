@@ -1,4 +1,4 @@
-/** `hb why`: the last failure or move as a story, from its first sign until all was served again. */
+/** `hb why`: shows the timeline of a failure or move, from the first symptom to the recovery. */
 import type { NodeName, WallTime } from "../../model/mod.ts";
 import { listOf, storiesOf, type Story, type Timeline } from "../../views/status/mod.ts";
 import { readTimeline, reportCaveats, TIMELINE_OPTIONS } from "./cluster_events.ts";
@@ -7,7 +7,7 @@ import { formatMoment, momentOf } from "./event_file.ts";
 import { ExitCode } from "../exit_code.ts";
 import { jsonLines } from "../format.ts";
 
-/** Of a longer story the beginning and the end are printed. */
+/** If a timeline has more steps, only its beginning and end are printed. */
 const MAX_STEPS = 60;
 
 export const why: Command = {

@@ -41,7 +41,10 @@ export async function openFirewall(job: Job): Promise<Problem> {
   return null;
 }
 
-/** A host without a configuration of its own gets the default port in the default zone. */
+/**
+ * Returns the ports of the configured links. A host that is not configured yet gets the default
+ * port in the default zone.
+ */
 async function neededPorts(
   firewall: Firewall,
   { world, changed }: Job,

@@ -1,4 +1,4 @@
-/** `hb install`: this executable and all that a host needs beside it, in their places. */
+/** `hb install`: installs or removes this executable, its systemd units and its support files. */
 import { TOOL_CLIENT_DIRECTORY } from "../../daemon/mod.ts";
 import type { InstalledFile } from "../../host/mod.ts";
 import { BUILD } from "../build_info.ts";
@@ -124,7 +124,8 @@ async function putIn(job: Job, commands: Commands): Promise<Problem> {
 
 async function takeOut(job: Job, commands: Commands): Promise<Problem> {
   const { world } = job;
-  // First: firewalld refuses a zone that names a service without a file.
+  // Close the firewall first, because firewalld rejects a zone that names a service whose file is
+  // missing.
   const closed = await refuseIfRunning(job) ?? await closeFirewall(job) ?? await removeLinks(job) ??
     await removeToolClients(job);
   if (closed !== null) return closed;
@@ -174,7 +175,7 @@ async function putFiles(job: Job, files: readonly InstalledFile[]): Promise<Prob
   return null;
 }
 
-/** Its members command hb without being root. */
+/** Creates the group haclient, whose members can control hb without being root. */
 async function makeGroup(job: Job): Promise<Problem> {
   const { world, isTrial } = job;
   const isThere = (await world.runTool(["getent", "group", GROUP])).status === 0;
@@ -232,7 +233,7 @@ async function fapolicydAdvice(world: World): Promise<readonly string[]> {
   ];
 }
 
-/** What is left for the administrator, in its order. */
+/** Lists the administrator's remaining steps in order. */
 async function nextSteps({ world, changed }: Job, isNew: boolean): Promise<readonly string[]> {
   const isRunning = (await world.runTool(["systemctl", "is-active", "hb"])).status === 0;
   if (isRunning) {

@@ -36,7 +36,10 @@ export const resourcesTarget = ({ units }: Layout): string => `${units}/hb-resou
 
 export const EXECUTABLE: InstalledFile = { path: STANDALONE.executable, mode: 0o755, text: null };
 
-/** Written where there is none. It may have passwords of fence devices. */
+/**
+ * The example configuration, which is installed if none exists. It is not world-readable because it
+ * may later contain fence passwords.
+ */
 export const exampleAt = (path: string): InstalledFile => ({
   path,
   mode: 0o640,
@@ -71,8 +74,9 @@ export async function supportFiles(
 }
 
 /**
- * The unit of one cluster of several on this host: `hb@web` reads /etc/hb/web.toml. It has a state
- * directory, a control socket and a name in the journal of its own.
+ * Converts a unit into a template for running several clusters on one host: `hb@web` reads
+ * /etc/hb/web.toml. Each instance has its own state directory, control socket and journal
+ * identifier.
  */
 const oneOfMany = (text: string): string =>
   text
@@ -102,8 +106,8 @@ After=dbus.service remote-fs.target rsyslog.service
 `;
 
 /**
- * For files that [log] names. The file is emptied in its place: a signal would make hb read its
- * configuration, too, at any hour.
+ * The logrotate rule for the files that [log] names. It uses copytruncate, because SIGHUP would
+ * also make hb reload its configuration at an arbitrary time.
  */
 const ROTATION = `/var/log/hb*.log {
     weekly

@@ -9,20 +9,23 @@ export interface Job {
   readonly isTrial: boolean;
   /** The paths that were written or removed. */
   readonly changed: string[];
-  /** Whether any step has reported a change, including a link, the group or a firewall rule. */
+  /** True if any step has reported a change, including a link, the group or a firewall rule. */
   hasChanges: boolean;
 }
 
 /** The error message of a failed step, or null. */
 export type Problem = string | null;
 
-/** Every step calls this for each change that it makes, or would make. */
+/**
+ * Prints and records a change. Every step calls this for each change that it makes, or would make
+ * in a dry run.
+ */
 export function report(job: Job, done: string, what: string): void {
   job.hasChanges = true;
   job.world.print(`${job.isTrial ? `would be ${done}` : done}: ${what}`);
 }
 
-/** A path that cannot be read counts as existing. */
+/** True if the path exists or cannot be read. */
 export async function exists(path: string, world: World): Promise<boolean> {
   const found = await world.whatIsInPlace({ path, mode: 0, text: "" });
   return !found.ok || found.value !== "absent";

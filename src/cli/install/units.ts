@@ -4,7 +4,10 @@ import { shellWord } from "../../base/mod.ts";
 import { CONFIG_FILE } from "../command.ts";
 import type { World } from "../world.ts";
 
-/** hb does not enable them itself, because another node may still run them. */
+/**
+ * Prints the managed units that are disabled. hb does not enable them, because another node may
+ * still run them.
+ */
 export async function printManagedUnits(world: World): Promise<void> {
   const text = await world.readFile(CONFIG_FILE);
   const resources = text.ok ? parseConfig(text.value, CONFIG_FILE).config?.resources ?? [] : [];

@@ -1,12 +1,15 @@
-/** What a report says of its host: by the host's own programs, whose answers are kept as they are. */
+/**
+ * Collects the host information of `hb report` by running system commands and storing their output
+ * unchanged.
+ */
 import type { World } from "../world.ts";
 
-/** A megabyte of the journal's end. */
+/** Only the last megabyte of a command's output is kept, which matters for the journal. */
 const MAX_BYTES = 1024 * 1024;
 
 type CommandLine = readonly [string, ...string[]];
 
-/** By the file's name; all that belongs together is in one. */
+/** The commands whose output goes into each file of the report. */
 const FILES: Readonly<Record<string, readonly CommandLine[]>> = {
   "network.txt": [
     ["ip", "-details", "address"],

@@ -1,18 +1,18 @@
-/** One host's part of a report, as `hb report` fetches it from the other nodes by ssh. */
+/** Transfers one host's files for `hb report`, which fetches them from the other nodes over ssh. */
 import { redactText } from "../../config/mod.ts";
 import * as v from "valibot";
 import { ok, printableJson, refuse, type Result } from "../../base/mod.ts";
 import type { NodeName } from "../../model/mod.ts";
 import type { World } from "../world.ts";
 
-/** By their paths. */
+/** File contents, keyed by path. */
 type Files = ReadonlyMap<string, string>;
 
 const PART = v.object({ hbReport: v.record(v.string(), v.string()) });
 
 const MAX_BYTES = 64 * 1024 * 1024;
 
-/** For standard output: one line. */
+/** Redacts the files and serializes them as one line of JSON, the output of `hb report --here`. */
 export const partOf = (files: Files, secrets: readonly string[]): string =>
   printableJson({
     hbReport: Object.fromEntries(
@@ -20,7 +20,10 @@ export const partOf = (files: Files, secrets: readonly string[]): string =>
     ),
   });
 
-/** Runs `hb report --here` there, if ssh needs to ask for nothing. The problem is a clause. */
+/**
+ * Runs `hb report --here` on the node over non-interactive ssh. An error is a clause for a longer
+ * message.
+ */
 export async function askBySsh(node: NodeName, world: World): Promise<Result<Files, string>> {
   const { status, output } = await world.runTool([
     "ssh",
@@ -52,6 +55,6 @@ function read(line: string): Readonly<Record<string, string>> | null {
   }
 }
 
-/** What says whose it is stays where it is. */
+/** Moves a path into the node's directory, unless it is already there. */
 const placeOf = (path: string, node: NodeName): string =>
   path.startsWith(`${node}/`) ? path : `${node}/${path}`;

@@ -1,4 +1,4 @@
-/** `hb report`: all that somebody needs who is to find out what was wrong, in one archive. */
+/** `hb report`: collects the diagnostic data of all nodes into one archive. */
 import { parseConfig, redactForReport, redactText } from "../../config/mod.ts";
 import { refuse, type Result, type TextLines } from "../../base/mod.ts";
 import { type ClusterConfig, type NodeName, nodeName } from "../../model/mod.ts";
@@ -100,7 +100,7 @@ export const report: Command = {
   },
 };
 
-/** What a command prints and complains of, in the order of time. */
+/** Runs an hb command and returns its standard output and standard error, interleaved. */
 async function saidBy(
   args: readonly string[],
   world: World,
@@ -112,7 +112,7 @@ async function saidBy(
   return `${said.join("\n")}\n`;
 }
 
-/** Nodes whose status is in it, and why that of the others is not. */
+/** The nodes whose status was collected, and the reasons for any missing data. */
 interface Asked {
   readonly found: readonly NodeName[];
   readonly missing: readonly string[];
@@ -147,7 +147,10 @@ async function addNodes(
 
 type GetText = (path: string) => Promise<Result<string, string>>;
 
-/** By ssh, else by its status port. @returns why its status is missing; null: it is there. */
+/**
+ * Collects a peer's files over ssh, or else its status from its status port. Returns the reason if
+ * the status is missing, and null otherwise.
+ */
 async function addOther(
   files: Map<string, string>,
   node: NodeName,
@@ -165,7 +168,7 @@ async function addOther(
     : `daemon status unavailable; see ${node}/missing.txt`;
 }
 
-/** @returns why there is none; null: it is there. */
+/** Adds a node's status and recent events to `files`. Returns the reason for a failure, or null. */
 async function addStatus(
   files: Map<string, string>,
   node: NodeName,
@@ -183,7 +186,10 @@ async function addStatus(
   return null;
 }
 
-/** By the node's name, else by its addresses on the links. */
+/**
+ * Fetches `path` from the node's status port. It tries the node's unicast link addresses first,
+ * then its name.
+ */
 async function getFrom(
   node: NodeName,
   path: string,

@@ -13,7 +13,7 @@ export async function knownSecrets(
   const { keysFile, arbiter, heartbeat } = config;
   const files = [keysFile, arbiter?.passwordFile ?? [], heartbeat?.authkeys ?? []].flat();
   const texts = await Promise.all(files.map((path) => world.readFile(path)));
-  // In a line of keys the secret comes last; a file with a password has nothing else.
+  // The secret is the last field of a line in a keys file, and the whole line in a password file.
   const words = texts.flatMap((text) => text.ok ? text.value.split("\n") : [])
     .map((line) => line.trim()).filter((line) => !line.startsWith("#"))
     .flatMap((line) => [line, line.split(/\s+/).at(-1) ?? ""]);

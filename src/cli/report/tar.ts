@@ -1,12 +1,16 @@
-/** An archive of text files: POSIX ustar, packed by gzip. Source: POSIX.1-2017, pax, "ustar Interchange Format". */
+/**
+ * Writes text files to a gzipped ustar archive, as specified in POSIX.1-2017, pax, "ustar
+ * Interchange Format".
+ */
 import { Buffer } from "node:buffer";
 import { gzipSync } from "node:zlib";
 
 const BLOCK = 512;
 
 /**
- * @param files by their paths of ASCII, each of at most 100 characters.
- * @param seconds since 1970, as the time of each.
+ * Returns the files as a .tar.gz archive.
+ * @param files the contents, keyed by ASCII paths of at most 100 characters.
+ * @param seconds the modification time of every file, in seconds since 1970.
  */
 export function packed(files: ReadonlyMap<string, string>, seconds: number): Uint8Array {
   const parts = [...files].flatMap(([path, text]) => {
@@ -26,7 +30,7 @@ function headerOf(path: string, size: number, seconds: number): Uint8Array {
     [116, octal(0, 8)],
     [124, octal(size, 12)],
     [136, octal(seconds, 12)],
-    // The sum is made as if it were blanks itself.
+    // The checksum is computed with its own field set to spaces.
     [148, " ".repeat(8)],
     [156, "0"],
     [257, "ustar\x0000"],

@@ -1,4 +1,4 @@
-/** How the steps of `hb setup` and `hb node` fail. */
+/** The errors and error helpers of `hb setup` and `hb node`. */
 import { formatProblem, parseConfig } from "../../config/mod.ts";
 import type { Result } from "../../base/mod.ts";
 import type { ClusterConfig } from "../../model/mod.ts";
@@ -6,7 +6,7 @@ import type { ClusterConfig } from "../../model/mod.ts";
 /** An expected failure. The message may have several lines. */
 export class SetupFailure extends Error {}
 
-/** A usage error that only the hosts could confirm. */
+/** A usage error that can be detected only after connecting to the hosts. */
 export class SetupMisuse extends Error {}
 
 export function abort(message: string): never {
@@ -16,7 +16,7 @@ export function abort(message: string): never {
 export const valueOf = <Value>(result: Result<Value, string>): Value =>
   result.ok ? result.value : abort(result.problem);
 
-/** Runs all tasks concurrently and to their end, and reports all failures together. */
+/** Runs all tasks concurrently, waits for all of them, and reports their failures together. */
 export async function forAll<Item, Value>(
   items: readonly Item[],
   task: (item: Item) => Value | Promise<Value>,

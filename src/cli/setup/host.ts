@@ -63,8 +63,8 @@ chmod ${mode} "$part"; sync "$part"; mv -f "$part" ${path}`,
 export interface Unit {
   readonly name: string;
   readonly isLoaded: boolean;
-  /** Includes a unit that is starting or stopping. */
+  /** True also while the unit is starting or stopping. */
   readonly isActive: boolean;
-  /** Includes an init script, which may have runlevel links. */
+  /** True also for an init script, which may have runlevel links. */
   readonly isEnabled: boolean;
 }

@@ -49,7 +49,7 @@ export async function inspect(host: Host): Promise<Inventory> {
   return inventory;
 }
 
-/** As `inspect`, but accepts a host that still runs other cluster software. */
+/** Like `inspectSetupHost`, but accepts a host that still runs other cluster software. */
 export async function survey(host: Host): Promise<Inventory> {
   await host.run(REQUIREMENTS);
   const text = await host.read(CONFIG_FILE);
@@ -62,7 +62,7 @@ export async function survey(host: Host): Promise<Inventory> {
   };
 }
 
-/** Static addresses come first. */
+/** Parses the output of `ip -o address`, and sorts static addresses first. */
 const parseAddresses = (listing: string): readonly HostAddress[] =>
   [...listing.matchAll(/^\d+: (\S+) +inet6? ([\da-f.:]+)\/(\d+) (?!.* temporary )(.*)$/gm)]
     .map(([, name = "", address = "", prefix, flags = ""]) => ({

@@ -96,7 +96,7 @@ async function planRotation(hosts: readonly Host[], timeout: Millis, world: Worl
 const textAfter = (round: number, { keys, text }: KeysFile, newKey: ClusterKey): string =>
   roundOf(keys, newKey) > round ? text : keysAfter(round, keys, newKey);
 
-/** Refuses a node whose daemon must not be reloaded now. */
+/** Reads a node's keys file. It aborts if the node's daemon must not be reloaded now. */
 async function readKeysFile(host: Host, hosts: readonly Host[]): Promise<KeysFile> {
   if (!(await host.unit("hb")).isActive) {
     host.fail("hb is not running. Start it, or remove the node with hb node remove");
@@ -131,7 +131,9 @@ function obstacleIn({ snapshot, hasUnloadedFile }: StatusDocument): string | nul
     : `${snapshot.node}: a configuration change is pending; see hb status`;
 }
 
-/** The next round is safe only if every node has loaded this one. */
+/**
+ * Waits until every node has loaded this round's keys, because only then is the next round safe.
+ */
 async function verifyRound(
   round: number,
   files: readonly KeysFile[],

@@ -27,7 +27,10 @@ export async function localStatus(given: ParsedArgs, world: World): Promise<Stat
 export const localSnapshot = async (given: ParsedArgs, world: World): Promise<Snapshot> =>
   (await localStatus(given, world)).snapshot;
 
-/** Refuses a cluster that could not commit a change now. */
+/**
+ * Reads the running cluster's status, configuration and keys. It aborts if the cluster cannot
+ * commit a change now.
+ */
 export async function readCluster(given: ParsedArgs, world: World): Promise<LocalCluster> {
   const snapshot = await localSnapshot(given, world);
   if (!snapshot.quorum.held) {

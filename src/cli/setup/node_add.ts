@@ -132,7 +132,10 @@ async function planAddition(
   };
 }
 
-/** If possible the commit comes first, so that a failed commit leaves no daemon behind. */
+/**
+ * True if the new node must start before the commit. If possible the commit comes first, so that a
+ * failed commit leaves no daemon running.
+ */
 function startsFirst(config: ClusterConfig, { nodes }: Snapshot): boolean {
   // After a failed commit, one of two nodes would gain quorum alone and could fence the other.
   if (isTwoNodeCluster(config)) return false;

@@ -175,7 +175,10 @@ async function requireIdentity(
   }
 }
 
-/** The files go before the commit, so a removed node can never start with its old configuration. */
+/**
+ * Returns the steps that stop hb and remove its files. They precede the commit, so a removed node
+ * can never start with its old configuration.
+ */
 function retire(
   host: Host,
   { config }: LocalCluster,

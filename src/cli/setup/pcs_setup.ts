@@ -22,7 +22,10 @@ export const setUpCluster = (request: SetupRequest, world: World): Promise<ExitC
     world,
   );
 
-/** hb names a node after its host, so a different name would fail in later commands. */
+/**
+ * Aborts unless `name` is the host name. hb names a node after its host, so later commands would
+ * fail otherwise.
+ */
 export function requireName(host: Host, name: string): void {
   if (host.name === name) return;
   host.fail(
@@ -96,7 +99,7 @@ async function resolve(
 
 interface Member {
   readonly host: Host;
-  /** One for each link. */
+  /** The host's address on each link. */
   readonly ends: readonly HostAddress[];
 }
 

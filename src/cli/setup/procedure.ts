@@ -33,7 +33,10 @@ const DESTINATION = /^(ssh:\/\/)?(\w[\w.@-]*@)?[\w:][\w.:%-]*$/;
 
 const INTERRUPTED = "Interrupted";
 
-/** @param makePlan must not change any host. */
+/**
+ * Connects to the hosts, prints the plan, asks for confirmation and executes it. @param makePlan
+ * must not change any host.
+ */
 export async function runProcedure(
   command: string,
   destinations: readonly string[],
@@ -68,7 +71,7 @@ export async function runProcedure(
       outcome =
         "The completed steps remain in effect. Fix the problem and repeat the command to resume";
     }
-    // The handler comes after the prompt, which it would keep Ctrl-C from ending.
+    // Install the handler after the prompt, because it would prevent Ctrl-C from ending the prompt.
     restoreSignal = world.onInterrupt(() => interrupt.abort());
     await Promise.race([
       execute(phases, interrupt.signal, world).then(() => finish(timeout)),

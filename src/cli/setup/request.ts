@@ -20,7 +20,7 @@ export interface MissingPort {
 
 export const WEB_SERVERS: readonly string[] = ["nginx", "httpd", "apache2", "lighttpd", "caddy"];
 
-/** The problem is a usage error. */
+/** Parses the options of `hb setup`. A failure is a usage error. */
 export function readRequest(
   { values, lists }: ParsedArgs,
 ): Result<SetupRequest, string | MissingPort> {

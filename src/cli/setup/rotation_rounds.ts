@@ -27,7 +27,7 @@ export function roundOf(keys: ClusterKeys, newKey: ClusterKey): number {
   return keys.length > 1 ? 2 : LAST_ROUND;
 }
 
-/** The file after `round`, for a node that has not passed it. */
+/** Returns the text of the keys file after `round`, for a node that is not past that round. */
 export function keysAfter(round: number, keys: ClusterKeys, newKey: ClusterKey): string {
   if (round === LAST_ROUND) return printKeys([newKey]);
   const line = printKey(newKey);
@@ -37,8 +37,9 @@ export function keysAfter(round: number, keys: ClusterKeys, newKey: ClusterKey):
 }
 
 /**
- * An interruption can fall between a write and its reload, so the latest round is repeated. A node
- * that lags further behind takes the rotation back to its own next round.
+ * Returns the round at which to resume. An interruption can fall between a write and its reload, so
+ * the latest round is repeated. If a node is further behind, the rotation resumes at that node's
+ * next round.
  */
 export const firstRound = (rounds: readonly number[]): number =>
   Math.max(1, Math.min(Math.min(...rounds) + 1, Math.max(...rounds)));

@@ -198,7 +198,10 @@ async function planSetup(
   };
 }
 
-/** The virtual IP and the service; null if the configuration lacks one of them. */
+/**
+ * Returns the resources of the requested virtual IP and service, or null if the configuration lacks
+ * one of them.
+ */
 function requestedResources(
   { vip, service, check }: SetupRequest,
   { resources }: ClusterConfig,

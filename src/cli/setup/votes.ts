@@ -1,7 +1,7 @@
 /** Predicts quorum before nodes stop. */
 import type { NodeView, Snapshot } from "../../engine/node/mod.ts";
 
-/** Whether `remaining` keep quorum after the other nodes have shut down cleanly. */
+/** True if `remaining` keep quorum after the other nodes have shut down cleanly. */
 export function haveQuorum(
   remaining: readonly NodeView[],
   { nodes, quorum, arbiter }: Snapshot,
