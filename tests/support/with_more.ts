@@ -1,5 +1,5 @@
 /**
- * These keys hold maps indexed by name. `withUnknownFields` imitates a newer hb by adding a field
+ * These keys hold maps indexed by name. The function below imitates a newer hb by adding a field
  * to every object except these maps, where it would be an entry.
  */
 const MAP_KEYS = [

@@ -53,7 +53,7 @@ export class BootedLab {
     return runLabCommand(this.client.enter(["sh", "-c", command]));
   }
 
-  /** A fence device until the lab is closed. */
+  /** Installs a fence device that works until the lab is closed. */
   async powerSwitch(outlets: readonly Outlet[]): Promise<PowerSwitch> {
     const installed = await PowerSwitch.install(outlets, this.site.shared, SHARED_MOUNT);
     this.#parts.push(installed);
