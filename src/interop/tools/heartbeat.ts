@@ -89,7 +89,7 @@ const LOCALITIES: Readonly<Record<string, readonly Locality[]>> = {
 };
 
 /**
- * The `heartbeat` command. `-s` reports whether the daemon is running. Options that start or stop
+ * The heartbeat command. `-s` reports whether the daemon is running. Options that start or stop
  * it fail and name the systemctl command to use.
  */
 export async function heartbeatTool(call: ToolCall): Promise<ToolOutcome> {

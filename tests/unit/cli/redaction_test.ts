@@ -1,4 +1,4 @@
-/** Tests every output of the configuration against the same secrets. */
+/** Checks that every command that prints the configuration redacts the same set of secrets. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { gunzipSync } from "node:zlib";
 import { parseMetadata } from "../../../src/engine/executor/mod.ts";
@@ -108,7 +108,7 @@ async function hb(line: string, scene: FakeWorldSetup = {}): Promise<string> {
   return [...world.printed, ...world.complaints, ...archives].join("\n");
 }
 
-/** The commands, and the secrets that each must print on request. */
+/** Each command, with the secrets that it must print with --show-secrets. */
 const TOOLS: readonly (readonly [string, readonly string[]])[] = [
   ["pcs config", [...OF_IPMI, ...OF_DB]],
   ["pcs resource config", OF_DB],
@@ -179,7 +179,7 @@ Deno.test("the status, the history and the HTTP API contain no secret", async ()
   assertEquals(secretsIn(bodies), []);
 });
 
-Deno.test("a report contains no secret", async () => {
+Deno.test("the archive of hb report contains no secret", async () => {
   const report = await hb("report -o /tmp/report.tar.gz");
   assertStringIncludes(report, 'name = "ipmi"');
   assertEquals(secretsIn(report), []);
@@ -201,7 +201,7 @@ Deno.test("redactConfig and redactToml redact the same values", () => {
   );
 });
 
-Deno.test("redacted output does not pass unnoticed as input", async () => {
+Deno.test("a redacted secret is reported if redacted output is used as input", async () => {
   const { problems } = parseConfig(await hb("config"), "cluster.toml");
   assertStringIncludes(
     problems.map(({ message }) => message).join(),

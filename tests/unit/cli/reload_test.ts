@@ -36,18 +36,18 @@ async function reload(name: string, nodes = [n1], status = 0, number = "") {
   return { code, begun, said: [...world.printed, ...world.complaints].join("\n") };
 }
 
-Deno.test("a service that runs here is reloaded by its agent", async () => {
+Deno.test("hb reload runs the agent's reload action locally and names the other active nodes", async () => {
   const { code, begun, said } = await reload("nginx", [n1, n2]);
   assertEquals([code, begun], [0, ["reload nginx"]]);
   assertMatch(said, /^nginx was reloaded on n1 after .*\nIt runs on n2 too; run hb reload there$/);
 });
 
-Deno.test("an instance with a number is found by the name of its resource", async () => {
+Deno.test("hb reload finds a numbered clone instance by its resource name", async () => {
   const { code, begun } = await reload("nginx", [n1], 0, ":0");
   assertEquals([code, begun], [0, ["reload nginx"]]);
 });
 
-Deno.test("what stands in the way is said, and nothing else is done", async () => {
+Deno.test("hb reload reports why it cannot reload a resource, and runs no other action", async () => {
   const refused = async (
     want: RegExp,
     begun: readonly string[],

@@ -1,4 +1,4 @@
-/** `hb report`: what is in the archive, and that no secret is. */
+/** `hb report`: the contents of the archive, which must include no secret. */
 import { assert, assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { gunzipSync } from "node:zlib";
 import { main } from "../../../src/cli/mod.ts";
@@ -37,7 +37,7 @@ nodes = ["n1", "n2"]
 params = { ip = "10.0.0.5", password = "${SECRETS.fence}" }
 `;
 
-/** The texts of an archive by their paths, without the archive's own directory. */
+/** Returns the files of a tar.gz archive by path, without the top-level directory. */
 function unpacked(bytes: Uint8Array): ReadonlyMap<string, string> {
   const all = new Uint8Array(gunzipSync(bytes));
   const files = new Map<string, string>();
@@ -88,7 +88,7 @@ async function report(scene: FakeWorldSetup = {}) {
   return { code, world, files: bytes === undefined ? new Map() : unpacked(bytes) };
 }
 
-Deno.test("a report has all nodes' status, events, the configuration and the host", async () => {
+Deno.test("hb report collects every node's status, the configuration and the host's logs", async () => {
   const { code, world, files } = await report();
   assertEquals(code, 0, world.complaints.join("\n"));
   assertMatch(world.printed.join(), /^\/tmp\/r\.tar\.gz: \d+ files, with the status of n1, n2;/);
@@ -137,7 +137,7 @@ for (
     `${WITH_COMMANDS}pin = "Hush11`,
   ]] as const
 ) {
-  Deno.test(`command arguments and URL paths stay out of the report of a ${state} file`, async () => {
+  Deno.test(`hb report redacts command arguments and URL paths of a ${state} cluster.toml`, async () => {
     const error =
       '/etc/hb/cluster.toml:9:3: error: Cannot read pin = "Hush12: write pin = "Hush12"';
     const log = [...COMMANDS, "wrong password Hush8", SECRETS.fence, error];
@@ -157,7 +157,7 @@ for (
   });
 }
 
-Deno.test("another host's own part is fetched by ssh, and the daemon there may be dead", async () => {
+Deno.test("hb report fetches another node's data by SSH, even if its daemon is stopped", async () => {
   for (const documents of [[documentOf({}, { madeBy: n2 })], []]) {
     const asked: string[] = [];
     const runTool: World["runTool"] = async ([name, ...args]) => {
@@ -186,7 +186,7 @@ Deno.test("another host's own part is fetched by ssh, and the daemon there may b
   }
 });
 
-Deno.test("no secret is in a report, wherever it was said", async () => {
+Deno.test("hb report redacts secrets in the configuration, the history and tool output", async () => {
   const { files } = await report();
   for (const [path, text] of files) {
     for (const [name, secret] of Object.entries(SECRETS)) {
@@ -195,7 +195,7 @@ Deno.test("no secret is in a report, wherever it was said", async () => {
   }
 });
 
-Deno.test("without a daemon, a configuration or a history there is a report that says so", async () => {
+Deno.test("hb report succeeds and lists what is missing if there is no daemon, configuration or history", async () => {
   const { code, files } = await report({ documents: [], files: {} });
   assertEquals(code, 0);
   assertMatch(files.get("missing.txt") ?? "", /n1: Cannot talk to the daemon/);

@@ -10,7 +10,10 @@ import { codeBlocks, readPage, sectionText } from "../../contracts/docs/markdown
 import { fakeShell, type ShellReplies } from "./fake_shell.ts";
 import { fakeWorld } from "./fake_world.ts";
 
-/** Any script that changes a host has no reply, and so fails the command as a bug. */
+/**
+ * Runs a command on fake hosts. Scripts that would change a host have no reply, so running one
+ * fails the command with an internal error.
+ */
 async function hb(
   line: string,
   node2: ShellReplies = {},

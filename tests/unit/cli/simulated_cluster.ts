@@ -23,7 +23,9 @@ export function submit(rig: Rig, name: NodeName, request: Request): string | nul
   return replies[0] ?? null;
 }
 
-/** Returns the exit status in brackets, followed by the output. */
+/**
+ * Runs an hb command line on a node. Returns the exit status in brackets, followed by the output.
+ */
 export async function hb(
   rig: Rig,
   name: NodeName,

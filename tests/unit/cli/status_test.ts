@@ -9,7 +9,7 @@ async function show(typed: string, scene: FakeWorldSetup = { documents: [documen
   return { code, text: world.printed.join("\n"), world };
 }
 
-Deno.test("crm_mon's letters may be joined in any order", async () => {
+Deno.test("hb status accepts crm_mon's short options combined in any order", async () => {
   const joined = await show("-1Afr");
   assertEquals(joined.code, 0);
   assertStringIncludes(joined.text, "Node Attributes:");
@@ -19,12 +19,12 @@ Deno.test("crm_mon's letters may be joined in any order", async () => {
   }
 });
 
-Deno.test("--json is what the daemon said, whole", async () => {
+Deno.test("hb status --json prints the daemon's status document", async () => {
   const { text } = await show("--json");
   assertEquals(JSON.parse(text).snapshot.cluster, "shop");
 });
 
-Deno.test("--nagios gives a line and Nagios' status, without a daemon too", async () => {
+Deno.test("hb status --nagios prints one line and a Nagios exit status, even without a daemon", async () => {
   const well = await show("--nagios");
   assertEquals(well.code, 0);
   assertMatch(well.text, /^CLUSTER OK: [^\n]+$/);
@@ -33,7 +33,7 @@ Deno.test("--nagios gives a line and Nagios' status, without a daemon too", asyn
   assertEquals(gone.text, "CLUSTER CRIT: Cannot talk to the daemon on /run/hb/hb.sock");
 });
 
-Deno.test("where hb has ended its last status is shown, with its age", async () => {
+Deno.test("hb status shows the last saved status with its age if the daemon is stopped", async () => {
   const last = documentOf();
   const files = { "/run/hb/status.json": JSON.stringify(last) };
   const wallClock = () => last.madeAt / 1000 + 240;
@@ -44,7 +44,7 @@ Deno.test("where hb has ended its last status is shown, with its age", async () 
   assertStringIncludes(world.complaints.join(), "Cannot talk to the daemon");
 });
 
-Deno.test("colour comes on a terminal only", async () => {
+Deno.test("hb status uses colour only on a terminal", async () => {
   // deno-lint-ignore no-control-regex
   const escape = /\x1b\[/;
   assertNotMatch((await show("")).text, escape);
@@ -54,7 +54,7 @@ Deno.test("colour comes on a terminal only", async () => {
   );
 });
 
-Deno.test("--watch prints again and again", async () => {
+Deno.test("hb status --watch prints the status repeatedly", async () => {
   let pauses = 0;
   const pause = () => ++pauses < 3 ? Promise.resolve() : Promise.reject(new Error("interrupted"));
   const world = fakeWorld({ documents: [documentOf()], changes: { pause } });
@@ -62,7 +62,7 @@ Deno.test("--watch prints again and again", async () => {
   assertEquals(world.printed.length, 3);
 });
 
-Deno.test("what is not hb is not shown as one", async () => {
+Deno.test("hb status fails if the response is not an hb status document", async () => {
   const { code, world } = await show("", {
     documents: [documentOf()],
     changes: {

@@ -3,7 +3,7 @@ import { allCommands, main } from "../../../src/cli/mod.ts";
 import { documentOf } from "../views/status/documents.ts";
 import { fakeWorld } from "./fake_world.ts";
 
-Deno.test("what cannot be meant is refused with 64, a reason, and where to read more", async () => {
+Deno.test("invalid usage exits with 64 and prints the reason", async () => {
   const table: readonly (readonly [string, string])[] = [
     ["statsu", 'Cannot run hb statsu: there is no such command; did you mean "status"?'],
     ["uninstall", 'did you mean "install --uninstall"?'],
@@ -40,7 +40,7 @@ Deno.test("what cannot be meant is refused with 64, a reason, and where to read 
   }
 });
 
-Deno.test("hb alone shows the help, as a complaint", async () => {
+Deno.test("hb without arguments prints the help on standard error and exits with 64", async () => {
   const world = fakeWorld();
   assertEquals(await main([], world), 64);
   assertMatch(world.complaints.join(), /Usage: hb COMMAND/);
@@ -88,7 +88,7 @@ Deno.test("the help fits a terminal of 100 columns", async () => {
   }
 });
 
-Deno.test("--help and --version are understood as commands", async () => {
+Deno.test("--help and --version work like the commands help and version", async () => {
   const world = fakeWorld();
   assertEquals(await main(["--version"], world), 0);
   assertMatch(world.printed.join(), /^hb \d+\.\d+\.\d+ \(commit \w+, deno 1\.2\.3, v8 4\.5\)$/);
@@ -96,7 +96,7 @@ Deno.test("--help and --version are understood as commands", async () => {
   assertMatch(world.printed.at(-1) ?? "", /^Usage: hb move/);
 });
 
-Deno.test("every command that needs a daemon ends with 69 where there is none", async () => {
+Deno.test("every command that needs the daemon exits with 69 if it is not running", async () => {
   for (
     const typed of [
       "status",
@@ -121,7 +121,7 @@ Deno.test("every command that needs a daemon ends with 69 where there is none", 
   }
 });
 
-Deno.test("the socket is --socket, else $HB_SOCKET, else the usual one", async () => {
+Deno.test("the control socket is chosen by --socket, then $HB_SOCKET, then the default path", async () => {
   const environment = { HB_SOCKET: "/from/environment" };
   const documents = [documentOf()];
   const table: readonly (readonly [string[], Record<string, string>, string])[] = [

@@ -1,11 +1,14 @@
-/** `hb why`: which story is told. How it is told is in `tests/sim/scenarios/cases`. */
+/**
+ * `hb why`: which incident it selects. `tests/sim/scenarios/cases` covers the wording of the
+ * timeline.
+ */
 import { assertEquals, assertMatch } from "@std/assert";
 import { main } from "../../../src/cli/mod.ts";
 import { fakeWorld } from "./fake_world.ts";
 
 const FILE = "/var/lib/hb/history.jsonl";
 const STATE = ["--state", "/var/lib/hb"];
-/** As `fakeWorld` has it. */
+/** The wall-clock time of `fakeWorld`, in milliseconds. */
 const NOW = 1_600_000_000_000;
 const MINUTE = 60_000;
 
@@ -38,7 +41,7 @@ async function why(...args: readonly string[]) {
   return { code, said: world.printed.join("\n"), complaints: world.complaints.join("\n") };
 }
 
-Deno.test("without an argument the last failure is told, step by step", async () => {
+Deno.test("hb why without an argument prints the timeline of the last failure", async () => {
   const { code, said } = await why();
   assertEquals(code, 0);
   const lines = said.split("\n").map((one) => one.replace(/\d\d:\d\d:\d\d\.\d{3}/, "TIME"));
@@ -51,7 +54,7 @@ Deno.test("without an argument the last failure is told, step by step", async ()
   ]);
 });
 
-Deno.test("a time chooses what happened next to it; a group or resource its own last story", async () => {
+Deno.test("hb why selects the incident nearest a time, or the last one of a group or resource", async () => {
   for (const asked of ["web", "nginx", "2h", new Date(NOW - 91 * MINUTE).toISOString()]) {
     assertMatch((await why(asked)).said, /web runs on n1 again/, asked);
   }
@@ -63,7 +66,7 @@ Deno.test("a time chooses what happened next to it; a group or resource its own 
   ]);
 });
 
-Deno.test("a node that did not coordinate knows its groups, and its own name, by what it has kept", async () => {
+Deno.test("hb why on a node that was not the DC takes group and node names from the saved events", async () => {
   const operation = { kind: "operation", resource: "nginx", good: true, meaning: "ok", reason: "" };
   const kept = (at: number, action: string, unit: string) =>
     JSON.stringify({ at, node: "web-1", event: { ...operation, action, took: 20 }, units: [unit] });
@@ -86,7 +89,7 @@ Deno.test("hb why explains an outage of a node that has had no quorum since its 
   }
 });
 
-Deno.test("as JSON a story has its steps and how long each unit was missed", async () => {
+Deno.test("hb why --json includes the steps and the downtime of each unit", async () => {
   const { gaps, steps } = JSON.parse((await why("--json")).said);
   assertEquals(gaps, [
     {
@@ -100,7 +103,7 @@ Deno.test("as JSON a story has its steps and how long each unit was missed", asy
   assertEquals(steps.length, 4);
 });
 
-Deno.test("where nothing has happened, or nothing was kept, that is said", async () => {
+Deno.test("hb why fails with a message if no incident is recorded or the history file is missing", async () => {
   const calm = fakeWorld({ files: { [FILE]: "" } });
   assertEquals(await main(["why", ...STATE], calm), 1);
   assertEquals(calm.complaints, ["No failure or move is recorded on n1"]);

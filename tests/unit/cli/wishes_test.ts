@@ -28,7 +28,10 @@ async function order(typed: string, scene: FakeWorldSetup) {
   return { code, said: world.printed, complaints: world.complaints, requests: world.requests };
 }
 
-/** The group web, all of whose members have this besides. */
+/**
+ * The group web, with the target role, management and maintenance of `changes` applied to every
+ * member.
+ */
 function web(
   places: readonly ResourceOnNode[],
   changes: Partial<UnitView> = {},
@@ -46,7 +49,7 @@ const stopping = documentOf({
 const stopped = documentOf({ units: [web([on(n1, "stopped"), on(n2, "stopped")], STOPPED)] });
 const idle = documentOf({ units: [web([on(n1, "stopped"), on(n2, "stopped")])] });
 
-Deno.test("stop waits until nothing of it runs", async () => {
+Deno.test("hb stop waits until all members of the group have stopped", async () => {
   const { code, said, requests } = await order("stop web", {
     documents: [running, running, stopping, stopped],
   });
@@ -54,7 +57,7 @@ Deno.test("stop waits until nothing of it runs", async () => {
   assertEquals(requests, [{ kind: "target", name: "web", role: "stopped" }]);
 });
 
-Deno.test("stop tells what has stopped with it", async () => {
+Deno.test("hb stop lists the other resources that stopped as a result", async () => {
   const app = (state: "started" | "stopped") =>
     unit([resource("app", "lsb:app", [on(n1, state)])], {
       name: "app" as UnitView["name"],
@@ -68,7 +71,7 @@ Deno.test("stop tells what has stopped with it", async () => {
   assertEquals(said, ["web is stopped (vip, nginx) after 0 ms; also stopped: app"]);
 });
 
-Deno.test("a stop that fails is told at once", async () => {
+Deno.test("hb stop reports a failed stop immediately", async () => {
   const stuck = on(n1, "stopFailed", {
     lastFailure: entry({ action: "stop", status: 1, meaning: "error", reason: "" }),
   });
@@ -81,7 +84,7 @@ Deno.test("a stop that fails is told at once", async () => {
   );
 });
 
-Deno.test("a stop of what nobody touches is done when it is asked, and says so", async () => {
+Deno.test("hb stop returns immediately, with the reason, if the resource is unmanaged or in maintenance", async () => {
   const places: readonly ResourceOnNode[] = [on(n1, "started")];
   const alone = documentOf({ units: [web(places, { ...STOPPED, managed: false })] });
   assertEquals((await order("stop web", { documents: [running, alone] })).said, [
@@ -96,7 +99,7 @@ Deno.test("a stop of what nobody touches is done when it is asked, and says so",
   ]);
 });
 
-Deno.test("start waits until it runs, and says where", async () => {
+Deno.test("hb start waits until the resource runs, and prints the node", async () => {
   const { code, said, requests } = await order("start web", {
     documents: [stopped, stopped, idle, running],
   });
@@ -104,12 +107,12 @@ Deno.test("start waits until it runs, and says where", async () => {
   assertEquals(requests, [{ kind: "target", name: "web", role: "started" }]);
 });
 
-Deno.test("start of what runs is done, and asks nothing", async () => {
+Deno.test("hb start sends no request if the resource is already running", async () => {
   const { code, said, requests } = await order("start nginx", { documents: [running] });
   assertEquals([code, said, requests], [0, ["nginx runs on n1 already"], []]);
 });
 
-Deno.test("start of a promotable clone tells where it is promoted", async () => {
+Deno.test("hb start prints the promoted node of a promotable clone", async () => {
   const off = [{ ...DBS.resources[0] as ResourceView, on: [], ...STOPPED }];
   const before = documentOf({ nodes: THREE, units: [{ ...DBS, ...STOPPED, resources: off }] });
   const busy = [{
@@ -122,7 +125,7 @@ Deno.test("start of a promotable clone tells where it is promoted", async () => 
   assertEquals(said, ["dbs runs on n1, n2, promoted on n2 (db) after 50 ms"]);
 });
 
-Deno.test("restart waits for the stop and the start", async () => {
+Deno.test("hb restart waits for the stop and the start", async () => {
   const under = documentOf({
     wishes: { ...NO_OVERRIDES, restarting: ["web"] },
     units: [web([on(n1, "started", { busy: "stop" })], STOPPED)],
@@ -138,12 +141,12 @@ Deno.test("restart waits for the stop and the start", async () => {
   assertEquals(requests, [{ kind: "restart", name: "web" }]);
 });
 
-Deno.test("what does not run is not restarted", async () => {
+Deno.test("hb restart fails if the resource is not running", async () => {
   const { code, complaints } = await order("restart web", { documents: [idle] });
   assertEquals([code, complaints], [1, ["Cannot restart web: it is not running"]]);
 });
 
-Deno.test("unmanage waits for what is under way, manage for the word alone", async () => {
+Deno.test("hb unmanage waits for running operations, and hb manage only for the setting", async () => {
   const unmanaged = (busy: "start" | null) =>
     documentOf({ units: [web([on(n1, "started", { busy })], { managed: false })] });
   const off = await order("unmanage web", {
@@ -157,7 +160,7 @@ Deno.test("unmanage waits for what is under way, manage for the word alone", asy
   assertEquals([again.code, again.said], [0, ["web is managed again after 50 ms"]]);
 });
 
-Deno.test("maintenance of the cluster, and its end with a look at everything", async () => {
+Deno.test("hb maintenance on applies to the cluster, and off waits for the probes", async () => {
   const all = documentOf({ maintenance: true });
   const start = await order("maintenance on", { documents: [running, all] });
   assertEquals(start.said, [
@@ -169,7 +172,7 @@ Deno.test("maintenance of the cluster, and its end with a look at everything", a
   assertEquals(end.said, ["the cluster is no longer in maintenance after 0.1 s"]);
 });
 
-Deno.test("maintenance of a node", async () => {
+Deno.test("hb maintenance on NODE puts one node in maintenance", async () => {
   const set = documentOf({
     nodes: [ownView(), peerView({ standing: "maintenance", maintenance: true })],
   });
@@ -180,7 +183,7 @@ Deno.test("maintenance of a node", async () => {
   assertEquals(requests, [{ kind: "maintenance", on: true, node: n2 }]);
 });
 
-Deno.test("standby and maintenance for a while say when they end", async () => {
+Deno.test("--for gives standby and maintenance an expiry, and rejects invalid use", async () => {
   const set = documentOf({ maintenance: true, nodes: [ownView(), peerView({ standby: true })] });
   const documents = [running, set];
   const { said, requests } = await order("maintenance on --for 1.5h", { documents });
@@ -196,13 +199,13 @@ Deno.test("standby and maintenance for a while say when they end", async () => {
   }
 });
 
-Deno.test("maintenance is on or off", async () => {
+Deno.test("hb maintenance rejects an argument other than on or off", async () => {
   const { code, complaints } = await order("maintenance yes", { documents: [running] });
   assertEquals(code, 64);
   assertMatch(complaints.join(), /expected on or off, not yes/);
 });
 
-Deno.test("what the engine refuses is told", async () => {
+Deno.test("resource commands print the reason if the engine refuses the request", async () => {
   const refusal = "There is no resource, group or clone wbe; did you mean web?";
   for (const name of ["start", "stop", "restart", "manage", "unmanage"]) {
     const { code, complaints } = await order(`${name} wbe`, { documents: [running], refusal });
@@ -234,7 +237,7 @@ const failed = documentOf({
   ],
 });
 
-Deno.test("failcount lists each operation", async () => {
+Deno.test("hb failcount lists the count, limit and expiry of each failed operation", async () => {
   const { code, said } = await order("failcount", { documents: [failed] });
   assertEquals(code, 0);
   const rows = said.map((line) => line.split(/\s{2,}/).slice(0, 5).join(" | "));
@@ -254,7 +257,7 @@ Deno.test("failcount lists each operation", async () => {
   assertEquals(forgotten! - last!, 600_000);
 });
 
-Deno.test("failcount of one resource on one node, by the group's name too", async () => {
+Deno.test("hb failcount filters by resource, group and node, and rejects an unknown name", async () => {
   const { said } = await order("failcount web --node n1", { documents: [failed] });
   assertEquals(said.length, 2);
   const json = JSON.parse(
@@ -273,7 +276,7 @@ Deno.test("failcount of one resource on one node, by the group's name too", asyn
   ]]);
 });
 
-Deno.test("start of what needs something that is to be stopped fails at once", async () => {
+Deno.test("hb start fails immediately if a dependency has the target role Stopped", async () => {
   const lacking = documentOf({
     units: [web([on(n1, "stopped"), on(n2, "stopped")], { lacks: "dbs" })],
   });

@@ -1,4 +1,4 @@
-/** Calls on which particular agents depend: PAF, pgsql and ping. */
+/** Tool calls on which the PAF, pgsql and ping resource agents depend. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { nodeName } from "../../../../src/model/mod.ts";
 import { call, type Circumstances, CONFIG, SCENE } from "./desk.ts";

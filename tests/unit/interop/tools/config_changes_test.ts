@@ -55,7 +55,7 @@ Deno.test("a refused command names the cause and changes nothing", async () => {
   }
 });
 
-Deno.test("a runtime setting does not hide the new value in the file", async () => {
+Deno.test("an edit also resets the runtime setting that would override the new value", async () => {
   const wishes = {
     ...documentOf({}).snapshot.wishes,
     maintenance: true,

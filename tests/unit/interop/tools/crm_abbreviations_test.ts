@@ -1,4 +1,4 @@
-/** crmsh's abbreviations. */
+/** Abbreviated subcommands, as crmsh accepts them. */
 import { assertEquals } from "@std/assert";
 import { call } from "./desk.ts";
 

@@ -7,7 +7,7 @@ import { ALL_SAFEGUARDS } from "../../views/status/guarded.ts";
 import { ctime } from "../../../../src/interop/tools/mon/view.ts";
 import { call } from "./desk.ts";
 
-/** `web` has failed on n2. */
+/** A cluster in which `web` has failed on n2. */
 const SCENE = {
   properties: {},
   units: [
@@ -27,7 +27,7 @@ const SCENE = {
 const printed = async (typed: string): Promise<string> =>
   (await call(typed, { scene: SCENE })).said.join("\n");
 
-Deno.test("its XML tells what failed, with its task and when", async () => {
+Deno.test("crm_mon's XML reports a failed operation with its task, result and time", async () => {
   const xml = await printed("crm_mon -1X");
   assertMatch(xml, /<resource_history id="web" .* fail-count="1" last-failure="Sun Nov 22 /);
   assertMatch(
@@ -40,7 +40,7 @@ Deno.test("its XML tells what failed, with its task and when", async () => {
   );
 });
 
-Deno.test("all letters of 1.0 and 2.1 are known", async () => {
+Deno.test("crm_mon accepts the options of Pacemaker 1.0 and 2.1", async () => {
   for (
     const typed of [
       "-1Afr",
@@ -68,7 +68,7 @@ Deno.test("all letters of 1.0 and 2.1 are known", async () => {
   assertMatch(await printed("crm_mon -s"), /^CLUSTER (OK|WARN|CRIT): /);
 });
 
-Deno.test("what it cannot do is said, with what can", async () => {
+Deno.test("crm_mon rejects unsupported options with one error and exit status 64", async () => {
   for (
     const typed of [
       "-h /var/www/x.html",
@@ -83,7 +83,7 @@ Deno.test("what it cannot do is said, with what can", async () => {
   }
 });
 
-Deno.test("before somebody's eyes it goes on until interrupted", async () => {
+Deno.test("crm_mon on a terminal keeps updating, unless -1 or XML output is requested", async () => {
   const watched = { watched: true };
   assertEquals((await call("crm_mon -Afr", watched)).hb, [
     "status --watch --inactive --attributes --failcounts",

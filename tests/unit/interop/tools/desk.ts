@@ -1,4 +1,4 @@
-/** A tool called by an agent on n1, with a daemon that answers from a document. */
+/** Runs a tool as an agent on n1 would, against a fake daemon that serves a fixed status. */
 import { runTool } from "../../../../src/interop/tools/mod.ts";
 import { ok, refuse } from "../../../../src/base/mod.ts";
 import { unitName } from "../../../../src/model/mod.ts";
@@ -8,7 +8,9 @@ import { documentOf, on, ownView, peerView, resource, unit } from "../../views/s
 const N1 = ownView().name;
 const N2 = peerView().name;
 
-/** pg is promoted on n1 and not on n2; vip runs on n1; n2 has an attribute of its own. */
+/**
+ * pg is promoted on n1 and unpromoted on n2, and vip runs on n1. Each node has its own attributes.
+ */
 export const SCENE: Partial<Snapshot> = {
   properties: { "no-quorum-policy": "stop", pg_REPL_INFO: "n1|1" },
   nodes: [
@@ -50,7 +52,7 @@ export const SCENE: Partial<Snapshot> = {
   ],
 };
 
-/** The same cluster as cluster.toml has it. */
+/** The cluster.toml of the same cluster. */
 export const CONFIG = `
 [cluster]
 name = "shop"
@@ -100,28 +102,28 @@ then = "gone"
 
 export interface Answer {
   readonly status: number | null;
-  /** The commands of hb that answer instead. */
+  /** The hb commands to which the tool delegated. */
   readonly hb: readonly string[];
   /** cluster.toml after the requested edit, or null if there is none. */
   readonly edited: string | null;
   readonly said: readonly string[];
   readonly complaints: readonly string[];
-  /** What the daemon was asked: path and body. */
+  /** The path and body of each request to the daemon. */
   readonly asked: readonly (readonly [string, unknown])[];
 }
 
 export interface Circumstances {
   readonly env?: Readonly<Record<string, string>>;
-  /** Replaces `CONFIG`. */
+  /** Replaces `TOOL_CONFIG`. */
   readonly config?: string;
   readonly refusal?: string;
   readonly noDaemon?: boolean;
   readonly watched?: boolean;
-  /** What differs from `SCENE`. */
+  /** Overrides fields of `TOOL_SNAPSHOT`. */
   readonly scene?: Partial<Snapshot>;
 }
 
-/** Words are split at blanks. */
+/** Runs a tool's command line, which is split at spaces. */
 export async function call(typed: string, around: Circumstances = {}): Promise<Answer> {
   const said: string[] = [];
   const complaints: string[] = [];

@@ -14,7 +14,9 @@ const VARIABLE = /\$\{(\w+)[^}]*\}|\$(\w+|[@*])/g;
 const WORD = /\s*(?!\d>)((?:"[^"]*"|'[^']*'|[^\s"'`|&;<>()}])+)/gy;
 const UNKNOWN = "UNKNOWN";
 
-/** Returns each call as its words, for the cluster of `desk.ts`. */
+/**
+ * Returns the arguments of each call, with sample values that match the cluster of `call_tool.ts`.
+ */
 export function extractCalls(source: string): readonly (readonly string[])[] {
   const lines = logicalLines(source);
   const variables = new Map<string, string>();
@@ -34,7 +36,10 @@ export function extractCalls(source: string): readonly (readonly string[])[] {
   });
 }
 
-/** Also rewrites Python's calls, and the wrappers of ocf-shellfuncs, as shell commands. */
+/**
+ * Splits the source into lines, without comments and meta-data, and joins continued lines. Rewrites
+ * Python's calls and the wrappers of ocf-shellfuncs as shell commands.
+ */
 const logicalLines = (source: string): readonly string[] =>
   source
     .replace(/<resource-agent[^]*?<\/resource-agent>/g, "")

@@ -1,4 +1,6 @@
-/** What is kept in attributes is told by Pacemaker's tools on one line, and not obeyed. */
+/**
+ * The tools escape control characters in attributes and arguments, to prevent terminal injection.
+ */
 import { assertEquals, assertNotMatch } from "@std/assert";
 import fc from "fast-check";
 import { runTool, TOOL_NAMES, type ToolOutcome } from "../../../../src/interop/tools/mod.ts";
@@ -15,7 +17,10 @@ interface Said {
   readonly lines: readonly string[];
 }
 
-/** In a cluster whose attributes are called `x` and `text`, and hold `text`. */
+/**
+ * Runs a tool on a cluster with two attributes, named "x" and `text`, that both have the value
+ * `text`.
+ */
 async function run(name: string, args: readonly string[], text: string): Promise<Said> {
   const lines: string[] = [];
   const values = { x: text, [text]: text };
@@ -45,7 +50,7 @@ const CALLS: readonly (readonly string[])[] = [
   ["crm_node", "-l"],
 ];
 
-Deno.test("no tool says a control code, nor a line more for it", () => {
+Deno.test("control characters in attributes are escaped and add no output lines", () => {
   return fc.assert(
     fc.asyncProperty(hostileText, async (text) => {
       for (const [name = "", ...args] of CALLS) {
@@ -59,7 +64,7 @@ Deno.test("no tool says a control code, nor a line more for it", () => {
   );
 });
 
-Deno.test("what is typed is not obeyed either", () => {
+Deno.test("every tool escapes control characters in its arguments", () => {
   return fc.assert(fc.asyncProperty(
     fc.constantFrom(...TOOL_NAMES),
     fc.constantFrom("", "-n", "-N", "-r", "--"),
@@ -71,7 +76,7 @@ Deno.test("what is typed is not obeyed either", () => {
   ));
 });
 
-Deno.test("line ends in XML stay what they are", async () => {
+Deno.test("XML output encodes newlines and tabs as character references", async () => {
   const { lines } = await run("cibadmin", ["-Q"], "a\n\tb\x1b");
   const pairs = lines.filter((line) => line.includes('name="x"'));
   assertEquals(
@@ -80,7 +85,7 @@ Deno.test("line ends in XML stay what they are", async () => {
   );
 });
 
-Deno.test("what every object of JavaScript has is no attribute, option or tool", async () => {
+Deno.test("Object.prototype keys are not mistaken for attributes, options or tools", async () => {
   for (const name of ["toString", "constructor", "__proto__", "hasOwnProperty"]) {
     for (
       const words of [`-n ${name} -G -q`, `-n ${name} -N n2 -l reboot`, `-n ${name} -l forever`]

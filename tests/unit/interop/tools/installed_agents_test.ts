@@ -1,4 +1,7 @@
-/** hb answers every tool call in the installed resource agents, or the manual lists it. */
+/**
+ * Every tool call in the installed resource agents is either supported or listed in the manual as
+ * unsupported.
+ */
 import { assert, assertEquals } from "@std/assert";
 import { statOf } from "../../../../src/host/file/stat.ts";
 import { AGENT_TOOLS, isRefusal } from "../../../../src/interop/tools/mod.ts";
@@ -50,7 +53,7 @@ async function isRefused({ words }: AgentCall): Promise<boolean> {
   return status !== null && isRefusal(status, complaints);
 }
 
-Deno.test("calls are found behind variables, in substitutions and in Python", () => {
+Deno.test("extractToolCalls finds calls through variables, in substitutions and in Python", () => {
   const source = `# crm_node -l
     score() { $ATTR -N $(crm_node -n) \\
       -v "a $1" 2>/dev/null; }

@@ -1,11 +1,16 @@
-/** Administrators' old commands: what they say, how they end, and which command of hb does the same. */
+/**
+ * The Pacemaker and Heartbeat commands that administrators use: their output, exit statuses and
+ * equivalent hb commands.
+ */
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { TOOL_NAMES } from "../../../../src/interop/tools/mod.ts";
 import { n2, ownView } from "../../views/status/documents.ts";
 import { FENCING } from "../../views/status/fencing.ts";
 import { call, type Circumstances } from "./desk.ts";
 
-/** What it prints, or what hb is asked to do instead, and how it ends. */
+/**
+ * Summarizes a call: its output, the hb commands and requests that it caused, and its exit status.
+ */
 async function told(typed: string, around: Circumstances = {}): Promise<string> {
   const { status, hb, said, asked } = await call(typed, around);
   const instead = hb.map((words) => `hb ${words}`);
@@ -17,7 +22,7 @@ async function check(table: readonly (readonly [typed: string, answer: string])[
   for (const [typed, answer] of table) assertEquals(await told(typed), answer, typed);
 }
 
-Deno.test("cl_status has Heartbeat's words, sentences and exit statuses", async () => {
+Deno.test("cl_status matches Heartbeat's output and exit statuses", async () => {
   await check([
     ["cl_status hbstatus", "Heartbeat is running on this machine. | [0]"],
     ["cl_status listnodes", "n1 | n2 | [0]"],
@@ -45,7 +50,7 @@ Deno.test("cl_status has Heartbeat's words, sentences and exit statuses", async 
   assertEquals(await told("cl_status listnodes", alone), "[1]");
 });
 
-Deno.test("hb_standby and hb_takeover move what is meant, once", async () => {
+Deno.test("hb_standby and hb_takeover run hb move for the selected resources", async () => {
   await check([
     ["hb_standby", "hb move vip"],
     ["hb_standby local", "hb move vip"],
@@ -62,7 +67,7 @@ Deno.test("hb_standby and hb_takeover move what is meant, once", async () => {
   );
 });
 
-Deno.test("heartbeat tells whether it runs, and else of systemd", async () => {
+Deno.test("heartbeat -s reports the daemon's state, and -k refers to systemctl", async () => {
   await check([
     ["heartbeat -s", "heartbeat OK [hb 0.1.0] is running on n1 [n1]... | [0]"],
     ["heartbeat -k", "[1]"],
@@ -76,7 +81,7 @@ Deno.test("heartbeat tells whether it runs, and else of systemd", async () => {
   );
 });
 
-Deno.test("crm's phrases are hb's commands", async () => {
+Deno.test("crm subcommands map to hb commands and control requests", async () => {
   await check(
     [
       ["crm resource stop vip pg", "hb stop vip | hb stop pg"],
@@ -122,7 +127,7 @@ Deno.test("crm's phrases are hb's commands", async () => {
   assertEquals(await told("pcs cluster unstandby n2"), "hb online n2");
 });
 
-Deno.test("crm configure show is crm's syntax, without secrets", async () => {
+Deno.test("crm configure show prints crm's syntax and redacts secrets", async () => {
   const { said } = await call("crm configure show");
   const text = said.join("\n");
   for (
@@ -141,7 +146,7 @@ Deno.test("crm configure show is crm's syntax, without secrets", async () => {
   assertEquals(await told("crm configure show none"), "[1]");
 });
 
-Deno.test("standby and maintenance are attributes for Pacemaker, and orders here", async () => {
+Deno.test("crm_attribute maps the standby and maintenance attributes to runtime settings", async () => {
   await check([
     ["crm_attribute -N n2 -n standby -v on", '/control/standby {"node":"n2"} | [0]'],
     ["crm_attribute -N n2 -n standby -D", '/control/online {"node":"n2"} | [0]'],
@@ -158,7 +163,7 @@ Deno.test("standby and maintenance are attributes for Pacemaker, and orders here
   ]);
 });
 
-Deno.test("crm_simulate, crm_verify and stonith_admin are hb's own commands", async () => {
+Deno.test("crm_simulate, crm_verify and stonith_admin map to hb commands", async () => {
   await check([
     ["crm_simulate -sL", "hb simulate running --scores"],
     [
@@ -181,7 +186,7 @@ Deno.test("crm_simulate, crm_verify and stonith_admin are hb's own commands", as
   assertEquals([devices.said[0], devices.status], [device.name, 0]);
 });
 
-Deno.test("crm_resource lists, and tells of parameters, operations and reasons", async () => {
+Deno.test("crm_resource prints resources, parameters, operations and reasons", async () => {
   await check([
     ["crm_resource -r pg -g password", "Geheim1 | [0]"],
     ["crm_resource -r pg -g none", "[0]"],
@@ -203,7 +208,7 @@ Deno.test("crm_resource lists, and tells of parameters, operations and reasons",
   assertEquals((await call("crm_resource -L")).said[0], "Full List of Resources:");
 });
 
-Deno.test("cibadmin has nothing to upgrade, and tells a section or a resource", async () => {
+Deno.test("cibadmin --upgrade changes nothing, and --query prints a section or a resource", async () => {
   assertEquals(await told("cibadmin --upgrade"), "[107]");
   assertMatch(await told("cibadmin --upgrade --force"), /^There is nothing to upgrade: .* \[0\]$/);
   const { said } = await call("cibadmin -Q -o resources");
@@ -216,7 +221,7 @@ Deno.test("cibadmin has nothing to upgrade, and tells a section or a resource", 
   );
 });
 
-Deno.test("every old word has an answer to anything, and none is left out of the help", async () => {
+Deno.test("no tool fails silently on unknown or missing arguments", async () => {
   for (const name of TOOL_NAMES) {
     for (const args of ["", " --zork", " -x", " --help", " status"]) {
       const { status, hb, said, complaints } = await call(`${name}${args}`);
@@ -238,7 +243,7 @@ Deno.test("the force options of crm and crm_resource override a readiness refusa
     const answers = [
       await told(`${command} -f`, current),
       await told(command, current),
-      // An older daemon would reject the field.
+      // This node runs an older daemon, which would reject the force field.
       await told(`${command} -f`),
     ];
     assertEquals(answers.map((text) => text.includes('"force":true')), [true, false, false]);

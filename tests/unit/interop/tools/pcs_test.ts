@@ -171,7 +171,7 @@ Deno.test("a refused pcs command names the cause and changes nothing", async () 
   ) await cluster.refuses(line, message);
 });
 
-Deno.test("parameter values stay text, and stay out of the history", async () => {
+Deno.test("pcs stores parameter values as strings and keeps them out of the history", async () => {
   for (
     const text of [`a "b" 'c' \\`, '"\n[[node]]\nname = "n3"', "true", "007", "{ a = 1 } # $&"]
   ) {
@@ -183,7 +183,7 @@ Deno.test("parameter values stay text, and stay out of the history", async () =>
   }
 });
 
-Deno.test("a meta attribute ends the runtime setting that would hide it", async () => {
+Deno.test("pcs resource meta resets the runtime setting that would override the new value", async () => {
   const cluster = new Cluster();
   cluster.scene = { ...SCENE, wishes: { ...NO_OVERRIDES, targetRoles: { vip: "stopped" } } };
   await cluster.pcs("resource meta vip target-role=Started");
@@ -222,7 +222,7 @@ Deno.test("-f never contacts the cluster, and a push is one change", async () =>
   assertEquals(cluster.config.locations, []);
 });
 
-Deno.test("a push never undoes a change that was made meanwhile", async () => {
+Deno.test("pcs cluster cib-push refuses to undo a concurrent change", async () => {
   const cluster = new Cluster();
   const saved = `${await cluster.pcs("cluster cib")}\n`;
   cluster.files.set("old", saved).set("new", saved);
@@ -263,7 +263,7 @@ Deno.test("listings show the ids that other commands accept, and no secrets", as
   assertNotMatch(await cluster.pcs("config"), /Level 2|interval=7s|g with/);
 });
 
-Deno.test("a batch file may be incomplete between commands, but the cluster may not", async () => {
+Deno.test("a batch file may be incomplete between commands, but the live configuration may not", async () => {
   const cluster = new Cluster();
   const create = (node: string): string =>
     `stonith create ipmi-${node} fence_x ip=${node} pcmk_host_list=${node}`;
@@ -276,7 +276,7 @@ Deno.test("a batch file may be incomplete between commands, but the cluster may 
   await cluster.refuses("stonith delete ipmi-n2", /n2.*use pcs cluster cib FILE/);
 });
 
-/** The format of hb 0.2.0. */
+/** Returns a batch file in the plain TOML format of hb 0.2.0. */
 const tomlBatch = (text: string): string =>
   "# hb batch file for pcs -f, based on configuration " +
   `${createHash("sha256").update(text.trimEnd()).digest("hex")}\n${text}`;
@@ -339,7 +339,7 @@ async function editedBatch(save: string, ...edits: readonly Substitution[]): Pro
 
 const APPENDED = '[[resource]]\nname = "new"\nagent = "ocf:test:App"\n';
 
-Deno.test("an edit of a batch file has the result that it had on the TOML of 0.2.0", async () => {
+Deno.test("a sed-style edit of an XML batch file has the same effect as on plain TOML", async () => {
   const edits: readonly Substitution[] = [
     [/10\.0\.0\.100/g, "10.0.0.101"],
     [/10\.0\.0\.100\/24/g, "10.0.1.1/16"],
@@ -398,7 +398,7 @@ Deno.test("an edit of the XML adds, groups and deletes objects", async () => {
   assertEquals(outline(), "b,c,pg,vip c,b 0 g");
 });
 
-Deno.test("an edit of the XML that hb cannot convert is refused by name", async () => {
+Deno.test("an XML edit that hb cannot convert is refused, and the error names the cause", async () => {
   const cases: readonly (readonly [Substitution, RegExp])[] = [
     [['uname="n2"', 'uname="n3"'], /change of <nodes>/],
     [[/(id="prefer-vip-n1".*)n1/, "$1n2"], /prefer-vip-n1/],
@@ -466,7 +466,7 @@ Deno.test("stonith update with port=NODE repairs a device that has one plug for 
   ]);
 });
 
-Deno.test("avoids keeps a node from running a device, and can be listed and removed", async () => {
+Deno.test("a location constraint with avoids bans a node from a fence device, and can be listed and removed", async () => {
   const cluster = new Cluster();
   await cluster.pcs("cluster cib f");
   for (const node of ["n1", "n2"]) {

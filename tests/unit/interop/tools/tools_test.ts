@@ -4,13 +4,13 @@ import { FENCING } from "../../views/status/fencing.ts";
 import { ALL_SAFEGUARDS } from "../../views/status/guarded.ts";
 import { call } from "./desk.ts";
 
-/** What it prints and how it ends. */
+/** Returns a tool's output, followed by its exit status in brackets. */
 async function told(typed: string, env: Record<string, string> = {}): Promise<string> {
   const { status, said } = await call(typed, { env });
   return [...said, `[${status}]`].join(" ");
 }
 
-Deno.test("crm_attribute tells of nodes, of the cluster, and of what is not there", async () => {
+Deno.test("crm_attribute queries node attributes and cluster properties, and exits with 105 if unset", async () => {
   for (
     const [typed, answer] of [
       ["-N n1 -n site -l forever -G", "scope=nodes  name=site value=north [0]"],
@@ -41,7 +41,7 @@ Deno.test("crm_attribute tells of nodes, of the cluster, and of what is not ther
   assertEquals(await told("crm_attribute -N n2 --promotion -G -q", env), "100 [0]");
 });
 
-Deno.test("crm_attribute sets and deletes, and returns when the daemon has it", async () => {
+Deno.test("crm_attribute sends updates and deletions to the daemon, and reports a refusal", async () => {
   const attribute = (name: string, value: string | null, scope: string, node = "n1") =>
     [["/control/attribute", {
       node,
@@ -75,7 +75,7 @@ Deno.test("crm_attribute sets and deletes, and returns when the daemon has it", 
   assertEquals([refused.status, refused.complaints], [1, ["crm_attribute: There is no node n9"]]);
 });
 
-Deno.test("crm_master means the score for good, unless told until a reboot", async () => {
+Deno.test("crm_master sets a permanent promotion score unless -l reboot is given", async () => {
   const env = { OCF_RESOURCE_INSTANCE: "pg" };
   const scope = async (typed: string) => (await call(typed, { env })).asked[0]?.[1];
   const score = { node: "n1", name: "master-pg", value: "5" };
@@ -91,7 +91,7 @@ Deno.test("crm_master means the score for good, unless told until a reboot", asy
   assertEquals(await told("crm_master -G"), "[1]");
 });
 
-Deno.test("attrd_updater sets transient attributes, and tells them in a line each", async () => {
+Deno.test("attrd_updater sets transient attributes, and prints one line per node for a query", async () => {
   const asked = async (typed: string) => (await call(`attrd_updater ${typed}`)).asked[0]?.[1];
   const pingd = { node: "n1", name: "pingd", scope: "reboot" };
   assertEquals(await asked("-n pingd -B 100 -d 5s -q"), { ...pingd, value: "100", delay: 5000 });
@@ -112,7 +112,7 @@ Deno.test("attrd_updater sets transient attributes, and tells them in a line eac
   assertEquals(await told("attrd_updater -U 5"), "[64]");
 });
 
-Deno.test("crm_node names nodes as the cluster does", async () => {
+Deno.test("crm_node prints node names, IDs, membership and quorum", async () => {
   assertEquals(await told("crm_node -n"), "n1 [0]");
   assertEquals(await told("crm_node -l"), "1 n1 member 2 n2 member [0]");
   assertEquals(await told("crm_node -p"), "n1 n2  [0]");
@@ -123,7 +123,7 @@ Deno.test("crm_node names nodes as the cluster does", async () => {
   assertEquals([alone.status, alone.said], [0, ["n1"]], "it knows that by itself");
 });
 
-Deno.test("crm_resource finds where something runs", async () => {
+Deno.test("crm_resource locates resources, reads attributes and sends control requests", async () => {
   assertEquals(await told("crm_resource --locate -r vip"), "resource vip is running on: n1 [0]");
   assertEquals(
     await told("crm_resource -W -r pg-clone"),
@@ -152,7 +152,7 @@ Deno.test("crm_resource finds where something runs", async () => {
   ]);
 });
 
-Deno.test("crm_failcount counts by operation or all, crm_standby tells of standby", async () => {
+Deno.test("crm_failcount counts one operation or all, and crm_standby reads and sets standby", async () => {
   assertEquals(
     await told("crm_failcount -G -r pg"),
     "scope=status  name=fail-count-pg value=0 [0]",
@@ -184,7 +184,7 @@ Deno.test("crm_mon's XML has each resource and node on one line, as agents grep 
   assertEquals((await call("crm_mon --daemonize")).status, 64);
 });
 
-Deno.test("crm_mon tells who is unclean and what was done about it, crm_node counts it as lost", async () => {
+Deno.test("crm_mon shows an unclean node and its fencing attempts, and crm_node -p omits it", async () => {
   const unclean = { scene: { nodes: ALL_SAFEGUARDS.snapshot.nodes, fencing: FENCING } };
   const xml = (await call("crm_mon -1 --output-as=xml", unclean)).said.join("\n");
   assertMatch(xml, /<node name="n2" .* online="false" .* unclean="true"/);
@@ -199,7 +199,7 @@ Deno.test("crm_mon tells who is unclean and what was done about it, crm_node cou
   assertStringIncludes(await text("crm_mon -1 -m"), "Fencing History");
 });
 
-Deno.test("cibadmin finds attributes where agents look for them", async () => {
+Deno.test("cibadmin answers the XPath queries for attributes that agents use", async () => {
   const pair = (node: string, value: string) =>
     `<nvpair id="status-${node}-master-pg" name="master-pg" value="${value}"/>`;
   const query = async (path: string) => (await call(`cibadmin -Q --xpath ${path}`)).said;
@@ -218,7 +218,7 @@ Deno.test("cibadmin finds attributes where agents look for them", async () => {
   assertStringIncludes((await call("cibadmin -Q")).said.join(""), '<node id="2" uname="n2">');
 });
 
-Deno.test("agents learn from pacemakerd that there is a crm_node to ask", async () => {
+Deno.test("pacemakerd -$ prints the Pacemaker version that agents use to detect features", async () => {
   assertEquals((await call("pacemakerd -$")).said[0]?.split(" ").slice(0, 2), [
     "Pacemaker",
     "2.1.5",
@@ -226,7 +226,7 @@ Deno.test("agents learn from pacemakerd that there is a crm_node to ask", async 
   assertEquals((await call("crm_nothing -1")).status, null);
 });
 
-Deno.test("without a daemon every tool that needs one says so", async () => {
+Deno.test("every tool that needs the daemon exits with 102 if it is not running", async () => {
   for (
     const typed of [
       "attrd_updater -Q -n x",

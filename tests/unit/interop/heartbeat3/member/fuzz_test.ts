@@ -1,4 +1,7 @@
-/** Whatever an authentic node says: a member goes on, and goes on speaking. */
+/**
+ * Fuzz test: no correctly signed message from the peer crashes a Heartbeat 3 member or stops its
+ * heartbeats.
+ */
 import "../../../../support/pure.ts";
 import { Buffer } from "node:buffer";
 import { assert, assertEquals } from "@std/assert";
@@ -43,7 +46,7 @@ const WORDS: Readonly<Record<string, readonly string[]>> = {
   ackseq: ["a"],
 };
 
-/** As it stands on the wire: a character for each byte. */
+/** Unusual strings as they appear on the wire, with one character per byte. */
 const odd = fc.constantFrom(...TRICKY_STRINGS.filter((text) => text.length < 500))
   .map((text) => Buffer.from(text, "latin1").toString("latin1"));
 
@@ -65,7 +68,7 @@ const RELOAD = ({ config }: Pair) => ({
   text: "",
 } as const);
 
-Deno.test("no message of another node, in whatever order, ends a member or silences it", () => {
+Deno.test("no sequence of peer messages crashes a member or stops its heartbeats", () => {
   fc.assert(
     fc.property(
       fc.array(
@@ -95,7 +98,7 @@ Deno.test("no message of another node, in whatever order, ends a member or silen
           pair.run(pause);
         }
         const { member, ended } = pair.host(N1);
-        // It may have gone over to hb's own engine, as it was told to.
+        // After a reload, the member may have exited to switch to hb's native engine.
         if (ended.length > 0) return assertEquals(ended, ["again"]);
         assert(member !== null && member.deadline() > pair.now);
         assert(member.deadline() <= pair.now + 200);

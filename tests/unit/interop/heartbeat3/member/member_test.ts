@@ -1,4 +1,7 @@
-/** Two nodes of hb that speak Heartbeat's protocol with each other, through what befalls clusters. */
+/**
+ * Two hb nodes that use Heartbeat 3's protocol with each other, under failures and administrator
+ * commands.
+ */
 import "../../../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import fc from "fast-check";
@@ -17,7 +20,10 @@ import { MessageCodec } from "../../../../../src/engine/wire/mod.ts";
 import { fuzzRuns } from "../../../../support/fuzz.ts";
 import { HB_KEY, KEYS, N1, N2, Pair, pairConfig, type PairOptions } from "./pair.ts";
 
-/** Heartbeat's own wait when two nodes start together, and what comes after. */
+/**
+ * Long enough for Heartbeat's startup delay if both nodes start together, and for the resources to
+ * start.
+ */
 const START = 12_000;
 const SOON = 1000;
 
@@ -34,7 +40,7 @@ const ALL = (name: string) => ({ a: name, b: name, c: name });
 
 for (const legacy of [false, true]) {
   const way = legacy ? "auto_failback legacy" : "auto_failback off";
-  Deno.test(`${way}: each node takes its own groups, and all when the other leaves or dies`, () => {
+  Deno.test(`${way}: each node runs its own groups, and all groups if the peer leaves or crashes`, () => {
     const pair = started({ legacy });
     assertEquals(pair.holders(), OWN);
     pair.tell(N1, { kind: "leave" });
@@ -50,7 +56,7 @@ for (const legacy of [false, true]) {
   });
 }
 
-Deno.test("auto_failback on: what came by a death goes back when its owner returns", () => {
+Deno.test("auto_failback on: groups fail back when their crashed node returns", () => {
   const pair = started({ autoFailback: true });
   pair.crash(N1);
   pair.run(SOON + 500);
@@ -61,7 +67,7 @@ Deno.test("auto_failback on: what came by a death goes back when its owner retur
   assertEquals(pair.together, []);
 });
 
-Deno.test("hb_standby and hb_takeover: by an operator's command, on either node", () => {
+Deno.test("standby and move requests hand over groups, whichever node receives them", () => {
   const pair = started();
   assertEquals(pair.ask(N1, { kind: "standby", node: N1, on: true }), null);
   assertMatch(
@@ -72,7 +78,7 @@ Deno.test("hb_standby and hb_takeover: by an operator's command, on either node"
   assertEquals(pair.holders(), ALL("n2"));
   assertEquals(pair.ask(N1, { kind: "move", unit: unitName("a"), to: N1 }), null);
   pair.run(SOON);
-  // Heartbeat knows no less than all groups that prefer a node.
+  // Heartbeat can only move all groups that prefer a node together, so c moves with a.
   assertEquals(pair.holders(), OWN);
   assertEquals(pair.ask(N2, { kind: "standby", node: N1, on: true }), null);
   pair.run(SOON);
@@ -85,7 +91,7 @@ Deno.test("hb_standby and hb_takeover: by an operator's command, on either node"
   assertEquals(pair.together, []);
 });
 
-Deno.test("what cannot be stopped is told to nobody, and tried until it is", () => {
+Deno.test("a failed stop is retried, and the peer takes over only after it succeeds", () => {
   const pair = started();
   pair.failing.add("n1 stop a1");
   pair.ask(N1, { kind: "standby", node: N1, on: true });
@@ -96,7 +102,7 @@ Deno.test("what cannot be stopped is told to nobody, and tried until it is", () 
   assertEquals([pair.holders(), pair.together], [ALL("n2"), []]);
 });
 
-Deno.test("what cannot be started here is stopped whole, and the other node tries it", () => {
+Deno.test("a group that fails to start is stopped completely, and the peer takes it over", () => {
   const pair = new Pair(pairConfig({}));
   pair.failing.add("n1 start a2");
   pair.start(N1);
@@ -108,14 +114,14 @@ Deno.test("what cannot be started here is stopped whole, and the other node trie
   assertEquals(pair.holders(), ALL("n2"));
 });
 
-Deno.test("a service that dies is started again, with what was started after it", () => {
+Deno.test("a member restarts a service that has died", () => {
   const pair = started();
   pair.host(N1).runs.delete("a1");
   pair.run(25_000);
   assertEquals([pair.holders(), pair.together], [OWN, []]);
 });
 
-Deno.test("after a cut each gives back what it had taken from the other meanwhile", () => {
+Deno.test("after a partition heals, each node stops the peer's groups and the virtual IP is announced", () => {
   for (const legacy of [false, true]) {
     const pair = started({ legacy });
     pair.cut(true);
@@ -130,7 +136,7 @@ Deno.test("after a cut each gives back what it had taken from the other meanwhil
   }
 });
 
-Deno.test("a daemon that was killed goes on with what runs, unless the other has it by then", () => {
+Deno.test("a restarted daemon keeps its running groups, unless the peer has taken them over", () => {
   const pair = started();
   pair.kill(N1);
   pair.run(400);
@@ -145,7 +151,7 @@ Deno.test("a daemon that was killed goes on with what runs, unless the other has
   assertEquals(pair.holders(), ALL("n2"));
 });
 
-Deno.test("a new file is taken while it runs, but for what a life begins with", () => {
+Deno.test("a reload adds and removes groups, but refuses a change to the node list", () => {
   const pair = started();
   const read = (config: ClusterConfig) => {
     for (const node of [N1, N2]) {
@@ -176,7 +182,7 @@ const reload = ({ config }: Pair) => ({
   text: "",
 } as const);
 
-Deno.test("without heartbeat3 in both files both go over to hb's engine, and keep what they have", () => {
+Deno.test("both nodes switch to the native engine, keeping their groups, once both drop heartbeat3", () => {
   const pair = started();
   pair.tell(N1, reload(pair));
   pair.run(5000);
@@ -191,7 +197,7 @@ Deno.test("without heartbeat3 in both files both go over to hb's engine, and kee
   assertEquals([pair.holders(), pair.together], [OWN, []]);
 });
 
-/** A word of hb's own protocol. */
+/** Returns a datagram in hb's native protocol. */
 function ownWord(from: NodeName, key = HB_KEY): Input {
   const release = { version: "1", lowest: 1, highest: 1 };
   const codec = new MessageCodec("t", from, 9, [key], new Set(), release);
@@ -201,7 +207,7 @@ function ownWord(from: NodeName, key = HB_KEY): Input {
   return { kind: "datagram", link: linkName("bcast:eth0"), bytes };
 }
 
-Deno.test("who hears the other in hb's own protocol follows at once, if its own file says so, too", () => {
+Deno.test("a member follows a peer to the native protocol as soon as its own file drops heartbeat3", () => {
   const pair = started();
   pair.kill(N1);
   pair.run(300);
@@ -217,7 +223,7 @@ Deno.test("who hears the other in hb's own protocol follows at once, if its own 
 
 type Deed = "crash" | "leave" | "start" | "give" | "take" | "wait";
 
-Deno.test("whatever happens, and whatever is lost, nothing runs twice, and in the end all runs", () => {
+Deno.test("under random faults and packet loss, no resource runs twice and all eventually run", () => {
   const deed = fc.record({
     deed: fc.constantFrom<Deed>("crash", "leave", "start", "give", "take", "wait"),
     on: fc.constantFrom(N1, N2),
@@ -258,7 +264,7 @@ Deno.test("whatever happens, and whatever is lost, nothing runs twice, and in th
   );
 });
 
-Deno.test("a handover that Heartbeat has begun and passed over itself is not waited for", () => {
+Deno.test("a handover that the Heartbeat peer begins and abandons times out", () => {
   const pair = new Pair(pairConfig({}));
   const heartbeat = new ReliableChannel(N2, [N1], 7, KEYS);
   const say = (fields: Readonly<Record<string, string>>) => {

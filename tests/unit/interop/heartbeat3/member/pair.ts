@@ -1,4 +1,7 @@
-/** Two members of a Heartbeat 3 cluster in one process: a network, agents and power that a test commands. */
+/**
+ * Simulates two members of a Heartbeat 3 cluster in one process. The test controls the network, the
+ * agents and the power.
+ */
 import { TWO_NODES } from "../../../../support/cluster_config.ts";
 import { HeartbeatMember } from "../../../../../src/interop/heartbeat3/member/mod.ts";
 import { parseConfig } from "../../../../../src/config/mod.ts";
@@ -19,7 +22,7 @@ import type { Effect, Input, Request } from "../../../../../src/engine/node/mod.
 export const KEYS: AuthKeys = { signs: 1, keys: new Map([[1, { method: "sha1", secret: "s" }]]) };
 export const [N1, N2] = [nodeName("n1"), nodeName("n2")];
 
-/** Of hb's own links. */
+/** The key for hb's native protocol. */
 export const HB_KEY: ClusterKey = { id: "1", secret: new Uint8Array(16) };
 
 const WALL = 1_800_000_000_000;
@@ -33,7 +36,7 @@ export interface PairOptions {
   readonly legacy?: boolean;
 }
 
-/** `a` and `c` prefer n1, `b` prefers n2. */
+/** Returns a configuration with three groups: `a` and `c` prefer n1, and `b` prefers n2. */
 export function pairConfig({ autoFailback = false, legacy = false }: PairOptions): ClusterConfig {
   const group = (name: string, prefer: string) =>
     `[[group]]\nname = "${name}"\nprefer = ["${prefer}"]\nmembers = ["${name}1", "${name}2"]\n` +
@@ -62,15 +65,15 @@ legacy_failback = ${legacy}
 interface Host {
   member: HeartbeatMember | null;
   lives: number;
-  /** What runs here, whoever started it. */
+  /** The resources that run on this host, whichever daemon started them. */
   readonly runs: Set<string>;
   readonly events: Event[];
   readonly ended: (number | string)[];
-  /** When it last told the network where its address lives. */
+  /** When this host last sent gratuitous ARP for its virtual IP. */
   announcedAt: Instant | null;
 }
 
-/** Something that is to happen. */
+/** A scheduled simulation event. */
 interface Due {
   readonly at: Instant;
   readonly act: () => void;
@@ -80,11 +83,14 @@ export class Pair {
   now = instant(1000);
   readonly hosts: Readonly<Record<string, Host>>;
   isCut = false;
-  /** Each datagram may be lost: asked once for each. */
+  /** Called once for each datagram. Returns true to drop it. */
   isLost: () => boolean = () => false;
-  /** `n1 stop a2`: this fails. */
+  /** The operations that fail, as node, action and resource: `n1 stop a2`. */
   readonly failing = new Set<string>();
-  /** When more than one host ran a resource, while the network was whole for a deadtime and more. */
+  /**
+   * Split-brain violations: each time that both hosts ran a resource although the network had been
+   * healthy for two deadtimes.
+   */
   readonly together: string[] = [];
   #wholeSince = instant(0);
   #due: Due[] = [];
@@ -122,7 +128,7 @@ export class Pair {
     this.tell(self, { kind: "agents", agents: new Map() });
   }
 
-  /** The daemon alone: what it ran goes on. */
+  /** Kills only the daemon. Its resources keep running. */
   kill(self: NodeName): void {
     this.host(self).member = null;
   }
@@ -143,7 +149,7 @@ export class Pair {
     for (const effect of member.step(input, this.now)) this.#carryOut(self, member, effect);
   }
 
-  /** Null: taken; else why not. */
+  /** Submits a request. Returns null if it is accepted, and otherwise the reason. */
   ask(self: NodeName, request: Request): string | null {
     const effects = this.host(self).member?.step(
       { kind: "request", id: 1, request, wall: WALL },
@@ -178,7 +184,9 @@ export class Pair {
     this.now = instant(end);
   }
 
-  /** Where each group runs as a whole: `n1`, `n2`, `n1 n2` or nowhere. */
+  /**
+   * Maps each group to the nodes that run all its members: `n1`, `n2`, `n1 n2` or an empty string.
+   */
   holders(): Readonly<Record<string, string>> {
     return Object.fromEntries(
       unitsOf(this.config).map(({ name, members }) => [
@@ -212,7 +220,7 @@ export class Pair {
       case "runAgent": {
         const { id, action, resource } = effect.operation;
         return after(AGENT_TIME, () => {
-          // Killed with its host before it had done anything.
+          // The daemon was killed before the agent had any effect.
           if (host.member !== member) return;
           const status = this.#act(self, action, resource.id);
           const output = host.runs.has(resource.id) ? "running" : "stopped";
@@ -235,7 +243,10 @@ export class Pair {
     }
   }
 
-  /** In the words of LSB, which heartbeat's scripts share but for their status. */
+  /**
+   * Runs an agent action and returns its exit status. Heartbeat scripts use the LSB codes, except
+   * that they report their state as output.
+   */
   #act(self: NodeName, action: string, id: string): number {
     if (this.failing.has(`${self} ${action} ${id}`)) return 1;
     const { runs } = this.host(self);
@@ -243,7 +254,7 @@ export class Pair {
     if (action === "stop") runs.delete(id);
     if (action === "announce") this.host(self).announcedAt = this.now;
     const isQuestion = action === "probe" || action === "monitor";
-    // LSB's word for stopped, and OCF's, which hb's own agent speaks.
+    // A stopped resource gives 3 (LSB), or 7 (OCF) from a1, which is an hb:vip.
     return isQuestion && !runs.has(id) ? id === "a1" ? 7 : 3 : 0;
   }
 }

@@ -1,4 +1,4 @@
-/** What real nodes of Heartbeat 3.0.6 have sent: read, verified, and written again byte for byte. */
+/** Parses, verifies and re-encodes datagrams captured from real Heartbeat 3.0.6 nodes. */
 import "../../../../support/pure.ts";
 import { Buffer } from "node:buffer";
 import { assert, assertEquals, assertNotEquals } from "@std/assert";
@@ -34,7 +34,7 @@ const keysOf = (key: AuthKey): AuthKeys => ({ signs: 1, keys: new Map([[1, key]]
 
 const latin1 = (bytes: Uint8Array): string => Buffer.from(bytes).toString("latin1");
 
-/** The method is told by the length of what it makes. */
+/** Infers the authentication method from the length of the signature. */
 function keysFor(bytes: Uint8Array): AuthKeys {
   const [, mac = ""] = /1 ([0-9a-f]+)(?:,|\n<<<\n)$/.exec(latin1(bytes)) ??
     [];
@@ -42,7 +42,7 @@ function keysFor(bytes: Uint8Array): AuthKeys {
   return keysOf(METHODS[at] as AuthKey);
 }
 
-Deno.test("every capture is read, and written again byte for byte", () => {
+Deno.test("every captured datagram is parsed and re-encoded byte for byte", () => {
   const forms = new Set<MessageForm>();
   for (const [name, bytes] of CAPTURES) {
     const keys = keysFor(bytes);
@@ -82,7 +82,7 @@ Deno.test("a message that was changed, or signed with another secret, is refused
   }
 });
 
-Deno.test("hb's own links refuse Heartbeat's words, and Heartbeat's those of hb", () => {
+Deno.test("the native codec rejects Heartbeat datagrams, and the Heartbeat codec rejects native ones", () => {
   const key = { id: "1", secret: new TextEncoder().encode(SECRET) };
   const release = { version: "1", lowest: 1, highest: 1 };
   const [n1, n2] = [nodeName("n1"), nodeName("n2")];
@@ -100,7 +100,7 @@ Deno.test("hb's own links refuse Heartbeat's words, and Heartbeat's those of hb"
   ]);
 });
 
-Deno.test("any bytes in a field's value come through in each form", () => {
+Deno.test("arbitrary bytes in a field survive a round trip in every message format", () => {
   const value = fc.uint8Array({ maxLength: 50 }).map((bytes) => String.fromCharCode(...bytes));
   const fields = fc.array(
     fc.record({
@@ -125,14 +125,17 @@ Deno.test("any bytes in a field's value come through in each form", () => {
   );
 });
 
-/** Signed as it is, so that what is behind the signature's check is reached, too. */
+/**
+ * Gives corrupted text a valid signature, so that the parser behind the signature check is tested
+ * too.
+ */
 function signedAnew(text: string, keys: AuthKeys): Uint8Array {
   const cut = text.indexOf("%%%\n") + 4;
   const signature = signWithAuthkeys(text.slice(0, cut), keys);
   return Buffer.from(`${text.slice(0, cut)}${signature.length}:${signature},`, "latin1");
 }
 
-Deno.test("garbage is refused with a reason, however it is made", () => {
+Deno.test("a corrupted or oversized datagram never throws, and is rejected with a known reason", () => {
   const keys = keysOf({ method: "crc" });
   const edit = fc.record({ at: fc.nat(300), byte: fc.nat(255), length: fc.nat(30) });
   const texts = [...CAPTURES.values()].map((bytes) => latin1(bytes));

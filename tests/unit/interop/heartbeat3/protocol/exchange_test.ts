@@ -1,4 +1,6 @@
-/** Messages between two nodes over a network that loses, doubles and overtakes. */
+/**
+ * Reliable delivery between two nodes over a network that loses, duplicates and reorders datagrams.
+ */
 import "../../../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -26,7 +28,7 @@ const typeOf = (bytes: Uint8Array): string => {
   return read.ok ? fieldValue(read.value.message, "t") ?? "" : read.problem;
 };
 
-Deno.test("whatever the network does, each message comes, and once", () => {
+Deno.test("every message is delivered exactly once despite loss, duplication and reordering", () => {
   const fates = fc.array(fc.constantFrom("lost", "twice", "late", "fine", "fine"), {
     minLength: 30,
     maxLength: 80,
@@ -72,7 +74,7 @@ Deno.test("whatever the network does, each message comes, and once", () => {
   );
 });
 
-Deno.test("an earlier life, a stranger and this node's own words are no news", () => {
+Deno.test("messages from an earlier generation, an unknown node or the node itself are not delivered", () => {
   const other = talker(N2);
   const now = instant(0);
   const word = buildHeartbeatMessage({ t: "status", st: "active" });
@@ -86,7 +88,7 @@ Deno.test("an earlier life, a stranger and this node's own words are no news", (
   });
 });
 
-Deno.test("every tenth message is acknowledged, and what is kept no more is refused", () => {
+Deno.test("every tenth message is acknowledged, and retransmission of a discarded message is refused", () => {
   const [one, other] = [talker(N1), talker(N2)];
   const now = instant(0);
   const answers = Array.from(
@@ -108,7 +110,7 @@ Deno.test("every tenth message is acknowledged, and what is kept no more is refu
   assertEquals([ask("3"), ask("299"), ask("299"), ask("301")], [["NS_nak_rexmit"], ["x"], [], []]);
 });
 
-Deno.test("authkeys is read as Heartbeat reads it, and no problem tells a secret", () => {
+Deno.test("parseAuthkeys follows Heartbeat's syntax, and its errors never contain a secret", () => {
   assertEquals(parseAuthkeys("# c\nauth 2\n1 crc\n2 sha1 s3cret # c\n"), {
     ok: true,
     value: {
