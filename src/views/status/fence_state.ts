@@ -1,12 +1,15 @@
-/** Fencing, as a snapshot shows it: unclean nodes, failed attempts, devices that do not work. */
+/** Fencing state derived from a snapshot: unclean nodes, failed attempts and failed devices. */
 import type { FenceAttempt, NodeName } from "../../model/mod.ts";
 import type { FenceDeviceView, NodeView, Snapshot } from "../../engine/node/mod.ts";
 import { isUp } from "./queries.ts";
 
-/** Why a node is unclean; null: it is clean. A node that is heard is so after a failed stop. */
+/**
+ * Returns the reason why a node is unclean, or null. A reachable node is unclean after a failed
+ * stop.
+ */
 export function uncleanBecause(node: NodeView, { fencing }: Snapshot): string | null {
   const wanted = fencing.pending.find((one) => one.node === node.name && one.action !== "on");
-  // Nodes that do not coordinate learn of an unclean node that is heard only from the history.
+  // Only the fencing history shows a node other than the DC that a reachable node is unclean.
   const begun = fencing.history.find(({ target, state, action }) =>
     target === node.name && state === "underWay" && (action === "off" || action === "reboot")
   );
@@ -18,7 +21,7 @@ export function uncleanBecause(node: NodeView, { fencing }: Snapshot): string | 
 export const isUnreachable = ({ because, stopEvidence }: NodeView): boolean =>
   because === "silent" && stopEvidence !== "fenced";
 
-/** The last failure to fence a node; null: none yet. */
+/** Describes the latest failure to fence the node. Null if there is none. */
 export function fenceProblem(node: NodeName, { fencing }: Snapshot): string | null {
   const told = fencing.pending.find((one) => one.node === node)?.problem ?? null;
   if (told !== null) return told;
@@ -26,7 +29,10 @@ export function fenceProblem(node: NodeName, { fencing }: Snapshot): string | nu
   return last?.state === "failed" ? `${last.device} on ${last.by}: ${last.why}` : null;
 }
 
-/** Failed attempts that no later one has made good, while the target's life may still go on. */
+/**
+ * Returns the failed attempts that no successful one followed, if the target's generation may still
+ * be running.
+ */
 export function openFailures(snapshot: Snapshot): readonly FenceAttempt[] {
   const { history } = snapshot.fencing;
   return history.filter((attempt, index) => {
@@ -44,6 +50,6 @@ function goesOn(target: NodeView, { generation }: FenceAttempt, snapshot: Snapsh
   return isUp(target) && (target.generation ?? 0) <= generation;
 }
 
-/** The nodes for which a device does not work, each with its answer. */
+/** Returns the nodes on which the device's monitor fails, each with the reason. */
 export const failuresOf = ({ on }: FenceDeviceView): FenceDeviceView["on"] =>
   on.filter(({ state }) => state === "failed");

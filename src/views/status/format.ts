@@ -1,8 +1,8 @@
-/** How times, lists and votes are written for people. */
+/** Human-readable formatting of times, lists and votes. */
 import { formatMillis, type Millis, type WallTime } from "../../model/mod.ts";
 import type { Snapshot } from "../../engine/node/mod.ts";
 
-/** `Sun Nov 22 08:52:13 2026`, as crm_mon writes it; in the host's time zone if none is named. */
+/** Formats a time as crm_mon does: `Sun Nov 22 08:52:13 2026`. The default zone is the host's. */
 export function formatWall(wall: WallTime, zone?: string): string {
   const parts = new Intl.DateTimeFormat("en-US", {
     weekday: "short",
@@ -30,31 +30,31 @@ export function formatAge(age: Millis): string {
   return `${Math.floor(seconds / 86_400)}d ${Math.floor(seconds / 3600) % 24}h`;
 }
 
-/** `10s-interval monitor`; without the interval where there is none. */
+/** Formats an operation as `10s-interval monitor`, or by its name alone if it does not recur. */
 export const formatTask = (action: string, interval: Millis): string =>
   interval > 0 ? `${formatMillis(interval)}-interval ${action}` : action;
 
-/** `a`, `a and b`, `a, b and c`. */
+/** Joins items as `a`, `a and b` or `a, b and c`. */
 export function listOf(words: readonly string[]): string {
   const last = words.at(-1) ?? "none";
   return words.length < 2 ? last : `${words.slice(0, -1).join(", ")} and ${last}`;
 }
 
-/** `a, b and c`; a longer list is `a, b and 7 more`. */
+/** Joins up to three items as `a, b and c`, and abbreviates more as `a, b and 7 more`. */
 export const listFew = (words: readonly string[]): string =>
   listOf(words.length <= 3 ? words : [...words.slice(0, 2), `${words.length - 2} more`]);
 
-/** `1 node`, `2 nodes`. */
+/** Formats a number with its noun: `1 node`, `2 nodes`. */
 export const count = (number: number, one: string): string =>
   `${number} ${one}${number === 1 ? "" : "s"}`;
 
-/** `2 of 3 votes, wait_for_all waits for n3` */
+/** Formats the votes, such as `2 of 3 votes, wait_for_all waits for n3`. */
 export function votesWord({ votes, of, waitsFor, override }: Snapshot["quorum"]): string {
   const waits = waitsFor.length === 0 ? "" : `, wait_for_all waits for ${listOf(waitsFor)}`;
   return `${votes} of ${count(of, "vote")}${waits}${override === undefined ? "" : ", overridden"}`;
 }
 
-/** `08:52:13` today, else `Nov 22 08:52`. */
+/** Formats a time as `08:52:13` if it is today, otherwise as `Nov 22 08:52`. */
 export function formatTime(wall: WallTime, now: WallTime, zone?: string): string {
   const [, month, day, time = "", year] = formatWall(wall, zone).split(" ");
   const [, thisMonth, today, , thisYear] = formatWall(now, zone).split(" ");

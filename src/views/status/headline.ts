@@ -1,4 +1,4 @@
-/** The whole status in one sentence, and how grave it is: the first that a page says. */
+/** The headline of the status page: the overall severity and a one-sentence summary. */
 import { failsCheck } from "../../model/mod.ts";
 import type { NodeView, Snapshot, UnitView } from "../../engine/node/mod.ts";
 import { activeOrPromotedNodes } from "./events/activity.ts";
@@ -12,17 +12,17 @@ import { activePlaces, heldTwice, isDisabled, isUp } from "./queries.ts";
 
 export interface Headline {
   readonly state: "ok" | "maintenance" | "warning" | "critical";
-  /** Clauses; the first is the gravest. */
+  /** The clauses of the summary, the most severe first. */
   readonly clauses: readonly string[];
 }
 
-/** A unit and its holders; null: they are not known. */
+/** A unit and its active nodes, which are null if the state is unknown. */
 interface Held {
   readonly unit: UnitView;
   readonly on: readonly string[] | null;
 }
 
-/** More units than that are counted, not named. */
+/** The maximum number of units that are named. Larger numbers are summarized by a count. */
 const NAMED = 3;
 
 export function headlineOf(document: StatusDocument): Headline {
@@ -55,7 +55,10 @@ function onPartition({ node, phase, quorum, maintenance }: Snapshot): readonly s
   return maintenance ? ["maintenance mode: resource management is disabled"] : [];
 }
 
-/** What is wrong first, each by its name; then what runs, by its nodes. */
+/**
+ * Returns the clauses for problems, unavailable nodes, running units and stopped units, in that
+ * order.
+ */
 function onUnits(places: readonly Held[], snapshot: Snapshot): readonly string[] {
   const twice = new Set(heldTwice(snapshot).map(({ unit }) => unit));
   const wrong: string[] = [];
@@ -104,7 +107,7 @@ const few = (clauses: readonly string[], rest: string): readonly string[] =>
 
 function whyNowhere(unit: UnitView, snapshot: Snapshot): string {
   const { name, blocked, resources } = unit;
-  // What to do about it is a warning's part.
+  // Drop the remedy after the semicolon, which the warning already shows.
   if (blocked !== null) return `${name} is not running: ${blocked.split(";")[0]}`;
   const places = activePlaces(unit, snapshot);
   const busy = places.find((place) => place.busy === "start" || place.busy === "migrate_from");

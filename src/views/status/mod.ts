@@ -1,15 +1,27 @@
 /**
  * Renders one `StatusDocument` as text, HTML, JSON and metrics, and defines the HTTP routes.
  *
- *     Snapshot + events ─► StatusDocument ─► warnings ─► screen (text), page/ (HTML), nagios, metrics
- *                                        └─► probes (health checks)
- *     histories of all nodes ─► timeline ─► story: the steps and the summary of an incident
- *     successive snapshots ─► activity: the history of active nodes
+ *     Snapshot + events ─► StatusDocument ─► warnings/ ─► text/, page/, metrics/
+ *                                        └─► health endpoints
+ *     histories of all nodes ─► Timeline ─► the steps and the summary of each incident
+ *     successive snapshots ─► the history of active nodes
  *     Request ─► app (Hono, read-only) ◄─ control (adds commands, on the Unix socket only)
+ *
+ * Directories
+ * - `events/`: log messages, alerts, merged histories, incidents and the history of active nodes.
+ * - `http/`: status routes, health endpoints, the control socket's routes and the OpenAPI document.
+ * - `metrics/`: Prometheus metrics, under hb's names and those of ha_cluster_exporter.
+ * - `page/`: the HTML status page, with its style sheet and live-update script.
+ * - `text/`: the sections of `hb status`, their rows, and the Nagios line.
+ * - `warnings/`: one file per topic; `warnings/warnings.ts` combines them.
+ *
+ * The top-level files define the document, and the queries and formatting that these directories
+ * share.
  *
  * Invariants
  * - No view changes the cluster or reads a clock. A document records its time and its node.
- * - Warnings (`warnings/warnings.ts`) and rows (`text/rows.ts`) are derived once, so all views agree.
+ * - Warnings (`warnings/warnings.ts`) and rows (`text/rows.ts`) are derived once, so all views
+ *   agree.
  * - The last report of an unreachable node is not shown as its current state.
  * - The text and the page show the sections that `text/screen.ts` lists.
  *

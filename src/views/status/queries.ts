@@ -1,4 +1,4 @@
-/** Derived from a snapshot: nodes that are up, places of resources, holders of units. */
+/** Queries on a snapshot: which nodes are up, and where resources and units are active. */
 import type { InstanceCounts, UnmanagedLabel } from "../crm_mon/mod.ts";
 import {
   instanceNumber,
@@ -15,15 +15,18 @@ import type {
   UnitView,
 } from "../../engine/node/mod.ts";
 
-/** The snapshot's own node. */
+/** The node that took the snapshot. */
 export const selfOf = (snapshot: Snapshot): NodeView | undefined =>
   snapshot.nodes.find(({ name }) => name === snapshot.node);
 
-/** The node is heard now. A peer not heard yet is not up, even before initdead has passed. */
+/**
+ * Whether the node is this one or is sending heartbeats. A peer that has not sent one yet is not
+ * up, even before initdead has passed.
+ */
 export const isUp = ({ standing, because }: NodeView): boolean =>
   standing !== "offline" && (because === "heard" || because === "self");
 
-/** A member of the partition, also in standby or maintenance. */
+/** Whether the node is a member of the partition, including in standby or maintenance. */
 export const isMember = ({ standing }: NodeView): boolean =>
   standing !== "pending" && standing !== "offline" && standing !== "unclean";
 
@@ -53,7 +56,7 @@ function currentReports(
   return resources.flatMap(({ on }) => on.filter((here) => up.has(here.node) && predicate(here)));
 }
 
-/** The places where resources are active, on nodes that are up. */
+/** Returns the reports that show these resources as active, from nodes that are up. */
 export const activePlaces = (
   unit: Pick<UnitView, "resources">,
   snapshot: Snapshot,
@@ -81,7 +84,7 @@ export const promotedOn = (
   snapshot: Snapshot,
 ): readonly NodeName[] => nodesOf(activePlaces(unit, snapshot).filter(({ promoted }) => promoted));
 
-/** The resources of each instance. A unit that is no clone has one instance. */
+/** The resources of each instance. Only a globally unique clone has more than one entry. */
 export function instancesOf({ clone, resources }: UnitView): readonly (readonly ResourceView[])[] {
   if (clone?.unique !== true) return [resources];
   const numbers = new Map<string, ResourceView[]>();
@@ -92,28 +95,28 @@ export function instancesOf({ clone, resources }: UnitView): readonly (readonly 
   return [...numbers.values()];
 }
 
-/** The node holds the unit, or an instance of it. */
+/** Whether the unit, or one of its instances, is fully active on the node. */
 export const isHeldBy = (unit: UnitView, node: NodeName): boolean =>
   instancesOf(unit).some((resources) =>
     isFullyActive(reportsOf(resources, node), unit.clone?.promotable === true)
   );
 
-/** What the node has reported of each resource. */
+/** The node's report of each resource, or undefined for one that it has not reported. */
 export const reportsOf = (
   resources: readonly ResourceView[],
   node: NodeName,
 ): readonly (ResourceOnNode | undefined)[] =>
   resources.map(({ on }) => on.find((here) => here.node === node));
 
-/** The holders that are up. */
+/** The nodes that are up and on which the unit is fully active. */
 export const activeNodesOf = (unit: UnitView, snapshot: Snapshot): readonly NodeName[] =>
   snapshot.nodes.filter((node) => isUp(node) && isHeldBy(unit, node.name)).map(({ name }) => name);
 
-/** The first holder; null: no node has all of the unit. */
+/** The first node on which the unit is fully active, or null. */
 export const holderOf = (unit: UnitView, snapshot: Snapshot): NodeName | null =>
   activeNodesOf(unit, snapshot)[0] ?? null;
 
-/** Units that run, or are promoted, on more nodes than they may. */
+/** Returns the units that are running or promoted on more nodes than allowed (split brain). */
 export function heldTwice(
   snapshot: Snapshot,
 ): readonly { readonly unit: UnitView; readonly holders: readonly NodeName[] }[] {
@@ -133,11 +136,13 @@ export function heldTwice(
   });
 }
 
-/** The target-role is Stopped, by the configuration or an operator. */
+/** Whether the configuration or an operator has set the target-role to Stopped. */
 export const isDisabled = ({ targetRole }: Pick<UnitView, "targetRole">): boolean =>
   targetRole === "stopped";
 
-/** Each resource of an anonymous clone counts once for each possible instance. */
+/**
+ * Counts resource instances. A resource in an anonymous clone counts once per possible instance.
+ */
 export function countInstances({ units }: Pick<Snapshot, "units">): InstanceCounts {
   const all = units.flatMap(({ clone, blocked, resources }) =>
     resources.map((resource) => ({
@@ -154,7 +159,10 @@ export function countInstances({ units }: Pick<Snapshot, "units">): InstanceCoun
   };
 }
 
-/** Why the cluster leaves it alone, in crm_mon's word; null: it is managed. `on`: its nodes. */
+/**
+ * Returns crm_mon's label for an unmanaged resource, or null if it is managed. `on` lists its
+ * nodes.
+ */
 export function upkeepOf(
   { maintenance, managed }: Pick<UnitView, "maintenance" | "managed">,
   on: readonly NodeName[],
@@ -164,7 +172,9 @@ export function upkeepOf(
   return maintenance || resting ? "maintenance" : managed ? null : "unmanaged";
 }
 
-/** The failcount has reached migration_threshold: it may not run there until a cleanup. */
+/**
+ * Whether the fail count has reached migration_threshold, which bans the node until it is cleared.
+ */
 export const isBanned = (resource: ResourceView, here: ResourceOnNode): boolean =>
   here.failcount >= resource.migrationThreshold;
 
@@ -181,7 +191,9 @@ export const everywhere = ({ units }: Snapshot): readonly Place[] =>
     unit.resources.flatMap((resource) => resource.on.map((here) => ({ unit, resource, here })))
   );
 
-/** Grouped by node, in the order of the configuration; nodes without any are left out. */
+/**
+ * Groups the matching reports by node, in configuration order. Nodes without a match are omitted.
+ */
 export function placesByNode(
   snapshot: Snapshot,
   wanted: (place: Place) => boolean,
@@ -193,7 +205,7 @@ export function placesByNode(
   });
 }
 
-/** All names that commands take for units and their parts. */
+/** All names of units and their members that commands accept. */
 export const resourceNames = ({ units }: Pick<Snapshot, "units">): readonly string[] => [
   ...new Set(units.flatMap(({ name, clone, resources }): readonly string[] => [
     name,

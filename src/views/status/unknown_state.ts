@@ -4,7 +4,10 @@ import type { NodeView, ResourceView, Snapshot } from "../../engine/node/mod.ts"
 import { listOf } from "./format.ts";
 import { isUp } from "./queries.ts";
 
-/** Returns null if this partition manages the cluster. */
+/**
+ * Explains that the other nodes' state is unknown without quorum. Null if this partition manages
+ * resources.
+ */
 export const withoutQuorum = ({ node, quorum, properties }: Snapshot): string | null =>
   quorum.held || properties["no-quorum-policy"] === "ignore"
     ? null

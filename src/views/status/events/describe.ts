@@ -1,4 +1,4 @@
-/** Every event as one plain sentence: for the log, the status and the page alike. */
+/** Describes each event in one sentence, which the log, the status and the web page all use. */
 import { getOwn } from "../../../base/mod.ts";
 import { addressHoldText, formatMillis, formatScore } from "../../../model/mod.ts";
 import type { Event } from "../../../engine/node/mod.ts";
@@ -9,7 +9,7 @@ import { levelsWord, versionOf } from "../warnings/versions.ts";
 import { describeFork } from "../warnings/revisions.ts";
 import { describeStray, describeStrayCleared } from "../warnings/strays.ts";
 
-/** What is said of an event, and how loudly. */
+/** The log message and log level of an event. */
 export interface Description {
   readonly level: Level;
   /** One line, without a full stop. */
@@ -25,12 +25,12 @@ const error = (text: string): Description => ({ level: "error", text });
 
 export function describe(event: Event): Description {
   const sentence = getOwn(SENTENCES, event.kind) as ((event: Event) => Description) | undefined;
-  // A command may ask the daemon of a later hb.
+  // The CLI may receive an unknown event from a newer daemon.
   return sentence?.(event) ??
     info(`Unknown event: ${event.kind} (not supported by this hb version)`);
 }
 
-/** What is said of a node whose vote is not counted for its configuration. */
+/** The end of the message about a node whose quorum configuration differs from this node's. */
 export const OTHER_TERMS =
   "has different nodes, votes, links, timers or arbiter in its cluster.toml, so the " +
   "two nodes ignore each other's votes. Make the files identical, then reload hb on " +
@@ -155,7 +155,7 @@ const SENTENCES: Sentences = {
         return error(`Cannot send the resource report: ${why}`);
     }
   },
-  // What a newer hb says besides can be done without.
+  // Message types from a newer version are optional, so they do not merit a warning.
   junk: ({ count: times, link, junk }) =>
     junk === "unknownKind"
       ? info(
@@ -349,6 +349,6 @@ const SENTENCES: Sentences = {
       : error(`Fence device failed: ${device}: ${why}`),
 };
 
-/** `badSignature` → `bad signature` */
+/** Converts camel case to words: `badSignature` becomes `bad signature`. */
 const inWords = (name: string): string =>
   name.replace(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);

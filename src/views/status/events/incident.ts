@@ -1,4 +1,4 @@
-/** The summary of the latest incident for the status page, from the story that `hb why` prints. */
+/** Summarizes the latest incident for the status page, from the same analysis as `hb why`. */
 import type { NodeName, WallTime } from "../../../model/mod.ts";
 import type { IncidentSummary } from "./incident_summary.ts";
 import { storiesOf } from "./timeline.ts";
@@ -6,7 +6,7 @@ import type { Timeline } from "./merge_histories.ts";
 
 export interface Incident extends IncidentSummary {
   readonly from: WallTime;
-  /** The nodes whose events of that time are missing. */
+  /** The nodes whose events during the incident are unavailable. */
   readonly missing: readonly NodeName[];
 }
 

@@ -5,29 +5,31 @@ import type { RecordedEvent } from "../document.ts";
 import { formatAge, listFew } from "../format.ts";
 
 export interface IncidentSummary {
-  /** Null if no available event shows it. */
+  /** The cause of the incident, or null if no available event shows it. */
   readonly cause: string | null;
   readonly actions: readonly string[];
-  /** One sentence for each unit that ran again. Empty if no downtime was measured. */
+  /** One sentence for each unit that recovered. Empty if no downtime was measured. */
   readonly downtime: readonly string[];
 }
 
-/** An event, the node that recorded it, and its last step in the story. */
+/** An event, the node that recorded it, and the text of its last step in the narrative. */
 export interface DescribedEvent extends RecordedEvent {
   readonly node: NodeName;
   readonly text: string;
-  /** For an event `serves`. */
+  /** The outage that a `serves` event ended. Undefined for other events. */
   readonly outage: Outage | undefined;
 }
 
 export interface Outage {
   readonly length: Millis;
-  /** The event with which it began, and that moment in words: `the last heartbeat from n1`. */
+  /**
+   * The event that began the outage. `after` describes it, such as `the last heartbeat from n1`.
+   */
   readonly began: Event;
   readonly after: string;
 }
 
-/** The lists end with the number of further entries. */
+/** The maximum length of a list. The last line of a truncated list counts the omitted entries. */
 const MAX_LINES = 5;
 
 const FAULTS: ReadonlySet<Event["kind"]> = new Set<Event["kind"]>([
@@ -60,7 +62,7 @@ const isFault = ({ event }: RecordedEvent): boolean =>
   FAULTS.has(event.kind) || (event.kind === "operation" && !event.good) ||
   (event.kind === "quorum" && !event.held);
 
-/** The first fault before hb reacted, or else the last change before that. */
+/** Returns the first fault before hb reacted, or else the last change before hb reacted. */
 function causeOf(events: readonly DescribedEvent[]): DescribedEvent | undefined {
   const reaction = events.findIndex(({ event }) =>
     event.kind === "action" || (event.kind === "operation" && event.good)
@@ -115,7 +117,10 @@ function actionsOf(events: readonly DescribedEvent[]): readonly string[] {
   );
 }
 
-/** Null unless the unit started during the outage: an overlap or a split brain has no downtime. */
+/**
+ * Describes the downtime that a `serves` event ended. Null unless the unit started during the
+ * outage, because an overlapping move or a split brain causes no downtime.
+ */
 function downtimeOf(
   { event: serves, wall, outage }: DescribedEvent,
   events: readonly DescribedEvent[],

@@ -5,7 +5,7 @@ import type { RecordedEvent } from "../document.ts";
 
 /** The most recent part of one node's event history. */
 export interface HistoryTail {
-  /** As in history.jsonl, oldest first. */
+  /** Lines of history.jsonl, oldest first. */
   readonly lines: readonly string[];
   /** True if the node has, or may have, earlier events. */
   readonly truncated: boolean;
@@ -18,21 +18,21 @@ export interface PeerHistory extends HistoryTail {
 
 /** A line of history.jsonl. */
 export interface StoredEvent extends RecordedEvent {
-  /** The node that recorded it; null if an earlier version did not store that. */
+  /** The node that recorded the event. Null if an older version wrote the line. */
   readonly node: NodeName | null;
   readonly level: string;
   readonly text: string;
-  /** The unchanged line. */
+  /** The original line. */
   readonly line: string;
 }
 
 export interface Timeline {
   readonly self: NodeName;
-  /** Oldest first. */
+  /** The events of all sources, oldest first. */
   readonly events: readonly StoredEvent[];
-  /** The nodes whose events it contains, beginning with `self`. */
+  /** The nodes whose events the timeline contains, beginning with `self`. */
   readonly sources: readonly TimelineSource[];
-  /** The other nodes, each with the reason. */
+  /** The nodes whose histories could not be fetched, each with the reason. */
   readonly missing: readonly { readonly node: NodeName; readonly problem: string }[];
 }
 
@@ -43,7 +43,7 @@ export interface TimelineSource {
   readonly clockOffset: Millis;
 }
 
-/** Skips lines that a crash or a full disk has cut off. */
+/** Parses lines of history.jsonl, and skips those that a crash or a full disk has truncated. */
 export const parseEvents = (lines: readonly string[]): readonly StoredEvent[] =>
   lines.flatMap(parseLine);
 
@@ -77,7 +77,10 @@ export function withRecentLines(
   return [...stored.filter((line) => line !== "" && !known.has(line)), ...recent];
 }
 
-/** Queries one peer at a time, which limits the load on the daemon. */
+/**
+ * Merges this node's history with its peers'. It queries one peer at a time to limit the daemon's
+ * load.
+ */
 export async function buildTimeline(
   self: NodeName,
   own: HistoryTail,
@@ -100,7 +103,7 @@ export async function buildTimeline(
     if (history.ok) add(node, history.value);
     else missing.push({ node, problem: history.problem });
   }
-  // A single history keeps its order, which is right even if the clock was set back.
+  // A single history is not sorted, because its order is correct even if the clock was set back.
   if (sources.length > 1) events.sort((one, other) => one.wall - other.wall);
   return { self, events, sources, missing };
 }

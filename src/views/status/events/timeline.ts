@@ -1,10 +1,10 @@
 /**
- * What happened, as numbered steps in plain sentences: made of the events of one or more nodes.
+ * Turns the events of one or more nodes into a narrative of each incident, for `hb why`.
  *
- *     events ─► what belongs together, without the ordinary ─► steps, and how long each unit was missed
+ *     events ─► drop routine events ─► group into incidents ─► steps, and each unit's downtime
  *
- * Each node tells what it did itself and how it saw the others. The coordinator also tells why something
- * was done, and when a unit runs again.
+ * Each node records its own operations and its view of its peers. Only the DC records why an action
+ * was scheduled and when a unit is active again.
  */
 import {
   type Event,
@@ -35,12 +35,12 @@ export interface Story {
   readonly from: WallTime;
   readonly to: WallTime;
   readonly steps: readonly Step[];
-  /** Units that did not run for a while, and do so again. */
+  /** The units that were down and have recovered. */
   readonly gaps: readonly Gap[];
   readonly summary: IncidentSummary;
-  /** All units and resources in it. */
+  /** The names of all units and resources that the incident involves. */
   readonly about: readonly string[];
-  /** Another node, whose log says why things were done; null: this one's does. */
+  /** The DC, whose log has the reasons for the actions. Null if it is this node or is unknown. */
   readonly coordinator: NodeName | null;
 }
 
@@ -52,16 +52,16 @@ export interface Step {
 
 export interface Gap {
   readonly unit: UnitName;
-  /** Where it runs again. */
+  /** The node on which the unit recovered. */
   readonly node: NodeName;
   readonly length: Millis;
-  /** What it began with: `the last heartbeat from n1`. */
+  /** Describes the start of the downtime, such as `the last heartbeat from n1`. */
   readonly after: string;
   /** The kind of event that began the downtime. */
   readonly cause: Event["kind"];
 }
 
-/** How long it is quiet at most before what follows from the event. What comes later is another story. */
+/** The longest pause after this event that still belongs to the same incident. */
 function patienceAfter({ kind }: Event): Millis {
   switch (kind) {
     case "fencing":
@@ -79,12 +79,14 @@ function patienceAfter({ kind }: Event): Millis {
   }
 }
 
-/** Another node needs so long for an order at most, and says nothing meanwhile. */
+/**
+ * How long an incident stays open for a dispatched action, which logs nothing here while it runs.
+ */
 const SILENT_WORK: Millis = 30_000;
 /** The rejoin and failback within this time belong to the incident of a watchdog reset. */
 const REJOIN: Millis = 120_000;
 
-/** All in which something failed or moved, the oldest first. @param events oldest first. */
+/** Returns the incidents in which something failed or moved. Input and output are oldest first. */
 export function storiesOf(events: readonly NodeEvent[], self: NodeName): readonly Story[] {
   const holders = new Map<UnitName, NodeName>();
   let coordinator: NodeName | null = null;
@@ -102,13 +104,15 @@ export function storiesOf(events: readonly NodeEvent[], self: NodeName): readonl
   return stories;
 }
 
-/** When what the event tells of began. */
+/**
+ * When the reported occurrence began: the start of an operation, or a dead peer's last heartbeat.
+ */
 function beginOf({ wall, event }: RecordedEvent): WallTime {
   if (event.kind === "peerDead") return wall - (event.silent ?? 0);
   return "took" in event ? wall - event.took : wall;
 }
 
-/** Observations of different nodes are the same if they are no further apart. */
+/** Equal events of different nodes count as one observation if they are at most this far apart. */
 const SAME_OBSERVATION: Millis = 2000;
 
 /** Keeps the first of the events that several nodes record, such as the election of a DC. */
@@ -151,7 +155,7 @@ function chaptersOf(events: readonly Entry[]): readonly (readonly Entry[])[] {
   return chapters;
 }
 
-/** What goes on all the time, or is told by something else. */
+/** Whether the event is routine or redundant, and therefore omitted from incidents. */
 function isOrdinary(event: Event): boolean {
   switch (event.kind) {
     case "operation":
@@ -211,7 +215,7 @@ function tell(
       steps.push({ at, text });
       texts.set(event, text);
     };
-    // For sentences that do not name the node that recorded them.
+    // A prefix for sentences that do not name the node that recorded the event.
     const on = isLocal ? "" : `On ${listFew([recorder, ...alsoOn].sort())}: `;
     switch (event.kind) {
       case "peerDead":
@@ -297,7 +301,10 @@ function operationText(event: Operation, node: NodeName): string {
     : `${resource} failed on ${node}: ${action} returned '${meaning}'${why}`;
 }
 
-/** Why operations were ordered: each reason is told once, with the first that it led to. */
+/**
+ * Matches operations to the DC's reasons for them. Each reason is shown once, with its first
+ * operation.
+ */
 class Reasons {
   readonly #byOperation = new Map<Event, string>();
   readonly #told = new Set<number>();
@@ -329,7 +336,10 @@ class Reasons {
 
 type Serves = Extract<Event, { kind: "serves" }>;
 
-/** Since when the unit was missed; null: nothing says that it was. @param holder where it ran before. */
+/**
+ * Returns the outage that a `serves` event ends, or null if no event shows one.
+ * @param previousNode the node that ran the unit before.
+ */
 function outageBefore(
   before: readonly Entry[],
   { unit, resources }: Serves,
@@ -356,7 +366,9 @@ const firstEnd = (
 const isStart = ({ event }: RecordedEvent): boolean =>
   event.kind === "operation" && event.good && event.action === "start";
 
-/** Only the coordinator tells that a unit runs again. Elsewhere the last start says it. */
+/**
+ * Only the DC records `serves` events. Without one, the last successful start marks the recovery.
+ */
 const lastStart = (chapter: readonly RecordedEvent[]): RecordedEvent | undefined =>
   chapter.some(({ event }) => event.kind === "serves") ? undefined : chapter.findLast(isStart);
 
@@ -373,7 +385,9 @@ function endingWith(
   return first === undefined ? "" : `, ${formatAge(last.wall - first.at)} after ${first.text}`;
 }
 
-/** The moment at which a unit of these resources has ceased to run by this event. */
+/**
+ * Returns when and how this event interrupted the unit with these resources. Null if it did not.
+ */
 function endOf(
   one: Entry,
   resources: ReadonlySet<ResourceId>,

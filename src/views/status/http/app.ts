@@ -1,4 +1,4 @@
-/** The read-only HTTP endpoint: a function from Request to Response, served by `io`. */
+/** The read-only HTTP endpoints, as a function from Request to Response that the daemon serves. */
 import { type Context, Hono } from "hono";
 import { describeBug, printableJson, printableLines, type TextLines } from "../../../base/mod.ts";
 import { describe } from "../events/describe.ts";
@@ -24,10 +24,10 @@ import { warningsOf } from "../warnings/warnings.ts";
 
 export type Source = () => StatusDocument;
 
-/** Each request has one document: its body and headers tell of the same moment. */
+/** Each request uses one status document, so the body and headers describe the same moment. */
 export type StatusApp = Hono<Seen>;
 type Seen = {
-  /** The user that asks: `alice (uid 1001)`; null or absent: not known. */
+  /** The calling user, such as `alice (uid 1001)`. Null or absent if unknown. */
   readonly Bindings: { readonly by?: string | null; readonly uid?: number | null };
   readonly Variables: { readonly document: StatusDocument };
 };
@@ -35,13 +35,13 @@ type Asked = Context<Seen>;
 
 const READABLE = "GET, HEAD, OPTIONS";
 
-/** Opens a stream of server-sent events, which an open page follows. */
+/** Opens the stream of server-sent events that updates an open status page. */
 export type OpenStream = () => ReadableStream<Uint8Array>;
 
 /**
- * Changes nothing. `controlApp` adds the `POST` routes of the control socket.
- * @param openStream absent: there is no stream, and the page loads itself again.
- * @param incident absent: the page has no summary of the latest incident.
+ * Creates the read-only routes. `controlApp` adds the `POST` routes of the control socket.
+ * @param openStream if absent, the page reloads itself instead of receiving live updates.
+ * @param incident if absent, the page has no summary of the latest incident.
  */
 export function statusApp(
   source: Source,
@@ -71,7 +71,7 @@ export function statusApp(
     );
   }
   addProbes(app);
-  // A bug in one answer must not end the server, nor tell a stranger more than this.
+  // A bug in one handler must not stop the server or reveal more than this to the client.
   app.onError((error, context) =>
     answerText(
       context,
@@ -135,7 +135,7 @@ function addViews(
   );
 }
 
-/** `?names=ha_cluster`: those of ha_cluster_exporter. */
+/** Renders hb's metrics, or those of ha_cluster_exporter for `?names=ha_cluster`. */
 const metricsBy = (names: string | undefined, document: StatusDocument): string =>
   names === "ha_cluster" ? renderHaClusterMetrics(document) : renderMetrics(document);
 
@@ -158,7 +158,7 @@ function addProbes(app: StatusApp): void {
   }
 }
 
-/** `ok`, or the problems found; with `?verbose` every check. */
+/** Responds with 200 `ok`, or 503 and the problems. With `?verbose`, the body lists every check. */
 function answer(context: Asked, findings: Findings): Response {
   const wrong = findings.filter(({ problem }) => problem !== null);
   const shown = context.req.query("verbose") === undefined
@@ -171,7 +171,7 @@ function answer(context: Asked, findings: Findings): Response {
   return answerText(context, lines, wrong.length === 0 ? 200 : 503);
 }
 
-/** Writes all text but the page and the metrics, made printable. */
+/** Sends text with control characters escaped. Only the page and the metrics bypass this. */
 const answerText = (
   context: Context,
   lines: TextLines,
@@ -179,7 +179,7 @@ const answerText = (
   headers: Readonly<Record<string, string>> = {},
 ): Response => context.text(`${printableLines(lines).join("\n")}\n`, status, headers);
 
-/** Writes all JSON, made printable. */
+/** Sends a JSON response with control characters escaped. */
 export const answerJson = (
   context: Context,
   answer: unknown,
@@ -196,40 +196,40 @@ const madeOf = ({ madeAt, madeBy }: StatusDocument): Made => ({
   by: madeBy,
 });
 
-/** The last line of every text: when it was made, and by which node. */
+/** The footer of a text response: when and by which node it was generated. */
 function signature(document: StatusDocument): string {
   const { at, by } = madeOf(document);
   return `generated ${at} by ${by}`;
 }
 
-/** Headers of every answer: when it was made, and what browsers and caches may not do with it. */
+/** Adds the headers common to all responses: time and node of origin, cache and security policy. */
 function signed(response: Response, document: StatusDocument): Response {
   const { at, by } = madeOf(document);
   response.headers.set("cache-control", "no-store");
   response.headers.set("x-hb-made-at", at);
   response.headers.set("x-hb-made-by", by);
   response.headers.set("x-content-type-options", "nosniff");
-  // No other page may show this one in a frame; old browsers know only the first header.
+  // Forbid framing. Old browsers support only the first of these two headers.
   response.headers.set("x-frame-options", "DENY");
   response.headers.set("content-security-policy", PAGE_POLICY);
   return response;
 }
 
 /**
- * Whether the status port may be asked by this name.
+ * Whether the status port accepts this Host header.
  *
- * This refuses DNS rebinding: a foreign page, open in a browser that reaches this port, lets its
- * own name point to this host and reads the answer. Its name is neither an address nor a node's
- * name.
- * @param host as a Host header: `n1:7694`, `[::1]:7694`.
- * @param names the cluster's own, in any case.
+ * This prevents DNS rebinding, in which a malicious page points its own domain at this host and
+ * reads the response through a visitor's browser. Such a request carries neither an IP address nor
+ * one of the cluster's names.
+ * @param host a Host header, such as `n1:7694` or `[::1]:7694`.
+ * @param names the cluster's own host names, compared case-insensitively.
  */
 export function isOwnHost(host: string, names: readonly string[]): boolean {
   const [, address, name] = /^(?:\[([0-9A-Fa-f:.%a-z]+)\]|([^:[\]]+))(?::\d{1,5})?$/.exec(host) ??
     [];
   if (address !== undefined) return true;
   if (name === undefined) return false;
-  // Browsers take digits and dots for an address, and ask no name server.
+  // Browsers treat a dotted quad as an IP address and do not resolve it through DNS.
   if (/^\d{1,3}(\.\d{1,3}){3}$/.test(name)) return true;
   const asked = name.toLowerCase().replace(/\.$/, "");
   return asked === "localhost" || names.some((own) => own.toLowerCase() === asked);

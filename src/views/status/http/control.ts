@@ -1,4 +1,6 @@
-/** Operators' requests. They come only over the unix socket, whose mode says who may connect. */
+/**
+ * The routes for operator requests. They exist only on the Unix socket, whose mode controls access.
+ */
 import * as v from "valibot";
 import {
   BAN_SCOPE,
@@ -21,19 +23,21 @@ export type Submit = (request: Request, by: string | null) => Promise<Reply>;
 
 export const CONFIG_PATH = "/control/config";
 export const CHANGE_PATH = "/control/change-config";
-/** The daemon updates the failover readiness first. Commands that poll the status do not request that. */
+/**
+ * Makes the daemon update the failover readiness before it replies. Polling commands do not use it.
+ */
 export const CURRENT_STATUS_PATH = "/api/v1/status?failover=current";
 export const PICTURE_PATH = "/control/picture";
 
-/** What is told over the control socket only, for secrets are in it. */
+/** Daemon state that only the control socket exposes, because it contains secrets. */
 export interface Inside {
-  /** The text of the configuration in force. */
+  /** The text of the active configuration. */
   readonly config: () => string;
   /** The text of the loaded revision. It differs from `config` while a quorum change is pending. */
   readonly loaded?: () => string;
-  /** What plans are made from; null: none are made on this node. */
+  /** The planner's input. Null if this node does not plan. */
   readonly picture: () => ClusterState | null;
-  /** The daemon's own user, which is root but in tests. */
+  /** The daemon's user ID, which is root except in tests. */
   readonly uid: number | null;
 }
 
@@ -41,12 +45,17 @@ export interface Inside {
 export const isPrivileged = (caller: number | null, owner: number | null): boolean =>
   caller !== null && (caller === 0 || caller === owner);
 
-/** How a JSON body becomes a request. The engine checks whether the names in it exist. */
+/**
+ * Parses the JSON body of one route into a request. The engine checks that the names in it exist.
+ */
 interface Order {
   readonly form: string;
-  /** Only the daemon's own user may ask it: it decides which commands that user runs. */
+  /**
+   * Restricts the route to root and the daemon's user, because it determines commands that the
+   * daemon runs.
+   */
   readonly isOwn?: true;
-  /** Null: the body has another form. */
+  /** Returns null if the body does not match the schema. */
   readonly read: (body: unknown) => Request | null;
 }
 
@@ -70,7 +79,7 @@ const Flag = v.optional(v.boolean(), false);
 const BanId = v.optional(Value, null);
 const Force = v.optional(v.boolean());
 const FromAgent = v.optional(v.boolean());
-/** At most a year. */
+/** The duration of a runtime setting, at most a year. */
 const Lasts = v.optional(
   v.pipe(v.number(), v.integer(), v.minValue(1), v.maxValue(366 * 86_400_000)),
 );
@@ -78,7 +87,7 @@ const Lasts = v.optional(
 const ofNode = (ask: (node: NodeName) => Request): Order =>
   order('{"node": "NODE"}', { node: Node }, ({ node }) => ask(node));
 
-/** For a resource, group or clone. */
+/** A route whose body names a resource, group or clone. */
 const ofNamed = (ask: (name: string) => Request): Order =>
   order('{"resource": "RESOURCE"}', { resource: v.string() }, ({ resource }) => ask(resource));
 
@@ -204,10 +213,13 @@ const ORDERS: Readonly<Record<string, Order>> = {
 };
 
 /**
- * All routes of `statusApp`, and more: `GET /control/config` gives the configuration in force,
- * `GET /control/picture` all that plans are made from, both with secrets; `POST /control/…` takes a
- * request as JSON. 200: accepted, the effect follows; 400: the body is wrong; 403: another user has
- * to ask; 409: the engine refuses. `problem` has the reason. An accepted request may have a `warning`.
+ * Creates the control socket's routes, which include those of `statusApp`. `GET /control/config`
+ * returns the active configuration and `GET /control/picture` the planner's input, both with
+ * secrets.
+ *
+ * `POST /control/…` accepts a JSON request. The status is 200 if it was accepted (it takes effect
+ * later), 400 for an invalid body, 403 for an unprivileged caller, and 409 if the engine refuses.
+ * `problem` has the reason. An accepted request may have a `warning`.
  */
 export function controlApp(source: Source, submit: Submit, inside: Inside): StatusApp {
   const app = statusApp(source, Object.keys(ORDERS));

@@ -8,14 +8,14 @@ export const EVENTS_PATH = "/control/events";
 
 export interface OwnHistory extends HistoryTail {
   readonly node: NodeName;
-  /** It has the whole history. */
+  /** The directory that contains the complete history. */
   readonly stateDirectory: string;
   readonly peers: readonly NodeName[];
 }
 
 export interface EventSource {
   readonly own: () => Promise<OwnHistory>;
-  /** The problem completes "Cannot include the events of NODE: …". */
+  /** Fetches a peer's history. An error text completes "Cannot include the events of NODE: …". */
   readonly ofPeer: (node: NodeName) => Promise<Result<PeerHistory, string>>;
 }
 

@@ -1,4 +1,6 @@
-/** Yes or no, and why, for load balancers, orchestrators and monitoring: what each path answers. */
+/**
+ * The checks behind the health endpoints, which load balancers, orchestrators and monitors poll.
+ */
 import { failsCheck, type UnitName } from "../../../model/mod.ts";
 import type { ResourceOnNode, Snapshot, UnitView } from "../../../engine/node/mod.ts";
 import type { StatusDocument } from "../document.ts";
@@ -8,14 +10,14 @@ import { formatAge, listOf, votesWord } from "../format.ts";
 
 export interface Check {
   readonly name: string;
-  /** Null: all is well; else why not. */
+  /** The reason why the check failed, or null if it passed. */
   readonly problem: string | null;
 }
 
-/** What a probe found; it says yes where no check has a problem. */
+/** The checks of one endpoint. The endpoint returns 200 if all of them pass. */
 export type Findings = readonly Check[];
 
-/** The loop turned within deadtime. */
+/** `/livez`: the main loop has run within deadtime. */
 export function live({ loopTurnedAgo, deadtime }: StatusDocument): Findings {
   const stuck = loopTurnedAgo < deadtime
     ? null
@@ -23,7 +25,7 @@ export function live({ loopTurnedAgo, deadtime }: StatusDocument): Findings {
   return [{ name: "loop", problem: stuck }];
 }
 
-/** Joined, a link up, neither in standby nor in maintenance. */
+/** `/readyz`: the node has joined, has a link up, and is not in standby or maintenance. */
 export function ready({ snapshot }: StatusDocument): Findings {
   const { links } = snapshot;
   const self = selfOf(snapshot);
@@ -36,7 +38,7 @@ export function ready({ snapshot }: StatusDocument): Findings {
   ];
 }
 
-/** A member, not to be fenced, and nothing has failed here. */
+/** `/health`: the node is a member, is not unclean, and has no failed resource. */
 export function healthy({ snapshot }: StatusDocument): Findings {
   const failed = snapshot.units.flatMap((unit) => unit.resources)
     .filter(({ on }) => on.some((here) => here.node === snapshot.node && hasFailed(here)))
@@ -56,7 +58,7 @@ export function healthy({ snapshot }: StatusDocument): Findings {
 const hasFailed = (here: ResourceOnNode): boolean =>
   here.state === "failed" || here.state === "stopFailed" || failsCheck(here);
 
-/** This node holds the unit, or at least one where none is named. */
+/** `/active`: the node runs the unit, or any unit if `unit` is null. */
 export function active({ snapshot }: StatusDocument, unit: UnitView | null): Findings {
   const { node } = snapshot;
   if (unit !== null) {
@@ -67,7 +69,7 @@ export function active({ snapshot }: StatusDocument, unit: UnitView | null): Fin
   return [{ name: "units", problem: some ? null : `${node} has no active resources` }];
 }
 
-/** Healthy, able to take the unit over, and not its holder. */
+/** `/standby`: the node is healthy, does not run the unit, and could take it over. */
 export function standingBy(document: StatusDocument, unit: UnitView | null): Findings {
   const { snapshot } = document;
   const { node } = snapshot;
@@ -99,7 +101,7 @@ export function standingBy(document: StatusDocument, unit: UnitView | null): Fin
   ];
 }
 
-/** Why this node would not take it over, whatever became of its holder. */
+/** Returns the reason why this node would not take over the unit even after a failure, or null. */
 function whyNotTaken(unit: UnitView | null, snapshot: Snapshot): string | null {
   if (snapshot.maintenance) return "the cluster is in maintenance, so failover is disabled";
   if (selfOf(snapshot)?.witness === true) return "this node is a witness and cannot take over";
@@ -112,7 +114,7 @@ function whyNotTaken(unit: UnitView | null, snapshot: Snapshot): string | null {
   return unit.managed ? null : `${unit.name} is unmanaged and does not fail over`;
 }
 
-/** Some member holds something, and this partition has quorum. */
+/** `/cluster`: the partition has quorum and runs at least one unit. */
 export function clusterServes({ snapshot }: StatusDocument): Findings {
   const { quorum, units } = snapshot;
   const up = [...namesUp(snapshot)];
@@ -126,7 +128,6 @@ export function clusterServes({ snapshot }: StatusDocument): Findings {
   ];
 }
 
-/** The unit of that name. */
 export const unitNamed = (snapshot: Snapshot, name: string): UnitView | undefined =>
   snapshot.units.find((unit) => unit.name === name as UnitName);
 
@@ -150,6 +151,6 @@ function whoHolds(unit: UnitView, snapshot: Snapshot): string {
   return holders.length === 0 ? " or any other node" : `; it is active on ${listOf(holders)}`;
 }
 
-/** Whether a path is asked by load balancers and the like, which go by the status code. */
+/** Whether the path is a health endpoint, whose clients use only the status code. */
 export const isProbe = (path: string): boolean =>
   /^\/(livez|readyz|health|cluster|(active|standby)(\/[^/]+)?)$/.test(path);

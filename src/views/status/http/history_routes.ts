@@ -15,7 +15,7 @@ export interface HistoryEntry {
 export interface HistoryListing {
   /** The path of this node's cluster.toml. */
   readonly file: string;
-  /** In the order in which this node loaded them. */
+  /** The revisions, in the order in which this node loaded them. */
   readonly entries: readonly HistoryEntry[];
   /** The path and the reason for each file that could not be read. */
   readonly problems: readonly string[];
@@ -26,7 +26,7 @@ export interface HistorySource {
   readonly textOf: (id: number) => Promise<Result<string, string>>;
 }
 
-/** @param owner the daemon's user. */
+/** Adds the routes. Only root and `owner`, the daemon's user, may read the text of a revision. */
 export function addHistoryRoutes(
   app: StatusApp,
   history: HistorySource,

@@ -1,14 +1,14 @@
 /**
- * What the HTTP answers hold, as OpenAPI 3.1: `/api/v1/openapi.json`.
+ * The OpenAPI 3.1 description of the HTTP API, served at `/api/v1/openapi.json`.
  *
- * This is the one place that says which fields of `hb status --json` and of `/api/v1/status` are stable:
- * those that are described here. A script may rely on them as long as `format` is the same number. All
- * other fields may change with any version, and new ones may come.
+ * This file defines which fields of `hb status --json` and `/api/v1/status` are stable. Scripts may
+ * rely on the fields described here as long as `format` is unchanged. Any version may change other
+ * fields or add new ones.
  */
 import type { NodeStatus } from "../../../engine/node/mod.ts";
 import type { Warning } from "../document.ts";
 
-/** Changes when a field that is described here goes away, or means something else. */
+/** Incremented when a documented field is removed or changes its meaning. */
 export const STATUS_FORMAT = 1;
 
 type Schema = Readonly<Record<string, unknown>>;
@@ -27,7 +27,7 @@ const list = (items: Schema, description = ""): Schema => ({
   ...description === "" ? {} : { description },
 });
 
-/** All fields are there; others may be. */
+/** An object schema that requires all of these properties and allows others. */
 const fields = (properties: Readonly<Record<string, Schema>>): Schema => ({
   type: "object",
   required: Object.keys(properties),
@@ -142,7 +142,7 @@ const GROUP = {
   description: "Name of a group, clone or standalone resource",
 };
 
-/** The status code is the answer. No token is needed for it. */
+/** A health endpoint. It needs no token, and its status code is the result. */
 const probe = (when: string, ofGroup = false): Schema => ({
   get: {
     summary: `Returns 200 ${when}, otherwise 503`,
@@ -211,7 +211,7 @@ const PATHS: Readonly<Record<string, Schema>> = {
   "/standby/{group}": probe(STANDS_BY, true),
 };
 
-/** @param version of hb. */
+/** Builds the OpenAPI document for this version of hb. */
 export const openApi = (version: string): Schema => ({
   openapi: "3.1.0",
   info: {

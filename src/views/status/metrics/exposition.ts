@@ -1,13 +1,16 @@
 /** Prometheus' text format, version 0.0.4. Source: Prometheus, "Exposition formats". */
 import { printable } from "../../../base/mod.ts";
 
-/** `true` is written as 1. */
+/** The value of a sample. Booleans are written as 1 and 0. */
 export type Figure = number | boolean;
 
-/** One figure of a metric that has several, each with its labels. */
+/** One labelled value of a metric. */
 export type Sample = readonly [labels: Readonly<Record<string, string>>, value: Figure];
 
-/** Metrics without a sample are left out. What ends in `_total` is a counter. */
+/**
+ * Renders the metrics that have samples. Names that end in `_total` are counters, and all others
+ * gauges.
+ */
 export const expose = <Name extends string>(
   help: Readonly<Record<Name, string>>,
   figures: Readonly<Record<Name, Figure | readonly Sample[]>>,
@@ -29,6 +32,6 @@ function inBraces(labels: Readonly<Record<string, string>>): string {
   return pairs.length === 0 ? "" : `{${pairs.join(",")}}`;
 }
 
-/** `printable` has already replaced line ends. */
+/** Escapes a label value. Newlines need no rule, because `printable` replaces them. */
 const escaped = (value: string): string =>
   printable(value).replaceAll("\\", "\\\\").replaceAll('"', '\\"');

@@ -1,7 +1,8 @@
 /**
- * The same state by the names of ha_cluster_exporter, for boards and rules that go by them. Source: its
- * doc/metrics.md, and crm_mon's XML, which it reads. What hb has no equivalent for is left out: when the
- * configuration was changed, location constraints, SBD and DRBD.
+ * The status under the metric names of ha_cluster_exporter, for existing dashboards and alert
+ * rules. Sources: its doc/metrics.md, and crm_mon's XML, which it reads. Metrics without an
+ * equivalent in hb are omitted: the time of the last configuration change, location constraints,
+ * SBD and DRBD.
  */
 import { formatAgentRef, INFINITY } from "../../../model/mod.ts";
 import type { NodeView, ResourceOnNode, ResourceView, UnitView } from "../../../engine/node/mod.ts";
@@ -102,7 +103,9 @@ export function renderHaClusterMetrics(document: StatusDocument): string {
 const idOf = ({ snapshot: { nodes, node } }: StatusDocument): string =>
   String(nodes.findIndex(({ name }) => name === node) + 1);
 
-/** @param here null: it is active nowhere. */
+/**
+ * Returns a sample for each status of the resource. `here` is null if it is not active on any node.
+ */
 function resourceSamples(
   unit: UnitView,
   { id, agent }: ResourceView,
@@ -129,7 +132,7 @@ function resourceSamples(
   return Object.entries(statuses).map(([status, is]) => [{ ...labels, status }, is]);
 }
 
-/** crm_mon's words, in small letters. */
+/** The role as crm_mon names it, in lower case. */
 function roleOf(unit: UnitView, here: ResourceOnNode | null): string {
   if (here === null) return "stopped";
   if (unit.clone?.promotable !== true) return "started";

@@ -12,9 +12,9 @@ import { expose, type Figure, type Sample } from "./exposition.ts";
 import { straysOf } from "../warnings/strays.ts";
 
 /**
- * All of them, in their order, with what Prometheus says of each. They are gauges, and those in `_total`
- * counters since the daemon's start; units are seconds. `config/prometheus-alerts.yml` and
- * `config/grafana.json` go by these names, as others' rules do: a name is not changed.
+ * All metrics in output order, with their help texts. Names that end in `_total` are counters since
+ * the daemon's start, and the others are gauges. Times are in seconds. Never rename a metric:
+ * `config/prometheus-alerts.yml`, `config/grafana.json` and users' rules depend on the names.
  */
 const HELP = {
   hb_info: "Version and node of this daemon.",
@@ -97,7 +97,7 @@ function figuresOf(
   const places = everywhere(snapshot);
   const ofClones = places.filter(({ unit }) => unit.clone?.promotable === true);
   const resources = units.flatMap((unit) => unit.resources);
-  // The history has the newest first.
+  // The fencing history is sorted newest first.
   const fenced = history.filter(({ state, action }) =>
     state === "done" && (action === "off" || action === "reboot")
   );

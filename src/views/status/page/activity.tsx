@@ -1,4 +1,4 @@
-/** Who was active when: a strip of the last day for each unit. */
+/** A bar for each unit that shows its active nodes during the last 24 hours. */
 // deno-lint-ignore-file jsx-key -- the page is made as a string, and never updated here
 import type { WallTime } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
@@ -6,10 +6,10 @@ import { ACTIVITY_RETENTION, type ActivitySpan } from "../events/activity.ts";
 import { formatAge } from "../format.ts";
 import type { Screen } from "../text/section.ts";
 
-/** The strip moves on in steps, so that it does not change all the time. */
+/** The time axis advances in steps of this length, so that the page does not change constantly. */
 const STEP = 120_000;
 
-/** More strips are no overview. */
+/** Limits the number of bars, to keep the section readable. */
 const MAX_STRIPS = 12;
 
 export function ActivityStrips({ screen: { document } }: { screen: Screen }) {
@@ -71,7 +71,7 @@ function Part({ span: { from, to, on }, next, end, unit, snapshot }: PartOf) {
   const start = end - ACTIVITY_RETENTION;
   const percent = (at: WallTime) =>
     Math.max(0, Math.min(100, (at - start) / ACTIVITY_RETENTION * 100));
-  // The last span goes on to the edge, which is up to one step ahead.
+  // Extend the current span to the right edge, which is up to one step in the future.
   const until = next === undefined && end - to <= 2 * STEP ? end : to;
   const [x, width] = [percent(from), percent(until) - percent(from)];
   const isWrong = on.length === 0 || on.length > mostOf(unit, snapshot);
@@ -93,7 +93,7 @@ function Part({ span: { from, to, on }, next, end, unit, snapshot }: PartOf) {
 const mostOf = (name: string, { units }: Snapshot): number =>
   units.find((unit) => unit.name === name)?.clone?.promotedMax || 1;
 
-/** The latest first, as one who cannot see the strip wants it. */
+/** The text alternative for screen readers, with the latest span first. */
 const inWords = (unit: string, spans: readonly ActivitySpan[]): string =>
   `${unit}: ${
     spans.toReversed().slice(0, 5).map(({ from, to, on }) =>

@@ -1,4 +1,4 @@
-/** Each link to a peer, with the silences on it against deadtime. */
+/** A chart for each link to a peer, which compares its heartbeat gaps with deadtime. */
 // deno-lint-ignore-file jsx-key -- the page is made as a string, and never updated here
 import type { Millis } from "../../../model/mod.ts";
 import type { NodeView } from "../../../engine/node/mod.ts";
@@ -8,7 +8,7 @@ import type { Screen } from "../text/section.ts";
 import { isUp, selfOf } from "../queries.ts";
 import { Mark } from "./marks.tsx";
 
-/** More charts are no overview, and make the page long. */
+/** Limits the number of charts, to keep the page short. */
 const MAX_CHARTS = 24;
 
 export function Links({ screen: { document } }: { screen: Screen }) {
@@ -17,7 +17,7 @@ export function Links({ screen: { document } }: { screen: Screen }) {
   const all = peers.flatMap((node) => node.links.map((link) => ({ node, ...link })));
   const down = snapshot.links.filter(({ up }) => !up);
   if (all.length + down.length === 0) return null;
-  // Those that are down come first where not all have room.
+  // If not all links fit, show those that are down first.
   const shown = all.length <= MAX_CHARTS
     ? all
     : all.toSorted((one, other) => Number(one.up) - Number(other.up)).slice(0, MAX_CHARTS);
@@ -80,7 +80,7 @@ function Gaps({ gaps, deadtime }: { gaps: readonly Millis[]; deadtime: Millis })
   );
 }
 
-/** A column for each value, as one area. Equal neighbours are one step. */
+/** Returns the SVG path of a filled step chart. Equal adjacent values share one step. */
 function steps(values: readonly number[]): string {
   const heights = values.map((value) => value === 0 ? 0 : Math.max(1, Math.round(value * HEIGHT)));
   const path = heights.map((height, index) =>

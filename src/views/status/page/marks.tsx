@@ -1,11 +1,17 @@
-/** The shape of each state, so that nobody has to tell colours apart: in the page and in its icon. */
+/**
+ * Status icons for the page and its favicon. Each state has its own shape, for colour-blind
+ * readers.
+ */
 import type { RowCondition } from "../../crm_mon/mod.ts";
 import type { Headline } from "../headline.ts";
 import type { Warning } from "../document.ts";
 
 export type Tone = RowCondition | "note";
 
-/** In a square of 16: a ring with a tick, a triangle, an octagon with a cross, a ring, two bars. */
+/**
+ * Paths in a 16×16 box: a circle with a tick, a triangle, an octagon with a cross, a ring, two
+ * bars.
+ */
 const SHAPES: Readonly<Record<Tone, string>> = {
   good: "M8 0a8 8 0 1 0 0 16A8 8 0 0 0 8 0M7 12 3 8l1.5-1.5L7 9l4.5-4.5L13 6z",
   moving: "M8 0 0 15h16zM7 5h2v5H7zM7 11.5h2v2H7z",
@@ -21,7 +27,7 @@ export const Mark = ({ tone }: { tone: Tone }) => (
   </svg>
 );
 
-/** What the marks refer to; once in a page. */
+/** The SVG symbols that the status icons refer to. A page includes them once. */
 export const MarkShapes = () => (
   <svg class="shapes" aria-hidden="true">
     {Object.entries(SHAPES).map(([tone, shape]) => (
@@ -53,7 +59,7 @@ const ICON_COLOURS: Readonly<Record<Tone, string>> = {
   note: "#3f78c9",
 };
 
-/** The tab's icon, as an address that holds it. */
+/** Returns the favicon as a data URL. */
 export const iconOf = (tone: Tone): string =>
   `data:image/svg+xml,${
     encodeURIComponent(

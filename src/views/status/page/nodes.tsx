@@ -1,4 +1,4 @@
-/** A card for each node: its state, what it runs, and what is special about it. */
+/** A card for each node, with its state, its resources and its roles. */
 // deno-lint-ignore-file jsx-key -- the page is made as a string, and never updated here
 import { nodeCondition, type NodeRow, nodeStateLabel, resourceRowsIn } from "../../crm_mon/mod.ts";
 import { isReady } from "../warnings/failover.ts";
@@ -6,7 +6,7 @@ import { isMember } from "../queries.ts";
 import type { Screen } from "../text/section.ts";
 import { Mark } from "./marks.tsx";
 
-/** A card names so many resources. */
+/** The maximum number of resources that a card names. */
 const NAMED = 6;
 
 export function Nodes({ screen }: { screen: Screen }) {

@@ -30,13 +30,15 @@ import { Resources } from "./resources.tsx";
 import SCRIPT from "./live.js" with { type: "text" };
 import STYLE from "./style.css" with { type: "text" };
 
-/** Without a script the browser loads the page again after so many seconds. */
+/** The reload interval in seconds, for a page without live updates. */
 const REFRESH = 5;
 
 /** How many events the page shows, the newest first. */
 const RECENT = 15;
 
-/** Sections of the text with a form of their own here; all others are lists of their lines. */
+/**
+ * The text sections that have their own HTML component. All others are rendered as lists of lines.
+ */
 const OWN_FORMS: ReadonlySet<Draw> = new Set([
   warnings,
   summary,
@@ -52,12 +54,12 @@ const FLAGS = { inactive: true, failcounts: true };
 const hashOf = (text: string): string =>
   `'sha256-${createHash("sha256").update(text).digest("base64")}'`;
 
-/** What a browser may do with the page: nothing but this. Source: Content Security Policy Level 3. */
+/** The page's Content Security Policy (Level 3), which allows only what the page needs. */
 export const PAGE_POLICY = `default-src 'none'; script-src ${hashOf(SCRIPT)}; style-src ${
   hashOf(STYLE)
 }; img-src data:; connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'`;
 
-/** @param isLive whether it is served beside the stream of changes. */
+/** Renders the whole page. `isLive` is true if the server also offers the event stream. */
 export function renderHtml(
   whole: StatusDocument,
   zone?: string,
@@ -99,7 +101,7 @@ export function renderHtml(
   return `<!DOCTYPE html>\n${page}\n`;
 }
 
-/** What an open page is told: all of it where something has changed. */
+/** The update that an open page receives after a change. It replaces the whole content. */
 export interface LiveUpdate {
   readonly version: string;
   /** The time that the page shows. */
@@ -123,7 +125,7 @@ export function liveUpdate(whole: StatusDocument, incident: Incident | null): Li
   };
 }
 
-/** What shows the state while the page itself is not seen. */
+/** Returns the state, title and favicon, which show the status even in a background tab. */
 function outsideOf(
   { state, clauses }: Headline,
   { snapshot }: StatusDocument,
@@ -163,7 +165,7 @@ const Main = ({ screen, headline, incident }: Told & { readonly incident: Incide
   </>
 );
 
-/** Between two clauses; not shown where the second begins a line. */
+/** The separator of the headline's clauses. It is hidden if the next clause begins a new line. */
 const JOINT = "; ";
 
 function Banner({ screen: { document }, headline: { state, clauses } }: Told) {
@@ -215,14 +217,14 @@ function Warnings({ screen: { document } }: { screen: Screen }) {
   );
 }
 
-/** Commands of warnings, which one click selects. */
+/** Matches the commands in a warning, so that the page can make them selectable with one click. */
 const COMMAND =
   /(\b(?:systemctl (?:restart|reload|start) hb|hb fence confirm(?: [^\s;,()]+)+ --override-quorum|hb (?:fence confirm|cleanup|start|manage|maintenance off|online|acknowledge)(?: [^\s;,()]+)?(?: --node [^\s;,()]+)?)(?![^\s;,()]))/;
 
 const withCommands = (text: string) =>
   text.split(COMMAND).map((part, index) => index % 2 === 1 ? <code>{part}</code> : part);
 
-/** A section of the text as a list: an item for each line, without its `*`. */
+/** Renders a text section as an HTML list, with one item per line and without the `*`. */
 function Lines({ section: { title, lines } }: { section: Section }) {
   if (lines.length === 0) return null;
   return (
@@ -253,7 +255,10 @@ function Events({ screen: { document, zone } }: { screen: Screen }) {
   );
 }
 
-/** The promises that `hb check` lists. The script folds them; without it each reload would do so. */
+/**
+ * The guarantees that `hb check` lists. Only the script collapses them, because without it every
+ * reload would collapse them again.
+ */
 function Promises({ promises }: Pick<StatusDocument, "promises">) {
   if (promises.length === 0) return null;
   return (

@@ -1,4 +1,4 @@
-/** The tree of groups, clones and resources, in crm_mon's words. */
+/** The tree of groups, clones and resources, with crm_mon's labels. */
 // deno-lint-ignore-file jsx-key -- the page is made as a string, and never updated here
 import {
   cloneItems,

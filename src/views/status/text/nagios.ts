@@ -1,4 +1,4 @@
-/** One line and an exit status for Nagios. Unlike `crm_mon -s` it looks at resources, too. */
+/** The output line and exit status for Nagios. Unlike `crm_mon -s`, it also checks resources. */
 import { printable } from "../../../base/mod.ts";
 import type { Snapshot, UnitView } from "../../../engine/node/mod.ts";
 import type { StatusDocument, Warning } from "../document.ts";
@@ -27,19 +27,19 @@ export function nagios(document: StatusDocument): NagiosResult {
   return { code: 0, line: lineOf("OK", [wellbeing(snapshot), ...textsOf("notice")], figures) };
 }
 
-/** The answer where no status can be had. */
+/** The CRITICAL result for a status that could not be obtained. */
 export const nagiosWithout = (why: string): NagiosResult => ({
   code: 2,
   line: lineOf("CRIT", [why], ""),
 });
 
-/** A bar separates the text from the performance data, so the text must have none. */
+/** A `|` starts the performance data, so it is replaced in the text. */
 const lineOf = (word: string, texts: readonly string[], figures: string): string =>
   printable(`CLUSTER ${word}: ${texts.join("; ").replaceAll("|", "/")}${figures}`);
 
 /**
- * Units with the resources that ought to run. In a group a stopped resource, or one in maintenance,
- * ends the list: those after it need it.
+ * Returns the units with only the resources that should run. In a group, a resource that is
+ * disabled or in maintenance also excludes the later members, which depend on it.
  */
 const wantedOf = ({ units }: Snapshot): readonly UnitView[] =>
   units.flatMap((unit) => {
@@ -49,7 +49,7 @@ const wantedOf = ({ units }: Snapshot): readonly UnitView[] =>
     return resources.length === 0 ? [] : [{ ...unit, resources }];
   });
 
-/** Units without a holder. */
+/** Returns the units that are not fully active on any node. */
 const notHeld = (snapshot: Snapshot, units: readonly UnitView[]): readonly UnitView[] =>
   units.filter((unit) => holderOf(unit, snapshot) === null);
 
@@ -67,7 +67,7 @@ function wellbeing({ nodes, units }: Snapshot): string {
   ].join(", ");
 }
 
-/** Performance data: `label=value` after a bar. */
+/** Formats Nagios performance data: `label=value` pairs after a `|`. */
 function figuresOf(snapshot: Snapshot): string {
   const up = snapshot.nodes.filter(isUp).length;
   const held = snapshot.units.length - notHeld(snapshot, snapshot.units).length;

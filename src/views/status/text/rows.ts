@@ -1,6 +1,7 @@
 /**
- * A snapshot as rows of crm_mon's screen. Reports count from nodes that are up, and the last one of
- * a node that has left. What a silent node runs is shown as not known.
+ * Converts a snapshot into crm_mon's rows. It uses the reports of nodes that are up, and the final
+ * report of a node that shut down cleanly. The resources of an unreachable node are shown as
+ * unknown.
  */
 import {
   type CloneRow,
@@ -78,8 +79,8 @@ const groupRow = (
 });
 
 /**
- * One row for all nodes: where the resource is active, or why that is not known. While one moves that may run on
- * two nodes each of them has a row: it starts on one, and serves on the other.
+ * Returns one row with the resource's active nodes, or the reason why they are unknown. During an
+ * overlapping move each node has its own row, because one is starting while the other still serves.
  */
 function rowsAnywhere(
   resource: ResourceView,
@@ -96,12 +97,19 @@ function rowsAnywhere(
   return [doubt === null ? row : { ...row, role: "unknown", doubt }];
 }
 
-/** The last report of a node that has left tells what it left running. */
+/**
+ * A node's report is usable if it is up, or if it shut down cleanly and reported what it left
+ * running.
+ */
 const isTelling = (node: NodeView): boolean => isUp(node) || node.because === "left";
 
-/** Why a resource that is active nowhere may still run; null: it is stopped. */
+/**
+ * For a resource that no node reports as active, describes why it may still run. Null if it is
+ * stopped.
+ */
 export function doubtOn({ on }: ResourceView, { phase, nodes, quorum }: Snapshot): string | null {
-  // With quorum, silent nodes have released all by now, unless they are to be fenced.
+  // If this partition has quorum, unreachable nodes have stopped their resources, unless they are
+  // unclean.
   const silent = nodes.filter((node) =>
     !node.witness && !cannotBeRunning(node) &&
     (quorum.held ? node.standing === "unclean" : ["silent", "unseen"].includes(node.because))
@@ -114,12 +122,15 @@ export function doubtOn({ on }: ResourceView, { phase, nodes, quorum }: Snapshot
   return isTold ? null : "not known yet";
 }
 
-/** A node with another cluster.toml may not know the resource, so its silence says: stopped. */
+/**
+ * Whether no report is awaited from the node. A node with a different cluster.toml may not know the
+ * resource, so its missing report counts as stopped.
+ */
 const hasTold = (node: NodeView, on: readonly ResourceOnNode[]): boolean =>
   !isUp(node) || node.sameConfig === false ||
   on.some((here) => here.node === node.name && here.state !== "unknown");
 
-/** `places`: where it is active. */
+/** Builds a resource's row. `places` are the reports that show it as active. */
 function resourceRow(
   resource: ResourceView,
   places: readonly ResourceOnNode[],

@@ -23,7 +23,7 @@ import {
   type ScreenOptions,
 } from "./section.ts";
 
-/** Line by line, printable but for the colours. */
+/** Renders the status as lines of text. Control characters are escaped, except for colour codes. */
 export const renderText = (
   document: StatusDocument,
   flags: ScreenFlags = {},

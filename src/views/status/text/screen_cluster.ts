@@ -75,7 +75,7 @@ export function nodeList(screen: Screen): Section {
   };
 }
 
-/** Without -r only active ones. */
+/** The list of resources. Without `-r`, it has only the active ones. */
 export function resourceList(screen: Screen): Section {
   const all = screen.flags.inactive === true;
   const lines = resourceLines(screen.rows.units, layoutOf(screen, all));
@@ -85,7 +85,7 @@ export function resourceList(screen: Screen): Section {
   };
 }
 
-/** With -n and -r: resources that are active nowhere. */
+/** The resources that are not active on any node, shown with `-n -r`. */
 export function inactiveResources(screen: Screen): Section {
   const lines = resourceLines(inactiveUnitRows(screen.rows.units), layoutOf(screen, true));
   return {

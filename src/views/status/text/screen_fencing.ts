@@ -1,6 +1,6 @@
 /**
- * The sections on fencing: devices, nodes that are to be fenced, and attempts. As in crm_mon,
- * pending and failed attempts are always shown, the others with -m.
+ * The fencing sections: devices, pending actions and history. As in crm_mon, pending and failed
+ * attempts are always shown, and the others only with `-m`.
  */
 import type { Paint } from "../../../base/mod.ts";
 import type { FenceAgentRef, FenceAttempt, FencePending, NodeName } from "../../../model/mod.ts";
@@ -16,7 +16,7 @@ import {
   type Section,
 } from "./section.ts";
 
-/** All sections on fencing, line by line. `node` null: for all nodes. */
+/** Renders all fencing sections for one node, or for all nodes if `node` is null. */
 export function renderFencing(
   document: StatusDocument,
   node: NodeName | null,
@@ -29,7 +29,7 @@ export function renderFencing(
   return renderSections(screen, [devices, pendingFencing, fencingHistory]);
 }
 
-/** What of it concerns this node; null: all. */
+/** Filters the fencing state by target node. A null `node` keeps everything. */
 export const fencingOf = (node: NodeName | null, fencing: FencingView): FencingView =>
   node === null ? fencing : {
     ...fencing,
@@ -38,7 +38,7 @@ export const fencingOf = (node: NodeName | null, fencing: FencingView): FencingV
     history: fencing.history.filter(({ target }) => target === node),
   };
 
-/** With -m. `node`: the one that the devices are for; null: all. */
+/** The fence devices, shown with `-m`. `node` is the target that they were filtered by, or null. */
 export function fenceDevices(screen: Screen, node: NodeName | null = null): Section {
   const { document: { snapshot: { fencing: { devices } } }, paint } = screen;
   const none = `  * No device is configured${node === null ? "" : ` for ${node}`}`;
@@ -46,7 +46,7 @@ export function fenceDevices(screen: Screen, node: NodeName | null = null): Sect
   return { title: "Fence Devices", lines: lines.length > 0 ? lines : [none] };
 }
 
-/** Failures that no later attempt has made good. */
+/** The failed fencing attempts that no successful attempt has followed. */
 export const failedFencing = (screen: Screen): Section => ({
   title: "Failed Fencing Actions",
   lines: openFailures(screen.document.snapshot).map((attempt) => attemptLine(attempt, screen)),
@@ -57,13 +57,15 @@ export const pendingFencing = ({ document, paint }: Screen): Section => ({
   lines: document.snapshot.fencing.pending.map((one) => pendingLine(one, paint)),
 });
 
-/** With -m. */
+/** All fencing attempts, shown with `-m`. */
 export const fencingHistory = (screen: Screen): Section => ({
   title: "Fencing History",
   lines: screen.document.snapshot.fencing.history.map((attempt) => attemptLine(attempt, screen)),
 });
 
-/** `ipmi-n2 (fence_ipmilan, level 1) for n2: works for n1; does NOT work for n3 (no answer)` */
+/**
+ * Formats a device, such as `ipmi-n2 (fence_ipmilan, level 1) for n2: OK on n1; FAILED on n3 (…)`.
+ */
 function deviceLine(device: FenceDeviceView, paint: Paint): string {
   const { name, agent, level, targets, on, conflicts = [] } = device;
   const head = `  * ${name} (${wordOf(agent)}, level ${level}) for ${listOf(targets)}`;
@@ -79,7 +81,7 @@ function deviceLine(device: FenceDeviceView, paint: Paint): string {
   return said.length === 0 ? head : `${head}: ${said.join("; ")}`;
 }
 
-/** A command without its arguments, which may hold secrets. */
+/** Names the agent. A command's arguments are omitted, because they may contain secrets. */
 function wordOf(agent: FenceAgentRef): string {
   switch (agent.kind) {
     case "fence":
@@ -98,7 +100,7 @@ function pendingLine({ node, action, because, problem }: FencePending, paint: Pa
   return problem === null ? line : `${line}: ${paint(problem, "red")}`;
 }
 
-/** In crm_mon's words. */
+/** Formats a fencing attempt in crm_mon's wording. */
 function attemptLine(attempt: FenceAttempt, { paint, zone }: Screen): string {
   const { action, target, device, by, state, why, wall, took, because } = attempt;
   const call = `  * ${action} of ${target} by ${device} on ${by}`;

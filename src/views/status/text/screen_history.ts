@@ -13,7 +13,9 @@ import { formatAge, formatTask, formatWall } from "../format.ts";
 /** How many events are shown. */
 const RECENT = 10;
 
-/** -A: hb's own facts on each node, then its attributes, sorted by name as in crm_mon. */
+/**
+ * The `-A` section: hb's own data on each node, then its attributes, sorted by name as in crm_mon.
+ */
 export function attributes({ document }: Screen): Section {
   const { nodes } = document.snapshot;
   return {
@@ -53,7 +55,7 @@ function watchdogRow({ watchdog }: NodeView): readonly string[] {
   return [row("watchdog", said)];
 }
 
-/** How many ping nodes it reaches, with crm_mon's remarks. */
+/** The number of ping nodes that the node reaches, with crm_mon's connectivity remarks. */
 function pingRow(node: NodeView): readonly string[] {
   const { reached, of } = reachOf(node);
   if (of === 0) return [];
@@ -68,7 +70,7 @@ function pingRow(node: NodeView): readonly string[] {
 /** crm_mon gives the name 32 columns. */
 const row = (name: string, value: string): string => `    * ${name.padEnd(32)}: ${value}`;
 
-/** -f: fail counts, by node. */
+/** The `-f` section: fail counts by node. */
 export function migrations(screen: Screen): Section {
   const failed = placesByNode(screen.document.snapshot, ({ here }) => here.failcount > 0);
   return {
@@ -80,7 +82,7 @@ export function migrations(screen: Screen): Section {
   };
 }
 
-/** -o, with the times under -t. */
+/** The `-o` section: the operation history, with times if `-t` is given. */
 export function operations(screen: Screen): Section {
   const run = placesByNode(
     screen.document.snapshot,
@@ -98,7 +100,7 @@ export function operations(screen: Screen): Section {
   };
 }
 
-/** Always shown, when there are any. */
+/** The last failure of each resource on each node. No option hides this section. */
 export function failedActions(screen: Screen): Section {
   const failures = everywhere(screen.document.snapshot).flatMap(({ resource, here }) => {
     const failure = here.lastFailure;
@@ -115,12 +117,12 @@ export function failedActions(screen: Screen): Section {
   return { title: "Failed Resource Actions", lines: failures };
 }
 
-/** The last `most` events as sentences, the newest last. */
+/** Describes the last `limit` events above debug level, oldest first. */
 export const recentEvents = ({ events }: StatusDocument, most: number) =>
   events.map(({ wall, event }) => ({ wall, ...describe(event) }))
     .filter(({ level }) => level !== "debug").slice(-most);
 
-/** The newest last. */
+/** The recent events, oldest first. */
 export function events({ document, paint, zone }: Screen): Section {
   return {
     title: "Recent Events",

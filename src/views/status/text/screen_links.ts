@@ -1,11 +1,11 @@
-/** The section on links, and which deadtime the measured silences ask for. */
+/** The Links section, and advice on deadtime from the measured heartbeat gaps. */
 import type { Millis } from "../../../model/mod.ts";
 import type { NodeView, Snapshot } from "../../../engine/node/mod.ts";
 import { formatAge } from "../format.ts";
 import type { Screen, Section } from "./section.ts";
 import { isUp, selfOf } from "../queries.ts";
 
-/** Each peer with its links, and its worst silence. */
+/** Lists each peer with its links and its longest heartbeat gap. */
 export function links(screen: Screen): Section {
   const { snapshot } = screen.document;
   const peers = snapshot.nodes.filter((node) => node !== selfOf(snapshot));
@@ -16,7 +16,7 @@ export function links(screen: Screen): Section {
   return { title: "Links", lines };
 }
 
-/** Less is not shown. */
+/** Shorter scheduling delays are not shown. */
 const LATE: Millis = 50;
 
 const lateness = ({ pace: { worstLateness, agentsAtOnce } }: Snapshot): readonly string[] =>
@@ -53,9 +53,9 @@ function silence(node: NodeView, deadtime: Millis): string {
 }
 
 /**
- * The rule of Heartbeat's users: a deadtime of twice the worst silence raises no false alarm. Null:
- * the configured one is about right. A shorter one is advised only after a day, with all that
- * happens in one.
+ * Recommends a deadtime of twice the longest heartbeat gap, the rule of thumb of Heartbeat's users
+ * against false alarms. Returns null if the configured value is adequate. A reduction is advised
+ * only after a day of measurements, so that they include the daily peaks.
  */
 export function adviceOnDeadtime(node: NodeView, deadtime: Millis): string | null {
   const worst = node.worstSilence;

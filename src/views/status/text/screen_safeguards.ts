@@ -1,4 +1,4 @@
-/** The section on safeguards against two holders: a line for each that is configured. */
+/** The Safeguards section: one line for each configured protection against split brain. */
 import type { Paint } from "../../../base/mod.ts";
 import { formatMillis } from "../../../model/mod.ts";
 import type { NodeView, Snapshot } from "../../../engine/node/mod.ts";
@@ -25,7 +25,7 @@ export function safeguards({ document, paint }: Pick<Screen, "document" | "paint
   return { title: "Safeguards", lines: lines.map((line) => `  * ${line}`) };
 }
 
-/** `Fencing: 2 devices, ipmi-n2 does NOT work for n3` */
+/** Summarizes fencing, such as `Fencing: 2 devices, ipmi-n2 FAILED on n3`. */
 function fencingLine({ fencing }: Snapshot, paint: Paint): readonly string[] {
   const { devices, enabled } = fencing;
   if (devices.length === 0) return [];
@@ -38,7 +38,10 @@ function fencingLine({ fencing }: Snapshot, paint: Paint): readonly string[] {
   return [`Fencing: ${[count(devices.length, "device"), ...off, ...failing].join(", ")}`];
 }
 
-/** `Arbiter (etcd /hb/shop): n2 has its vote`. A warning has the reason of a failure. */
+/**
+ * Summarizes the arbiter: `Arbiter (etcd /hb/shop): n2 has its vote`. A warning explains any
+ * failure.
+ */
 function arbiterLine(
   { snapshot: { arbiter, node }, arbiterWriteCheck }: StatusDocument,
   paint: Paint,
@@ -55,7 +58,10 @@ function arbiterLine(
   return [`Arbiter (${kind} ${key}): ${words}`];
 }
 
-/** `Watchdog: armed on n1 and n2 (10s), NOT armed on n3`: nodes that are up. A warning says why. */
+/**
+ * Summarizes the watchdogs of the nodes that are up: `Watchdog: armed on n1 and n2 (10s), NOT armed
+ * on n3`. A warning explains any failure.
+ */
 function watchdogLine({ nodes }: Snapshot, paint: Paint): readonly string[] {
   const up = nodes.filter(isUp);
   const armed = Map.groupBy(
@@ -83,7 +89,10 @@ export function unarmedIn(
   }));
 }
 
-/** `Ping nodes: n1 and n3 reach 2/2, n2 reaches 1/2 (not gateway)`: nodes that are up. */
+/**
+ * Summarizes the nodes that are up: `Ping nodes: n1 and n3 reach 2/2, n2 reaches 1/2 (not
+ * gateway)`.
+ */
 function pingLine({ nodes }: Snapshot, paint: Paint): readonly string[] {
   const alike = Map.groupBy(
     nodes.filter((node) => isUp(node) && reachOf(node).of > 0),

@@ -1,9 +1,9 @@
-/** A section of the status, and what it is drawn from. */
+/** The sections of the text status, and their shared input. */
 import { coloured, type Paint, plain, printableData } from "../../../base/mod.ts";
 import type { StatusDocument } from "../document.ts";
 import { type ClusterRows, rowsOf } from "./rows.ts";
 
-/** All that a section is made from. */
+/** The input from which every section is rendered. */
 export interface Screen {
   readonly document: StatusDocument;
   readonly rows: ClusterRows;
@@ -14,7 +14,7 @@ export interface Screen {
 
 export interface ScreenOptions {
   readonly colour?: boolean;
-  /** A time zone by its IANA name; absent: the host's. */
+  /** An IANA time zone name. The default is the host's zone. */
   readonly zone?: string;
 }
 
@@ -33,7 +33,7 @@ export type Section = { readonly title: string; readonly lines: readonly string[
 
 export type Draw = (screen: Screen) => Section;
 
-/** Line by line, with an empty one between two sections. */
+/** Renders the non-empty sections, separated by blank lines. */
 export const renderSections = (screen: Screen, sections: readonly Draw[]): readonly string[] =>
   sections.map((draw) => draw(screen)).filter(({ lines }) => lines.length > 0)
     .flatMap(({ title, lines }, index) => [
@@ -44,20 +44,20 @@ export const renderSections = (screen: Screen, sections: readonly Draw[]): reado
 
 /** crm_mon's options. */
 export interface ScreenFlags {
-  /** -A */
+  /** `-A`: show node attributes. */
   readonly attributes?: boolean;
-  /** -f */
+  /** `-f`: show fail counts. */
   readonly failcounts?: boolean;
-  /** -r: also stopped resources, and recent events. */
+  /** `-r`: also show stopped resources and recent events. */
   readonly inactive?: boolean;
-  /** -n */
+  /** `-n`: group resources by node. */
   readonly byNode?: boolean;
-  /** -o */
+  /** `-o`: show the operation history. */
   readonly operations?: boolean;
-  /** -t: operations with their times. */
+  /** `-t`: show the operation history with times. */
   readonly timing?: boolean;
-  /** -m: fence devices, and all attempts. */
+  /** `-m`: show fence devices and all fencing attempts. */
   readonly fencing?: boolean;
-  /** -L */
+  /** `-L`: show bans (negative location constraints). */
   readonly bans?: boolean;
 }

@@ -29,7 +29,9 @@ export const bansByNode = (
     nodes.flatMap(({ name: node }) => bansNode(ban, node) ? { ...ban, node } : [])
   );
 
-/** The node of a ban that names none: the only active node, else the only promoted one. */
+/**
+ * Chooses the node for a ban that names none: the only active node, or else the only promoted one.
+ */
 export function nodeToBan(unit: UnitView, snapshot: Snapshot): Result<NodeName, string> {
   const active = partlyActiveOn(unit, snapshot);
   const [node, ...others] = active.length > 1 ? promotedOn(unit, snapshot) : active;

@@ -5,7 +5,10 @@ import { formatAge } from "../format.ts";
 import { activeChecks } from "./health_checks.ts";
 
 const WARNING_PERIOD: Millis = 14 * 24 * 3_600_000;
-/** ACME clients renew with a third of the lifetime left, so a short-lived certificate warns later. */
+/**
+ * Caps the warning period at this fraction of the certificate's lifetime, because ACME clients
+ * renew with a third of it left.
+ */
 const WARNING_PART = 0.25;
 
 const expiresSoon = ({ notBefore, notAfter }: CertificateValidity, now: WallTime): boolean =>

@@ -12,7 +12,7 @@ import { count, listFew } from "../format.ts";
 import { isVerified } from "./readiness.ts";
 import { isUp } from "../queries.ts";
 
-/** Further warnings are only counted. */
+/** Resources beyond this number of warnings are summarized by a count. */
 const MAX_WARNINGS = 5;
 
 /** The result can be older than the snapshot, so entries for a node that is now idle are dropped. */

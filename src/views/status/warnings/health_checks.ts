@@ -49,7 +49,10 @@ export function warnOfHealthChecks(snapshot: Snapshot): readonly Warning[] {
   );
 }
 
-/** @param all the resource on each online node. */
+/**
+ * Returns the warning for one node's check, or null. `all` has the resource's reports from all
+ * online nodes.
+ */
 function warnOfCheck(
   id: ResourceId,
   here: ResourceOnNode,

@@ -11,7 +11,7 @@ export const warnOfExemptions = (snapshot: Snapshot): readonly Warning[] => [
   ...[unacknowledgedMaintenance(snapshot)].flatMap((text) => text === null ? [] : warning(text)),
 ];
 
-/** Explains why maintenance mode does not protect this node's resources yet; null: it does. */
+/** Explains why maintenance mode does not protect this node's resources yet. Null if it does. */
 export const unacknowledgedMaintenance = ({ unacknowledged = [], node }: Snapshot): string | null =>
   unacknowledged.length === 0
     ? null

@@ -1,4 +1,4 @@
-/** The programs of [[run]]: a line for each, and a warning where one keeps ending. */
+/** Supervised programs ([[run]]): a status line for each, and a warning about crash loops. */
 import { type StatusDocument, type Warning, warning } from "../document.ts";
 import { count, formatAge } from "../format.ts";
 import type { Screen, Section } from "../text/section.ts";
@@ -15,7 +15,7 @@ export const programs = ({ document, paint }: Pick<Screen, "document" | "paint">
   }),
 });
 
-/** Fewer ends in a row may be an accident. */
+/** The number of consecutive early exits that counts as a crash loop. */
 const KEEPS_ENDING = 3;
 
 export const warnOfPrograms = ({ programs = [] }: StatusDocument): readonly Warning[] =>

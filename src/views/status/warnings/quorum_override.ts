@@ -11,7 +11,10 @@ export const overrideCommand = (nodes: readonly NodeName[]): string =>
 export const missingNodes = ({ nodes }: Snapshot): readonly NodeName[] =>
   nodes.filter((node) => !isUp(node) || node.because === "unseen").map(({ name }) => name);
 
-/** A further sentence for a warning. It is empty if an override cannot help, or the others probably run. */
+/**
+ * Returns a sentence that suggests the override, to append to a warning. It is empty if an override
+ * cannot help or the other nodes are probably running.
+ */
 export function offerOverride(snapshot: Snapshot): string {
   const { arbiter, config, links, properties, quorum } = snapshot;
   const missing = missingNodes(snapshot);

@@ -3,7 +3,7 @@ import type { NodeView, ReadinessEntry, Snapshot } from "../../../engine/node/mo
 import { notice, type Warning, warning } from "../document.ts";
 import { count } from "../format.ts";
 
-/** A node's further problems are only counted. */
+/** The maximum number of problems listed per node. The remainder is summarized by a count. */
 const LISTED = 5;
 
 /** Whether the node has passed its readiness verification; null if that is unknown. */

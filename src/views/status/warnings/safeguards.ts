@@ -1,4 +1,4 @@
-/** Warnings of fencing, the arbiter, watchdogs and ping nodes. */
+/** Warnings about fencing, the arbiter, watchdogs and ping nodes. */
 import { describeFenceConflict } from "../../../model/mod.ts";
 import type { NodeView, Snapshot } from "../../../engine/node/mod.ts";
 import { failuresOf, fenceProblem, uncleanBecause } from "../fence_state.ts";
@@ -23,7 +23,10 @@ export function warnOfSafeguards(snapshot: Snapshot): readonly Warning[] {
   ];
 }
 
-/** Its resources wait until it is fenced. So the text has the last failure, and the remedy. */
+/**
+ * An unclean node blocks its resources, so the warning includes the last fencing failure and the
+ * remedy.
+ */
 function warnOfUnclean(node: NodeView, snapshot: Snapshot): readonly Warning[] {
   const because = uncleanBecause(node, snapshot);
   if (because === null) return [];
@@ -60,7 +63,7 @@ const warnOfUnfencing = ({ fencing }: Snapshot, up: readonly NodeView[]): readon
       warning(`Node not unfenced: ${node} cannot start resources because ${why}`)
     );
 
-/** One warning for each reason, with all nodes that have it. */
+/** Returns one warning per device and failure reason, which names all affected nodes. */
 const warnOfDevices = ({ fencing }: Snapshot): readonly Warning[] =>
   fencing.devices.flatMap((device) =>
     [...Map.groupBy(failuresOf(device), ({ why }) => why)].map(([why, failures]) => {
@@ -69,7 +72,10 @@ const warnOfDevices = ({ fencing }: Snapshot): readonly Warning[] =>
     })
   );
 
-/** Only a warning: the nodes' own votes may suffice. Lost quorum has a warning of its own. */
+/**
+ * An unreachable arbiter is not critical, because the nodes' votes may suffice. Lost quorum has its
+ * own warning.
+ */
 function warnOfArbiter({ arbiter }: Snapshot): readonly Warning[] {
   if (arbiter === null || arbiter.problem === null) return [];
   return [warning(`Arbiter unreachable: ${arbiter.problem}`)];
@@ -91,7 +97,10 @@ const warnOfSbd = ({ name, sbdProblems = [] }: NodeView): readonly Warning[] =>
     warning(`SBD not ready: ${device} cannot fence ${name}: ${problem}`)
   );
 
-/** A node that reaches no ping node has lost its connection; else the ping node may be at fault. */
+/**
+ * A node that reaches no ping node has lost connectivity. If it reaches some, the others may be at
+ * fault.
+ */
 function warnOfPings(up: readonly NodeView[]): readonly Warning[] {
   const lost = up.filter((node) => reachOf(node).of > 0 && reachOf(node).reached === 0);
   const partly = up.filter((node) => !lost.includes(node))

@@ -25,13 +25,13 @@ export function warnOfPastSplitBrains(snapshot: Snapshot): readonly Warning[] {
   );
 }
 
-/** The clause for the headline. */
+/** The headline's clause about unacknowledged split brains. */
 export function pastSplitBrainClauses(snapshot: Snapshot): readonly string[] {
   if (warnOfPastSplitBrains(snapshot).length === 0) return [];
   const units = (snapshot.splitBrains ?? []).flatMap(({ unit }) => unit ?? []);
   return [`a split brain${units.length === 0 ? "" : ` of ${listFew(units)}`} is not acknowledged`];
 }
 
-/** The warning is the same on all nodes and clients, whatever their time zones. */
+/** Uses UTC so that the warning is identical on all nodes and clients. */
 const formatUtc = (wall: number): string =>
   `${new Date(wall).toISOString().slice(0, 19).replace("T", " ")} UTC`;

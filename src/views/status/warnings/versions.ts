@@ -1,4 +1,4 @@
-/** Versions of hb on the nodes, and whether they understand each other. */
+/** Warnings about mixed and incompatible hb versions. */
 import type { NodeName, Release } from "../../../model/mod.ts";
 import type { Snapshot } from "../../../engine/node/mod.ts";
 import { isUp } from "../queries.ts";
@@ -7,7 +7,7 @@ import { listOf } from "../format.ts";
 
 const MIXED = "MIXED-VERSION";
 
-/** Nodes that are up, by version. The status of an older daemon may lack it. */
+/** Groups the nodes that are up by version. An older daemon's status may not include versions. */
 const versionsIn = ({ nodes }: Snapshot): ReadonlyMap<string, readonly NodeName[]> => {
   const known = nodes.filter(isUp).flatMap(({ name, hb }) => hb ? { name, hb } : []);
   const groups = Map.groupBy(known, ({ hb }) => versionOf(hb));
@@ -16,7 +16,7 @@ const versionsIn = ({ nodes }: Snapshot): ReadonlyMap<string, readonly NodeName[
 
 export const isMixed = (snapshot: Snapshot): boolean => versionsIn(snapshot).size > 1;
 
-/** crm_mon's word, before `partition with quorum`; empty: all nodes have one version. */
+/** crm_mon's marker before `partition with quorum`. Empty if all nodes run the same version. */
 export const mixedWord = (snapshot: Snapshot): string => isMixed(snapshot) ? `${MIXED} ` : "";
 
 export function warnOfVersions(snapshot: Snapshot): readonly Warning[] {
@@ -35,10 +35,10 @@ export function warnOfVersions(snapshot: Snapshot): readonly Warning[] {
   return [...apart, ...mixed];
 }
 
-/** `hb 1.2.0` */
+/** Formats a version, such as `hb 1.2.0`. */
 export const versionOf = ({ version }: Release): string =>
   version === null ? "an unknown hb version" : `hb ${version}`;
 
-/** `level 1`, `levels 1 to 2` */
+/** Formats the supported protocol levels: `level 1` or `levels 1 to 2`. */
 export const levelsWord = ({ lowest, highest }: Release): string =>
   lowest === highest ? `level ${lowest}` : `levels ${lowest} to ${highest}`;
