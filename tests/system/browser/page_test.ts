@@ -1,6 +1,6 @@
 /**
- * The status page in a real browser. `deno task screenshots` runs this file with `--screenshots`, which
- * makes the README's pictures anew.
+ * Tests the status page in a real browser. `deno task screenshots` runs this file with
+ * `--screenshots`, which regenerates the README's screenshots.
  */
 import { assert, assertEquals, assertLess, assertMatch, assertStringIncludes } from "@std/assert";
 import type { Page } from "playwright-core";
@@ -17,7 +17,7 @@ function browserTest(name: string, act: (stage: Stage) => Promise<void>): void {
   Deno.test({
     name: CHROMIUM === null ? `${name} (there is no chromium)` : name,
     ignore: CHROMIUM === null,
-    // Playwright keeps timers of its own.
+    // Playwright leaves its own timers running.
     sanitizeOps: false,
     sanitizeResources: false,
     fn: async () => {
@@ -31,12 +31,15 @@ function browserTest(name: string, act: (stage: Stage) => Promise<void>): void {
   });
 }
 
-/** Playwright's own way to wait needs `eval` in the page, which its policy refuses. */
+/**
+ * Polls a condition in the page. Playwright's own wait needs `eval`, which the page's Content
+ * Security Policy forbids.
+ */
 const until = (page: Page, condition: string) =>
   eventually(condition, async () => await page.evaluate(condition) === true);
 
 browserTest(
-  "an open page changes without being loaded again, and keeps the focus",
+  "an open status page updates without a reload, and keeps its focus and scroll position",
   async (stage) => {
     const page = await stage.page(1280);
     await page.evaluate("globalThis.isSame = true");
@@ -69,7 +72,7 @@ browserTest(
 );
 
 browserTest(
-  "it says that it is stale once the server is gone, and recovers with it",
+  "the status page is marked stale while the server is down, and recovers when it returns",
   async (stage) => {
     const page = await stage.page(1280);
     await until(page, "document.querySelector('#made time').textContent !== ''");
@@ -88,13 +91,13 @@ browserTest(
     await stage.serve();
     await until(page, "document.title.startsWith('OK: ')");
     assertEquals(await page.isVisible("#stale"), false);
-    // The browser itself complains of the connections that it lost.
+    // The browser itself logs an error for each lost connection.
     assertEquals(stage.complaints.filter((text) => !text.includes("net::ERR_")), []);
   },
 );
 
 browserTest(
-  "the summary of the latest incident is above the events and follows them",
+  "the status page shows the latest incident above the events, and updates it",
   async (stage) => {
     const page = await stage.page(1280);
     assertMatch(await page.innerText("#incident"), /Cause\s+Runtime change: n2 is put in standby/);
@@ -108,42 +111,48 @@ browserTest(
   },
 );
 
-browserTest("it can be read and used at all widths, in both schemes", async (stage) => {
-  const changed = (changes: Partial<typeof GOOD_DAY.snapshot>) => ({
-    ...GOOD_DAY,
-    snapshot: { ...GOOD_DAY.snapshot, ...changes },
-  });
-  const others = [changed({ maintenance: true }), changed({ warnings: ["the disk is full"] })];
-  for (const document of [GOOD_DAY, BAD_DAY, ...others]) {
-    stage.document = document;
-    for (const width of [360, 1440]) {
-      for (const scheme of SCHEMES) {
-        const page = await stage.page(width, scheme);
-        const wide = await page.evaluate("document.documentElement.scrollWidth");
-        assertEquals(wide, width, `${width} ${scheme}`);
-        assertEquals(await page.evaluate(FIND_LOW_CONTRAST), [], `${width} ${scheme}`);
-        assertEquals(await page.evaluate(FIND_UNLABELLED_CONTROLS), []);
-        assertLess((await page.content()).length, 50_000);
-        await page.context().close();
+browserTest(
+  "the status page is accessible at narrow and wide widths, in light and dark mode",
+  async (stage) => {
+    const changed = (changes: Partial<typeof GOOD_DAY.snapshot>) => ({
+      ...GOOD_DAY,
+      snapshot: { ...GOOD_DAY.snapshot, ...changes },
+    });
+    const others = [changed({ maintenance: true }), changed({ warnings: ["the disk is full"] })];
+    for (const document of [GOOD_DAY, BAD_DAY, ...others]) {
+      stage.document = document;
+      for (const width of [360, 1440]) {
+        for (const scheme of SCHEMES) {
+          const page = await stage.page(width, scheme);
+          const wide = await page.evaluate("document.documentElement.scrollWidth");
+          assertEquals(wide, width, `${width} ${scheme}`);
+          assertEquals(await page.evaluate(FIND_LOW_CONTRAST), [], `${width} ${scheme}`);
+          assertEquals(await page.evaluate(FIND_UNLABELLED_CONTROLS), []);
+          assertLess((await page.content()).length, 50_000);
+          await page.context().close();
+        }
       }
     }
-  }
-  assertEquals(stage.complaints, []);
-});
+    assertEquals(stage.complaints, []);
+  },
+);
 
-browserTest("a keyboard reaches what can be opened, and shows where it is", async (stage) => {
-  const page = await stage.page(1280);
-  await page.keyboard.press("Tab");
-  assertEquals(await page.evaluate("document.activeElement.tagName"), "SUMMARY");
-  assertEquals(
-    await page.evaluate("getComputedStyle(document.activeElement).outlineStyle"),
-    "solid",
-  );
-  await page.keyboard.press("Enter");
-  assert(await page.isVisible("dl"));
-});
+browserTest(
+  "the keyboard can expand the status page's details, and the focus is visible",
+  async (stage) => {
+    const page = await stage.page(1280);
+    await page.keyboard.press("Tab");
+    assertEquals(await page.evaluate("document.activeElement.tagName"), "SUMMARY");
+    assertEquals(
+      await page.evaluate("getComputedStyle(document.activeElement).outlineStyle"),
+      "solid",
+    );
+    await page.keyboard.press("Enter");
+    assert(await page.isVisible("dl"));
+  },
+);
 
-browserTest("without scripts it is whole, and loads itself again", async (stage) => {
+browserTest("without JavaScript, the status page is complete and reloads itself", async (stage) => {
   const page = await stage.page(1280, "light", { javaScriptEnabled: false });
   assertStringIncludes(await page.textContent("h1") ?? "", "web and db run on n1");
   assert(await page.isVisible("dl"));
@@ -151,23 +160,26 @@ browserTest("without scripts it is whole, and loads itself again", async (stage)
   await page.locator("body.critical").waitFor({ timeout: 60_000 });
 });
 
-browserTest("foreign text stays text", async (stage) => {
-  const evil =
-    `<img src=x onerror="globalThis.isHit=1"><script>globalThis.isHit=1</script>\u202e\u0007`;
-  const page = await stage.page(1280);
-  stage.document = {
-    ...GOOD_DAY,
-    snapshot: { ...GOOD_DAY.snapshot, warnings: [evil], cluster: evil },
-  };
-  await until(page, "document.querySelector('#warnings') !== null");
-  const said = await page.textContent("#warnings li") ?? "";
-  assertStringIncludes(said, "<script>globalThis.isHit=1</script>\\u202e\\u0007");
-  assertEquals(await page.evaluate("[globalThis.isHit, document.images.length]"), [undefined, 0]);
-  assertEquals(stage.complaints, []);
-});
+browserTest(
+  "the status page escapes HTML and control characters in untrusted text",
+  async (stage) => {
+    const evil =
+      `<img src=x onerror="globalThis.isHit=1"><script>globalThis.isHit=1</script>\u202e\u0007`;
+    const page = await stage.page(1280);
+    stage.document = {
+      ...GOOD_DAY,
+      snapshot: { ...GOOD_DAY.snapshot, warnings: [evil], cluster: evil },
+    };
+    await until(page, "document.querySelector('#warnings') !== null");
+    const said = await page.textContent("#warnings li") ?? "";
+    assertStringIncludes(said, "<script>globalThis.isHit=1</script>\\u202e\\u0007");
+    assertEquals(await page.evaluate("[globalThis.isHit, document.images.length]"), [undefined, 0]);
+    assertEquals(stage.complaints, []);
+  },
+);
 
 if (Deno.args.includes("--screenshots")) {
-  browserTest("the README's pictures are made", async (stage) => {
+  browserTest("regenerates the README's screenshots", async (stage) => {
     for (const [name, document] of [["good", GOOD_DAY], ["bad", BAD_DAY]] as const) {
       stage.document = document;
       const page = await stage.page(1200, "light", { height: 760 });

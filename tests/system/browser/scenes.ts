@@ -1,4 +1,7 @@
-/** What the page is looked at with: a shop of two nodes on a good day, and on a bad one. */
+/**
+ * Status documents for the browser tests: a two-node cluster that is healthy, failed or has a
+ * broken standby.
+ */
 import { type Event, nodeName, resourceId, unitName } from "../../../src/model/mod.ts";
 import type { StatusDocument } from "../../../src/views/status/mod.ts";
 import {
@@ -20,7 +23,10 @@ import {
 const HOUR = 3_600_000;
 const ago = (hours: number) => WALL - hours * HOUR;
 
-/** An hour of keepalives each second, some of them a little late. */
+/**
+ * Returns the longest heartbeat gap for each minute of an hour. The gaps are about 1 s, except in
+ * the `late` minutes.
+ */
 const silences = (...late: readonly (readonly [minute: number, silent: number])[]) =>
   Array.from(
     { length: 60 },
@@ -108,7 +114,7 @@ const failed = {
   }),
 };
 
-/** n2 has died, and the database does not start on the node that is left. */
+/** n2 is dead, and the database fails to start on the remaining node. */
 export const BAD_DAY: StatusDocument = documentOf({
   coordinator: n1,
   nodes: [

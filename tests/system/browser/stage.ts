@@ -1,4 +1,7 @@
-/** The status page of any document, served as the daemon does it, in a Chromium of its own. */
+/**
+ * Serves the status page for any status document, as the daemon does, and opens it in a private
+ * Chromium.
+ */
 import { type Browser, chromium, type Page } from "playwright-core";
 import { LiveFeed } from "../../../src/daemon/http/live_feed.ts";
 import { StatusEndpoint } from "../../../src/daemon/http/status_endpoint.ts";
@@ -10,7 +13,7 @@ import {
   type StatusDocument,
 } from "../../../src/views/status/mod.ts";
 
-/** Null: there is none on the PATH. */
+/** The path of the browser. Null if none is on the PATH. */
 export const CHROMIUM: string | null = await find([
   "chromium",
   "chromium-browser",
@@ -39,7 +42,10 @@ const incidentOf = ({ madeBy: self, events, snapshot }: StatusDocument): Inciden
 
 export class Stage {
   readonly #endpoint: StatusEndpoint;
-  /** What the browser has complained of: errors of the script, refusals by the policy. */
+  /**
+   * The browser's errors and warnings, such as script errors and Content Security Policy
+   * violations.
+   */
   readonly complaints: string[] = [];
   #port = 0;
 
@@ -67,13 +73,13 @@ export class Stage {
     return stage;
   }
 
-  /** On the same port as before, if there was one. */
+  /** Starts the server. A restart uses the previous port. */
   async serve(): Promise<void> {
     await this.#endpoint.configure({ listen: { hostname: HERE, port: this.#port } });
     this.#port = this.#endpoint.address()!.port;
   }
 
-  /** The server goes away, with all streams. */
+  /** Stops the server and closes all of its streams. */
   async fallSilent(): Promise<void> {
     await this.#endpoint.close();
   }

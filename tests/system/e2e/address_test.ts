@@ -1,6 +1,7 @@
 /**
- * An address that a host outside the cluster has already: taken all the same and told of, or refused
- * (`conflict = "refuse"`) with the reason in the status, until that host has given it up.
+ * Tests virtual IPs on real interfaces. If a host outside the cluster already has the address, hb
+ * takes it anyway and reports the conflict. With `conflict = "refuse"`, hb shows the reason in the
+ * status and does not start the address until that host releases it.
  */
 import { assertEquals, assertLess } from "@std/assert";
 import { type LabNode, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
@@ -17,12 +18,12 @@ import {
 
 const IPV6 = "fd00:77::200";
 
-/** The kernel says so. */
+/** True if the node's kernel has the address. */
 const has = async (node: LabNode, address: string): Promise<boolean> =>
   (await node.shell(`ip -o addr show to ${address}`)) !== "";
 
 for (const address of [ADDRESS, IPV6]) {
-  scenario(`${address} is refused while another host has it, and taken when it is free`, {
+  scenario(`${address} is refused while another host has it, and starts once it is free`, {
     nodes: 3,
     cluster: { nodes: ["n1", "n2"], groups: [{ name: UNIT, address, conflict: "refuse" }] },
   }, async (lab) => {
@@ -50,73 +51,97 @@ for (const address of [ADDRESS, IPV6]) {
   });
 }
 
-scenario("where nothing else is said it is taken, and the other host is told of", {
-  nodes: 3,
-  cluster: { nodes: ["n1", "n2"], groups: [{ name: UNIT, address: ADDRESS, prefer: ["n1"] }] },
-}, async (lab) => {
-  const [n1, n2, stranger] = [lab.node(1), lab.node(2), lab.node(3)];
-  await stranger.shell(`ip addr add ${ADDRESS}/24 dev eth0`);
-  n1.start();
-  n2.start();
-  await n1.sees(UNIT, "n1", EVENTUALLY);
-  await tells(n1, "addressAnswered", EVENTUALLY);
-});
+scenario(
+  "by default, a virtual IP starts despite an address conflict, and the conflict is reported",
+  {
+    nodes: 3,
+    cluster: { nodes: ["n1", "n2"], groups: [{ name: UNIT, address: ADDRESS, prefer: ["n1"] }] },
+  },
+  async (lab) => {
+    const [n1, n2, stranger] = [lab.node(1), lab.node(2), lab.node(3)];
+    await stranger.shell(`ip addr add ${ADDRESS}/24 dev eth0`);
+    n1.start();
+    n2.start();
+    await n1.sees(UNIT, "n1", EVENTUALLY);
+    await tells(n1, "addressAnswered", EVENTUALLY);
+  },
+);
 
-/** As a bond's does when its first card is taken out. The client has learnt the old one. */
-servedBy1("a card's new hardware address is announced at once", {}, async ({ n1, probe }) => {
-  // What its start has announced is over by then.
-  await pause(4000);
-  const changed = labNow();
-  await n1.shell("ip link set eth0 address 02:00:00:00:77:01");
-  const later = changed + 1000;
-  await until("the client is served", EVENTUALLY, () => probe.firstFrom("n1", later) !== null);
-  const gap = probe.longestGap(changed);
-  console.log(`a new hardware address: a client waited for ${Math.round(gap)} ms`);
-  assertLess(gap, 1000 + SLACK);
-  assertEquals(probe.firstFrom("n2", changed), null, "it moved");
-});
+/**
+ * A bond's MAC address changes when its first interface is removed, while clients still cache the
+ * old one.
+ */
+servedBy1(
+  "hb sends gratuitous ARP immediately if the interface's MAC address changes",
+  {},
+  async ({ n1, probe }) => {
+    // Wait until the gratuitous ARP that follows the start has ended.
+    await pause(4000);
+    const changed = labNow();
+    await n1.shell("ip link set eth0 address 02:00:00:00:77:01");
+    const later = changed + 1000;
+    await until("the client is served", EVENTUALLY, () => probe.firstFrom("n1", later) !== null);
+    const gap = probe.longestGap(changed);
+    console.log(`a new hardware address: a client waited for ${Math.round(gap)} ms`);
+    assertLess(gap, 1000 + SLACK);
+    assertEquals(probe.firstFrom("n2", changed), null, "it moved");
+  },
+);
 
-servedBy1("one address more stops nothing", {}, async ({ lab, n1, probe }) => {
-  const file = await Deno.readTextFile(`${n1.room}/cluster.toml`);
-  const more = "10.77.0.201";
-  await lab.configure(file.replace(`${ADDRESS}/24`, `${ADDRESS}/24 ${more}/24`));
-  const changed = labNow();
-  for (const node of lab.nodes) node.signal("SIGHUP");
-  await until("it is there", EVENTUALLY, () => has(n1, more), () => n1.diagnostics());
-  const done = (await n1.status())?.events.flatMap(({ event }) =>
-    event.kind === "operation" ? [event.action] : []
-  );
-  assertEquals([done?.at(-1), done?.includes("stop")], ["reload", false]);
-  console.log(`one address more: a client waited for ${Math.round(probe.longestGap(changed))} ms`);
-});
-
-/** Found by hand: after one start that had failed so, the service stayed down until `hb cleanup`. */
-for (const links of [["ucast"], ["ucast", "ucast"]] as const) {
-  servedBy1(`an interface that was off is used again once it is on: ${links.length} link(s)`, {
-    networks: links.length,
-    cluster: { links },
-  }, async ({ n1, n2, probe }) => {
-    const off = labNow();
-    await n1.shell("ip link set eth0 down");
-    await until("n2 answers", EVENTUALLY, () => probe.firstFrom("n2", off) !== null);
-    console.log(`interface off: a client waited for ${Math.round(probe.longestGap(off))} ms`);
-
-    await n1.shell("ip link set eth0 up");
-    await tells(n1, "failuresForgotten", EVENTUALLY);
-    const crashed = await n2.crash();
-    await until(
-      "n1 answers",
-      EVENTUALLY,
-      () => probe.firstFrom("n1", crashed) !== null,
-      () => n1.diagnostics(),
+servedBy1(
+  "adding an address to a virtual IP reloads the resource without a stop",
+  {},
+  async ({ lab, n1, probe }) => {
+    const file = await Deno.readTextFile(`${n1.room}/cluster.toml`);
+    const more = "10.77.0.201";
+    await lab.configure(file.replace(`${ADDRESS}/24`, `${ADDRESS}/24 ${more}/24`));
+    const changed = labNow();
+    for (const node of lab.nodes) node.signal("SIGHUP");
+    await until("it is there", EVENTUALLY, () => has(n1, more), () => n1.diagnostics());
+    const done = (await n1.status())?.events.flatMap(({ event }) =>
+      event.kind === "operation" ? [event.action] : []
     );
-  });
+    assertEquals([done?.at(-1), done?.includes("stop")], ["reload", false]);
+    console.log(
+      `one address more: a client waited for ${Math.round(probe.longestGap(changed))} ms`,
+    );
+  },
+);
+
+/**
+ * A start that failed because the interface was down must not keep the service stopped until `hb
+ * cleanup`.
+ */
+for (const links of [["ucast"], ["ucast", "ucast"]] as const) {
+  servedBy1(
+    `a node can take over again after its disabled interface comes back up: ${links.length} link(s)`,
+    {
+      networks: links.length,
+      cluster: { links },
+    },
+    async ({ n1, n2, probe }) => {
+      const off = labNow();
+      await n1.shell("ip link set eth0 down");
+      await until("n2 answers", EVENTUALLY, () => probe.firstFrom("n2", off) !== null);
+      console.log(`interface off: a client waited for ${Math.round(probe.longestGap(off))} ms`);
+
+      await n1.shell("ip link set eth0 up");
+      await tells(n1, "failuresForgotten", EVENTUALLY);
+      const crashed = await n2.crash();
+      await until(
+        "n1 answers",
+        EVENTUALLY,
+        () => probe.firstFrom("n1", crashed) !== null,
+        () => n1.diagnostics(),
+      );
+    },
+  );
 }
 
 const BOTH = { networks: 2, cluster: { links: ["ucast", "ucast"] as const } };
 
 servedBy1(
-  "an address goes where its cable is in, though the nodes hear each other",
+  "a virtual IP moves if its interface loses the carrier, although a second link still works",
   BOTH,
   async (stage) => {
     const { n1, probe, holding } = stage;
@@ -130,15 +155,19 @@ servedBy1(
   },
 );
 
-servedBy1("a switch that fails moves nothing", BOTH, async ({ lab, probe }) => {
-  const failed = labNow();
-  for (const node of lab.nodes) await node.cables[0]?.unplug();
-  await pause(3000);
-  for (const node of lab.nodes) await node.cables[0]?.plug();
-  const back = labNow();
-  await until("n1 answers", EVENTUALLY, () => probe.firstFrom("n1", back) !== null);
-  assertEquals(probe.firstFrom("n2", failed), null);
-});
+servedBy1(
+  "a virtual IP stays on its node if all nodes lose the carrier together",
+  BOTH,
+  async ({ lab, probe }) => {
+    const failed = labNow();
+    for (const node of lab.nodes) await node.cables[0]?.unplug();
+    await pause(3000);
+    for (const node of lab.nodes) await node.cables[0]?.plug();
+    const back = labNow();
+    await until("n1 answers", EVENTUALLY, () => probe.firstFrom("n1", back) !== null);
+    assertEquals(probe.firstFrom("n2", failed), null);
+  },
+);
 
 servedBy1("a short loss of the only link's carrier stops nothing", {
   cluster: { deadtime: "5s", initdead: "10s" },

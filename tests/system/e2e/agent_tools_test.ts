@@ -1,4 +1,7 @@
-/** Pacemaker's own agents on two nodes with a noexec /run. n2 has a read-only /usr/local too. */
+/**
+ * Runs Pacemaker's own agents on two nodes whose /run is mounted noexec. On n2, /usr/local is also
+ * read-only.
+ */
 import { assertEquals, assertNotMatch, assertStringIncludes } from "@std/assert";
 import { labClusterToml, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
 import { allSee, EVENTUALLY, scenario, UNIT } from "./scenario.ts";
@@ -42,42 +45,46 @@ const prints = (node: LabNode, script: string, text: string): Promise<unknown> =
     async () => (await node.shell(`${script} 2>&1 || true`)).includes(text),
   );
 
-scenario("agents promote, dampen and ban on a noexec /run, and refusals are logged", {
-  needs: {
-    "/usr/lib/ocf/resource.d/pacemaker/ping": "pacemaker-resource-agents",
-    "/usr/lib/ocf/resource.d/heartbeat/Stateful": "resource-agents",
-    ping: "iputils-ping",
+scenario(
+  "agents can promote, dampen attributes and ban on a noexec /run, and refused calls are logged",
+  {
+    needs: {
+      "/usr/lib/ocf/resource.d/pacemaker/ping": "pacemaker-resource-agents",
+      "/usr/lib/ocf/resource.d/heartbeat/Stateful": "resource-agents",
+      ping: "iputils-ping",
+    },
   },
-}, async (lab) => {
-  const [n1, n2] = [lab.node(1), lab.node(2)];
-  const file = labClusterToml({ nodes: lab.names, room: lab.room, groups: [] });
-  await lab.configure(file.replace(/^(deadtime|initdead) = .*/gm, '$1 = "20s"') + RESOURCES);
-  for (const [node, mode] of [[n1, "rw"], [n2, "ro"]] as const) {
-    await node.shell("mount -o remount,bind,noexec /run");
-    await node.shell(`mount -t tmpfs -o ${mode},mode=755 tmpfs /usr/local`);
-    node.start();
-  }
-  await allSee(lab, "n1", EVENTUALLY);
-  await prints(n1, "/run/hb/bin/crm_resource -W -r db", "Promoted");
+  async (lab) => {
+    const [n1, n2] = [lab.node(1), lab.node(2)];
+    const file = labClusterToml({ nodes: lab.names, room: lab.room, groups: [] });
+    await lab.configure(file.replace(/^(deadtime|initdead) = .*/gm, '$1 = "20s"') + RESOURCES);
+    for (const [node, mode] of [[n1, "rw"], [n2, "ro"]] as const) {
+      await node.shell("mount -o remount,bind,noexec /run");
+      await node.shell(`mount -t tmpfs -o ${mode},mode=755 tmpfs /usr/local`);
+      node.start();
+    }
+    await allSee(lab, "n1", EVENTUALLY);
+    await prints(n1, "/run/hb/bin/crm_resource -W -r db", "Promoted");
 
-  const state = `ls /run/hb/agents/Dummy-${UNIT}.state`;
-  await n1.shell(`ip route add blackhole ${GATEWAY}`);
-  await prints(n2, "/run/hb/bin/attrd_updater -Q -n pingd -N N1", 'value="0"');
+    const state = `ls /run/hb/agents/Dummy-${UNIT}.state`;
+    await n1.shell(`ip route add blackhole ${GATEWAY}`);
+    await prints(n2, "/run/hb/bin/attrd_updater -Q -n pingd -N N1", 'value="0"');
 
-  for (const node of lab.nodes) {
-    await asAgent(node, "crm_resource -r db -z -p cpu -v Geheim1 || true");
-    const warning = "Agent call refused (db): crm_resource -r db -z -p cpu -v **** exited with 3";
-    await prints(node, `cat ${node.logFile}`, warning);
-    assertNotMatch(await Deno.readTextFile(node.logFile), /by root|cannot run hb's tools/);
-  }
-  assertStringIncludes(await Deno.readTextFile(n2.logFile), "Cannot install the tool client");
+    for (const node of lab.nodes) {
+      await asAgent(node, "crm_resource -r db -z -p cpu -v Geheim1 || true");
+      const warning = "Agent call refused (db): crm_resource -r db -z -p cpu -v **** exited with 3";
+      await prints(node, `cat ${node.logFile}`, warning);
+      assertNotMatch(await Deno.readTextFile(node.logFile), /by root|cannot run hb's tools/);
+    }
+    assertStringIncludes(await Deno.readTextFile(n2.logFile), "Cannot install the tool client");
 
-  // pgsql bans a standby whose data is newer than the primary's.
-  await prints(n2, "ls /run/hb/agents", "Stateful-db");
-  assertEquals(await asAgent(n2, "crm_resource -B -r db -N n2 -Q"), "");
-  await prints(n2, "ls /run/hb/agents/Stateful-*", "No such file");
+    // pgsql bans a standby whose data is newer than the primary's.
+    await prints(n2, "ls /run/hb/agents", "Stateful-db");
+    assertEquals(await asAgent(n2, "crm_resource -B -r db -N n2 -Q"), "");
+    await prints(n2, "ls /run/hb/agents/Stateful-*", "No such file");
 
-  // The DC has completed a transition since the pings stopped, and the service still runs.
-  await n1.shell(state);
-  await prints(n1, `/run/hb/bin/attrd_updater -n pingd -Y -d 0; ${state}`, "No such file");
-});
+    // The DC has completed a transition since the pings stopped, and the service still runs.
+    await n1.shell(state);
+    await prints(n1, `/run/hb/bin/attrd_updater -n pingd -Y -d 0; ${state}`, "No such file");
+  },
+);

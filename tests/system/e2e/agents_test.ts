@@ -1,10 +1,10 @@
 /**
- * A group of an address and a web server, both run by agents of Debian's resource-agents as Pacemaker
- * would run them; the client sees who serves it.
+ * Runs a group of a virtual IP and nginx with Debian's resource-agents, as Pacemaker would. A
+ * client records which node serves it.
  *
- * Bounds: deadtime 1 s; the address's agent takes part of a second to start; nginx's agent waits a
- * second at a time for a server that stops, and takes one that nobody has waited for (a matter of
- * the host's init) for one that runs.
+ * The time limits allow for deadtime (1 s) and for the agents. IPaddr2 needs part of a second to
+ * start. The nginx agent polls a stopping server once a second, and treats a zombie as running
+ * until the host's init reaps it.
  */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import {
@@ -35,11 +35,14 @@ const NEEDS = {
   perl: "perl-base",
   pkill: "procps",
 };
-/** Failures in place before it moves. */
+/** The number of failures on one node after which the group moves. */
 const THRESHOLD = 2;
 const TAKEOVER = DEADTIME + 3 * SLACK;
 
-/** The agent stops all servers with this file in their words, so it is no other lab's. */
+/**
+ * The path is unique to the lab, because the agent stops every nginx that has it on its command
+ * line.
+ */
 const configOf = (lab: Lab): string => `${lab.room}/nginx.conf`;
 
 const groupFile = (lab: Lab): string =>
@@ -65,7 +68,7 @@ agent = "ocf:heartbeat:nginx"
 params = { configfile = "${configOf(lab)}" }
 `;
 
-/** Each node's own file under one name. */
+/** Gives each node its own nginx.conf, bind-mounted at the same path. */
 async function giveConfigs(lab: Lab): Promise<void> {
   await Deno.writeTextFile(configOf(lab), "");
   for (const node of lab.nodes) {
@@ -100,7 +103,10 @@ interface Stage {
   readonly holding: Holding;
 }
 
-/** Played once the client is served by n1; at no moment do two have the address. */
+/**
+ * Defines a test that begins once n1 serves the client, and asserts that two nodes never have the
+ * address.
+ */
 function servedByAgents(name: string, play: (stage: Stage) => Promise<void>): void {
   scenario(name, { needs: NEEDS }, async (lab) => {
     await giveConfigs(lab);
@@ -116,7 +122,7 @@ function servedByAgents(name: string, play: (stage: Stage) => Promise<void>): vo
 }
 
 servedByAgents(
-  "Debian's agents for an address and nginx take over after a crash",
+  "a group of Debian's IPaddr2 and nginx agents fails over after a crash",
   async (stage) => {
     const { n1, probe } = stage;
     const died = await n1.crash();
@@ -129,7 +135,7 @@ servedByAgents(
 );
 
 servedByAgents(
-  "a killed nginx is started again in place, and moves when that is too often",
+  "a killed nginx restarts in place, and moves when it reaches migration_threshold",
   async (stage) => {
     const { lab, n1, n2 } = stage;
     const began = labNow();
@@ -165,21 +171,24 @@ servedByAgents(
   },
 );
 
-servedByAgents("Debian's agents hand over when an operator says so", async (stage) => {
-  const { lab, n1, n2 } = stage;
-  const moved = await n2.hb("move", UNIT, "n2");
-  assertEquals(moved.code, 0, moved.output);
-  await served(stage, "n2", EVENTUALLY);
-  assertEquals(n1.processes("nginx"), []);
-  console.log(`agents: ${moved.output.trim()}`);
-  const back = await n1.hb("move", UNIT);
-  assertEquals(back.code, 0, back.output);
-  await served(stage, "n1", EVENTUALLY);
-  assertEquals(n2.processes("nginx"), []);
-  await allSee(lab, "n1", EVENTUALLY);
-});
+servedByAgents(
+  "hb move moves a group of Debian's agents to the other node and back",
+  async (stage) => {
+    const { lab, n1, n2 } = stage;
+    const moved = await n2.hb("move", UNIT, "n2");
+    assertEquals(moved.code, 0, moved.output);
+    await served(stage, "n2", EVENTUALLY);
+    assertEquals(n1.processes("nginx"), []);
+    console.log(`agents: ${moved.output.trim()}`);
+    const back = await n1.hb("move", UNIT);
+    assertEquals(back.code, 0, back.output);
+    await served(stage, "n1", EVENTUALLY);
+    assertEquals(n2.processes("nginx"), []);
+    await allSee(lab, "n1", EVENTUALLY);
+  },
+);
 
-/** Waits until `node` answers the client and has the address alone. */
+/** Waits until `node` serves the client and is the only node with the address. */
 async function served({ lab, probe, holding }: Stage, node: string, bound: number): Promise<void> {
   const asked = probe.answers.length;
   await until(
@@ -191,7 +200,7 @@ async function served({ lab, probe, holding }: Stage, node: string, bound: numbe
   await holdsAlone(holding, node, bound);
 }
 
-/** How often the server has failed on `node`, as `seenBy` knows it. */
+/** Returns the server's fail count on `node`, as reported by `seenBy`. */
 async function failuresOn(seenBy: LabNode, node: string): Promise<number | undefined> {
   const units = (await seenBy.status())?.snapshot.units ?? [];
   const server = units.flatMap(({ resources }) => resources)

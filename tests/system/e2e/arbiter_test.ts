@@ -1,11 +1,12 @@
 /**
- * Two nodes with an arbiter: etcd on a third host, reached over a network of its own. Who holds the
- * address is asked of the kernels: never two, whatever is cut, killed or stopped, but where the test
- * says why that cannot be.
+ * Tests two nodes with an arbiter: etcd on a third host, on a separate network. The kernels show
+ * which node has the address. No partition, crash or pause may cause a split brain, unless the test
+ * allows it.
  *
- * Bounds (deadtime 1 s, ttl 2 s): a node releases all within ¾ deadtime, or ¾ ttl where only the vote kept
- * it; the other takes over within deadtime where the vote is free, else when etcd has ended the lease
- * (2 s, etcd's least) and ttl is over.
+ * Time limits, with deadtime 1 s and ttl 2 s: a node stops its resources within ¾ deadtime, or
+ * within ¾ ttl if its quorum depended on the arbiter's vote. The other node takes over within
+ * deadtime if the vote is free. Otherwise it waits until etcd has expired the lease (2 s, etcd's
+ * minimum) and ttl has passed.
  */
 import { assertEquals, assertLess, assertMatch } from "@std/assert";
 import {
@@ -29,7 +30,10 @@ import {
 import { type Holding, watchHolding } from "../../support/lab/holding.ts";
 
 const TTL = 2000;
-/** From the loss of who had the vote until the other one has it. */
+/**
+ * The time from the loss of the node with the arbiter's vote until the other node acquires the
+ * vote.
+ */
 const FREED = TTL + TTL;
 
 const LOSSES: readonly (readonly [string, (node: LabNode) => Promise<unknown>])[] = [
@@ -60,12 +64,12 @@ class Stage {
     [this.n1, this.n2] = [lab.node(1), lab.node(2)];
   }
 
-  /** What stands in the key. */
+  /** Returns the node that has the arbiter's vote according to etcd, or an empty string. */
   async voter(): Promise<string> {
     return await this.etcd.valueOf("/hb/lab");
   }
 
-  /** Null: no node holds the address. */
+  /** Waits until only the node `by` has the address, or until no node has it if `by` is null. */
   async held(by: string | null, bound: number): Promise<void> {
     if (by !== null) return await holdsAlone(this.holding, by, bound);
     await until(
@@ -77,7 +81,10 @@ class Stage {
   }
 }
 
-/** Played once n1 holds the address and all agree; at its end, never have two held it. */
+/**
+ * Defines a test that begins once both nodes report the address on n1. It asserts that there was no
+ * split brain, unless `twoAtMost` is set.
+ */
 function arbitrated(name: string, play: (stage: Stage) => Promise<void>, twoAtMost = false): void {
   scenario(name, { nodes: 3, networks: 2, needs: ETCD }, async (lab) => {
     const etcd = new Etcd(lab.node(3));
@@ -89,21 +96,21 @@ function arbitrated(name: string, play: (stage: Stage) => Promise<void>, twoAtMo
     [n1, n2].forEach((node) => node.start());
     await Promise.all([n1, n2].map((node) => node.sees(UNIT, "n1", EVENTUALLY)));
     await stage.held("n1", EVENTUALLY);
-    // A key that was never written may have been taken away: it is nobody's when ttl is over.
+    // A missing key may have been deleted, so the nodes treat the vote as free only after ttl.
     await until("both have looked for ttl", EVENTUALLY, staysFor(1.5 * TTL, () => true));
     await play(stage);
     if (!twoAtMost) assertEquals(stage.holding.overlaps(ADDRESS), []);
   });
 }
 
-/** Waits until one of the two has taken over, and says when. */
+/** Waits until the node `by` has taken over, and returns the milliseconds since `from`. */
 async function took(stage: Stage, by: string, from: number, bound: number): Promise<number> {
   await stage.held(by, bound);
   return Math.round(labNow() - from);
 }
 
 arbitrated(
-  "in peace nobody has the vote; after a crash of the holder the other one has it at once",
+  "the arbiter's vote is free in a healthy cluster, so the standby gets it immediately after a crash",
   async (stage) => {
     await until(
       "etcd is reported as writable",
@@ -123,7 +130,7 @@ arbitrated(
 
 for (const [how, lose] of LOSSES) {
   arbitrated(
-    `${how} of the other one disturbs nothing, and leaves the vote to this one`,
+    `after ${how} of the standby, the active node gets the arbiter's vote and keeps its resources`,
     async (stage) => {
       const { n1, n2 } = stage;
       await lose(n2);
@@ -142,7 +149,7 @@ for (const [how, lose] of LOSSES) {
 }
 
 arbitrated(
-  "of one that dies alone with the vote it is had when its lease and ttl are over",
+  "if the node with the arbiter's vote crashes, its peer takes over after the lease and ttl expire",
   async (stage) => {
     const { n1, n2 } = stage;
     await n1.cables[0]?.cutSilently();
@@ -159,7 +166,7 @@ arbitrated(
 );
 
 arbitrated(
-  "of two that do not hear each other one keeps it, and after the heal one has it",
+  "in a partition only the node with the arbiter's vote runs the address, and keeps it afterwards",
   async (stage) => {
     const { n1, n2 } = stage;
     await n1.cables[0]?.cutSilently();
@@ -180,7 +187,7 @@ arbitrated(
 );
 
 arbitrated(
-  "without etcd the service goes on; without the other node too, it stops and says why",
+  "the service survives the loss of etcd, but stops with a logged reason if the peer also fails",
   async (stage) => {
     const { n1, n2 } = stage;
     await stage.etcd.kill();
@@ -204,7 +211,7 @@ arbitrated(
 );
 
 arbitrated(
-  "a node that reaches neither releases all before the other takes over",
+  "a node that reaches neither its peer nor etcd stops its resources before the peer takes over",
   async (stage) => {
     const { n1 } = stage;
     const cut = labNow();
@@ -217,7 +224,7 @@ arbitrated(
 );
 
 arbitrated(
-  "while etcd stands still and the nodes do not hear each other none holds it; then one",
+  "no node runs the address during a partition while etcd is paused, and one does after it resumes",
   async (stage) => {
     const { n1, n2 } = stage;
     stage.etcd.signal("SIGSTOP");
@@ -240,7 +247,7 @@ arbitrated(
 );
 
 arbitrated(
-  "a daemon that stands still for longer than ttl releases all as soon as it runs again",
+  "a daemon that was paused for longer than ttl stops its resources as soon as it resumes",
   async (stage) => {
     const { n1, n2, holding } = stage;
     n1.signal("SIGSTOP");
@@ -258,7 +265,10 @@ arbitrated(
   true,
 );
 
-/** True once `holds` has been true for `length` without a break. */
+/**
+ * Returns a predicate that becomes true once `holds` has been continuously true for `length`
+ * milliseconds.
+ */
 function staysFor(length: number, holds: () => boolean): () => boolean {
   let since = labNow();
   return () => {

@@ -1,8 +1,9 @@
 /**
- * An agent that cannot be executed on one host of two says nothing of the service: that runs where the
- * agent is well, goes on where it ran, and no node is fenced for it.
+ * An agent that cannot be executed on one of two hosts proves nothing about its service. The
+ * service starts on the host with the working agent, keeps running if it already ran, and no node
+ * is fenced.
  *
- * Bounds: monitors every 500 ms, so within some seconds each has looked several times.
+ * Monitors run every 500 ms, so each node checks several times within a few seconds.
  */
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { type Lab, labClusterToml, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
@@ -28,56 +29,63 @@ const runsOn = async (node: LabNode): Promise<boolean> =>
 const warnings = async (node: LabNode): Promise<string> =>
   (await node.status())?.snapshot.warnings.join("\n") ?? "";
 
-scenario("an agent that cannot be executed forbids its host alone, and fences nobody", {}, async (
-  lab,
-) => {
-  const [n1, n2] = [lab.node(1), lab.node(2)];
-  const power = await installPowerSwitch(lab);
-  await lab.configure(`${
-    labClusterToml({
-      nodes: lab.names,
-      room: lab.room,
-      groups: [{ name: UNIT, address: ADDRESS, agent: `lsb:${SERVICE}`, prefer: ["n1"] }],
-    })
-  }
+scenario(
+  "an agent that cannot be executed bans only its own node, and causes no fencing",
+  {},
+  async (
+    lab,
+  ) => {
+    const [n1, n2] = [lab.node(1), lab.node(2)];
+    const power = await installPowerSwitch(lab);
+    await lab.configure(`${
+      labClusterToml({
+        nodes: lab.names,
+        room: lab.room,
+        groups: [{ name: UNIT, address: ADDRESS, agent: `lsb:${SERVICE}`, prefer: ["n1"] }],
+      })
+    }
 [[fence]]
 name = "power"
 agent = "command"
 command = ["${power.command}"]
 `);
-  await Deno.writeTextFile(fileOn(n1), script("/bin/sh\r"), { mode: 0o755 });
-  await Deno.writeTextFile(fileOn(n2), script("/bin/sh"), { mode: 0o755 });
-  lab.nodes.forEach((node) => node.start());
-  await allSee(lab, "n2", EVENTUALLY);
-  assertEquals([await runsOn(n1), await runsOn(n2)], [false, true]);
-  const moved = await n1.hb("move", UNIT, "n1");
-  assertStringIncludes(moved.output, "has Windows line endings");
+    await Deno.writeTextFile(fileOn(n1), script("/bin/sh\r"), { mode: 0o755 });
+    await Deno.writeTextFile(fileOn(n2), script("/bin/sh"), { mode: 0o755 });
+    lab.nodes.forEach((node) => node.start());
+    await allSee(lab, "n2", EVENTUALLY);
+    assertEquals([await runsOn(n1), await runsOn(n2)], [false, true]);
+    const moved = await n1.hb("move", UNIT, "n1");
+    assertStringIncludes(moved.output, "has Windows line endings");
 
-  await n2.shell("mount -o remount,bind,noexec /etc/init.d");
-  const complaint = `/etc/init.d/${SERVICE} cannot be executed: /etc/init.d is mounted noexec`;
-  await until(
-    "that nobody can look at it is shown",
-    EVENTUALLY,
-    async () => (await warnings(n1)).includes(complaint),
-  );
-  assertEquals([await runsOn(n1), await runsOn(n2)], [false, true]);
-  await allSee(lab, "n2", EVENTUALLY);
-  await n2.shell("mount -o remount,bind,exec /etc/init.d");
-  await until(
-    "somebody can again",
-    EVENTUALLY,
-    async () => !(await warnings(n1)).includes(complaint),
-  );
+    await n2.shell("mount -o remount,bind,noexec /etc/init.d");
+    const complaint = `/etc/init.d/${SERVICE} cannot be executed: /etc/init.d is mounted noexec`;
+    await until(
+      "that nobody can look at it is shown",
+      EVENTUALLY,
+      async () => (await warnings(n1)).includes(complaint),
+    );
+    assertEquals([await runsOn(n1), await runsOn(n2)], [false, true]);
+    await allSee(lab, "n2", EVENTUALLY);
+    await n2.shell("mount -o remount,bind,exec /etc/init.d");
+    await until(
+      "somebody can again",
+      EVENTUALLY,
+      async () => !(await warnings(n1)).includes(complaint),
+    );
 
-  await Deno.writeTextFile(fileOn(n1), script("/bin/sh"));
-  assertEquals((await n1.hb("cleanup", UNIT)).code, 0);
-  const back = await n1.hb("move", UNIT, "n1");
-  assertEquals(back.code, 0, back.output);
-  assertEquals([await runsOn(n1), await runsOn(n2)], [true, false]);
-  assertEquals(power.calls.filter(({ action }) => action !== "status"), []);
-});
+    await Deno.writeTextFile(fileOn(n1), script("/bin/sh"));
+    assertEquals((await n1.hb("cleanup", UNIT)).code, 0);
+    const back = await n1.hb("move", UNIT, "n1");
+    assertEquals(back.code, 0, back.output);
+    assertEquals([await runsOn(n1), await runsOn(n2)], [true, false]);
+    assertEquals(power.calls.filter(({ action }) => action !== "status"), []);
+  },
+);
 
-/** As several packages' scripts: 1 where LSB wants 3, and a stop that fails when nothing runs. */
+/**
+ * An init script with two common bugs: status returns 1 instead of LSB's 3, and stop fails if the
+ * service is not running.
+ */
 const CARELESS = `#!/bin/sh
 case $1 in
   start) touch /run/${SERVICE} ;;
@@ -86,16 +94,22 @@ case $1 in
 esac
 `;
 
-scenario("an init script that says 1 where it is stopped runs on one host, and moves", {}, async (
-  lab,
-) => {
-  for (const node of lab.nodes) await Deno.writeTextFile(fileOn(node), CARELESS, { mode: 0o755 });
-  await configure(lab, `lsb:${SERVICE}`);
-  lab.nodes.forEach((node) => node.start());
-  await movesOnce(lab);
-});
+scenario(
+  "an init script whose status returns 1 when stopped runs on one node and can move",
+  {},
+  async (
+    lab,
+  ) => {
+    for (const node of lab.nodes) await Deno.writeTextFile(fileOn(node), CARELESS, { mode: 0o755 });
+    await configure(lab, `lsb:${SERVICE}`);
+    lab.nodes.forEach((node) => node.start());
+    await movesOnce(lab);
+  },
+);
 
-/** Stands in for systemctl, with one unit: while /run/reexec is there systemd does not answer. */
+/**
+ * A fake systemctl with one unit. It behaves like an unresponsive systemd while /run/reexec exists.
+ */
 const SYSTEMCTL = `#!/bin/sh
 [ ! -e /run/reexec ] || {
   echo "Message recipient disconnected from message bus without replying" >&2; exit 1
@@ -109,7 +123,7 @@ case "$*" in
 esac
 `;
 
-scenario("a systemd that does not answer for a while costs no unit its place", {}, async (lab) => {
+scenario("a systemd unit does not fail if systemd is briefly unresponsive", {}, async (lab) => {
   for (const node of lab.nodes) {
     await Deno.writeTextFile(`${node.room}/systemctl`, SYSTEMCTL, { mode: 0o755 });
     await node.shell(

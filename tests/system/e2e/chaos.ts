@@ -1,6 +1,6 @@
 /**
- * Faults at random moments, one after the other and on top of each other, in a lab whose cluster
- * promises at most one holder; what holds the address is asked of the kernels all the while.
+ * Injects random, possibly overlapping faults into a cluster that guarantees no split brain, while
+ * it samples the kernels for the address.
  */
 import { assertEquals } from "@std/assert";
 import { type LabNode, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
@@ -8,7 +8,7 @@ import { Random } from "../../../src/base/mod.ts";
 import { ADDRESS, EVENTUALLY } from "./scenario.ts";
 import type { Holding } from "../../support/lab/holding.ts";
 
-/** What can be done to a node; the repair is left for later, and must do no harm where none is due. */
+/** A fault on one node. `repair` runs later, and must be harmless if the fault is already gone. */
 interface Fault {
   readonly strike: (node: LabNode) => Promise<void>;
   readonly repair: (node: LabNode) => Promise<void>;
@@ -31,7 +31,9 @@ const FAULTS = {
   },
   stop: { strike: (node) => ifThere(() => node.stop()), repair: comeBack },
   standby: { strike: async (node) => void await node.hb("standby", node.name), repair: online },
-  /** Nothing shows the others that what runs there goes on: only fencing is an answer to these. */
+  /**
+   * A killed or frozen daemon leaves its resources running, so only fencing prevents a split brain.
+   */
   kill: { strike: (node) => ifThere(() => node.killDaemon()), repair: comeBack },
   freeze: {
     strike: (node) => ifThere(() => node.signal("SIGSTOP")),
@@ -41,7 +43,9 @@ const FAULTS = {
 
 export type FaultName = keyof typeof FAULTS;
 
-/** Those that no node needs fencing against, as long as a majority is there. */
+/**
+ * The faults that cannot cause a split brain even without fencing, as long as a majority exists.
+ */
 export const HONEST: readonly FaultName[] = [
   "crash",
   "cut",
@@ -60,7 +64,10 @@ async function online(node: LabNode): Promise<void> {
   await node.hb("online", node.name);
 }
 
-/** Nothing is done where the daemon has ended already, by another fault or by being fenced. */
+/**
+ * Runs `action`, and ignores the error if the daemon has already exited through another fault or
+ * fencing.
+ */
 async function ifThere(deed: () => unknown): Promise<void> {
   try {
     await deed();
@@ -78,7 +85,10 @@ export interface Chaos {
 
 const HEALING = 30_000;
 
-/** Plays it to the end, then heals all: there was never a second holder, and one is left. */
+/**
+ * Injects faults for the given time and then repairs them. Asserts that there was no split brain
+ * and that one node has the address.
+ */
 export async function playChaos(holding: Holding, chaos: Chaos): Promise<void> {
   const { nodes, seed, seconds, faults } = chaos;
   const random = new Random(seed);
@@ -94,7 +104,7 @@ export async function playChaos(holding: Holding, chaos: Chaos): Promise<void> {
       await FAULTS[name].strike(node);
       const wait = random.between(50, 4000);
       repairs.push(pause(wait).then(() => FAULTS[name].repair(node)).catch(() => {}));
-      // Some follow at once, others find the cluster at rest.
+      // Some faults follow immediately, and others hit a cluster that has converged.
       await pause(random.chance(0.5) ? random.between(0, 1500) : random.between(2000, 7000));
     }
     await Promise.all(repairs);

@@ -1,6 +1,7 @@
 /**
- * Faults at random moments where at most one holder is promised: three nodes; two and a witness; two
- * and an arbiter; two with fencing, which is what daemons that are killed or stand still need.
+ * Injects random faults into the clusters that guarantee no split brain: three nodes, two with a
+ * witness, two with an arbiter, and two with fencing. Only the last also gets killed and frozen
+ * daemons, because those need fencing.
  *
  * `HB_CHAOS_SECONDS` sets the duration, and `SEED` selects the faults.
  */
@@ -17,9 +18,9 @@ const TC = { tc: "iproute2" };
 
 interface Stage extends Needs {
   readonly faults: readonly FaultName[];
-  /** How many of the lab's nodes are the cluster's; all where nothing is said. */
+  /** The number of the lab's nodes that belong to the cluster. The default is all of them. */
   readonly members?: number;
-  /** The cluster's file, from the plain one. */
+  /** Derives the test's cluster.toml from the default file. */
   readonly file: (plain: string, lab: Lab) => Promise<string> | string;
 }
 
@@ -39,19 +40,19 @@ function chaos(name: string, { faults, members, file, ...needs }: Stage): void {
   });
 }
 
-chaos("three nodes: whatever fails, at most one holds the address", {
+chaos("three nodes have no split brain under random faults", {
   nodes: 3,
   faults: HONEST,
   file: (plain) => plain,
 });
 
-chaos("two nodes and a witness: whatever fails, at most one holds the address", {
+chaos("two nodes and a witness have no split brain under random faults", {
   nodes: 3,
   faults: HONEST,
   file: (plain) => plain.replace('name = "n3"', 'name = "n3"\nwitness = true'),
 });
 
-chaos("two nodes and an arbiter: whatever fails, at most one holds the address", {
+chaos("two nodes and an arbiter have no split brain under random faults", {
   nodes: 3,
   networks: 2,
   members: 2,
@@ -64,12 +65,14 @@ chaos("two nodes and an arbiter: whatever fails, at most one holds the address",
   },
 });
 
-chaos("two nodes with fencing: daemons killed and frozen too, at most one holds the address", {
-  nodes: 2,
-  faults: [...HONEST, "kill", "freeze"],
-  file: async (plain, lab) => {
-    const { command } = await installPowerSwitch(lab);
-    return `${plain}
+chaos(
+  "two nodes with fencing have no split brain under random faults, including killed and frozen daemons",
+  {
+    nodes: 2,
+    faults: [...HONEST, "kill", "freeze"],
+    file: async (plain, lab) => {
+      const { command } = await installPowerSwitch(lab);
+      return `${plain}
 [fencing]
 panic = ["true"]
 
@@ -79,5 +82,6 @@ agent = "command"
 command = ["${command}"]
 random_delay = "500ms"
 `;
+    },
   },
-});
+);

@@ -1,4 +1,7 @@
-/** Concurrent `hb set` on different nodes, judged by the files. `PAIRS=100` extends the run. */
+/**
+ * Runs `hb set` concurrently on different nodes and checks their files. `PAIRS=100` extends the
+ * run.
+ */
 import { assert, assertEquals, assertNotEquals } from "@std/assert";
 import { type LabNode, pause, until } from "../../../src/cli/demo/lab/mod.ts";
 import { ChangeLedger } from "../../support/lab/change_ledger.ts";

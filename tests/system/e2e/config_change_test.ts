@@ -1,8 +1,9 @@
 /**
- * cluster.toml is changed on one node after the other while the service runs.
+ * Changes cluster.toml on one node after the other while the service runs. No change may move or
+ * stop the service, so the client must see no downtime.
  *
- * Bounds: deadtime 1 to 3 s. A change that waits waits for ever, so a second is enough to see that it
- * does; the client is never disturbed, for nothing here is to move or stop.
+ * The deadtime is 1 to 3 s. A pending change has no timeout, so one second is enough to see that it
+ * stays pending.
  */
 import { assertEquals, assertLess, assertStringIncludes } from "@std/assert";
 import {
@@ -22,7 +23,7 @@ const WAITS = 1000;
 const TWO = ["n1", "n2"];
 const THREE = ["n1", "n2", "n3"];
 
-/** A cluster that is to be changed; n3, where there is one, is no node of it yet. */
+/** A running two-node cluster with a client. If the lab has an n3, it is not a member yet. */
 class Service {
   readonly began = labNow();
   readonly n1: LabNode;
@@ -55,7 +56,7 @@ class Service {
     });
   }
 
-  /** Nothing has moved or stopped, and there were never two. */
+  /** Asserts that the service has neither moved nor stopped, and that there was no split brain. */
   wentOn(): void {
     const gap = this.probe.longestGap(this.began);
     console.log(`longest gap ${Math.round(gap)} ms`);
@@ -73,7 +74,9 @@ async function reload(node: LabNode, text: string): Promise<void> {
   node.signal("SIGHUP");
 }
 
-/** `node` says that a change of these keys waits. @returns its words on the screen. */
+/**
+ * Waits until `node` reports a pending change of these keys, and returns the output of `hb status`.
+ */
 async function waits(node: LabNode, changes: readonly string[]): Promise<string> {
   await until(
     `${node.name} waits with ${changes.join(", ")}`,
@@ -90,7 +93,7 @@ async function waits(node: LabNode, changes: readonly string[]): Promise<string>
   return output;
 }
 
-/** It goes by this deadtime, and nothing waits any more. */
+/** Waits until the node uses this deadtime and has no pending change. */
 const goesBy = (node: LabNode, deadtime: number): Promise<true> =>
   until(
     `${node.name} goes by a deadtime of ${deadtime} ms`,
@@ -181,7 +184,7 @@ scenario("deadtime is changed by SIGHUP on one node after the other", WANTED, as
 });
 
 scenario(
-  "a node is started anew with the changed file, and a daemon killed between two reloads",
+  "a pending change survives a node's restart, and a daemon's crash between two reloads",
   WANTED,
   async (lab) => {
     const service = await Service.up(lab);
@@ -212,14 +215,17 @@ scenario(
   },
 );
 
-/** What `hb check --against running` says on n1. */
+/** Runs `hb check --against running` with this file on n1. */
 async function check({ n1, lab }: Service, text: string) {
   const file = `${lab.room}/next.toml`;
   await Deno.writeTextFile(file, text);
   return await n1.hb("check", file, "--against", "running");
 }
 
-/** All of them count so many nodes, and nothing waits. */
+/**
+ * Waits until each node has quorum in a cluster of `count` reachable nodes, and has no pending
+ * change.
+ */
 const countsNodes = (nodes: readonly LabNode[], count: number) =>
   Promise.all(nodes.map((node) =>
     until(
@@ -235,7 +241,7 @@ const countsNodes = (nodes: readonly LabNode[], count: number) =>
     )
   ));
 
-scenario("a node is added, and taken out again", {
+scenario("a node is added and removed again without downtime", {
   nodes: 3,
   ...WANTED,
 }, async (lab) => {

@@ -1,10 +1,10 @@
-/** A client that waits on an idle connection learns of a planned move. */
+/** A planned move resets idle connections, so that a waiting client notices it. */
 import { assertEquals } from "@std/assert";
 import { runLabCommand } from "../../../src/cli/demo/lab/command.ts";
 import { type Lab, labClusterToml, until } from "../../../src/cli/demo/lab/mod.ts";
 import { allSee, EVENTUALLY, scenario, UNIT } from "./scenario.ts";
 
-/** More than one pass of the reset handles. */
+/** More connections than one pass of the reset can handle. */
 const COUNT = 600;
 
 /** Accepts connections on an IPv4 port and a dual-stack port, and never answers. */

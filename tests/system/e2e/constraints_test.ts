@@ -1,9 +1,9 @@
 /**
- * What ties resources to nodes and to each other, in the running cluster, with Pacemaker's sample
- * agent: where it runs is read from the files that it leaves on each node.
+ * Tests constraints in a running cluster with Pacemaker's Dummy agent. The agent's state files show
+ * where each resource runs.
  *
- * Bounds: deadtime 1 s; everything else only comes to be. Of two files that are seen in one look
- * the order is not known, so two moments may be the same.
+ * The deadtime is 1 s, and no other duration is checked. The order of two files that appear in the
+ * same sample is unknown, so their times may be equal.
  */
 import { assert, assertEquals, assertLess, assertStringIncludes } from "@std/assert";
 import { type Lab, labClusterToml, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
@@ -13,11 +13,14 @@ import { EVENTUALLY, kinds, scenario } from "./scenario.ts";
 const AGENT = "/usr/lib/ocf/resource.d/pacemaker/Dummy";
 const WANTED = { nodes: 3, needs: { [AGENT]: "pacemaker-resource-agents" } };
 
-/** What a resource leaves where it runs. */
+/** The name of the state file that exists on a node while the resource runs there. */
 const markOf = (id: string): string => `Dummy-${id}.state`;
 const callsFile = (id: string): string => `${id}.calls`;
 
-/** A resource of the sample agent; `params` in TOML, `more` lines of its table. */
+/**
+ * Returns the TOML of a Dummy resource. `more` adds lines to its table, and `params` adds
+ * parameters.
+ */
 const dummy = (id: string, more = "", params = ""): string => `
 [[resource]]
 name = "${id}"
@@ -30,7 +33,7 @@ const fileOf = (lab: Lab, tables: string): string =>
   labClusterToml({ nodes: lab.names, room: lab.room, groups: [] }) + tables;
 
 scenario(
-  "groups stay together, apart and in order; simulate knows what a crash does",
+  "groups obey colocation, anti-colocation and order, and hb simulate predicts the failover",
   WANTED,
   async (lab) => {
     await lab.configure(fileOf(lab, GROUPS));
@@ -130,28 +133,32 @@ score = "-INFINITY"
   },
 );
 
-scenario("a cloned group follows a clone on each node by itself", WANTED, async (lab) => {
-  await lab.configure(fileOf(lab, CLONES));
-  using marks = new Marks(lab, LAYERS.map(markOf));
-  const [n1] = [lab.node(1)];
-  lab.nodes.forEach((node) => node.start());
-  for (const id of LAYERS) {
-    await marks.only(lab.names, markOf(id), undefined, EVENTUALLY, () => n1.diagnostics());
-  }
-  for (const node of lab.names) inOrder(marks, LAYERS, "started", node);
-
-  assertEquals((await n1.hb("standby", "n3")).code, 0);
-  for (const id of LAYERS) await marks.only(["n1", "n2"], markOf(id), undefined, EVENTUALLY);
-  inOrder(marks, [...LAYERS].reverse(), "stopped", "n3");
-  assertEquals((await n1.hb("online", "n3")).code, 0);
-  for (const id of LAYERS) await marks.only(lab.names, markOf(id), undefined, EVENTUALLY);
-  inOrder(marks, LAYERS, "started", "n3");
-  for (const node of lab.nodes.slice(0, 2)) {
+scenario(
+  "a cloned group follows an interleaved clone on each node independently",
+  WANTED,
+  async (lab) => {
+    await lab.configure(fileOf(lab, CLONES));
+    using marks = new Marks(lab, LAYERS.map(markOf));
+    const [n1] = [lab.node(1)];
+    lab.nodes.forEach((node) => node.start());
     for (const id of LAYERS) {
-      assertEquals(deedsOf(node, callsFile(id)), ["start"], "others' instances");
+      await marks.only(lab.names, markOf(id), undefined, EVENTUALLY, () => n1.diagnostics());
     }
-  }
-});
+    for (const node of lab.names) inOrder(marks, LAYERS, "started", node);
+
+    assertEquals((await n1.hb("standby", "n3")).code, 0);
+    for (const id of LAYERS) await marks.only(["n1", "n2"], markOf(id), undefined, EVENTUALLY);
+    inOrder(marks, [...LAYERS].reverse(), "stopped", "n3");
+    assertEquals((await n1.hb("online", "n3")).code, 0);
+    for (const id of LAYERS) await marks.only(lab.names, markOf(id), undefined, EVENTUALLY);
+    inOrder(marks, LAYERS, "started", "n3");
+    for (const node of lab.nodes.slice(0, 2)) {
+      for (const id of LAYERS) {
+        assertEquals(deedsOf(node, callsFile(id)), ["start"], "others' instances");
+      }
+    }
+  },
+);
 
 const LAYERS = ["net", "web1", "web2"];
 
@@ -176,7 +183,7 @@ with = "nets"
 ${LAYERS.map((id) => dummy(id)).join("")}`;
 
 scenario(
-  "a live migration needs no stop and start, a reloadable parameter no restart",
+  "a live migration needs no stop and start, and a reloadable parameter needs no restart",
   WANTED,
   async (lab) => {
     const tables = dummy("vm", "allow_migrate = true", `, fake = "one"`);
@@ -190,7 +197,7 @@ scenario(
     assertEquals(moved.code, 0, moved.output);
     await runsOnly(lab, marks, "n2", ["vm"]);
     await deeds(n2, ["migrate_from"]);
-    // it is made sure that nothing is left where it came from
+    // The stop on the source node ensures that nothing remains there.
     await deeds(n1, ["start", "migrate_to", "stop"]);
     for (const node of lab.nodes) {
       assert(!(await kinds(node)).includes("severalHolders"), "it counts as running twice");
@@ -223,36 +230,41 @@ scenario(
   },
 );
 
-scenario("a migration that does not arrive ends with one that runs", WANTED, async (lab) => {
-  // the agent says on n2 that it has failed, and runs there all the same
-  await lab.configure(
-    fileOf(lab, dummy("vm", "allow_migrate = true", `, fail_start_on = "n2"`)),
-  );
-  using marks = new Marks(lab, [markOf("vm")]);
-  const [n1, n2] = [lab.node(1), lab.node(2)];
-  lab.nodes.forEach((node) => node.start());
-  await runsOnly(lab, marks, "n1", ["vm"]);
+scenario(
+  "after a failed live migration, the resource runs on exactly one node",
+  WANTED,
+  async (lab) => {
+    // On n2, the agent reports a failure although the resource runs there.
+    await lab.configure(
+      fileOf(lab, dummy("vm", "allow_migrate = true", `, fail_start_on = "n2"`)),
+    );
+    using marks = new Marks(lab, [markOf("vm")]);
+    const [n1, n2] = [lab.node(1), lab.node(2)];
+    lab.nodes.forEach((node) => node.start());
+    await runsOnly(lab, marks, "n1", ["vm"]);
 
-  await n1.hb("move", "vm", "n2", "--no-wait");
-  await until(
-    "it has been stopped on n2",
-    EVENTUALLY,
-    () => deedsOf(n2, callsFile("vm")).includes("stop"),
-    () => n2.diagnostics(),
-  );
-  assertEquals(deedsOf(n2, callsFile("vm")).slice(0, 2), ["migrate_from", "stop"]);
-  assertEquals(deedsOf(n1, callsFile("vm")).slice(0, 2), ["start", "migrate_to"]);
-  await until("it runs once, and not on n2", EVENTUALLY, async () => {
-    const view = await unit(n1, "vm");
-    const where = marks.where(markOf("vm"));
-    return where.length === 1 && where[0] !== "n2" && view?.holder === where[0] as unknown;
-  }, () => n1.diagnostics());
-  assertEquals(marks.overlaps(markOf("vm")), []);
-});
+    await n1.hb("move", "vm", "n2", "--no-wait");
+    await until(
+      "it has been stopped on n2",
+      EVENTUALLY,
+      () => deedsOf(n2, callsFile("vm")).includes("stop"),
+      () => n2.diagnostics(),
+    );
+    assertEquals(deedsOf(n2, callsFile("vm")).slice(0, 2), ["migrate_from", "stop"]);
+    assertEquals(deedsOf(n1, callsFile("vm")).slice(0, 2), ["start", "migrate_to"]);
+    await until("it runs once, and not on n2", EVENTUALLY, async () => {
+      const view = await unit(n1, "vm");
+      const where = marks.where(markOf("vm"));
+      return where.length === 1 && where[0] !== "n2" && view?.holder === where[0] as unknown;
+    }, () => n1.diagnostics());
+    assertEquals(marks.overlaps(markOf("vm")), []);
+  },
+);
 
 /**
- * Asks `by` what the loss of `lost` will do. Of a cluster at rest the plan is empty.
- * @returns where each resource will be.
+ * Runs `hb simulate` on `by` to predict the loss of the node `lost`. It first waits until the
+ * cluster's plan is empty.
+ * @returns the predicted node of each resource.
  */
 async function foretell(by: LabNode, lost: string): Promise<Readonly<Record<string, string>>> {
   const file = `${by.room}/cluster.toml`;
@@ -295,7 +307,7 @@ async function reconfigure(lab: Lab, text: string): Promise<void> {
   for (const node of lab.nodes) node.signal("SIGHUP");
 }
 
-/** Waits until all of them run on `node` alone, and the daemons know it. */
+/** Waits until each of the resources runs only on `node`. */
 async function runsOnly(
   lab: Lab,
   marks: Marks,
@@ -307,7 +319,7 @@ async function runsOnly(
   }
 }
 
-/** Each began (or ended) only after the one before it. */
+/** Asserts that the resources started, or stopped, in the given order. */
 function inOrder(
   marks: Marks,
   ids: readonly string[],

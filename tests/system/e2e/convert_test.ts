@@ -1,8 +1,8 @@
 /**
- * From Heartbeat's files to a running cluster: two hosts with the names and addresses that the old files
- * have, and nothing changed in the new one but where its keys are.
+ * Converts Heartbeat's files and runs the result on two hosts with the original names and
+ * addresses. Only the path of the keys file is changed in the converted configuration.
  *
- * Bounds: the takeover takes deadtime (30 s, as ha.cf says) and slack.
+ * The takeover may take the deadtime from ha.cf (30 s) plus slack.
  */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { type Lab, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
@@ -35,7 +35,7 @@ apiauth ipfail gid=haclient uid=hacluster
 apiauth cibmon gid=haclient uid=hacluster
 `;
 
-scenario("Heartbeat's files are converted, and their cluster starts and fails over", {
+scenario("a cluster converted from Heartbeat's files starts and fails over", {
   needs: { nginx: "nginx-light" },
 }, async (lab) => {
   await makeHosts(lab);
@@ -76,7 +76,7 @@ scenario("Heartbeat's files are converted, and their cluster starts and fails ov
   assertEquals(holding.overlaps(ADDRESS), []);
 });
 
-/** The names and networks of the old files; logs go nowhere near the host's. */
+/** Gives the hosts the names and networks of the Heartbeat files, and a private /var/log. */
 async function makeHosts(lab: Lab): Promise<void> {
   for (const [index, node] of lab.nodes.entries()) {
     const number = index + 1;

@@ -1,8 +1,8 @@
 /**
- * The active node loses its power: every process killed and its cable cut in the same moment.
+ * Tests power loss: all processes of a node are killed and its links are cut at the same time.
  *
- * Bounds (deadtime 1 s): the client is served again within deadtime and a busy machine's slack; the
- * crashed node's return disturbs nobody.
+ * With deadtime 1 s, the client must be served again within deadtime plus slack for a busy machine.
+ * The crashed node's return must cause no downtime.
  */
 import { assertEquals, assertLess } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
@@ -18,7 +18,7 @@ import {
   UNIT,
 } from "./scenario.ts";
 
-servedBy1("a crashed node's work is taken over after deadtime", {}, async (stage) => {
+servedBy1("the standby takes over after deadtime if the active node crashes", {}, async (stage) => {
   const { lab, n1, n2, probe, holding } = stage;
   const crashed = await n1.crash();
   await until(
@@ -36,18 +36,22 @@ servedBy1("a crashed node's work is taken over after deadtime", {}, async (stage
   assertLess(probe.longestGap(returned), UNDISTURBED);
 });
 
-servedBy1("a crashed standby node disturbs nobody", {}, async ({ n1, n2, probe, holding }) => {
-  const crashed = await n2.crash();
-  await until("n1 sees it", DEADTIME + SLACK, async () => {
-    const view = (await n1.status())?.snapshot.nodes.find(({ name }) => name === "n2");
-    return view?.standing === "offline";
-  });
-  await n1.sees(UNIT, "n1", SLACK);
-  assertLess(probe.longestGap(crashed), UNDISTURBED);
-  assertEquals(holding.overlaps(ADDRESS), []);
-});
+servedBy1(
+  "the crash of a standby node causes no downtime",
+  {},
+  async ({ n1, n2, probe, holding }) => {
+    const crashed = await n2.crash();
+    await until("n1 sees it", DEADTIME + SLACK, async () => {
+      const view = (await n1.status())?.snapshot.nodes.find(({ name }) => name === "n2");
+      return view?.standing === "offline";
+    });
+    await n1.sees(UNIT, "n1", SLACK);
+    assertLess(probe.longestGap(crashed), UNDISTURBED);
+    assertEquals(holding.overlaps(ADDRESS), []);
+  },
+);
 
-servedBy1("of three nodes two go on after a crash, one does not", {
+servedBy1("a three-node cluster survives one crash, and stops its resources after a second", {
   nodes: 3,
 }, async ({ lab, n1, n2, holding }) => {
   await n1.crash();
@@ -56,7 +60,7 @@ servedBy1("of three nodes two go on after a crash, one does not", {
     const [, view2] = [null, (await n2.status())?.snapshot.units[0]?.holder];
     return view2 === "n2" || view2 === "n3" ? view2 : null;
   });
-  // The holder's peer goes too: one of three has no quorum, and no_quorum is "stop".
+  // After a second crash, the active node has no quorum, and no_quorum is "stop".
   const [left, gone] = holder === "n2" ? [n2, n3] : [n3, n2];
   await gone.crash();
   await until(

@@ -1,8 +1,9 @@
 /**
- * Cables: cut with and without the carrier going, one way only, and healed.
+ * Tests network partitions and their repair: with and without loss of carrier, and in one direction
+ * only.
  *
- * Bounds (deadtime 1 s): the other side serves within deadtime and slack; after the heal one holder
- * is left within 1 s and slack, and the client waits at most 1 s (the issue's own bound).
+ * With deadtime 1 s, the other side must serve within deadtime plus slack. After the repair, the
+ * split brain must end within 1 s plus slack, and the client may wait at most 1 s.
  */
 import { assert, assertEquals, assertLess, assertLessOrEqual, assertMatch } from "@std/assert";
 import { labNow, until } from "../../../src/cli/demo/lab/mod.ts";
@@ -19,65 +20,83 @@ import {
 } from "./scenario.ts";
 
 const HEAL = 1000;
-/** A lost carrier is told by the kernel, not found out by silence. */
+/**
+ * The limit for detecting a lost carrier. The kernel reports it, so detection does not wait for
+ * deadtime.
+ */
 const SEEN = 500;
 const TC = { tc: "iproute2" };
 
-servedBy1("after a silent cut has healed exactly one holder is left", {}, async (stage) => {
-  const { lab, n1, n2, probe, holding } = stage;
-  const cut = labNow();
-  await n1.cutSilently();
-  await until("n2 answers", DEADTIME + SLACK, () => probe.firstFrom("n2", cut) !== null);
-  assertEquals(holding.holders(ADDRESS), ["n1", "n2"], "two nodes alone: both hold while cut off");
-  await until(
-    "n2 finds by itself that no failover is possible",
-    EVENTUALLY,
-    async () => (await n2.status())?.failover?.units[0]?.state === "impossible",
-  );
+servedBy1(
+  "a split brain ends with one active node, and is reported, after a partition is repaired",
+  {},
+  async (stage) => {
+    const { lab, n1, n2, probe, holding } = stage;
+    const cut = labNow();
+    await n1.cutSilently();
+    await until("n2 answers", DEADTIME + SLACK, () => probe.firstFrom("n2", cut) !== null);
+    assertEquals(
+      holding.holders(ADDRESS),
+      ["n1", "n2"],
+      "two nodes alone: both hold while cut off",
+    );
+    await until(
+      "n2 finds by itself that no failover is possible",
+      EVENTUALLY,
+      async () => (await n2.status())?.failover?.units[0]?.state === "impossible",
+    );
 
-  const healed = labNow();
-  await n1.mendSilently();
-  const kept = await until("one holder", HEAL + SLACK, () => {
-    const [one, ...others] = holding.holders(ADDRESS);
-    return one !== undefined && others.length === 0 ? one : null;
-  });
-  console.log(`heal: one holder (${kept}) after ${Math.round(labNow() - healed)} ms`);
-  await allSee(lab, kept, EVENTUALLY);
-  await until("it answers", HEAL, () => (probe.last?.at ?? 0) > labNow() - 50);
-  assertLessOrEqual(probe.longestGap(healed), HEAL);
-  const told = [...await kinds(n1), ...await kinds(n2)];
-  assert(told.includes("severalHolders"), "nobody told that two held it");
-  assert(told.includes("oneHolder"), "nobody told how long two held it");
-  for (const node of [n1, n2]) {
-    assertMatch((await node.hb("status", "--nagios")).output, /WARN: .*Split brain occurred: web/);
-  }
-  assertEquals((await n2.hb("acknowledge")).code, 0);
-  assertEquals((await n1.status())?.snapshot.splitBrains, undefined);
-});
+    const healed = labNow();
+    await n1.mendSilently();
+    const kept = await until("one holder", HEAL + SLACK, () => {
+      const [one, ...others] = holding.holders(ADDRESS);
+      return one !== undefined && others.length === 0 ? one : null;
+    });
+    console.log(`heal: one holder (${kept}) after ${Math.round(labNow() - healed)} ms`);
+    await allSee(lab, kept, EVENTUALLY);
+    await until("it answers", HEAL, () => (probe.last?.at ?? 0) > labNow() - 50);
+    assertLessOrEqual(probe.longestGap(healed), HEAL);
+    const told = [...await kinds(n1), ...await kinds(n2)];
+    assert(told.includes("severalHolders"), "nobody told that two held it");
+    assert(told.includes("oneHolder"), "nobody told how long two held it");
+    for (const node of [n1, n2]) {
+      assertMatch(
+        (await node.hb("status", "--nagios")).output,
+        /WARN: .*Split brain occurred: web/,
+      );
+    }
+    assertEquals((await n2.hb("acknowledge")).code, 0);
+    assertEquals((await n1.status())?.snapshot.splitBrains, undefined);
+  },
+);
 
-servedBy1("a pulled cable is seen at once, and healed like any cut", {}, async (stage) => {
-  const { lab, n1, probe, holding } = stage;
-  const cut = labNow();
-  await n1.cables[0]?.unplug();
-  await until(
-    "n1 tells of its own side",
-    SEEN,
-    async () =>
-      (await n1.status())?.snapshot.links.some(({ up, why }) => !up && why.includes("carrier")) ??
-        false,
-  );
-  await until("n2 answers", DEADTIME + SLACK, () => probe.firstFrom("n2", cut) !== null);
-  const healed = labNow();
-  await n1.cables[0]?.plug();
-  const kept = await until("one holder", HEAL + SLACK, () => {
-    const [one, ...others] = holding.holders(ADDRESS);
-    return one !== undefined && others.length === 0 ? one : null;
-  });
-  await allSee(lab, kept, EVENTUALLY);
-  assertLessOrEqual(probe.longestGap(healed), HEAL);
-});
+servedBy1(
+  "a lost carrier is detected immediately, and the split brain ends when it returns",
+  {},
+  async (stage) => {
+    const { lab, n1, probe, holding } = stage;
+    const cut = labNow();
+    await n1.cables[0]?.unplug();
+    await until(
+      "n1 tells of its own side",
+      SEEN,
+      async () =>
+        (await n1.status())?.snapshot.links.some(({ up, why }) => !up && why.includes("carrier")) ??
+          false,
+    );
+    await until("n2 answers", DEADTIME + SLACK, () => probe.firstFrom("n2", cut) !== null);
+    const healed = labNow();
+    await n1.cables[0]?.plug();
+    const kept = await until("one holder", HEAL + SLACK, () => {
+      const [one, ...others] = holding.holders(ADDRESS);
+      return one !== undefined && others.length === 0 ? one : null;
+    });
+    await allSee(lab, kept, EVENTUALLY);
+    assertLessOrEqual(probe.longestGap(healed), HEAL);
+  },
+);
 
-servedBy1("a second network keeps the cluster whole when the first is cut", {
+servedBy1("a second link prevents a partition if the first link fails", {
   networks: 2,
   cluster: { links: ["ucast", "bcast"] },
 }, async ({ lab, n1, n2, holding }) => {
@@ -92,31 +111,35 @@ servedBy1("a second network keeps the cluster whole when the first is cut", {
   assertEquals(holding.overlaps(ADDRESS), []);
 });
 
-servedBy1("a node that nobody hears releases all", { needs: TC }, async (stage) => {
-  const { lab, n1, n2, probe, holding } = stage;
-  const cut = labNow();
-  await n1.cables[0]?.mute();
-  await until("n2 answers", DEADTIME + SLACK, () => probe.firstFrom("n2", cut) !== null);
-  await holdsAlone(holding, "n2", DEADTIME + SLACK);
-  await n1.cables[0]?.unmute();
-  await allSee(lab, "n2", EVENTUALLY);
-  await holdsAlone(holding, "n2", SLACK);
-  await n2.sees("web", "n2", SLACK);
-});
+servedBy1(
+  "a node stops its resources if its outgoing packets are dropped",
+  { needs: TC },
+  async (stage) => {
+    const { lab, n1, n2, probe, holding } = stage;
+    const cut = labNow();
+    await n1.cables[0]?.mute();
+    await until("n2 answers", DEADTIME + SLACK, () => probe.firstFrom("n2", cut) !== null);
+    await holdsAlone(holding, "n2", DEADTIME + SLACK);
+    await n1.cables[0]?.unmute();
+    await allSee(lab, "n2", EVENTUALLY);
+    await holdsAlone(holding, "n2", SLACK);
+    await n2.sees("web", "n2", SLACK);
+  },
+);
 
-servedBy1("a node that hears nobody does not become a second holder", {
+servedBy1("a node whose incoming packets are dropped does not cause a split brain", {
   needs: TC,
-  // A quarter of it is for stopping nginx, which takes its time on a busy machine.
+  // A quarter of deadtime is available for stopping nginx, which is slow on a busy machine.
   cluster: { deadtime: "6s", initdead: "8s" },
 }, async ({ lab, n1, n2, probe, holding }) => {
-  // n2 hears nothing any more, and n1 hears n2 say so.
+  // n2 no longer receives heartbeats, and its own heartbeats show that to n1.
   await n2.cables[0]?.deafen();
   await until("n2 is shown as deaf", EVENTUALLY, async () => {
     const peer = (await n1.status())?.snapshot.nodes.find(({ name }) => name === "n2");
     return peer !== undefined && (peer.hearsUs === false || peer.standing !== "online");
   }, () => n1.diagnostics());
-  // n1 cannot make itself heard and is about to be taken for dead: it releases all before that. (n2
-  // hears its clients no more than its peer; but it cannot know, and one holder comes first.)
+  // n2 is about to declare n1 dead, so n1 stops its resources first. n2 cannot receive its clients'
+  // packets either, but it cannot know that, and preventing a split brain has priority.
   await holdsAlone(holding, "n2", EVENTUALLY);
   const healed = labNow();
   await n2.cables[0]?.undeafen();
@@ -125,7 +148,7 @@ servedBy1("a node that hears nobody does not become a second holder", {
   assertEquals(holding.overlaps(ADDRESS), []);
 });
 
-servedBy1("of three nodes the one cut off releases all, the others go on", {
+servedBy1("an isolated node stops its resources, and the other two nodes take over", {
   nodes: 3,
 }, async ({ lab, n1, n2, probe, holding }) => {
   const cut = labNow();

@@ -1,8 +1,10 @@
 /**
- * The daemon itself fails, is paused, or loses what it stands on; the service must not suffer.
+ * The service must survive if the daemon is killed or paused, or if its interface, clock or disk
+ * fails.
  *
- * Bounds (deadtime 1 s): a daemon that is started again at once disturbs nobody; one that slept
- * longer than deadtime has released all within 1 s and slack after it wakes; the rest as in cut_test.
+ * With deadtime 1 s, an immediate restart of the daemon causes no downtime. A daemon that was
+ * paused for longer than deadtime stops its resources within 1 s plus slack after it resumes. The
+ * other limits are those of the partition tests.
  */
 import { assert, assertEquals, assertLess, assertLessOrEqual, assertMatch } from "@std/assert";
 import { runOrThrow } from "../../../src/cli/demo/lab/command.ts";
@@ -24,7 +26,7 @@ import {
 
 const FAKETIME = "/usr/lib/x86_64-linux-gnu/faketime/libfaketimeMT.so.1";
 
-servedBy1("a killed daemon leaves its service alone and adopts it again", {
+servedBy1("the service keeps running if the daemon is killed, and the restarted daemon adopts it", {
   // The test itself must restart the daemon within deadtime, also on a busy machine.
   cluster: { deadtime: "10s", initdead: "20s" },
 }, async (stage) => {
@@ -42,73 +44,93 @@ servedBy1("a killed daemon leaves its service alone and adopts it again", {
   assertEquals(holding.overlaps(ADDRESS), []);
 });
 
-servedBy1("a daemon that slept too long releases all before it speaks", {}, async (stage) => {
-  const { lab, n1, n2, probe, holding } = stage;
-  n1.signal("SIGSTOP");
-  const slept = labNow();
-  await until("n2 has taken over", DEADTIME + SLACK, () => holding.holders(ADDRESS).includes("n2"));
-  await n2.sees(UNIT, "n2", EVENTUALLY);
-  await until(
-    "the client is served by n2",
-    EVENTUALLY,
-    () => (probe.firstFrom("n2", slept) ?? 0) > 0,
-  );
-  await pause(DEADTIME);
+servedBy1(
+  "a daemon that was paused beyond deadtime stops its resources before it rejoins",
+  {},
+  async (stage) => {
+    const { lab, n1, n2, probe, holding } = stage;
+    n1.signal("SIGSTOP");
+    const slept = labNow();
+    await until(
+      "n2 has taken over",
+      DEADTIME + SLACK,
+      () => holding.holders(ADDRESS).includes("n2"),
+    );
+    await n2.sees(UNIT, "n2", EVENTUALLY);
+    await until(
+      "the client is served by n2",
+      EVENTUALLY,
+      () => (probe.firstFrom("n2", slept) ?? 0) > 0,
+    );
+    await pause(DEADTIME);
 
-  n1.signal("SIGCONT");
-  const woke = labNow();
-  await holdsAlone(holding, "n2", DEADTIME + SLACK);
-  console.log(`woken: released all within ${Math.round(labNow() - woke)} ms`);
-  await allSee(lab, "n2", EVENTUALLY);
-  const told = await kinds(n1);
-  assert(told.includes("paused"), `it did not notice its sleep: ${told.join(" ")}`);
-  const heard = told.lastIndexOf("peerAlive");
-  assert(told.lastIndexOf("released") < heard, `it heard and spoke before: ${told.join(" ")}`);
-  assertLess(probe.longestGap(woke), UNDISTURBED);
-});
+    n1.signal("SIGCONT");
+    const woke = labNow();
+    await holdsAlone(holding, "n2", DEADTIME + SLACK);
+    console.log(`woken: released all within ${Math.round(labNow() - woke)} ms`);
+    await allSee(lab, "n2", EVENTUALLY);
+    const told = await kinds(n1);
+    assert(told.includes("paused"), `it did not notice its sleep: ${told.join(" ")}`);
+    const heard = told.lastIndexOf("peerAlive");
+    assert(told.lastIndexOf("released") < heard, `it heard and spoke before: ${told.join(" ")}`);
+    assertLess(probe.longestGap(woke), UNDISTURBED);
+  },
+);
 
-servedBy1("a short sleep changes nothing", {}, async ({ lab, n1, probe, holding }) => {
-  const slept = labNow();
-  // A delay of the test process must not prolong the pause.
-  const script = `kill -STOP $0; sleep ${DEADTIME / 4 / 1000}; kill -CONT $0`;
-  await runOrThrow(withInheritedRealTimePriority(["sh", "-ec", script, String(n1.daemon.pid)]));
-  await pause(DEADTIME);
-  await allSee(lab, "n1", EVENTUALLY);
-  assertEquals(probe.firstFrom("n2", slept), null);
-  assertEquals(holding.overlaps(ADDRESS), []);
-});
+servedBy1(
+  "a short pause of the daemon causes no failover",
+  {},
+  async ({ lab, n1, probe, holding }) => {
+    const slept = labNow();
+    // A delay of the test process must not prolong the pause.
+    const script = `kill -STOP $0; sleep ${DEADTIME / 4 / 1000}; kill -CONT $0`;
+    await runOrThrow(withInheritedRealTimePriority(["sh", "-ec", script, String(n1.daemon.pid)]));
+    await pause(DEADTIME);
+    await allSee(lab, "n1", EVENTUALLY);
+    assertEquals(probe.firstFrom("n2", slept), null);
+    assertEquals(holding.overlaps(ADDRESS), []);
+  },
+);
 
-servedBy1("the standby node's interface goes and comes back", {}, async (stage) => {
-  const { lab, n1, n2, probe, holding } = stage;
-  const [cable] = n2.cables;
-  const removed = labNow();
-  await cable?.remove();
-  await until("n1 misses n2", DEADTIME + SLACK, async () => {
-    const view = (await n1.status())?.snapshot.nodes.find(({ name }) => name === "n2");
-    return view?.standing === "offline";
-  });
-  await cable?.create();
-  await allSee(lab, "n1", EVENTUALLY);
-  await holdsAlone(holding, "n1", SLACK);
-  assertLess(probe.longestGap(removed), DEADTIME);
-});
+servedBy1(
+  "the service stays on its node if the standby's interface is removed and recreated",
+  {},
+  async (stage) => {
+    const { lab, n1, n2, probe, holding } = stage;
+    const [cable] = n2.cables;
+    const removed = labNow();
+    await cable?.remove();
+    await until("n1 misses n2", DEADTIME + SLACK, async () => {
+      const view = (await n1.status())?.snapshot.nodes.find(({ name }) => name === "n2");
+      return view?.standing === "offline";
+    });
+    await cable?.create();
+    await allSee(lab, "n1", EVENTUALLY);
+    await holdsAlone(holding, "n1", SLACK);
+    assertLess(probe.longestGap(removed), DEADTIME);
+  },
+);
 
-servedBy1("the active node's interface goes and comes back", {}, async (stage) => {
-  const { lab, n1, probe, holding } = stage;
-  const removed = labNow();
-  await n1.cables[0]?.remove();
-  await until("n2 answers", DEADTIME + SLACK, () => probe.firstFrom("n2", removed) !== null);
-  const laid = labNow();
-  await n1.cables[0]?.create();
-  await allSee(lab, "n2", EVENTUALLY);
-  await holdsAlone(holding, "n2", SLACK);
-  assertLessOrEqual(probe.longestGap(laid), DEADTIME);
-});
+servedBy1(
+  "the service fails over if the active node's interface is removed, and stays when it is recreated",
+  {},
+  async (stage) => {
+    const { lab, n1, probe, holding } = stage;
+    const removed = labNow();
+    await n1.cables[0]?.remove();
+    await until("n2 answers", DEADTIME + SLACK, () => probe.firstFrom("n2", removed) !== null);
+    const laid = labNow();
+    await n1.cables[0]?.create();
+    await allSee(lab, "n2", EVENTUALLY);
+    await holdsAlone(holding, "n2", SLACK);
+    assertLessOrEqual(probe.longestGap(laid), DEADTIME);
+  },
+);
 
-servedBy1("a clock set back by an hour is not noticed", {
+servedBy1("setting the wall clock back by an hour causes no election and no downtime", {
   needs: { [FAKETIME]: "faketime" },
 }, async ({ lab, n1, n2, probe, holding }) => {
-  // Both daemons are started again under a clock that the test can set.
+  // Restart both daemons with a wall clock that the test can set.
   const clock = `${lab.room}/clock`;
   await Deno.writeTextFile(clock, "+0");
   for (const node of [n2, n1]) await node.stop();
@@ -139,9 +161,9 @@ servedBy1("a clock set back by an hour is not noticed", {
   assertEquals(holding.overlaps(ADDRESS), []);
 });
 
-servedBy1("a full disk under the state is told, and stops nothing", {}, async (stage) => {
+servedBy1("a full state disk is reported, and does not prevent a move", {}, async (stage) => {
   const { lab, n1, n2, probe, holding } = stage;
-  // n2 is started again with its state on a disk of its own that has no room left.
+  // Restart n2 with its state on a separate disk, and then fill that disk.
   await n2.stop();
   await ownDisk(n2, 64);
   n2.start();
@@ -166,17 +188,21 @@ servedBy1("a full disk under the state is told, and stops nothing", {}, async (s
   assertEquals(holding.overlaps(ADDRESS), []);
 });
 
-servedBy1("a daemon starts even where no state can be written", {}, async ({ lab, n1, n2 }) => {
-  await n2.stop();
-  await ownDisk(n2, 32);
-  await fill(n2);
-  n2.start();
-  await allSee(lab, "n1", EVENTUALLY);
-  await n1.stop();
-  await n2.sees(UNIT, "n2", EVENTUALLY);
-});
+servedBy1(
+  "a daemon starts and takes over even if it cannot write its state",
+  {},
+  async ({ lab, n1, n2 }) => {
+    await n2.stop();
+    await ownDisk(n2, 32);
+    await fill(n2);
+    n2.start();
+    await allSee(lab, "n1", EVENTUALLY);
+    await n1.stop();
+    await n2.sees(UNIT, "n2", EVENTUALLY);
+  },
+);
 
-servedBy1("a bad cluster.toml is refused by SIGHUP, a good one is taken", {}, async (stage) => {
+servedBy1("SIGHUP rejects an invalid cluster.toml and loads a valid one", {}, async (stage) => {
   const { lab, n1, probe, holding } = stage;
   const file = `${n1.room}/cluster.toml`;
   const good = await Deno.readTextFile(file);
@@ -196,7 +222,7 @@ servedBy1("a bad cluster.toml is refused by SIGHUP, a good one is taken", {}, as
   assertEquals(holding.overlaps(ADDRESS), []);
 });
 
-/** The node's state moves to a small disk of its own. */
+/** Moves the node's state directory to a small tmpfs. */
 async function ownDisk(node: LabNode, kilobytes: number): Promise<void> {
   const state = node.state;
   await node.shell(`cp -a ${state} ${state}.before
@@ -204,7 +230,10 @@ async function ownDisk(node: LabNode, kilobytes: number): Promise<void> {
     cp -a ${state}.before/. ${state}`);
 }
 
-/** Not a byte is left on it, until the filler is removed: what a write under way frees is taken, too. */
+/**
+ * Fills the node's state disk. Until the filler file is removed, it also consumes any space that a
+ * write frees.
+ */
 async function fill(node: LabNode): Promise<void> {
   const filler = `${node.room}/state/filler`;
   const more = `dd if=/dev/zero bs=1k >>${filler} 2>/dev/null`;

@@ -1,4 +1,4 @@
-/** A wrong firewall rule on one of two nodes. The client and the kernels judge the result. */
+/** Tests a wrong firewall rule on one of two nodes, as seen by the client and the kernels. */
 import { assertEquals } from "@std/assert";
 import { type LabNode, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
 import {
@@ -83,7 +83,7 @@ servedBy1("a node that boots with blocked heartbeats waits while the virtual IP 
   await n1.crash();
   await holdsAlone(holding, "n2", EVENTUALLY);
 
-  // The node's own replies must not renew the hold.
+  // The node's own ping replies must not hold back the takeover again.
   await pause(1500);
   assertEquals((await kinds(n2)).filter((kind) => kind === "addressHold").length, 2);
 });

@@ -1,7 +1,7 @@
 /**
- * config/mariadb-drbd.toml with DRBD's own agent. There is no DRBD in a container, so `drbdadm` and
- * `drbdsetup` are stand-ins that keep DRBD's promises: what was written is on both hosts, and a second
- * primary is refused. The disk is a directory, and the lab's web server stands for MariaDB.
+ * Runs config/mariadb-drbd.toml with DRBD's own agent. A container has no DRBD, so fakes replace
+ * `drbdadm` and `drbdsetup`. They keep DRBD's guarantees: both hosts have the written data, and a
+ * second primary is refused. The disk is a directory, and the lab's web server replaces MariaDB.
  */
 import { assertEquals } from "@std/assert";
 import { type Lab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
@@ -13,10 +13,16 @@ const AGENT = "/usr/lib/ocf/resource.d/linbit/drbd";
 const FILESYSTEM = "/usr/lib/ocf/resource.d/heartbeat/Filesystem";
 const MOUNTED = "/srv";
 
-/** In the lab's room: what each node's DRBD is, by its name, and the data. */
+/**
+ * A subdirectory of the lab with the replicated data, and with each node's DRBD role in a file
+ * named after the node.
+ */
 const STATE = "drbd";
 
-/** Both programs. `$STATE/NODE` has the role; where it is missing DRBD is not configured there. */
+/**
+ * The fake `drbdadm` and `drbdsetup`. The file `$STATE/NODE` contains the node's role, and is
+ * missing if DRBD is not configured there.
+ */
 const standIn = (room: string): string =>
   `#!/bin/bash
 cd ${room}/${STATE}
@@ -49,7 +55,7 @@ case " $* " in
 esac
 `;
 
-/** The example as it is shipped, with the lab's names, addresses and fence device, and another service. */
+/** Returns the shipped example with the lab's names, addresses, fence device and service. */
 async function exampleFor(lab: Lab): Promise<string> {
   const path = new URL("../../../config/mariadb-drbd.toml", import.meta.url);
   const links = /\[\[link\]\][^[]*\[\[link\]\][^[]*/;
@@ -76,7 +82,7 @@ initdead = "5s"\nkeys = "${lab.room}/keys"`,
 }
 
 scenario(
-  "config/mariadb-drbd.toml: the disk is mounted where DRBD is promoted, and data go along",
+  "config/mariadb-drbd.toml mounts the disk on the promoted node, and keeps the data across failovers",
   {
     nodes: 3,
     needs: { [AGENT]: "drbd-utils", [FILESYSTEM]: "resource-agents", modprobe: "kmod" },
@@ -87,7 +93,7 @@ scenario(
     const state = `${lab.room}/${STATE}`;
     await Deno.mkdir(`${state}/data`, { recursive: true });
     await Deno.writeTextFile(`${state}/stand-in`, standIn(lab.room), { mode: 0o755 });
-    // The agent asks for a kernel module's file and a block device.
+    // Remove the agent's checks for /proc/drbd and for a block device.
     const agent = (await Deno.readTextFile(AGENT))
       .replace("test -f /proc/drbd", "true").replaceAll("test -b $dev", "true");
     await Deno.writeTextFile(`${state}/agent`, agent, { mode: 0o755 });

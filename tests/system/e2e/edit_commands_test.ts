@@ -1,4 +1,7 @@
-/** A cluster without resources gets its service from commands alone. The kernel and a client judge. */
+/**
+ * Builds a service in an empty cluster with commands alone, and checks it through the kernel and a
+ * client.
+ */
 import { assertEquals, assertMatch } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, allSee, EVENTUALLY, holdsAlone, scenario, UNIT } from "./scenario.ts";

@@ -1,8 +1,8 @@
-/** etcd of one member on a node of the lab, which is no node of the cluster then. */
+/** Runs a single-member etcd on a lab node that is not part of the cluster. */
 import type { LabNode } from "../../../src/cli/demo/lab/mod.ts";
 import { withInheritedRealTimePriority } from "../../../src/cli/demo/lab/part.ts";
 
-/** Programs without which a test of it is left out. */
+/** The programs that etcd tests need, with their packages. The tests are skipped without them. */
 export const ETCD = { etcd: "etcd-server", etcdctl: "etcd-client" };
 
 export class Etcd {
@@ -10,7 +10,7 @@ export class Etcd {
   readonly #host: LabNode;
   #process: Deno.ChildProcess | null = null;
 
-  /** Reached by the last of the host's networks. */
+  /** etcd listens on the host's last network. */
   constructor(host: LabNode) {
     this.#host = host;
     this.url = `http://${host.cables.at(-1)?.address}:2379`;
@@ -39,7 +39,7 @@ export class Etcd {
     for (const pid of this.#host.processes("etcd")) Deno.kill(pid, signal);
   }
 
-  /** What stands in the key. */
+  /** Returns the key's value, or an empty string if the key does not exist. */
   async valueOf(key: string): Promise<string> {
     const get = `ETCDCTL_API=3 etcdctl --endpoints=${this.url} get ${key} --print-value-only`;
     return (await this.#host.shell(get)).trim();

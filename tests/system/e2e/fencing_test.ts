@@ -1,9 +1,10 @@
 /**
- * Two nodes with a fence device that really ends all processes of a node and cuts its cables. Who
- * holds the address is asked of the kernels: never two, and never one before the other is off.
+ * Tests two nodes with a fence device that really kills all processes of a node and cuts its links.
+ * The kernels show which node has the address: never both, and never the survivor before its peer
+ * is off.
  *
- * Bounds (deadtime 1 s): fenced within deadtime and slack, served from there within slack again;
- * what waits for a device that does not answer waits for as long as the test wants.
+ * With deadtime 1 s, a node is fenced within deadtime plus slack, and the service returns within
+ * another slack. While the device does not respond, the takeover must wait indefinitely.
  */
 import { assert, assertEquals, assertLessOrEqual, assertStringIncludes } from "@std/assert";
 import {
@@ -28,12 +29,15 @@ import {
 import { type Holding, watchHolding } from "../../support/lab/holding.ts";
 import { installPowerSwitch, type PowerSwitch } from "../../support/lab/power_switch.ts";
 
-/** The last word may have been said so long before a crash; and a little, for rounding. */
+/**
+ * The maximum age of the last heartbeat at a crash: the keepalive interval plus a margin for
+ * rounding.
+ */
 const KEEPALIVE = 210;
-/** Of one call of a device. */
+/** The timeout of one call to the fence device. */
 const TIMEOUT = 5000;
 
-/** An init script that starts well, and whose stop fails on n1. */
+/** An init script that starts successfully but fails to stop on n1. */
 const STUCK = "stuck";
 const STUCK_SCRIPT = `#!/bin/sh
 case $1 in
@@ -52,16 +56,16 @@ interface Stage {
 }
 
 interface Wanted extends Needs {
-  /** Lines of the [[fence]] table of the power switch. */
+  /** Additional lines for the power switch's [[fence]] table. */
   readonly device?: string;
-  /** TOML beside it. */
+  /** Additional TOML tables. */
   readonly more?: string;
-  /** The service beside the address. */
+  /** The agent of a service to group with the virtual IP. */
   readonly agent?: string;
   readonly noQuorum?: "fence";
 }
 
-/** A cluster of two with the switch, not started yet. */
+/** Defines a test on a cluster with a power switch. The daemons are not started. */
 function withSwitch(name: string, wanted: Wanted, play: (stage: Stage) => Promise<void>): void {
   scenario(name, wanted, async (lab) => {
     const holding = watchHolding(lab);
@@ -99,7 +103,7 @@ ${wanted.more ?? ""}
   });
 }
 
-/** The same, served by n1. */
+/** Defines a test on a cluster with a power switch, which begins once n1 has the address. */
 function servedBy1(name: string, wanted: Wanted, play: (stage: Stage) => Promise<void>): void {
   withSwitch(name, wanted, async (stage) => {
     await startAll(stage);
@@ -113,7 +117,7 @@ async function startAll({ lab, holding }: Stage): Promise<void> {
   await holdsAlone(holding, "n1", EVENTUALLY);
 }
 
-servedBy1("a crashed node's address comes up only once the node has been switched off", {
+servedBy1("a crashed node's virtual IP is taken over only after the node has been fenced", {
   // A rebooted node could rejoin before the device responds, which also permits the start.
   device: 'action = "off"',
 }, async (
@@ -131,7 +135,7 @@ servedBy1("a crashed node's address comes up only once the node has been switche
   assertEquals([done?.target, done?.device, done?.by], ["n1", "power", "n2"]);
 });
 
-servedBy1("where the device answers the takeover takes no longer than deadtime and the call", {
+servedBy1("with a working fence device, a takeover needs only deadtime and the fencing call", {
   device: 'action = "off"',
 }, async ({ n1, n2, power, holding }) => {
   const crashed = await n1.crash();
@@ -147,7 +151,7 @@ servedBy1("where the device answers the takeover takes no longer than deadtime a
   assertEquals((await nodeView(n2, "n1"))?.standing, "offline");
 });
 
-servedBy1("what no device can end an operator can: hb fence confirm", {}, async (
+servedBy1("hb fence confirm unblocks the takeover if the fence device fails", {}, async (
   { n1, n2, power, holding },
 ) => {
   power.behaviour = "fails";
@@ -169,14 +173,18 @@ servedBy1("what no device can end an operator can: hb fence confirm", {}, async 
   await holdsAlone(holding, "n2", SLACK);
 });
 
-servedBy1("nobody's word is taken that a node is off which is heard", {}, async ({ n1, n2 }) => {
-  const { code, output } = await n2.hb("fence", "confirm", "n1", "--yes");
-  assertEquals(code, 1);
-  assertStringIncludes(output, "n1 is not powered off: it is still sending heartbeats");
-  assert((await n1.status()) !== null);
-});
+servedBy1(
+  "hb fence confirm is refused while the node still sends heartbeats",
+  {},
+  async ({ n1, n2 }) => {
+    const { code, output } = await n2.hb("fence", "confirm", "n1", "--yes");
+    assertEquals(code, 1);
+    assertStringIncludes(output, "n1 is not powered off: it is still sending heartbeats");
+    assert((await n1.status()) !== null);
+  },
+);
 
-servedBy1("of two nodes that are cut off from each other one survives: the one that is shot last", {
+servedBy1("the node that the fencing delay protects survives the fence race after a partition", {
   device: 'delay = { n1 = "3s" }',
 }, async ({ lab, n1, n2, power, holding }) => {
   await n2.cutSilently();
@@ -187,7 +195,7 @@ servedBy1("of two nodes that are cut off from each other one survives: the one t
     () => n1.diagnostics(),
   );
   await holdsAlone(holding, "n1", EVENTUALLY);
-  // powerOn has put the cables in again
+  // The reset has also repaired n2's links.
   await allSee(lab, "n1", EVENTUALLY);
   assertEquals(power.calls.filter(({ node }) => node === "n1"), [], "both were shot");
   await until(
@@ -210,7 +218,7 @@ servedBy1("a node that cannot stop a resource is fenced", {
 
 const HAS_DUMMY = { "/usr/sbin/fence_dummy": "fence-agents" };
 
-servedBy1("where the first level fails the second is tried", {
+servedBy1("the second fencing level is tried if the first fails", {
   needs: HAS_DUMMY,
   device: "level = 2",
   more: `
@@ -228,7 +236,7 @@ timeout = "5s"
   assertEquals(history.toReversed().slice(0, 2), ["dummy failed", "power done"]);
 });
 
-servedBy1("an operator fences a node that runs well, and switches it on again", {}, async (
+servedBy1("hb fence powers a healthy node off and on again", {}, async (
   { lab, n2, power, holding },
 ) => {
   const off = await n2.hb("fence", "n1", "--action", "off");
@@ -245,12 +253,12 @@ servedBy1("an operator fences a node that runs well, and switches it on again", 
     async () => (await nodeView(n2, "n1"))?.standing === "online",
   );
   await allSee(lab, "n2", EVENTUALLY);
-  // n1 may have coordinated its own end: then its successor has it done, and proved, once more
+  // If n1 was the DC during its own fencing, the next DC fences it again to get a confirmation.
   const acts = power.calls.filter(({ action }) => action !== "status").map(({ action }) => action);
   assertEquals([acts.at(-1), new Set(acts)], ["on", new Set(["off", "on"])]);
 });
 
-servedBy1("an operator has the coordinator reset: once or twice, and it comes back", {}, async (
+servedBy1("hb fence reboots the DC at most twice, and the node rejoins", {}, async (
   { lab, n1, power },
 ) => {
   const name = await until("there is a coordinator", EVENTUALLY, () => coordinator(n1));
@@ -268,19 +276,23 @@ servedBy1("an operator has the coordinator reset: once or twice, and it comes ba
   assertLessOrEqual(power.calls.filter(({ action }) => action === "reboot").length, 2);
 });
 
-withSwitch("a node alone at its start fences the one it has never heard, then runs", {
-  device: 'action = "off"',
-}, async ({ lab, n1, power, holding }) => {
-  const file = await Deno.readTextFile(`${n1.room}/cluster.toml`);
-  await lab.configure(file.replace("[cluster]", "[cluster]\nwait_for_all = false"));
-  n1.start();
-  await holdsAlone(holding, "n1", EVENTUALLY);
-  assertEquals(power.calls[0]?.action, "off");
-  assertEquals(power.calls[0]?.node, "n2");
-});
+withSwitch(
+  "without wait_for_all, a node that starts alone fences its peer and then starts the resources",
+  {
+    device: 'action = "off"',
+  },
+  async ({ lab, n1, power, holding }) => {
+    const file = await Deno.readTextFile(`${n1.room}/cluster.toml`);
+    await lab.configure(file.replace("[cluster]", "[cluster]\nwait_for_all = false"));
+    n1.start();
+    await holdsAlone(holding, "n1", EVENTUALLY);
+    assertEquals(power.calls[0]?.action, "off");
+    assertEquals(power.calls[0]?.node, "n2");
+  },
+);
 
 withSwitch(
-  "a node alone at its start that is to wait for all fences nobody and runs nothing",
+  "with wait_for_all, a node that starts alone neither fences nor starts resources",
   {},
   async (
     { n1, n2, lab, power, holding },
@@ -305,7 +317,7 @@ withSwitch(
   },
 );
 
-servedBy1('with no_quorum = "fence" a node that too few hear ends itself', {
+servedBy1('with no_quorum = "fence", a node fences itself if it loses quorum', {
   nodes: 3,
   noQuorum: "fence",
 }, async ({ n1, power, holding }) => {

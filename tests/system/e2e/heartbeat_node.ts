@@ -1,8 +1,8 @@
 /**
- * Heartbeat 3 itself, as Debian has it, on a node of the lab.
+ * Runs Debian's Heartbeat 3 on a lab node.
  *
- * It kills by name, and resets its host where a stop fails: so it has processes of its own (a PID
- * namespace), and what would reset the machine does nothing there.
+ * Heartbeat kills processes by name and reboots its host if a stop fails. It therefore runs in its
+ * own PID namespace, in which the reboot commands are disabled.
  */
 import type { CommandResult, LabNode } from "../../../src/cli/demo/lab/mod.ts";
 import { OwnProcesses } from "./own_processes.ts";
@@ -13,15 +13,18 @@ const SECRET = "s3cret-of-the-lab";
 
 export interface HeartbeatSettings {
   readonly autoFailback: "on" | "off" | "legacy";
-  /** A line each, e.g. `n1 IPaddr::10.77.0.200/24/eth0 nginx`. */
+  /** The lines of haresources, such as `n1 IPaddr::10.77.0.200/24/eth0 nginx`. */
   readonly haresources: readonly string[];
   /** Each node's address on eth0. */
   readonly addresses: readonly string[];
-  /** In seconds. */
+  /** The deadtime in seconds. */
   readonly deadtime: number;
 }
 
-/** Its files in the node's room, where hb finds them, too. */
+/**
+ * Writes Heartbeat's files to the node's directory and mounts them at /etc/ha.d, where hb also
+ * finds them.
+ */
 export async function installHeartbeat(
   node: LabNode,
   { autoFailback, haresources, addresses, deadtime }: HeartbeatSettings,
@@ -54,7 +57,7 @@ rm -f /var/lib/heartbeat/hb_generation /var/lib/heartbeat/hb_uuid /var/lib/heart
   }
 }
 
-/** The first of its processes. */
+/** The script that runs as PID 1 of Heartbeat's namespace. */
 const FIRST = `
 set -e
 mount -t tmpfs tmpfs /dev/shm
@@ -76,17 +79,17 @@ export class HeartbeatNode {
     this.#own = new OwnProcesses(node);
   }
 
-  /** Does not wait for anything. */
+  /** Starts Heartbeat and returns immediately. */
   start(): void {
     this.#own.start(FIRST);
   }
 
-  /** A command on the node while Heartbeat runs there. */
+  /** Runs a command in the namespace of the running Heartbeat. */
   async run(...argv: readonly string[]): Promise<CommandResult> {
     return await this.#own.run(...argv);
   }
 
-  /** `cl_status nodestatus`. */
+  /** Returns the output of `cl_status nodestatus`. */
   async statusOf(name: string): Promise<string> {
     return (await this.run("cl_status", "nodestatus", name)).output.trim();
   }
@@ -103,13 +106,13 @@ export class HeartbeatNode {
     return this.run(`${SCRIPTS}/hb_takeover`, what);
   }
 
-  /** `heartbeat -k`: gives its resources up and ends. */
+  /** Runs `heartbeat -k`, which releases the resources and stops Heartbeat. */
   async stop(): Promise<void> {
     await this.run(HEARTBEAT, "-k");
     await this.end();
   }
 
-  /** What is left of it. */
+  /** Kills Heartbeat's remaining processes. */
   async end(): Promise<void> {
     await this.#own.end();
   }

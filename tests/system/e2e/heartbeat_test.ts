@@ -1,9 +1,9 @@
 /**
- * hb beside Debian's Heartbeat 3.0.6, on real kernels: each takes over from the other in each way that there
- * is, and a live cluster is rolled from the one to the other.
+ * Runs hb in one cluster with Debian's Heartbeat 3.0.6, on real kernels. Each takes over from the
+ * other in every possible way, and a live cluster is migrated from Heartbeat to hb.
  *
- * Heartbeat's part of a handover is a chain of shell scripts, which takes long on a busy machine: how long the
- * client waited is printed, and judged is who held the address, and in which order.
+ * Heartbeat's side of a takeover is a chain of shell scripts, which is slow on a busy machine. The
+ * tests therefore only print the downtime, and assert which nodes had the address in which order.
  */
 import { assertEquals } from "@std/assert";
 import {
@@ -23,18 +23,18 @@ import {
 import { ADDRESS, EVENTUALLY, holdsAlone, scenario, UNIT } from "./scenario.ts";
 import { type Holding, watchHolding } from "../../support/lab/holding.ts";
 
-/** In seconds: a busy machine must not make anybody dead. */
+/** In seconds. It is long enough that a busy machine causes no node to be declared dead. */
 const DEADTIME = 4;
 
 interface Beside {
   readonly lab: Lab;
   readonly n1: LabNode;
   readonly n2: LabNode;
-  /** Heartbeat on n1 and n2, where it is started there. */
+  /** The Heartbeat installations on n1 and n2. Each test starts those that it needs. */
   readonly heartbeats: readonly [HeartbeatNode, HeartbeatNode];
   readonly probe: HttpProbe;
   readonly holding: Holding;
-  /** cluster.toml of hb's own cluster, after the roll. */
+  /** The cluster.toml without [compat], for use after the migration. */
   readonly plain: string;
 }
 
@@ -77,7 +77,7 @@ function besideHeartbeat(
   });
 }
 
-/** Waits until `node` alone holds the address, and the client is served by it; tells what it missed. */
+/** Waits until only `node` has the address and serves the client, and prints the downtime. */
 async function servedBy(
   { probe, holding }: Beside,
   node: string,
@@ -97,7 +97,7 @@ const sees = (heartbeat: HeartbeatNode, node: string, status: string) =>
     () => heartbeat.log(),
   );
 
-/** Both have joined, and Heartbeat takes commands: until then it passes them over, and says nothing. */
+/** Waits until both nodes have joined. Before that, Heartbeat silently ignores commands. */
 const haveJoined = (heartbeat: HeartbeatNode, hb: LabNode) =>
   until(
     `Heartbeat has agreed with ${hb.name}`,
@@ -113,7 +113,10 @@ const haveJoined = (heartbeat: HeartbeatNode, hb: LabNode) =>
     () => heartbeat.log(),
   );
 
-/** Nothing is on its way any more, as Heartbeat sees it. */
+/**
+ * Waits until `cl_status rscstatus` prints one of `held`, which means that no transition is in
+ * progress.
+ */
 const isSettled = (heartbeat: HeartbeatNode, held: readonly string[]) =>
   until(
     `Heartbeat holds ${held.join(" or ")}`,
@@ -123,7 +126,7 @@ const isSettled = (heartbeat: HeartbeatNode, held: readonly string[]) =>
   );
 
 besideHeartbeat(
-  "a live Heartbeat cluster is rolled to hb: each node replaced, then its protocol left",
+  "a live Heartbeat cluster migrates to hb node by node, and then switches to hb's protocol",
   "off",
   async (beside) => {
     const { lab, n1, n2, heartbeats: [one, two], probe, plain } = beside;
@@ -175,7 +178,7 @@ besideHeartbeat(
 );
 
 besideHeartbeat(
-  "hb beside Heartbeat: taken and given by command, by a planned stop and by a crash of either",
+  "hb and Heartbeat take over from each other after a command, a planned stop or a crash",
   "off",
   async (beside) => {
     const { n1, n2, heartbeats: [one] } = beside;
@@ -224,7 +227,7 @@ besideHeartbeat(
 for (const autoFailback of ["on", "legacy"] as const) {
   for (const owner of ["Heartbeat", "hb"] as const) {
     besideHeartbeat(
-      `auto_failback ${autoFailback}: ${owner} has its own back when it returns from a crash`,
+      `with auto_failback ${autoFailback}, ${owner} gets its resources back when it returns from a crash`,
       autoFailback,
       async (beside) => {
         const { n1, n2, heartbeats: [one, two] } = beside;

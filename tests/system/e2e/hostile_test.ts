@@ -1,8 +1,8 @@
 /**
- * Strangers on the network: garbage, replayed and forged datagrams.
+ * Sends garbage, replayed and forged datagrams to a lab node.
  *
- * Bounds: nothing moves, the client waits no longer than usual, each kind of junk is counted, and
- * the log stays short: at most one line a kind and minute.
+ * No resource may move, the client must see no downtime, and each kind of rejected datagram must be
+ * counted. The log may have at most one line per kind and minute.
  */
 import { assert, assertEquals, assertLess, assertMatch } from "@std/assert";
 import { type LabNode, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
@@ -11,46 +11,53 @@ import { Listener, sendDatagrams } from "../../support/lab/datagrams.ts";
 import { randomBytes, SEED, seededRandom } from "../../support/seed.ts";
 
 const PORT = 694;
-/** Together less than a flood. */
+/** The datagram counts. Their sum is below the threshold for a flood. */
 const GARBAGE = 500;
 const FORGED = 400;
 
-servedBy1("garbage, replayed and forged datagrams change nothing", {}, async (stage) => {
-  const { lab, n1, n2, probe, holding } = stage;
-  // What n1 really says is recorded on n2 while its daemon is away.
-  await n2.killDaemon();
-  const listener = new Listener(n2.space, PORT);
-  n2.spared.add(listener.pid);
-  await until("real datagrams", EVENTUALLY, () => listener.datagrams.length >= 3);
-  const real = listener.datagrams.slice();
-  await listener.end();
-  n2.start();
-  await allSee(lab, "n1", EVENTUALLY);
+servedBy1(
+  "garbage, replayed and forged datagrams are counted and do not disturb the cluster",
+  {},
+  async (stage) => {
+    const { lab, n1, n2, probe, holding } = stage;
+    // Record n1's real datagrams on n2 while n2's daemon is down.
+    await n2.killDaemon();
+    const listener = new Listener(n2.space, PORT);
+    n2.spared.add(listener.pid);
+    await until("real datagrams", EVENTUALLY, () => listener.datagrams.length >= 3);
+    const real = listener.datagrams.slice();
+    await listener.end();
+    n2.start();
+    await allSee(lab, "n1", EVENTUALLY);
 
-  const before = await n2.status();
-  const began = labNow();
-  await sendDatagrams(lab.client, "10.77.0.2", PORT, garbage());
-  await sendDatagrams(lab.client, "10.77.0.2", PORT, repeated(real, FORGED / 2));
-  await sendDatagrams(lab.client, "10.77.0.2", PORT, forged(real, FORGED / 2));
-  await until("the counters rise", EVENTUALLY, async () => {
-    const counted = await junk(n2);
-    const sum = [...counted.values()].reduce((total, count) => total + count, 0);
-    return (counted.get("junk.replayed") ?? 0) > 0 && (counted.get("junk.badSignature") ?? 0) > 0 &&
-      sum > GARBAGE / 2;
-  }, async () => JSON.stringify([...await junk(n2)]));
+    const before = await n2.status();
+    const began = labNow();
+    await sendDatagrams(lab.client, "10.77.0.2", PORT, garbage());
+    await sendDatagrams(lab.client, "10.77.0.2", PORT, repeated(real, FORGED / 2));
+    await sendDatagrams(lab.client, "10.77.0.2", PORT, forged(real, FORGED / 2));
+    await until("the counters rise", EVENTUALLY, async () => {
+      const counted = await junk(n2);
+      const sum = [...counted.values()].reduce((total, count) => total + count, 0);
+      return (counted.get("junk.replayed") ?? 0) > 0 &&
+        (counted.get("junk.badSignature") ?? 0) > 0 &&
+        sum > GARBAGE / 2;
+    }, async () => JSON.stringify([...await junk(n2)]));
 
-  const after = await n2.status();
-  assertEquals(after?.snapshot.epoch, before?.snapshot.epoch);
-  assertEquals(after?.snapshot.generation, before?.snapshot.generation);
-  assertEquals(after?.snapshot.nodes.map(({ standing }) => standing), ["online", "online"]);
-  await n1.sees("web", "n1", SLACK);
-  assertLess(probe.longestGap(began), UNDISTURBED);
-  assertEquals(holding.overlaps(ADDRESS), []);
-  const events = after?.events.filter(({ event }) => event.kind === "junk") ?? [];
-  assert(events.length > 0 && events.length <= 20, `${events.length} lines about junk`);
-});
+    const after = await n2.status();
+    assertEquals(after?.snapshot.epoch, before?.snapshot.epoch);
+    assertEquals(after?.snapshot.generation, before?.snapshot.generation);
+    assertEquals(after?.snapshot.nodes.map(({ standing }) => standing), ["online", "online"]);
+    await n1.sees("web", "n1", SLACK);
+    assertLess(probe.longestGap(began), UNDISTURBED);
+    assertEquals(holding.overlaps(ADDRESS), []);
+    const events = after?.events.filter(({ event }) => event.kind === "junk") ?? [];
+    assert(events.length > 0 && events.length <= 20, `${events.length} lines about junk`);
+  },
+);
 
-servedBy1("a flood makes no living peer dead", { needs: { python3: "python3" } }, async (stage) => {
+servedBy1("a packet flood does not cause a live peer to be declared dead", {
+  needs: { python3: "python3" },
+}, async (stage) => {
   const { lab, n1, n2, probe } = stage;
   const deaths = () =>
     Promise.all(
@@ -82,7 +89,7 @@ servedBy1("a flood makes no living peer dead", { needs: { python3: "python3" } }
 
 const FLOODED_SECONDS = 6;
 
-/** 70 000 datagrams a second, if the machine can. */
+/** A script that sends up to 70,000 datagrams per second. */
 const FLOOD = `
 import random, socket, sys, time
 random.seed(${SEED})
@@ -100,7 +107,7 @@ async function junk(node: LabNode): Promise<ReadonlyMap<string, number>> {
   return new Map(counters.filter(([name]) => name.startsWith("junk.")));
 }
 
-/** Random bytes of every length, from none to what fits a frame and more. */
+/** Generates random datagrams, from empty to larger than an Ethernet frame. */
 function* garbage(): Generator<Uint8Array> {
   const random = seededRandom();
   for (let number = 0; number < GARBAGE; number += 1) {
@@ -114,7 +121,7 @@ function* repeated(real: readonly Uint8Array[], count: number): Generator<Uint8A
   }
 }
 
-/** Real datagrams of which one byte is another, cut short, or with something added. */
+/** Generates real datagrams that are truncated, extended or have one bit flipped. */
 function* forged(real: readonly Uint8Array[], count: number): Generator<Uint8Array> {
   for (let number = 0; number < count; number += 1) {
     const bytes = (real[number % real.length] ?? new Uint8Array()).slice();

@@ -1,12 +1,15 @@
 /** Generates keepalived configurations and a sequence of faults from a seed. */
 import { Random } from "../../../src/base/mod.ts";
 
-/** Each host's own directory for the files that its checks read. */
+/** The directory with the files that a host's checks read. Each host has its own. */
 export const TRACKED = "/run/tracked";
 export const SCRIPTS = ["script1", "script2"] as const;
 export const FILE = "offset";
 
-/** `host` counts from 1. A script passes while the file of its name contains 0. */
+/**
+ * A fault on one host, where `host` counts from 1. A tracked script passes while the file with its
+ * name contains 0.
+ */
 export type Fault =
   | { readonly host: number; readonly kind: "write"; readonly file: string; readonly value: number }
   | { readonly host: number; readonly kind: "crash" | "stop" | "start" | "unplug" | "plug" };

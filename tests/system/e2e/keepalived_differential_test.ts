@@ -1,6 +1,7 @@
 /**
- * Runs a generated configuration under keepalived in one lab, and converted under hb in another.
- * Both get the same faults. After each fault, the same hosts' kernels must have the addresses.
+ * A differential test: one lab runs a generated configuration under keepalived, and another runs
+ * its conversion under hb. Both get the same faults. After each fault, the same hosts must have the
+ * addresses in both labs.
  *
  *     deno test -A tests/system/e2e/keepalived_differential_test.ts -- --seeds=1-12
  */
@@ -26,7 +27,10 @@ const RECORDED: ReadonlyMap<number, readonly string[]> = new Map([
   [13, ["n2", "n1", "n2", "n1", "n2"]],
 ]);
 
-/** Other seeds must agree for this long: a check interval, a takeover and a margin. */
+/**
+ * For seeds that are not recorded, both labs must agree for this long: a check interval, a takeover
+ * and a margin.
+ */
 const STABLE = 5000;
 const DISAGREEMENT = 25_000;
 
@@ -55,7 +59,7 @@ async function hbCluster(lab: Lab, { files }: Files): Promise<Cluster> {
   await writeFiles(lab, files);
   const paths = lab.nodes.map(({ room }) => `${room}/keepalived.conf`);
   const { code, output } = await lab.node(1).hb("convert", ...paths, "-o", `${lab.room}/new`);
-  // A remark, such as one about a weight without effect, does not excuse a difference.
+  // A conversion warning, such as one about a weight without effect, does not excuse a difference.
   if (code !== 0) console.log(output);
   const text = await Deno.readTextFile(`${lab.room}/new/cluster.toml`);
   await lab.configure(text.replace(/^\[cluster\].*\n/m, `$&keys = "${lab.room}/keys"\n`));
@@ -88,7 +92,10 @@ async function inject({ lab, start, stop }: Cluster, fault: Fault): Promise<unkn
   }
 }
 
-/** Such as "n1", "none", "n1+n2" for a split brain, or "n1/n2" for a divided sync group. */
+/**
+ * Describes where the addresses are: "n1", "none", "n1+n2" for a split brain, or "n1/n2" for a
+ * divided sync group.
+ */
 function placement({ lab }: Cluster, addresses: readonly string[]): string {
   const hosts = addresses.map((address) =>
     lab.nodes.filter(({ space }) =>

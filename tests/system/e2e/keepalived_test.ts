@@ -1,8 +1,8 @@
 /**
- * A pair of hosts' keepalived.conf, converted: the cluster starts, and does with the address what
- * keepalived did, by priorities, a check with a weight, and the loss of a host.
+ * Converts the keepalived.conf of two hosts and runs the result. hb must place the address as
+ * keepalived does for priorities, a weighted check and the loss of a host.
  *
- * Bounds: `advert_int 1` gives a deadtime of 4 s; a check is made every second.
+ * `advert_int 1` gives a deadtime of 4 s, and the check runs every second.
  */
 import { assertEquals, assertLess } from "@std/assert";
 import { type Lab, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
@@ -12,7 +12,10 @@ import { watchHolding } from "../../support/lab/holding.ts";
 const DEADTIME = 4000;
 const CHECKS = 3000;
 
-/** The commonest form in the field: the better one is better by 1, and a check is worth 2. */
+/**
+ * The most common keepalived.conf in practice: the priorities differ by 1, and the check has a
+ * weight of 2.
+ */
 const keepalived = (state: string, priority: number, own: string, other: string) => `
 global_defs {
   router_id LVS_DEVEL
@@ -46,8 +49,9 @@ vrrp_instance VI_1 {
 `;
 
 /**
- * Gives every node what `hb convert` makes of both hosts' files, and keepalived's own beside it.
- * @param more lines of [cluster].
+ * Writes each node's keepalived.conf, and configures the nodes with the result of `hb convert` for
+ * both files.
+ * @param more Additional lines for [cluster].
  */
 async function convertPair(lab: Lab, more = ""): Promise<void> {
   const n1 = lab.node(1);
@@ -68,43 +72,47 @@ async function convertPair(lab: Lab, more = ""): Promise<void> {
   assertEquals(checked.code, 0, checked.output);
 }
 
-scenario("keepalived's files, converted, serve and fail over", {}, async (lab) => {
-  const [n1, n2] = [lab.node(1), lab.node(2)];
-  await convertPair(lab);
-  const probe = lab.probe(ADDRESS);
-  const holding = watchHolding(lab);
-  for (const node of lab.nodes) {
-    await node.shell(`/etc/init.d/${lab.service} start`);
-    node.start();
-  }
-  await until(
-    "an answer from n1",
-    EVENTUALLY,
-    () => probe.last?.from === "n1",
-    () => n1.diagnostics(),
-  );
+scenario(
+  "a cluster converted from keepalived's files serves the client and fails over",
+  {},
+  async (lab) => {
+    const [n1, n2] = [lab.node(1), lab.node(2)];
+    await convertPair(lab);
+    const probe = lab.probe(ADDRESS);
+    const holding = watchHolding(lab);
+    for (const node of lab.nodes) {
+      await node.shell(`/etc/init.d/${lab.service} start`);
+      node.start();
+    }
+    await until(
+      "an answer from n1",
+      EVENTUALLY,
+      () => probe.last?.from === "n1",
+      () => n1.diagnostics(),
+    );
 
-  await n1.shell("touch /run/broken");
-  const broken = labNow();
-  await until("n2 answers", EVENTUALLY, () => probe.firstFrom("n2", broken) !== null);
-  assertLess((probe.firstFrom("n2", broken) ?? Infinity) - broken, CHECKS + SLACK);
-  await holdsAlone(holding, "n2", SLACK);
+    await n1.shell("touch /run/broken");
+    const broken = labNow();
+    await until("n2 answers", EVENTUALLY, () => probe.firstFrom("n2", broken) !== null);
+    assertLess((probe.firstFrom("n2", broken) ?? Infinity) - broken, CHECKS + SLACK);
+    await holdsAlone(holding, "n2", SLACK);
 
-  await n1.shell("rm /run/broken");
-  await until("n1 answers again", EVENTUALLY, () => probe.last?.from === "n1");
-  await holdsAlone(holding, "n1", SLACK);
-  assertEquals(holding.overlaps(ADDRESS), []);
+    await n1.shell("rm /run/broken");
+    await until("n1 answers again", EVENTUALLY, () => probe.last?.from === "n1");
+    await holdsAlone(holding, "n1", SLACK);
+    assertEquals(holding.overlaps(ADDRESS), []);
 
-  const crashed = await n1.crash();
-  await until("n2 answers", EVENTUALLY, () => probe.firstFrom("n2", crashed) !== null);
-  assertLess(probe.longestGap(crashed), DEADTIME + SLACK);
-  await holdsAlone(holding, "n2", SLACK);
-  await n2.sees("VI_1", "n2", EVENTUALLY);
-});
+    const crashed = await n1.crash();
+    await until("n2 answers", EVENTUALLY, () => probe.firstFrom("n2", crashed) !== null);
+    assertLess(probe.longestGap(crashed), DEADTIME + SLACK);
+    await holdsAlone(holding, "n2", SLACK);
+    await n2.sees("VI_1", "n2", EVENTUALLY);
+  },
+);
 
 const NEEDS = { needs: { keepalived: "keepalived" } };
 
-scenario("a live pair goes from keepalived to hb, and no client notices", NEEDS, async (lab) => {
+scenario("a live pair migrates from keepalived to hb without downtime", NEEDS, async (lab) => {
   await convertPair(lab, "maintenance_mode = true\n");
   const [n1] = lab.nodes;
   const probe = lab.probe(ADDRESS);
@@ -118,15 +126,16 @@ scenario("a live pair goes from keepalived to hb, and no client notices", NEEDS,
   const began = labNow();
   for (const node of lab.nodes) node.start();
   for (const node of lab.nodes) await node.sees("VI_1", "n1", EVENTUALLY);
-  // Two daemons that start on one machine, at real-time priority, hold up all else on it.
+  // Two daemons that start at real-time priority delay everything else on the machine.
   assertLess(probe.longestGap(began), SLACK);
   const changed = labNow();
-  // SIGKILL, so that the address stays; the backup's first, or it would take it.
+  // SIGKILL leaves the address in place. The backup is killed first, because it would otherwise
+  // take over.
   for (const node of lab.nodes.toReversed()) {
     assertLess(1, node.killAll("keepalived"), "keepalived did not run");
   }
   assertEquals((await n1?.hb("maintenance", "off"))?.code, 0);
-  // By then hb has looked at the address again, and made its checks.
+  // Wait until hb has monitored the address again and run its checks.
   await pause(15_000);
   for (const node of lab.nodes) await node.sees("VI_1", "n1", SLACK);
   assertEquals(probe.firstFrom("n2", began), null);

@@ -1,8 +1,8 @@
 /**
- * Five nodes and twenty groups.
+ * Tests five nodes with twenty groups.
  *
- * All twenty come to run where they prefer, from a start in the same moment; after a crash the lost
- * ones come to run elsewhere, and the others stay; no address is ever on two nodes.
+ * After a simultaneous start, every group runs on its preferred node. After a crash, only the
+ * crashed node's groups move. No address is ever on two live nodes.
  */
 import { assert, assertEquals } from "@std/assert";
 import { type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
@@ -15,7 +15,7 @@ const DUMMY = "/usr/lib/ocf/resource.d/heartbeat/Dummy";
 
 const addressOf = (group: number) => `10.77.0.${200 + group}`;
 
-scenario("five nodes run twenty groups, and go on when one crashes", {
+scenario("five nodes run twenty groups, and a crash moves only the groups of that node", {
   nodes: NODES,
   needs: { [DUMMY]: "resource-agents" },
   cluster: {
@@ -46,7 +46,7 @@ scenario("five nodes run twenty groups, and go on when one crashes", {
     "groups moved that had no reason to",
   );
   for (let group = 0; group < GROUPS; group += 1) {
-    // n1 is cut off and dead: what its kernel still has is nobody's business.
+    // n1 is dead and disconnected, so addresses that remain in its kernel do not count.
     const overlaps = holding.overlaps(addressOf(group)).filter(({ nodes }) =>
       !nodes.includes("n1")
     );
@@ -54,7 +54,7 @@ scenario("five nodes run twenty groups, and go on when one crashes", {
   }
 });
 
-/** Each group's holder in the order of the groups, once all have one. */
+/** Returns the active node of each group in order, or null if a group is not running. */
 async function placed(node: LabNode): Promise<readonly string[] | null> {
   const units = (await node.status())?.snapshot.units ?? [];
   const holders = Array.from(

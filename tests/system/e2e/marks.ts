@@ -1,6 +1,6 @@
 /**
- * What agents leave on their nodes, looked at from outside every few milliseconds: hb is not asked.
- * A node's /run is reached through the process that holds its namespaces open.
+ * Observes the state files that agents write, every few milliseconds and without querying hb. It
+ * reads a node's /run through the process that keeps the node's namespaces open.
  */
 import { type Lab, type LabNode, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
 import type { Overlap } from "../../support/lab/holding.ts";
@@ -14,7 +14,7 @@ interface Change {
   readonly node: string;
   /** The file's name in /run. */
   readonly file: string;
-  /** Null: there is no such file. */
+  /** The file's content. Null if the file does not exist. */
   readonly text: string | null;
 }
 
@@ -39,23 +39,26 @@ export class Marks implements Disposable {
     clearInterval(this.#timer);
   }
 
-  /** Nodes that have `file` now; with `text`: where it says that. */
+  /** Returns the nodes that currently have `file`, with the content `text` if that is given. */
   where(file: string, text?: string): readonly string[] {
     return this.#nodes.map(({ name }) => name)
       .filter((node) => isMeant(this.#now.get(`${node} ${file}`) ?? null, text));
   }
 
-  /** When `file` last came to be, or to say `text`, on that node or any; null: never. */
+  /**
+   * Returns when `file` last appeared or changed to `text`, on `node` or by default on any node.
+   * Null if it never did.
+   */
   since(file: string, { text, node }: { text?: string; node?: string } = {}): number | null {
     return this.#last(file, node, (found) => isMeant(found, text));
   }
 
-  /** When `file` was last taken away; null: never. */
+  /** Returns when `file` was last removed. Null if it never was. */
   gone(file: string, node?: string): number | null {
     return this.#last(file, node, (found) => found === null);
   }
 
-  /** When more than one node had it; the last may still go on. */
+  /** Returns the periods in which several nodes had `file`. The last period may still continue. */
   overlaps(file: string, text?: string): readonly Overlap[] {
     const changes = this.#changes.filter((each) => each.file === file);
     const holders = new Set<string>();
@@ -68,7 +71,7 @@ export class Marks implements Disposable {
     });
   }
 
-  /** Waits until exactly these nodes have it. */
+  /** Waits until exactly these nodes have `file`. */
   async only(
     nodes: readonly string[],
     file: string,
@@ -117,7 +120,7 @@ export class Marks implements Disposable {
 const isMeant = (found: string | null, wanted: string | undefined): boolean =>
   wanted === undefined ? found !== null : found === wanted;
 
-/** A file in a node's /run; null: there is none. */
+/** Reads a file in a node's /run. Returns null if it does not exist. */
 function readMark(node: LabNode, file: string): string | null {
   try {
     return Deno.readTextFileSync(`/proc/${node.space.pid}/root/run/${file}`).trim();
@@ -126,10 +129,10 @@ function readMark(node: LabNode, file: string): string | null {
   }
 }
 
-/** What Pacemaker's sample agents were called with, as the file in /run says that `envfile` names. */
+/** Returns the actions that a Pacemaker sample agent has logged to its `envfile` in /run. */
 export const callsOf = (node: LabNode, file: string): readonly string[] =>
   [...(readMark(node, file) ?? "").matchAll(/^### (\S+) @/gm)].map(([, action]) => action ?? "");
 
-/** Those that change something, oldest first. */
+/** Returns the agent's logged actions other than monitor and meta-data, oldest first. */
 export const deedsOf = (node: LabNode, file: string): readonly string[] =>
   callsOf(node, file).filter((action) => action !== "monitor" && action !== "meta-data");

@@ -1,7 +1,8 @@
 /**
- * Every kind of link by itself, and any one of them as the last that is left.
+ * Tests each kind of link as the only link, and as the last working link of several.
  *
- * Bounds: as in `cut_test`. A line of 38400 baud carries twenty keepalives a second.
+ * The time limits are those of the partition tests. A serial line at 38400 baud carries twenty
+ * heartbeats per second.
  */
 import { assertEquals, assertLess } from "@std/assert";
 import { type Lab, labClusterToml, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
@@ -9,7 +10,10 @@ import { ADDRESS, allSee, EVENTUALLY, scenario, UNDISTURBED, UNIT } from "./scen
 import { SerialCable } from "./serial_cable.ts";
 import { watchHolding } from "../../support/lab/holding.ts";
 
-/** Of each network: its [[link]] besides the interface. `at` counts the networks from 0. */
+/**
+ * The [[link]] keys other than `interface`, for each kind of network link. `at` is the network's
+ * index.
+ */
 const BY_NETWORK: Readonly<Record<string, (lab: Lab, at: number) => string>> = {
   broadcast: () => `kind = "bcast"`,
   unicast: ({ nodes }, at) => ucast(nodes.map(({ cables }) => cables[at]?.address ?? "")),
@@ -25,7 +29,7 @@ const ucast = ([one, other]: readonly string[]): string =>
 
 const ipv6 = (network: number, host: number): string => `fd77:${network}::${host + 1}`;
 
-/** Starts the lab's ordinary cluster with these links. The first network is the service's own. */
+/** Starts the lab's default cluster with these links. The service uses the first network. */
 async function start(lab: Lab, media: readonly string[], modem: SerialCable): Promise<void> {
   const [one, other] = modem.devices;
   const links = media.map((medium, at) =>
@@ -47,7 +51,7 @@ async function start(lab: Lab, media: readonly string[], modem: SerialCable): Pr
   await allSee(lab, "n1", EVENTUALLY);
 }
 
-/** A node that was without power has lost these addresses. */
+/** Adds the node's IPv6 addresses. A power loss removes them, so call this again afterwards. */
 async function giveIpv6(lab: Lab, host: number): Promise<void> {
   const { cables } = lab.node(host + 1);
   const add = cables.map(({ interface: eth }, at) =>
@@ -59,7 +63,7 @@ async function giveIpv6(lab: Lab, host: number): Promise<void> {
 for (const medium of [...NETWORKS, LINE]) {
   const needs = medium === LINE ? { rootOnly: true } as const : {};
   scenario(
-    `nodes that hear each other by ${medium} alone take over from each other`,
+    `two nodes fail over with ${medium} as their only link`,
     needs,
     async (lab) => {
       const modem = await SerialCable.connect(38400);
@@ -81,7 +85,7 @@ for (const medium of [...NETWORKS, LINE]) {
   );
 }
 
-scenario("any one link that is left keeps the cluster whole, and carries orders", {
+scenario("any single remaining link keeps both nodes online and can carry a move", {
   rootOnly: true,
   networks: NETWORKS.length,
 }, async (lab) => {

@@ -1,9 +1,11 @@
-/** The old commands of administrators, as names of symlinks to the executable, on a live cluster. */
+/**
+ * Runs Heartbeat's and Pacemaker's commands, as symlinks to the hb executable, on a live cluster.
+ */
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import type { Lab, LabNode } from "../../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, allSee, EVENTUALLY, HB, holdsAlone, servedBy1, SLACK, UNIT } from "./scenario.ts";
 
-/** As `hb help tool` says to make them. */
+/** Creates the symlinks as `hb help tool` describes, and returns their directory. */
 async function makeSymlinks({ room, nodes: [node] }: Lab): Promise<string> {
   const directory = `${room}/sbin`;
   const [hb] = HB;
@@ -14,12 +16,12 @@ async function makeSymlinks({ room, nodes: [node] }: Lab): Promise<string> {
 }
 
 servedBy1(
-  "an administrator of Heartbeat or Pacemaker goes on with his commands",
+  "Heartbeat's and Pacemaker's commands query and control a live cluster",
   {},
   async (stage) => {
     const { lab, n1, n2, holding } = stage;
     const directory = await makeSymlinks(lab);
-    /** What is typed, all that it says, and its exit status in brackets. */
+    /** Runs a shell command, and returns its output followed by its exit status in brackets. */
     const types = (node: LabNode, command: string): Promise<string> =>
       node.shell(
         `PATH=${directory}:$PATH HB_SOCKET=${node.socket}; export PATH HB_SOCKET; ` +
@@ -36,7 +38,8 @@ servedBy1(
     assertEquals(await types(n1, "cl_status rscstatus"), "local\n[0]\n");
     assertEquals(await types(n2, "cl_status nodestatus n1"), "active\n[0]\n");
 
-    // The group goes to the other node and may come again; then n2 takes nothing that it has.
+    // hb_standby moves the group to n2 without a ban. n1 then has no local resources to take over,
+    // only foreign ones.
     assertMatch(await types(n1, "hb_standby"), /^web now runs on n2 .*\n\[0\]/);
     await holdsAlone(holding, "n2", SLACK);
     assertMatch(await types(n1, "hb_takeover local"), /There are no resources to move/);
@@ -60,7 +63,7 @@ servedBy1(
     assertMatch(planned, /web-vip +\( +n1 \)/);
     assertMatch(await types(n1, `crm_resource --why -r ${UNIT}`), /is running\n\[0\]/);
 
-    // What agents find on their PATH asks the daemon, or goes on as hb where that cannot answer alone.
+    // The tools on the agents' PATH query the daemon, or run hb if the daemon cannot answer alone.
     const agents = n1.socket.replace(/[^/]+$/, "bin");
     assertMatch(
       await types(n1, `${agents}/crmadmin -D`),

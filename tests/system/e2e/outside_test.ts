@@ -1,12 +1,13 @@
 /**
- * What hb keeps beside the cluster: programs of [[run]], and the status port with a certificate and a token.
+ * Tests the daemon's side services: supervised [[run]] programs, and the status port with TLS and a
+ * token.
  */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { type Lab, labClusterToml, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
 import { withCertificate } from "../../unit/daemon/certificate.ts";
 import { EVENTUALLY, HB, scenario } from "./scenario.ts";
 
-/** One node, nothing to run, and `more` lines. */
+/** Configures a cluster without resources, with `more` as additional lines. */
 const configure = (lab: Lab, more: string): Promise<void> =>
   lab.configure(labClusterToml({
     nodes: lab.names,
@@ -16,7 +17,7 @@ const configure = (lab: Lab, more: string): Promise<void> =>
   }));
 
 scenario(
-  "a program of [[run]] runs once, whatever becomes of the daemon",
+  "exactly one instance of a [[run]] program runs after the daemon is killed or re-executed",
   { nodes: 1 },
   async (lab) => {
     const n1 = lab.node(1);
@@ -52,7 +53,7 @@ scenario(
     n1.start();
     await runs(2);
 
-    // The same process becomes another executable, and waits for the children that it had before.
+    // The daemon re-executes itself in the same process, and must reap its earlier children.
     await Deno.copyFile(program, `${program}.new`);
     await Deno.rename(`${program}.new`, program);
     n1.signal("SIGHUP");
@@ -69,31 +70,35 @@ scenario(
 
 const TOKEN = "0123456789abcdef0123";
 
-scenario("the status port speaks TLS, asks for the token, and takes a renewed certificate", {
-  nodes: 1,
-  needs: { curl: "curl", openssl: "openssl" },
-}, (lab) =>
-  withCertificate(async ({ certificate, keyFile, renew }) => {
-    const n1 = lab.node(1);
-    const tokenFile = `${lab.room}/token`;
-    await Deno.writeTextFile(tokenFile, TOKEN, { mode: 0o600 });
-    await configure(
-      lab,
-      `[status]\nlisten = ":7694"\ntoken_file = "${tokenFile}"\n` +
-        `tls = { certificate = "${certificate}", key = "${keyFile}" }`,
-    );
-    n1.start();
-    const answers = () => until("an answer", EVENTUALLY, async () => (await ask(n1)) === "200");
-    const ask = (node: LabNode, path = "/metrics", token = TOKEN) =>
-      node.shell(
-        `curl -s -o /dev/null -w '%{http_code}' --cacert ${certificate} ` +
-          `-H 'Authorization: Bearer ${token}' https://127.0.0.1:7694${path} || true`,
+scenario(
+  "the status port uses TLS, requires the token, and loads a renewed certificate on SIGHUP",
+  {
+    nodes: 1,
+    needs: { curl: "curl", openssl: "openssl" },
+  },
+  (lab) =>
+    withCertificate(async ({ certificate, keyFile, renew }) => {
+      const n1 = lab.node(1);
+      const tokenFile = `${lab.room}/token`;
+      await Deno.writeTextFile(tokenFile, TOKEN, { mode: 0o600 });
+      await configure(
+        lab,
+        `[status]\nlisten = ":7694"\ntoken_file = "${tokenFile}"\n` +
+          `tls = { certificate = "${certificate}", key = "${keyFile}" }`,
       );
-    await answers();
-    assertEquals([await ask(n1, "/", "wrong"), await ask(n1, "/livez", "")], ["401", "200"]);
-    await renew();
-    assert(await ask(n1) !== "200", "the new certificate is not in use yet");
-    n1.signal("SIGHUP");
-    await answers();
-    assertEquals(await n1.stop(), 0);
-  }));
+      n1.start();
+      const answers = () => until("an answer", EVENTUALLY, async () => (await ask(n1)) === "200");
+      const ask = (node: LabNode, path = "/metrics", token = TOKEN) =>
+        node.shell(
+          `curl -s -o /dev/null -w '%{http_code}' --cacert ${certificate} ` +
+            `-H 'Authorization: Bearer ${token}' https://127.0.0.1:7694${path} || true`,
+        );
+      await answers();
+      assertEquals([await ask(n1, "/", "wrong"), await ask(n1, "/livez", "")], ["401", "200"]);
+      await renew();
+      assert(await ask(n1) !== "200", "the new certificate is not in use yet");
+      n1.signal("SIGHUP");
+      await answers();
+      assertEquals(await n1.stop(), 0);
+    }),
+);

@@ -1,8 +1,8 @@
 /**
- * A service that may run on two nodes while it moves (`overlap = true`): the client does not wait for its
- * start, and a start that fails does not touch what runs.
+ * Tests a service that may run on two nodes while it moves (`overlap = true`). The client does not
+ * wait for the start, and a failed start leaves the running instance alone.
  *
- * Bounds: the service needs 3 s to start, and the client waits for much less than that.
+ * The service needs 3 s to start, and the client's downtime must be much shorter.
  */
 import { assertEquals, assertLess, assertNotEquals, assertStringIncludes } from "@std/assert";
 import { type LabNode, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
@@ -19,14 +19,14 @@ import {
 
 const START_SECONDS = 3;
 
-/** Puts a line before all that the init script does. */
+/** Inserts a line at the beginning of the init script. */
 function begin(node: LabNode, service: string, line: string): void {
   const path = `${node.room}/init.d/${service}`;
   const [interpreter, ...rest] = Deno.readTextFileSync(path).split("\n");
   Deno.writeTextFileSync(path, [interpreter, line, ...rest].join("\n"));
 }
 
-servedBy1("a slow service that may overlap moves without its clients waiting for it", {
+servedBy1("a slow service with overlap = true moves without downtime for its start", {
   needs: { nginx: "nginx-light" },
   cluster: {
     groups: [{

@@ -1,13 +1,19 @@
 /**
- * Processes that a node has to itself, in a PID namespace: for clusters that kill by name, or find their
- * parts by numbers.
+ * Runs processes in a private PID namespace on a node, for cluster managers that kill processes by
+ * name or find them by PID.
  */
 import { type CommandResult, type LabNode, runLabCommand } from "../../../src/cli/demo/lab/mod.ts";
 
-/** They go before what else the machine has to do, so that they are measured and not that. */
+/**
+ * Gives the processes the highest priority, so that the machine's other load does not distort
+ * measurements.
+ */
 const FIRST_OF_ALL = ["nice", "-n", "-20"];
 
-/** sched(7): of processes in different sessions the kernel weighs the sessions. */
+/**
+ * Also raises each session's priority, because autogroup scheduling weighs sessions, not processes:
+ * sched(7).
+ */
 const KEEP_FIRST = `
 while :; do
   for session in /proc/[0-9]*/autogroup; do echo -20 >$session; done 2>/dev/null
@@ -20,7 +26,7 @@ export class OwnProcesses {
 
   constructor(private readonly node: LabNode) {}
 
-  /** Runs the script as the first of them, which then waits for whatever ends there. */
+  /** Runs the script as PID 1 of the namespace, where it then stays to reap orphans. */
   start(script: string): void {
     const [program = "", ...args] = this.node.space.enter([
       "unshare",
@@ -32,7 +38,7 @@ export class OwnProcesses {
     this.#first = new Deno.Command(program, { args, ...quiet }).spawn();
   }
 
-  /** A command among them. */
+  /** Runs a command in the namespace. */
   async run(...argv: readonly string[]): Promise<CommandResult> {
     const pid = this.#firstPid();
     if (pid === null) return { code: 127, output: "nothing runs there" };
@@ -47,7 +53,7 @@ export class OwnProcesses {
     ]);
   }
 
-  /** Ends all of them. */
+  /** Kills all processes in the namespace. */
   async end(): Promise<void> {
     const pid = this.#firstPid();
     if (pid !== null) Deno.kill(pid, "SIGKILL");
@@ -55,7 +61,7 @@ export class OwnProcesses {
     this.#first = null;
   }
 
-  /** The process that is 1 in its namespace: `unshare`'s child. */
+  /** Returns the host PID of the namespace's PID 1, which is the child of `unshare`. */
   #firstPid(): number | null {
     if (this.#first === null) return null;
     for (const pid of this.node.processes()) {
@@ -63,7 +69,7 @@ export class OwnProcesses {
         const status = Deno.readTextFileSync(`/proc/${pid}/status`);
         if (/^NSpid:\t\d+\t1$/m.test(status)) return pid;
       } catch {
-        // It has ended meanwhile.
+        // The process has exited in the meantime.
       }
     }
     return null;

@@ -1,10 +1,10 @@
 /**
- * A daemon that stands still (SIGSTOP) while its host goes on answering: what fencing and watchdogs
- * are for. Meanwhile two may hold the address; what hb itself owes is that this ends at once when the
- * daemon goes on, and that it has released all before it says a word.
+ * Pauses a daemon with SIGSTOP while its host keeps serving. Without fencing or a watchdog, this
+ * can cause a split brain. hb must end it as soon as the daemon resumes, and must stop its
+ * resources before it sends a message.
  *
- * Bounds (deadtime 1 s): the stale holder keeps the address for at most half a second after SIGCONT
- * on a busy machine (some 20 ms on an idle one), and no second holder comes after that.
+ * With deadtime 1 s, the stale node may keep the address for half a second after SIGCONT on a busy
+ * machine (about 20 ms on an idle one). No further split brain may follow.
  */
 import { assert, assertEquals, assertLess } from "@std/assert";
 import { type Lab, type LabNode, labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
@@ -24,7 +24,7 @@ import { type Holding, watchHolding } from "../../support/lab/holding.ts";
 
 const LETS_GO = 500;
 
-/** The address alone, so that it is hb that is measured, and not how long a web server stops. */
+/** A group with only the virtual IP, so that the test measures hb and not the web server's stop. */
 const ALONE = { groups: [{ name: UNIT, address: ADDRESS, prefer: ["n1"] }] };
 
 interface Standstill {
@@ -32,7 +32,7 @@ interface Standstill {
   readonly resumed: number;
 }
 
-/** Stops `node` for `length` at least, and until another holds the address. */
+/** Pauses the daemon of `node` for at least `length`, and until another node has the address. */
 async function standStill(
   node: LabNode,
   holding: Holding,
@@ -50,7 +50,10 @@ async function standStill(
   return { stopped, resumed: labNow() };
 }
 
-/** Waits for one holder other than `stale`. @returns when two held the address last. */
+/**
+ * Waits until one node other than `stale` has the address. Returns the time at which the last split
+ * brain ended.
+ */
 async function staleLetsGo(lab: Lab, holding: Holding, stale: string): Promise<number> {
   await until("one holder", EVENTUALLY, () => holding.holders(ADDRESS).length === 1);
   const [holder = ""] = holding.holders(ADDRESS);
@@ -59,7 +62,7 @@ async function staleLetsGo(lab: Lab, holding: Holding, stale: string): Promise<n
   return holding.overlaps(ADDRESS).at(-1)?.to ?? 0;
 }
 
-/** Two held it only while one of them stood still, and a moment after. */
+/** Asserts that every split brain occurred during a pause or shortly after it. */
 function onlyMeanwhile(holding: Holding, standstills: readonly Standstill[]): void {
   for (const overlap of holding.overlaps(ADDRESS)) {
     const isCovered = standstills.some(({ stopped, resumed }) =>
@@ -70,41 +73,46 @@ function onlyMeanwhile(holding: Holding, standstills: readonly Standstill[]): vo
 }
 
 for (const nodes of [2, 3]) {
-  scenario(`of ${nodes} nodes a stale holder releases all at once, and speaks after that`, {
-    nodes,
-    cluster: ALONE,
-  }, async (lab) => {
-    const [n1, n2] = [lab.node(1), lab.node(2)];
-    const holding = watchHolding(lab);
-    lab.nodes.forEach((node) => node.start());
-    await holdsAlone(holding, "n1", EVENTUALLY);
-    await allSee(lab, "n1", EVENTUALLY);
-    const standstill = await standStill(n1, holding, 2 * DEADTIME);
-    const ended = await staleLetsGo(lab, holding, "n1");
-    const after = Math.round(ended - standstill.resumed);
-    console.log(`${nodes} nodes: the stale holder released all ${after} ms after SIGCONT`);
-    onlyMeanwhile(holding, [standstill]);
+  scenario(
+    `with ${nodes} nodes, a resumed daemon stops its stale resources before it sends a heartbeat`,
+    {
+      nodes,
+      cluster: ALONE,
+    },
+    async (lab) => {
+      const [n1, n2] = [lab.node(1), lab.node(2)];
+      const holding = watchHolding(lab);
+      lab.nodes.forEach((node) => node.start());
+      await holdsAlone(holding, "n1", EVENTUALLY);
+      await allSee(lab, "n1", EVENTUALLY);
+      const standstill = await standStill(n1, holding, 2 * DEADTIME);
+      const ended = await staleLetsGo(lab, holding, "n1");
+      const after = Math.round(ended - standstill.resumed);
+      console.log(`${nodes} nodes: the stale holder released all ${after} ms after SIGCONT`);
+      onlyMeanwhile(holding, [standstill]);
 
-    const told = (await n1.status())?.events ?? [];
-    const noticed = told.findLastIndex(({ event }) => event.kind === "paused");
-    const released = told.findLastIndex(({ event }) => event.kind === "released");
-    assert(noticed >= 0 && noticed < released, JSON.stringify(told));
-    const begun = told.slice(noticed, released).filter(({ event }) =>
-      event.kind === "operation" && event.action !== "stop"
-    );
-    assertEquals(begun, [], "an agent was begun before it had released all");
-    const heard = (await n2.status())?.events.findLast(({ event }) =>
-      event.kind === "peerAlive" && event.node === "n1"
-    );
-    // By the daemons' own clocks, which are one: who looks at addresses may be late himself.
-    assert(
-      (heard?.wall ?? 0) >= (told[released]?.wall ?? 0),
-      "n2 heard it before it had released all",
-    );
-  });
+      const told = (await n1.status())?.events ?? [];
+      const noticed = told.findLastIndex(({ event }) => event.kind === "paused");
+      const released = told.findLastIndex(({ event }) => event.kind === "released");
+      assert(noticed >= 0 && noticed < released, JSON.stringify(told));
+      const begun = told.slice(noticed, released).filter(({ event }) =>
+        event.kind === "operation" && event.action !== "stop"
+      );
+      assertEquals(begun, [], "an agent was begun before it had released all");
+      const heard = (await n2.status())?.events.findLast(({ event }) =>
+        event.kind === "peerAlive" && event.node === "n1"
+      );
+      // Compare the daemons' event times, which share one clock, because the address sampler may
+      // itself be late.
+      assert(
+        (heard?.wall ?? 0) >= (told[released]?.wall ?? 0),
+        "n2 heard it before it had released all",
+      );
+    },
+  );
 }
 
-scenario("a holder that stands still again and again never comes back as a second one", {
+scenario("repeated pauses of the active daemon never leave a split brain after it resumes", {
   nodes: 3,
   cluster: ALONE,
 }, async (lab) => {
@@ -118,7 +126,8 @@ scenario("a holder that stands still again and again never comes back as a secon
   for (let round = 0; round < 8; round++) {
     const stale = lab.nodes.find(({ name }) => name === holding.holders(ADDRESS)[0]);
     assert(stale !== undefined, "nobody holds it");
-    // Shorter, as long and longer than the others need to take over.
+    // The pause is shorter than, equal to or longer than the time that the others need to take
+    // over.
     const standstill = await standStill(stale, holding, DEADTIME * (0.8 + random.next()));
     standstills.push(standstill);
     const ended = await staleLetsGo(lab, holding, stale.name);
@@ -128,7 +137,7 @@ scenario("a holder that stands still again and again never comes back as a secon
   onlyMeanwhile(holding, standstills);
 });
 
-servedBy1("a client is answered by nobody but the new holder once the old one goes on", {
+servedBy1("only the new active node serves the client once the paused daemon resumes", {
   nodes: 3,
 }, async ({ lab, n1, probe, holding }) => {
   const { resumed } = await standStill(n1, holding, 2 * DEADTIME);
