@@ -1,7 +1,7 @@
 /**
- * What an administrator must read before anything else, the worst first. The engine's own
- * sentences (`Snapshot.warnings`) say what no field of the snapshot shows; all else is read here
- * from the fields, so that a view can never look calm while a field says otherwise.
+ * Returns all warnings, the most severe first. The engine's own warnings (`Snapshot.warnings`)
+ * cover only conditions that no snapshot field shows. All others are derived here from the fields,
+ * so a view cannot look healthy while a field shows a problem.
  */
 import type { NodeName } from "../../../model/mod.ts";
 import type {
@@ -119,14 +119,20 @@ function warnOfPartition(snapshot: Snapshot): readonly Warning[] {
   }
 }
 
-/** Why the arbiter's vote is not among them. */
+/**
+ * A suffix that explains why the partition lacks the arbiter's vote. Empty if there is no known
+ * reason.
+ */
 function missedVote({ arbiter }: Snapshot): string {
   if (arbiter === null || arbiter.held) return "";
   if (arbiter.problem !== null) return "; the arbiter is unreachable";
   return arbiter.holder === null ? "" : `; ${arbiter.holder} has the arbiter's vote`;
 }
 
-/** Where one that all wait for does not come, nobody serves until somebody does something. */
+/**
+ * The warning during startup. It is critical if wait_for_all awaits an absent node, because no
+ * resource starts until an administrator acts.
+ */
 function warnOfWait(snapshot: Snapshot): Warning {
   const { quorum: { waitsFor, of }, nodes } = snapshot;
   const missing = nodes.filter((node) => waitsFor.includes(node.name) && !isUp(node))
@@ -143,7 +149,7 @@ function warnOfWait(snapshot: Snapshot): Warning {
   );
 }
 
-/** Of a configuration that differs between nodes, or is not in force yet. */
+/** Warnings about a configuration that differs between nodes or is not active yet. */
 function warnOfConfig(snapshot: Snapshot): readonly Warning[] {
   const { config: { outdated, keyless }, nodes } = snapshot;
   return [
@@ -206,14 +212,14 @@ function warnOfUnits(snapshot: Snapshot): readonly Warning[] {
   return [...failedStops, ...blocked];
 }
 
-/** Of a resource whose stop has failed. */
+/** Describes a failed stop and its remedy. */
 export function whyNotStopped(id: string, { node, lastFailure }: ResourceOnNode): string {
   const reason = lastFailure?.reason || lastFailure?.meaning || "no reason given";
   return `Stop failed: ${id} could not be stopped on ${node} (${reason}). Stop it manually on ` +
     `that node, then run: hb cleanup ${id}`;
 }
 
-/** What would make it known what runs on the node. */
+/** A suffix with the remedy for a unit that is blocked because the state of a node is unknown. */
 function settledBy(unsureOf: NodeName | null, { nodes }: Snapshot): string {
   const node = nodes.find(({ name }) => name === unsureOf);
   if (node === undefined) return "";
@@ -264,7 +270,10 @@ function warnOfNode(node: NodeView, { snapshot, deadtime }: StatusDocument): rea
   return texts.map(warning);
 }
 
-/** The host's own side first; a link to a peer only where that peer is up and this side is too. */
+/**
+ * Warns of local link failures first. A link to a peer is reported only if the peer and the local
+ * end are up.
+ */
 function warnOfLinks(snapshot: Snapshot): readonly Warning[] {
   const own = snapshot.links.filter(({ up }) => !up);
   const ownDown = own.map(({ link, why }) =>
@@ -278,11 +287,11 @@ function warnOfLinks(snapshot: Snapshot): readonly Warning[] {
   return [...ownDown, ...silent];
 }
 
-/** What holds until somebody takes it back, and how that is done. */
+/** Notices of operator overrides, each with the command that undoes it, if there is one. */
 function leftByOperators(snapshot: Snapshot): readonly Warning[] {
   const { nodes, units, maintenance, wishes } = snapshot;
   const { targetRoles, managed, restarting } = wishes;
-  // An earlier hb knows none.
+  // An older daemon does not send this field.
   const limited = snapshot.limited ?? [];
   const stillFor = (wish: ExpiringSettingView["wish"], node: NodeName | null): string => {
     const one = limited.find((each) => each.wish === wish && each.node === node);

@@ -1,4 +1,6 @@
-/** A cluster's snapshot gives the same lines as its CIB: goldens of crm_simulate's text. */
+/**
+ * A snapshot must render the same lines as the equivalent CIB does in crm_simulate's golden files.
+ */
 import { assertEquals } from "@std/assert";
 import {
   type CloneRow,
@@ -28,7 +30,7 @@ const dummy = (
 const alone = (one: ResourceView, changes: Partial<UnitView> = {}): UnitView =>
   unit([one], { name: unitName(one.id), isGroup: false, ...changes });
 
-Deno.test("failed, blocked, unmanaged and disabled resources look as crm_simulate shows them", async () => {
+Deno.test("failed, blocked, unmanaged and disabled resources are rendered as in crm_simulate", async () => {
   const golden = new URL("../../../golden/simulation/odd_states.txt", import.meta.url);
   const [, list = ""] = /Full List of Resources:\n([\s\S]*?)\n\n/
     .exec(await Deno.readTextFile(golden)) ?? [];
@@ -44,7 +46,7 @@ Deno.test("failed, blocked, unmanaged and disabled resources look as crm_simulat
       unit([dummy("g1", on(node1, "started"), left)], { name: unitName("g"), ...left }),
     ],
   }));
-  // hb has no failures that are ignored.
+  // An hb snapshot has no "failure ignored" state.
   const expected = list.split("\n").filter((line) => !line.includes("failure ignored"));
   assertEquals(resourceLines(units, LAYOUT), expected);
 });
@@ -82,7 +84,7 @@ const DBS: CloneRow = {
 const listed = (changes: Partial<CloneRow>): readonly string[] =>
   resourceLines([{ ...DBS, ...changes }], LAYOUT).slice(1).map((line) => line.trim());
 
-Deno.test("a clone set lists nodes by role, and spells out only instances that deviate", () => {
+Deno.test("a clone set lists nodes by role, and gives a failed instance its own line", () => {
   const [first, second, third] = DBS.instances as readonly ResourceRow[];
   const both = ["* Promoted: [ n2 ]", "* Unpromoted: [ n9 n10 ]"];
   assertEquals(listed({}), [...both, "* Stopped: [ db:3 ]"]);

@@ -1,4 +1,4 @@
-/** Resources that follow others: their node (shutdown-lock), what they come after, what they run in. */
+/** Simulations of shutdown-lock, restart-type and container resources. */
 import "../../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { simulate, simulationLines } from "../../../../src/views/simulation/mod.ts";
@@ -13,7 +13,7 @@ import {
   readSmallCib,
 } from "../../interop/cib/small_cib.ts";
 
-/** What is said of the resources now, then what is to be done. */
+/** Returns the simulation's lines for the current resources and the planned actions. */
 function told(parts: CibParts): readonly string[] {
   const text = simulationLines(simulate(readSmallCib(parts))).join("\n").replaceAll(/[ \t]+/g, " ");
   const [, now = ""] = text.split("Full List of Resources:\n");
@@ -26,7 +26,7 @@ const status = nodeState(1, 'in_ccm="false" crmd="offline" join="down" expected=
   onlineNodeXml(2, historyXml("a", { task: "monitor", exit: 7 }));
 const resources = dummyPrimitiveXml("a");
 
-Deno.test("what ran on a node that was shut down waits for it, so long as it is to", () => {
+Deno.test("shutdown-lock keeps a resource stopped until shutdown-lock-limit expires", () => {
   const properties = "stonith-enabled=false shutdown-lock=true";
   assertEquals(told({ properties, resources, status }), [
     "a (ocf:pacemaker:Dummy): Stopped node1 (LOCKED)",
@@ -41,7 +41,7 @@ Deno.test("what ran on a node that was shut down waits for it, so long as it is 
   assertEquals(told({ resources, status })[1], "Start a ( node2 )");
 });
 
-Deno.test("restart-type says whether an optional order restarts what comes after", () => {
+Deno.test("restart-type decides whether an optional order restarts the dependent resource", () => {
   const runs = historyXml("b", { task: "start" });
   const failed = historyXml("a", { task: "start" }, { task: "monitor", interval: 10_000, exit: 1 });
   const parts = (type: string): CibParts => ({
@@ -60,7 +60,7 @@ Deno.test("restart-type says whether an optional order restarts what comes after
   assertEquals(restarted("ignore"), []);
 });
 
-Deno.test("what fails inside a container restarts that, unless its on-fail says otherwise", () => {
+Deno.test("a failure inside a container restarts the container unless on-fail overrides it", () => {
   const runs = historyXml("vm", { task: "start" });
   const failed = historyXml("a", { task: "start" }, { task: "monitor", interval: 10_000, exit: 1 });
   const changes = (more: string) =>

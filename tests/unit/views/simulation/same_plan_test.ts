@@ -26,7 +26,7 @@ const simulated = (input: ScheduleInput): Simulation => knownBy(input).simulate(
 const line = (action: string, earlier: readonly string[]): string =>
   `${action} after [${earlier.toSorted().join(", ")}]`;
 
-/** Each action of the daemon with all its predecessors. */
+/** Lists each action of the daemon's plan with all its predecessors. */
 function daemonOrder(input: ScheduleInput): readonly string[] {
   const { actions } = schedule(input);
   const byId = new Map(actions.map((action) => [action.id, action]));
@@ -37,7 +37,10 @@ function daemonOrder(input: ScheduleInput): readonly string[] {
   return actions.map((one) => line(name(one.id), [...prerequisitesOf(one, byId)].map(name))).sort();
 }
 
-/** The same from the JSON output. Nodes run their monitors without orders. */
+/**
+ * Lists each simulated action with its predecessors. Monitors are omitted, because the DC does not
+ * dispatch them.
+ */
 function simulatedOrder(simulation: Simulation): readonly string[] {
   const earlier = new Map<number, ReadonlySet<number>>();
   const names = new Map<number, string>();
@@ -60,7 +63,9 @@ const withNodes = (
   nodes: input.nodes.map((node, index) => ({ ...node, ...change(node, index) })),
 });
 
-/** `known` is the state from which the daemon plans. Returns the number of actions. */
+/**
+ * Asserts that both plans match, and returns the number of actions. The daemon plans from `known`.
+ */
 function assertSamePlan(input: ScheduleInput, known = input): number {
   const simulation = simulated(input);
   const { fences, actions } = schedule(known);
@@ -100,11 +105,11 @@ function forDrawnClusters(count: number, compare: (input: ScheduleInput) => numb
   assert(actions > count, `only ${actions} actions were compared`);
 }
 
-Deno.test("the same plan with random clones and constraints", () => {
+Deno.test("the simulation matches the daemon's plan for random clones and constraints", () => {
   forDrawnClusters(300, assertSamePlan);
 });
 
-Deno.test("the same plan for a configuration without a state", () => {
+Deno.test("the simulation matches the daemon's plan for a configuration without resource state", () => {
   forDrawnClusters(100, (input) => {
     const resources = Object.fromEntries(
       configuredInstancesOf(input.config).map(({ resource }) => [resource.id, STOPPED]),
@@ -116,7 +121,7 @@ Deno.test("the same plan for a configuration without a state", () => {
   });
 });
 
-Deno.test("the same plan after a node is fenced", () => {
+Deno.test("the simulation matches the daemon's plan after a node is fenced", () => {
   const { fencing } = parseScheduleScenario(["fencing", "n1:", "n2:", "n3:", "n4:"]).config;
   const lost = { standing: "unclean", unclean: { kind: "silent" } } as const;
   forDrawnClusters(
@@ -129,14 +134,14 @@ Deno.test("the same plan after a node is fenced", () => {
   );
 });
 
-Deno.test("the same plan with failures, duplicates and running operations", () => {
+Deno.test("the simulation matches the daemon's plan with failures, duplicates and pending operations", () => {
   fc.assert(
     fc.property(arbitraryScheduleInput(false), (input) => void assertSamePlan(input)),
     fuzzRuns(300),
   );
 });
 
-Deno.test("the same plan if the graph has an edge from an action that is not planned", () => {
+Deno.test("the simulation matches the daemon's plan if an edge starts at an unplanned action", () => {
   assert(assertSamePlan(randomCluster(253788772)!) > 0);
 });
 

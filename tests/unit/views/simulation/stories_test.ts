@@ -1,4 +1,6 @@
-/** Whole simulations of small clusters: tests/golden/simulation, as crm_simulate tells them. */
+/**
+ * Compares simulations of small clusters with the crm_simulate output in tests/golden/simulation.
+ */
 import { assert } from "@std/assert";
 import { readCib } from "../../../../src/interop/cib/mod.ts";
 import { simulate, simulationLines } from "../../../../src/views/simulation/mod.ts";

@@ -41,7 +41,7 @@ async function summary(...supposed: readonly string[]): Promise<string> {
     .trim() ?? "";
 }
 
-Deno.test("what is supposed decides the plan", async () => {
+Deno.test("hb simulate plans for --node-standby, --node-down and --fail", async () => {
   assertEquals(await summary(), "");
   assertEquals(await summary("--node-standby", "node1"), "* Move web ( node1 -> node2 )");
   assertEquals(await summary("--node-down", "node1"), "* Start web ( node2 )");
@@ -52,7 +52,7 @@ Deno.test("what is supposed decides the plan", async () => {
   );
 });
 
-Deno.test("what cannot be supposed is refused with what is meant", async () => {
+Deno.test("hb simulate rejects invalid arguments with an explanation", async () => {
   for (
     const [typed, complaint] of [
       [["--node-down", "nod1"], 'there is no node "nod1"; did you mean node1?'],
@@ -69,7 +69,7 @@ Deno.test("what cannot be supposed is refused with what is meant", async () => {
   assertEquals((await ask("simulate", "--cib", "/none.xml")).code, 78);
 });
 
-Deno.test("the plan as JSON has reasons and scores", async () => {
+Deno.test("hb simulate --json lists node states, resource changes and ordered actions", async () => {
   const { text } = await ask("simulate", "--cib", "/cib.xml", "--json", "--node-standby", "node1");
   const { nodes, resources, actions } = JSON.parse(text);
   assertEquals(nodes[0], {
@@ -83,7 +83,7 @@ Deno.test("the plan as JSON has reasons and scores", async () => {
   assertEquals(actions[1].after, [actions[0].id]);
 });
 
-Deno.test("explain says why there, why not elsewhere, and what that would take", async () => {
+Deno.test("hb explain shows the chosen node, why another was rejected, and the remedy", async () => {
   const { code, text } = await ask(
     "explain",
     "web",
@@ -116,7 +116,7 @@ Deno.test("explain does not blame scores for a resource that a failed stop block
   assert(!/score/.test(text), text);
 });
 
-/** The cluster of `documents.ts`: vip and nginx on n1. */
+/** The configuration of the cluster in `documents.ts`, which runs vip and nginx on n1. */
 const tomlOf = (monitor: string): string =>
   `[cluster]
 name = "shop"
@@ -144,7 +144,7 @@ async function ownSummary(monitor: string, ...supposed: readonly string[]): Prom
   return world.printed.join("\n").replaceAll(/[ \t]+/g, " ");
 }
 
-Deno.test("a failure in a running cluster is answered as on_fail says, as the daemon does", async () => {
+Deno.test("hb simulate --fail honours on_fail for an hb cluster", async () => {
   for (
     const [monitor, expected] of [
       ["", "* Recover nginx ( n1 )"],
@@ -160,14 +160,14 @@ Deno.test("a failure in a running cluster is answered as on_fail says, as the da
   assert((await ownSummary('on_fail = "block"', "--fail", "nginx@n1")).includes("(blocked)"));
 });
 
-Deno.test("a node that is down holds nothing afterwards", async () => {
+Deno.test("hb simulate --node-down shows the node offline and its resources started elsewhere", async () => {
   const { text } = await ask("simulate", "--cib", "/cib.xml", "--node-down", "node1");
   assert(/Revised[^]*OFFLINE: \[ node1 \][^]*web.*Started node2/.test(text), text);
   const own = await ownSummary("", "--node-down", "n1");
   assert(/Revised[^]*OFFLINE: \[ n1 \][^]*nginx.*Started n2/.test(own), own);
 });
 
-Deno.test("a transition that goes round in circles is said, with the circle", async () => {
+Deno.test("hb simulate fails and prints the cycle if the actions form an ordering cycle", async () => {
   const files = {
     "/c.xml": CIB.replace(
       /<primitive.*\/>/,

@@ -23,7 +23,7 @@ const look = (before: ActivityHistory, snapshot: ReturnType<typeof runsOn>, seco
 const spans = (activity: ActivityHistory) =>
   activity[0]?.spans.map(({ from, to, on }) => [(from - WALL) / 1000, (to - WALL) / 1000, on]);
 
-Deno.test("a span lasts while nothing changes, and the next one follows without a gap", () => {
+Deno.test("an activity span lasts until the active node changes, and the next follows without a gap", () => {
   let seen = look([], runsOn(n1), 0);
   seen = look(seen, runsOn(n1), 10);
   seen = look(seen, runsOn(null), 20);
@@ -32,7 +32,7 @@ Deno.test("a span lasts while nothing changes, and the next one follows without 
   assertEquals(spans(seen), [[0, 20, ["n1"]], [20, 30, []], [30, 40, ["n2"]]]);
 });
 
-Deno.test("what was while nobody looked, or while a node was silent, is not known", () => {
+Deno.test("activity is unknown between distant snapshots, and without quorum while a peer is unreachable", () => {
   let seen = look([], runsOn(n1), 0);
   seen = look(seen, runsOn(n1), 300);
   assertEquals(spans(seen), [[0, 0, ["n1"]], [300, 300, ["n1"]]]);
@@ -44,11 +44,11 @@ Deno.test("what was while nobody looked, or while a node was silent, is not know
   assertEquals(spans(look(seen, alone, 310))?.at(-1), [310, 310, null]);
 });
 
-Deno.test("a day is kept, however often something changes, and a clock may be set back", () => {
+Deno.test("the activity history keeps at most 200 spans and 24 hours, and tolerates a clock set back", () => {
   let seen = look([], runsOn(n1), 0);
   for (let turn = 1; turn < 500; turn++) seen = look(seen, runsOn(turn % 2 ? n2 : n1), turn * 10);
   assertEquals(seen[0]?.spans.length, 200);
-  // Of the spans of 10 s, the last at 4990 s, those remain that ended after 3600 s.
+  // The spans last 10 s each, up to 4990 s. Only those that ended after 3600 s remain.
   assertEquals(spans(look(seen, runsOn(n1), 90_000))?.length, 140 + 1);
   assertEquals(spans(look(look([], runsOn(n1), 100), runsOn(n1), 50)), [[50, 50, ["n1"]]]);
 });

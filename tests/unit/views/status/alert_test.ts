@@ -1,4 +1,4 @@
-/** What programs are told of events, and by which node. */
+/** Which events cause alerts, which node sends them, and what they contain. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { nodeName, resourceId } from "../../../../src/model/mod.ts";
 import type { Event } from "../../../../src/engine/node/mod.ts";
@@ -16,7 +16,7 @@ const { snapshot } = documentOf({ nodes: [ownView(), peerView()] });
 /** The same cluster as its second node sees it. */
 const second = { ...snapshot, node: n2, nodes: [peerView({ name: n1 }), ownView({ name: n2 })] };
 
-Deno.test("a node's coming and going, told by the first that is up", () => {
+Deno.test("only the first online node sends the alert when another node is lost or joins", () => {
   const gone = nodeName("n3");
   const died: Event = { kind: "peerDead", node: gone, silent: 1000 };
   assertEquals(alertOf(died, snapshot), {
@@ -33,7 +33,7 @@ Deno.test("a node's coming and going, told by the first that is up", () => {
   assertEquals(alertOf(back, snapshot)?.facts["desc"], "member");
 });
 
-Deno.test("operations by the node itself; of monitors only those that fail", () => {
+Deno.test("a node sends alerts for its own operations, except successful monitors", () => {
   const operation = (action: "start" | "monitor", good: boolean): Event => ({
     kind: "operation",
     resource: resourceId("web"),
@@ -83,7 +83,7 @@ Deno.test("a failed monitor's alert has its interval and OCF exit status", () =>
   }
 });
 
-Deno.test("fencing, whatever became of it", () => {
+Deno.test("both successful and failed fencing cause an alert", () => {
   const fenced: Event = { kind: "fenced", node: n2, action: "reboot", devices: [], by: [n1] };
   assertEquals(alertOf(fenced, snapshot)?.facts["desc"], "Operation reboot of n2: OK");
   const failed: Event = { kind: "fencingFailed", node: n2, why: "no answer", again: 1 };
@@ -96,7 +96,7 @@ const TOLD: Alert = {
   text: "[shop] n1: monitor of web: <!channel> größer\u2028",
 };
 
-Deno.test("a webhook gets the facts and a text that calls nobody", () => {
+Deno.test("a webhook body has the alert variables and a text that cannot notify a channel", () => {
   assertEquals(JSON.parse(webhookBody(TOLD)), {
     text: "[shop] n1: monitor of web: ‹!channel› größer\u2028",
     kind: "resource",
@@ -104,7 +104,7 @@ Deno.test("a webhook gets the facts and a text that calls nobody", () => {
   });
 });
 
-Deno.test("a mail says what has happened, where, when, and what to run", () => {
+Deno.test("an alert email has the event, node, resource, time and a command to run", () => {
   const [head = "", body = ""] = formatAlertMail(TOLD, ["a@example.org", "root"]).split(
     /\n\n([^]*)/,
   );

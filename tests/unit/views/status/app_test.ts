@@ -35,7 +35,7 @@ const holderIsPeer = documentOf({
   units: [unit(webOn(on(n1, "stopped"), on(n2, "started")), { holder: n2 })],
 });
 
-Deno.test("curl reads the text of hb status -1Afr at /", async () => {
+Deno.test("/ returns the text of hb status -1Afr to a client that does not ask for HTML", async () => {
   const response = await ask(well, "/", { headers: { accept: "*/*" } });
   assertEquals(response.status, 200);
   assertMatch(response.headers.get("content-type") ?? "", /^text\/plain/);
@@ -45,7 +45,7 @@ Deno.test("curl reads the text of hb status -1Afr at /", async () => {
   }
 });
 
-Deno.test("/status answers like /", async () => {
+Deno.test("/status returns the same response as /", async () => {
   for (const accept of ["*/*", "text/html"]) {
     const init = { headers: { accept } };
     const [root, alias] = [await ask(well, "/", init), await ask(well, "/status", init)];
@@ -53,13 +53,13 @@ Deno.test("/status answers like /", async () => {
   }
 });
 
-Deno.test("a browser gets a page at /", async () => {
+Deno.test("/ returns the HTML page to a browser", async () => {
   const response = await ask(well, "/", { headers: { accept: "text/html,*/*;q=0.8" } });
   assertMatch(response.headers.get("content-type") ?? "", /^text\/html/);
   assertMatch(await response.text(), /^<!DOCTYPE html>/);
 });
 
-Deno.test("every answer says when it was made and by whom, and is not to be kept or framed", async () => {
+Deno.test("every response has its time and node, and forbids caching and framing", async () => {
   const paths = [
     "/",
     "/livez",
@@ -83,7 +83,7 @@ Deno.test("every answer says when it was made and by whom, and is not to be kept
   }
 });
 
-Deno.test("probes say yes on a well node that holds the group", async () => {
+Deno.test("the health endpoints return 200 on a healthy active node", async () => {
   for (const path of ["/livez", "/readyz", "/health", "/active", "/active/web", "/cluster"]) {
     const response = await ask(well, path);
     assertEquals(response.status, 200, path);
@@ -91,14 +91,14 @@ Deno.test("probes say yes on a well node that holds the group", async () => {
   }
 });
 
-Deno.test("/livez says no once the loop has not come round within deadtime", async () => {
+Deno.test("/livez returns 503 if the main loop has not run within deadtime", async () => {
   const stuck = documentOf({}, { loopTurnedAgo: 10_000 });
   const response = await ask(stuck, "/livez");
   assertEquals(response.status, 503);
   assertStringIncludes(await response.text(), "last ran 10s ago (deadtime 10s)");
 });
 
-Deno.test("/readyz says no before joining, without links, in standby", async () => {
+Deno.test("/readyz returns 503 before joining, with all links down, and in standby", async () => {
   const cases = [
     documentOf({ phase: "starting", coordinator: null }),
     documentOf({
@@ -109,13 +109,13 @@ Deno.test("/readyz says no before joining, without links, in standby", async () 
   for (const document of cases) assertEquals(await statusOf(document, "/readyz"), 503);
 });
 
-Deno.test("/readyz?verbose names every check", async () => {
+Deno.test("/readyz?verbose lists passed and failed checks", async () => {
   const alone = documentOf({ links: [{ link: eth0, up: false, why: "no carrier" }] });
   const text = await (await ask(alone, "/readyz?verbose")).text();
   assertStringIncludes(text, "[+] membership: ok\n[-] links: no link is up on this node\n");
 });
 
-Deno.test("/health says no while a resource has failed on this node", async () => {
+Deno.test("/health returns 503 while a resource has failed on this node", async () => {
   const failed = on(n1, "failed", { lastFailure: FAILED_MONITOR });
   const document = documentOf({ units: [unit(webOn(failed))] });
   const response = await ask(document, "/health");
@@ -123,19 +123,19 @@ Deno.test("/health says no while a resource has failed on this node", async () =
   assertStringIncludes(await response.text(), "vip and nginx failed on this node");
 });
 
-Deno.test("/active says no on the other node, and who holds the group", async () => {
+Deno.test("/active returns 503 on the passive node and names the active node", async () => {
   const response = await ask(holderIsPeer, "/active/web");
   assertEquals(response.status, 503);
   assertStringIncludes(await response.text(), "web is not active on n1; it is active on n2");
   assertEquals(await statusOf(holderIsPeer, "/active"), 503);
 });
 
-Deno.test("/active says no as soon as a member is being stopped", async () => {
+Deno.test("/active returns 503 as soon as a group member is stopping", async () => {
   const stopping = documentOf({ units: [unit(webOn(on(n1, "started", { busy: "stop" })))] });
   assertEquals(await statusOf(stopping, "/active/web"), 503);
 });
 
-Deno.test("/active says no while only a part of the group is started", async () => {
+Deno.test("/active returns 503 while only part of the group is started", async () => {
   const half = documentOf({
     units: [
       unit([
@@ -147,13 +147,13 @@ Deno.test("/active says no while only a part of the group is started", async () 
   assertEquals(await statusOf(half, "/active/web"), 503);
 });
 
-Deno.test("/standby says yes only on a healthy node that does not hold the group", async () => {
+Deno.test("/standby returns 200 only on a healthy node that does not run the group", async () => {
   assertEquals(await statusOf(holderIsPeer, "/standby"), 200);
   assertEquals(await statusOf(holderIsPeer, "/standby/web"), 200);
   assertEquals(await statusOf(well, "/standby/web"), 503);
 });
 
-Deno.test("/standby says no where the group failed too often or the node is set to standby", async () => {
+Deno.test("/standby returns 503 at the migration threshold or if the node is in standby", async () => {
   const banned = documentOf({
     units: [unit(
       webOn(on(n1, "stopped", { failcount: 1_000_000 }), on(n2, "started")),
@@ -168,14 +168,14 @@ Deno.test("/standby says no where the group failed too often or the node is set 
   assertEquals(await statusOf(set, "/standby/web"), 503);
 });
 
-Deno.test("/cluster says no without quorum or with nothing served", async () => {
+Deno.test("/cluster returns 503 without quorum or without an active resource", async () => {
   const lost = documentOf({ quorum: { held: false, votes: 1, of: 3, waitsFor: [] } });
   assertEquals(await statusOf(lost, "/cluster"), 503);
   const idle = documentOf({ units: [unit(webOn(on(n1, "stopped")), { holder: null })] });
   assertEquals(await statusOf(idle, "/cluster"), 503);
 });
 
-Deno.test("an unknown group is not found, and the known ones are named", async () => {
+Deno.test("an unknown group returns 404 with the configured names", async () => {
   for (const path of ["/active/wbe", "/standby/wbe"]) {
     const response = await ask(well, path);
     assertEquals(response.status, 404);
@@ -186,7 +186,7 @@ Deno.test("an unknown group is not found, and the known ones are named", async (
   }
 });
 
-Deno.test("an unknown path is not found, and the known ones are named", async () => {
+Deno.test("an unknown path returns 404 with the available paths", async () => {
   const response = await ask(well, "/nowhere");
   assertEquals(response.status, 404);
   const text = await response.text();
@@ -194,14 +194,14 @@ Deno.test("an unknown path is not found, and the known ones are named", async ()
   assertNotMatch(text, /\*/);
 });
 
-Deno.test("HEAD is answered without a body, OPTIONS with what is allowed", async () => {
+Deno.test("HEAD returns no body, and OPTIONS returns the allowed methods", async () => {
   const head = await ask(well, "/active/web", { method: "HEAD" });
   assertEquals([head.status, await head.text()], [200, ""]);
   const options = await ask(well, "/active/web", { method: "OPTIONS" });
   assertEquals([options.status, options.headers.get("allow")], [204, "GET, HEAD, OPTIONS"]);
 });
 
-Deno.test("nothing can be changed over HTTP", async () => {
+Deno.test("the status port rejects POST, PUT, DELETE and PATCH with 405", async () => {
   for (const method of ["POST", "PUT", "DELETE", "PATCH"]) {
     for (const path of ["/", "/control/standby", "/api/v1/status"]) {
       const response = await ask(well, path, { method });
@@ -212,7 +212,7 @@ Deno.test("nothing can be changed over HTTP", async () => {
   }
 });
 
-Deno.test("/api/v1/status is the whole document with its warnings", async () => {
+Deno.test("/api/v1/status returns the status document with its warnings", async () => {
   const body = await (await ask(documentOf({ warnings: ["look here"] }), "/api/v1/status")).json();
   assertEquals(body.made, { at: "2026-11-22T08:52:13.000Z", by: "n1" });
   assertEquals(body.warnings, [{ severity: "warning", text: "look here" }]);
@@ -220,7 +220,7 @@ Deno.test("/api/v1/status is the whole document with its warnings", async () => 
   assertEquals(body.nagios.code, 1);
 });
 
-Deno.test("/api/v1/events tells each event as data and as a sentence", async () => {
+Deno.test("/api/v1/events returns each event as data and as a message", async () => {
   const body = await (await ask(well, "/api/v1/events")).json();
   assertEquals(body.events[0], {
     at: "2026-11-22T08:51:12.000Z",
@@ -230,7 +230,7 @@ Deno.test("/api/v1/events tells each event as data and as a sentence", async () 
   });
 });
 
-Deno.test("/metrics speaks Prometheus' text format", async () => {
+Deno.test("/metrics uses the Prometheus text format", async () => {
   const text = await (await ask(well, "/metrics")).text();
   assertStringIncludes(text, '\nhb_resource_started{resource="nginx",node="n1"} 1\n');
   assertStringIncludes(text, '\nhb_resource_started{resource="nginx",node="n2"} 0\n');

@@ -19,7 +19,7 @@ function withCertificate(lifetimeInDays: number, daysLeft: number): StatusDocume
   return { ...document, snapshot: { ...document.snapshot, units } };
 }
 
-Deno.test("a certificate warns in its last 14 days, or in the last quarter of a short life", () => {
+Deno.test("a certificate causes a warning in its last 14 days, or the last quarter of a short lifetime", () => {
   const cases = [[90, 15, 0], [90, 13, 1], [6, 2, 0], [6, 1, 1]] as const;
   for (const [lifetime, left, code] of cases) {
     assertEquals(nagios(withCertificate(lifetime, left)).code, code, `${left} of ${lifetime} days`);

@@ -1,4 +1,4 @@
-/** Clones of each kind on three nodes, and what operators have left, for tests of the views. */
+/** Fixtures for the status views: each kind of clone on three nodes, and operator overrides. */
 import { NO_OVERRIDES, resourceId, unitName } from "../../../../src/model/mod.ts";
 import type { CloneView, ResourceView, UnitView } from "../../../../src/engine/node/mod.ts";
 import type { StatusDocument } from "../../../../src/views/status/mod.ts";
@@ -57,7 +57,7 @@ const stopped = { targetRole: "stopped" } as const;
 
 const places = [on(n1, "stopped"), on(n2, "stopped"), on(n3, "stopped")];
 
-/** A group stopped and a clone left alone by operators, a resource on a node in maintenance. */
+/** A cluster with a disabled group, an unmanaged clone and a resource on a node in maintenance. */
 export const LEFT: StatusDocument = documentOf({
   nodes: [
     ownView(),

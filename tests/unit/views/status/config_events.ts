@@ -1,9 +1,9 @@
-/** What becomes of a new configuration, as events and the sentences that tell them. */
+/** The expected log messages for configuration events. */
 import type { Event } from "../../../../src/model/mod.ts";
 import type { Level } from "../../../../src/views/status/mod.ts";
 import { n2 } from "./documents.ts";
 
-/** Of each kind what is told, how loudly, and in which words. */
+/** The test cases for each kind of event: its fields, the expected level and the expected text. */
 export type Told = {
   readonly [Kind in Event["kind"]]: readonly (readonly [
     Omit<Extract<Event, { kind: Kind }>, "kind">,

@@ -1,4 +1,4 @@
-/** What is told of a configuration that is not the same, or not in force, everywhere. */
+/** Warnings about a configuration that differs between nodes or is not active yet. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import type { Snapshot } from "../../../../src/engine/node/mod.ts";
 import {
@@ -25,7 +25,7 @@ const waiting = nextOf({ changes: CHANGES, awaited: [{ node: n3, why: UNREAD }] 
   nodes: [ownView(), peerView(), peerView({ name: n3 })],
 });
 
-Deno.test("who coordinates says which nodes a new configuration waits for, and what to do", async () => {
+Deno.test("the DC's status names the nodes that a pending configuration waits for, and the remedy", async () => {
   assertEquals(texts(waiting), [`Configuration change pending (nodes, deadtime): n3: ${UNREAD}`]);
   assertEquals(nagios(waiting).code, 1);
   const marked = UNREAD.replace("systemctl reload hb", "<code>$&</code>");
@@ -37,14 +37,14 @@ Deno.test("who coordinates says which nodes a new configuration waits for, and w
   );
 });
 
-Deno.test("what no single node stands in the way of is told without a name", () => {
+Deno.test("a pending configuration's warning names no node if no single node delays it", () => {
   const awaited = [{ node: null, why: "this partition has no DC" }];
   assertEquals(texts(nextOf({ changes: ["votes"], awaited })), [
     "Configuration change pending (votes): this partition has no DC",
   ]);
 });
 
-Deno.test("who does not coordinate says that it has read it, and who decides", () => {
+Deno.test("a pending configuration that awaits no node refers to the DC, or is about to take effect", () => {
   assertEquals(texts(nextOf({ changes: CHANGES, awaited: [] }, { coordinator: n2 })), [
     "Configuration change pending (nodes, deadtime): this node has loaded it. To see which " +
     "nodes have not, run hb status on the DC, n2",
@@ -54,7 +54,7 @@ Deno.test("who does not coordinate says that it has read it, and who decides", (
   ]);
 });
 
-Deno.test("a node that the others have left behind says so first of all", () => {
+Deno.test("an outdated configuration is critical", () => {
   const document = documentOf({ config: { outdated: true, next: null, keyless: [] } });
   assertEquals(texts(document), [
     "Configuration outdated: other nodes use a newer configuration, so this node's vote " +
@@ -63,7 +63,7 @@ Deno.test("a node that the others have left behind says so first of all", () => 
   assertEquals(nagios(document).code, 2);
 });
 
-Deno.test("a node whose vote is not counted is told apart from one whose file differs in less", () => {
+Deno.test("the status distinguishes a quorum configuration mismatch from other mismatches", () => {
   const differing = (changes: Parameters<typeof peerView>[0]) =>
     documentOf({ nodes: [ownView(), peerView({ sameConfig: false, ...changes })] });
   assertEquals(texts(differing({ sameTerms: false })), [
@@ -83,7 +83,7 @@ Deno.test("a node whose vote is not counted is told apart from one whose file di
   assertStringIncludes(shown(differing({})), ": DIFFERENT\n");
 });
 
-Deno.test("/metrics says whether a configuration waits, and whether this node is left behind", async () => {
+Deno.test("/metrics reports a pending and an outdated configuration", async () => {
   const metrics = async (document: StatusDocument) =>
     await (await statusApp(() => document).request("/metrics")).text();
   assertStringIncludes(await metrics(waiting), "\nhb_config_waits 1\n");
@@ -92,7 +92,7 @@ Deno.test("/metrics says whether a configuration waits, and whether this node is
   assertStringIncludes(await metrics(behind), "\nhb_config_outdated 1\n");
 });
 
-Deno.test("new keys that a node does not take yet are told with its name", () => {
+Deno.test("a pending key rotation names the node that does not accept the new key", () => {
   const document = documentOf({ config: { outdated: false, next: null, keyless: [n2] } });
   assertEquals(texts(document), [
     "Key rotation pending: n2 does not accept the new key yet, so messages are still " +

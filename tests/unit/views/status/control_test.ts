@@ -22,7 +22,7 @@ async function post(path: string, body: string, refusal: string | null = null): 
   return { status: response.status, problem, asked };
 }
 
-Deno.test("each command becomes the request that the engine knows", async () => {
+Deno.test("each control route submits the corresponding engine request", async () => {
   const table: readonly (readonly [string, unknown, unknown])[] = [
     ["standby", { node: "n2" }, [{ kind: "standby", node: "n2", on: true }]],
     ["standby", { node: "n2", lasts: 60_000 }, [
@@ -50,7 +50,7 @@ Deno.test("each command becomes the request that the engine knows", async () => 
   }
 });
 
-Deno.test("a wrong body is refused with the right form", async () => {
+Deno.test("an invalid body returns 400 with the expected form", async () => {
   for (
     const body of [
       "",
@@ -71,12 +71,12 @@ Deno.test("a wrong body is refused with the right form", async () => {
   }
 });
 
-Deno.test("the engine's refusal is handed on", async () => {
+Deno.test("a request that the engine refuses returns 409 with the reason", async () => {
   const answer = await post("cleanup", '{"resource":"wbe"}', "There is no resource wbe");
   assertEquals([answer.status, answer.problem], [409, "There is no resource wbe"]);
 });
 
-Deno.test("only root, or who runs the daemon, may replace cluster.toml", async () => {
+Deno.test("only root or the daemon's user may replace cluster.toml", async () => {
   const app = controlApp(() => documentOf(), () => Promise.resolve(null), INSIDE);
   const body = JSON.stringify({ text: "[cluster]" });
   const statusFor = async (uid: number | null) =>
@@ -85,14 +85,14 @@ Deno.test("only root, or who runs the daemon, may replace cluster.toml", async (
   assertEquals([await statusFor(1000), await statusFor(null)], [403, 403]);
 });
 
-Deno.test("the control socket answers all that the status endpoint does", async () => {
+Deno.test("the control socket also serves the status routes, and rejects wrong methods", async () => {
   const app = controlApp(() => documentOf(), () => Promise.resolve(null), INSIDE);
   assertEquals((await app.request("/active/web")).status, 200);
   assertEquals((await app.request("/control/move")).status, 405);
   assertEquals((await app.request("/", { method: "POST" })).status, 405);
 });
 
-Deno.test("the configuration in force, secrets and all, is told on the control socket alone", async () => {
+Deno.test("only the control socket serves the active configuration", async () => {
   const source = () => documentOf();
   const app = controlApp(source, () => Promise.resolve(null), {
     config: () => "[cluster]\n# \u001b\n",

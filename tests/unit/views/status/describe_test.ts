@@ -16,7 +16,7 @@ const link = linkName("ucast:eth1");
 const ipmi = fenceDeviceName("ipmi");
 const gateway = pingName("192.0.2.1");
 
-/** At least one of each kind: a missing kind does not compile. */
+/** At least one case for each kind of event. A missing kind is a type error. */
 const TABLE: Told = {
   ...CONFIG_EVENTS,
   sameName: [[
@@ -498,7 +498,7 @@ const TABLE: Told = {
 };
 
 for (const [kind, cases] of Object.entries(TABLE)) {
-  Deno.test(`the event "${kind}" is told in one plain sentence`, () => {
+  Deno.test(`the event "${kind}" has the expected log level and one-line message`, () => {
     for (const [fields, level, text] of cases) {
       assertEquals(describe({ kind, ...fields } as Event), { level, text });
       assertMatch(text, /^[^\n]+[^.\n]$/);
@@ -506,7 +506,7 @@ for (const [kind, cases] of Object.entries(TABLE)) {
   });
 }
 
-Deno.test("an event of a later hb is told by its name, for a command may ask such a daemon", () => {
+Deno.test("an unknown event from a newer daemon is described by its kind", () => {
   const event = { kind: "solved", by: 3 } as unknown as Event;
   assertEquals(describe(event), {
     level: "info",

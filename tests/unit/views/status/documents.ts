@@ -29,11 +29,11 @@ export const web = unitName("web");
 export const eth0 = linkName("bcast:eth0");
 export const eth1 = linkName("ucast:eth1");
 
-/** The screen as one text. */
+/** Renders the status as a single string. */
 export const textOf = (...drawn: Parameters<typeof renderText>): string =>
   renderText(...drawn).join("\n");
 
-/** The node that makes the document. */
+/** The view of the local node, which generates the document. */
 export function ownView(changes: Partial<NodeView> = {}): NodeView {
   return {
     name: n1,
@@ -62,7 +62,7 @@ export function ownView(changes: Partial<NodeView> = {}): NodeView {
   };
 }
 
-/** A peer that is well, heard over both links. */
+/** The view of a healthy peer that is reachable over both links. */
 export function peerView(changes: Partial<NodeView> = {}): NodeView {
   return {
     name: n2,
@@ -143,7 +143,7 @@ export function resource(id: string, agent: string, places: readonly ResourceOnN
   return view;
 }
 
-/** vip and nginx with the same news of both. */
+/** The resources vip and nginx, both with the given reports. */
 export const webOn = (...places: readonly ResourceOnNode[]): readonly ResourceView[] => [
   resource("vip", "hb:vip", places),
   resource("nginx", "lsb:nginx", places),
@@ -202,7 +202,7 @@ export function snapshotOf(changes: Partial<Snapshot> = {}): Snapshot {
   };
 }
 
-/** Of two nodes without fencing the first two. */
+/** The first two guarantees of a two-node cluster without fencing. */
 const PROMISES: StatusDocument["promises"] = [
   {
     fault: "crash",
@@ -222,7 +222,7 @@ const PROMISES: StatusDocument["promises"] = [
   },
 ];
 
-/** All is well unless `changes` say otherwise. */
+/** Builds the status document of a healthy cluster, with the given changes. */
 export function documentOf(
   changes: Partial<Snapshot> = {},
   more: Partial<StatusDocument> = {},

@@ -1,4 +1,4 @@
-/** A cluster that fences: devices of two kinds, what they have done and what they have yet to do. */
+/** Fencing fixtures: two kinds of device, with past and pending actions. */
 import { type FenceAttempt, fenceDeviceName } from "../../../../src/model/mod.ts";
 import type { FencingView } from "../../../../src/engine/node/mod.ts";
 import { n1, n2, n3, WALL } from "./documents.ts";
@@ -6,7 +6,7 @@ import { n1, n2, n3, WALL } from "./documents.ts";
 export const ipmi = fenceDeviceName("ipmi-n2");
 const pdu = fenceDeviceName("pdu");
 
-/** One that has ended well, by the fence device of n2 itself. */
+/** Builds a fencing attempt, by default a successful reboot of n2 through its IPMI device. */
 export function attempt(serial: number, changes: Partial<FenceAttempt> = {}): FenceAttempt {
   return {
     id: { epoch: { counter: 7, node: n2, generation: 9 }, serial },

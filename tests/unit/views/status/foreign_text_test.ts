@@ -1,4 +1,7 @@
-/** Whatever agents, operators and peers say, no view of the status obeys it or lets it forge a line. */
+/**
+ * Untrusted text from agents, operators or peers must not inject control codes, markup or lines
+ * into any view.
+ */
 import { assertEquals, assertNotMatch } from "@std/assert";
 import fc from "fast-check";
 import {
@@ -24,7 +27,7 @@ import {
 } from "./documents.ts";
 import { attempt } from "./fencing.ts";
 
-/** A cluster all of whose free texts are `text`. */
+/** Builds a status document in which every free-text field is `text`. */
 function saying(text: string): StatusDocument {
   const node = nodeName(text);
   const lastFailure = { ...FAILED_MONITOR, meaning: text, reason: text };
@@ -80,20 +83,20 @@ const ALL = {
   fencing: true,
 };
 
-/** Line by line no control codes, and as many lines as with a harmless text. */
+/** Asserts that `text` has no control codes, and as many lines as `harmless`. */
 function assertPlain(text: string, harmless: string): void {
   for (const line of text.split("\n")) assertNotMatch(line, CONTROL_CHARACTERS);
   assertEquals(text.split("\n").length, harmless.split("\n").length);
 }
 
-Deno.test("the screen: no control codes but hb's own colours, no forged lines", () => {
+Deno.test("untrusted text adds no control codes or lines to the text status", () => {
   fc.assert(fc.property(hostileText, (text) => {
     for (const flags of [ALL, { ...ALL, byNode: true }]) {
       assertPlain(textOf(saying(text), flags), textOf(saying("x"), flags));
       const coloured = textOf(saying(text), flags, { colour: true });
       // deno-lint-ignore no-control-regex -- those are hb's own
       assertPlain(coloured.replaceAll(/\x1b\[(0|1|2|31|32|33)m/g, ""), textOf(saying("x"), flags));
-      // A foreign colour would be one more than with a harmless text.
+      // An injected colour would increase the number of escape sequences.
       const codes = (screen: string) => screen.split("\x1b").length;
       assertEquals(codes(coloured), codes(textOf(saying("x"), flags, { colour: true })));
     }
@@ -102,7 +105,7 @@ Deno.test("the screen: no control codes but hb's own colours, no forged lines", 
   }));
 });
 
-Deno.test("the page: no control codes, and no more elements than there are", () => {
+Deno.test("untrusted text adds no control codes or elements to the status page", () => {
   const tags = (page: string) => page.match(/<\w+/g)?.length;
   fc.assert(fc.property(hostileText, (text) => {
     const page = renderHtml(saying(text), "UTC");
@@ -111,7 +114,7 @@ Deno.test("the page: no control codes, and no more elements than there are", () 
   }));
 });
 
-Deno.test("Nagios gets one line, with hb's own figures alone", () => {
+Deno.test("untrusted text adds no control codes or performance data to the Nagios line", () => {
   fc.assert(fc.property(hostileText, (text) => {
     const { line } = nagios(saying(text));
     assertNotMatch(line, CONTROL_CHARACTERS);
@@ -119,7 +122,7 @@ Deno.test("Nagios gets one line, with hb's own figures alone", () => {
   }));
 });
 
-Deno.test("Prometheus gets as many lines as there are figures, and each label whole", () => {
+Deno.test("untrusted text adds no lines to the metrics and cannot break out of a label", () => {
   return fc.assert(fc.asyncProperty(hostileText, async (text) => {
     const metrics = async (said: string) =>
       await (await statusApp(() => saying(said)).request("/metrics")).text();
@@ -135,7 +138,7 @@ Deno.test("Prometheus gets as many lines as there are figures, and each label wh
   }));
 });
 
-Deno.test("every path of the status port answers in plain text or in JSON that says the same", () => {
+Deno.test("the status port escapes untrusted text in text responses, and JSON preserves its value", () => {
   const paths = ["/", "/readyz?verbose", "/health", "/cluster", "/active", "/standby", "/nowhere"];
   const data = ["/api/v1/status", "/api/v1/events", "/api/v1/version"];
   return fc.assert(

@@ -30,7 +30,7 @@ Deno.test("the status does not advise resynchronizing while no node is promoted"
   assertMatch(adviceFor(on(n1, "stopped", LOCKED), false), /^Former primary locked: .* only if /);
 });
 
-Deno.test("a crashed standby, a rejoined node and another agent get no such advice", () => {
+Deno.test("the status gives no resynchronization advice for a crashed standby, a rejoined node or another agent", () => {
   const history = [entry({ action: "demote" }), entry()];
   assertEquals(adviceFor(on(n1, "stopped", { lastFailure: FAILED_MONITOR, history })), "");
   assertEquals(adviceFor(on(n1, "started", LOCKED)), "");

@@ -1,4 +1,4 @@
-/** Whatever comes over the control socket or the status port is answered, and never by a bug's message. */
+/** Fuzzes the control socket and the status port. No request may cause an internal error. */
 import "../../../support/pure.ts";
 import { assert } from "@std/assert";
 import fc from "fast-check";
@@ -92,7 +92,7 @@ const requests = fc.oneof(
   fc.record({ path: orders, method: fc.constant("POST"), accept, type, body: bodies }),
 );
 
-/** Null: the address or the method cannot be sent at all. */
+/** Builds the request, or returns null if its URL is invalid. */
 function requestOf({ path, method, accept, type, body }: {
   readonly path: string;
   readonly method: string;
@@ -107,7 +107,7 @@ function requestOf({ path, method, accept, type, body }: {
   return new Request(url, hasBody ? { method, headers, body } : { method, headers });
 }
 
-Deno.test("any request of any method, address and body is answered", async () => {
+Deno.test("no method, path or body causes an internal server error", async () => {
   await fc.assert(
     fc.asyncProperty(requests, async (request) => {
       for (const answer of [control.fetch, status.fetch, tools]) {
@@ -120,7 +120,7 @@ Deno.test("any request of any method, address and body is answered", async () =>
     }),
     fuzzRuns(500),
   );
-  assert(submitted.length > 0, "some of them were orders");
+  assert(submitted.length > 0, "no request reached the engine");
 });
 
 const ARGUMENTS = [
@@ -154,7 +154,7 @@ const ARGUMENTS = [
   "-q",
 ];
 
-Deno.test("any arguments of any tool are answered", async () => {
+Deno.test("the tool endpoint returns 200 or 404 for arbitrary tool names and arguments", async () => {
   const calls = fc.tuple(
     fc.oneof(fc.constantFrom(...TOOL_NAMES), words),
     fc.constantFrom("n1", "", "constructor"),

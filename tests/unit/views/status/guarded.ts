@@ -31,7 +31,7 @@ const devices = FENCING.devices.map((device) => ({
 const fencing: FencingView = { enabled: true, devices, history: [], pending: [] };
 const quorum = { held: true, votes: 5, of: 5, waitsFor: [] };
 
-/** All works. */
+/** A cluster in which all safeguards work. */
 export const GUARDED = documentOf({
   nodes,
   fencing,
@@ -39,7 +39,7 @@ export const GUARDED = documentOf({
   arbiter: { ...ARBITER, held: false, leaseFor: null, holder: null },
 });
 
-/** n2 is being fenced, and the witness has neither its watchdog nor a way to the gateway. */
+/** n2 is being fenced, and the witness has no watchdog and cannot reach the gateway. */
 export const ALL_SAFEGUARDS = documentOf({
   quorum: { ...quorum, votes: 4 },
   arbiter: ARBITER,

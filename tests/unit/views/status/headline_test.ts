@@ -1,4 +1,4 @@
-/** The first sentence of the page, and the state that it shows by word, shape and colour. */
+/** The headline of the status page, and the overall state that it shows. */
 import "../../../support/pure.ts";
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { NO_OVERRIDES } from "../../../../src/model/mod.ts";
@@ -47,7 +47,7 @@ const CASES: readonly (readonly [string, StatusDocument, string, string])[] = [
   ],
   ["a pinned group", documentOf({}, failover("pinned", null)), "ok", "web runs on n1"],
   [
-    "all is well",
+    "a healthy cluster",
     documentOf({}, failover("ready")),
     "ok",
     "web runs on n1; n2 is ready to take over",
@@ -65,7 +65,7 @@ const CASES: readonly (readonly [string, StatusDocument, string, string])[] = [
     "n2 is offline; web runs on n1",
   ],
   [
-    "degraded: the spare is gone",
+    "an unreachable standby",
     documentOf({
       nodes: [ownView(), silent],
       quorum: { held: true, votes: 1, of: 2, waitsFor: [] },
@@ -74,13 +74,13 @@ const CASES: readonly (readonly [string, StatusDocument, string, string])[] = [
     "n2 is unreachable; web runs on n1; no node is ready to take over",
   ],
   [
-    "a split, not healed yet",
+    "an ongoing split brain",
     documentOf({ units: [unit(webOn(on(n1, "started"), on(n2, "started")))] }),
     "critical",
     "SPLIT BRAIN: web runs on n1 and n2",
   ],
   [
-    "a healed split",
+    "a resolved split brain",
     documentOf({}, {
       ...failover("ready"),
       events: [{
@@ -92,7 +92,7 @@ const CASES: readonly (readonly [string, StatusDocument, string, string])[] = [
     "web runs on n1; n2 is ready to take over",
   ],
   [
-    "no quorum",
+    "a partition without quorum",
     documentOf({
       nodes: [ownView(), silent],
       quorum: { held: false, votes: 1, of: 3, waitsFor: [] },
@@ -102,7 +102,7 @@ const CASES: readonly (readonly [string, StatusDocument, string, string])[] = [
     "n1 has NO quorum, only 1 of 3 votes; the state of web is unknown; n2 is unreachable",
   ],
   [
-    "blocked",
+    "a blocked group",
     documentOf({
       units: [unit(webOn(on(n1, "stopped"), on(n2, "stopped")), {
         holder: null,
@@ -121,7 +121,7 @@ const CASES: readonly (readonly [string, StatusDocument, string, string])[] = [
 ];
 
 for (const [name, document, state, sentence] of CASES) {
-  Deno.test(`the page says it in a sentence: ${name}`, () => {
+  Deno.test(`the page's headline and state are correct for ${name}`, () => {
     const page = renderHtml(document, "UTC");
     const heading = /<h1>(.*?)<\/h1>/.exec(page)?.[1]?.replace(/<[^>]+>/g, "");
     assertEquals(heading, sentence);

@@ -1,8 +1,8 @@
-/** By which names the status port may be asked. */
+/** The Host headers that the status port accepts, as a defence against DNS rebinding. */
 import { assertEquals } from "@std/assert";
 import { isOwnHost } from "../../../../src/views/status/mod.ts";
 
-Deno.test("addresses, localhost and the cluster's names are its own; all others are not", () => {
+Deno.test("isOwnHost accepts only IP addresses, localhost and the cluster's names", () => {
   const names = ["n1", "Web.Example.org"];
   const own = [
     "127.0.0.1",

@@ -13,7 +13,7 @@ const historyOf = (events: readonly Recorded[]) => ({
   clockOffset: 0,
 });
 
-/** As n1 sees it. n2 is unreachable if it has no events. */
+/** Builds the timeline on n1. n2 is unreachable if `peer` is omitted. */
 const timelineOf = (own: readonly Recorded[], peer?: readonly Recorded[]) =>
   buildTimeline(
     nodeName("n1"),
@@ -48,7 +48,7 @@ Deno.test("the downtime after a lost node is an upper bound, and the node's even
   });
 });
 
-Deno.test("a failure on a peer is the cause despite an earlier command, and its downtime a lower bound", async () => {
+Deno.test("a peer's failure, not an earlier command, is the cause, and the downtime is a lower bound", async () => {
   const incident = await incidentOf(
     [[900, STANDBY], [1100, operation("start")], [1200, SERVES]],
     [[1000, operation("monitor", false)], [1050, operation("stop")]],
@@ -75,13 +75,13 @@ Deno.test("no downtime is stated for an overlapping move, or before the recovery
   ]);
 });
 
-Deno.test("a history that is cut off within the incident counts as missing", async () => {
+Deno.test("a history that is truncated within the incident counts as missing", async () => {
   const history = { ...historyOf([[1100, operation("start")], [1200, SERVES]]), truncated: true };
   const timeline = await buildTimeline(nodeName("n1"), history, [], () => Promise.reject());
   assertEquals(latestIncident(timeline)?.missing, [nodeName("n1")]);
 });
 
-Deno.test("the page's incident is refreshed once for many requests, and is not shown when old", async () => {
+Deno.test("IncidentCache shares one refresh between requests, and does not return a stale incident", async () => {
   let [now, refreshes] = [0, 0];
   const cache = new IncidentCache(
     () => (refreshes++, timelineOf([[5000, DEAD]])),

@@ -1,4 +1,4 @@
-/** Metrics as Prometheus reads them, and that the rules and the board that come with hb go by them. */
+/** The format of the metrics, and their use by the bundled alert rules and Grafana dashboard. */
 import { assert, assertEquals, assertStringIncludes } from "@std/assert";
 import { statusApp, type StatusDocument } from "../../../../src/views/status/mod.ts";
 import { ALL_METRICS as full } from "./all_metrics.ts";
@@ -8,7 +8,7 @@ async function metrics(document: StatusDocument, query = ""): Promise<string> {
   return await (await statusApp(() => document).request(`/metrics${query}`)).text();
 }
 
-/** Names, each with its labels. */
+/** Maps each metric name to its label names. */
 function labelsIn(text: string): ReadonlyMap<string, ReadonlySet<string>> {
   const rows = text.split("\n").filter((line) => line !== "" && !line.startsWith("#"));
   return new Map(rows.map((row) => [
@@ -32,7 +32,7 @@ Deno.test("every metric has its HELP and TYPE, once and before its samples", asy
   }
 });
 
-Deno.test("with ?names=ha_cluster it has that exporter's names and labels", async () => {
+Deno.test("/metrics?names=ha_cluster uses the names and labels of ha_cluster_exporter", async () => {
   const text = await metrics(documentOf(), "?names=ha_cluster");
   for (
     const line of [
@@ -46,11 +46,11 @@ Deno.test("with ?names=ha_cluster it has that exporter's names and labels", asyn
   assertEquals(/^hb_/m.test(text), false);
 });
 
-/** Prometheus adds them itself. */
+/** The labels that Prometheus adds when it scrapes. */
 const ADDED = ["instance", "job"];
 
 for (const file of ["prometheus-alerts.yml", "grafana.json"]) {
-  Deno.test(`config/${file} asks for nothing that /metrics does not have`, async () => {
+  Deno.test(`config/${file} uses only metrics and labels that /metrics provides`, async () => {
     const known = labelsIn(await metrics(full));
     const text = await Deno.readTextFile(new URL(`../../../../config/${file}`, import.meta.url));
     const expressions = file.endsWith(".json")

@@ -2,7 +2,7 @@ import { assertEquals, assertMatch } from "@std/assert";
 import { nagios } from "../../../../src/views/status/mod.ts";
 import { documentOf, entry, n1, n2, on, ownView, peerView, unit, webOn } from "./documents.ts";
 
-Deno.test("a well cluster is OK, with figures", () => {
+Deno.test("Nagios reports OK with performance data for a healthy cluster", () => {
   assertEquals(nagios(documentOf()), {
     code: 0,
     line: "CLUSTER OK: 2 nodes online, 2 resource instances configured" +
@@ -10,14 +10,14 @@ Deno.test("a well cluster is OK, with figures", () => {
   });
 });
 
-Deno.test("a node set to standby is counted, and is no reason to wake anyone", () => {
+Deno.test("Nagios counts a standby node and still reports OK", () => {
   const set = documentOf({
     nodes: [ownView(), peerView({ standing: "standby", standby: true })],
   });
   assertMatch(nagios(set).line, /^CLUSTER OK: 1 node online, 1 standby node, 2 resource instances/);
 });
 
-Deno.test("a dead peer is a warning while the service runs", () => {
+Deno.test("Nagios reports a warning for an unreachable peer while the service runs", () => {
   const { code, line } = nagios(documentOf({
     nodes: [ownView(), peerView({ standing: "offline", because: "silent", heardAgo: 12_000 })],
   }));
@@ -28,7 +28,7 @@ Deno.test("a dead peer is a warning while the service runs", () => {
   );
 });
 
-Deno.test("what no probe could make anything of is not said to run", () => {
+Deno.test("failures on two nodes count as split brain only after a start, not after failed probes", () => {
   const says = (...actions: readonly ("start" | "probe" | "stop")[]) => {
     const history = actions.map((action) => entry({ action, status: 1, meaning: "error" }));
     const failed = [n1, n2].map((node) => on(node, "failed", { history }));
@@ -38,7 +38,7 @@ Deno.test("what no probe could make anything of is not said to run", () => {
   assertEquals([says("probe", "start"), says("start", "stop")], [true, true]);
 });
 
-Deno.test("two holders, a service that runs nowhere and a lost quorum are critical", () => {
+Deno.test("Nagios reports CRITICAL for split brain, a stopped service, lost quorum or a stalled daemon", () => {
   const cases = [
     documentOf({ units: [unit(webOn(on(n1, "started"), on(n2, "started")))] }),
     documentOf({ units: [unit(webOn(on(n1, "stopped"), on(n2, "stopped")), { holder: null })] }),

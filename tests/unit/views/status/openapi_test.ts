@@ -1,4 +1,4 @@
-/** That the description of the HTTP answers is true: real answers are held against it. */
+/** Validates real HTTP responses against the OpenAPI document. */
 import { Ajv2020 } from "ajv/2020";
 import { assert, assertEquals } from "@std/assert";
 import { statusApp, type StatusDocument } from "../../../../src/views/status/mod.ts";
@@ -31,7 +31,7 @@ const DOCUMENTS: readonly StatusDocument[] = [
   documentOf({ nodes: THREE, units: CLONES }),
 ];
 
-Deno.test("each answer is of a status, a type and a form that is described", async () => {
+Deno.test("every response has a status, content type and schema that the OpenAPI document describes", async () => {
   const met = new Set<string>();
   for (const document of DOCUMENTS) {
     const app = statusApp(() => document, [], () => new Blob([]).stream());
@@ -54,7 +54,7 @@ Deno.test("each answer is of a status, a type and a form that is described", asy
   }
 });
 
-Deno.test("every path that is answered is described, and no other", () => {
+Deno.test("the OpenAPI document describes exactly the paths that are served", () => {
   const { routes } = statusApp(() => documentOf(), [], () => new Blob([]).stream());
   const answered = routes.filter(({ method }) => method === "GET")
     .map(({ path }) => path.replace(/:(\w+)/, "{$1}"));

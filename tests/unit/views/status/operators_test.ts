@@ -1,4 +1,6 @@
-/** What operators have stopped, left alone or put into maintenance, and clones, as every view tells them. */
+/**
+ * How the status views show clones, and resources that are disabled, unmanaged or in maintenance.
+ */
 import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
 import { NO_OVERRIDES, unitName } from "../../../../src/model/mod.ts";
 import {
@@ -30,7 +32,7 @@ async function probe(document: StatusDocument, path: string): Promise<string> {
 }
 
 const withClones = documentOf({ nodes: THREE, units: CLONES });
-/** As node n2 answers. */
+/** Returns the document as n2 would generate it. */
 const onN2 = (document: StatusDocument): StatusDocument => ({
   ...document,
   snapshot: {
@@ -44,7 +46,7 @@ const onN2 = (document: StatusDocument): StatusDocument => ({
   },
 });
 
-Deno.test("of a promotable clone the promoted instance is the active one, the others stand by", async () => {
+Deno.test("a promotable clone is /active on the promoted node and /standby on the others", async () => {
   const document = documentOf({ nodes: THREE, units: [DBS] });
   assertEquals(
     await probe(document, "/active/dbs"),
@@ -56,7 +58,7 @@ Deno.test("of a promotable clone the promoted instance is the active one, the ot
   assertEquals(await probe(document, "/cluster"), "200");
 });
 
-Deno.test("a clone is active wherever an instance of it runs whole", async () => {
+Deno.test("a clone is /active on each node that runs a complete instance", async () => {
   assertEquals(await probe(withClones, "/active/pings"), "200");
   assertEquals(
     await probe(onN2(withClones), "/active/pings"),
@@ -69,7 +71,7 @@ Deno.test("a clone is active wherever an instance of it runs whole", async () =>
   assertEquals(await probe(withClones, "/active/ips"), "200");
 });
 
-Deno.test("a clone on several nodes is no conflict; one promoted on two is", () => {
+Deno.test("a clone on several nodes is a split brain only if too many instances are promoted", () => {
   const several = documentOf({ nodes: THREE, units: [CLONES[2]!] });
   assertNotMatch(nagios(several).line, /same time/);
   const promoted = (node: typeof n1) => on(node, "started", { promoted: true });
@@ -81,7 +83,7 @@ Deno.test("a clone on several nodes is no conflict; one promoted on two is", () 
   );
 });
 
-Deno.test("what an operator has stopped or works on is told, and no alarm", () => {
+Deno.test("Nagios lists disabled and unmanaged resources and maintenance, and still reports OK", () => {
   assertEquals(nagios(LEFT), {
     code: 0,
     line: "CLUSTER OK: 2 nodes online, 1 node in maintenance, 6 resource instances configured; " +
@@ -91,7 +93,7 @@ Deno.test("what an operator has stopped or works on is told, and no alarm", () =
   });
 });
 
-Deno.test("what is left of a group must still run when a member of it is stopped", () => {
+Deno.test("Nagios requires the earlier members of a group to run if a later member is disabled", () => {
   const vip = (state: "started" | "stopped") => resource("vip", "hb:vip", [on(n1, state)]);
   const nginx = {
     ...resource("nginx", "lsb:nginx", [on(n1, "stopped")]),
@@ -103,14 +105,14 @@ Deno.test("what is left of a group must still run when a member of it is stopped
   assertEquals(nagios(group("stopped")).code, 2);
 });
 
-Deno.test("a failure of what is left alone is an alarm: nobody else does anything about it", () => {
+Deno.test("Nagios reports CRITICAL for a failed unmanaged resource", () => {
   const places = [on(n1, "failed"), on(n2, "stopped")];
   const resources = webOn(...places).map((one) => ({ ...one, managed: false }));
   const { code } = nagios(documentOf({ units: [unit(resources, { managed: false })] }));
   assertEquals(code, 2);
 });
 
-Deno.test("probes say what would not be taken over, and why", async () => {
+Deno.test("the health endpoints return 503 with the reason for a disabled or unmanaged group, or maintenance", async () => {
   const stopped = unit(
     webOn(on(n1, "stopped"), on(n2, "stopped")).map((one) => ({
       ...one,
@@ -150,7 +152,7 @@ Deno.test("probes say what would not be taken over, and why", async () => {
   );
 });
 
-Deno.test("what ends by itself is told with the time that is left", () => {
+Deno.test("the notice of a time-limited setting shows the remaining time", () => {
   const document = documentOf({
     maintenance: true,
     wishes: { ...NO_OVERRIDES, maintenance: true },
@@ -179,7 +181,7 @@ Deno.test("an expired time limit that this node cannot end is shown as expired",
   ]);
 });
 
-Deno.test("the page shows clones as the screen does, and that nothing is managed", () => {
+Deno.test("the page shows clones, disabled groups and the maintenance banner as the text status does", () => {
   const page = renderHtml(documentOf({ nodes: THREE, units: CLONES, maintenance: true }), "UTC");
   assertStringIncludes(page, "<h3>Clone Set: dbs [db] (promotable)</h3>");
   assertMatch(page, / Promoted <span class="good">n2<\/span>/);
@@ -189,7 +191,7 @@ Deno.test("the page shows clones as the screen does, and that nothing is managed
   assertStringIncludes(renderHtml(LEFT, "UTC"), "Resource Group: web (disabled)");
 });
 
-Deno.test("figures count what is stopped and left alone", async () => {
+Deno.test("the metrics show disabled and unmanaged resources and node maintenance", async () => {
   const response = await statusApp(() => LEFT).request("/metrics");
   const text = await response.text();
   assertStringIncludes(text, 'hb_resource_disabled{resource="vip"} 1');
@@ -199,7 +201,7 @@ Deno.test("figures count what is stopped and left alone", async () => {
   assertStringIncludes(text, "hb_warnings 0");
 });
 
-Deno.test("JSON tells what is wanted of each", async () => {
+Deno.test("the JSON status includes target roles, overrides and node maintenance", async () => {
   const response = await statusApp(() => LEFT).request("/api/v1/status");
   const { snapshot, warnings } = await response.json();
   assertEquals(snapshot.units.map((one: { targetRole: string }) => one.targetRole), [
@@ -214,7 +216,7 @@ Deno.test("JSON tells what is wanted of each", async () => {
   assertEquals(snapshot.nodes[2].name, n3);
 });
 
-Deno.test("what needs something that is to be stopped is no alarm either, and is told with it", async () => {
+Deno.test("a resource that depends on a disabled group causes no alarm, and is named in its notice", async () => {
   const app = unit([resource("app", "lsb:app", [on(n1, "stopped")])], {
     name: unitName("app"),
     isGroup: false,
@@ -237,7 +239,7 @@ Deno.test("what needs something that is to be stopped is no alarm either, and is
   );
 });
 
-Deno.test("where it is not known what runs on a node, the status says what would settle it", () => {
+Deno.test("the status gives the remedy for a resource that a node's unknown state blocks", () => {
   const why = "the state of nginx on n2 is not known yet";
   const said = (node: Parameters<typeof peerView>[0]) =>
     warningsOf(documentOf({
@@ -254,7 +256,7 @@ Deno.test("where it is not known what runs on a node, the status says what would
   ]);
 });
 
-Deno.test("what has failed and is left so is shown as blocked, counted, and told with the way out", () => {
+Deno.test("a failed resource with on_fail = block is shown and counted as blocked, with the remedy", () => {
   const why = 'db failed on n2 and automatic recovery is disabled (on_fail = "block"); fix the ' +
     "resource on that node, then run: hb cleanup db";
   const db = resource("db", "hb:vip", [on(n1, "stopped"), on(n2, "failed", { failcount: 1 })]);
@@ -264,7 +266,7 @@ Deno.test("what has failed and is left so is shown as blocked, counted, and told
   assertStringIncludes(text, `Resource blocked: web: ${why}`);
 });
 
-Deno.test("what a node has left running when it went is not shown as stopped", () => {
+Deno.test("a resource that a node left running at shutdown is shown as started", () => {
   const gone = peerView({ standing: "offline", because: "left" });
   const vip = (state: "started" | "stopped") =>
     resource("vip", "hb:vip", [on(n1, "stopped"), ...state === "started" ? [on(n2, state)] : []]);

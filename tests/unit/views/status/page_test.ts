@@ -5,7 +5,7 @@ import { documentOf, FAILED_MONITOR, n1, n2, on, unit, WALL, webOn } from "./doc
 
 const EVIL = `<script>alert("x")</script>&'`;
 
-Deno.test("whatever comes from outside is escaped", () => {
+Deno.test("the page escapes HTML in untrusted text", () => {
   const page = renderHtml(
     documentOf({
       cluster: EVIL,
@@ -31,7 +31,7 @@ Deno.test("whatever comes from outside is escaped", () => {
   assertStringIncludes(page, "&lt;script&gt;alert(&quot;x&quot;)&lt;/script&gt;&amp;&#39;");
 });
 
-Deno.test("the page needs nothing from elsewhere, no scripts, and reloads itself", () => {
+Deno.test("the static page has no scripts or external resources, and reloads itself", () => {
   const page = renderHtml(documentOf(), "UTC");
   assertNotMatch(page, /<script|<img|@import|url\(|https?:|\son\w+=|\sstyle=/);
   assertMatch(page, /<link rel="icon" href="data:/);
@@ -39,13 +39,13 @@ Deno.test("the page needs nothing from elsewhere, no scripts, and reloads itself
   assertMatch(page, /<meta name="viewport"/);
 });
 
-Deno.test("warnings follow the first sentence, and only where there are any", () => {
+Deno.test("the page shows warnings above the nodes, and omits the section if there are none", () => {
   const page = renderHtml(documentOf({ warnings: ["look here"] }), "UTC");
   assert(page.indexOf("look here") < page.indexOf("<h2>Nodes"));
   assertNotMatch(renderHtml(documentOf(), "UTC"), /<h2>Warnings/);
 });
 
-Deno.test("the page shows who runs what, and when and by whom it was made", () => {
+Deno.test("the page shows the active node, and when and on which node it was generated", () => {
   const page = renderHtml(
     documentOf({ units: [unit(webOn(on(n1, "stopped"), on(n2, "started")))] }),
     "UTC",

@@ -1,4 +1,4 @@
-/** What the status shows of the programs of [[run]]. */
+/** Supervised programs ([[run]]) in the status. */
 import { assertEquals, assertStringIncludes } from "@std/assert";
 import { type ProgramView, warningsOf } from "../../../../src/views/status/mod.ts";
 import { documentOf, textOf } from "./documents.ts";
@@ -15,7 +15,7 @@ const program = (changes: Partial<ProgramView>): ProgramView => ({
 
 const failing = { name: "typo", state: "waits", why: "there is no /x; install it" } as const;
 
-Deno.test("each program has a line, and one that keeps ending a warning", () => {
+Deno.test("the status lists each supervised program, and warns after three exits in a row", () => {
   const document = documentOf({}, {
     programs: [
       program({}),

@@ -1,4 +1,4 @@
-/** What keeps one holder, and what is wrong with it, in all views. */
+/** Split-brain safeguards and their failures, in all status views. */
 import {
   assert,
   assertEquals,
@@ -26,7 +26,7 @@ const unclean = peerView({
   unclean: "it stopped sending heartbeats",
 });
 
-/** One is to be fenced, and that has not been tried yet. */
+/** Fencing is enabled, but no attempt has been made yet. */
 const waiting = { ...FENCING, devices: [], history: [], pending: [] };
 
 const critical = (document: StatusDocument): readonly string[] => texts(document, "critical");
@@ -34,7 +34,7 @@ const critical = (document: StatusDocument): readonly string[] => texts(document
 const texts = (document: StatusDocument, wanted: Warning["severity"]): readonly string[] =>
   warningsOf(document).filter(({ severity }) => severity === wanted).map(({ text }) => text);
 
-Deno.test("an unclean node is the first thing to read: why, what went wrong, what to do", () => {
+Deno.test("an unclean node causes a critical warning with the reason, the last failure and the remedy", () => {
   const nodes = [ownView(), unclean];
   assertEquals(critical(documentOf({ nodes, fencing: waiting })), [
     "Node UNCLEAN: n2 must be fenced because it stopped sending heartbeats. If you are " +
@@ -49,7 +49,7 @@ Deno.test("an unclean node is the first thing to read: why, what went wrong, wha
   assertEquals(texts(failed, "warning").filter((text) => text.includes("dead")), []);
 });
 
-Deno.test("who does not coordinate knows by the history how fencing goes", () => {
+Deno.test("a node other than the DC shows a fencing failure from the history", () => {
   const history = [attempt(2, { state: "failed", why: "no route" }), attempt(1)];
   const document = documentOf({
     nodes: [ownView(), unclean],
@@ -58,7 +58,7 @@ Deno.test("who does not coordinate knows by the history how fencing goes", () =>
   assertStringIncludes(critical(document)[0] ?? "", "FAILED so far (ipmi-n2 on n1: no route)");
 });
 
-Deno.test("a node that is to be fenced though it is heard is unclean too, as crm_mon has it", () => {
+Deno.test("a reachable node that must be fenced is shown as UNCLEAN (online), as in crm_mon", () => {
   const pending = [{
     node: n2,
     action: "off" as const,
@@ -76,7 +76,7 @@ Deno.test("a node that is to be fenced though it is heard is unclean too, as crm
   assertStringIncludes(textOf(elsewhere), "* Node n2: UNCLEAN (online)");
 });
 
-Deno.test("what an unclean node runs is not known before it is off", () => {
+Deno.test("a resource's state is unknown until the unclean node is off", () => {
   const units = [unit(webOn(on(n1, "stopped")), { holder: null })];
   const waits = documentOf({ nodes: [ownView(), unclean], fencing: waiting, units });
   assertStringIncludes(textOf(waits), "unknown: n2 may be running it and must be fenced");
@@ -85,28 +85,34 @@ Deno.test("what an unclean node runs is not known before it is off", () => {
   assertStringIncludes(over, "Stopped");
 });
 
-Deno.test("what failed is shown until it is made good, or the node's life is over", () => {
+Deno.test("a failed fencing attempt is shown until one succeeds, or the node restarts or is confirmed off", () => {
   const failed = attempt(2, { state: "failed", why: "no route", wall: 2000 });
   const done = attempt(3, { device: failed.device, wall: 3000 });
   const shown = (nodes: readonly ReturnType<typeof ownView>[], history: typeof FENCING.history) =>
     textOf(documentOf({ nodes, fencing: { ...waiting, history } }))
       .includes("Failed Fencing Actions");
   assert(shown([ownView(), unclean], [failed]));
-  assert(shown([ownView(), peerView()], [failed]), "it was fenced by hand, and goes on");
+  assert(
+    shown([ownView(), peerView()], [failed]),
+    "the node still runs after a failed manual fence",
+  );
   assert(!shown([ownView(), unclean], [done, failed]));
-  assert(!shown([ownView(), peerView({ generation: 10 })], [failed]), "it has begun a new life");
+  assert(
+    !shown([ownView(), peerView({ generation: 10 })], [failed]),
+    "the node has a new generation",
+  );
   const off = peerView({ standing: "offline", because: "silent" });
-  assert(!shown([ownView(), off], [failed]), "an operator has said that it is off");
+  assert(!shown([ownView(), off], [failed]), "an operator confirmed that the node is off");
 });
 
-Deno.test("quorum says whom it waits for", () => {
+Deno.test("the quorum status names the nodes that wait_for_all waits for", () => {
   const document = documentOf({ quorum: { held: false, votes: 1, of: 2, waitsFor: [n2] } });
   const said = "1 of 2 votes, wait_for_all waits for n2";
   assertEquals(critical(document), [`No quorum: this partition has ${said}`]);
   assertStringIncludes(textOf(document), "(1 of 2 votes, wait_for_all waits for n2)");
 });
 
-Deno.test("who waits for one that does not come is told what to do, once that is clear", () => {
+Deno.test("wait_for_all becomes critical and gives the remedy once the awaited node is offline", () => {
   const alone = { phase: "starting" as const, coordinator: null, units: [] };
   const quorum = { held: false, votes: 0, of: 2, waitsFor: [n2] };
   const unseen = { because: "unseen" as const, heardAgo: null, links: [] };
@@ -119,7 +125,7 @@ Deno.test("who waits for one that does not come is told what to do, once that is
   ]);
 });
 
-Deno.test("without quorum the arbiter's part in it is told", () => {
+Deno.test("the no-quorum warning explains why the arbiter's vote is missing", () => {
   const quorum = { held: false, votes: 1, of: 3, waitsFor: [] };
   const said = (arbiter: Partial<typeof ARBITER>) =>
     critical(documentOf({ quorum, arbiter: { ...ARBITER, held: false, ...arbiter } }));
@@ -131,7 +137,7 @@ Deno.test("without quorum the arbiter's part in it is told", () => {
   ]);
 });
 
-Deno.test("an arbiter, watchdogs and devices that fail are warnings", () => {
+Deno.test("a failed arbiter, watchdog or fence device causes a warning", () => {
   const document = documentOf({
     arbiter: { ...ARBITER, problem: "connection refused" },
     nodes: [
@@ -148,7 +154,7 @@ Deno.test("an arbiter, watchdogs and devices that fail are warnings", () => {
   assertEquals(nagios(document).code, 1);
 });
 
-Deno.test("a node that reaches no ping node is told apart from a ping node that is gone", () => {
+Deno.test("the warnings distinguish a node's lost connectivity from an unreachable ping node", () => {
   const [gateway, dns] = [pingName("gateway"), pingName("dns")];
   const of = (...pings: readonly (readonly [boolean, boolean])[]) =>
     texts(
@@ -172,12 +178,12 @@ Deno.test("a node that reaches no ping node is told apart from a ping node that 
   ]);
 });
 
-Deno.test("a cluster with all of it is calm while all of it works", () => {
+Deno.test("a cluster whose safeguards all work has no warnings", () => {
   assertEquals(warningsOf(GUARDED), []);
   assertEquals(nagios(GUARDED).code, 0);
 });
 
-Deno.test("/metrics has a figure for each safeguard", async () => {
+Deno.test("/metrics has a metric for each safeguard", async () => {
   const text = await (await statusApp(() => ALL_SAFEGUARDS).request("/metrics")).text();
   for (
     const line of [
@@ -198,11 +204,15 @@ Deno.test("/metrics has a figure for each safeguard", async () => {
       'hb_ping_reached{node="n3",ping="gateway"} 0',
     ]
   ) assertStringIncludes(text, `\n${line}\n`);
-  assertNotMatch(text, /hb_watchdog_armed\{node="n2"\}/, "what is silent says nothing of now");
+  assertNotMatch(
+    text,
+    /hb_watchdog_armed\{node="n2"\}/,
+    "an unreachable node has no current watchdog state",
+  );
   assertMatch(text, /\nhb_fence_last_timestamp_seconds\{node="n3"\} \d+/);
 });
 
-Deno.test("the page shows the safeguards, open fencing and what is promised", () => {
+Deno.test("the page shows the safeguards, pending fencing and the guarantees", () => {
   const page = renderHtml(ALL_SAFEGUARDS, "UTC");
   assertStringIncludes(page, '<b class="bad">UNCLEAN (offline)</b>');
   assertStringIncludes(page, "<small>witness</small>");
@@ -211,7 +221,7 @@ Deno.test("the page shows the safeguards, open fencing and what is promised", ()
   assertStringIncludes(page, '<b class="moving">split brain possible</b>');
 });
 
-Deno.test("probes: what is to be fenced is not healthy, a witness takes nothing over", async () => {
+Deno.test("/health fails on an unclean node, and /standby fails on a witness", async () => {
   const ask = async (document: StatusDocument, path: string) => {
     const response = await statusApp(() => document).request(path);
     return [response.status, (await response.text()).split("\n")[1]];

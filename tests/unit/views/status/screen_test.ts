@@ -305,16 +305,16 @@ const CASES: readonly Case[] = [
 ];
 
 for (const { name, about, flags, document } of CASES) {
-  Deno.test(`the screen shows: ${about}`, async () => {
+  Deno.test(`the text status matches its golden file: ${name}`, async () => {
     await assertGolden(name, about, textOf(document, flags, { zone: "UTC" }));
   });
 }
 
-Deno.test("a well cluster's screen has no warnings", () => {
+Deno.test("the text status of a healthy cluster has no warnings", () => {
   assertNotMatch(textOf(documentOf()), /WARNINGS/);
 });
 
-Deno.test("colours come only when asked for, and change nothing else", () => {
+Deno.test("the colour option adds colour codes and changes nothing else", () => {
   for (const { document, flags } of CASES) {
     const painted = textOf(document, flags, { zone: "UTC", colour: true });
     assertStringIncludes(painted, "\x1b[");
@@ -324,16 +324,16 @@ Deno.test("colours come only when asked for, and change nothing else", () => {
   }
 });
 
-Deno.test("without -r what is stopped is not listed", () => {
+Deno.test("hb status without -r omits stopped resources", () => {
   const text = textOf(documentOf({ units: [alone] }));
   assertStringIncludes(text, "Active Resources:\n  * No active resources");
 });
 
-Deno.test("-m says where there is nothing to fence by", () => {
+Deno.test("hb status -m reports that no fence device is configured", () => {
   assertStringIncludes(textOf(documentOf(), { fencing: true }), "No device is configured");
 });
 
-Deno.test("-A tells what operators and agents have said of each node, what agents say last", () => {
+Deno.test("hb status -A lists node attributes, and transient values override permanent ones", () => {
   const said = {
     permanent: { site: "north", role: "old" },
     transient: { role: "new", "master-db": "10" },
@@ -350,7 +350,7 @@ Deno.test("-A tells what operators and agents have said of each node, what agent
   ]);
 });
 
-Deno.test("what nobody monitors is shown so while it runs", () => {
+Deno.test("an unmonitored resource is marked as not monitored only while it runs", () => {
   const shown = (place: ReturnType<typeof on>) => {
     const resources = webOn(place).map((one) => ({ ...one, unmonitored: true } as const));
     return textOf(documentOf({ units: [unit(resources)] }), ALL);

@@ -1,4 +1,4 @@
-/** Nodes with different versions of hb, in every view: MIXED-VERSION is crm_mon's word for it. */
+/** Mixed hb versions in every status view. The label MIXED-VERSION comes from crm_mon. */
 import { assertEquals, assertNotMatch, assertStringIncludes } from "@std/assert";
 import type { NodeView } from "../../../../src/engine/node/mod.ts";
 import { nagios, renderHtml, statusApp, warningsOf } from "../../../../src/views/status/mod.ts";
@@ -25,12 +25,12 @@ const SAID =
   "MIXED-VERSION: hb 0.1.0 on n1 and n3; hb 0.2.0 on n2. Upgrade all nodes to the same " +
   "version";
 
-Deno.test("the screen shows: hb status: a rolling upgrade has come half way", async () => {
+Deno.test("the text status matches its golden file during a rolling upgrade", async () => {
   const about = "hb status: a rolling upgrade has come half way";
   await assertGolden("mixed_version", about, textOf(MIXED, {}, { zone: "UTC" }));
 });
 
-Deno.test("every view warns of it, and says who has which", async () => {
+Deno.test("every view warns of mixed versions and lists the version of each node", async () => {
   assertEquals(warningsOf(MIXED), [{ severity: "warning", text: SAID }]);
   const page = renderHtml(MIXED, "UTC");
   assertStringIncludes(page, SAID);
@@ -45,7 +45,7 @@ Deno.test("every view warns of it, and says who has which", async () => {
   assertStringIncludes(metrics, '\nhb_node_version{node="n2",version="0.2.0"} 1\n');
 });
 
-Deno.test("it goes away when all that are heard have one version, or what they have is not known", async () => {
+Deno.test("offline nodes and unknown versions cause no mixed-version warning", async () => {
   const calm = [
     documentOf(),
     documentWith({ hb: null }),
@@ -59,7 +59,7 @@ Deno.test("it goes away when all that are heard have one version, or what they h
   }
 });
 
-Deno.test("the status of an earlier daemon, which does not say it, is shown all the same", () => {
+Deno.test("the status of an older daemon without version fields is still rendered", () => {
   const { hb: _, ...own } = ownView();
   const { hb: __, ...peer } = peerView();
   const { level: ___, ...snapshot } = documentOf().snapshot;
@@ -68,7 +68,7 @@ Deno.test("the status of an earlier daemon, which does not say it, is shown all 
   assertNotMatch(textOf(document, { attributes: true, inactive: true }), /MIXED|undefined/);
 });
 
-Deno.test("a node that is there, and with which there is no common level, is critical", () => {
+Deno.test("a node without a common protocol level causes a critical warning", () => {
   const [first] = warningsOf(APART);
   assertEquals(first, {
     severity: "critical",
