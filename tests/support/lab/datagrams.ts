@@ -1,9 +1,9 @@
-/** Hosts outside of the cluster: they record real datagrams, and send any from any address. */
+/** Captures UDP datagrams and sends arbitrary ones, from lab hosts outside the cluster. */
 import type { Namespace } from "../../../src/cli/demo/lab/namespace.ts";
 import { HelperProcess, reportToLab } from "../../../src/cli/demo/lab/part.ts";
 import { scriptCommand } from "./script_command.ts";
 
-/** The part that listens on a UDP port and tells every datagram, until it is killed. */
+/** The helper process that listens on a UDP port and reports every datagram until it is killed. */
 async function playListener(port: string): Promise<void> {
   const socket = Deno.listenDatagram({
     transport: "udp",
@@ -15,7 +15,7 @@ async function playListener(port: string): Promise<void> {
   for await (const [bytes] of socket) reportToLab({ bytes: toHex(bytes) });
 }
 
-/** The part that sends each line of its input (hexadecimal) as one datagram. */
+/** The helper process that sends each line of its input, in hexadecimal, as one datagram. */
 async function playSender(port: string, hostname: string): Promise<void> {
   const socket = Deno.listenDatagram({ transport: "udp", hostname: "0.0.0.0", port: 0 });
   let rest = "";
@@ -31,7 +31,7 @@ async function playSender(port: string, hostname: string): Promise<void> {
   reportToLab({ sent });
 }
 
-/** Whatever arrives at `port` in `space`, until `end`. */
+/** Records the datagrams that arrive at `port` in the namespace `space` until `end` is called. */
 export class Listener {
   readonly #part: HelperProcess<
     { readonly at: number; readonly bytes?: string; readonly listening?: boolean }
@@ -53,7 +53,7 @@ export class Listener {
     return this.#part.told.flatMap(({ bytes }) => bytes === undefined ? [] : [fromHex(bytes)]);
   }
 
-  /** When the first one after that moment came; null: none has. */
+  /** Returns the arrival time of the first datagram after `moment`, or null if there is none. */
   firstAfter(moment: number): number | null {
     return this.#part.told.find(({ at, bytes }) => bytes !== undefined && at > moment)?.at ?? null;
   }
@@ -63,7 +63,9 @@ export class Listener {
   }
 }
 
-/** Sends all `datagrams` from `space` to `address`; returns once the last one has left. */
+/**
+ * Sends `datagrams` from the namespace `space` to `address`, and waits until the last one is sent.
+ */
 export async function sendDatagrams(
   space: Namespace,
   address: string,

@@ -1,4 +1,7 @@
-/** Which node has which address, and when. Asked of each node's kernel, not of hb. */
+/**
+ * Records which node has which IP address over time. It polls each node's kernel, so it does not
+ * rely on hb.
+ */
 import type { Namespace } from "../../../src/cli/demo/lab/namespace.ts";
 import {
   HelperProcess,
@@ -11,14 +14,16 @@ import { scriptCommand } from "./script_command.ts";
 
 const INTERVAL = 10;
 
-/** One change of a node's addresses, between the last look and this one. */
+/**
+ * A change of a node's addresses, which happened between the previous poll (`lastLook`) and `at`.
+ */
 interface Addresses {
   readonly at: number;
   readonly lastLook: number;
   readonly addresses: readonly string[];
 }
 
-/** The part itself: tells the node's addresses whenever they have changed. */
+/** The helper process that reports a node's addresses whenever they change. */
 async function playHolding(): Promise<void> {
   let before = "none yet";
   let lastLook = labNow();
@@ -35,14 +40,14 @@ async function playHolding(): Promise<void> {
   }
 }
 
-/** A time in which several nodes had the same address at once. */
+/** A period in which several nodes had the same address. */
 export interface Overlap {
   readonly from: number;
   readonly to: number;
   readonly nodes: readonly string[];
 }
 
-/** Watches all nodes of a lab. */
+/** Monitors the IP addresses of all nodes of a lab. */
 export class Holding {
   readonly #parts: ReadonlyMap<string, HelperProcess<Addresses>>;
 
@@ -61,7 +66,7 @@ export class Holding {
     return [...this.#parts.values()].map(({ pid }) => pid);
   }
 
-  /** Nodes that have `address` now. */
+  /** Returns the nodes that currently have `address`. */
   holders(address: string): readonly string[] {
     return [...this.#parts]
       .filter(([, { told }]) => told.at(-1)?.addresses.includes(address))
@@ -69,15 +74,16 @@ export class Holding {
   }
 
   /**
-   * When more than one node had `address`, as far as that was seen: an address moves faster than anybody
-   * looks. The last may still go on.
+   * Returns the periods in which more than one node had `address`. Polling can miss a very short
+   * overlap. The last period may still be in progress.
    */
   overlaps(address: string): readonly Overlap[] {
     const now = labNow();
     const changes = [...this.#parts].flatMap(([node, { told }]) =>
       told.map(({ at, lastLook, addresses }, index) => {
         const has = addresses.includes(address);
-        // Seen at one look only, it was there for no time that is known.
+        // An address counts only until the last poll that saw it, so a single sighting has zero
+        // duration.
         const seenUntil = Math.max(lastLook, told[index - 1]?.at ?? 0);
         return { at: has ? at : seenUntil, node, has };
       })

@@ -1,13 +1,13 @@
 /**
- * The lab's power switch: a fence device that really switches nodes off and on, as a command that
- * nodes call (`[[fence]] agent = "command"`). It works over a socket file, for no cut cable may stop
- * it unless a test says so.
+ * A fence device that powers lab nodes off and on. Nodes call it as a command (`[[fence]] agent =
+ * "command"`). It uses a Unix socket, so a network partition does not affect it; a test sets
+ * `behaviour` to make it fail.
  */
 import { LabProblem } from "../../../src/cli/demo/lab/command.ts";
 import { labNow } from "../../../src/cli/demo/lab/until.ts";
 import type { Lab } from "../../../src/cli/demo/lab/lab.ts";
 
-/** How it takes a call. */
+/** The way in which the power switch responds to calls. */
 export type SwitchBehaviour = "works" | "fails" | "hangs";
 
 export interface SwitchCall {
@@ -16,7 +16,7 @@ export interface SwitchCall {
   readonly node: string;
 }
 
-/** A node as the switch controls it. */
+/** The operations that the power switch needs from a node. */
 export interface Outlet {
   readonly name: string;
   readonly isOff: boolean;
@@ -41,21 +41,24 @@ exit(<$switch> // ${FAILED});
 `;
 
 export class PowerSwitch {
-  /** In the order in which they came; whatever became of them. */
+  /** All calls in order of arrival, including those that failed. */
   readonly calls: SwitchCall[] = [];
   behaviour: SwitchBehaviour = "works";
   readonly #visitors = new Set<Deno.UnixConn>();
 
   private constructor(
     private readonly nodes: readonly Outlet[],
-    /** What a node is to call, with an action and a node's name. */
+    /** The path of the fence command, which takes an action and a node name. */
     readonly command: string,
     private readonly listener: Deno.UnixListener,
   ) {
     void this.#serve();
   }
 
-  /** Its files are in `room`, which the nodes see as `mountPoint`. */
+  /**
+   * Creates the socket and the fence command in the directory `room`, which the nodes see as
+   * `mountPoint`.
+   */
   static async install(
     nodes: readonly Outlet[],
     room: string,
@@ -91,7 +94,7 @@ export class PowerSwitch {
       await visitor.write(new TextEncoder().encode(String(status)));
       visitor.close();
     } catch {
-      // Whoever called it has been ended, perhaps by the call itself.
+      // The caller was killed, possibly by the fencing that it requested.
     }
   }
 
