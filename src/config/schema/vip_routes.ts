@@ -7,7 +7,7 @@ const WITH_VALUE: readonly string[] = ["to", "via", "dev", "src", "metric", "tab
 const MAX_NUMBER = 2 ** 32 - 1;
 
 export interface VipRoute {
-  /** As the file has it. */
+  /** The route as written in the configuration. */
   readonly text: string;
   readonly type: typeof TYPES[number];
   readonly version: 4 | 6;
@@ -17,7 +17,7 @@ export interface VipRoute {
   readonly device: string | null;
   readonly source: string | null;
   readonly metric: number | null;
-  /** Null: the main table. */
+  /** The routing table's number, or null for the main table. */
   readonly table: number | null;
   readonly isOnLink: boolean;
 }
@@ -74,7 +74,10 @@ function parseRoute(text: string): Result<VipRoute, string> {
   });
 }
 
-/** As in keepalived, the destination may stand anywhere, with or without "to". */
+/**
+ * Parses a route's words into options. As in keepalived, the destination may appear anywhere, with
+ * or without "to".
+ */
 function readOptions(words: readonly string[]): Result<ReadonlyMap<string, string>, string> {
   const options = new Map<string, string>();
   for (let at = 0; at < words.length; at++) {

@@ -28,7 +28,10 @@ export const redactConfig = (
     return redactor(secretsIn(values, privateNames), privateNames);
   });
 
-/** The status shows the agent, whose reference includes the arguments of a Heartbeat script. */
+/**
+ * Redacts an agent reference for the status, because the reference of a Heartbeat script includes
+ * its arguments.
+ */
 export function redactAgent(agent: AgentRef): AgentRef {
   if (agent.class !== "heartbeat") return agent;
   const value: MarkedValue = { mark: "agent", name: "agent", words: agent.args };
@@ -101,7 +104,10 @@ function rewriteValue(mark: Sensitivity, name: string, value: Value, rewrite: Re
   );
 }
 
-/** The arguments of a Heartbeat script follow its name, separated by `::`. */
+/**
+ * Rewrites one marked string. For an agent, it rewrites the Heartbeat script's arguments, which
+ * follow the name and are separated by `::`.
+ */
 export function rewriteString(
   mark: Sensitivity,
   name: string,

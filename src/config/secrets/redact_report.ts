@@ -1,13 +1,16 @@
 /**
- * A report leaves the site, so it also loses all command arguments. Programs accept passwords in too
- * many spellings to recognize them all.
+ * Stricter redaction for diagnostic reports, which are sent to third parties. It also removes all
+ * command arguments, because programs accept passwords in too many forms to recognize.
  */
 import { type ClusterConfig, REDACTED, secretsAmong } from "../../model/mod.ts";
 import type { AgentDescriptions } from "../host/agents.ts";
 import { redactConfig, rewriteMarked } from "./redact_config.ts";
 import { type MarkedValue, privateParams, secretsIn } from "./rules.ts";
 
-/** `-pX`, `-P X`, `-a X`, `-w X`, `-u user:X` and `MYSQL_PWD=X`, unless X is a number or a path. */
+/**
+ * Matches the password X in `-pX`, `-P X`, `-a X`, `-w X`, `-u user:X` and `MYSQL_PWD=X`, unless X
+ * is a number or a path.
+ */
 const PASSWORD_ARGUMENT =
   /(?:\s-[pPaw] ?|\s(?:-u|--user)[ =]?[^\s:]*:|PWD=)["']?(?!\d+\b|[-/])([^\s"']+)/g;
 

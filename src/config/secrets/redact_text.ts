@@ -1,9 +1,11 @@
 /** Redacts free text, such as a log or a comment: the known secrets, and whatever resembles one. */
 import { isSecretName, redact, secretsAmong } from "../../model/mod.ts";
 
-/** `passwd = "…"` of TOML, `"token": "…"` of JSON, in all their quotes. */
+/**
+ * Matches a key and its value in TOML (`passwd = "…"`) or JSON (`"token": "…"`), with any quoting.
+ */
 const SETTING = /(["']?)([\w-]+)\1(\s*[=:]\s*)("(?:[^"\\]|\\.)*"|'[^']*'|[^\s"',;&}\]]+)/g;
-/** `https://user:SECRET@host`, `https://SECRET@host` */
+/** Matches credentials in a URL: `https://user:SECRET@host` or `https://SECRET@host`. */
 const IN_ADDRESS = /(:\/\/)[^\s/@"']+@/g;
 const BEARER = /\b(bearer|basic)\s+[\w.~+/=-]{8,}/gi;
 
@@ -11,7 +13,7 @@ const BEARER = /\b(bearer|basic)\s+[\w.~+/=-]{8,}/gi;
 const URL_PATH = /(\bhttps?:\/\/[^\s/?"'\\]+)[/?][^\s"'\\]+/g;
 
 export function redactText(text: string, secrets: readonly string[]): string {
-  // One secret may contain another.
+  // Redact the longest secrets first, because one may contain another.
   return redact(text, secrets.toSorted((one, other) => other.length - one.length))
     .replace(IN_ADDRESS, "$1****@")
     .replace(URL_PATH, "$1/****")
@@ -21,7 +23,7 @@ export function redactText(text: string, secrets: readonly string[]): string {
     .join("\n")
     .replace(SETTING, (whole, quote: string, name: string, sign: string, value: string) => {
       if (!isSecretName(name) || /^(null|true|false|\d{1,3})$/.test(value)) return whole;
-      // A number in JSON becomes a text there.
+      // Quote the placeholder if it replaces a JSON number, so that the JSON stays valid.
       const mark = /^["']/.exec(value)?.[0] ?? (sign.includes(":") ? quote : "");
       return `${quote}${name}${quote}${sign}${mark}****${mark}`;
     });

@@ -10,7 +10,7 @@ import { rewriteString } from "./redact_config.ts";
 import { redactText } from "./redact_text.ts";
 import { type MarkedValue, privateParams, redactor, secretsIn } from "./rules.ts";
 
-/** Preserves the line numbers. `text` must be a valid configuration. */
+/** Redacts the file and preserves its line numbers. `text` must be a valid configuration. */
 export function redactToml(text: string, agents: AgentDescriptions): string {
   const spans = spansOf(text);
   assert(spans !== null, "a valid configuration is valid TOML");
@@ -35,7 +35,7 @@ export function redactToml(text: string, agents: AgentDescriptions): string {
   return result + text.slice(position);
 }
 
-/** The items of a list form one value. */
+/** Collects the values of marked keys. The items of a list are grouped into one value. */
 function markedValues(spans: readonly Span[]): readonly MarkedValue[] {
   const byKey = Map.groupBy(
     spans,

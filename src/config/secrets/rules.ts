@@ -12,28 +12,34 @@ export interface MarkedValue {
   readonly words: readonly string[];
 }
 
-/** Returns the words that replace those of the value. */
+/** A function that returns the replacement for a marked value's `words`. */
 export type Rewrite = (value: MarkedValue) => readonly string[];
 
-/** The parameters that the meta-data of `agent`, or else of any agent, declares private. */
+/**
+ * Returns the parameters that the agent's meta-data declares private. Without `agent`, it returns
+ * those of all agents.
+ */
 export const privateParams = (agents: AgentDescriptions, agent?: string): readonly string[] =>
   (agent === undefined ? [...agents.values()] : [agents.get(agent)])
     .flatMap((metadata) => metadata?.ok ? metadata.value.parameters : [])
     .flatMap(({ name, secret }) => secret ? [name] : []);
 
-/** The longest secret comes first, because it may contain another. */
+/** Returns the secrets in the values, longest first, because one may contain another. */
 export function secretsIn(
   values: readonly MarkedValue[],
   privateNames: readonly string[],
 ): readonly string[] {
   const secrets = values.flatMap(({ mark, name, words }) =>
-    // A list is one command line, because `--password` precedes the item to redact.
+    // Join a list into one command line, because `--password` and its value are separate items.
     secretsAmong({ [name]: words.join(" ") }, mark === "secret" ? [name] : privateNames)
   );
   return [...new Set(secrets)].toSorted((one, other) => other.length - one.length);
 }
 
-/** Redacts each value by its mark, and `secrets` wherever a value repeats one. */
+/**
+ * Returns a function that redacts a value according to its mark, and also redacts any occurrence of
+ * `secrets`.
+ */
 export const redactor =
   (secrets: readonly string[], privateNames: readonly string[]): Rewrite =>
   ({ mark, name, words }) =>

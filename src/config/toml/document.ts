@@ -18,7 +18,7 @@ export interface TomlDocument {
   /** The text without a byte order mark. The ranges of all nodes refer to it. */
   readonly text: string;
   readonly root: TomlTable;
-  /** In the order of the text. */
+  /** All definitions, in source order. */
   readonly definitions: readonly Definition[];
 }
 
@@ -79,15 +79,21 @@ export const isArray = (value: TomlValue | undefined): value is readonly TomlVal
 export const isTable = (value: TomlValue | undefined): value is TomlTable =>
   typeof value === "object" && !isArray(value);
 
-/** The longest part of a path that exists. */
+/**
+ * The result of resolving a path: its longest existing prefix, the value there, and the missing
+ * remainder.
+ */
 export interface Resolved {
-  /** That part, with an index for each step into an array. */
+  /** The existing prefix, with a numeric index for each step into an array. */
   readonly path: Path;
   readonly value: TomlValue;
   readonly missing: Path;
 }
 
-/** A string step into an array selects the first table with that `name`. */
+/**
+ * Follows a path as far as it exists. A string step into an array selects the first table with that
+ * `name`.
+ */
 export function resolve(root: TomlTable, wanted: Path): Resolved {
   const path: (string | number)[] = [];
   let value: TomlValue = root;
@@ -109,7 +115,7 @@ export function resolve(root: TomlTable, wanted: Path): Resolved {
 export const definitionsUnder = (document: TomlDocument, path: Path): readonly Definition[] =>
   document.definitions.filter((each) => path.every((step, index) => each.path[index] === step));
 
-/** Returns undefined if the value is absent or the text is not TOML. */
+/** Returns the value at `path`, or undefined if it is absent or the text is not valid TOML. */
 export function readValue(text: string, path: Path): TomlValue | undefined {
   const document = parseDocument(text);
   if (!document.ok) return undefined;

@@ -41,7 +41,10 @@ const editAt =
 const isEqual = (one: TomlValue | undefined, other: TomlValue): boolean =>
   one !== undefined && tomlValue(one) === tomlValue(other);
 
-/** Sets a value and creates missing parent tables. In a table or array, only differences change. */
+/**
+ * Sets a value and creates missing parent tables. In an existing table or array, it rewrites only
+ * the entries that differ.
+ */
 export const setValue = (wanted: Path, value: TomlValue): Edit =>
   editAt(wanted, (document, found) => {
     const { path, value: old, missing } = found;
@@ -87,7 +90,10 @@ const updateTable = (path: Path, old: TomlTable, table: TomlTable): Edit =>
     ),
   ]);
 
-/** Items that stay keep their comments. Tables correspond if they have the same name or none. */
+/**
+ * Updates an array in place, so that the remaining items keep their comments. An old and a new
+ * table are matched if they have the same name, or both have none.
+ */
 function updateArray(path: Path, old: readonly TomlValue[], items: readonly TomlValue[]): Edit {
   const edits: Edit[] = [];
   let rest = old;
@@ -113,7 +119,8 @@ export const unsetValue = (wanted: Path): Edit =>
     const outermost = definitionsUnder(document, path).filter(({ depth }) => depth < path.length);
     const last = outermost.at(-1);
     if (missing.length > 0 || last === undefined) return ok(document.text);
-    // A table's header goes last, so that its sub-tables never attach to the preceding table.
+    // Remove definitions from last to first, so that a table's sub-tables never attach to the
+    // preceding table.
     const text = removeDefinition(document.text, last);
     return outermost.length > 1 ? unsetValue(path)(text) : ok(text);
   });

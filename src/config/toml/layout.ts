@@ -1,9 +1,9 @@
 /**
  * Inserts and removes pieces of TOML text, with their commas, line breaks and comments.
  *
- * A comment belongs to the key or element on its line. A table owns the comment lines that touch it,
- * unless they also touch another table or open the file. Only the removal of its owner removes a
- * comment.
+ * A comment belongs to the key or element on its line. A table owns the comment lines directly
+ * above and below it, unless they also adjoin another table or begin the file. A comment is removed
+ * only with its owner.
  */
 import type { AST } from "toml-eslint-parser";
 
@@ -36,7 +36,7 @@ export const insertLines = (text: string, at: number, lines: string): string =>
 export const insertLineAfter = (text: string, { range }: AST.TOMLNode, line: string): string =>
   insertLines(text, nextLine(text, range[1]), indentAt(text, range[0]) + line);
 
-/** The lines of a table, including its own comments. */
+/** Returns the range of a table's lines, including the comments that it owns. */
 export function sectionRange(text: string, table: AST.TOMLTable): readonly [number, number] {
   const first = lineStart(text, table.range[0]);
   const last = nextLine(text, (table.body.at(-1) ?? table.key).range[1]);

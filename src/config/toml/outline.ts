@@ -1,28 +1,32 @@
 /**
- * A look at TOML text before the parser: text that would keep the parser busy for minutes, or exhaust
- * its stack, is found here in one pass without a tree.
+ * A single-pass scan of TOML text that runs before the parser. It rejects input that would keep the
+ * parser busy for minutes or overflow its stack. It finds:
+ * - each key that is set twice in one table, with the line of its first definition;
+ * - the first construct that exceeds a size limit.
  *
- *     lines ─► keys set twice in one table, each with the line of the first
- *          └─► the first thing that is larger than any cluster needs
- *
- * It knows strings, comments and brackets, and nothing else of the language: what is no TOML is the
- * parser's to tell.
+ * The scan recognizes only strings, comments and brackets, and leaves syntax errors to the parser.
  */
 import type { Position } from "./problem.ts";
 
-/** Brackets within brackets, and parts of a dotted key; cluster.toml needs three of each. */
+/**
+ * The maximum nesting depth of brackets, and the maximum number of parts in a dotted key.
+ * cluster.toml needs three of each.
+ */
 const DEEPEST = 32;
-/** Characters of one text or number. */
+/** The maximum length of one string or number, in characters. */
 const MAX_TEXT = 65_536;
-/** Ten thousand resources with a constraint each have two thirds of it. */
+/**
+ * The maximum number of values. 10,000 resources with one constraint each need about two thirds of
+ * it.
+ */
 const MAX_VALUES = 150_000;
 
 export interface Outline {
-  /** Headers, keys and items of lists. */
+  /** The number of headers, keys and list items. */
   readonly values: number;
-  /** Null: the parser may have it. */
+  /** The first exceeded limit, or null if the text is safe to parse. */
   readonly excess: { readonly at: Position; readonly reason: string } | null;
-  /** In the order of the file; only such that end on their line. */
+  /** The duplicate keys in file order. Only those whose value ends on the same line are listed. */
   readonly again: readonly RepeatedKey[];
 }
 
@@ -31,12 +35,12 @@ export interface RepeatedKey {
   readonly first: number;
 }
 
-/** Lines end with a line feed alone. */
+/** Scans the text, whose line endings must be LF. */
 export const outline = (text: string): Outline => new Outliner(text).read();
 
 const KEY = /[ \t]*([A-Za-z0-9_-]+)[ \t]*=/y;
 const HEADER = /[ \t]*\[/y;
-/** What has no meaning here. */
+/** Matches a run of characters that the scan ignores. */
 const PLAIN = /[^\n#"'[\]{}.=,]+/y;
 
 class Outliner {
@@ -46,7 +50,7 @@ class Outliner {
   #values = 0;
   #texts = 0;
   #excess: Outline["excess"] = null;
-  /** Of the table that is open: the line of each key. */
+  /** The line of each key in the current table. */
   #seen = new Map<string, number>();
   readonly #again: RepeatedKey[] = [];
 
@@ -57,7 +61,7 @@ class Outliner {
     return { values: this.#values, excess: this.#excess, again: this.#again };
   }
 
-  /** A header, or a key and its value to the end of that. */
+  /** Scans one statement: a table header, or a key with its whole value. */
   #statement(): void {
     const line = this.#line;
     const key = this.#match(KEY)?.[1];
@@ -69,14 +73,14 @@ class Outliner {
     if (key === undefined) return;
     const first = this.#seen.get(key);
     if (first === undefined) this.#seen.set(key, line);
-    // Past the line's end by now.
+    // The scan is now on the following line, so this tests for a single-line statement.
     else if (this.#line === line + 1) {
       this.#again.push({ line, first });
       this.#values -= 1;
     }
   }
 
-  /** To the end of the line on which no bracket is open. */
+  /** Advances past the first line ending at which no bracket is open. */
   #walk(): void {
     let depth = 0;
     let dots = 0;
@@ -119,7 +123,7 @@ class Outliner {
       }
       this.#at += 1;
     }
-    // A last line without its end.
+    // Count a last line that has no line ending.
     if (this.#at >= this.text.length) this.#line += 1;
   }
 
@@ -154,7 +158,10 @@ class Outliner {
     this.#at = end;
   }
 
-  /** Behind its last quote; one without an end goes to the end of its line. */
+  /**
+   * Returns the offset after a single-line string's closing quote, or the end of the line if the
+   * string is unterminated.
+   */
   #endOfShort(quote: string, from: number): number {
     for (let at = from; at < this.text.length; at++) {
       if (this.text[at] === "\n") return at;
@@ -169,7 +176,7 @@ class Outliner {
       if (this.text[at] === "\\" && quote === '"') at += 1;
       else if (this.text.startsWith(quote.repeat(3), at)) {
         let end = at + 3;
-        // Two more quotes may belong to the text.
+        // Up to two extra quotes at the closing delimiter are part of the string.
         while (end < at + 5 && this.text[end] === quote) end += 1;
         return end;
       }

@@ -1,10 +1,10 @@
-/** The TOML parser. Faults are returned instead of thrown. */
+/** Wraps the TOML parser so that it returns syntax errors instead of throwing them. */
 import { type AST, ParseError, parseTOML } from "toml-eslint-parser";
 
 export interface SyntaxFault {
   readonly line: number;
   readonly column: number;
-  /** The parser's words. */
+  /** The parser's error message. */
   readonly reason: string;
 }
 
@@ -19,7 +19,7 @@ export function parse(source: string): Attempt {
     if (error instanceof ParseError) {
       return { fault: faultOf(error, source) };
     }
-    // The parser recurses, so brackets in brackets in brackets can exhaust the stack.
+    // The parser is recursive, so deeply nested values can overflow the stack.
     if (error instanceof RangeError) {
       return { fault: { line: 1, column: 1, reason: "values are nested too deeply" } };
     }
@@ -27,7 +27,10 @@ export function parse(source: string): Attempt {
   }
 }
 
-/** The parser reports a missing value or bracket one line too late. This finds its own line. */
+/**
+ * Converts a parser error. The parser reports a missing value or bracket on a later line, so this
+ * corrects the position.
+ */
 function faultOf({ lineNumber, column, message }: ParseError, source: string): SyntaxFault {
   const before = source.split("\n").slice(0, lineNumber - 1);
   const last = before.findLastIndex((line) => !/^\s*(#.*)?$/.test(line));
@@ -42,11 +45,14 @@ function faultOf({ lineNumber, column, message }: ParseError, source: string): S
   return { line: lineNumber, column: column + 1, reason: message };
 }
 
-/** A key or table that was there before. */
+/** Returns true if the error is a duplicate key or table. */
 export const isDuplicate = (fault: SyntaxFault): boolean =>
   fault.reason.startsWith("Defining a key multiple times");
 
-/** Whether the line is at fault by itself, so that the lines around it can be read without it. */
+/**
+ * Returns true if the line causes the same error when parsed alone, so that parsing can continue
+ * without it.
+ */
 export function isLocal(fault: SyntaxFault, line: string): boolean {
   const alone = parse(line);
   return "fault" in alone && alone.fault.reason === fault.reason &&

@@ -1,17 +1,19 @@
-/** A problem in a file that an administrator wrote, with its place. */
+/** An error or warning in a configuration file, with its source position. */
 import { printable } from "../../base/mod.ts";
 import { isSecretName } from "../../model/mod.ts";
 
 export interface Problem {
-  /** Errors keep hb from using the file; warnings say what it risks. */
+  /** An error makes hb reject the file; a warning describes a risk. */
   readonly severity: "error" | "warning";
   readonly file: string;
-  /** Both count from 1. */
+  /** Lines and columns are numbered from 1. */
   readonly line: number;
   readonly column: number;
-  /** "Cannot <verb> <thing>: <reason with the value>; <what to do>". */
+  /** An error has the form "Cannot <verb> <thing>: <reason with the value>; <what to do>". */
   readonly message: string;
-  /** How many it stands for; absent: itself. */
+  /**
+   * The number of suppressed problems that this entry summarizes. Absent for an ordinary problem.
+   */
   readonly count?: number;
 }
 
@@ -20,25 +22,28 @@ export interface Position {
   readonly column: number;
 }
 
-/** As compilers write it, so that editors can jump to it: `cluster.toml:12:7: error: …`. */
+/**
+ * Formats a problem like a compiler diagnostic, so that editors can jump to it: `cluster.toml:12:7:
+ * error: …`.
+ */
 export function formatProblem(problem: Problem): string {
   const { file, line, column, severity, message } = problem;
   return `${file}:${line}:${column}: ${severity}: ${message}`;
 }
 
-/** Problems of one kind that are printed. The others are only counted. */
+/** The maximum number of problems of one kind that are reported. Further ones are only counted. */
 const TOLD_OF_A_KIND = 100;
-/** Kinds that are told apart. */
+/** The maximum number of distinct kinds that are tracked. */
 const KINDS = 100;
 
-/** Problems whose messages differ only in names, numbers and quotations. */
+/** A counter for problems whose messages differ only in names, numbers and quoted text. */
 interface Kind {
   count: number;
-  /** The first one that is not told. */
+  /** The position of the first suppressed problem, or null. */
   more: Position | null;
 }
 
-/** Gathers the problems of one file. */
+/** Collects the problems of one file, and limits the number of similar ones. */
 export class ProblemList {
   readonly #file: string;
   readonly #problems: Problem[] = [];
@@ -61,7 +66,10 @@ export class ProblemList {
     return this.#hasErrors;
   }
 
-  /** In the order of the file; of many of one kind the first ones, and how many more there are. */
+  /**
+   * Returns the problems in file order. The suppressed problems of each kind appear as one summary
+   * entry.
+   */
   inOrder(): readonly Problem[] {
     const more = [...this.#kinds].flatMap(([kind, { count: all, more }]): readonly Problem[] => {
       if (more === null) return [];
@@ -87,7 +95,10 @@ export class ProblemList {
     this.#problems.push({ severity, file: this.#file, line, column, message: shown });
   }
 
-  /** After too many kinds all further problems count as one kind. */
+  /**
+   * Returns the counter for a message. Beyond `MAX_KINDS`, new kinds share one counter for each
+   * severity.
+   */
   #kindOf(severity: Problem["severity"], message: string): Kind {
     const reason = `${severity} ${reasonOf(message)}`;
     const name = this.#kinds.has(reason) || this.#kinds.size < KINDS ? reason : severity;
@@ -98,8 +109,8 @@ export class ProblemList {
 }
 
 /**
- * Messages quote the file, and those of a reload are in the log. So the value of a secret key is left
- * out.
+ * Redacts the value of a secret key from a message. Messages quote the file, and a reload writes
+ * them to the log.
  */
 function withoutSecret(message: string): string {
   for (const { 0: setting, 1: name = "", index } of message.matchAll(/([\w-]+)["']?\s*=\s*/g)) {
@@ -110,11 +121,14 @@ function withoutSecret(message: string): string {
   }
   return message;
 }
-/** The reason in a message, without names, numbers and quotations. */
+/**
+ * Extracts a message's reason and masks its numbers and quoted text, so that similar messages
+ * compare equal.
+ */
 const reasonOf = (message: string): string =>
   message.slice(message.indexOf(": ") + 1, MAX_REASON).replaceAll(/"[^"]*"|\S*\d\S*/g, "#");
 
 const MAX_REASON = 300;
 
-/** `299,900`. */
+/** Formats a number with thousands separators: `299,900`. */
 const formatCount = (count: number): string => String(count).replace(/\B(?=(\d{3})+$)/g, ",");

@@ -1,7 +1,7 @@
 /**
- * Adds and removes TOML definitions. TOML has several spellings for a table (a header, braces,
- * dotted keys) and forbids mixing them, so an addition follows the spelling of its parent.
- * All paths are resolved paths.
+ * Adds and removes TOML definitions. TOML has several syntaxes for a table (a header, braces,
+ * dotted keys) and forbids mixing them, so an addition follows the syntax of its parent. All paths
+ * must already be resolved, with numeric array indices.
  */
 import type { AST } from "toml-eslint-parser";
 import { assert } from "../../base/mod.ts";
@@ -25,7 +25,7 @@ import {
 import { tomlKey, type TomlTable, type TomlValue, tomlValue } from "./toml_text.ts";
 import type { Path } from "./tree.ts";
 
-/** Returns undefined if no single node defines the value. */
+/** Returns the syntax node of the value at `path`, or undefined if no single node defines it. */
 export function nodeAt(
   document: TomlDocument,
   path: Path,
@@ -96,7 +96,10 @@ export function addKey(document: TomlDocument, path: Path, key: string, value: T
     : insertLineAfter(text, sibling.node, dottedPair);
 }
 
-/** Returns null if the array is written with headers and the item is not a table. */
+/**
+ * Inserts an item into the array at `path`. Returns null if the array is written with headers and
+ * the item is not a table.
+ */
 export function addItem(
   document: TomlDocument,
   path: Path,

@@ -1,20 +1,34 @@
-/** Text → tree. A line with a syntax error is reported and left out, and the others are read. */
+/**
+ * Parses TOML text into a tree, with error recovery: a line with a syntax error is reported and
+ * skipped, and the rest is parsed.
+ */
 import type { ProblemList } from "./problem.ts";
 import { explainRepeatedKey, explainSyntax } from "./syntax_explanation.ts";
 import { isDuplicate, isLocal, parse, type SyntaxFault } from "./parser.ts";
 import { outline } from "./outline.ts";
 import { growTree, type TableTree } from "./tree.ts";
 
-/** Ten thousand resources with a constraint each; what is larger was not meant to be read. */
+/**
+ * The maximum file length in characters, which is enough for 10,000 resources with one constraint
+ * each.
+ */
 const MAX_LENGTH = 4_000_000;
 const MAX_PROBLEMS = 20;
-/** Each fault costs the parser a run, so of a large file fewer are told at once. */
+/**
+ * A budget for the values parsed over all attempts. Each syntax error costs another parse, so a
+ * large file reports fewer errors at a time.
+ */
 const VALUES_PARSED = 400_000;
 
-/** The name of a table that takes the keys of one that was opened twice. They are ignored. */
+/**
+ * The name of a dummy table that absorbs the keys of a duplicate table, so that they are ignored.
+ */
 const SET_ASIDE = "set aside";
 
-/** The tree; null: after a syntax error the meaning of the following lines is not clear. */
+/**
+ * Returns the tree, or null if the file exceeds a limit or has a syntax error that parsing cannot
+ * recover from.
+ */
 export function readToml(text: string, problems: ProblemList): TableTree | null {
   if (text.length > MAX_LENGTH) {
     problems.error(
@@ -24,7 +38,7 @@ export function readToml(text: string, problems: ProblemList): TableTree | null 
     );
     return null;
   }
-  // A byte order mark and carriage returns are an editor's habit and not a part of the text.
+  // Strip the byte order mark and carriage returns that some editors add.
   const lines = text.replace(/^\uFEFF/, "").split(/\r?\n/);
   const { values, excess, again } = outline(lines.join("\n"));
   for (const { line, first } of again) {
@@ -53,7 +67,10 @@ export function readToml(text: string, problems: ProblemList): TableTree | null 
   return null;
 }
 
-/** Replaces the line, so that the rest can be read. False: its fault reaches beyond the line. */
+/**
+ * Replaces the faulty line so that the rest can be parsed. Returns false if the error extends
+ * beyond that line.
+ */
 function setAside(fault: SyntaxFault, lines: string[], unreadable: Set<number>): boolean {
   const line = lines[fault.line - 1] ?? "";
   const isHeader = /^\s*\[/.test(line);
@@ -62,7 +79,7 @@ function setAside(fault: SyntaxFault, lines: string[], unreadable: Set<number>):
     return true;
   }
   if (isHeader || !isLocal(fault, line)) return false;
-  // The key keeps a value, or its absence would be reported as well.
+  // Give the key a dummy value, so that it is not also reported as missing.
   const key = /^\s*[A-Za-z0-9_-]+(?=\s*=)/.exec(line)?.[0];
   lines[fault.line - 1] = key === undefined ? "" : `${key} = 0`;
   unreadable.add(fault.line);

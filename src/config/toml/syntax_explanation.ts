@@ -1,4 +1,4 @@
-/** Messages for syntax errors, with the way to repair them. */
+/** Turns TOML syntax errors into messages that suggest a fix. */
 import { isSecretName } from "../../model/mod.ts";
 import {
   growTree,
@@ -11,7 +11,7 @@ import {
 } from "./tree.ts";
 import { isDuplicate, isLocal, parse, type SyntaxFault } from "./parser.ts";
 
-/** A sentence for `fault`, which the parser met in `lines`. */
+/** Returns the error message for `fault`, which the parser found in `lines`. */
 export function explainSyntax(fault: SyntaxFault, lines: readonly string[]): string {
   const line = (lines[fault.line - 1] ?? "").trimEnd();
   if (isDuplicate(fault)) return explainDuplicate(fault, lines);
@@ -24,7 +24,10 @@ export function explainSyntax(fault: SyntaxFault, lines: readonly string[]): str
     (open === null ? "" : `; the value that begins on line ${open} may be unterminated`);
 }
 
-/** The errors of a refused reload are logged, so they must not repeat a secret. */
+/**
+ * Returns true if the line may contain a secret. A failed reload logs its errors, so they must not
+ * quote such a line.
+ */
 const mayHaveSecret = (line: string): boolean =>
   line.includes("://") ||
   [...line.matchAll(/(?:^|[{,.])\s*["']?([\w-]+)/g)].some(([, key = ""]) =>
@@ -45,7 +48,7 @@ function explainMistake(line: string): string | null {
   return mistake === undefined ? null : line.replace(mistake.pattern, mistake.advice);
 }
 
-/** What word processors and web pages write in the place of a plain character. */
+/** Characters that word processors and web pages substitute for plain ASCII. */
 const LOOKALIKES: readonly {
   readonly what: string;
   readonly like: RegExp;
@@ -57,7 +60,10 @@ const LOOKALIKES: readonly {
   { what: "invisible characters", like: /[\u00AD\u200B-\u200F\u2060\uFEFF]/g, plain: "" },
 ];
 
-/** Null: with plain characters it could not be read either, or it has no others. */
+/**
+ * Returns advice if lookalike characters caused the error. Null if the line has none, or is still
+ * invalid with ASCII in their place.
+ */
 function explainPasted(line: string): string | null {
   const found = LOOKALIKES.filter(({ like }) => line.search(like) >= 0).map(({ what }) => what);
   const plain = LOOKALIKES.reduce((text, { like, plain }) => text.replace(like, plain), line);
@@ -66,12 +72,18 @@ function explainPasted(line: string): string | null {
   return `it contains ${kinds}, probably pasted from a document or web page; write ${plain}`;
 }
 
-/** Patterns are tried on what a person may have typed, not on what may keep them busy for long. */
+/**
+ * The maximum length of a line that is matched against `MISTAKES`, because the patterns could be
+ * slow on long input.
+ */
 const MAX_EXPLAINED = 200;
 
 const KEY = String.raw`^("[^"]*"|[\w.-]+)\s*`;
 
-/** The usual mistakes; `$1` is the key and `$2` its value. A comment at the end is left out. */
+/**
+ * Common mistakes and their fixes. `$1` is the key and `$2` its value; the advice omits a trailing
+ * comment.
+ */
 const MISTAKES: readonly { readonly pattern: RegExp; readonly advice: string }[] = [
   {
     pattern: new RegExp(String.raw`${KEY}=\s*(yes|on|True|TRUE)\s*(#.*)?$`),
@@ -112,7 +124,9 @@ const MISTAKES: readonly { readonly pattern: RegExp; readonly advice: string }[]
   },
 ];
 
-/** Names the line that has the key or table already, where it can be told. */
+/**
+ * Explains a duplicate key or table, and names the line of the first definition if it can be found.
+ */
 function explainDuplicate(fault: SyntaxFault, lines: readonly string[]): string {
   const line = lines[fault.line - 1] ?? "";
   const before = lines.slice(0, fault.line - 1).join("\n");
@@ -126,14 +140,17 @@ function explainDuplicate(fault: SyntaxFault, lines: readonly string[]): string 
     : `${thing} again: it is ${where}; merge the two tables`;
 }
 
-/** @param first the line that has the key already; null: it cannot be told. */
+/** @param first the line of the key's first definition, or null if unknown. */
 export const explainRepeatedKey = (line: string, first: number | null): string =>
   `Cannot set ${quoted(line)}: the key is ${whereOf(first)}; remove the duplicate`;
 
 const whereOf = (first: number | null): string =>
   first === null ? "already defined" : `already defined on line ${first}`;
 
-/** The line where `before` defines what `line` defines again. */
+/**
+ * Returns the number of the line in `before` that first defines the key or table of `line`, or
+ * null.
+ */
 function firstOf(line: string, before: string): number | null {
   const earlier = parse(before);
   const again = parse(line);
@@ -149,7 +166,10 @@ function firstOf(line: string, before: string): number | null {
   return locateIn(root, path).line;
 }
 
-/** A header speaks of the last table of each list on its way. */
+/**
+ * Resolves the names of a header to a path. In TOML, a header refers to the last element of each
+ * enclosing array of tables.
+ */
 function inLastItems(root: TableTree, names: readonly string[]): Path {
   const path: (string | number)[] = [];
   let here: TableTree | null = root;
@@ -163,17 +183,21 @@ function inLastItems(root: TableTree, names: readonly string[]): Path {
   return path;
 }
 
-/** Lines; each of them is parsed. */
+/**
+ * The maximum number of lines to search backwards for an unterminated value. Each line may need a
+ * parse.
+ */
 const LOOKED_BACK = 2000;
 
-/** The line of an opening [, { or """ that was still waiting for its end at the fault. */
+/** Returns the line of a `[`, `{` or `"""` that was still unterminated at the error, or null. */
 function openedBefore(fault: SyntaxFault, lines: readonly string[]): number | null {
   for (let line = fault.line - 1; line >= Math.max(1, fault.line - LOOKED_BACK); line--) {
     const text = (lines[line - 1] ?? "").trim();
     if (text === "" || text.startsWith("#")) continue;
     if (!/^("[^"]*"|[\w.-]+)\s*=/.test(text)) continue;
     if ("fault" in parse(text)) return line;
-    // A text that never ends swallows whole lines that look as if they were well.
+    // Keep searching only if the error is at the end of the file, because an unterminated string
+    // swallows lines that look valid.
     if (fault.line < lines.length) return null;
   }
   return null;

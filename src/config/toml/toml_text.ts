@@ -1,31 +1,37 @@
-/** TOML as text, by @std/toml: in the form in which people write cluster.toml. */
+/** Serializes TOML with @std/toml, in the style of a hand-written cluster.toml. */
 import { stringify } from "@std/toml";
 
-/** What a key of TOML may hold, as far as cluster.toml needs it. */
+/** The TOML value types that cluster.toml uses. */
 export type TomlValue = string | number | boolean | readonly TomlValue[] | TomlTable;
 
 export interface TomlTable {
   readonly [key: string]: TomlValue;
 }
 
-/** A whole file. A table within a table, as `params`, stands on one line. */
+/** Serializes a whole file. A nested table, such as `params`, is written inline. */
 export function tomlFile(tables: TomlTable): string {
   const inline = (_: string, key: string, pairs: string): string =>
     `\n${key} = {${pairs.slice(1).replaceAll("\n", ",")}}`;
-  // The inner tables go first: `headers` in `check` in `resource`.
+  // Inline the deepest tables first, such as `resource.check.headers`.
   const text = stringify(tables)
     .replaceAll(/\n\n\[\w+\.\w+\.(\w+)\]((?:\n[^\n]+)*)/g, inline)
     .replaceAll(/\n\n\[\w+\.(\w+)\]((?:\n[^\n]+)*)/g, inline);
   return `${spaced(text).trim()}\n`;
 }
 
-/** On one line: so @std/toml writes what is in a list of lists. */
+/**
+ * Serializes a value on one line. It wraps the value in a nested array, which @std/toml always
+ * writes inline.
+ */
 export const tomlValue = (value: TomlValue): string =>
   spaced(stringify({ "": [[value]] }).trim().slice('"" = [['.length, -"]]".length));
 
 export const tomlKey = (key: string): string => /^[\w-]+$/.test(key) ? key : tomlValue(key);
 
-/** Blanks behind commas and inside of braces, as in the examples; DEL as TOML wants it. */
+/**
+ * Adds spaces after commas and inside braces, as in the example files, and escapes DEL, as TOML
+ * requires.
+ */
 const spaced = (text: string): string =>
   text.replaceAll("\x7f", "\\u007f").replaceAll(
     /"(?:[^"\\]+|\\.)*"|,|\{(?!\})|(?<!\{)\}/g,

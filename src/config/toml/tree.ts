@@ -1,4 +1,4 @@
-/** A TOML file as a tree whose every part knows where it stands. */
+/** A parsed TOML file as a tree in which every node has its source position. */
 import type { AST } from "toml-eslint-parser";
 import { assert } from "../../base/mod.ts";
 import type { Position } from "./problem.ts";
@@ -8,7 +8,7 @@ export type Tree = TableTree | ArrayTree | ScalarTree;
 export interface TableTree {
   readonly kind: "table";
   readonly at: Position;
-  /** As it stands in the file, for messages. */
+  /** The source text, for error messages. */
   readonly text: string;
   readonly entries: Map<string, Entry>;
 }
@@ -20,7 +20,10 @@ export interface ArrayTree {
   readonly items: Tree[];
 }
 
-/** `unreadable`: a fault of syntax has been reported for it, so nothing more is said of it. */
+/**
+ * A scalar value. The kind `unreadable` marks a value whose syntax error is already reported, so
+ * later stages skip it.
+ */
 export type ScalarTree =
   & { readonly at: Position; readonly text: string }
   & (
@@ -37,7 +40,10 @@ export interface Entry {
 
 export type Path = readonly (string | number)[];
 
-/** @param unreadable lines whose value stands for one that could not be read. */
+/**
+ * Builds the tree from the parser's AST.
+ * @param unreadable the lines on which a dummy value replaces one with a syntax error.
+ */
 export function growTree(
   program: AST.TOMLProgram,
   text: string,
@@ -54,7 +60,10 @@ export function growTree(
   return grower.root;
 }
 
-/** Where the value at `path` stands, or else the nearest part around it that the file has. */
+/**
+ * Returns the position of the value at `path` or, if it is absent, of its nearest existing
+ * ancestor.
+ */
 export function locateIn(root: TableTree, path: Path): Position {
   let here: Tree = root;
   for (const step of path) {
@@ -79,7 +88,7 @@ const positionOf = (node: AST.TOMLNode): Position => ({
 export const namesOf = (key: AST.TOMLKey): string[] =>
   key.keys.map((part) => part.type === "TOMLBare" ? part.name : part.value);
 
-/** Long values fill the screen and say no more than their beginning. */
+/** Truncates a text for an error message to its first line and at most 60 characters. */
 export function shorten(text: string): string {
   const line = text.split("\n")[0] ?? "";
   return line.length > 60 || line !== text ? `${line.slice(0, 57)}…` : line;
@@ -95,7 +104,10 @@ class Grower {
     this.#unreadable = unreadable;
   }
 
-  /** The table that a header opens; numbers in its path count the tables of one name. */
+  /**
+   * Finds or creates the table that a header opens. A number in the path is an index into an array
+   * of tables.
+   */
   open(path: Path, at: Position): TableTree {
     let here: Tree = this.root;
     path.forEach((step, depth) => {
