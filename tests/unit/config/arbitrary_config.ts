@@ -1,4 +1,4 @@
-/** Good configurations of every shape, for properties. */
+/** Generates arbitrary valid configurations for property tests. */
 import fc from "fast-check";
 import { link } from "./arbitrary_link.ts";
 import {
@@ -47,7 +47,10 @@ interface Watched {
   readonly onFail: ResourceConfig["onFail"];
 }
 
-/** The plain one, deeper ones, and in what is promotable those by role; each with its interval. */
+/**
+ * Generates a resource's monitors, each with a distinct interval: the plain one, deeper ones and,
+ * if it is promotable, those for roles.
+ */
 const watched = (promotable: boolean): fc.Arbitrary<Watched> =>
   fc.record({
     plain: fc.option(fc.record(RECURRING, { requiredKeys: [] })),
@@ -74,7 +77,7 @@ const watched = (promotable: boolean): fc.Arbitrary<Watched> =>
         ...(plain === null
           ? []
           : [{ ...plain, interval: first, depth: 0, role: null, ...failing }]),
-        // Without one hb would add it.
+        // Include a monitor of the promoted role, because the parser would otherwise add one.
         ...(promotable
           ? [{ interval: second, depth: 0, role: "promoted" as const, onFail: "demote" as const }]
           : []),
@@ -95,7 +98,7 @@ const RECURRING = {
   enabled: fc.constant(false),
 };
 
-/** What resources, groups, clones and [defaults] may say. */
+/** The meta attributes that resources, groups, clones and [defaults] share. */
 const meta: fc.Arbitrary<ResourceMeta> = fc.record({
   priority: fc.constantFrom(0, 10, -1_000_000, 1_000_000),
   critical: fc.boolean(),
@@ -167,12 +170,15 @@ function resource(
 interface Units {
   readonly groups: readonly GroupConfig[];
   readonly clones: readonly CloneConfig[];
-  /** Resources that can be promoted. */
+  /** The resources that belong to a promotable clone. */
   readonly promotable: ReadonlySet<string>;
   readonly subjects: readonly Subject[];
 }
 
-/** Some of the resources in groups of one to three; some groups and some of the others cloned. */
+/**
+ * Puts some resources into groups of one to three, and clones some of the groups and ungrouped
+ * resources.
+ */
 const units = (ids: readonly string[], nodes: readonly NodeName[]): fc.Arbitrary<Units> =>
   fc.record({
     some: fc.shuffledSubarray([...ids]),
@@ -316,7 +322,7 @@ export const arbitraryConfig: fc.Arbitrary<ClusterConfig> = fc.record({
 
 interface Frame {
   readonly nodes: readonly NodeName[];
-  /** Those that are no witnesses. */
+  /** The nodes that are not witnesses. */
   readonly runners: readonly NodeName[];
   readonly ids: readonly string[];
   readonly udpport: number;
@@ -346,10 +352,10 @@ const whole = (
       arbiter: fc.option(ARBITER),
       pings: PINGS,
       alerts: ALERTS,
-      // notify_test.ts prints and parses these.
+      // notify_test.ts covers the round trip of notify scripts.
       notifyScripts: fc.constant([]),
       runs: RUNS,
-      // It takes two nodes and no clones: see compat_test.ts.
+      // Heartbeat 3 mode requires two nodes and no clones, so compat_test.ts covers it.
       heartbeat: fc.constant(null),
       options: fc.constant(options),
       nodes: fc.tuple(

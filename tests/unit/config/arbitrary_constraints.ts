@@ -1,4 +1,7 @@
-/** Good constraints: no circle, no contradiction, every unit has a node. */
+/**
+ * Generates valid constraints: they have no cycle or contradiction, and leave every unit an allowed
+ * node.
+ */
 import fc from "fast-check";
 import type {
   ClusterConfig,
@@ -11,7 +14,7 @@ import type {
 } from "../../../src/model/mod.ts";
 import { arbitraryRule } from "./arbitrary_rule.ts";
 
-/** What constraints may be about. */
+/** A unit that a generated constraint can refer to. */
 export interface Subject {
   readonly name: string;
   readonly promotable: boolean;
@@ -31,7 +34,10 @@ const action = ({ promotable }: Subject): fc.Arbitrary<OrderedAction> =>
     ? fc.constantFrom("start", "stop", "promote", "demote")
     : fc.constantFrom("start", "stop");
 
-/** @param optIn nothing runs where it was not allowed, so each is allowed somewhere. */
+/**
+ * @param optIn true for `symmetric_cluster = false`. Each unit then gets a location that allows it
+ * on the first node.
+ */
 export function constraints(
   subjects: readonly Subject[],
   nodes: readonly string[],
@@ -98,7 +104,7 @@ const location = (
     discovery: fc.constantFrom("always", "never"),
   });
 
-/** Two of them, in their order, so that they never go round. */
+/** Picks two units in list order, so that the constraints never form a cycle. */
 const two = (subjects: readonly Subject[]): fc.Arbitrary<readonly [Subject, Subject]> =>
   fc.subarray([...subjects], { minLength: 2, maxLength: 2 })
     .map(([one, other]) => [one, other] as [Subject, Subject]);
@@ -140,7 +146,7 @@ const order = (subjects: readonly Subject[]): fc.Arbitrary<Omit<OrderConstraint,
     )
   );
 
-/** All of them in two sets. */
+/** Splits the units into two resource sets. */
 const sets = (
   subjects: readonly Subject[],
   hasScore: boolean,

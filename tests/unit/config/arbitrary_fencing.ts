@@ -1,4 +1,4 @@
-/** Good fencing, watchdogs, arbiters and ping nodes, for properties. */
+/** Generates valid fencing, watchdog, arbiter and ping node settings for property tests. */
 import fc from "fast-check";
 import {
   type ArbiterConfig,
@@ -38,7 +38,7 @@ const delays = (nodes: readonly NodeName[]) =>
       Object.fromEntries(pairs.flatMap(([node, each]) => each === null ? [] : [[node, each]]))
     );
 
-/** Serves every node, from every node. */
+/** Generates a device that targets every node and that every node may use. */
 const device = (index: number, nodes: readonly NodeName[]): fc.Arbitrary<FenceDeviceConfig> =>
   fc.record({
     name: fc.constant(fenceDeviceName(`device${index}`)),
@@ -64,7 +64,7 @@ const device = (index: number, nodes: readonly NodeName[]): fc.Arbitrary<FenceDe
     ...each,
     unfencing: each.unfencing && each.agent.kind === "fence" && each.action !== "reboot",
   })).map((each) =>
-    // Nobody can be asked how a person is.
+    // Manual fencing accepts no monitor and no parameters.
     each.agent.kind === "manual" ? { ...each, monitor: 0, params: {} } : each
   );
 

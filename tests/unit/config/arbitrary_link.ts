@@ -1,4 +1,4 @@
-/** Any good [[link]]. */
+/** Generates a valid [[link]] of any kind. */
 import fc from "fast-check";
 import { type LinkConfig, linkName, type NodeName } from "../../../src/model/mod.ts";
 

@@ -1,4 +1,4 @@
-/** Rules of every shape that a location may have. */
+/** Generates arbitrary location rules. */
 import fc from "fast-check";
 import type { Rule } from "../../../src/model/mod.ts";
 

@@ -1,4 +1,4 @@
-/** Files that were not meant to be read: told in a sentence, and soon. */
+/** Oversized and pathological files must be rejected quickly, with a short message. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { parseConfig } from "../../../src/config/mod.ts";
 import { outline } from "../../../src/config/toml/outline.ts";
@@ -12,7 +12,7 @@ const told = (more: string) =>
 const repeat = (count: number, line: (at: number) => string): string =>
   Array.from({ length: count }, (_, at) => line(at)).join("");
 
-Deno.test("of many problems of one kind a hundred are told, and how many more there are", () => {
+Deno.test("parseConfig reports 100 problems of one kind and counts the rest", () => {
   const problems = parseConfig(`${FILE}${repeat(300_000, () => "priority = 1\n")}`, "f").problems;
   assertEquals(problems.length, 101);
   assertMatch(
@@ -23,13 +23,13 @@ Deno.test("of many problems of one kind a hundred are told, and how many more th
   assertEquals(problems.reduce((sum, { count = 1 }) => sum + count, 0), 299_999);
 });
 
-Deno.test("a rare problem is told beside many of another kind", () => {
+Deno.test("a rare problem is still reported among many of another kind", () => {
   const all = told(`${repeat(500, (at) => `k${at} = 1\n`)}[cluster]\n`);
   assertEquals(all.filter((one) => one.startsWith("Cannot define [cluster] again")).length, 1);
   assertEquals(all.filter((one) => one === "and 400 more of this kind").length, 1);
 });
 
-Deno.test("what would keep the parser busy, or exhaust its stack, is refused before it", () => {
+Deno.test("input that would stall the parser or overflow its stack is rejected before parsing", () => {
   const table: readonly (readonly [string, RegExp])[] = [
     [`[${"a.".repeat(100_000)}a]\n`, /a key has more than 32 parts/],
     [`${"a.".repeat(100_000)}a = 1\n`, /a key has more than 32 parts/],
@@ -50,13 +50,13 @@ Deno.test("what would keep the parser busy, or exhaust its stack, is refused bef
   }
 });
 
-Deno.test("more tables than any cluster has are counted, not checked", () => {
+Deno.test("a file with too many tables gets one error and no further checks", () => {
   assertEquals(told(repeat(1000, (at) => `[[node]]\nname = "x${at}"\n`)), [
     "Cannot use 1002 [[node]] tables: the maximum is 64",
   ]);
 });
 
-Deno.test("instances of clones are counted each", () => {
+Deno.test("each clone instance counts towards the resource limit", () => {
   const clones = repeat(
     3,
     (at) =>
@@ -96,12 +96,12 @@ Deno.test("a deadtime that is too short to remove all virtual IPs gets a warning
   assertEquals(warnings("300ms"), "");
 });
 
-Deno.test("a key that is set twice is found whatever stands around it, and nowhere else", () => {
+Deno.test("the pre-scan finds duplicate keys within a table, and ignores strings, comments and other tables", () => {
   const again = (text: string) => outline(text).again.map(({ line, first }) => [line, first]);
   assertEquals(again("a = 1\nb = 2\n  a = 3\n"), [[3, 1]]);
   assertEquals(again('a = """\na = 1\n"""\nb = [\n  1, # a = 2\n]\na = 4'), [[7, 1]]);
   assertEquals(again("a = 1\n[t]\na = 1\n[[u]]\na = 1\n[[u]]\na = 1\n"), []);
-  // Such a value reaches beyond its line: the parser tells of it.
+  // A duplicate with a multi-line value is left to the parser.
   assertEquals(again("a = 1\na = [\n]\n"), []);
   assertEquals(again("a.b = 1\na.c = 2\n'a' = 3\n"), []);
 });

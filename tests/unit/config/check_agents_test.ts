@@ -1,4 +1,4 @@
-/** A configuration held against what the agents of the host say of themselves. */
+/** Checks of a configuration against the agents' meta-data. */
 import { TWO_NODES } from "../../support/cluster_config.ts";
 import { assertEquals } from "@std/assert";
 import postgresqlExample from "../../../config/postgresql.toml" with { type: "text" };
@@ -60,7 +60,7 @@ const disk = (more: string) =>
 
 const GOOD = 'params = { device = "/dev/sdb", directory = "/mnt" }';
 
-Deno.test("parameters that the agent requires, does not know, or wants no more are told", () => {
+Deno.test("missing, unknown and deprecated agent parameters cause warnings", () => {
   assertEquals(disk(GOOD), []);
   assertEquals(disk('params = { device = "/dev/sdb", directry = "/mnt", force = 1 }'), [
     "warning: disk lacks the parameter directory, which its agent requires",
@@ -74,7 +74,7 @@ Deno.test("parameters that the agent requires, does not know, or wants no more a
 const monitor = (depth: number, interval: string, more = "") =>
   `[[resource.operation]]\nname = "monitor"\ndepth = ${depth}\ninterval = "${interval}"\n${more}`;
 
-Deno.test("times that the file makes shorter than the agent advises are told, each by its depth", () => {
+Deno.test("timeouts and intervals below the agent's recommendation cause a warning, for each monitor depth", () => {
   const begin =
     "warning: Timeouts or intervals below the agent's recommendation (in parentheses) for disk: ";
   assertEquals(disk(`${GOOD}\nmonitor = "5s"`), [`${begin}interval of monitor 5s (20s)`]);
@@ -97,7 +97,7 @@ Deno.test("the short monitor intervals of postgresql.toml cause no warning", () 
   assertEquals(problems.filter((problem) => problem.includes("recommendation")), []);
 });
 
-Deno.test("an agent that cannot be run or understood is told with the reason", () => {
+Deno.test("an agent whose meta-data cannot be read causes a warning with the reason", () => {
   const why = refuse("/etc/init.d/a is not executable; run: chmod 755 /etc/init.d/a");
   assertEquals(check(new Map([["lsb:a", why]]), '[[resource]]\nname = "a"\nagent = "lsb:a"'), [
     `warning: a: ${why.problem}`,
@@ -110,7 +110,7 @@ const fence = (said: ReturnType<typeof FENCE>, params: string) =>
     `[[fence]]\nname = "d"\nagent = "fence_x"\nparams = { ${params} }`,
   );
 
-Deno.test("a fence agent must be able to fence, and is given what it knows", () => {
+Deno.test("a fence agent is checked for deprecated parameters, an off or reboot action, and unfencing", () => {
   const good = FENCE('name="off"', 'name="monitor"');
   assertEquals(fence(good, 'ip = "10.0.0.1"'), []);
   assertEquals(fence(good, 'ipaddr = "10.0.0.1"'), [

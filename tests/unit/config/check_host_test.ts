@@ -54,7 +54,7 @@ const keysFile = (change: Partial<HostFacts["keysFile"]>): Partial<HostFacts> =>
   keysFile: { ...GOOD.keysFile, ...change },
 });
 
-/** The good facts with one interface as it is described instead. */
+/** Returns host facts in which one interface of the valid host is changed. */
 const withInterface = (
   name: string,
   change: Partial<HostFacts["interfaces"][number]>,
@@ -62,13 +62,14 @@ const withInterface = (
   interfaces: GOOD.interfaces.map((found) => found.name === name ? { ...found, ...change } : found),
 });
 
-Deno.test("a host that fits has no problem", () => assertEquals(check({}), []));
+Deno.test("checkHost reports nothing for a host that matches the configuration", () =>
+  assertEquals(check({}), []));
 
-Deno.test("a file that is not good is not held against the host", () => {
+Deno.test("checkHost reports nothing if the file itself has errors", () => {
   assertEquals(check({}, "[cluster]\n"), []);
 });
 
-Deno.test("this node has to be in the file (Heartbeat: Current node not in configuration)", () => {
+Deno.test("the local node must be listed in the file (Heartbeat: Current node not in configuration)", () => {
   assertEquals(check({ hostname: "nod1" }, TEXT, "nod1"), [
     "4:1: error: Cannot find this node in the file: this host is called nod1 (uname -n), " +
     "but the nodes are node1, node2; add it, or select a node with --node; did you mean " +
@@ -76,7 +77,7 @@ Deno.test("this node has to be in the file (Heartbeat: Current node not in confi
   ]);
 });
 
-Deno.test("the keys have to be there, and root's alone (Heartbeat: Bad permissions)", () => {
+Deno.test("the keys file must exist and be accessible only to root (Heartbeat: Bad permissions)", () => {
   assertEquals(check(keysFile({ exists: false, mode: null, owner: null })), [
     '3:8: error: Cannot use keys = "/etc/hb/keys": there is no such file; create it once ' +
     "with (umask 077; hb keygen > /etc/hb/keys), and copy it to every node",
@@ -94,7 +95,7 @@ Deno.test("the keys have to be there, and root's alone (Heartbeat: Bad permissio
   assertEquals(check(keysFile({ mode: 0o400 })), []);
 });
 
-Deno.test("an interface has to exist, be up, and have a broadcast for bcast", () => {
+Deno.test("a link's interface must exist, be up and, for bcast, support broadcast", () => {
   assertEquals(check(withInterface("eth0", { name: "eth00" })), [
     '10:13: error: Cannot use link bcast:eth0: this host has no interface eth0; it has lo, eth00, eth1; did you mean "eth00"?',
   ]);
@@ -107,14 +108,14 @@ Deno.test("an interface has to exist, be up, and have a broadcast for bcast", ()
   ]);
 });
 
-Deno.test("a node's own address has to be on the interface that is named", () => {
+Deno.test("a node's link address must be on the link's interface", () => {
   const text = TEXT.replace("10.2.0.1", "10.1.0.1");
   assertEquals(check({}, text), [
     "14:23: error: Cannot use address 10.1.0.1 of node1: interface eth1 of this host has 10.2.0.1/24; 10.1.0.1 is on eth0",
   ]);
 });
 
-Deno.test("an address needs an interface whose network it is in, or one that is named", () => {
+Deno.test("a virtual IP needs an interface in its subnet, or an existing named interface", () => {
   const elsewhere = TEXT.replace("10.1.0.100", "192.168.7.100");
   assertEquals(check({}, elsewhere), [
     "18:22: error: Cannot bring up vip: no interface on this host is in the subnet of " +
@@ -135,7 +136,7 @@ Deno.test("an address needs an interface whose network it is in, or one that is 
   );
 });
 
-Deno.test("scripts and units that are not there are warned of (keepalived ran unmonitored)", () => {
+Deno.test("a missing init script, systemd unit or systemctl causes a warning", () => {
   assertEquals(check({ fileExists: () => false }), [
     "21:9: warning: nginx cannot run on this host: cannot find /etc/init.d/nginx; install " +
     "it, or correct the name",
@@ -150,7 +151,7 @@ Deno.test("scripts and units that are not there are warned of (keepalived ran un
 
 const ADVISED = { timeout: null, interval: null, depth: 0, automatic: false };
 
-Deno.test("an agent that cannot promote is told of, where it was asked", () => {
+Deno.test("a promotable clone causes a warning if its agent's meta-data lacks promote and demote", () => {
   const text = `${TEXT}[[clone]]
 name = "dummies"
 of = "dummy"
@@ -200,13 +201,13 @@ password_file = "/etc/hb/etcd-password"
 ca_file = "/etc/hb/ca.pem"
 `;
 
-/** Of what fencing, the watchdog and the arbiter need. */
+/** Checks the `SAFE` file, and omits the problems of resources and link addresses. */
 const checkSafe = (facts: Partial<HostFacts>, node = "node1") =>
   check(facts, SAFE, node).filter((line) =>
     !/ (cannot run on this host|Cannot use address)/.test(line)
   );
 
-Deno.test("fence agents, a watchdog and the arbiter's files that this host needs are looked for", () => {
+Deno.test("missing fence agents, panic command, watchdog device and arbiter files are reported", () => {
   assertEquals(checkSafe({ fileExists: () => true }), []);
   assertEquals(checkSafe({ fileExists: () => false, commandPath: () => null }), [
     "26:10: warning: Panic command missing, so this host cannot fence itself: cannot find " +
@@ -226,12 +227,12 @@ Deno.test("fence agents, a watchdog and the arbiter's files that this host needs
   ]);
 });
 
-Deno.test("an agent that only other nodes call need not be here", () => {
+Deno.test("a fence agent need not be installed on a node that may not use the device", () => {
   const absent = checkSafe({ fileExists: () => true, commandPath: () => null }, "node2");
   assertEquals(absent.filter((line) => line.includes("fence_ipmilan")), []);
 });
 
-Deno.test("passwords that others can read are warned of", () => {
+Deno.test("passwords that non-root users can read cause warnings", () => {
   assertEquals(
     checkSafe({ fileExists: () => true, wayTo: (path) => [{ path, mode: 0o644, uid: 0, gid: 0 }] }),
     [
@@ -243,7 +244,7 @@ Deno.test("passwords that others can read are warned of", () => {
   );
 });
 
-Deno.test("what others than root could change is warned of, each file once", () => {
+Deno.test("each file that non-root users can modify causes one warning", () => {
   const exists = { fileExists: () => true };
   const loose = (...paths: readonly string[]): Partial<HostFacts> => ({
     ...exists,
@@ -286,7 +287,7 @@ Deno.test("what others than root could change is warned of, each file once", () 
   ]);
 });
 
-Deno.test("a resource's secrets in a file that others can read are warned of", () => {
+Deno.test("a resource's secret parameter causes a warning if non-root users can read the file", () => {
   const text = `${TEXT}[[resource]]
 name = "share"
 agent = "ocf:heartbeat:Filesystem"
@@ -305,7 +306,7 @@ params = { device = "//nas/x", directory = "/mnt", options = "username=a,passwor
   );
 });
 
-Deno.test("a witness needs no agents of what the others run", () => {
+Deno.test("a witness does not need the resource agents installed", () => {
   const text = TEXT.replace('name = "node1"', 'name = "node1"\nwitness = true');
   assertEquals(check({ fileExists: () => false, commandPath: () => null }, text), []);
 });

@@ -1,4 +1,4 @@
-/** What [[alert]], [[run]] and [status] need of a host. */
+/** The host checks for [[alert]], [[run]] and [status]. */
 import { assertEquals } from "@std/assert";
 import { checkHost, type HostFacts, parseConfig } from "../../../src/config/mod.ts";
 import { nodeName } from "../../../src/model/mod.ts";
@@ -35,7 +35,7 @@ const check = (facts: Partial<HostFacts>): readonly string[] =>
   checkHost(parseConfig(TEXT, "f"), nodeName("node1"), { ...GOOD, ...facts }, "f")
     .map(({ severity, line, message }) => `${line} ${severity}: ${message}`);
 
-Deno.test("programs and files that are not there are told", () => {
+Deno.test("checkHost reports a missing sendmail, [[run]] program, TLS file or token file", () => {
   assertEquals(check({}), []);
   assertEquals(check({ fileExists: () => false }), [
     "10 warning: Alert ops cannot send mail from this host: /usr/sbin/sendmail does not " +
@@ -48,7 +48,7 @@ Deno.test("programs and files that are not there are told", () => {
   ]);
 });
 
-Deno.test("what others can read of secrets, and change of what root runs, is told", () => {
+Deno.test("checkHost reports secrets that other users can read and root's programs that they can modify", () => {
   const open = check({ wayTo: (path) => [{ path, mode: 0o646, uid: 0, gid: 0 }] });
   assertEquals(open.slice(2), [
     "7 warning: Non-root users can read the webhook of chat: chmod 600 f",

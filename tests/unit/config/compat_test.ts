@@ -1,4 +1,4 @@
-/** [compat]: what it says, what it cannot be used with, and what is not promised with it. */
+/** The keys of [compat], the features that it excludes, and its weaker guarantees. */
 import "../../support/pure.ts";
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import {
@@ -24,7 +24,7 @@ const errors = (text: string): string =>
   parseConfig(text, "f").problems.filter(({ severity }) => severity === "error")
     .map(({ message }) => message).join("\n");
 
-Deno.test("a member of a Heartbeat 3 cluster has its keys, its way and the names of its lines", () => {
+Deno.test("[compat] parses authkeys, legacy_failback and lines, with defaults, and survives printing", () => {
   assertEquals(read(`${BASE}\n${COMPAT}`).heartbeat, {
     authkeys: "/etc/ha.d/authkeys",
     legacyFailback: false,
@@ -39,7 +39,7 @@ Deno.test("a member of a Heartbeat 3 cluster has its keys, its way and the names
   assertEquals(whole.heartbeat?.lines, { [unit as string]: "IPaddr::10.0.0.9" });
 });
 
-Deno.test("what Heartbeat has nothing like is refused", () => {
+Deno.test("[compat] rejects a third node, clones, encryption, unknown groups and a missing heartbeat3 key", () => {
   const third = '[[node]]\nname = "third"\n';
   assertMatch(errors(`${BASE.replace(/addresses = .*/g, "")}\n${third}${COMPAT}`), /two nodes/);
   const clone = '[[resource]]\nname = "r"\nagent = "lsb:r"\n[[clone]]\nname = "c"\nof = "r"\n';
@@ -50,7 +50,7 @@ Deno.test("what Heartbeat has nothing like is refused", () => {
   assertMatch(errors(`${BASE}\n[compat]\n`), /heartbeat3 is missing/);
 });
 
-Deno.test("a crash leaves one holder, and nearly everything else may leave two", () => {
+Deno.test("Heartbeat 3 mode fails over after a crash, but most other faults can cause a split brain", () => {
   const promises = guaranteesOf(read(`${BASE}\n${COMPAT}`));
   const held = Object.fromEntries(promises.map((each) => [each.fault, summarizeGuarantee(each)]));
   assertEquals(held["crash"], "exactly one");
@@ -59,13 +59,13 @@ Deno.test("a crash leaves one holder, and nearly everything else may leave two",
   }
 });
 
-Deno.test("a running cluster leaves Heartbeat's protocol, and joins it by a start only", () => {
+Deno.test("a running cluster can disable Heartbeat 3 mode, but enabling it requires a restart", () => {
   const [plain, member] = [read(BASE), read(`${BASE}\n${COMPAT}`)];
   assertEquals(liveChangeProblem(member, plain), null);
   assertMatch(liveChangeProblem(plain, member) ?? "", /systemctl restart hb/);
 });
 
-Deno.test("authkeys must be there, and root's alone", () => {
+Deno.test("the authkeys file must exist and be readable only by root", () => {
   const parsed = parseConfig(`${BASE}\n${COMPAT}`, "f");
   const found = (exists: boolean, mode: number) =>
     checkHost(parsed, nodeName("node1"), {

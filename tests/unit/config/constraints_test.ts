@@ -1,4 +1,4 @@
-/** Constraints as the file has them, and what they come to. */
+/** How the constraints in the file are converted to those of the model. */
 import { assertEquals } from "@std/assert";
 import { formatProblem, parseConfig, printConfig } from "../../../src/config/mod.ts";
 import type { ClusterConfig } from "../../../src/model/mod.ts";
@@ -34,7 +34,7 @@ function read(text: string): ClusterConfig {
   return config;
 }
 
-Deno.test("a location is a node and a score", () => {
+Deno.test("a location with a node and a score gets a generated name and default options", () => {
   const { locations } = read('[[location]]\nresource = "web"\nnode = "n1"\nscore = 100\n');
   assertEquals(locations, [{
     id: "location-web-n1",
@@ -45,7 +45,7 @@ Deno.test("a location is a node and a score", () => {
   }]);
 });
 
-Deno.test("or a rule, with a score or the name of the attribute that holds it; of a role", () => {
+Deno.test("a location can use a rule, a score attribute and a role", () => {
   const { locations } = read(`
 [[location]]
 name = "where-it-is-furthest"
@@ -67,7 +67,7 @@ discovery = "never"
   }]);
 });
 
-Deno.test("a tag and a template stand for each that has it", () => {
+Deno.test("a location on a tag or template expands to one constraint for each member", () => {
   const { locations } = read(`
 [[location]]
 resource = "both"
@@ -87,7 +87,7 @@ score = 2
   ]);
 });
 
-Deno.test("a colocation is for always where no score is written", () => {
+Deno.test("a colocation's score defaults to INFINITY", () => {
   const { colocations } = read(
     '[[colocation]]\nresource = "web"\nwith = "dbs:promoted"\n' +
       '[[colocation]]\nresource = "a"\nwith = "b"\nscore = -5\ninfluence = false\n' +
@@ -117,7 +117,7 @@ Deno.test("a colocation is for always where no score is written", () => {
   ]);
 });
 
-Deno.test("an order starts both, and what follows a promotion is started if it cannot be promoted", () => {
+Deno.test("an order's actions default to start, also for a non-promotable resource after a promotion", () => {
   const { orders } = read(`
 [[order]]
 first = "a"
@@ -147,14 +147,14 @@ kind = "serialize"
   ]);
 });
 
-Deno.test("a clone may be ordered after itself, by another step", () => {
+Deno.test("an order can relate two different actions of the same clone", () => {
   const text = '[[order]]\nfirst = "dbs:start"\nthen = "dbs:promote"\n';
   assertEquals(read(text).orders[0]?.thenAction, "promote");
   const config = read(text);
   assertEquals(parseConfig(printConfig(config), "").config, config);
 });
 
-Deno.test("sets are lists, or tables with what is special of them", () => {
+Deno.test("a resource set can be a plain list or a table with options", () => {
   const { orderSets, colocationSets } = read(`
 [[order]]
 sets = [["a", "b"], { resources = ["web", "dbs"], sequential = false, require_all = false }]
@@ -188,7 +188,7 @@ score = 50
   );
 });
 
-Deno.test("a tag in a pair makes sets of it", () => {
+Deno.test("an order that names a tag becomes an order between resource sets", () => {
   const { orders, orderSets } = read('[[order]]\nfirst = "dbs:promote"\nthen = "both"\n');
   assertEquals(orders, []);
   assertEquals(
@@ -201,7 +201,7 @@ Deno.test("a tag in a pair makes sets of it", () => {
   );
 });
 
-Deno.test("made names are told apart, and keep clear of those that are written", () => {
+Deno.test("generated constraint names are unique and avoid explicit names", () => {
   const order = '[[order]]\nfirst = "a"\nthen = "b"\n';
   const { orders } = read(`${order}kind = "optional"\n${order}name = "order-a-then-b"\n${order}`);
   assertEquals(orders.map(({ id }) => id), [
@@ -211,7 +211,7 @@ Deno.test("made names are told apart, and keep clear of those that are written",
   ]);
 });
 
-Deno.test("what contradicts only in other roles, or in other places, is no contradiction", () => {
+Deno.test("opposite constraints are accepted if they differ in role, meet only in a clone, or are optional", () => {
   const { colocations } = read(`
 [[colocation]]
 resource = "web"
@@ -241,7 +241,7 @@ kind = "optional"
   assertEquals(colocations.length, 5);
 });
 
-Deno.test("a circle through a thousand resources is found, and told in one line", () => {
+Deno.test("an order cycle through 1,000 resources is reported in one short message", () => {
   const chain = Array.from(
     { length: 1000 },
     (_, index) =>

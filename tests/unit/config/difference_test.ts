@@ -16,7 +16,7 @@ const change = (more: Partial<ClusterShape>, base: ClusterShape = BASE): ConfigD
 const ETCD = (more: string) =>
   `[arbiter]\nkind = "etcd"\nendpoints = ["http://10.9.0.1:2379"]\n${more}`;
 
-Deno.test("what all nodes take together: votes, witnesses, links, times, the arbiter", () => {
+Deno.test("changes to votes, witnesses, links, quorum policy and the arbiter apply to all nodes together", () => {
   const both = change({
     node: { n1: ["votes = 3"], n3: ["witness = true"] },
     interfaces: ["eth0", "eth1"],
@@ -34,7 +34,7 @@ Deno.test("what all nodes take together: votes, witnesses, links, times, the arb
   assertEquals([both.problem, both.atOnce, [...both.redefined]], [null, [], []]);
 });
 
-Deno.test("nodes that come and go are told by name, and so is another order of those that stay", () => {
+Deno.test("a difference lists added and removed nodes, and reports a changed node order", () => {
   assertEquals(change({ nodes: 4 }).added, nodes(4).slice(3));
   assertEquals(change({ nodes: 2 }).removed, nodes(3).slice(2));
   const config = clusterConfig(BASE);
@@ -43,7 +43,7 @@ Deno.test("nodes that come and go are told by name, and so is another order of t
   assertEquals(change({ nodes: 4 }).together, []);
 });
 
-Deno.test("what each node takes by itself: tables, groups, a resource's own keys, where the arbiter is", () => {
+Deno.test("changes to options, groups, attributes, monitors and the arbiter's timeout apply immediately", () => {
   const { together, atOnce } = change({
     groups: ["web: vip", "db: nginx"],
     cluster: ["batch_limit = 3"],
@@ -62,7 +62,7 @@ Deno.test("what each node takes by itself: tables, groups, a resource's own keys
   ]);
 });
 
-Deno.test("a resource is another one by agent or parameters, in whatever order these stand", () => {
+Deno.test("a resource is redefined if its agent or parameters change, but not if parameters are reordered", () => {
   const params = (text: string): Partial<ClusterShape> => ({
     resource: { vip: ['agent = "ocf:heartbeat:Dummy"', `params = { ${text} }`] },
   });
@@ -73,7 +73,7 @@ Deno.test("a resource is another one by agent or parameters, in whatever order t
   assertEquals(change(agent, base).redefined.size, 1);
 });
 
-Deno.test("less is promised without fencing, and with one more condition; more is no loss", () => {
+Deno.test("removing fencing weakens guarantees, and adding it can only add a condition", () => {
   const fenced = { ...BASE, more: ['[[fence]]\nname = "ipmi"\nagent = "fence_ipmilan"'] };
   const lost = change({ more: [] }, fenced).weaker.map(({ after }) => after.fault);
   assertEquals(lost, ["hang", "vmPause", "stopFails", "slowStop"]);
@@ -92,7 +92,7 @@ Deno.test("a third node weakens no guarantee", () => {
   assertEquals(change({ nodes: 3 }, { ...BASE, nodes: 2 }).weaker, []);
 });
 
-Deno.test("told as shared is what the engine has all nodes agree on, and nothing else", () => {
+Deno.test("a difference reports a joint change if and only if the quorum configuration changes", () => {
   const isSilent = ({ problem, added, removed, together }: ConfigDifference) =>
     problem === null && [...added, ...removed, ...together].length === 0;
   fc.assert(
@@ -127,7 +127,7 @@ Deno.test("a preview names a changed constraint", () => {
   assertEquals(change(location(6), { ...BASE, ...location(5) }).atOnce, ["location near: score"]);
 });
 
-/** Copies of `value` that differ from it in one place: a value from `other`, or a reversed list. */
+/** Yields copies of `value` with one change each: a part taken from `other`, or a reversed list. */
 function* variantsOf(value: unknown, other: unknown): Iterable<unknown> {
   if (other !== undefined && !isDeepStrictEqual(value, other)) yield other;
   if (typeof value !== "object" || value === null) return;

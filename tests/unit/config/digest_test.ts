@@ -23,10 +23,10 @@ const resourceDigest = (resource: ResourceConfig) => digests.ofResource(resource
 
 const vip = (text: string): ResourceConfig => read(text).resources[0] as ResourceConfig;
 
-Deno.test("a digest is short and plain", () =>
+Deno.test("a configuration digest has 16 hexadecimal digits", () =>
   assertMatch(configDigest(read(BASE)), /^[0-9a-f]{16}$/));
 
-Deno.test("comments, blanks and the order of keys leave the digest as it is", () => {
+Deno.test("comments, whitespace and key order do not change the digest", () => {
   const other = `# changed\n${BASE}`.replace(
     'keepalive = "1s"\nwarntime = "5s"',
     'warntime="5000ms"\nkeepalive="1s"',
@@ -34,13 +34,13 @@ Deno.test("comments, blanks and the order of keys leave the digest as it is", ()
   assertEquals(configDigest(read(other)), configDigest(read(BASE)));
 });
 
-Deno.test("what each host may have its own way leaves the digest as it is", () => {
+Deno.test("per-host settings do not change the digest", () => {
   const other = BASE.replace("local0", "local1").replace("127.0.0.1:7694", "off")
     .replace("udpport = 694", 'udpport = 694\nkeys = "/root/keys"');
   assertEquals(configDigest(read(other)), configDigest(read(BASE)));
 });
 
-Deno.test("what the nodes must agree on changes the digest, the order of lists too", () => {
+Deno.test("shared settings, including the order of lists, change the digest", () => {
   for (
     const [from, to] of [
       ["694", "695"],
@@ -53,7 +53,7 @@ Deno.test("what the nodes must agree on changes the digest, the order of lists t
   }
 });
 
-Deno.test("only its agent and parameters make a resource another one", () => {
+Deno.test("a resource's digest depends only on its agent and parameters", () => {
   const digest = resourceDigest(vip(BASE));
   const same = BASE.replace('interface = "eth0" }', 'interface = "eth0" }\nmonitor = "3s"')
     .replace("stickiness = 100", "stickiness = 1");
@@ -65,21 +65,21 @@ Deno.test("only its agent and parameters make a resource another one", () => {
   );
 });
 
-Deno.test("what later versions added changes no digest of a file that does not use it", () => {
+Deno.test("keys added in later versions do not change the digest of a file that omits them", () => {
   assertEquals(configDigest(read(BASE)), "e42e645dbecdd6f5");
   assertEquals(resourceDigest(vip(BASE)), "2d41d0224b2639ec");
   const other = BASE.replace('"stop"', '"stop"\nbatch_limit = 4');
   assertNotEquals(configDigest(read(other)), configDigest(read(BASE)));
 });
 
-Deno.test("without the keys nobody can try what a digest is of", () => {
+Deno.test("different cluster keys give different digests for the same configuration", () => {
   const others = new ConfigDigests([two]);
   assertNotEquals(others.ofConfig(read(BASE)), configDigest(read(BASE)));
   assertNotEquals(others.ofResource(vip(BASE)), resourceDigest(vip(BASE)));
   assert(!sameDigest(others.ofResource(vip(BASE)), resourceDigest(vip(BASE))));
 });
 
-Deno.test("nodes with a key in common see that they read the same, whatever others they hold", () => {
+Deno.test("digests of the same configuration match if two nodes share any key", () => {
   const steps = [[one], [one, two], [two, one], [two]] as const;
   const other = read(BASE.replace("10.1.0.100", "10.1.0.101"));
   for (const [at, mine] of steps.entries()) {
@@ -92,7 +92,7 @@ Deno.test("nodes with a key in common see that they read the same, whatever othe
   }
 });
 
-Deno.test("digests of many keys fit into a message", () => {
+Deno.test("the digests for 40 keys still fit into a message", () => {
   const [first, ...more] = Array.from({ length: 40 }, (_, index) => key(`k${index}`));
   assert(new ConfigDigests([first!, ...more]).ofConfig(read(BASE)).length <= 255);
 });

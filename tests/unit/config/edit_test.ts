@@ -1,4 +1,4 @@
-/** `hb set` changes one value of a file, and nothing else of it. */
+/** `hb set` changes one value and leaves the rest of the file untouched. */
 import "../../support/pure.ts";
 import { assertEquals } from "@std/assert";
 import { editToml } from "../../../src/config/mod.ts";
@@ -26,13 +26,13 @@ const edited = (path: string, value: string | null, text = FILE): string | { why
   return result.ok ? result.value : { why: result.problem };
 };
 
-Deno.test("a value is changed where it stands; comments and order stay", () => {
+Deno.test("editToml replaces a value in place and keeps comments and order", () => {
   assertEquals(edited("cluster.deadtime", '"5s"'), FILE.replace('"10s"', '"5s"'));
   assertEquals(edited("resource.vip.params.interface", '"eth1"'), FILE.replace("eth0", "eth1"));
   assertEquals(edited("resource.web.params.port", "8080"), FILE.replace("80\n", "8080\n"));
 });
 
-Deno.test("a new key comes last in its table, a new table last in the file", () => {
+Deno.test("editToml appends a new key to its table and a new table to the file", () => {
   assertEquals(
     edited("cluster.keepalive", '"1s"'),
     FILE.replace("the manual\n", 'the manual\nkeepalive = "1s"\n'),
@@ -52,7 +52,7 @@ Deno.test("a new key comes last in its table, a new table last in the file", () 
   assertEquals(edited("defaults.stickiness", "100"), `${FILE}\n[defaults]\nstickiness = 100\n`);
 });
 
-Deno.test("a key is taken out with its line, and what is left is TOML", () => {
+Deno.test("editToml removes a key together with its line or its comma", () => {
   assertEquals(
     edited("cluster.deadtime", null),
     FILE.replace('deadtime = "10s"   # see the manual\n', ""),
@@ -67,7 +67,7 @@ Deno.test("a key is taken out with its line, and what is left is TOML", () => {
   );
 });
 
-Deno.test("what cannot be set is refused with what there is", () => {
+Deno.test("editToml rejects an invalid path with an explanation", () => {
   assertEquals(edited("deadtime", "5"), {
     why: "the path must be TABLE.KEY or TABLE.NAME.KEY, e.g. resource.web.monitor",
   });

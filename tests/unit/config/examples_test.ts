@@ -1,4 +1,4 @@
-/** The files that people copy are good. */
+/** The example files in config/ must be valid and place their resources as intended. */
 import { assert, assertEquals } from "@std/assert";
 import { formatProblem, guaranteesOf, parseConfig, printConfig } from "../../../src/config/mod.ts";
 import { main } from "../../../src/cli/mod.ts";
@@ -12,7 +12,10 @@ const examples = [...Deno.readDirSync(folder)].map(({ name }) => name).filter((n
 
 const WEB = ["vip node1, nginx node1", "vip node2, nginx node2"] as const;
 
-/** What runs where in the end; then the same after node1 is gone. Witnesses and the stopped are left out. */
+/**
+ * The expected placement of each example, before and after node1 fails. Witnesses and stopped
+ * resources are omitted.
+ */
 const RUNS: Readonly<Record<string, readonly [string, string]>> = {
   "address.toml": ["vip node1", "vip node2"],
   "arbiter.toml": WEB,
@@ -67,15 +70,15 @@ const RUNS: Readonly<Record<string, readonly [string, string]>> = {
   "witness.toml": WEB,
 };
 
-/** What a file of two nodes and nothing else cannot help. */
+/** The warning that is unavoidable for two nodes without fencing. */
 const OF_TWO_NODES = /Two nodes without fencing/;
-/** Their point is another one. */
+/** Examples that have only one link, because redundancy is not their topic. */
 const OF_ONE_LINK = ["minimal.toml", "heartbeat.toml"];
 
 for (const name of examples) {
   const text = Deno.readTextFileSync(new URL(name, folder));
 
-  Deno.test(`config/${name} is good, and warns of nothing that it could help`, () => {
+  Deno.test(`config/${name} is valid and has no avoidable warning`, () => {
     const { config, problems } = parseConfig(text, name);
     const told = problems.map(formatProblem).filter((line) =>
       !OF_TWO_NODES.test(line) && !(OF_ONE_LINK.includes(name) && /No redundant link/.test(line))
@@ -85,12 +88,15 @@ for (const name of examples) {
     assertEquals(parseConfig(printConfig(config), "").config, config);
   });
 
-  Deno.test(`config/${name} runs what it should, where it should`, async () => {
+  Deno.test(`config/${name} places its resources as expected, before and after node1 fails`, async () => {
     assertEquals([await whatRuns(text), await whatRuns(text, "--node-down", "node1")], RUNS[name]);
   });
 }
 
-/** By `hb simulate`: `vip node1, web [node1 node2]`. */
+/**
+ * Returns the placement that `hb simulate` predicts, such as `vip node1, web, Started [node1
+ * node2]`.
+ */
 async function whatRuns(text: string, ...supposed: readonly string[]): Promise<string> {
   const world = fakeWorld({ files: { "/cluster.toml": withAgentsWords(text) } });
   const status = await main(["simulate", "/cluster.toml", ...supposed], world);
@@ -104,7 +110,9 @@ async function whatRuns(text: string, ...supposed: readonly string[]): Promise<s
   ).join(", ");
 }
 
-/** What agents say of a node by attributes: how far on its database is, and that it has a connection. */
+/**
+ * Adds the node attributes that agents would set at run time: promotion scores and connectivity.
+ */
 const withAgentsWords = (text: string): string =>
   /promotable = true/.test(text)
     ? text.replaceAll(/^name = "node(\d)".*$/gm, (line, number) => {
@@ -116,7 +124,7 @@ const withAgentsWords = (text: string): string =>
     : text.replaceAll("attributes = {", "attributes = { pingd = 100,");
 
 for (const name of ["fencing.toml", "witness.toml", "arbiter.toml"]) {
-  Deno.test(`config/${name} promises one holder while no link works, and has no warning`, () => {
+  Deno.test(`config/${name} guarantees exactly one active node in a partition, and has no warning`, () => {
     const text = Deno.readTextFileSync(new URL(name, folder));
     const { config, problems } = parseConfig(text, name);
     assertEquals(problems.map(formatProblem), []);
@@ -131,7 +139,7 @@ Deno.test("docs/operate/resources.md lists every example", () => {
   assertEquals(listed.toSorted(), examples.toSorted());
 });
 
-Deno.test("two nodes, a link, an address and a service fit in 20 lines", () => {
+Deno.test("minimal.toml has at most 20 lines", () => {
   const lines = Deno.readTextFileSync(new URL("minimal.toml", folder)).trimEnd().split("\n");
   assert(lines.length <= 20);
 });
@@ -157,7 +165,7 @@ const SHOWN = [
 ] as const;
 
 for (const [name, keys] of SHOWN) {
-  Deno.test(`the defaults that ${name} shows as comments are the defaults`, () => {
+  Deno.test(`the commented-out defaults in ${name} match the real defaults`, () => {
     const text = Deno.readTextFileSync(new URL(name, folder));
     const shown = text.replaceAll(new RegExp(`^# (${keys}) =`, "gm"), "$1 =");
     assert(shown !== text);

@@ -1,14 +1,17 @@
 /**
- * Faults in cluster.toml and what hb says of them; `faults/*.txt` say each as a change of
- * `faults/base.toml`, which has none, and list what is expected. `--rewrite` writes down what is
- * said now: `deno test -A tests/unit/config/faults_test.ts -- --rewrite`, then read the difference.
+ * Golden tests of the messages for mistakes in cluster.toml. Each case in `faults/*.txt` is a patch
+ * to the valid `faults/base.toml`, followed by the expected problems. To update them, run `deno
+ * test -A tests/unit/config/faults_test.ts -- --rewrite` and review the diff.
  */
 import { assertEquals } from "@std/assert";
 import { formatProblem, parseConfig } from "../../../src/config/mod.ts";
 
 interface Fault {
   readonly title: string;
-  /** Lines of base.toml, `-` those that go and `+` those that come, at the end if alone. */
+  /**
+   * A patch to base.toml: `-` removes a line and `+` adds one. A hunk without `-` lines is appended
+   * to the file.
+   */
   readonly change: readonly string[];
   readonly expected: readonly string[];
 }
@@ -16,7 +19,7 @@ interface Fault {
 const folder = new URL("faults/", import.meta.url);
 const base = Deno.readTextFileSync(new URL("base.toml", folder));
 
-Deno.test("the file that the faults are brought into has no problem of its own", () => {
+Deno.test("faults/base.toml has no errors or warnings", () => {
   assertEquals(problemsOf(base), []);
 });
 
@@ -42,7 +45,7 @@ function readCase(text: string): Fault {
   };
 }
 
-/** Changes in several places are kept apart by a line `@@`. */
+/** Applies a patch to base.toml. A line `@@` separates its hunks. */
 function bringIn(change: readonly string[]): string {
   const hunks = change.join("\n").split("\n@@\n");
   return hunks.reduce((text, hunk) => replace(text, hunk.split("\n")), base);
@@ -59,7 +62,7 @@ function replace(text: string, hunk: readonly string[]): string {
   return text.slice(0, start) + come + text.slice(start + gone.length);
 }
 
-/** The file's name is left out, for the reader's sake. */
+/** Returns the formatted problems, without a file name, to keep the golden files short. */
 function problemsOf(text: string): readonly string[] {
   return parseConfig(text, "").problems.map((problem) => formatProblem(problem).slice(1));
 }

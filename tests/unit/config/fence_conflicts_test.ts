@@ -1,10 +1,13 @@
-/** The fence calls that a configuration shows to be aimed at the wrong node. */
+/** Detection of fence devices that are configured to fence the wrong node. */
 import { assert, assertEquals, assertNotEquals } from "@std/assert";
 import { ConfigDigests, parseConfig } from "../../../src/config/mod.ts";
 import { type ClusterConfig, fenceConflicts, nodeNamedBy } from "../../../src/model/mod.ts";
 import { TWO_NODES } from "../../support/cluster_config.ts";
 
-/** Each device is an agent, followed by further lines of its table. */
+/**
+ * Builds a two-node configuration. Each argument is a device's agent name, followed by further keys
+ * of its table.
+ */
 function configOf(...devices: readonly string[]): ClusterConfig {
   const tables = devices.map((device, at) =>
     `[[fence]]\nname = "d${at + 1}"\n${device.replace(/^\S+/, 'agent = "$&"\n')}\n`
@@ -27,7 +30,7 @@ Deno.test("a shared plug is refused, except for the node that it is named after"
   assertEquals(refused('fence_apc nodes = { n1 = "1", n2 = "1" }\nallow_shared_plug = true'), "");
 });
 
-Deno.test("two tables are one device unless their addresses differ", () => {
+Deno.test("two [[fence]] tables count as one physical device unless their addresses differ", () => {
   const first = 'fence_apc nodes = { n1 = "1" }\nparams = { ip = "a", delay = 15 }';
   const second = (ip: string): string =>
     `fence_apc nodes = { n2 = "1" }\nparams = { ip = "${ip}" }`;
@@ -35,7 +38,7 @@ Deno.test("two tables are one device unless their addresses differ", () => {
   assertEquals(refused(first, second("b")), "");
 });
 
-Deno.test("a management controller fences one node, whichever plugs the nodes have", () => {
+Deno.test("a management controller may fence only one node, even if the nodes have different plugs", () => {
   const bmc = (node: string, ip: string): string =>
     `fence_ilo5_ssh nodes = ["${node}"]\nparams = { ip = "${ip}" }`;
   const plugs = 'fence_ipmilan nodes = { n1 = "a", n2 = "b" }\nparams = { ip = "a"';
@@ -47,7 +50,7 @@ Deno.test("a management controller fences one node, whichever plugs the nodes ha
   assertEquals(refused('external/ipmi params = { hostname = "n1", ipaddr = "a" }'), "d1:n2");
 });
 
-Deno.test("a plug is named after a node regardless of case and domain, if that is unambiguous", () => {
+Deno.test("nodeNamedBy matches a plug to a node regardless of case and domain, unless that is ambiguous", () => {
   const nodes = ["n1.example.org", "n10", "db.north", "db.south", "7"];
   assertEquals(
     ["N1", "n10.example.org", "db.south", "db", "n", "7"].map((plug) => nodeNamedBy(plug, nodes)),

@@ -1,4 +1,7 @@
-/** Whatever stands in cluster.toml or a keys file: a configuration, or problems with their places. */
+/**
+ * Fuzz tests: any cluster.toml or keys file must either parse or give problems with source
+ * positions.
+ */
 import "../../support/pure.ts";
 import { assert, assertEquals } from "@std/assert";
 import fc from "fast-check";
@@ -27,9 +30,12 @@ const HOST = {
   commandPath: (name: string) => `/usr/bin/${name}`,
 };
 
-/** A configuration that can be printed and read again, or problems that have places in the file. */
+/**
+ * Asserts that all problems have valid positions, and that an accepted configuration survives
+ * printing and parsing.
+ */
 function assertRead(drawn: string): ParsedConfig {
-  // Half a surrogate pair cannot be in a file.
+  // A file cannot contain a lone surrogate.
   const text = drawn.toWellFormed();
   const parsed = parseConfig(text, "f");
   const { config, problems } = parsed;
@@ -44,14 +50,14 @@ function assertRead(drawn: string): ParsedConfig {
   return parsed;
 }
 
-Deno.test("any change of an example is read, or refused with places", () => {
+Deno.test("any mutation of an example parses or is rejected with source positions", () => {
   fc.assert(
     fc.property(fc.oneof(...EXAMPLES.map(mutatedText)), (text) => void assertRead(text)),
     fuzzRuns(400),
   );
 });
 
-/** The values that stand in the examples, and odd ones in each form that TOML has. */
+/** The values that occur in the examples, and edge cases of each TOML type. */
 const values = fc.oneof(
   fc.constantFrom(
     ...EXAMPLES.flatMap((text) => [...text.matchAll(/= (.+)$/gm)].map(([, value = ""]) => value)),
@@ -91,14 +97,14 @@ const tables = fc.tuple(headers, fc.array(fc.tuple(names, values), { maxLength: 
   [header, keys],
 ) => [header, ...keys.map(([name, value]) => `${name} = ${value}`)].join("\n"));
 
-Deno.test("any tables with any keys and values are read, or refused with places", () => {
+Deno.test("arbitrary tables, keys and values parse or are rejected with source positions", () => {
   const files = fc.array(tables, { maxLength: 8 }).map((all) => all.join("\n"));
   const added = fc.tuple(fc.constantFrom(...EXAMPLES), files).map((texts) => texts.join("\n"));
   fc.assert(fc.property(fc.oneof(files, added), (text) => void assertRead(text)), fuzzRuns(400));
 });
 
-/** Each value of an example replaced: so that the file is good but for one thing. */
-Deno.test("any value in the place of another is read, or refused with places", () => {
+/** Replacing a single value keeps the rest of the file valid. */
+Deno.test("an example with one value replaced parses or is rejected with source positions", () => {
   const texts = fc.tuple(fc.constantFrom(...EXAMPLES), fc.nat(), values).map(
     ([text, at, value]) => {
       const places = [...text.matchAll(/(?<== ).+$/gm)];
@@ -110,7 +116,7 @@ Deno.test("any value in the place of another is read, or refused with places", (
   fc.assert(fc.property(texts, (text) => void assertRead(text)), fuzzRuns(400));
 });
 
-Deno.test("any keys file is read, or refused with places, and no secret is quoted", () => {
+Deno.test("any mutated keys file parses or is rejected, and no message quotes a secret", () => {
   const secret = "0123456789abcdef".repeat(4);
   fc.assert(
     fc.property(mutatedText(`# keys\nk1 ${secret}\nk2 ${"f".repeat(64)}\n`), (text) => {

@@ -58,6 +58,6 @@ Deno.test("an invalid check is rejected with its position and without its secret
   }
 });
 
-Deno.test("a virtual IP cannot wait for the service that starts after it", () => {
+Deno.test("a virtual IP's check is rejected if it tests a service that starts after the virtual IP", () => {
   assertMatch(errors("", 'check = { tcp = "192.0.2.9:80" }'), /^f:11:.*nginx starts only after/);
 });

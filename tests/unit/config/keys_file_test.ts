@@ -9,7 +9,7 @@ const OTHER = "ffeeddccbbaa99887766554433221100";
 const problemsOf = (text: string): readonly string[] =>
   parseKeys(text, "keys").problems.map(formatProblem);
 
-Deno.test("a generated file is read again, and says how to use it", () => {
+Deno.test("a generated keys file parses and contains usage instructions", () => {
   const bytes = Uint8Array.from({ length: 32 }, (_, index) => index * 7);
   const text = generateKeys((count) => bytes.slice(0, count));
   assertEquals(parseKeys(text, "keys"), {
@@ -19,7 +19,7 @@ Deno.test("a generated file is read again, and says how to use it", () => {
   assertStringIncludes(text, "mode 0600");
 });
 
-Deno.test("the first key signs, the others are accepted: their order is kept", () => {
+Deno.test("parseKeys keeps the order of the keys, because the first one signs", () => {
   const { keys } = parseKeys(
     `# new\nnew ${SECRET}  # signs\r\n\nold ${OTHER.toUpperCase()}\n`,
     "keys",
@@ -27,7 +27,7 @@ Deno.test("the first key signs, the others are accepted: their order is kept", (
   assertEquals(keys?.map(({ id }) => id), ["new", "old"]);
 });
 
-Deno.test("every fault has its line, and no message holds a secret", () => {
+Deno.test("each error in a keys file has its line number, and no message contains a secret", () => {
   const text = [
     `good ${SECRET}`,
     `good ${OTHER}`,
@@ -63,13 +63,13 @@ Deno.test("every fault has its line, and no message holds a secret", () => {
   assert(!problems.some((problem) => problem.includes(SECRET) || problem.includes(OTHER)));
 });
 
-Deno.test("a file without a key is no keys file", () => {
+Deno.test("a keys file without any key is rejected", () => {
   assertEquals(problemsOf("# nothing\n"), [
     "keys:1:1: error: Cannot use this file: it has no key; generate one with hb keygen",
   ]);
 });
 
-Deno.test("what is printed is read as the same keys", () => {
+Deno.test("printKeys and parseKeys round-trip", () => {
   const key: fc.Arbitrary<ClusterKey> = fc.record({
     id: fc.stringMatching(/^[A-Za-z0-9._-]{1,32}$/),
     secret: fc.uint8Array({ minLength: 16, maxLength: 64 }).map((bytes) => Uint8Array.from(bytes)),

@@ -1,4 +1,4 @@
-/** Networks of both IP versions. */
+/** Parsing and matching of IPv4 and IPv6 networks. */
 import { assertEquals } from "@std/assert";
 import { isInNetwork, parseNetwork } from "../../../src/config/schema/address.ts";
 
@@ -7,7 +7,7 @@ const isIn = (address: string, network: string): boolean | null => {
   return parsed && isInNetwork(address, parsed);
 };
 
-Deno.test("an address is in a network by the bits that its prefix names", () => {
+Deno.test("isInNetwork compares the bits within the prefix length", () => {
   assertEquals(isIn("10.0.0.7", "10.0.0.0/24"), true);
   assertEquals(isIn("10.0.1.7", "10.0.0.0/24"), false);
   assertEquals(isIn("10.0.1.7", "10.0.0.5/16"), true);
@@ -21,14 +21,14 @@ Deno.test("an address is in a network by the bits that its prefix names", () => 
   assertEquals(isIn("::1", "::1"), true);
 });
 
-Deno.test("an IPv4 address within IPv6 is the IPv4 address; the versions do not mix", () => {
+Deno.test("an IPv4-mapped address counts as IPv4, and IPv4 and IPv6 never match each other", () => {
   assertEquals(isIn("::ffff:10.0.0.7", "10.0.0.0/24"), true);
   assertEquals(isIn("10.0.0.7", "::ffff:10.0.0.0/24"), true);
   assertEquals(isIn("10.0.0.7", "::/0"), false);
   assertEquals(isIn("::1", "0.0.0.0/0"), false);
 });
 
-Deno.test("what is no network is none", () => {
+Deno.test("parseNetwork returns null for malformed text", () => {
   for (const text of ["", "10.0.0.0/33", "10.0.0/8", "fd00::/129", "::1/", "a", "10.0.0.1/8/8"]) {
     assertEquals([text, parseNetwork(text)], [text, null]);
   }

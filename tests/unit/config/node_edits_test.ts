@@ -81,13 +81,13 @@ Deno.test("removing a node removes its references and keeps the link's name", ()
   assertEquals(readValue(text, ["resource", "vip", "params", "interfaces"]), ["b=ens3"]);
 });
 
-Deno.test("the only node that may use a fence device cannot be removed", () => {
+Deno.test("removeNode refuses to remove the only node that may use a fence device", () => {
   const result = removeNode("old.example")(`${trio()}from = ["old.example"]\n`);
   assert(!result.ok);
   assertStringIncludes(result.problem, "fence device pdu");
 });
 
-Deno.test("a new node may use a fence device that avoids only its own target", () => {
+Deno.test("addNode adds the node to a fence device's from list if that excludes only the device's target", () => {
   const text = `${PAIR}
 [[fence]]
 name = "own"

@@ -4,7 +4,7 @@ import { parseConfig, printConfig } from "../../../src/config/mod.ts";
 
 const BASE = Deno.readTextFileSync(new URL("faults/base.toml", import.meta.url));
 
-Deno.test("warntime is half of deadtime, initdead twice deadtime and 12 s at least", () => {
+Deno.test("warntime defaults to half of deadtime, and initdead to twice deadtime but at least 12 s", () => {
   const timesOf = (deadtime: string) => {
     const text = BASE.replace(/(warntime|initdead) = .*\n/g, "").replace('"1s"', '"200ms"')
       .replace('deadtime = "10s"', `deadtime = "${deadtime}"`);
@@ -15,7 +15,7 @@ Deno.test("warntime is half of deadtime, initdead twice deadtime and 12 s at lea
   assertEquals(timesOf("1s"), [500, 12_000]);
 });
 
-Deno.test("three keepalives fit into deadtime, or it is refused; warntime lies between the two", () => {
+Deno.test("deadtime must be at least three keepalives, and the default warntime lies between the two", () => {
   const times = fc.record({
     keepalive: fc.integer({ min: 10, max: 2000 }),
     deadtime: fc.integer({ min: 50, max: 8000 }),
@@ -34,7 +34,7 @@ Deno.test("three keepalives fit into deadtime, or it is refused; warntime lies b
 const IPMI = '[[fence]]\nname = "ipmi"\nagent = "fence_ipmilan"\n';
 const ETCD = '[arbiter]\nkind = "etcd"\nendpoints = ["http://10.0.0.1:2379/"]\n';
 
-Deno.test("two nodes with fencing wait for each other at the start, unless they are told not to", () => {
+Deno.test("wait_for_all defaults to true only for two nodes with fencing and no arbiter", () => {
   const PAIR = BASE.replace('[[node]]\nname = "n3"\n', "").replace(', n3 = "10.2.0.3"', "");
   const waits = (text: string) => parseConfig(text, "").config?.waitForAll;
   assertEquals(waits(PAIR + IPMI), true);
@@ -43,7 +43,7 @@ Deno.test("two nodes with fencing wait for each other at the start, unless they 
   assertEquals(waits(`${PAIR}${IPMI}[fencing]\nenabled = false\n`), false);
 });
 
-Deno.test("a fence device serves all nodes from all nodes, each by its own name", () => {
+Deno.test("by default, every node may use a fence device, and it targets every node by name", () => {
   const device = parseConfig(BASE + IPMI, "").config?.fencing.devices[0];
   assertEquals(device?.targets as unknown, { n1: "n1", n2: "n2", n3: "n3" });
   assertEquals(device?.from as readonly string[], ["n1", "n2", "n3"]);
@@ -51,7 +51,7 @@ Deno.test("a fence device serves all nodes from all nodes, each by its own name"
   assertEquals(named?.fencing.devices[0]?.targets as unknown, { n1: "1", n2: "b", n3: "c" });
 });
 
-Deno.test("what a device is asked by itself depends on what its agent can tell", () => {
+Deno.test("the defaults of a fence device's verify and monitor depend on its agent", () => {
   const asked = (agent: string) => {
     const text = IPMI.replace("fence_ipmilan", agent);
     const device = parseConfig(`${BASE}[watchdog]\n${text}`, "").config?.fencing.devices[0];
@@ -63,7 +63,7 @@ Deno.test("what a device is asked by itself depends on what its agent can tell",
   assertEquals(["manual", "watchdog"].map(asked), [[false, 0], [false, 0]]);
 });
 
-Deno.test("one delay is for every node that a device fences, and none is written down", () => {
+Deno.test("a single fence delay applies to all targets, and a zero delay is omitted", () => {
   const delay = (text: string) => {
     const device = parseConfig(`${BASE}${IPMI}delay = ${text}\n`, "").config?.fencing.devices[0];
     return device?.delay as unknown;
@@ -72,7 +72,7 @@ Deno.test("one delay is for every node that a device fences, and none is written
   assertEquals(delay('{ n1 = "5s", n2 = "0s" }'), { n1: 5000 });
 });
 
-Deno.test("a watchdog, an arbiter and ping nodes go by deadtime and keepalive", () => {
+Deno.test("the default times of the watchdog, the arbiter and ping nodes derive from deadtime and keepalive", () => {
   const more = `${BASE}${ETCD}[watchdog]\n[[ping]]\naddress = "10.9.0.1"\n`;
   const timesOf = (text: string) => {
     const { watchdog, arbiter, pings: [ping] } = parseConfig(text, "").config ?? { pings: [] };
@@ -83,19 +83,19 @@ Deno.test("a watchdog, an arbiter and ping nodes go by deadtime and keepalive", 
   assertEquals(timesOf(quick.replace('"10s"', '"1s"')), [1000, 5000, 1250, 1000, 3000]);
 });
 
-Deno.test("an arbiter's key bears the cluster's name, its endpoints no slash at the end", () => {
+Deno.test("the arbiter's default key contains the cluster name, and endpoints lose a trailing slash", () => {
   const arbiter = parseConfig(BASE + ETCD, "").config?.arbiter;
   assertEquals([arbiter?.key, arbiter?.endpoints], ["/hb/shop", ["http://10.0.0.1:2379"]]);
 });
 
-Deno.test("times have decimals and four units", () => {
+Deno.test("durations accept decimals and the units ms, s, m and h", () => {
   const interval = (text: string) =>
     parseConfig(BASE.replace('monitor = "10s"', `monitor = "${text}"`), "").config
       ?.resources[1]?.monitors[0]?.interval;
   assertEquals(["200ms", "0.5s", "1.5m", "1h"].map(interval), [200, 500, 90_000, 3_600_000]);
 });
 
-Deno.test("what a resource does not say comes from [defaults], and then from hb", () => {
+Deno.test("a resource's unset keys come from [defaults], and then from the built-in defaults", () => {
   const text = BASE.replace("stickiness = 100", 'timeouts = { start = "90s", stop = "30s" }')
     .replace('name = "vip"', 'name = "vip"\nmigration_threshold = "INFINITY"');
   const [vip, nginx] = parseConfig(text, "").config?.resources ?? [];
@@ -105,7 +105,7 @@ Deno.test("what a resource does not say comes from [defaults], and then from hb"
   assertEquals(nginx?.timeouts, { start: 60_000, stop: 30_000 });
 });
 
-Deno.test("an operation sets the ordinary monitor's timeout, the probe's too, and deeper ones", () => {
+Deno.test("operations set the timeout of the plain monitor and probes, and add deeper monitors", () => {
   const text = `${BASE}
 [[resource]]
 name = "db"
@@ -127,7 +127,7 @@ timeout = "15s"
   assertEquals(db?.timeouts, { monitor: 15_000 });
 });
 
-Deno.test("parameters are text, numbers, true or false, and reach the agent as text", () => {
+Deno.test("string, number and boolean parameters are all converted to strings", () => {
   const text = BASE.replace(
     'agent = "lsb:nginx"',
     'agent = "lsb:nginx"\nparams = { a = "x", b = 1_000, c = 0x1F, d = 1.50, e = true }',
@@ -136,7 +136,7 @@ Deno.test("parameters are text, numbers, true or false, and reach the agent as t
   assertEquals(nginx?.params, { a: "x", b: "1000", c: "31", d: "1.50", e: "true" });
 });
 
-Deno.test("the status listens where it is told to, or not at all", () => {
+Deno.test("the status port's listen key accepts a port, an address with a port, or off", () => {
   const listen = (text: string) =>
     parseConfig(BASE.replace("127.0.0.1:7694", text), "").config?.status.listen;
   assertEquals(listen(":80"), { hostname: "0.0.0.0", port: 80 });
@@ -144,7 +144,7 @@ Deno.test("the status listens where it is told to, or not at all", () => {
   assertEquals(listen("off"), undefined);
 });
 
-Deno.test("links that share an interface are told apart by their ports", () => {
+Deno.test("links that share an interface get the port in their names", () => {
   const text = BASE.replace(
     '"bcast"\ninterface = "eth0"',
     '"ucast"\ninterface = "eth1"\nport = 695\n' +
@@ -154,14 +154,14 @@ Deno.test("links that share an interface are told apart by their ports", () => {
   assertEquals(names, ["ucast:eth1:695", "ucast:eth1:694"]);
 });
 
-Deno.test("a path of keys is located, or else the table around it", () => {
+Deno.test("locate returns the position of a key, or of the enclosing table if the key is absent", () => {
   const { locate } = parseConfig(BASE, "");
   assertEquals(locate(["resource", 0, "params", "address"]), { line: 39, column: 22 });
   assertEquals(locate(["resource", 1, "params", "address"]), { line: 41, column: 1 });
   assertEquals(locate(["nothing"]), { line: 1, column: 1 });
 });
 
-Deno.test("editors' byte order marks and carriage returns do not matter", () => {
+Deno.test("a byte order mark and CRLF line endings do not affect parsing", () => {
   const text = `\uFEFF${BASE.replaceAll("\n", "\r\n")}`;
   assertEquals(parseConfig(text, "").config, parseConfig(BASE, "").config);
 });
@@ -169,7 +169,7 @@ Deno.test("editors' byte order marks and carriage returns do not matter", () => 
 const GOOD = ["faults/base", "../../../config/constraints", "../../../config/postgresql", "fenced"];
 
 for (const name of GOOD) {
-  Deno.test(`no change of ${name} makes the parser throw, or take what it cannot print`, () => {
+  Deno.test(`any mutation of ${name} is rejected with an error or survives printing and parsing`, () => {
     const good = Deno.readTextFileSync(new URL(`${name}.toml`, import.meta.url));
     const lines = good.split("\n");
     const shuffled = fc.shuffledSubarray(lines).map((some) => some.join("\n"));
@@ -194,13 +194,13 @@ for (const name of GOOD) {
   });
 }
 
-Deno.test("nesting without end and files without end are refused, not followed", () => {
+Deno.test("excessive nesting and oversized files are rejected", () => {
   for (const text of [`a = ${"[".repeat(90_000)}${"]".repeat(90_000)}`, "#".repeat(5_000_000)]) {
     assertEquals(parseConfig(text, "").config, null);
   }
 });
 
-Deno.test("messages quote the file without its secrets, and without what a terminal obeys", () => {
+Deno.test("error messages redact secrets and escape terminal control characters", () => {
   const messages = (lines: string) =>
     parseConfig(`${BASE}\n[[resource]]\nname = "b"\nagent = "ocf:x:y"\n${lines}\n`, "").problems
       .map(({ message }) => message).join("\n");
@@ -229,7 +229,7 @@ Deno.test("messages quote the file without its secrets, and without what a termi
   assert(escapes.includes("\\u009b2J\\u202e"), escapes);
 });
 
-Deno.test("words that every object of JavaScript has are names of nothing", () => {
+Deno.test("properties of Object.prototype are rejected as names and keys", () => {
   for (const word of ["__proto__", "constructor", "toString"]) {
     for (
       const lines of [

@@ -1,4 +1,4 @@
-/** Who else could change a file, by the way to it. */
+/** Checks of the permissions on a file and its parent directories. */
 import { assertEquals } from "@std/assert";
 import {
   explainUntrustedPath,
@@ -8,7 +8,7 @@ import {
 
 const ROOT = { uid: 0, gid: 0 };
 
-/** `/etc 755 0:0`, one a line, below a root folder that is in good hands. */
+/** Builds path components below a safe root directory, from strings such as `/etc 755 0:0`. */
 const way = (...lines: readonly string[]): readonly PathFacts[] =>
   ["/ 755 0:0", ...lines].map((line) => {
     const [, path = "", mode = "", uid, gid] = /^(\S+) (\d+) (\d+):(\d+)$/.exec(line) ?? [];
@@ -17,12 +17,12 @@ const way = (...lines: readonly string[]): readonly PathFacts[] =>
 
 const judged = (...lines: readonly string[]) => explainUntrustedPath(way(...lines), ROOT);
 
-Deno.test("a file is in good hands where root alone may write it and each folder above", () => {
+Deno.test("a file is trusted if only root can write to it and to its parent directories", () => {
   assertEquals(judged("/etc 755 0:0", "/etc/init.d 755 0:0", "/etc/init.d/a 755 0:0"), null);
   assertEquals(judged("/a 775 0:0", "/a/b 770 0:0"), null, "the group root is root's");
 });
 
-Deno.test("the first folder that others may write is named, with what to do", () => {
+Deno.test("the first path component that other users can modify is reported with a fix", () => {
   assertEquals(
     judged("/srv 777 0:0", "/srv/a 755 1000:0"),
     "/srv is world-writable (mode 0777); chmod o-w /srv",
@@ -37,7 +37,7 @@ Deno.test("the first folder that others may write is named, with what to do", ()
   );
 });
 
-Deno.test("in a sticky folder each file is its owner's alone", () => {
+Deno.test("a sticky directory is trusted if root owns both the directory and the file", () => {
   assertEquals(judged("/tmp 1777 0:0", "/tmp/a 755 0:0"), null);
   assertEquals(
     judged("/tmp 1777 0:0", "/tmp/a 755 9:0"),
@@ -49,7 +49,7 @@ Deno.test("in a sticky folder each file is its owner's alone", () => {
   );
 });
 
-Deno.test("what hb's own user and group have is theirs", () => {
+Deno.test("files of hb's own user and group, or of an unknown owner, are trusted", () => {
   const self = { uid: 1000, gid: 1000 };
   assertEquals(explainUntrustedPath(way("/home/a 775 1000:1000"), self), null);
   assertEquals(
@@ -58,7 +58,7 @@ Deno.test("what hb's own user and group have is theirs", () => {
   );
 });
 
-Deno.test("a file is open where the group or everyone else may read it", () => {
+Deno.test("a file counts as readable by others if it is world-readable or a non-root group can read it", () => {
   const open = (mode: string, gid = 0) =>
     isReadableByOthers(way("/etc 755 0:0", `/etc/a ${mode} 0:${gid}`), ROOT);
   assertEquals(["600", "640", "644", "604"].map((mode) => open(mode)), [false, false, true, true]);

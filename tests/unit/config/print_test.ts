@@ -5,7 +5,7 @@ import { arbitraryConfig } from "./arbitrary_config.ts";
 
 const DIGESTS = new ConfigDigests([{ id: "test", secret: new Uint8Array(32) }]);
 
-Deno.test("what is printed is read as the same configuration", () => {
+Deno.test("printConfig and parseConfig round-trip", () => {
   fc.assert(fc.property(arbitraryConfig, (config) => {
     const { config: again, problems } = parseConfig(printConfig(config), "printed.toml");
     const errors = problems.filter(({ severity }) => severity === "error").map(formatProblem);

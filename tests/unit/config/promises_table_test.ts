@@ -42,7 +42,7 @@ const table = [
   ),
 ];
 
-/** With the columns as narrow as they can be, and without the line below the heads. */
+/** Normalizes a Markdown table: removes the cell padding and the separator row. */
 const plain = (lines: readonly string[]): readonly string[] =>
   lines.filter((line) => !/^\| -/.test(line)).map((line) =>
     line.replaceAll(/ +\|/g, " |").replaceAll(/\| +/g, "| ")

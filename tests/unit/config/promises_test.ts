@@ -9,7 +9,7 @@ import { arbitraryConfig } from "./arbitrary_config.ts";
 const IPMI = '[[fence]]\nname = "ipmi"\nagent = "fence_ipmilan"\nrandom_delay = "5s"';
 const ETCD = '[arbiter]\nkind = "etcd"\nendpoints = ["http://10.9.0.1:2379"]';
 
-/** n1, n2, … ; the last is a witness where that is said. */
+/** Builds a cluster of n1, n2 and so on. With `witness`, the last node is a witness. */
 function cluster(shape: ClusterShape & { readonly witness?: true }): ClusterConfig {
   const config = clusterConfig({ alone: ["vip"], ...shape });
   const last = config.nodes.length - 1;
@@ -26,7 +26,7 @@ function promise(config: ClusterConfig, fault: Fault) {
 const held = (config: ClusterConfig, fault: Fault): string =>
   summarizeGuarantee(promise(config, fault));
 
-Deno.test("of two nodes alone a crash leaves one holder, a cut leaves two", () => {
+Deno.test("two nodes without fencing fail over after a crash, but a partition can cause a split brain", () => {
   const pair = cluster({ nodes: 2 });
   assertEquals(held(pair, "crash"), "exactly one");
   assertEquals(held(pair, "cut"), "split brain possible");
@@ -47,7 +47,7 @@ Deno.test("the guarantees state what two nodes cannot decide, with and without p
   assertEquals(promise({ ...pinging, deadtime: 400 }, "oneWayCut"), plain);
 });
 
-Deno.test("fencing, a witness or an arbiter: each is enough for one holder after a cut", () => {
+Deno.test("fencing, a witness or an arbiter each guarantees exactly one active node in a partition", () => {
   const enough = [
     cluster({ nodes: 2, more: [IPMI] }),
     cluster({ nodes: 3, witness: true }),
@@ -62,7 +62,7 @@ Deno.test("fencing, a witness or an arbiter: each is enough for one holder after
   ]);
 });
 
-Deno.test("what hangs or is paused holds on unless it is fenced; a watchdog sleeps with its host", () => {
+Deno.test("fencing prevents a split brain after a hang or a VM pause, and a watchdog only after a hang", () => {
   const three = cluster({ nodes: 3 });
   const watched = cluster({ nodes: 3, more: ["[watchdog]"] });
   assertEquals(held(three, "hang"), "split brain possible");
@@ -72,7 +72,7 @@ Deno.test("what hangs or is paused holds on unless it is fenced; a watchdog slee
   assertEquals(held(watched, "vmPause"), "split brain possible");
 });
 
-Deno.test("a watchdog that resets after the others have taken over promises nothing", () => {
+Deno.test("a watchdog does not prevent a split brain if it resets the node after the takeover", () => {
   const config = cluster({ nodes: 3, more: ["[watchdog]"] });
   const late: ClusterConfig = {
     ...config,
@@ -81,7 +81,7 @@ Deno.test("a watchdog that resets after the others have taken over promises noth
   assertEquals(held(late, "hang"), "split brain possible");
 });
 
-Deno.test("halves of a cluster have no majority, and nothing runs; votes decide who is a half", () => {
+Deno.test("an even split can cause an outage, unless an extra vote breaks the tie", () => {
   const four = cluster({ nodes: 4 });
   assertEquals(held(four, "cut"), "at most one");
   const heavy = four.nodes.map((node, index) => ({ ...node, votes: index === 0 ? 2 : 1 }));
@@ -89,13 +89,13 @@ Deno.test("halves of a cluster have no majority, and nothing runs; votes decide 
   assertEquals(held({ ...four, nodes: heavy }, "crash"), "exactly one");
 });
 
-Deno.test("what only one node may run is never held twice, nor taken over", () => {
+Deno.test("a cluster with one node and a witness has neither split brain nor failover", () => {
   const one = cluster({ nodes: 2, witness: true });
   assertEquals(held(one, "crash"), "at most one");
   assertEquals(held(one, "cut"), "exactly one");
 });
 
-Deno.test("freeze and ignore take the lease away", () => {
+Deno.test("no_quorum freeze and ignore permit a split brain, unless there is fencing", () => {
   const policies = ["stop", "demote", "fence", "freeze", "ignore"] as const;
   const three = cluster({ nodes: 3 });
   const atMostOne = policies.map((noQuorum) => promise({ ...three, noQuorum }, "cut").atMostOne);
@@ -105,12 +105,12 @@ Deno.test("freeze and ignore take the lease away", () => {
   assertEquals(safe, [true, true, true, true, true]);
 });
 
-Deno.test("a stop that fails holds its resource back, and with fencing its node is fenced", () => {
+Deno.test("a failed stop blocks the resource without fencing, and leads to a failover with fencing", () => {
   assertEquals(held(cluster({ nodes: 3 }), "stopFails"), "at most one");
   assertEquals(held(cluster({ nodes: 3, more: [IPMI] }), "stopFails"), "exactly one");
 });
 
-Deno.test("a resource that does not wait for fencing has no promise of it", () => {
+Deno.test("fencing does not prevent a split brain for a resource that does not wait for it", () => {
   const hasty = cluster({
     nodes: 2,
     more: [IPMI],
@@ -120,7 +120,7 @@ Deno.test("a resource that does not wait for fencing has no promise of it", () =
   assertEquals(promise(hasty, "cut").strengthen[0], 'requires = "fencing" for vip');
 });
 
-Deno.test("fencing takes no promise of one holder at most away", () => {
+Deno.test("fencing never weakens a guarantee of at most one active node", () => {
   fc.assert(fc.property(arbitraryConfig, (config) => {
     const without = { ...config, fencing: { ...config.fencing, devices: [] } };
     for (const { fault, atMostOne } of guaranteesOf(without)) {
@@ -129,7 +129,7 @@ Deno.test("fencing takes no promise of one holder at most away", () => {
   }));
 });
 
-Deno.test("where more could be promised it is said by what, and every promise has its reason", () => {
+Deno.test("every guarantee has a reason, and one that permits a split brain suggests a remedy", () => {
   fc.assert(fc.property(arbitraryConfig, (config) => {
     for (const { fault, atMostOne, because, strengthen } of guaranteesOf(config)) {
       assert(because !== "", fault);

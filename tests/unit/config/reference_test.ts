@@ -1,4 +1,6 @@
-/** `hb help config` and cluster.toml(5): no key without words, and no example that is refused. */
+/**
+ * Every key in `hb help config` and cluster.toml(5) must have a description and a valid example.
+ */
 import { assert, assertEquals, assertNotEquals } from "@std/assert";
 import { stringify } from "@std/toml";
 import {
@@ -12,7 +14,7 @@ import {
 const tables = configReference();
 
 for (const table of tables) {
-  Deno.test(`each key of ${table.header} is explained, with a value that is taken`, () => {
+  Deno.test(`each key of ${table.header} has a description and a valid example`, () => {
     assertNotEquals(table.about, "", "the table's field has no sentence");
     for (const key of table.keys) {
       const { key: name, about, form, example } = key;
@@ -23,14 +25,17 @@ for (const table of tables) {
   });
 }
 
-Deno.test("no other table is named here", () => {
+Deno.test("every table in this test's fixtures exists in the reference", () => {
   const headers = tables.map(({ header }) => header);
   assertEquals(Object.keys(BESIDE).filter((header) => !headers.includes(header)), []);
 });
 
 type Table = Record<string, unknown>;
 
-/** What may stand beside a key of such a table, where that is more than the keys that are needed. */
+/**
+ * For each table, alternative sets of keys that an example may need in addition to the required
+ * keys.
+ */
 const BESIDE: Readonly<Record<string, readonly Table[]>> = {
   "[[link]]": [
     { kind: "ucast", interface: "eth1", addresses: { node1: "10.0.0.1", node2: "10.0.0.2" } },
@@ -70,12 +75,12 @@ const BESIDE: Readonly<Record<string, readonly Table[]>> = {
   "[[ping]]": [{ address: "192.168.1.254" }, {}],
 };
 
-/** Of a file that has the key with its example, or its value by default. */
+/** Returns the errors of a file in which the key has its example value or its default. */
 function errorsOf(table: TableReference, key: KeyReference, beside: Table): readonly string[] {
   const file = structuredClone(BASE);
-  // Heartbeat knows no clones.
+  // Heartbeat 3 mode does not support clones.
   if (table.header === "[compat]") delete file.clone;
-  // Each kind of link has keys of its own.
+  // Start with an empty link, because each kind of link accepts different keys.
   if (table.header === "[[link]]") file.link = [{}];
   const own = placeOf(table, file);
   const needed = table.keys.filter((each) => each.needed !== null);
@@ -86,7 +91,10 @@ function errorsOf(table: TableReference, key: KeyReference, beside: Table): read
     .filter(({ severity }) => severity === "error").map(formatProblem);
 }
 
-/** The table of that header, made where the file has none; of several the last. */
+/**
+ * Returns the table with this header, or the last one of an array of tables. It creates the table
+ * if necessary.
+ */
 function placeOf({ header }: TableReference, file: Table): Table {
   const path = header.replaceAll(/[[\]]/g, "").split(".");
   return path.reduce((place, name, depth) => {

@@ -24,7 +24,7 @@ const attribute = (name: string, operation: "lt" | "eq", value: string): Attribu
   value,
 });
 
-Deno.test("the rule of every second cluster: no connection, no resource", () => {
+Deno.test("parseRule parses the common pingd connectivity rule", () => {
   assertEquals(read("pingd lt 1 or not_defined pingd"), {
     kind: "any",
     of: [
@@ -34,7 +34,7 @@ Deno.test("the rule of every second cluster: no connection, no resource", () => 
   });
 });
 
-Deno.test("and binds closer than or, and brackets closer than both", () => {
+Deno.test("the operator and binds tighter than or, and parentheses override both", () => {
   const [a, b, c] = [
     attribute("a", "eq", "1"),
     attribute("b", "eq", "2"),
@@ -51,7 +51,7 @@ Deno.test("and binds closer than or, and brackets closer than both", () => {
   assertEquals(read("((a eq 1))"), a);
 });
 
-Deno.test("a comparison may say how, and take its value from the resource", () => {
+Deno.test("a comparison can specify a type, and can take its value from a resource parameter", () => {
   assertEquals(read("kernel version:lt 5.10"), {
     ...attribute("kernel", "lt", "5.10"),
     type: "version",
@@ -64,7 +64,7 @@ Deno.test("a comparison may say how, and take its value from the resource", () =
   assertEquals(read("site eq 'param:x'"), attribute("site", "eq", "param:x"));
 });
 
-Deno.test("dates are days or moments, with a zone or in UTC", () => {
+Deno.test("a date can have a time and a zone, and defaults to UTC", () => {
   const day = Date.UTC(2026, 0, 31) / 1000;
   const end = (text: string) => {
     const rule = read(`date lt ${text}`);
@@ -83,7 +83,7 @@ Deno.test("dates are days or moments, with a zone or in UTC", () => {
   });
 });
 
-Deno.test("hours and the like stand side by side", () => {
+Deno.test("adjacent ranges such as hours and weekdays form one date specification", () => {
   assertEquals(read("hours 9-16 weekdays 1-5"), {
     kind: "date",
     operation: "date_spec",
@@ -92,7 +92,7 @@ Deno.test("hours and the like stand side by side", () => {
   assertEquals(read("hours lt 5"), attribute("hours", "lt", "5"));
 });
 
-Deno.test("what is wrong is told at its place, with what to write", () => {
+Deno.test("a syntax error in a rule is reported with its offset and a correction", () => {
   const faults = [
     "",
     "pingd",
@@ -143,11 +143,11 @@ Deno.test("what is wrong is told at its place, with what to write", () => {
   ]);
 });
 
-Deno.test("what is printed is read as the same rule", () => {
+Deno.test("printRule and parseRule round-trip", () => {
   fc.assert(fc.property(arbitraryRule, (rule) => assertEquals(read(printRule(rule)), rule)));
 });
 
-Deno.test("no text makes the parser throw", () => {
+Deno.test("parseRule never throws on arbitrary text", () => {
   const words = fc.array(
     fc.constantFrom("a", "lt", "1", "and", "or", "(", ")", "date", "in", "to", "2026-01-01", "'"),
   ).map((list) => list.join(" "));

@@ -45,7 +45,7 @@ Deno.test("storage and databases are recognized by agent, name or promotability"
   assertEquals(count(resource("a", "ocf:heartbeat:Filesystem"), clone), 0);
 });
 
-Deno.test("the stops that precede a database count against its time", () => {
+Deno.test("the stops ordered before a database count towards its stop time", () => {
   const both = [resource("a", "systemd:mariadb", "3s"), resource("b", "systemd:nginx", "3s")];
   assertEquals(count(...both), 0);
   assertEquals(count(...both, '[[order]]\nfirst = "a"\nthen = "b"'), 1);

@@ -14,12 +14,12 @@ function guarantees(nodes: number, ...more: string[]): readonly string[] {
     );
 }
 
-Deno.test("storage fencing does not end a hung node's resources or a failed stop", () => {
+Deno.test("storage fencing neither stops a hung node's resources nor recovers from a failed stop", () => {
   assertEquals(guarantees(2, DISK), [ONE, SPLIT, SPLIT, BLOCKED]);
   assertEquals(guarantees(3, DISK), [ONE, SPLIT, ONE, BLOCKED]);
 });
 
-Deno.test("a power device restores the full guarantee only on the same level", () => {
+Deno.test("a power fence device restores the full guarantee only if it shares the storage device's level", () => {
   assertEquals(guarantees(2, DISK, POWER), [ONE, ONE, ONE, ONE]);
   assertEquals(guarantees(2, DISK, `${POWER}\nlevel = 2`), [ONE, SPLIT, SPLIT, ONE]);
 });

@@ -48,9 +48,9 @@ const quoted = (value: TomlValue): string => JSON.stringify(value).replaceAll("\
 const dotted = (path: Path): string =>
   path.filter((step) => typeof step === "string").map(quoted).join(".");
 
-/** Writes TOML in a random spelling, with numbered comments. */
+/** Serializes TOML with randomly chosen syntax and numbered comments. */
 class Speller {
-  /** The owner of each comment. */
+  /** The path of the value that owns each comment, indexed by the comment's number. */
   readonly owners: Path[] = [];
 
   constructor(private readonly choices: Iterator<number>) {}
@@ -147,7 +147,10 @@ function replaced(
   return isArray(root) ? entries.map(([, item]) => item) : Object.fromEntries(entries);
 }
 
-/** A table or array that only its content defines disappears when it becomes empty. */
+/**
+ * Flattens a value to its scalars. Comparisons ignore empty containers, because an implicitly
+ * defined table or array disappears with its last entry.
+ */
 const scalarsIn = (root: TomlValue): TomlTable =>
   Object.fromEntries(
     placesIn(root).filter(([, value]) => typeof value !== "object")

@@ -29,7 +29,7 @@ name = "db"
 agent = "ocf:heartbeat:pgsql"
 `;
 
-Deno.test("a clone says of its instances what Pacemaker calls clone-max, promoted-max, …", () => {
+Deno.test("a clone's keys map to Pacemaker's meta attributes, such as clone-max and promoted-max", () => {
   const [clone] = read(BASE + CLONE).clones;
   assertEquals(clone as unknown, {
     name: "dbs",
@@ -46,7 +46,7 @@ Deno.test("a clone says of its instances what Pacemaker calls clone-max, promote
   });
 });
 
-Deno.test("a setting is the resource's, else its group's, its clone's, that of [defaults]", () => {
+Deno.test("a resource inherits an unset key from its group, then its clone, then [defaults]", () => {
   assertEquals(resource(BASE + CLONE, "db")?.stickiness, 7);
   assertEquals(resource(`${BASE}${CLONE}stickiness = 3\n`, "db")?.stickiness, 3);
   const grouped = BASE.replace('members = ["vip"', 'failure_timeout = "1m"\nmembers = ["vip"');
@@ -54,12 +54,12 @@ Deno.test("a setting is the resource's, else its group's, its clone's, that of [
   assertEquals(resource(BASE, "nginx")?.failureTimeout, 600_000);
 });
 
-Deno.test("what nobody says of stickiness is 0, and 1 for what is cloned", () => {
+Deno.test("stickiness defaults to 0, or to 1 for a cloned resource", () => {
   const text = (BASE + CLONE).replace("stickiness = 100\n", "").replace("stickiness = 7\n", "");
   assertEquals([resource(text, "db")?.stickiness, resource(text, "vip")?.stickiness], [1, 0]);
 });
 
-Deno.test("of a promotable clone the promoted instance is watched too, at an interval of its own", () => {
+Deno.test("a promotable clone also monitors its promoted instance, at a distinct interval", () => {
   const usual = resource(BASE + CLONE, "db")?.monitors;
   assertEquals(usual, [
     { interval: 10_000, depth: 0, role: null },
@@ -111,7 +111,7 @@ name = "stop"
 timeout = "45s"
 `;
 
-Deno.test("a resource takes from its template what it does not say itself", () => {
+Deno.test("a resource inherits the settings that it omits from its template", () => {
   const shop = resource(BASE + TEMPLATE, "shop");
   assertEquals(shop?.agent, { class: "ocf", provider: "heartbeat", type: "nginx" });
   assertEquals(shop?.params, { port: "8080", status: "on" });
@@ -122,7 +122,7 @@ Deno.test("a resource takes from its template what it does not say itself", () =
   assertEquals(shop?.onFail, { stop: "ignore" });
 });
 
-Deno.test("what a template says of promotion is nothing to those that are never promoted", () => {
+Deno.test("a template's promotion settings are ignored for a resource that is not promotable", () => {
   const text = BASE + TEMPLATE.replace(
     "[[resource]]",
     '[[template.operation]]\nname = "promote"\ntimeout = "2m"\n' +
@@ -137,7 +137,7 @@ Deno.test("what a template says of promotion is nothing to those that are never 
   }
 });
 
-Deno.test("[defaults.operation] is for every operation that can have it", () => {
+Deno.test("[defaults.operation] applies to every operation for which its settings are valid", () => {
   const text = BASE.replace("[[group]]", '[defaults.operation]\non_fail = "standby"\n[[group]]');
   const nginx = resource(text, "nginx");
   assertEquals([nginx?.onFail.start, nginx?.onFail.monitor, nginx?.onFail.stop], [
@@ -157,12 +157,12 @@ Deno.test("[defaults.operation] is for every operation that can have it", () => 
   assertEquals([promote, notify, migrate_to], [40_000, 40_000, undefined]);
 });
 
-Deno.test("what [defaults] says beside failures and stickiness is kept apart", () => {
+Deno.test("the meta attributes of [defaults] are stored in the configuration's defaults", () => {
   const text = BASE.replace("stickiness = 100", 'managed = false\nmultiple_active = "block"');
   assertEquals(read(text).defaults, { managed: false, multipleActive: "block" });
 });
 
-Deno.test("the cluster's options have Pacemaker's defaults, and those that are written", () => {
+Deno.test("cluster options have Pacemaker's defaults unless the file sets them", () => {
   const text = BASE.replace(
     'no_quorum = "stop"',
     'no_quorum = "demote"\nsymmetric_cluster = true\nbatch_limit = 5\n' +

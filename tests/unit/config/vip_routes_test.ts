@@ -11,7 +11,7 @@ Deno.test("a route's destination may follow its options, and default takes the g
   );
 });
 
-Deno.test("an invalid route is named with its cause", () => {
+Deno.test("an invalid route is rejected with its text and the reason", () => {
   const cases = {
     "via 10.0.0.1": 'the destination is missing, such as "10.1.0.0/16"',
     "10.1.0.0/33": "10.1.0.0/33 is not a network",
