@@ -1,6 +1,6 @@
 /**
- * The guarantee table in docs/operate/split-brain.md must match `guaranteesOf`. To regenerate it, run
- * `deno test -A tests/unit/config/promises_table_test.ts -- --rewrite`, then `deno fmt`.
+ * The guarantee table in docs/operate/split-brain.md must match `guaranteesOf`. To regenerate it,
+ * run this test file with `deno test -A FILE -- --rewrite`, then `deno fmt`.
  */
 import { assertEquals } from "@std/assert";
 import {
