@@ -22,7 +22,7 @@ export interface SourcePatch {
 
 const withMoreIn = (file: string): SourcePatch => {
   const up = "../".repeat(file.split("/").length - 2);
-  const more = `import { withMore } from "${up}model/with_more.ts";`;
+  const more = `import { withUnknownFields } from "${up}model/with_more.ts";`;
   return { file, find: "import * as v", put: `${more}\nimport * as v` };
 };
 
@@ -36,7 +36,7 @@ export const FUTURE_PATCHES: readonly SourcePatch[] = [
   {
     file: "src/engine/wire/addressed_message.ts",
     find: "JSON.stringify({ ...message, ...changed, level, to, at })",
-    put: "JSON.stringify({ ...withMore(message), ...changed, level, to, at })",
+    put: "JSON.stringify({ ...withUnknownFields(message), ...changed, level, to, at })",
   },
   {
     file: "src/engine/wire/message.ts",
@@ -64,7 +64,7 @@ export const FUTURE_PATCHES: readonly SourcePatch[] = [
   {
     file: "src/daemon/state/saved_state.ts",
     find: "{ format: FORMAT, ...believable }",
-    put: "{ format: FORMAT, readableFrom: 1, ...withMore(believable) }",
+    put: "{ format: FORMAT, readableFrom: 1, ...withUnknownFields(believable) }",
   },
   {
     file: "src/daemon/state/lease_file.ts",

@@ -36,7 +36,7 @@ function browserTest(name: string, act: (stage: Stage) => Promise<void>): void {
  * Security Policy forbids.
  */
 const until = (page: Page, condition: string) =>
-  eventually(condition, async () => await page.evaluate(condition) === true);
+  eventually(async () => await page.evaluate(condition) === true, condition);
 
 browserTest(
   "an open status page updates without a reload, and keeps its focus and scroll position",
