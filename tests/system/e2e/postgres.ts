@@ -1,4 +1,6 @@
-/** Three hosts with PostgreSQL in synchronous replication, run by Debian's own agent. */
+/**
+ * Sets up PostgreSQL with synchronous replication on three hosts, managed by Debian's pgsql agent.
+ */
 import { assertEquals } from "@std/assert";
 import { setTimeout as delay } from "node:timers/promises";
 import { type Lab, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
@@ -6,22 +8,25 @@ import { ADDRESS } from "./scenario.ts";
 
 const AGENT = "/usr/lib/ocf/resource.d/heartbeat/pgsql";
 const VERSIONS = "/usr/lib/postgresql";
-/** The programs of the newest version that is installed here. */
+/** The program directory of the newest installed PostgreSQL version. */
 export const BIN = `${VERSIONS}/${newestVersion()}/bin`;
 
-/** What the tests with it need on this machine. */
+/** The programs that the PostgreSQL tests need, with their packages. */
 export const POSTGRES = {
   [AGENT]: "resource-agents",
   [`${BIN}/pg_ctl`]: "postgresql",
   runuser: "util-linux",
 };
 
-/** Of each node's own: a file system in memory. */
+/** The home directory of the postgres user. Each node mounts its own tmpfs there. */
 export const HOME = "/var/lib/postgresql";
 export const DATA = `${HOME}/data`;
 export const CLONE = "db-clone";
 
-/** `monitor` is that of the promoted one; the agent learns by it who follows how closely. */
+/**
+ * Returns the cluster.toml. The agent checks the standbys' replication state during the monitor of
+ * the promoted role.
+ */
 export const postgresFile = (lab: Lab): string => `
 [cluster]
 name = "lab"
@@ -93,7 +98,7 @@ symmetrical = false
 listen = "off"
 `;
 
-/** Makes a database on the first node and copies of it on the others; none is started. */
+/** Creates a database on the first node and copies it to the others. No server is left running. */
 export async function prepare(lab: Lab): Promise<void> {
   for (const node of lab.nodes) {
     await node.shell(`mount -t tmpfs -o mode=755 tmpfs ${HOME} && chown postgres: ${HOME}`);
@@ -116,7 +121,7 @@ export async function prepare(lab: Lab): Promise<void> {
 
 const ACCESS = "host all all 10.77.0.0/24 trust\nhost replication all 10.77.0.0/24 trust\n";
 
-/** `restart_after_crash`: the cluster decides, not PostgreSQL. */
+/** `restart_after_crash` is off, because the cluster decides how to recover from a crash. */
 const SETTINGS = `listen_addresses = '*'
 unix_socket_directories = '${HOME}/run'
 wal_level = replica
@@ -133,7 +138,7 @@ shared_buffers = 16MB
 fsync = off
 `;
 
-/** A new copy of what runs at `address`, in the place of what the node has. */
+/** Replaces the node's data with a base backup of the server at `address`. */
 export async function copyFrom(node: LabNode, address: string): Promise<void> {
   await asPostgres(node, `rm -rf ${DATA} ${HOME}/agent/PGSQL.lock; mkdir -p ${HOME}/run`);
   await asPostgres(node, `${BIN}/pg_basebackup -h ${address} -U postgres -D ${DATA} -X stream`);
@@ -146,14 +151,17 @@ async function asPostgres(node: LabNode, script: string, input = ""): Promise<vo
   );
 }
 
-/** Where the clone is promoted, as `node` knows it. */
+/** Returns the promoted node as reported by `node`, or null if there is none. */
 export async function promotedOn(node: LabNode): Promise<string | null> {
   const units = (await node.status())?.snapshot.units ?? [];
   const db = units.find(({ name }) => (name as string) === CLONE)?.resources[0];
   return db?.on.find((here) => here.promoted && here.state === "started")?.node ?? null;
 }
 
-/** Waits until the agent on the promoted node has found a follower that has all that is committed. */
+/**
+ * Waits until the agent on the primary has found a synchronous standby, and returns that standby's
+ * name.
+ */
 export async function followedInSync(node: LabNode, bound: number): Promise<string> {
   return await until("somebody follows in sync", bound, async () => {
     const nodes = (await node.status())?.snapshot.nodes ?? [];
@@ -164,18 +172,21 @@ export async function followedInSync(node: LabNode, bound: number): Promise<stri
   }, () => node.diagnostics());
 }
 
-/** Writes numbers at the address, one after another, and remembers those that were committed. */
+/** Inserts consecutive numbers through the virtual IP, and records those that were committed. */
 export class Writer {
   readonly committed: number[] = [];
   #stopped = false;
   readonly #done: Promise<void>;
 
-  /** @param pause the milliseconds between two attempts. */
+  /** @param pause The milliseconds between two inserts. */
   constructor(private readonly lab: Pick<Lab, "client">, private readonly pause = 0) {
     this.#done = this.#write();
   }
 
-  /** The last answer to each attempt decides: what was not answered may be there or not. */
+  /**
+   * Records only acknowledged inserts. An insert without a response may or may not have been
+   * committed.
+   */
   async #write(): Promise<void> {
     for (let number = 1; !this.#stopped; number += 1) {
       const { code } = await this.#psql(`insert into written values (${number})`);
@@ -189,7 +200,7 @@ export class Writer {
     await this.#done;
   }
 
-  /** Committed numbers that are not in the database at the address. */
+  /** Returns the committed numbers that are missing from the database at the virtual IP. */
   async lost(): Promise<readonly number[]> {
     const committed = [...this.committed];
     const { code, output } = await this.#psql("select number from written");

@@ -1,9 +1,11 @@
 /**
- * PostgreSQL streaming replication with the agent of Debian's resource-agents: it says by
- * Pacemaker's tools who follows how closely, and whoever has all that is committed takes over.
+ * Tests PostgreSQL streaming replication with the pgsql agent of Debian's resource-agents. The
+ * agent publishes each standby's replication state through Pacemaker's tools, and the synchronous
+ * standby takes over.
  *
- * Bounds: the agent looks at a follower every 2 s and at the primary every second, sleeps a second
- * at a time while it waits, and wants to see the same three times before the first promotion.
+ * The time limits allow for the agent. It monitors a standby every 2 s and the primary every
+ * second, polls once a second while it waits, and needs three equal readings before the first
+ * promotion.
  */
 import { assert, assertEquals, assertLess } from "@std/assert";
 import { type Lab, type LabNode, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
@@ -21,59 +23,63 @@ import { watchHolding } from "../../support/lab/holding.ts";
 
 const INFINITY = 1_000_000;
 const AGENTS = 240_000;
-/** Deadtime, two notifications, and a promotion that the agent waits for second by second. */
+/** Covers deadtime, two notifications, and a promotion that the agent polls once a second. */
 const TAKEOVER = DEADTIME + AGENTS;
 
-scenario("a primary that dies loses no committed row, and comes back only as a new copy", {
-  nodes: 3,
-  needs: POSTGRES,
-  rootOnly: true,
-}, async (lab) => {
-  await prepare(lab);
-  await lab.configure(postgresFile(lab));
-  lab.nodes.forEach((node) => node.start());
-  const primary = await theOne(lab, lab.nodes, AGENTS);
-  const successor = await followedInSync(primary, AGENTS);
-  const writer = new Writer(lab);
-  await until("rows are written", EVENTUALLY, () => writer.committed.length > 10);
+scenario(
+  "a crash of the primary loses no committed row, and the node rejoins only after a new base backup",
+  {
+    nodes: 3,
+    needs: POSTGRES,
+    rootOnly: true,
+  },
+  async (lab) => {
+    await prepare(lab);
+    await lab.configure(postgresFile(lab));
+    lab.nodes.forEach((node) => node.start());
+    const primary = await theOne(lab, lab.nodes, AGENTS);
+    const successor = await followedInSync(primary, AGENTS);
+    const writer = new Writer(lab);
+    await until("rows are written", EVENTUALLY, () => writer.committed.length > 10);
 
-  const died = await primary.crash();
-  const left = lab.nodes.filter((node) => node !== primary);
-  const second = await theOne(lab, left, TAKEOVER);
-  assertEquals(second.name, successor, "whoever followed in sync has all that was committed");
-  const before = writer.committed.length;
-  await until("writing goes on", TAKEOVER, () => writer.committed.length > before + 5);
-  const took = labNow() - died;
-  console.log(`postgres: writing went on ${Math.round(took)} ms after the primary's death`);
-  assertLess(took, 2 * TAKEOVER);
+    const died = await primary.crash();
+    const left = lab.nodes.filter((node) => node !== primary);
+    const second = await theOne(lab, left, TAKEOVER);
+    assertEquals(second.name, successor, "whoever followed in sync has all that was committed");
+    const before = writer.committed.length;
+    await until("writing goes on", TAKEOVER, () => writer.committed.length > before + 5);
+    const took = labNow() - died;
+    console.log(`postgres: writing went on ${Math.round(took)} ms after the primary's death`);
+    assertLess(took, 2 * TAKEOVER);
 
-  await primary.powerOn();
-  const holding = watchHolding(lab);
-  await until("the old primary refuses to run on its old data", AGENTS, async () => {
-    const here = await databaseOn(second, primary.name);
-    return here?.failcount === INFINITY && here.state === "stopped" && here.busy === null;
-  }, () => primary.diagnostics());
-  await copyFrom(primary, ADDRESS);
-  assertEquals((await second.hb("cleanup", "db")).code, 0);
-  await until(
-    "it follows",
-    AGENTS,
-    async () =>
-      (await second.status())?.snapshot.nodes.some(({ name, attributes }) =>
-        (name as string) === primary.name &&
-        /^HS:(sync|async|potential)$/.test(attributes.transient["db-status"] ?? "")
-      ) ?? false,
-    () => primary.diagnostics(),
-  );
-  await writer.stop();
-  assert(writer.committed.length > before);
-  assertEquals(await writer.lost(), []);
-  assertEquals(await promotedOn(second), second.name);
-  await holdsAlone(holding, second.name, EVENTUALLY);
-  assertEquals(holding.overlaps(ADDRESS), []);
-});
+    await primary.powerOn();
+    const holding = watchHolding(lab);
+    await until("the old primary refuses to run on its old data", AGENTS, async () => {
+      const here = await databaseOn(second, primary.name);
+      return here?.failcount === INFINITY && here.state === "stopped" && here.busy === null;
+    }, () => primary.diagnostics());
+    await copyFrom(primary, ADDRESS);
+    assertEquals((await second.hb("cleanup", "db")).code, 0);
+    await until(
+      "it follows",
+      AGENTS,
+      async () =>
+        (await second.status())?.snapshot.nodes.some(({ name, attributes }) =>
+          (name as string) === primary.name &&
+          /^HS:(sync|async|potential)$/.test(attributes.transient["db-status"] ?? "")
+        ) ?? false,
+      () => primary.diagnostics(),
+    );
+    await writer.stop();
+    assert(writer.committed.length > before);
+    assertEquals(await writer.lost(), []);
+    assertEquals(await promotedOn(second), second.name);
+    await holdsAlone(holding, second.name, EVENTUALLY);
+    assertEquals(holding.overlaps(ADDRESS), []);
+  },
+);
 
-scenario("where the primary's processes die, the follower in sync takes over", {
+scenario("the synchronous standby takes over if the primary's processes are killed", {
   nodes: 3,
   needs: POSTGRES,
   rootOnly: true,
@@ -101,7 +107,7 @@ scenario("where the primary's processes die, the follower in sync takes over", {
   assertEquals(holding.overlaps(ADDRESS), []);
 });
 
-/** The node that is promoted, as all of `nodes` see it. */
+/** Waits until all of `nodes` report the same one of them as promoted, and returns it. */
 async function theOne(lab: Lab, nodes: readonly LabNode[], bound: number): Promise<LabNode> {
   const [first] = nodes as [LabNode];
   const name = await until("one is promoted", bound, async () => {

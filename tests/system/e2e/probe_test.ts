@@ -1,4 +1,4 @@
-/** The client by which all gaps are measured. */
+/** Tests the probe client that measures all downtime. */
 import { assert, assertLess } from "@std/assert";
 import { labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
 import { processesIn } from "../../../src/cli/demo/lab/namespace.ts";
@@ -6,25 +6,29 @@ import { EVENTUALLY, servedBy1, UNDISTURBED } from "./scenario.ts";
 
 const OUTAGE = 700;
 
-servedBy1("a client that stood still itself has missed nothing; an outage it has", {}, async ({
-  lab,
-  n1,
-  probe,
-}) => {
-  const answersAgain = () => until("an answer", EVENTUALLY, () => probe.last!.at > labNow() - 50);
-  const during = async (stop: () => void, goOn: () => void) => {
-    const began = labNow();
-    stop();
-    await pause(OUTAGE);
-    goOn();
-    await answersAgain();
-    return probe.longestGap(began);
-  };
-  const send = (pids: readonly number[], signal: Deno.Signal) => () =>
-    pids.forEach((pid) => Deno.kill(pid, signal));
+servedBy1(
+  "the probe client counts a stall of the service as downtime, but not a stall of its own",
+  {},
+  async ({
+    lab,
+    n1,
+    probe,
+  }) => {
+    const answersAgain = () => until("an answer", EVENTUALLY, () => probe.last!.at > labNow() - 50);
+    const during = async (stop: () => void, goOn: () => void) => {
+      const began = labNow();
+      stop();
+      await pause(OUTAGE);
+      goOn();
+      await answersAgain();
+      return probe.longestGap(began);
+    };
+    const send = (pids: readonly number[], signal: Deno.Signal) => () =>
+      pids.forEach((pid) => Deno.kill(pid, signal));
 
-  const client = processesIn(lab.client.net);
-  assertLess(await during(send(client, "SIGSTOP"), send(client, "SIGCONT")), UNDISTURBED);
-  const service = n1.processes("nginx");
-  assert(await during(send(service, "SIGSTOP"), send(service, "SIGCONT")) > UNDISTURBED);
-});
+    const client = processesIn(lab.client.net);
+    assertLess(await during(send(client, "SIGSTOP"), send(client, "SIGCONT")), UNDISTURBED);
+    const service = n1.processes("nginx");
+    assert(await during(send(service, "SIGSTOP"), send(service, "SIGCONT")) > UNDISTURBED);
+  },
+);

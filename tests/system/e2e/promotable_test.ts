@@ -1,11 +1,9 @@
 /**
- * A promotable clone on three nodes, with the agent that Pacemaker brings as an example, and an
- * address that is where the promoted instance is. What is promoted is read from the agents' own
- * files: at no moment on two nodes.
+ * Tests a promotable clone of Pacemaker's Stateful agent on three nodes, with a virtual IP on the
+ * promoted instance. The agents' own state files must never show two promoted instances.
  *
- * Bounds (deadtime 6 s, so that a node that is cut off has 1.5 s for a demotion and a stop): the
- * promoted instance of a node that is lost is elsewhere within deadtime and slack; the rest only
- * comes to be.
+ * The deadtime is 6 s, so that an isolated node has 1.5 s to demote and stop. After the loss of the
+ * promoted node, another must be promoted within deadtime plus slack. No other duration is checked.
  */
 import { assert, assertEquals, assertLess } from "@std/assert";
 import { type Lab, labClusterToml, labNow, until } from "../../../src/cli/demo/lab/mod.ts";
@@ -14,14 +12,17 @@ import { ADDRESS, EVENTUALLY, holdsAlone, scenario, SLACK } from "./scenario.ts"
 import { type Holding, watchHolding } from "../../support/lab/holding.ts";
 
 const AGENT = "/usr/lib/ocf/resource.d/pacemaker/Stateful";
-/** What the agent writes its role to. */
+/** The state file to which the agent writes its role. */
 const ROLE = "Stateful-db.state";
 const CALLS = "db.calls";
 const DEADTIME = 6000;
-/** Of a daemon on the same host: its agents' shells, a few times over. */
+/** The time allowed for several consecutive agent calls. */
 const AGENTS = 2 * SLACK;
 
-/** auto_failback: else what is promoted stays so, whatever the others' scores. */
+/**
+ * Sets auto_failback, because the promoted instance would otherwise stay promoted whatever the
+ * other nodes' scores.
+ */
 const promotableFile = (lab: Lab): string =>
   `${
     labClusterToml({
@@ -71,7 +72,10 @@ interface Stage {
   readonly holding: Holding;
 }
 
-/** Played once n1 is promoted, has the address, and all three run; never are two promoted. */
+/**
+ * Defines a test that begins once all three instances run and n1 is promoted. It asserts that two
+ * are never promoted together.
+ */
 function promotedOn1(name: string, play: (stage: Stage) => Promise<void>): void {
   scenario(
     name,
@@ -90,46 +94,49 @@ function promotedOn1(name: string, play: (stage: Stage) => Promise<void>): void 
   );
 }
 
-promotedOn1("the highest promotion score, an operator's move and standby decide", async (stage) => {
-  const { lab, marks } = stage;
-  const [n1, n2] = [lab.node(1), lab.node(2)];
-  assertEquals(
-    await scores(stage),
-    { n1: "10", n2: "5", n3: "5" },
-    "as the agents said by crm_attribute",
-  );
+promotedOn1(
+  "the promoted instance follows the highest promotion score, hb move and hb standby",
+  async (stage) => {
+    const { lab, marks } = stage;
+    const [n1, n2] = [lab.node(1), lab.node(2)];
+    assertEquals(
+      await scores(stage),
+      { n1: "10", n2: "5", n3: "5" },
+      "as the agents said by crm_attribute",
+    );
 
-  const set = await n1.hb("attribute", "--transient", "n3", "master-db", "100");
-  assertEquals(set.code, 0, set.output);
-  await isPromoted(stage, "n3", EVENTUALLY);
-  await marks.only(["n1", "n2"], ROLE, "Unpromoted", EVENTUALLY);
-  assertEquals(await scores(stage), { n1: "5", n2: "5", n3: "10" });
+    const set = await n1.hb("attribute", "--transient", "n3", "master-db", "100");
+    assertEquals(set.code, 0, set.output);
+    await isPromoted(stage, "n3", EVENTUALLY);
+    await marks.only(["n1", "n2"], ROLE, "Unpromoted", EVENTUALLY);
+    assertEquals(await scores(stage), { n1: "5", n2: "5", n3: "10" });
 
-  const moved = await n2.hb("move", "dbs", "n1");
-  assertEquals(moved.code, 0, moved.output);
-  await isPromoted(stage, "n1", AGENTS);
-  assertEquals(marks.where(ROLE), ["n1", "n2", "n3"], "a move of the promoted one stops none");
-  assertEquals(lab.nodes.map((node) => deedsOf(node, CALLS)), [
-    ["start", "promote", "demote", "promote"],
-    ["start"],
-    ["start", "promote", "demote"],
-  ]);
+    const moved = await n2.hb("move", "dbs", "n1");
+    assertEquals(moved.code, 0, moved.output);
+    await isPromoted(stage, "n1", AGENTS);
+    assertEquals(marks.where(ROLE), ["n1", "n2", "n3"], "a move of the promoted one stops none");
+    assertEquals(lab.nodes.map((node) => deedsOf(node, CALLS)), [
+      ["start", "promote", "demote", "promote"],
+      ["start"],
+      ["start", "promote", "demote"],
+    ]);
 
-  const standby = await n2.hb("standby", "n1");
-  assertEquals(standby.code, 0, standby.output);
-  await marks.only(["n2", "n3"], ROLE, undefined, EVENTUALLY);
-  const [second] = await until(
-    "another is promoted",
-    EVENTUALLY,
-    () => marks.where(ROLE, "Promoted").length === 1 && marks.where(ROLE, "Promoted"),
-  );
-  assertEquals((await n2.hb("online", "n1")).code, 0);
-  await marks.only(["n1", "n2", "n3"], ROLE, undefined, EVENTUALLY);
-  await isPromoted(stage, second as string, EVENTUALLY);
-});
+    const standby = await n2.hb("standby", "n1");
+    assertEquals(standby.code, 0, standby.output);
+    await marks.only(["n2", "n3"], ROLE, undefined, EVENTUALLY);
+    const [second] = await until(
+      "another is promoted",
+      EVENTUALLY,
+      () => marks.where(ROLE, "Promoted").length === 1 && marks.where(ROLE, "Promoted"),
+    );
+    assertEquals((await n2.hb("online", "n1")).code, 0);
+    await marks.only(["n1", "n2", "n3"], ROLE, undefined, EVENTUALLY);
+    await isPromoted(stage, second as string, EVENTUALLY);
+  },
+);
 
 promotedOn1(
-  "another is promoted after a crash, and stays so when the node is back",
+  "another node is promoted after a crash, and stays promoted when the crashed node returns",
   async (stage) => {
     const { lab, marks } = stage;
     const died = await lab.node(1).crash();
@@ -141,51 +148,57 @@ promotedOn1(
   },
 );
 
-promotedOn1("a killed daemon finds its instance promoted and leaves it so", async (stage) => {
-  const { lab, marks, holding } = stage;
-  const before = lab.nodes.map((node) => deedsOf(node, CALLS));
-  await lab.node(1).killDaemon();
-  lab.node(1).start();
-  await until("all see it where it was", EVENTUALLY, async () => {
-    const seen = await Promise.all(lab.nodes.map((node) => node.status()));
-    return seen.every((document) =>
-      document?.snapshot.coordinator !== null &&
-      document?.snapshot.units.find(({ name }) => (name as string) === "vip")?.holder === "n1"
+promotedOn1(
+  "a restarted daemon adopts its promoted instance without demoting it",
+  async (stage) => {
+    const { lab, marks, holding } = stage;
+    const before = lab.nodes.map((node) => deedsOf(node, CALLS));
+    await lab.node(1).killDaemon();
+    lab.node(1).start();
+    await until("all see it where it was", EVENTUALLY, async () => {
+      const seen = await Promise.all(lab.nodes.map((node) => node.status()));
+      return seen.every((document) =>
+        document?.snapshot.coordinator !== null &&
+        document?.snapshot.units.find(({ name }) => (name as string) === "vip")?.holder === "n1"
+      );
+    }, () => lab.node(1).diagnostics());
+    await settled(lab);
+    const looked = callsOf(lab.node(1), CALLS).length;
+    await until(
+      "n1 looks after it",
+      EVENTUALLY,
+      () => callsOf(lab.node(1), CALLS).length > looked + 1,
     );
-  }, () => lab.node(1).diagnostics());
-  await settled(lab);
-  const looked = callsOf(lab.node(1), CALLS).length;
-  await until(
-    "n1 looks after it",
-    EVENTUALLY,
-    () => callsOf(lab.node(1), CALLS).length > looked + 1,
-  );
-  assertEquals(lab.nodes.map((node) => deedsOf(node, CALLS)), before, "something was done");
-  assertEquals(marks.where(ROLE, "Promoted"), ["n1"]);
-  assertEquals(holding.holders(ADDRESS), ["n1"]);
-});
+    assertEquals(lab.nodes.map((node) => deedsOf(node, CALLS)), before, "something was done");
+    assertEquals(marks.where(ROLE, "Promoted"), ["n1"]);
+    assertEquals(holding.holders(ADDRESS), ["n1"]);
+  },
+);
 
-promotedOn1("a node that is cut off demotes before another is promoted", async (stage) => {
-  const { lab, marks } = stage;
-  const cut = labNow();
-  await lab.node(1).cutSilently();
-  await until(
-    "n1 releases all",
-    DEADTIME + SLACK,
-    () => !marks.where(ROLE, "Promoted").includes("n1"),
-  );
-  const released = labNow();
-  const second = await takenOver(stage, cut);
-  console.log(
-    `cut: demoted after ${Math.round(released - cut)} ms, another promoted after ` +
-      `${Math.round((marks.since(ROLE, { text: "Promoted" }) ?? 0) - cut)} ms`,
-  );
-  await lab.node(1).mendSilently();
-  await marks.only(["n1", "n2", "n3"], ROLE, undefined, EVENTUALLY);
-  await isPromoted(stage, second, EVENTUALLY);
-});
+promotedOn1(
+  "an isolated node demotes its instance before another node is promoted",
+  async (stage) => {
+    const { lab, marks } = stage;
+    const cut = labNow();
+    await lab.node(1).cutSilently();
+    await until(
+      "n1 releases all",
+      DEADTIME + SLACK,
+      () => !marks.where(ROLE, "Promoted").includes("n1"),
+    );
+    const released = labNow();
+    const second = await takenOver(stage, cut);
+    console.log(
+      `cut: demoted after ${Math.round(released - cut)} ms, another promoted after ` +
+        `${Math.round((marks.since(ROLE, { text: "Promoted" }) ?? 0) - cut)} ms`,
+    );
+    await lab.node(1).mendSilently();
+    await marks.only(["n1", "n2", "n3"], ROLE, undefined, EVENTUALLY);
+    await isPromoted(stage, second, EVENTUALLY);
+  },
+);
 
-/** Waits until one of the others is promoted and has the address. @returns which. */
+/** Waits until a node other than n1 is promoted and has the address, and returns its name. */
 async function takenOver(stage: Stage, lost: number): Promise<string> {
   const { lab, marks } = stage;
   const bound = DEADTIME + AGENTS;
@@ -207,7 +220,7 @@ async function takenOver(stage: Stage, lost: number): Promise<string> {
   return second;
 }
 
-/** Waits until only `node` is promoted, and has the address alone. */
+/** Waits until only `node` is promoted and only it has the address. */
 async function isPromoted(
   { lab, marks, holding }: Stage,
   node: string,
@@ -217,7 +230,7 @@ async function isPromoted(
   await holdsAlone(holding, node, bound);
 }
 
-/** Each node's promotion score, once all three have one. */
+/** Returns each node's promotion score, as reported by n2. */
 async function scores({ lab }: Stage): Promise<Readonly<Record<string, string | undefined>>> {
   const nodes = (await lab.node(2).status())?.snapshot.nodes ?? [];
   return Object.fromEntries(
@@ -225,7 +238,7 @@ async function scores({ lab }: Stage): Promise<Readonly<Record<string, string | 
   );
 }
 
-/** Waits until nothing is under way, and every node has looked at its instance once more. */
+/** Waits until no operation is in progress and the state of every instance is known. */
 async function settled(lab: Lab): Promise<void> {
   await until("nothing is under way", EVENTUALLY, async () => {
     const units = (await lab.node(2).status())?.snapshot.units ?? [];

@@ -1,4 +1,7 @@
-/** Standby readiness with the real `nginx -t`. Each node has its own /run, and so its own file. */
+/**
+ * Tests standby readiness with the real `nginx -t`. The checked file is in /run, so each node has
+ * its own.
+ */
 import { assertEquals, assertMatch } from "@std/assert";
 import { labClusterToml, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, allSee, EVENTUALLY, scenario, UNIT } from "./scenario.ts";

@@ -9,7 +9,7 @@ const primitive = (id: string, provider: string, type: string): string =>
   `<primitive id="${id}" class="ocf" provider="${provider}" type="${type}"><operations>
     <op id="${id}-monitor" name="monitor" interval="2s"/></operations></primitive>`;
 
-/** The cluster of status_commands_test.ts. */
+/** The Pacemaker equivalent of the cluster in status_commands_test.ts. */
 const CIB =
   `<cib crm_feature_set="3.16.1" validate-with="pacemaker-3.7" epoch="1" num_updates="0" admin_epoch="1">
 <configuration>

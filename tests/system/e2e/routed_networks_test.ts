@@ -107,7 +107,10 @@ scenario("load-balancer.toml: HAProxy follows a move and a power loss", {
 
 const FLOATING = "203.0.113.10";
 
-/** A provider's command that routes the client to the owner. It fails while the file `down` exists. */
+/**
+ * A fake cloud CLI that routes the client to the floating IP's owner. It fails while the file
+ * `down` exists.
+ */
 const mockCloud = ({ room, client }: Lab): string =>
   `#!/bin/sh -e
 cd ${room}
@@ -118,41 +121,45 @@ assign) nsenter -n -t ${client.pid} ip route replace $3 via 10.77.0.\${4#n}; ech
 esac
 `;
 
-scenario("floating-ip.toml: a failed claim is shown and retried, and moves nothing", {
-  networks: 2,
-  needs: NGINX,
-}, async (lab) => {
-  const [cloud, claim, down] = ["cloud", "claim", "down"].map((name) => `${lab.room}/${name}`);
-  const [script = ""] = codeBlocks(sectionText(PAGE, "## Floating IP"), "sh");
-  await Deno.writeTextFile(cloud!, mockCloud(lab), { mode: 0o700 });
-  await Deno.writeTextFile(claim!, replaceEach(script, { cloud: cloud! }), { mode: 0o700 });
-  await configureExample(lab, "floating-ip", {
-    ...LAB_ADDRESSES,
-    "/usr/local/sbin/claim-address": claim!,
-    'monitor = "5s"': 'monitor = "500ms"',
-  });
-  const probe = lab.probe(FLOATING);
-  const [n1, n2] = await startPair(lab, probe);
-  const warnsOf = (node: LabNode) => {
-    const warns = async () => new RegExp(`${node.name}.*503 Service Unav`).test(await nagios(n2));
-    return until("the status shows the error", EVENTUALLY, warns, () => nagios(n2), 200);
-  };
+scenario(
+  "floating-ip.toml: a failed claim of the address is reported and retried, and causes no move",
+  {
+    networks: 2,
+    needs: NGINX,
+  },
+  async (lab) => {
+    const [cloud, claim, down] = ["cloud", "claim", "down"].map((name) => `${lab.room}/${name}`);
+    const [script = ""] = codeBlocks(sectionText(PAGE, "## Floating IP"), "sh");
+    await Deno.writeTextFile(cloud!, mockCloud(lab), { mode: 0o700 });
+    await Deno.writeTextFile(claim!, replaceEach(script, { cloud: cloud! }), { mode: 0o700 });
+    await configureExample(lab, "floating-ip", {
+      ...LAB_ADDRESSES,
+      "/usr/local/sbin/claim-address": claim!,
+      'monitor = "5s"': 'monitor = "500ms"',
+    });
+    const probe = lab.probe(FLOATING);
+    const [n1, n2] = await startPair(lab, probe);
+    const warnsOf = (node: LabNode) => {
+      const warns = async () => new RegExp(`${node.name}.*503 Service Unav`).test(await nagios(n2));
+      return until("the status shows the error", EVENTUALLY, warns, () => nagios(n2), 200);
+    };
 
-  console.log("the active node reclaims the address");
-  await runOrThrow(lab.client.enter([cloud!, "ip", "assign", FLOATING, "n2"]));
-  await until(
-    "n1 owns it",
-    EVENTUALLY,
-    () => Deno.readTextFileSync(`${lab.room}/owner`) === "n1\n",
-  );
+    console.log("the active node reclaims the address");
+    await runOrThrow(lab.client.enter([cloud!, "ip", "assign", FLOATING, "n2"]));
+    await until(
+      "n1 owns it",
+      EVENTUALLY,
+      () => Deno.readTextFileSync(`${lab.room}/owner`) === "n1\n",
+    );
 
-  console.log("the API fails, and then the active node");
-  await Deno.writeTextFile(down!, "");
-  await warnsOf(n1);
-  await servedBy(probe, n1);
-  await n1.crash();
-  await warnsOf(n2);
-  assertMatch(await n2.shell("ip address show lo"), /203\.0\.113\.10/);
-  await Deno.remove(down!);
-  await servedBy(probe, n2);
-});
+    console.log("the API fails, and then the active node");
+    await Deno.writeTextFile(down!, "");
+    await warnsOf(n1);
+    await servedBy(probe, n1);
+    await n1.crash();
+    await warnsOf(n2);
+    assertMatch(await n2.shell("ip address show lo"), /203\.0\.113\.10/);
+    await Deno.remove(down!);
+    await servedBy(probe, n2);
+  },
+);

@@ -1,4 +1,7 @@
-/** What every end-to-end test stands on: a lab with the built binary, and the truth about holders. */
+/**
+ * Shared helpers of the end-to-end tests: they create a lab with the built executable, and check in
+ * the kernels which nodes have the virtual IP.
+ */
 import { assertEquals } from "@std/assert";
 import {
   checkLabSupport,
@@ -16,20 +19,20 @@ import { type Holding, watchHolding } from "../../support/lab/holding.ts";
 export const COMPILED: HbCommand = [new URL("../../../dist/hb", import.meta.url).pathname];
 /** The program under test. `deno task e2e --uncompiled` sets the variable. */
 export const HB: HbCommand = Deno.env.has("HB_UNCOMPILED") ? [LAUNCHER] : COMPILED;
-/** The address that moves, in all tests with one group. */
+/** The virtual IP of all tests that have one group. */
 export const ADDRESS = "10.77.0.200";
 export const UNIT = "web";
 
-/** What `keepalive` and `deadtime` are in all tests: milliseconds. */
+/** The default deadtime of the lab's clusters, in milliseconds. */
 export const DEADTIME = 1000;
-/** A busy machine's share in any bound: scheduling, spawning, polling. */
+/** The margin that every time limit adds for scheduling, spawning and polling on a busy machine. */
 export const SLACK = 4000;
-/** For everything that must only come to be, however slowly. */
+/** The timeout for a condition that must eventually hold, if speed is not under test. */
 export const EVENTUALLY = 60_000;
-/** A client that waits no longer than this between two answers was not disturbed. */
+/** A gap between two responses up to this many milliseconds does not count as downtime. */
 export const UNDISTURBED = 400;
 
-/** A lab whose cluster runs one group: the address and nginx. */
+/** A lab whose cluster runs one group of a virtual IP and nginx. */
 export interface Stage {
   readonly lab: Lab;
   readonly n1: LabNode;
@@ -41,21 +44,27 @@ export interface Stage {
 export interface Needs {
   readonly nodes?: number;
   readonly networks?: number;
-  /** Programs or files without which it is left out, each with the package that brings it. */
+  /**
+   * The programs or files that the test needs, each with its package. The test is skipped if one is
+   * missing.
+   */
   readonly needs?: Readonly<Record<string, string>>;
-  /** It runs something as a user of its own, which takes more than a user namespace. */
+  /**
+   * Set if the test needs real root, for example to run a program as another user. A user namespace
+   * is not enough.
+   */
   readonly rootOnly?: true;
-  /** What differs from the lab's ordinary cluster.toml. */
+  /** Overrides for the lab's default cluster.toml. */
   readonly cluster?: Partial<LabCluster>;
-  /** Done before any daemon starts. */
+  /** Runs before any daemon starts. */
   readonly prepare?: (lab: Lab) => void;
 }
 
 const general = await problemOfAll();
 
 /**
- * Registers a test. Where the machine does not permit it, it is left out, and its name says why.
- * Whatever it started is ended, and that nothing is left is checked too.
+ * Registers a test that runs in a new lab. If the machine cannot run it, it is skipped with the
+ * reason in its name. Afterwards the lab is closed, and no process may remain.
  */
 export function scenario(
   name: string,
@@ -95,7 +104,7 @@ export function scenario(
   });
 }
 
-/** The same, after all nodes have started and n1 serves the client. */
+/** Registers a `scenario` that begins once all nodes have started and n1 serves the client. */
 export function servedBy1(
   name: string,
   wanted: Needs,
@@ -117,12 +126,12 @@ export function servedBy1(
   });
 }
 
-/** Waits until every node sees the one group on `holder`. */
+/** Waits until every node reports the group as active on `activeNode`. */
 export async function allSee(lab: Lab, holder: string, bound: number): Promise<void> {
   await Promise.all(lab.nodes.map((node) => node.sees(UNIT, holder, bound)));
 }
 
-/** Waits until exactly one kernel holds the address, and it is `holder`'s. */
+/** Waits until only the kernel of `activeNode` has the virtual IP. */
 export async function holdsAlone(holding: Holding, holder: string, bound: number): Promise<void> {
   await until(
     `only ${holder} holds ${ADDRESS}`,
@@ -132,7 +141,7 @@ export async function holdsAlone(holding: Holding, holder: string, bound: number
   );
 }
 
-/** Waits until `node`'s daemon has told an event of this kind; its text in the log is not asked. */
+/** Waits until the node's status contains an event of this kind. It does not read the log. */
 export async function tells(node: LabNode, kind: string, bound: number): Promise<void> {
   await until(
     `${node.name} tells of ${kind}`,
@@ -142,7 +151,7 @@ export async function tells(node: LabNode, kind: string, bound: number): Promise
   );
 }
 
-/** The kinds of all events that the node's daemon remembers, oldest first. */
+/** Returns the kinds of all events in the node's status, oldest first. */
 export async function kinds(node: LabNode): Promise<readonly string[]> {
   return (await node.status())?.events.map(({ event }) => event.kind) ?? [];
 }

@@ -1,6 +1,6 @@
 /**
- * A null-modem cable in its own real-time process. The test process can wait a second for a CPU
- * while real-time daemons start, and the nodes would see that as an outage of the cable.
+ * A null-modem cable that runs in its own real-time process. The test process can wait a second for
+ * a CPU while real-time daemons start, and the nodes would see that as a link failure.
  */
 import { until } from "../../../src/cli/demo/lab/until.ts";
 import {

@@ -1,8 +1,8 @@
 /**
- * nginx dies under a daemon that watches it every 500 ms.
+ * Kills nginx while the daemon monitors it every 500 ms.
  *
- * Bounds: restarted or moved within a monitor's interval, the operations, and slack; forgotten
- * failures take effect within failure_timeout (3 s) and slack.
+ * nginx must restart or move within the monitor interval plus the operations' time and slack. Its
+ * fail count must expire within failure_timeout (3 s) plus slack.
  */
 import { assert, assertEquals, assertLess } from "@std/assert";
 import { labNow, until } from "../../../src/cli/demo/lab/mod.ts";
@@ -22,7 +22,7 @@ const FAILURE_TIMEOUT = 3000;
 const NGINX = { nginx: "nginx-light" };
 const WATCHED = 'monitor = "500ms"';
 
-servedBy1("a dead nginx is started again where it was", {
+servedBy1("a killed nginx is restarted on the same node", {
   needs: NGINX,
   cluster: { defaults: WATCHED },
 }, async (stage) => {
@@ -40,7 +40,7 @@ servedBy1("a dead nginx is started again where it was", {
   assertEquals(holding.overlaps(ADDRESS), []);
 });
 
-servedBy1("with migration_threshold = 1 it moves at its first death", {
+servedBy1("with migration_threshold = 1, nginx moves after its first failure", {
   needs: NGINX,
   cluster: { defaults: `${WATCHED}\nmigration_threshold = 1` },
 }, async (stage) => {
@@ -62,7 +62,7 @@ servedBy1("with migration_threshold = 1 it moves at its first death", {
   await n2.sees(UNIT, "n2", SLACK);
 });
 
-servedBy1("after failure_timeout the node may serve again", {
+servedBy1("nginx can return to a node after its fail count expires with failure_timeout", {
   needs: NGINX,
   cluster: {
     autoFailback: true,
@@ -82,7 +82,7 @@ servedBy1("after failure_timeout the node may serve again", {
   assertEquals(holding.overlaps(ADDRESS), []);
 });
 
-servedBy1("an nginx that cannot start again moves, and that is shown", {
+servedBy1("nginx moves if it cannot restart, and the status shows the failure", {
   needs: NGINX,
   cluster: { defaults: WATCHED },
 }, async (stage) => {
@@ -96,7 +96,7 @@ servedBy1("an nginx that cannot start again moves, and that is shown", {
   assertEquals(ready?.status, 503, `n1 could not take it over, but says ${ready?.body}`);
 });
 
-/** kill -9 for every nginx of n1. @returns when. */
+/** Kills all nginx processes on n1 with SIGKILL, and returns the time. */
 async function kill({ n1 }: Stage): Promise<number> {
   assert(n1.killAll("nginx") > 1, "there was no nginx to kill");
   const died = labNow();

@@ -10,7 +10,7 @@ import { RECORDING, recordStates } from "./status_comparison.ts";
 const resource = (name: string, agent: string): string =>
   `[[resource]]\nname = "${name}"\nagent = "ocf:${agent}"\n`;
 
-/** The cluster of record_pacemaker_status.ts. */
+/** The hb equivalent of the cluster in record_pacemaker_status.ts. */
 const RESOURCES = `
 [fencing]
 startup = false
@@ -70,7 +70,7 @@ scenario("crm_mon and pcs print the same status as under Pacemaker", { needs }, 
   assertEquals(recorded, await Deno.readTextFile(RECORDING));
 });
 
-/** ha_cluster_exporter runs crm_mon and cibadmin. */
+/** Checks that ha_cluster_exporter, which runs crm_mon and cibadmin, collects metrics from hb. */
 async function checkExporter(node: LabNode, tools: string): Promise<void> {
   const metrics = await node.shell(`
     ${EXPORTER} --web.listen-address=127.0.0.1:9664 --crm-mon-path=${tools}/crm_mon \\

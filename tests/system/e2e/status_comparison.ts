@@ -8,7 +8,7 @@ import { EVENTUALLY } from "./scenario.ts";
 
 export const RECORDING = new URL("status_of_pacemaker.txt", import.meta.url);
 
-/** Pacemaker or hb on two nodes. */
+/** Controls a two-node cluster under either Pacemaker or hb. */
 export interface Cluster {
   readonly start: (node: LabNode) => void;
   readonly stop: (node: LabNode) => Promise<unknown>;

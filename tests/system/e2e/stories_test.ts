@@ -1,14 +1,14 @@
 /**
- * What an administrator asks: a rehearsed failover, a standby that ends by itself, and what happened.
+ * Tests `hb drill`, a standby that expires, and the incident reports of `hb why` and `hb report`.
  *
- * Bounds (deadtime 1 s): none of its own but that all comes to be; how long a client waits after a crash is
- * for `crash_test.ts`.
+ * The deadtime is 1 s. These tests check no durations; `crash_test.ts` checks the downtime after a
+ * crash.
  */
 import { assertEquals, assertMatch } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, allSee, EVENTUALLY, holdsAlone, servedBy1, SLACK, UNIT } from "./scenario.ts";
 
-servedBy1("a drill is measured and ends at home; a standby for a while ends by itself", {}, async ({
+servedBy1("hb drill measures a failover and moves back, and hb standby --for expires", {}, async ({
   lab,
   n1,
   n2,
@@ -23,7 +23,7 @@ servedBy1("a drill is measured and ends at home; a standby for a while ends by i
 
   const standby = await n1.hb("standby", "n1", "--for", "3s");
   assertMatch(standby.output, /^n1 is in standby .*; this setting expires in 3s/);
-  // The node that took the command is not needed for its end.
+  // The setting must expire even without the node that accepted the command.
   await n1.killDaemon();
   await until("n1 is online for n2", EVENTUALLY, async () => {
     const status = await n2.status();
@@ -33,7 +33,7 @@ servedBy1("a drill is measured and ends at home; a standby for a while ends by i
   await allSee(lab, "n2", EVENTUALLY);
 });
 
-const TOLD = "each node tells of a group what it did itself, whoever coordinated";
+const TOLD = "hb why shows each node's own operations on a group, whichever node was the DC";
 servedBy1(TOLD, {}, async ({ n1, n2 }) => {
   assertEquals((await n1.hb("move", UNIT, "n2")).code, 0);
   for (const [node, did] of [[n1, "stopped"], [n2, "started"]] as const) {
@@ -47,7 +47,7 @@ servedBy1(TOLD, {}, async ({ n1, n2 }) => {
 });
 
 servedBy1(
-  "hb why and the page show a failure on the DC on the other node too",
+  "hb why and the status page on another node show a failure that occurred on the DC",
   {},
   async (stage) => {
     const { lab, n1, n2 } = stage;
@@ -67,24 +67,28 @@ servedBy1(
   },
 );
 
-servedBy1("after a crash hb why tells it step by step, and hb report has it", {}, async (stage) => {
-  const { n1, n2 } = stage;
-  await n1.crash();
-  await n2.sees(UNIT, "n2", EVENTUALLY);
-  const state = ["--state", n2.state];
-  const told = await until("the story has its end", EVENTUALLY, async () => {
-    const why = await n2.hb("why", ...state);
-    return /web runs on n2 again/.test(why.output) ? why.output : null;
-  });
-  assertMatch(
-    told,
-    /last heartbeat from n1 arrived\.[^]*n1 was declared dead after [^]*web-vip started on n2[^]*after the last heartbeat from n1/,
-  );
-  const file = `${n2.room}/report.tar.gz`;
-  const config = ["--config", `${n2.room}/cluster.toml`];
-  const report = await n2.hb("report", "-o", file, ...config, ...state);
-  assertEquals(report.code, 0, report.output);
-  const listed = await n2.shell(`tar xzOf ${file} --wildcards '*/why.txt' '*/n2/status.txt'`);
-  assertMatch(listed, /last heartbeat from n1/);
-  assertMatch(listed, /OFFLINE: \[ n1 \]/);
-});
+servedBy1(
+  "after a crash, hb why shows the timeline of the failover, and hb report includes it",
+  {},
+  async (stage) => {
+    const { n1, n2 } = stage;
+    await n1.crash();
+    await n2.sees(UNIT, "n2", EVENTUALLY);
+    const state = ["--state", n2.state];
+    const told = await until("the story has its end", EVENTUALLY, async () => {
+      const why = await n2.hb("why", ...state);
+      return /web runs on n2 again/.test(why.output) ? why.output : null;
+    });
+    assertMatch(
+      told,
+      /last heartbeat from n1 arrived\.[^]*n1 was declared dead after [^]*web-vip started on n2[^]*after the last heartbeat from n1/,
+    );
+    const file = `${n2.room}/report.tar.gz`;
+    const config = ["--config", `${n2.room}/cluster.toml`];
+    const report = await n2.hb("report", "-o", file, ...config, ...state);
+    assertEquals(report.code, 0, report.output);
+    const listed = await n2.shell(`tar xzOf ${file} --wildcards '*/why.txt' '*/n2/status.txt'`);
+    assertMatch(listed, /last heartbeat from n1/);
+    assertMatch(listed, /OFFLINE: \[ n1 \]/);
+  },
+);

@@ -1,16 +1,17 @@
 /**
- * What others may write is no part of the executable: neither what lies where it is run, below TMPDIR
- * or HOME, where a Deno keeps its caches, nor what variables of its runtime name.
+ * The executable must not load files that other users could write: those in the working directory,
+ * in TMPDIR, in HOME, in Deno's caches, or named by the runtime's environment variables.
  *
- * The kernel notes when a file was last read; each planted one says that it never was.
- *
- * This test always uses dist/hb, because `deno run` reads these files and variables by design.
+ * The test plants such files, and checks by their access times that they were never read. It always
+ * uses dist/hb, because `deno run` reads these files and variables by design.
  */
 import { assert, assertEquals, assertMatch } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { COMPILED, EVENTUALLY } from "./scenario.ts";
 
-/** Caches that a compiled program is known to read, and what a Deno or Node looks for. */
+/**
+ * Caches that compiled Deno programs are known to read, and files that Deno or Node.js search for.
+ */
 const PLANTED = [
   "tmp/deno-compile-hb.cache",
   "tmp/deno-compile-hb.cache.tmp",
@@ -35,7 +36,10 @@ const PLANTED = [
   "here/named",
 ];
 
-/** The executable's own parts, which it imports when it comes to that, by the names at its end. */
+/**
+ * Returns the names of the chunks that the executable imports on demand. They appear near the end
+ * of its file.
+ */
 function partsOf(executable: string): readonly string[] {
   const bytes = Deno.readFileSync(executable).subarray(-2_000_000);
   const names = new TextDecoder("latin1").decode(bytes).match(/\b[a-z_]+-[A-Z0-9]{8}\.js\b/g) ?? [];
@@ -43,7 +47,7 @@ function partsOf(executable: string): readonly string[] {
   return [...new Set(names)];
 }
 
-/** Neither read when it was planted, nor since. */
+/** The access time of every planted file. A read would update it. */
 const LONG_AGO = new Date("2001-01-01");
 
 async function inPlantedField(act: (room: string, env: Env) => Promise<void>): Promise<void> {
@@ -99,7 +103,7 @@ async function* filesBelow(directory: string): AsyncGenerator<string> {
   }
 }
 
-/** With an address of its own, and nothing else that it could reach. */
+/** A single-node cluster on the loopback interface, which can reach no other host. */
 const CLUSTER = (keys: string) => `
 [cluster]
 name = "alone"
@@ -114,7 +118,7 @@ addresses = { n1 = "127.0.0.1" }
 listen = "off"
 `;
 
-Deno.test("commands and daemon read nothing that lies where they are run, or where a Deno has its caches", async () => {
+Deno.test("commands and the daemon read no file from the working directory or Deno's cache directories", async () => {
   const outside = await Deno.makeTempDir();
   const [keys, file, socket] = ["keys", "c.toml", "run/hb.sock"].map((name) =>
     `${outside}/${name}`

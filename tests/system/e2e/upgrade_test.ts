@@ -1,10 +1,11 @@
 /**
- * Two versions of hb side by side: today's and tomorrow's (`tests/contracts/future_version.ts`), in every role and in
- * every order of an upgrade and of going back, with what is saved kept.
+ * Runs the current version of hb together with a simulated future version
+ * (`tests/contracts/future_version.ts`). The tests cover both roles and every order of upgrade and
+ * downgrade, and the saved state must survive.
  *
- * Bounds (deadtime 3 s): a daemon that is replaced at once disturbs nobody; nobody waits for deadtime
- * at a planned hand-over; a crash and a heal as in crash_test and cut_test. Never two holders,
- * but in a pair that is cut in two.
+ * With deadtime 3 s, replacing a daemon immediately causes no downtime, and a planned move does not
+ * wait for deadtime. Crashes and repairs have the limits of the crash and partition tests. Only a
+ * partitioned two-node cluster may have a split brain.
  */
 import { assertEquals, assertLess, assertLessOrEqual, assertMatch } from "@std/assert";
 import {
@@ -31,17 +32,20 @@ import {
   UNIT,
 } from "./scenario.ts";
 
-/** A daemon that a test starts anew on a busy machine is back within its lease. */
+/** Timers with which a restarted daemon returns within its lease, even on a busy machine. */
 const ROLLING: Needs = { cluster: { deadtime: "3s", initdead: "5s" } };
 const ROLLING_DEADTIME = 3000;
-/** Less than that deadtime: nobody has waited for it. */
+/**
+ * The downtime limit of a planned move. It is below deadtime, which proves that no node waited for
+ * deadtime.
+ */
 const PLANNED = 2500;
 const HEAL = 1000;
 
 const NEXT: HbCommand = Deno.env.has("HB_NO_BINARY") ? HB : [await buildFutureVersion()];
 const versionOf = (hb: HbCommand): string => hb === HB ? "today's" : "tomorrow's";
 
-/** Nodes begin with these, in order. */
+/** Defines a test in which each node starts with the executable at its index in `versions`. */
 function withVersions(
   name: string,
   versions: readonly HbCommand[],
@@ -55,7 +59,10 @@ function withVersions(
   }, play);
 }
 
-/** Waits until every node says that the cluster has these versions, and writes in this level. */
+/**
+ * Waits until every node reports this protocol level, and shows MIXED-VERSION if and only if
+ * `isMixed` is set.
+ */
 async function allSpeak(lab: Lab, level: number, isMixed: boolean): Promise<void> {
   for (const node of lab.nodes) {
     await until(`${node.name} speaks level ${level}`, EVENTUALLY, async () => {
@@ -68,14 +75,14 @@ async function allSpeak(lab: Lab, level: number, isMixed: boolean): Promise<void
 
 for (const [holder, other] of [[HB, NEXT], [NEXT, HB]] as const) {
   withVersions(
-    `${versionOf(holder)} hb beside ${
+    `${versionOf(holder)} hb with ${
       versionOf(other)
-    }: a planned switch, a crash, a cut that heals`,
+    } as standby survives a move, a crash and a partition`,
     [holder, other],
     ROLLING,
     async ({ lab, n1, n2, probe, holding }) => {
       await allSpeak(lab, PROTOCOL_LEVELS.highest, true);
-      // The command of the one version understands the daemon of the other.
+      // The command line of each version must understand the daemon of the other.
       for (const node of lab.nodes) {
         for (const executable of [HB, NEXT]) {
           node.executable = executable;
@@ -127,7 +134,10 @@ for (const [holder, other] of [[HB, NEXT], [NEXT, HB]] as const) {
   );
 }
 
-/** What tomorrow's says besides is counted by today's, and nothing else is refused on either side. */
+/**
+ * Asserts that the current version counts the future version's unknown messages, and that neither
+ * rejects anything else.
+ */
 async function onlyKnownKindsAreUnderstood(today: LabNode, tomorrow: LabNode): Promise<void> {
   const refused = async (node: LabNode) =>
     Object.keys((await node.status())?.snapshot.counters ?? {})
@@ -137,7 +147,10 @@ async function onlyKnownKindsAreUnderstood(today: LabNode, tomorrow: LabNode): P
   assertEquals((await kinds(tomorrow)).map(String).includes("sung"), true);
 }
 
-/** What must outlive every change of version. */
+/**
+ * Creates state that must survive every change of version: an attribute, a standby and a fail
+ * count.
+ */
 async function leaveWishes({ n1, n2, probe }: Stage): Promise<void> {
   assertEquals((await n1.hb("attribute", "n2", "site", "north")).code, 0);
   assertEquals((await n2.hb("standby", "n3")).code, 0);
@@ -161,7 +174,7 @@ async function wishesAreKept(lab: Lab): Promise<void> {
       return [view("n2")?.attributes.permanent["site"], view("n3")?.standby, await failcount(node)];
     };
     await until(
-      `${node.name} knows all that was wished`,
+      `${node.name} has the attribute, the standby and the fail count`,
       EVENTUALLY,
       async () => (await read()).join() === "north,true,1",
       async () => `${await read()}${await node.diagnostics()}`,
@@ -169,7 +182,7 @@ async function wishesAreKept(lab: Lab): Promise<void> {
   }
 }
 
-/** Each in turn; what runs on it goes on, and is adopted. */
+/** Kills and replaces each daemon in turn. Its resources keep running and are adopted. */
 async function replaceByKill({ lab, probe, holding }: Stage, next: HbCommand): Promise<void> {
   for (const node of lab.nodes) {
     const [holder = ""] = holding.holders(ADDRESS);
@@ -186,7 +199,7 @@ async function replaceByKill({ lab, probe, holding }: Stage, next: HbCommand): P
   }
 }
 
-/** Each in turn hands over, ends, and begins anew. */
+/** Stops and replaces each daemon in turn. It hands its resources over first. */
 async function replaceByStop({ lab, probe, holding }: Stage, next: HbCommand): Promise<void> {
   for (const node of lab.nodes) {
     const stopped = labNow();
@@ -200,7 +213,7 @@ async function replaceByStop({ lab, probe, holding }: Stage, next: HbCommand): P
   }
 }
 
-/** The others count its new life as one of theirs, and it them. */
+/** True if the node has joined, and all nodes report its new generation as a member. */
 async function isBack(lab: Lab, node: LabNode): Promise<boolean> {
   const own = await node.status();
   if (own?.snapshot.phase !== "joined") return false;
@@ -222,7 +235,7 @@ for (
   ] as const
 ) {
   withVersions(
-    `three nodes are upgraded one after the other ${how}`,
+    `three nodes keep their state in a rolling upgrade ${how}`,
     [HB, HB, HB],
     ROLLING,
     async (stage) => {
@@ -234,7 +247,8 @@ for (
       await down(stage, HB);
       await wishesAreKept(lab);
       await allSpeak(lab, PROTOCOL_LEVELS.highest, false);
-      // Tomorrow's state is kept for its day, and today's has said so.
+      // After the downgrade, the future version's state file is preserved, and the log reports
+      // that.
       for (const node of lab.nodes) {
         await node.shell(`grep -q '"format": 2' ${node.room}/state/state.json.format2`);
         assertMatch(

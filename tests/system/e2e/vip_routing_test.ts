@@ -27,38 +27,52 @@ const ROUTES = [
   "fd01::/64 via fd00::100 dev eth0",
 ];
 
-scenario("routes move with the virtual IP, and the host keeps its own", {}, async (lab) => {
-  const [n1, n2] = [lab.node(1), lab.node(2)];
-  const withRoutes = (routes: readonly string[]) =>
-    configure(lab, `address = ["10.77.0.200/24", "fd00::200/64"], routes = "${routes.join(", ")}"`);
-  const has = (node: LabNode, routes: readonly string[]) => {
-    const found = async () => (await routesOn(node)).join("\n");
-    return until("the routes", EVENTUALLY, async () => await found() === routes.join("\n"), found);
-  };
-  await withRoutes([...ROUTES, "10.9.0.0/16 via 192.0.2.1"]);
-  await n1.shell("ip route add default via 10.77.0.100");
-  for (const node of lab.nodes) node.start();
-  await n1.sees("vip", "n1", EVENTUALLY);
-  assertEquals([await routesOn(n1), await routesOn(n2)], [ROUTES, []]);
-  assertMatch(
-    await n1.diagnostics(),
-    /Cannot add route 10\.9\.0\.0\/16 via 192\.0\.2\.1: Network is unreach/,
-  );
+scenario(
+  "routes move with the virtual IP, and the host's own routes are untouched",
+  {},
+  async (lab) => {
+    const [n1, n2] = [lab.node(1), lab.node(2)];
+    const withRoutes = (routes: readonly string[]) =>
+      configure(
+        lab,
+        `address = ["10.77.0.200/24", "fd00::200/64"], routes = "${routes.join(", ")}"`,
+      );
+    const has = (node: LabNode, routes: readonly string[]) => {
+      const found = async () => (await routesOn(node)).join("\n");
+      return until(
+        "the routes",
+        EVENTUALLY,
+        async () => await found() === routes.join("\n"),
+        found,
+      );
+    };
+    await withRoutes([...ROUTES, "10.9.0.0/16 via 192.0.2.1"]);
+    await n1.shell("ip route add default via 10.77.0.100");
+    for (const node of lab.nodes) {
+      node.start();
+    }
+    await n1.sees("vip", "n1", EVENTUALLY);
+    assertEquals([await routesOn(n1), await routesOn(n2)], [ROUTES, []]);
+    assertMatch(
+      await n1.diagnostics(),
+      /Cannot add route 10\.9\.0\.0\/16 via 192\.0\.2\.1: Network is unreach/,
+    );
 
-  console.log("a removed route returns");
-  await n1.shell("ip route del blackhole 10.3.0.0/16");
-  await has(n1, ROUTES);
+    console.log("a removed route returns");
+    await n1.shell("ip route del blackhole 10.3.0.0/16");
+    await has(n1, ROUTES);
 
-  console.log("a changed list applies without a restart");
-  await withRoutes(ROUTES.slice(1));
-  for (const node of lab.nodes) node.signal("SIGHUP");
-  await has(n1, ROUTES.slice(1));
-  assertEquals((await n1.diagnostics()).includes("stop of vip"), false);
+    console.log("a changed list applies without a restart");
+    await withRoutes(ROUTES.slice(1));
+    for (const node of lab.nodes) node.signal("SIGHUP");
+    await has(n1, ROUTES.slice(1));
+    assertEquals((await n1.diagnostics()).includes("stop of vip"), false);
 
-  assertEquals((await n1.hb("move", "vip", "n2")).code, 0);
-  assertEquals([await routesOn(n1), await routesOn(n2)], [[], ROUTES.slice(1)]);
-  assertMatch(await n1.shell("ip route show default"), /^default via 10\.77\.0\.100/);
-});
+    assertEquals((await n1.hb("move", "vip", "n2")).code, 0);
+    assertEquals([await routesOn(n1), await routesOn(n2)], [[], ROUTES.slice(1)]);
+    assertMatch(await n1.shell("ip route show default"), /^default via 10\.77\.0\.100/);
+  },
+);
 
 scenario(
   "a neighbor advertisement has the Router flag only on a forwarding host",

@@ -1,9 +1,9 @@
 /**
- * A watchdog device ends what fencing would have to: the holder whose daemon stands still is reset
- * before another takes over, so that not even then two hold the address.
+ * A watchdog can replace fencing: it resets an active node whose daemon hangs before another node
+ * takes over, which prevents a split brain.
  *
- * Bounds (deadtime 4 s, the device's timeout 1 s): reset within the timeout and slack, and served again
- * within deadtime and slack.
+ * With deadtime 4 s and a watchdog timeout of 1 s, the reset must occur within the timeout plus
+ * slack, and the service must return within deadtime plus slack.
  */
 import { assert, assertEquals } from "@std/assert";
 import { type Lab, labClusterToml, type LabNode, until } from "../../../src/cli/demo/lab/mod.ts";
@@ -17,7 +17,7 @@ const LATE_DEATH = 4000;
 const report = async (node: LabNode) =>
   (await node.status())?.snapshot.nodes.find(({ name }) => name === node.name)?.watchdog;
 
-/** Two nodes that share an address; n1, which runs it, has a watchdog. */
+/** Defines a test on two nodes with a virtual IP. The active node, n1, has a watchdog. */
 function watched(name: string, play: (lab: Lab, softdog: Softdog) => Promise<void>): void {
   if (whyNoSoftdog !== null) {
     return Deno.test({ name: `${name} (because ${whyNoSoftdog})`, ignore: true, fn: () => {} });
@@ -37,22 +37,25 @@ function watched(name: string, play: (lab: Lab, softdog: Softdog) => Promise<voi
   });
 }
 
-watched("a holder that stands still is reset before another takes over", async (lab, softdog) => {
-  const [n1, n2] = [lab.node(1), lab.node(2)];
-  const holding = watchHolding(lab);
-  await holdsAlone(holding, "n1", EVENTUALLY);
-  const before = softdog.events.length;
-  n1.signal("SIGSTOP");
-  await softdog.until((events) => events.slice(before).includes("reset"));
-  assertEquals(holding.holders(ADDRESS), ["n1"], "another took over before the reset");
-  await n1.crash();
-  await holdsAlone(holding, "n2", LATE_DEATH + SLACK);
-  await n2.sees(UNIT, "n2", SLACK);
-  assertEquals(holding.overlaps(ADDRESS), []);
-});
+watched(
+  "the watchdog resets a hung active node before another node takes over",
+  async (lab, softdog) => {
+    const [n1, n2] = [lab.node(1), lab.node(2)];
+    const holding = watchHolding(lab);
+    await holdsAlone(holding, "n1", EVENTUALLY);
+    const before = softdog.events.length;
+    n1.signal("SIGSTOP");
+    await softdog.until((events) => events.slice(before).includes("reset"));
+    assertEquals(holding.holders(ADDRESS), ["n1"], "another took over before the reset");
+    await n1.crash();
+    await holdsAlone(holding, "n2", LATE_DEATH + SLACK);
+    await n2.sees(UNIT, "n2", SLACK);
+    assertEquals(holding.overlaps(ADDRESS), []);
+  },
+);
 
 watched(
-  "a daemon that is stopped stops its watchdog, one that is killed does not",
+  "a clean stop of the daemon disarms the watchdog, but a kill does not",
   async (lab, softdog) => {
     const n1 = lab.node(1);
     await n1.killDaemon();
@@ -60,7 +63,7 @@ watched(
     assert(!softdog.events.includes("stopped"));
     n1.start();
     await until("it is armed again", EVENTUALLY, async () => (await report(n1))?.armed === true);
-    assertEquals(softdog.events.includes("reset"), false, "the next life came too late");
+    assertEquals(softdog.events.includes("reset"), false, "the daemon restarted too late");
     assertEquals(await n1.stop(), 0);
     await softdog.until((events) => events.includes("stopped"));
   },

@@ -81,7 +81,8 @@ onBareHosts("the Ansible role installs, validates and reloads, and is idempotent
     (await onBoth("hb config")).every((text) => text.includes('deadtime = "7s"'));
   await until("both nodes use the new deadtime", EVENTUALLY, isActive);
 
-  // Other padding in the ELF header makes a new executable, which must load without a restart.
+  // Changing the ELF header's padding makes a different executable, which must load without a
+  // restart.
   await control.shell(`printf x | dd of=${files}/hb bs=1 seek=15 conv=notrunc`);
   assert((await play(deploy)).changed.includes("Reload hb"));
   const [wanted] = (await control.shell(`sha256sum <${files}/hb`)).split(" ");

@@ -11,46 +11,49 @@ const HEARTBEAT: Readonly<Record<string, string>> = {
   authkeys: "auth 1\n1 sha1 0123456789abcdef0123456789abcdef\n",
 };
 
-onBareHosts("crm configure makes a failed nginx move, and its failure expire", async (lab) => {
-  const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
-  await Promise.all(lab.hosts.map(async (host) => {
-    await serveHostName(host);
-    await host.copy(HB[0], "/root/hb", 0o755);
-    await host.shell(
-      "set -e; /root/hb install; mkdir /root/ha.d",
-    );
-  }));
-  for (const [name, text] of Object.entries(HEARTBEAT)) {
-    await n1.write(`/root/ha.d/${name}`, text, 0o600);
-  }
-  await n1.shell("hb convert /root/ha.d -o /etc/hb --force");
-  for (const path of ["/etc/hb/keys", "/etc/hb/cluster.toml"]) {
-    await n2.write(path, await n1.shell(`cat ${path}`), 0o600);
-  }
-  const probe = lab.probe(ADDRESS);
-  await Promise.all(lab.hosts.map((host) => host.shell("systemctl enable --now hb")));
-  await until("n1 serves", EVENTUALLY, () => probe.last?.from === "n1");
+onBareHosts(
+  "crm configure sets migration-threshold and failure-timeout, which move a failed nginx and expire its failure",
+  async (lab) => {
+    const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
+    await Promise.all(lab.hosts.map(async (host) => {
+      await serveHostName(host);
+      await host.copy(HB[0], "/root/hb", 0o755);
+      await host.shell(
+        "set -e; /root/hb install; mkdir /root/ha.d",
+      );
+    }));
+    for (const [name, text] of Object.entries(HEARTBEAT)) {
+      await n1.write(`/root/ha.d/${name}`, text, 0o600);
+    }
+    await n1.shell("hb convert /root/ha.d -o /etc/hb --force");
+    for (const path of ["/etc/hb/keys", "/etc/hb/cluster.toml"]) {
+      await n2.write(path, await n1.shell(`cat ${path}`), 0o600);
+    }
+    const probe = lab.probe(ADDRESS);
+    await Promise.all(lab.hosts.map((host) => host.shell("systemctl enable --now hb")));
+    await until("n1 serves", EVENTUALLY, () => probe.last?.from === "n1");
 
-  await n1.shell("crm configure rsc_defaults migration-threshold=1");
-  await n1.shell("crm configure rsc_defaults failure-timeout=10s");
-  const file = await n2.shell("cat /etc/hb/cluster.toml");
-  assertMatch(file, /^migration_threshold = 1\b/m);
-  assertMatch(file, /^failure_timeout = "10s"/m);
+    await n1.shell("crm configure rsc_defaults migration-threshold=1");
+    await n1.shell("crm configure rsc_defaults failure-timeout=10s");
+    const file = await n2.shell("cat /etc/hb/cluster.toml");
+    assertMatch(file, /^migration_threshold = 1\b/m);
+    assertMatch(file, /^failure_timeout = "10s"/m);
 
-  // Standard input is one transaction.
-  const script = "op_defaults timeout=90\nrsc_defaults priority=7";
-  const refused = await n2.run("sh", "-c", `echo '${script} zork=1' | crm configure`);
-  assertEquals([refused.code, await n2.shell("cat /etc/hb/cluster.toml")], [1, file]);
-  await n2.shell(`echo '${script}' | crm configure`);
-  assertMatch(await n1.shell("cat /etc/hb/cluster.toml"), /^priority = 7\b/m);
+    // All commands on standard input form one transaction.
+    const script = "op_defaults timeout=90\nrsc_defaults priority=7";
+    const refused = await n2.run("sh", "-c", `echo '${script} zork=1' | crm configure`);
+    assertEquals([refused.code, await n2.shell("cat /etc/hb/cluster.toml")], [1, file]);
+    await n2.shell(`echo '${script}' | crm configure`);
+    assertMatch(await n1.shell("cat /etc/hb/cluster.toml"), /^priority = 7\b/m);
 
-  const showsFailure = async (): Promise<boolean> =>
-    /nginx: migration-threshold=1 fail-count=1/.test(
-      await n2.shell("crm_mon -1 --failcounts"),
-    );
-  await n1.shell("systemctl stop nginx");
-  await until("crm_mon shows the failure", EVENTUALLY, showsFailure);
-  await until("n2 serves", EVENTUALLY, () => probe.last?.from === "n2");
-  await until("the failure expires", 10_000 + EVENTUALLY, async () => !await showsFailure());
-  assertEquals((await n2.shell("systemctl is-active nginx")).trim(), "active");
-});
+    const showsFailure = async (): Promise<boolean> =>
+      /nginx: migration-threshold=1 fail-count=1/.test(
+        await n2.shell("crm_mon -1 --failcounts"),
+      );
+    await n1.shell("systemctl stop nginx");
+    await until("crm_mon shows the failure", EVENTUALLY, showsFailure);
+    await until("n2 serves", EVENTUALLY, () => probe.last?.from === "n2");
+    await until("the failure expires", 10_000 + EVENTUALLY, async () => !await showsFailure());
+    assertEquals((await n2.shell("systemctl is-active nginx")).trim(), "active");
+  },
+);

@@ -1,10 +1,10 @@
-/** The daemon goes away and comes back by systemd; the service must not notice. */
+/** Restarts the daemon under systemd in several ways. The service must not be disturbed. */
 import { assertEquals, assertLess } from "@std/assert";
 import { labNow, pause, until } from "../../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, EVENTUALLY, UNDISTURBED } from "../e2e/scenario.ts";
 import { bothSee, type Hosts, onHosts, tellGap } from "./stage.ts";
 
-onHosts("a daemon that is killed is back before deadtime", {}, async (hosts) => {
+onHosts("systemd restarts a killed daemon before deadtime", {}, async (hosts) => {
   await staysWhile(
     hosts,
     "kill -9 of the daemon",
@@ -12,23 +12,27 @@ onHosts("a daemon that is killed is back before deadtime", {}, async (hosts) => 
   );
 });
 
-onHosts("after an update the new executable goes on in the old one's place", {}, async (hosts) => {
-  const process = "systemctl show hb --property=MainPID";
-  const before = await hosts.n1.shell(process);
-  await hosts.n1.shell("cp /usr/local/bin/hb /usr/local/bin/hb.new");
-  await staysWhile(
-    hosts,
-    "update in place, deadtime 1 s",
-    "mv /usr/local/bin/hb.new /usr/local/bin/hb && systemctl reload hb",
-  );
-  assertEquals(await hosts.n1.shell(process), before);
-  assertEquals((await hosts.n1.shell("systemctl is-active hb")).trim(), "active");
-});
+onHosts(
+  "systemctl reload runs an updated executable in the same process, without downtime",
+  {},
+  async (hosts) => {
+    const process = "systemctl show hb --property=MainPID";
+    const before = await hosts.n1.shell(process);
+    await hosts.n1.shell("cp /usr/local/bin/hb /usr/local/bin/hb.new");
+    await staysWhile(
+      hosts,
+      "update in place, deadtime 1 s",
+      "mv /usr/local/bin/hb.new /usr/local/bin/hb && systemctl reload hb",
+    );
+    assertEquals(await hosts.n1.shell(process), before);
+    assertEquals((await hosts.n1.shell("systemctl is-active hb")).trim(), "active");
+  },
+);
 
 /** The timers that `hb setup` writes. */
 const SETUP_TIMERS = { keepalive: "250ms", deadtime: "2s" };
 
-onHosts("systemctl restart leaves the service where it is", SETUP_TIMERS, async (hosts) => {
+onHosts("systemctl restart of hb does not move the service", SETUP_TIMERS, async (hosts) => {
   await staysWhile(hosts, "systemctl restart hb", "systemctl restart hb");
 });
 
@@ -38,7 +42,7 @@ onHosts("the last node keeps the service across a restart and a crash", {}, asyn
   const began = labNow();
   await n1.shell("systemctl restart hb");
   await n1.shell("systemctl kill --kill-who=main --signal=KILL hb");
-  // Longer than a lease, after which a node with a running peer would stop its resources.
+  // Wait longer than a lease, after which a node with a running peer would stop its resources.
   await pause(2500);
   await n2.shell("systemctl start hb");
   await bothSee(hosts, "n1");
@@ -50,7 +54,7 @@ async function staysWhile(hosts: Hosts, what: string, command: string): Promise<
   const generation = (await n1.status())?.snapshot.generation;
   const began = labNow();
   await n1.shell(command);
-  await until("a new life of the daemon", EVENTUALLY, async () => {
+  await until("a new generation of the daemon", EVENTUALLY, async () => {
     const status = await n1.status();
     return status !== null && status.snapshot.generation !== generation;
   });

@@ -1,9 +1,12 @@
-/** What `hb install` has put in its place: it works there, comes once, and goes again. */
+/**
+ * Tests `hb install`: the installed files work, a second run changes nothing, and `--uninstall`
+ * removes them.
+ */
 import { assertEquals, assertMatch, assertNotMatch, assertStringIncludes } from "@std/assert";
 import { bothSee, onHosts } from "./stage.ts";
 
 onHosts(
-  "hb install twice changes nothing; its parts work; it is not taken out while hb runs",
+  "hb install is idempotent, its files work, and --uninstall is refused while hb runs",
   {},
   async ({ n1 }) => {
     const again = await n1.hb("install");
@@ -29,29 +32,33 @@ onHosts(
   },
 );
 
-onHosts("what an administrator had changed is kept, and what is his stays", {}, async ({ n2 }) => {
-  const unit = "/etc/systemd/system/hb.service";
-  const check = async () => (await n2.hb("install", "--check")).code;
-  assertEquals(await check(), 0);
-  await n2.shell("rm /usr/sbin/crm_mon");
-  assertEquals([await check(), await check()], [2, 2]);
-  await n2.shell(`echo '# mine' >>${unit}`);
-  assertMatch((await n2.hb("install")).output, /hb\.service \(backup: .*hb\.service\.old\)/);
-  assertMatch(await n2.shell(`cat ${unit}.old`), /# mine\n$/);
-  assertEquals((await n2.run("systemd-analyze", "verify", "hb@web.service")).output, "");
+onHosts(
+  "hb install backs up a modified unit, and --uninstall keeps the configuration and keys",
+  {},
+  async ({ n2 }) => {
+    const unit = "/etc/systemd/system/hb.service";
+    const check = async () => (await n2.hb("install", "--check")).code;
+    assertEquals(await check(), 0);
+    await n2.shell("rm /usr/sbin/crm_mon");
+    assertEquals([await check(), await check()], [2, 2]);
+    await n2.shell(`echo '# mine' >>${unit}`);
+    assertMatch((await n2.hb("install")).output, /hb\.service \(backup: .*hb\.service\.old\)/);
+    assertMatch(await n2.shell(`cat ${unit}.old`), /# mine\n$/);
+    assertEquals((await n2.run("systemd-analyze", "verify", "hb@web.service")).output, "");
 
-  assertEquals(await check(), 0);
+    assertEquals(await check(), 0);
 
-  assertStringIncludes(
-    await n2.shell("systemctl disable --now hb && hb install --uninstall"),
-    "systemctl enable --now nginx\n",
-  );
-  assertEquals(
-    await n2.shell("ls /etc/hb /usr/local/bin/hb /usr/local/libexec/hb/* 2>/dev/null || true"),
-    "/etc/hb:\ncluster.toml\nkeys\n",
-  );
-  assertEquals(await n2.shell("find /usr/sbin -lname /usr/local/bin/hb"), "");
-});
+    assertStringIncludes(
+      await n2.shell("systemctl disable --now hb && hb install --uninstall"),
+      "systemctl enable --now nginx\n",
+    );
+    assertEquals(
+      await n2.shell("ls /etc/hb /usr/local/bin/hb /usr/local/libexec/hb/* 2>/dev/null || true"),
+      "/etc/hb:\ncluster.toml\nkeys\n",
+    );
+    assertEquals(await n2.shell("find /usr/sbin -lname /usr/local/bin/hb"), "");
+  },
+);
 
 onHosts(
   "hb install opens the link's firewalld zone and keeps runtime rules; uninstall closes it",
@@ -95,7 +102,7 @@ ls /run/hb-two/hb.sock
 systemctl stop hb@two hb-cleanup@two
 ! systemctl --quiet is-failed hb-cleanup@two`;
 
-/** What bash offers after `hb st`, `hb standby ` and `hb restart `. */
+/** Prints bash's completions for `hb st`, `hb standby n` and `hb restart w`. */
 const COMPLETE = `. /usr/local/share/bash-completion/completions/hb
 COMP_WORDS=(hb st); COMP_CWORD=1; _hb; echo "\${COMPREPLY[@]}"
 COMP_WORDS=(hb standby n); COMP_CWORD=2; _hb; echo "\${COMPREPLY[@]}"

@@ -10,7 +10,7 @@ import { onBareHosts, serveHostName } from "./stage.ts";
 
 type Trio = readonly [BootedHost, BootedHost, BootedHost];
 
-/** Prints the transcript, so that a reader can review the messages. */
+/** Runs an hb command, checks its status and output, and prints the transcript for review. */
 async function hb(
   host: BootedHost,
   args: string,
@@ -22,7 +22,10 @@ async function hb(
   await expect(running, status, ...patterns);
 }
 
-/** `play` begins with a cluster of n1 and n2. No two kernels may ever have the virtual IP. */
+/**
+ * Defines a test that begins with a cluster of n1 and n2. Two nodes must never have the virtual IP
+ * together.
+ */
 function scenario(
   name: string,
   play: (
@@ -58,32 +61,35 @@ function scenario(
 const INTERRUPT = `(until grep -qs Continue /tmp/screen; do sleep 0.1; done; printf '\\003') |
   SHELL=/bin/sh timeout 60 script -qfec 'hb node remove n2' /tmp/screen`;
 
-scenario("two nodes shrink to one and grow again", async ([n1, n2], serves) => {
-  await hb(n1, "move web n1");
-  await serves(n1);
-  const nginx = (): Promise<string> => n1.shell("systemctl show -p MainPID nginx");
-  const before = await nginx();
-  await expect(n1.run("sh", "-c", INTERRUPT), 130);
-  await until(
-    "ssh has ended",
-    EVENTUALLY,
-    async () => await n1.shell("find /tmp -name 'hb-ssh-*'; pgrep -x ssh || true") === "",
-  );
-  await hb(n1, "maintenance on");
-  await hb(n1, "node remove n2 --yes", 1, /maintenance/, /Nothing was changed/);
-  await hb(n1, "maintenance off");
-  await hb(n1, "node remove n2 --yes");
-  await hb(n1, "maintenance on");
-  await hb(n1, "node add n2 --yes");
-  await hb(n1, "maintenance off");
-  await hb(n1, "node remove n2 --no-ssh --yes", 1, /still running hb/);
-  await n2.shell("systemctl stop hb");
-  await hb(n1, "node remove n2 --no-ssh --yes");
-  await hb(n1, "node add n2 --yes", 0, /former membership/);
-  assertEquals(await nginx(), before);
-  await n1.powerOff();
-  await serves(n2);
-});
+scenario(
+  "hb node shrinks a two-node cluster to one node and grows it again",
+  async ([n1, n2], serves) => {
+    await hb(n1, "move web n1");
+    await serves(n1);
+    const nginx = (): Promise<string> => n1.shell("systemctl show -p MainPID nginx");
+    const before = await nginx();
+    await expect(n1.run("sh", "-c", INTERRUPT), 130);
+    await until(
+      "ssh has ended",
+      EVENTUALLY,
+      async () => await n1.shell("find /tmp -name 'hb-ssh-*'; pgrep -x ssh || true") === "",
+    );
+    await hb(n1, "maintenance on");
+    await hb(n1, "node remove n2 --yes", 1, /maintenance/, /Nothing was changed/);
+    await hb(n1, "maintenance off");
+    await hb(n1, "node remove n2 --yes");
+    await hb(n1, "maintenance on");
+    await hb(n1, "node add n2 --yes");
+    await hb(n1, "maintenance off");
+    await hb(n1, "node remove n2 --no-ssh --yes", 1, /still running hb/);
+    await n2.shell("systemctl stop hb");
+    await hb(n1, "node remove n2 --no-ssh --yes");
+    await hb(n1, "node add n2 --yes", 0, /former membership/);
+    assertEquals(await nginx(), before);
+    await n1.powerOff();
+    await serves(n2);
+  },
+);
 
 scenario("a new host replaces a dead node", async ([n1, n2, n3], serves) => {
   await hb(n1, "move web n1");
@@ -97,7 +103,7 @@ scenario("a new host replaces a dead node", async ([n1, n2, n3], serves) => {
   await serves(n3);
 });
 
-scenario("a node joins beside a dead node", async ([n1, n2, n3], serves) => {
+scenario("a node can join while another node is dead", async ([n1, n2, n3], serves) => {
   await hb(n1, "move web n1");
   await n1.powerOff();
   await serves(n2);

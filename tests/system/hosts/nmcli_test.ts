@@ -86,32 +86,35 @@ onBareHosts("a node that loses its own address or route hands the service over",
   assertEquals(holding.overlaps(ADDRESS), []);
 });
 
-onBareHosts("a switch reboot strands no host and fails no resource", async (lab) => {
-  const [first, second] = lab.hosts as [BootedHost, BootedHost];
-  const cable = `ip link add eth1 type veth peer name eth1 netns ${second.space.pid}`;
-  await runOrThrow(first.space.enter(cable.split(" ")));
-  for (const [index, host] of lab.hosts.entries()) {
-    await host.shell(`ip address add 10.77.1.${index + 1}/24 dev eth1 && ip link set eth1 up`);
-  }
-  const { n1, n2, probe, serves, recovered } = await startCluster(lab, {
-    links: ["ucast", "ucast"],
-  });
-  const nginx = () => n1.shell("systemctl show --property=MainPID nginx");
-  const before = await nginx();
+onBareHosts(
+  "every host regains its address after a switch reboot, and no resource fails",
+  async (lab) => {
+    const [first, second] = lab.hosts as [BootedHost, BootedHost];
+    const cable = `ip link add eth1 type veth peer name eth1 netns ${second.space.pid}`;
+    await runOrThrow(first.space.enter(cable.split(" ")));
+    for (const [index, host] of lab.hosts.entries()) {
+      await host.shell(`ip address add 10.77.1.${index + 1}/24 dev eth1 && ip link set eth1 up`);
+    }
+    const { n1, n2, probe, serves, recovered } = await startCluster(lab, {
+      links: ["ucast", "ucast"],
+    });
+    const nginx = () => n1.shell("systemctl show --property=MainPID nginx");
+    const before = await nginx();
 
-  console.log("a second link works, so nothing moves");
-  const [, status] = await Promise.all([
-    rebootSwitch(lab.hosts, SWITCH_REBOOT),
-    pause(SWITCH_REBOOT / 2).then(() => n2.hb("status", "-1")),
-  ]);
-  assertMatch(status.output, /Virtual IP unreachable: the interface of web-vip on n1/);
-  await recovered();
-  await serves(n1);
-  assertEquals([probe.firstFrom("n2", 0), await nginx()], [null, before]);
+    console.log("a second link works, so nothing moves");
+    const [, status] = await Promise.all([
+      rebootSwitch(lab.hosts, SWITCH_REBOOT),
+      pause(SWITCH_REBOOT / 2).then(() => n2.hb("status", "-1")),
+    ]);
+    assertMatch(status.output, /Virtual IP unreachable: the interface of web-vip on n1/);
+    await recovered();
+    await serves(n1);
+    assertEquals([probe.firstFrom("n2", 0), await nginx()], [null, before]);
 
-  console.log("no other link works, so both nodes take over");
-  await n1.shell("ip link set eth1 down");
-  await rebootSwitch(lab.hosts, SWITCH_REBOOT);
-  await recovered();
-  await serves(n1, n2);
-});
+    console.log("no other link works, so both nodes take over");
+    await n1.shell("ip link set eth1 down");
+    await rebootSwitch(lab.hosts, SWITCH_REBOOT);
+    await recovered();
+    await serves(n1, n2);
+  },
+);

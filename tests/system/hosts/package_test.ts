@@ -1,4 +1,7 @@
-/** The main path of both packages. `deno task package-test` covers the other cases. */
+/**
+ * Tests the main installation path of the RPM and the deb. `deno task package-test` covers the
+ * other cases.
+ */
 import { assertEquals } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, EVENTUALLY } from "../e2e/scenario.ts";

@@ -1,4 +1,4 @@
-/** Booted hosts at the start of a pcs guide: hb is installed, and there is no cluster. */
+/** Prepares booted hosts as a pcs guide expects them: hb is installed, and there is no cluster. */
 import { HB } from "../e2e/scenario.ts";
 import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { expect } from "./expect_exit.ts";

@@ -1,4 +1,4 @@
-/** Hosts with systemd are switched off, booted again, and lose their power. */
+/** Tests reboots and power loss of hosts that run systemd. */
 import { assertEquals, assertMatch } from "@std/assert";
 import { labNow } from "../../../src/cli/demo/lab/mod.ts";
 import { ADDRESS } from "../e2e/scenario.ts";
@@ -10,35 +10,43 @@ Before=resource-agents-deps.target
 ExecStart=/bin/sleep infinity
 `;
 
-onHosts("systemctl reboot hands over first, and the host joins again", {}, async (hosts) => {
-  const { n1, n2, probe, holding } = hosts;
-  await n1.write("/run/systemd/system/san.service", STORAGE);
-  await n1.shell("systemctl start san");
-  const began = labNow();
-  await n1.run("systemctl", "reboot");
-  await n2.sees("web", "n2", 60_000);
-  tellGap(probe, began, "reboot of the active host");
-  await n1.booted();
-  await bothSee(hosts, "n2");
-  assertEquals(probe.last?.from, "n2");
-  const journal = await n1.shell("journalctl --boot=-1 --identifier=systemd --output=cat");
-  assertMatch(journal, /Stopping hb\.service[^]*Stopping nginx\.service/);
-  assertMatch(journal, /Stopped hb-cleanup\.service[^]*Stopping san\.service/);
-  assertMatch(journal, /Stopped hb-cleanup\.service[^]*Stopping dbus\.service/);
-  assertMatch(
-    (await n1.hb("history")).output,
-    /hb left the cluster: handover complete[^]*hb started/,
-  );
-  assertEquals(holding.overlaps(ADDRESS), []);
-});
+onHosts(
+  "systemctl reboot hands the resources over first, and the host rejoins",
+  {},
+  async (hosts) => {
+    const { n1, n2, probe, holding } = hosts;
+    await n1.write("/run/systemd/system/san.service", STORAGE);
+    await n1.shell("systemctl start san");
+    const began = labNow();
+    await n1.run("systemctl", "reboot");
+    await n2.sees("web", "n2", 60_000);
+    tellGap(probe, began, "reboot of the active host");
+    await n1.booted();
+    await bothSee(hosts, "n2");
+    assertEquals(probe.last?.from, "n2");
+    const journal = await n1.shell("journalctl --boot=-1 --identifier=systemd --output=cat");
+    assertMatch(journal, /Stopping hb\.service[^]*Stopping nginx\.service/);
+    assertMatch(journal, /Stopped hb-cleanup\.service[^]*Stopping san\.service/);
+    assertMatch(journal, /Stopped hb-cleanup\.service[^]*Stopping dbus\.service/);
+    assertMatch(
+      (await n1.hb("history")).output,
+      /hb left the cluster: handover complete[^]*hb started/,
+    );
+    assertEquals(holding.overlaps(ADDRESS), []);
+  },
+);
 
-onHosts("a host that loses its power is replaced, and comes back by itself", {}, async (hosts) => {
-  const { n1, n2, probe, holding } = hosts;
-  const began = await n1.powerOff();
-  await n2.sees("web", "n2", 60_000);
-  tellGap(probe, began, "power loss of the active host");
-  await n1.powerOn();
-  await bothSee(hosts, "n2");
-  assertEquals(probe.firstFrom("n1", began + 50), null);
-  assertEquals(holding.overlaps(ADDRESS), []);
-});
+onHosts(
+  "the standby takes over after a power loss, and the host rejoins when it boots",
+  {},
+  async (hosts) => {
+    const { n1, n2, probe, holding } = hosts;
+    const began = await n1.powerOff();
+    await n2.sees("web", "n2", 60_000);
+    tellGap(probe, began, "power loss of the active host");
+    await n1.powerOn();
+    await bothSee(hosts, "n2");
+    assertEquals(probe.firstFrom("n1", began + 50), null);
+    assertEquals(holding.overlaps(ADDRESS), []);
+  },
+);

@@ -37,82 +37,85 @@ function outputOf(
   return until(`the output matches ${pattern}`, 2 * EVENTUALLY, match, () => output, 500);
 }
 
-onBareHosts("the manual's set-up serves a client and detects hidden faults", async (lab) => {
-  const steps = readmeSteps();
-  const [, install, createKey, start, request] = codeBlocks(steps, "sh");
-  const [config] = codeBlocks(steps, "toml");
-  assert(install && createKey && start && request && config, "the manual lacks a step");
-  const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
-  const follow = (host: BootedHost, commands: string): Promise<string> =>
-    host.shell(`set -e; cd /root\n${commands}`);
-  const curl = () => lab.runOnClient(`${request.trim()} --silent --noproxy '*' --max-time 10`);
+onBareHosts(
+  "the manual's set-up serves a client, and detects faults that systemd does not notice",
+  async (lab) => {
+    const steps = readmeSteps();
+    const [, install, createKey, start, request] = codeBlocks(steps, "sh");
+    const [config] = codeBlocks(steps, "toml");
+    assert(install && createKey && start && request && config, "the manual lacks a step");
+    const [n1, n2] = lab.hosts as [BootedHost, BootedHost];
+    const follow = (host: BootedHost, commands: string): Promise<string> =>
+      host.shell(`set -e; cd /root\n${commands}`);
+    const curl = () => lab.runOnClient(`${request.trim()} --silent --noproxy '*' --max-time 10`);
 
-  await Promise.all(lab.hosts.map(async (host) => {
-    // The lab has removed the runlevel links that the nginx package installs.
-    await host.shell(
-      "update-rc.d -f nginx remove && update-rc.d nginx defaults",
+    await Promise.all(lab.hosts.map(async (host) => {
+      // The lab has removed the runlevel links that the nginx package installs.
+      await host.shell(
+        "update-rc.d -f nginx remove && update-rc.d nginx defaults",
+      );
+      // The lab has opened the port that the manual's steps must open.
+      await host.shell("firewall-cmd --permanent --remove-service=http");
+      await host.shell("firewall-cmd --permanent --add-port=8080/tcp && firewall-cmd --reload");
+      await host.write("/etc/haproxy/haproxy.cfg", haproxyConfig(host.name));
+      await serveHostName(host);
+      await host.copy(HB[0], "/root/hb", 0o755);
+      await follow(host, install);
+    }));
+    await n1.write("/etc/hb/cluster.toml", config, 0o640);
+    await follow(n1, createKey.replace(/^scp .*$/m, ""));
+    for (const path of ["/etc/hb/keys", "/etc/hb/cluster.toml"]) {
+      await n2.write(path, await n1.shell(`cat ${path}`), 0o600);
+    }
+    await Promise.all(lab.hosts.map((host) => follow(host, start)));
+    await bothSee({ n1, n2 }, "n1");
+    assertEquals(await curl(), { code: 0, output: "n1\n" });
+
+    // Only permanent rules survive a reload, as after a reboot.
+    await n2.shell("firewall-cmd --reload && hb move web n2");
+    await bothSee({ n1, n2 }, "n2");
+    assertEquals(await curl(), { code: 0, output: "n2\n" });
+
+    const nagios = () => n1.hb("status", "--nagios");
+    const get = (url: string) => () => lab.runOnClient(`curl -s --noproxy '*' -m 1 ${forLab(url)}`);
+
+    console.log("firewalld blocks the port on the active node");
+    await n2.shell("firewall-cmd --permanent --remove-service=http");
+    await n2.shell("firewall-cmd --remove-service=http");
+    assert((await curl()).code !== 0, "firewalld does not filter the client's requests");
+    const [, remedy = ""] = await outputOf(
+      nagios,
+      /^CLUSTER WARN: .*80\/tcp is closed in firewalld zone public\. On n2, run: ([^;|]+)/,
     );
-    // The lab has opened the port that the manual's steps must open.
-    await host.shell("firewall-cmd --permanent --remove-service=http");
-    await host.shell("firewall-cmd --permanent --add-port=8080/tcp && firewall-cmd --reload");
-    await host.write("/etc/haproxy/haproxy.cfg", haproxyConfig(host.name));
-    await serveHostName(host);
-    await host.copy(HB[0], "/root/hb", 0o755);
-    await follow(host, install);
-  }));
-  await n1.write("/etc/hb/cluster.toml", config, 0o640);
-  await follow(n1, createKey.replace(/^scp .*$/m, ""));
-  for (const path of ["/etc/hb/keys", "/etc/hb/cluster.toml"]) {
-    await n2.write(path, await n1.shell(`cat ${path}`), 0o600);
-  }
-  await Promise.all(lab.hosts.map((host) => follow(host, start)));
-  await bothSee({ n1, n2 }, "n1");
-  assertEquals(await curl(), { code: 0, output: "n1\n" });
+    await outputOf(() => n2.run("journalctl", "-u", "hb"), /External health check failed: nginx/);
+    await n2.shell(remedy);
+    await n2.shell("firewall-cmd --permanent --query-port=80/tcp");
+    assertEquals(await curl(), { code: 0, output: "n2\n" });
+    await outputOf(nagios, /^CLUSTER OK/);
 
-  // Only permanent rules survive a reload, as after a reboot.
-  await n2.shell("firewall-cmd --reload && hb move web n2");
-  await bothSee({ n1, n2 }, "n2");
-  assertEquals(await curl(), { code: 0, output: "n2\n" });
+    console.log("nginx.conf is broken on the standby");
+    await n1.shell("echo 'misspelled on;' >>/etc/nginx/nginx.conf");
+    // A configuration change repeats the preflight, which otherwise runs once a minute.
+    await n1.write("/root/cluster.toml", `${config}\n${BALANCERS}`, 0o600);
+    await n1.shell("hb apply /root/cluster.toml");
+    await outputOf(nagios, /^CLUSTER WARN: .*Node not ready: n1 would fail to start nginx/);
+    const move = await n1.hb("move", "web", "n1");
+    assert(move.code !== 0, move.output);
+    assertStringIncludes(move.output, "nginx");
+    assertEquals(await curl(), { code: 0, output: "n2\n" });
 
-  const nagios = () => n1.hb("status", "--nagios");
-  const get = (url: string) => () => lab.runOnClient(`curl -s --noproxy '*' -m 1 ${forLab(url)}`);
+    console.log("nginx and HAProxy freeze");
+    await outputOf(() => n1.hb("status"), /Started: \[ n1 n2 \]/);
+    const balancer = get("http://192.168.1.102:8080/");
+    const [name] = await outputOf(balancer, /^n\d$/);
+    const [frozen, survivor] = name === "n1" ? [n1, n2] : [n2, n1];
+    await frozen.shell("systemctl kill --signal=STOP haproxy");
+    await n2.shell("systemctl kill --signal=STOP nginx");
+    await outputOf(balancer, new RegExp(`^${survivor.name}$`));
+    await outputOf(get("http://192.168.1.100/"), /^n2\n$/);
 
-  console.log("firewalld blocks the port on the active node");
-  await n2.shell("firewall-cmd --permanent --remove-service=http");
-  await n2.shell("firewall-cmd --remove-service=http");
-  assert((await curl()).code !== 0, "firewalld does not filter the client's requests");
-  const [, remedy = ""] = await outputOf(
-    nagios,
-    /^CLUSTER WARN: .*80\/tcp is closed in firewalld zone public\. On n2, run: ([^;|]+)/,
-  );
-  await outputOf(() => n2.run("journalctl", "-u", "hb"), /External health check failed: nginx/);
-  await n2.shell(remedy);
-  await n2.shell("firewall-cmd --permanent --query-port=80/tcp");
-  assertEquals(await curl(), { code: 0, output: "n2\n" });
-  await outputOf(nagios, /^CLUSTER OK/);
-
-  console.log("nginx.conf is broken on the standby");
-  await n1.shell("echo 'misspelled on;' >>/etc/nginx/nginx.conf");
-  // A configuration change repeats the preflight, which otherwise runs once a minute.
-  await n1.write("/root/cluster.toml", `${config}\n${BALANCERS}`, 0o600);
-  await n1.shell("hb apply /root/cluster.toml");
-  await outputOf(nagios, /^CLUSTER WARN: .*Node not ready: n1 would fail to start nginx/);
-  const move = await n1.hb("move", "web", "n1");
-  assert(move.code !== 0, move.output);
-  assertStringIncludes(move.output, "nginx");
-  assertEquals(await curl(), { code: 0, output: "n2\n" });
-
-  console.log("nginx and HAProxy freeze");
-  await outputOf(() => n1.hb("status"), /Started: \[ n1 n2 \]/);
-  const balancer = get("http://192.168.1.102:8080/");
-  const [name] = await outputOf(balancer, /^n\d$/);
-  const [frozen, survivor] = name === "n1" ? [n1, n2] : [n2, n1];
-  await frozen.shell("systemctl kill --signal=STOP haproxy");
-  await n2.shell("systemctl kill --signal=STOP nginx");
-  await outputOf(balancer, new RegExp(`^${survivor.name}$`));
-  await outputOf(get("http://192.168.1.100/"), /^n2\n$/);
-
-  // Neither the moves nor the outages may look like a blocked port.
-  const journals = await n1.journal() + await n2.journal();
-  assertEquals(journals.match(/External health check failed/g)?.length, 1);
-});
+    // Neither the moves nor the outages may look like a blocked port.
+    const journals = await n1.journal() + await n2.journal();
+    assertEquals(journals.match(/External health check failed/g)?.length, 1);
+  },
+);

@@ -1,4 +1,4 @@
-/** What one needs who is to help, from all hosts at once; and a service that reads its files again. */
+/** Tests `hb report` across hosts, and `hb reload` of a service. */
 import { assertEquals, assertMatch, assertStringIncludes } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { EVENTUALLY } from "../e2e/scenario.ts";
@@ -7,7 +7,7 @@ import { onHosts } from "./stage.ts";
 const FRESH_SSH = "rm -rf ~/.ssh; mkdir -m 700 ~/.ssh";
 
 onHosts(
-  "hb report fetches the other host's part by ssh, and says where it cannot",
+  "hb report collects the other host's data over SSH, and names a host that it cannot reach",
   {},
   async ({ n1, n2 }) => {
     const key = "~/.ssh/id_ed25519";
@@ -30,16 +30,20 @@ onHosts(
   },
 );
 
-onHosts("hb reload has nginx read its files; where they are bad it goes on", {}, async ({ n1 }) => {
-  const page = "/etc/nginx/sites-available/default";
-  const served = () => n1.shell("curl -s http://127.0.0.1/");
-  await n1.shell(`sed -i 's/"n1/"new/' ${page}`);
-  const reloaded = await n1.hb("reload", "web-service");
-  assertMatch(reloaded.output, /^web-service was reloaded on n1 after /);
-  await until("the new file is served", EVENTUALLY, async () => await served() === "new\n");
-  await n1.shell(`echo nonsense >>${page}`);
-  const refused = await n1.hb("reload", "web-service");
-  assertEquals(refused.code, 1);
-  assertMatch(refused.output, /^Cannot reload web-service: systemd:nginx reported: /);
-  assertEquals(await served(), "new\n");
-});
+onHosts(
+  "hb reload reloads nginx, which keeps running if its new configuration is invalid",
+  {},
+  async ({ n1 }) => {
+    const page = "/etc/nginx/sites-available/default";
+    const served = () => n1.shell("curl -s http://127.0.0.1/");
+    await n1.shell(`sed -i 's/"n1/"new/' ${page}`);
+    const reloaded = await n1.hb("reload", "web-service");
+    assertMatch(reloaded.output, /^web-service was reloaded on n1 after /);
+    await until("the new file is served", EVENTUALLY, async () => await served() === "new\n");
+    await n1.shell(`echo nonsense >>${page}`);
+    const refused = await n1.hb("reload", "web-service");
+    assertEquals(refused.code, 1);
+    assertMatch(refused.output, /^Cannot reload web-service: systemd:nginx reported: /);
+    assertEquals(await served(), "new\n");
+  },
+);

@@ -1,4 +1,4 @@
-/** Properties of RHEL hosts, imitated on booted hosts. */
+/** Imitates the peculiarities of RHEL on booted hosts. */
 import { assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, EVENTUALLY, UNIT } from "../e2e/scenario.ts";
@@ -6,7 +6,7 @@ import type { BootedHost } from "../../support/lab/booted_host.ts";
 import { expect } from "./expect_exit.ts";
 import { bothSee, onBareHosts, setUp } from "./stage.ts";
 
-/** Trusts the certificate only at release 10's path. */
+/** Sets up HTTPS with a certificate that is trusted only through the CA bundle path of RHEL 10. */
 const HTTPS = String
   .raw`set -e; mkdir -p /etc/pki/ca-trust/extracted/pem; cd /etc/pki/ca-trust/extracted/pem
 openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=web -keyout key \
@@ -18,7 +18,7 @@ echo "server { listen 443 ssl; ssl_certificate $PWD/tls-ca-bundle.pem; ssl_certi
 const SERVICE = `check = { http = "https://127.0.0.1/" }
 preflight = ["sh", "-c", "nginx -t && systemctl show -p Version && touch /root/verified"]`;
 
-/** Like sbd, it waits while its disk is missing. */
+/** A fake sbd. Like the real one, it waits while its disk is missing. */
 const SBD = `#!/bin/sh
 until [ -e /root/disk ]; do sleep 0.1; done
 sleep 1000 & echo $! >/run/sbd.pid

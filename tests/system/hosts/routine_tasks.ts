@@ -9,7 +9,7 @@ import { forLab } from "./readme_steps.ts";
 import { enableSsh, onTerminal, PASSWORD } from "./ssh_access.ts";
 import { onBareHosts, serveHostName, tellGap } from "./stage.ts";
 
-/** Interrupts the second round as Ctrl-C does. */
+/** Types Ctrl-C during the second round of a key rotation. */
 const INTERRUPT =
   `(until grep -qs '] n2: sign with' /tmp/screen; do sleep 0.02; done; printf '\\003') |
   SHELL=/bin/sh timeout 100 script -qfec 'hb key rotate --yes' /tmp/screen`;

@@ -7,7 +7,7 @@ export const labAddress = (octet: number): string => ADDRESS.replace(/\d+$/, Str
 /** The SSH and sudo password of the user `alice`. The user `deploy` and root use a key. */
 export const PASSWORD = `it's a "$ecret" \\`;
 
-/** Has one line for each password prompt of ssh. */
+/** A log file with one line for each password prompt of ssh. */
 export const PROMPTS = "/run/ssh-prompts";
 
 const KEY = "/etc/ssh/lab_key";

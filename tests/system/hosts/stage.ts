@@ -1,4 +1,7 @@
-/** What every test on booted hosts stands on: two of them, set up as the README says, and a client. */
+/**
+ * Shared helpers of the tests on booted hosts: two hosts that are set up as the README describes,
+ * and a client.
+ */
 import {
   type HttpProbe,
   type LabCluster,
@@ -20,7 +23,7 @@ export interface Hosts {
 
 const problem = await problemOfAll();
 
-/** Registers a test in which n1 serves the client by systemd's nginx when `play` begins. */
+/** Registers a test that begins once n1 serves the client with nginx as a systemd unit. */
 export function onHosts(
   name: string,
   cluster: Partial<LabCluster>,
@@ -59,22 +62,25 @@ export function onBareHosts(
   });
 }
 
-/** Waits until both hosts see the one group on `holder`. */
+/** Waits until both hosts report the group as active on `activeNode`. */
 export async function bothSee({ n1, n2 }: Pick<Hosts, "n1" | "n2">, holder: string): Promise<void> {
   await Promise.all([n1, n2].map((host) => host.sees(UNIT, holder, EVENTUALLY)));
 }
 
-/** All of its processes. systemctl fails if the last end with the first before it comes to them. */
+/**
+ * Kills all of nginx's processes. The exit status is ignored, because systemctl fails if the
+ * workers exit before it signals them.
+ */
 export const killNginx = (on: BootedHost) => on.run("systemctl", "kill", "--signal=KILL", "nginx");
 
-/** The client's longest wait since `began`, said for the reader of the test's output. */
+/** Prints and returns the client's longest downtime since `began`. */
 export function tellGap(probe: HttpProbe, began: number, what: string): number {
   const gap = Math.round(probe.longestGap(began));
   console.log(`${what}: the client waited ${gap} ms`);
   return gap;
 }
 
-/** The unit on n1, as n2 has it. */
+/** Returns the state of the nginx resource on n1, as reported by n2. */
 export async function serviceOn1({ n2 }: Pick<Hosts, "n2">) {
   const unit = (await n2.status())?.snapshot.units.find(({ name }) => name === UNIT);
   const service = unit?.resources.find(({ id }) => id === "web-service");
@@ -84,7 +90,7 @@ export async function serviceOn1({ n2 }: Pick<Hosts, "n2">) {
 export const failuresOf = async (hosts: Pick<Hosts, "n2">): Promise<number | undefined> =>
   (await serviceOn1(hosts))?.failcount;
 
-/** The README's steps, on hosts that have nothing but nginx. */
+/** Follows the README's steps to create a cluster on hosts that have only nginx. */
 export async function setUp(
   hosts: readonly BootedHost[],
   cluster: Partial<LabCluster>,

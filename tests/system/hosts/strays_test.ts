@@ -1,4 +1,7 @@
-/** A service, a socket and a virtual IP that an administrator activates on the standby. */
+/**
+ * Tests stray copies: a service, a socket and a virtual IP that an administrator activates on the
+ * standby.
+ */
 import { assert, assertEquals, assertMatch, assertNotMatch } from "@std/assert";
 import { until } from "../../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, EVENTUALLY, UNIT } from "../e2e/scenario.ts";
@@ -6,7 +9,7 @@ import { bothSee, onHosts } from "./stage.ts";
 
 const SOCKET = "[Socket]\nListenStream=127.0.0.1:7000\n[Install]\nWantedBy=sockets.target\n";
 
-onHosts("strays cause warnings, and a move restarts the stray service", {}, async (hosts) => {
+onHosts("stray copies cause warnings, and a move restarts the stray service", {}, async (hosts) => {
   const { n1, n2, probe } = hosts;
   const monitoring = async (): Promise<string> => (await n1.hb("status", "--nagios")).output;
   await n2.write("/etc/systemd/system/nginx.socket", SOCKET);

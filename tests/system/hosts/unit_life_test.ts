@@ -1,4 +1,7 @@
-/** What systemd, or an administrator, does to a unit that hb looks after: only what is hb's to mend is mended. */
+/**
+ * Tests actions of systemd or an administrator on a managed unit. hb must recover only from real
+ * failures.
+ */
 import { assertEquals, assertLess, assertMatch } from "@std/assert";
 import { invocationOf } from "../../../src/engine/executor/mod.ts";
 import { labNow, until } from "../../../src/cli/demo/lab/mod.ts";
@@ -7,7 +10,7 @@ import { ADDRESS, EVENTUALLY, UNDISTURBED } from "../e2e/scenario.ts";
 import { bothSee, failuresOf, killNginx, onHosts, tellGap } from "./stage.ts";
 
 onHosts(
-  "a reexec of systemd is no failure, Restart=always is hb's to do, a masked unit goes elsewhere",
+  "daemon-reexec causes no failure, hb overrides Restart=always, and a masked unit fails over",
   {},
   async (hosts) => {
     const { n1, n2, probe, holding } = hosts;
@@ -44,7 +47,7 @@ onHosts(
   },
 );
 
-onHosts("a stop leaves no process of a unit behind", {}, async ({ n1 }) => {
+onHosts("stopping a unit leaves none of its processes running", {}, async ({ n1 }) => {
   assertEquals((await n1.hb("maintenance", "on")).code, 0);
   await n1.shell(`systemctl stop nginx
     groups=/sys/fs/cgroup; [ ! -d $groups/systemd ] || groups=$groups/systemd

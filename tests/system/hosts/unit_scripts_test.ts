@@ -1,4 +1,7 @@
-/** The scripts for systemd units against a real systemd, judged by the process table. */
+/**
+ * Runs hb's scripts for systemd units against a real systemd, and checks the results in the process
+ * table.
+ */
 import { assert, assertEquals, assertMatch, assertNotEquals, assertNotMatch } from "@std/assert";
 import {
   type InterpretedResult,
@@ -70,7 +73,7 @@ async function checkUnits(t: Deno.TestContext, host: BootedHost): Promise<void> 
       assert(!await isRunning());
     });
   }
-  await t.step("a probe finds the survivor of a manual stop", async () => {
+  await t.step("a probe detects a process that survived a manual stop", async () => {
     await expect("alias", "start", "done");
     await host.shell("systemctl stop alias");
     assertMatch(await expect("alias", "probe", "failed"), /process \d+ still runs/);
@@ -85,7 +88,7 @@ async function checkUnits(t: Deno.TestContext, host: BootedHost): Promise<void> 
     await expect("oneshot", "start", "done");
     for (const unit of ["missing", "absent", "oneshot"]) await expect(unit, "stop", "done");
   });
-  await t.step("a start that the start limit refuses names the limit", async () => {
+  await t.step("a start that hits systemd's start limit reports the limit", async () => {
     for (let start = 0; start < 2; start += 1) {
       assertNotMatch(await expect("limited", "start", "failed"), /start limit/);
     }
@@ -105,15 +108,20 @@ async function checkUnits(t: Deno.TestContext, host: BootedHost): Promise<void> 
       await expect(unit, "stop", "done");
     });
   }
-  await t.step("KillMode=process keeps the other processes", async () => {
-    await expect("guests", "start", "done");
-    await expect("guests", "stop", "done");
-    await expect("guests", "probe", "stopped");
-    assert(await isRunning());
-  });
+  await t.step(
+    "a stop with KillMode=process leaves the unit's other processes running",
+    async () => {
+      await expect("guests", "start", "done");
+      await expect("guests", "stop", "done");
+      await expect("guests", "probe", "stopped");
+      assert(await isRunning());
+    },
+  );
 }
 
-Deno.test("systemd jobs are verified", { ignore: await bootProblem() !== null }, async (t) => {
+Deno.test("the result of each systemd job is checked against the unit's real state", {
+  ignore: await bootProblem() !== null,
+}, async (t) => {
   const lab = await BootedLab.open(HB, 1);
   try {
     const [host] = lab.hosts as [BootedHost];

@@ -1,14 +1,17 @@
-/** A systemd unit as a resource, watched every hour: what happens to it in between is seen at once. */
+/**
+ * Tests a systemd unit that is monitored only once an hour. hb must still detect its exit
+ * immediately.
+ */
 import { assertEquals, assertMatch } from "@std/assert";
 import { labNow, until } from "../../../src/cli/demo/lab/mod.ts";
 import { ADDRESS, EVENTUALLY } from "../e2e/scenario.ts";
 import { failuresOf, killNginx, onHosts, serviceOn1, tellGap } from "./stage.ts";
 
-/** Nobody waits for the next monitor. */
+/** A monitor interval so long that no test can depend on the next monitor. */
 const SELDOM = { defaults: 'monitor = "1h"' };
 
 onHosts(
-  "a unit that dies is started again; one restarted by hand has not failed",
+  "a killed unit is restarted, and a manual restart does not count as a failure",
   SELDOM,
   async (hosts) => {
     const { n1, probe, holding } = hosts;
@@ -54,7 +57,7 @@ onHosts("a unit that dies during a monitor is started again", SELDOM, async (hos
 });
 
 onHosts(
-  "a unit stopped by hand is started again, and not once hb is told",
+  "a manually stopped unit is restarted, but stays stopped after hb stop",
   SELDOM,
   async (hosts) => {
     const { n1, probe } = hosts;

@@ -40,58 +40,61 @@ printf '[status]\\nlisten = "off"\\n' >>/etc/hb/two.toml
 systemctl enable --now hb@two`;
 
 for (const manager of [RPM, DEB]) {
-  onBareHosts(`${manager.name}: from the last release to removal`, async (lab) => {
-    const [n1, n2] = lab.hosts as Pair;
-    const [probe, holding] = [lab.probe(ADDRESS), lab.watchHolding()];
-    await setUp([n1, n2], TIMERS, OLD);
-    await serves(probe, "n1");
-    await n1.shell(`${SECOND_CLUSTER}; echo '# local' >>/etc/systemd/system/hb.service`);
-    const state = () => n1.shell("systemctl show -P MainPID hb hb@two nginx; cat /etc/hb/*.toml");
-    const [before, began] = [await state(), labNow()];
-    const assertUndisturbed = async (): Promise<void> => {
-      for (const unit of ["hb", "hb@two"]) await assertRunsPackage(n1, unit);
-      await bothSee({ n1, n2 }, "n1");
-      assertEquals(await state(), before);
-      assertEquals(probe.firstFrom("n2", began), null);
-    };
+  onBareHosts(
+    `${manager.name}: the package replaces the last release, upgrades, downgrades and is removed`,
+    async (lab) => {
+      const [n1, n2] = lab.hosts as Pair;
+      const [probe, holding] = [lab.probe(ADDRESS), lab.watchHolding()];
+      await setUp([n1, n2], TIMERS, OLD);
+      await serves(probe, "n1");
+      await n1.shell(`${SECOND_CLUSTER}; echo '# local' >>/etc/systemd/system/hb.service`);
+      const state = () => n1.shell("systemctl show -P MainPID hb hb@two nginx; cat /etc/hb/*.toml");
+      const [before, began] = [await state(), labNow()];
+      const assertUndisturbed = async (): Promise<void> => {
+        for (const unit of ["hb", "hb@two"]) await assertRunsPackage(n1, unit);
+        await bothSee({ n1, n2 }, "n1");
+        assertEquals(await state(), before);
+        assertEquals(probe.firstFrom("n2", began), null);
+      };
 
-    // The first package replaces the release, and the second is an upgrade.
-    for (const release of [1, 2]) {
-      await upload(n1, manager, release);
-      await runCleanly(n1, manager.install);
+      // The first package replaces the release, and the second is an upgrade.
+      for (const release of [1, 2]) {
+        await upload(n1, manager, release);
+        await runCleanly(n1, manager.install);
+        await assertUndisturbed();
+      }
+      tellGap(probe, began, "two upgrades of the active node");
+      assertMatch(await n1.shell("cat /etc/systemd/system/hb.service.old"), /# local\n$/);
+      assertMatch(await n1.shell("man hb 2>&1"), /--from-package/);
+      await assertInstallDefersToPackage(n1);
+      assertEquals(await n1.shell(manager.verify), "");
+
+      // A downgrade with an invalid configuration leaves that daemon running.
+      await upload(n1, manager, 1);
+      await n1.shell("echo 'not TOML' >>/etc/hb/cluster.toml");
+      const output = await n1.shell(manager.install);
+      assertMatch(output, /cluster\.toml:\d+:\d+: error[^]*Reload failed: hb\.service/);
+      assertMatch(output, /reloaded: hb@two\.service/);
+      await n1.shell("sed -i '$d' /etc/hb/cluster.toml && systemctl reload hb");
       await assertUndisturbed();
-    }
-    tellGap(probe, began, "two upgrades of the active node");
-    assertMatch(await n1.shell("cat /etc/systemd/system/hb.service.old"), /# local\n$/);
-    assertMatch(await n1.shell("man hb 2>&1"), /--from-package/);
-    await assertInstallDefersToPackage(n1);
-    assertEquals(await n1.shell(manager.verify), "");
 
-    // A downgrade with an invalid configuration leaves that daemon running.
-    await upload(n1, manager, 1);
-    await n1.shell("echo 'not TOML' >>/etc/hb/cluster.toml");
-    const output = await n1.shell(manager.install);
-    assertMatch(output, /cluster\.toml:\d+:\d+: error[^]*Reload failed: hb\.service/);
-    assertMatch(output, /reloaded: hb@two\.service/);
-    await n1.shell("sed -i '$d' /etc/hb/cluster.toml && systemctl reload hb");
-    await assertUndisturbed();
+      await runCleanly(n1, manager.remove);
+      await serves(probe, "n2");
+      await assertRemoved(n1);
+      await n1.shell("firewall-cmd --reload");
+      assertEquals(holding.overlaps(ADDRESS), []);
+      if (manager === DEB) {
+        await runCleanly(n1, "dpkg --purge hb");
+        assertEquals(await n1.shell("find /etc /var/lib -maxdepth 2 -name hb -o -name hb-two"), "");
+      }
 
-    await runCleanly(n1, manager.remove);
-    await serves(probe, "n2");
-    await assertRemoved(n1);
-    await n1.shell("firewall-cmd --reload");
-    assertEquals(holding.overlaps(ADDRESS), []);
-    if (manager === DEB) {
-      await runCleanly(n1, "dpkg --purge hb");
-      assertEquals(await n1.shell("find /etc /var/lib -maxdepth 2 -name hb -o -name hb-two"), "");
-    }
-
-    // The script stands in for a build that does not support rolling upgrades.
-    await upload(n2, manager, 1);
-    await n2.shell("rm /usr/local/bin/hb");
-    await n2.write("/usr/local/bin/hb", "#!/bin/sh\necho 'hb 0.1.0 (0f512df)'\n", 0o755);
-    assertMatch(await n2.shell(`! ${manager.install} && test ! -e /usr/bin/hb`), /split brain/);
-  });
+      // The script imitates a build that does not support rolling upgrades.
+      await upload(n2, manager, 1);
+      await n2.shell("rm /usr/local/bin/hb");
+      await n2.write("/usr/local/bin/hb", "#!/bin/sh\necho 'hb 0.1.0 (0f512df)'\n", 0o755);
+      assertMatch(await n2.shell(`! ${manager.install} && test ! -e /usr/bin/hb`), /split brain/);
+    },
+  );
 }
 
 async function assertInstallDefersToPackage(host: BootedHost): Promise<void> {
@@ -159,7 +162,8 @@ onBareHosts("the packages and the executable from a fresh clone fail over", asyn
   }
   await serves(probe, "n1");
 
-  // n2 changes to the single file. A later purge must not delete its configuration.
+  // n2 switches from the package to the standalone executable. A later purge must not delete its
+  // configuration.
   await runCleanly(n2, `${DEB.remove} && /root/hb install && dpkg --purge hb`);
   await n2.shell("systemctl enable --now hb");
   await bothSee({ n1, n2 }, "n1");

@@ -10,7 +10,7 @@ import type { BootedHost } from "../../support/lab/booted_host.ts";
 export interface PackageManager {
   readonly name: string;
   readonly build: (options: PackageOptions) => Promise<string>;
-  /** Installs, upgrades or downgrades to the file PACKAGE. */
+  /** The shell command that installs, upgrades or downgrades to the package at `PACKAGE_PATH`. */
   readonly install: string;
   readonly remove: string;
   readonly verify: string;
@@ -42,7 +42,7 @@ export const DEB: PackageManager = {
   verify: "dpkg --verify hb",
 };
 
-/** Packages dist/hb without compression, and copies the package to PACKAGE on the host. */
+/** Packages dist/hb without compression, and copies the package to `PACKAGE_PATH` on the host. */
 export function upload(
   host: BootedHost,
   { build }: PackageManager,
@@ -65,7 +65,7 @@ export async function runCleanly(host: BootedHost, command: string): Promise<voi
   assertNotMatch(await host.shell(command), /^(warning|error|Cannot)|failed/im);
 }
 
-/** Asserts that the unit is the package's, is enabled, and runs the current executable. */
+/** Asserts that the unit comes from the package, is enabled, and runs the current executable. */
 export async function assertRunsPackage(host: BootedHost, unit: string = "hb"): Promise<void> {
   const facts = await host.shell(`readlink /proc/$(systemctl show -P MainPID ${unit})/exe
     realpath $(command -v hb) /usr/sbin/crm_mon

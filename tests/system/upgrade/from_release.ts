@@ -115,7 +115,10 @@ class Administrator {
 
 type Hosts = readonly [BootedHost, BootedHost, BootedHost];
 
-/** `play` begins with the release on three hosts, and must not disturb the service on n1. */
+/**
+ * Defines a test that begins with the last release on three hosts. `play` must not disturb the
+ * service on n1.
+ */
 function fromRelease(
   name: string,
   play: (admin: Administrator, hosts: Hosts) => Promise<void>,
@@ -221,7 +224,7 @@ ExecStart=/usr/bin/test -e /run/job-works
 `;
 
 fromRelease(
-  "fail counts survive both directions, and the new version retries them",
+  "fail counts survive an upgrade and a downgrade, and the new version retries the resource",
   async (admin, hosts) => {
     const [n1, n2] = hosts;
     const isBanned = () =>

@@ -4,7 +4,10 @@ import type { Guest } from "./lab/guest.ts";
 import { withLongerTimeouts } from "./lab/longer_timeouts.ts";
 import { example, installHb, scenario, startHb, VIP } from "./lab/scenario.ts";
 
-/** Locks a file, and prints each record that fsync acknowledges. Any error ends it. */
+/**
+ * A script that locks a file, and prints each record that fsync acknowledges. It exits on any
+ * error.
+ */
 const WRITER = `
 import fcntl, itertools, os, time
 file = os.open("/mnt/records", os.O_WRONLY | os.O_CREAT)

@@ -72,7 +72,7 @@ for (const { agent, disk, networks } of SET_UPS) {
     }));
     await startHb(nodes);
 
-    // This block lies behind the end of the file system.
+    // This block lies beyond the end of the file system.
     const write = `dd if=/dev/zero of=${disk} bs=4k seek=16000 count=1 oflag=direct`;
     const serving = "mountpoint /var/www/html; systemctl is-active nginx";
     const page = () => lab.sh(`curl -sf --noproxy '*' -m 20 --retry 5 http://${VIP}/`);

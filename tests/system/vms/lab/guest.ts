@@ -86,7 +86,7 @@ export class Guest {
     return last.output.trim();
   }
 
-  /** Whether the guest's kernel has the address. Throws if the guest does not answer. */
+  /** True if the guest's kernel has the address. Throws if the guest does not respond. */
   async hasAddress(address: string): Promise<boolean> {
     return await this.sh(`ip -o address show to ${address}`) !== "";
   }
